@@ -29,7 +29,8 @@ export class History {
 
   constructor(entries: readonly TraceEntry[]) {
     this.entries = entries;
-    this.servers = 1 + entries.reduce((highest, { server }) => Math.max(highest, server), 0);
+    this.servers =
+      1 + entries.reduce((highest, entry) => Math.max(highest, ...serversOf(entry)), 0);
     this.#allServers = { voterSets: [[...Array(this.servers).keys()]], learners: [] };
     this.#byNumber = readCalls(entries);
     this.calls = [...this.#byNumber.values()];
@@ -108,6 +109,11 @@ export class History {
     const previous = this.indexIn(call, "prevLogIndex");
     return previous === undefined ? undefined : previous + (numberOf(call.sent, "entries") ?? 0);
   }
+}
+
+/** A server that never acts appears only where the test starts it. */
+function serversOf({ server, detail }: TraceEntry): readonly number[] {
+  return detail?.kind === "start" ? detail.servers : [server];
 }
 
 /** The first change after a boot is from the state before the crash, or from an empty one. */

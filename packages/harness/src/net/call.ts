@@ -196,7 +196,7 @@ export class Call implements EventAction, Packet {
       return;
     }
     try {
-      this.reply = copyOverWire(reply, this.method.shapes?.reply);
+      this.reply = copyOverWire(reply, this.method.shapes.reply);
       this.replyBytes = copiedBytes;
     } catch (thrown) {
       throw ImplementationError.of(this.end.to, `the reply of ${this.method.name}`, thrown);

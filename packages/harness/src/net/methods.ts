@@ -17,7 +17,7 @@ export interface Method {
   readonly isOfService: boolean;
   /** Index in `Simulation.methods`. */
   readonly number: number;
-  readonly shapes: MessageShapes | undefined;
+  readonly shapes: MessageShapes;
   /** Whether Object.prototype has a member of this name. */
   readonly isInherited: boolean;
   /** See `MessageObserver.kindOf`. */
@@ -56,8 +56,13 @@ export class Methods {
 /** Kept between runs. Bounded, since a faulty implementation may generate method names. */
 const shapesByMethod = new Map<string, MessageShapes>();
 
-function shapesOf(method: string): MessageShapes | undefined {
-  if (!shapesByMethod.has(method) && shapesByMethod.size < 64)
-    shapesByMethod.set(method, { args: new RecordShape(), reply: new RecordShape() });
-  return shapesByMethod.get(method);
+function shapesOf(method: string): MessageShapes {
+  const shapes = shapesByMethod.get(method) ?? {
+    args: new RecordShape(),
+    reply: new RecordShape(),
+  };
+  if (shapesByMethod.size < 64) shapesByMethod.set(method, shapes);
+  shapes.args.forget();
+  shapes.reply.forget();
+  return shapes;
 }

@@ -10,7 +10,7 @@ import { crashed, type DeliveryWatch, type NetworkServer } from "./network-serve
 import type { MessageObserver } from "./observer.ts";
 import { OldMessages, type SentRequest } from "./old-messages.ts";
 import { tracePacket } from "./trace-packet.ts";
-import { copiedBytes, copiedDigest, copyOverWire } from "./wire.ts";
+import { copiedBytes, copiedDigest, copyOverWire, elementShapes } from "./wire.ts";
 
 /** The caller's end of a link, as in labrpc. Disabled at first. */
 export interface ClientEnd {
@@ -77,6 +77,7 @@ export class Network {
     this.isTraced = simulation.trace.traceOn;
     this.observer = observer;
     this.methods = new Methods(simulation.methods, observer);
+    for (const shape of elementShapes) shape.forget();
     const { without } = simulation.seed;
     this.lostReply = without !== undefined && "reply" in without ? without.reply : undefined;
     this.seed = mix32(mix32(randomKeys.network, simulation.seed.high), simulation.seed.low);
@@ -136,7 +137,7 @@ export class Network {
     if (typeof method !== "string")
       throw new TypeError(`a method name must be a string, got ${typeof method}`);
     const known = this.methods.find(method);
-    const copy = copyOverWire(args, known.shapes?.args);
+    const copy = copyOverWire(args, known.shapes.args);
     if (this.closed) {
       onReply(undefined);
       return;

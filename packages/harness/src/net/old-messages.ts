@@ -176,7 +176,7 @@ function copyOf(request: SentRequest): SentRequest {
     method,
     number,
     observed: observed && { ...observed },
-    args: copyOverWire(args, method.shapes?.args),
+    args: copyOverWire(args, method.shapes.args),
     event: { digest, detail, key },
   };
 }

@@ -31,7 +31,19 @@ const maxShapes = 8;
  */
 export class RecordShape {
   private latest: CopyRecord | undefined = undefined;
+  /** Code for the records of this run. */
   private readonly known: CopyRecord[] = [];
+  /** Code for those of all runs, by the names of their fields. */
+  private readonly generated = new Map<string, CopyRecord>();
+
+  /**
+   * Call it at the beginning of a run. Getters and proxies can observe how a record is copied, and
+   * this must not depend on earlier runs of the thread.
+   */
+  forget(): void {
+    this.latest = undefined;
+    this.known.length = 0;
+  }
 
   /**
    * Copies a record that has the same fields as an earlier one. Returns undefined, and copies
@@ -51,8 +63,12 @@ export class RecordShape {
   learn(record: AnyRecord): void {
     const keys = Object.keys(record);
     // In a literal, __proto__ would set the prototype.
-    if (this.known.length < maxShapes && !keys.includes("__proto__"))
-      this.known.push(codeForKeys(keys));
+    if (this.known.length >= maxShapes || keys.includes("__proto__")) return;
+    if (this.generated.size > 2 * maxShapes) this.generated.clear();
+    const names = JSON.stringify(keys);
+    const code = this.generated.get(names) ?? codeForKeys(keys);
+    this.generated.set(names, code);
+    this.known.push(code);
   }
 }
 

@@ -18,7 +18,7 @@ const maxDepth = 200;
  * For nested records, by depth: log entries, commands, parts of commands. Deeper records share the
  * last shape.
  */
-const elementShapes = Array.from({ length: 6 }, () => new RecordShape());
+export const elementShapes = Array.from({ length: 6 }, () => new RecordShape());
 
 // Module variables, to avoid allocating an object for each message.
 let bytes = 0;

@@ -69,7 +69,7 @@ function lateCommand(reason: string, entries: readonly TraceEntry[]): Explanatio
     facts: [],
     steps: [
       ...changes.map((entry) => step(entry, entry.text)),
-      { ...step(late, `the killed instance of S${server} delivers ${command}`), isCause: true },
+      step(late, `the killed instance of S${server} delivers ${command}`),
     ],
   };
 }

@@ -48,6 +48,8 @@ export function idleWinner(standstill: Standstill): Finding | undefined {
 
 /** Without inspect(): every available server has waited for longer than an election timeout. */
 function noElections({ voters, members, startMs, endMs, history }: Standstill) {
+  // Requests with other names than those of Figure 2 may be elections.
+  if (!history.calls.some((call) => voteTermOf(call) !== undefined)) return undefined;
   const lastMs = voters.map((server) => Math.max(startMs, lastActionMs(history, server)));
   const quietMs = endMs - Math.max(...lastMs);
   if (!isQuorum(members, voters) || quietMs < longestTimeoutMs) return undefined;

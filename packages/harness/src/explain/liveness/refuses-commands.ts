@@ -28,6 +28,11 @@ export function explainRefusedProposals(
     membersText(asked.detail.wanted) !== membersText(members)
   )
     return refusesMembers(leadership, Math.max(asked.atMs, since.atMs), standstill);
+  // The traces of Go tests contain neither states nor commands.
+  const showsCommands = history.entries.some(
+    ({ detail }) => detail?.kind === "command" || detail?.kind === "state",
+  );
+  if (!showsCommands) return undefined;
   const last = history.entries.findLast(
     ({ detail }) => detail?.kind === "command" && detail.server === server,
   );
