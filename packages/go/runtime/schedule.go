@@ -43,7 +43,7 @@ func (s *raftStressSchedule) pause(rate, most uint32) {
 	}
 	if word := s.next(); word%rate == 0 {
 		runtime.Gosched()
-		time.Sleep(time.Duration(word/rate%(most+1)) * raftStressUnit)
+		raftStressSleep(word / rate % (most + 1))
 	}
 }
 
@@ -71,6 +71,17 @@ func raftStressStart() { raftStress.pause(raftStress.startRate, raftStress.start
 // enough, because the clock may advance only when all goroutines wait.
 func raftStressLoop() {
 	if raftStress.hasLooped() {
-		time.Sleep(raftStressUnit)
+		raftStressSleep(1)
+	}
+}
+
+// raftStressSleep only yields under testing/synctest, whose clock starts in 2000: tests expect
+// exact times there, and take a goroutine that sleeps for one that has done its work.
+func raftStressSleep(units uint32) {
+	const year2020 = 1577836800
+	if time.Now().Unix() < year2020 {
+		runtime.Gosched()
+	} else {
+		time.Sleep(time.Duration(units) * raftStressUnit)
 	}
 }

@@ -1,7 +1,10 @@
+import { readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
 import { codeOnly } from "../src/build/go-text.ts";
 import { instrumentCodec, instrumentNetwork } from "../src/build/instrument-network.ts";
 import { instrumentSchedule, startedFunctions } from "../src/build/instrument-schedule.ts";
+import { startDateMs } from "../src/build/start-date.ts";
 
 const source = `package raft
 
@@ -63,4 +66,18 @@ it("instruments both versions of the labs' network", () => {
   expect(instrumentCodec("type E struct { gob *gob.Encoder } // gob.Encoder")).toBe(
     "type E struct { gob *raftStressEncoder } // gob.Encoder\nvar _ = gob.Register\n",
   );
+});
+
+it("starts the clock after the certificates of a package, unless they are not valid yet", () => {
+  const root = fileURLToPath(new URL("fixtures/machine", import.meta.url));
+  const start = (sources: string, folder: string, today: string) =>
+    new Date(startDateMs(`import "crypto/tls"\n${sources}`, folder, Date.parse(today)))
+      .toISOString()
+      .slice(0, 10);
+  expect(start("", root, "2031-01-01")).toBe("2030-05-02");
+  expect(start("", root, "2029-01-01")).toBe("2027-01-01");
+  const inSource = readFileSync(`${root}/testdata/from-2030.pem`, "utf8");
+  const withoutFiles = `${root}/testdata/deeper`;
+  expect(start(inSource, withoutFiles, "2035-01-01")).toBe("2030-05-02");
+  expect(start(inSource.replace("MI", "XX"), withoutFiles, "2035-01-01")).toBe("2027-01-01");
 });

@@ -13,7 +13,7 @@ const hasGo = spawnSync("go", ["version"]).status === 0;
 const outcomes = fileURLToPath(new URL("../../../go/test/fixtures/outcomes", import.meta.url));
 const lastLine = (stdout: string) => stdout.split("\n").at(-1);
 
-/** On a new machine, the standard library is compiled for WebAssembly first. */
+/** On a new machine, the standard library is compiled first. */
 const compileMs = 240_000;
 
 describe.skipIf(!hasGo)("--go on the virtual clock", { timeout: 2 * compileMs }, () => {
@@ -102,28 +102,43 @@ describe.skipIf(!hasGo)("--go on the virtual clock", { timeout: 2 * compileMs },
     expect(replayed.stdout).toMatch(/\n0 passed, 1 failed$/);
   });
 
-  it("runs tests that lock files", async () => {
+  it.runIf(process.platform === "linux")("passes what passes on a real machine", async () => {
+    const args = ["--go", join(outcomes, "../machine"), "-p", "4", "--json", "-"];
+    const options = { env: { MACHINE_MODE: "given" }, timeoutMs: compileMs };
+    const real = await start([...args, "-n", "1", "--clock", "real"], options);
+    const virtual = await start([...args, "-n", "4", "--check-determinism"], options);
+    const runs = runLines(virtual.stdout);
+    expect(runs.filter(({ outcome }) => outcome !== "pass")).toEqual([]);
+    expect([real.exitCode, virtual.exitCode]).toEqual([0, 0]);
+    expect(runs).toHaveLength(4 * runLines(real.stdout).length);
+    for (const { test, traceHash } of runs)
+      expect(Boolean(traceHash), test).toBe(!test.startsWith("TestReal"));
+  });
+
+  it("compiles again when an embedded file has changed", async () => {
     const cwd = project({
-      "go.mod": "module example.org/locks\n\ngo 1.20\n",
-      "locks_test.go": `package locks
+      "go.mod": "module example.org/embeds\n\ngo 1.20\n",
+      "embeds_test.go": `package embeds
 
 import (
-	"syscall"
+	_ "embed"
 	"testing"
-	"time"
 )
 
-func TestLocks(t *testing.T) {
-	time.Sleep(time.Minute)
-	if err := syscall.Flock(0, syscall.LOCK_EX); err != nil {
-		t.Fatal(err)
-	}
-}
+//go:embed text
+var text string
+
+func TestPrints(t *testing.T) { t.Fatal(text) }
 `,
     });
-    const options = { cwd, timeoutMs: compileMs };
-    const { stdout } = await start(["--go", "TestLocks", "-n", "2"], options);
-    expect(lastLine(stdout)).toBe("2 passed, 0 failed");
+    for (const text of ["the old text", "the new text"]) {
+      writeFileSync(join(cwd, "text"), text);
+      const { stdout } = await start(["--go", "TestPrints", "-n", "1"], {
+        cwd,
+        timeoutMs: compileMs,
+      });
+      expect(stdout).toContain(text);
+    }
   });
 
   it("runs tests that start programs, and reports a stale program", async () => {

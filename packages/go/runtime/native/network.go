@@ -15,6 +15,9 @@ import (
 //go:linkname raftStressUseSocket runtime.raftStressSocket
 func raftStressUseSocket()
 
+//go:linkname raftStressNeedRealTime runtime.raftStressNeedRealTime
+func raftStressNeedRealTime()
+
 // A machine with one network card.
 var raftStressInterfaces = []Interface{
 	{Index: 1, MTU: 65536, Name: "lo", Flags: FlagUp | FlagLoopback | FlagRunning},
@@ -53,17 +56,20 @@ func interfaceAddrTable(of *Interface) (addresses []Addr, err error) {
 
 func interfaceMulticastAddrTable(*Interface) ([]Addr, error) { return nil, nil }
 
-// raftStressIsLocal reports whether an address belongs to this machine.
-func raftStressIsLocal(address Addr) bool {
-	var ip IP
+// raftStressParts returns nil and 0 for the address of a Unix socket.
+func raftStressParts(address Addr) (ip IP, port int) {
 	switch address := address.(type) {
 	case *TCPAddr:
-		ip = address.IP
+		return address.IP, address.Port
 	case *UDPAddr:
-		ip = address.IP
-	default:
-		return true
+		return address.IP, address.Port
 	}
+	return nil, 0
+}
+
+// raftStressIsLocal reports whether an address belongs to this machine.
+func raftStressIsLocal(address Addr) bool {
+	ip, _ := raftStressParts(address)
 	if len(ip) == 0 || ip.IsLoopback() || ip.IsUnspecified() || ip.IsMulticast() {
 		return true
 	}
@@ -82,6 +88,9 @@ func raftStressIsLocal(address Addr) bool {
 func raftStressBind(address Addr) error {
 	if !raftStressIsLocal(address) {
 		return syscall.EADDRNOTAVAIL
+	}
+	if raftStressOverlaps(address) {
+		return syscall.EADDRINUSE
 	}
 	unix, ok := address.(*UnixAddr)
 	if !ok || unix.Name == "" || unix.Name[0] == '@' ||
@@ -110,8 +119,8 @@ func raftStressFind(address Addr) error {
 
 // raftStressNobody writes to a port without a socket: every other write is refused.
 func (ffd *fakeNetFD) raftStressNobody(call string, length int) (int, error) {
-	ffd.isRefused = !ffd.isRefused
-	if ffd.isRefused && ffd.fd.family != syscall.AF_UNIX {
+	wasRefused := ffd.isRefused.Swap(!ffd.isRefused.Load())
+	if !wasRefused && ffd.fd.family != syscall.AF_UNIX {
 		return length, nil
 	}
 	return 0, os.NewSyscallError(call, syscall.ECONNREFUSED)
@@ -121,9 +130,10 @@ func (ffd *fakeNetFD) raftStressNobody(call string, length int) (int, error) {
 func raftStressUnreachable(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
+		return mapErr(ctx.Err())
 	case <-time.After(2 * time.Minute):
+		return os.NewSyscallError("connect", syscall.ETIMEDOUT)
 	}
-	return syscall.ETIMEDOUT
 }
 
 // raftStressSocket finds the socket at an address, or the one that listens on all addresses.
@@ -142,15 +152,75 @@ func raftStressSocket(at fakeSockAddr) (any, bool) {
 // raftStressHasPort reports whether a socket with a port of the program's choice has this one.
 func raftStressHasPort(port int) (found bool) {
 	sockets.Range(func(_, fd any) bool {
-		switch address := fd.(*netFD).laddr.(type) {
-		case *TCPAddr:
-			found = address.Port == port
-		case *UDPAddr:
-			found = address.Port == port
-		}
+		_, other := raftStressParts(fd.(*netFD).laddr)
+		found = other == port
 		return !found
 	})
 	return found
+}
+
+// raftStressOverlaps reports whether another socket has the port of an IPv4 address, and one of the
+// two listens on all addresses.
+func raftStressOverlaps(address Addr) (found bool) {
+	ip, port := raftStressParts(address)
+	sockets.Range(func(_, each any) bool {
+		fd := each.(*netFD)
+		other, otherPort := raftStressParts(fd.laddr)
+		found = port != 0 && port == otherPort && address.Network() == fd.laddr.Network() &&
+			ip.To4() != nil && !stringslite.HasSuffix(fd.net, "6") &&
+			(other.IsUnspecified() || ip.IsUnspecified() && other.To4() != nil)
+		return !found
+	})
+	return found
+}
+
+// raftStressReadMore fills the rest of a buffer with the following writes to a stream.
+func (q *packetQueueState) raftStressReadMore(rest []byte) (length int) {
+	for q.head != nil && length < len(rest) {
+		first := q.head
+		copied := copy(rest[length:], first.buf[first.bufOffset:])
+		length += copied
+		if first.bufOffset += copied; first.bufOffset == len(first.buf) {
+			q.head, q.nBytes = first.next, q.nBytes-len(first.buf)
+		}
+	}
+	return length
+}
+
+// raftStressControl lets the program set options, as gRPC does, on a socket of the kernel that is
+// not used otherwise. Sockets in memory cannot share a port.
+func (fd *netFD) raftStressControl(control func(uintptr)) error {
+	const reusePort = 15
+	unused, err := syscall.Socket(fd.family, fd.sotype|syscall.SOCK_CLOEXEC, 0)
+	if err != nil {
+		raftStressNeedRealTime()
+		return err
+	}
+	control(uintptr(unused))
+	if isShared, _ := syscall.GetsockoptInt(unused, syscall.SOL_SOCKET, reusePort); isShared > 0 {
+		raftStressNeedRealTime()
+	}
+	return syscall.Close(unused)
+}
+
+// raftStressPrepare calls the function Control of a Dialer or a ListenConfig, if it has one.
+func raftStressPrepare(
+	ctx context.Context, network string, family, kind int, local, remote sockaddr,
+	control func(context.Context, string, string, syscall.RawConn) error,
+) error {
+	if kind == syscall.SOCK_RAW {
+		raftStressNeedRealTime()
+	}
+	if control == nil {
+		return nil
+	}
+	if remote != nil {
+		local = remote
+	}
+	if network == "tcp" || network == "udp" {
+		network += map[int]string{syscall.AF_INET: "4", syscall.AF_INET6: "6"}[family]
+	}
+	return control(ctx, network, local.String(), &rawConn{&netFD{family: family, sotype: kind}})
 }
 
 // raftStressSender returns the address that the receiver of a packet sees.

@@ -18,6 +18,8 @@ const (
 	// A goroutine that has allocated so many bytes has computed for about this time.
 	raftStressWorkBytes = 1 << 20
 	raftStressWorkNs    = 5e6
+	// The number of processors that programs see.
+	raftStressProcessors = 4
 )
 
 // raftStress contains the settings from the environment, and the state of a run.
@@ -50,6 +52,10 @@ var raftStress struct {
 	started, children int32
 	// Whether it has used sockets.
 	hasSockets bool
+	// Whether it has done what is not simulated: 1 or 0.
+	needsRealTime uint64
+	// What GOMAXPROCS returns.
+	processors int
 	// The times since which virtual time follows real time.
 	realStart, virtualStart int64
 	// The goroutine that collects garbage, whether it does, and the size of the heap at which it
@@ -67,7 +73,7 @@ func raftStressStart(seed []byte) {
 	for i := range seed {
 		seed[i] = byte(i + 1)
 	}
-	memory := uint64(0)
+	var memory, startMs uint64
 	for i := argc + 1; argv_index(argv, i) != nil; i++ {
 		const prefix = "RAFT_STRESS_"
 		each := gostringnocopy(argv_index(argv, i))
@@ -80,6 +86,11 @@ func raftStressStart(seed []byte) {
 		raftStressSet(each, "TICK=", &s.tick)
 		raftStressSet(each, "HOST=", &s.hasHost)
 		raftStressSet(each, "MEMORY=", &memory)
+		raftStressSet(each, "START_MS=", &startMs)
+		if each == "HOST=1" {
+			// Child processes inherit the variable, but not the descriptor.
+			*unsafe.StringData(each[5:]) = '0'
+		}
 		if len(each) > 5 && each[:5] == "SEED=" {
 			for j := 5; j < len(each); j++ {
 				at := j % len(seed)
@@ -88,9 +99,11 @@ func raftStressStart(seed []byte) {
 		}
 	}
 	salt := *(*uint64)(unsafe.Pointer(&seed[0]))
-	s.random.cheaprand = salt
+	raftStressAssign(&s.random.cheaprand, salt)
 	s.random.chacha8.Init64([4]uint64{salt, *(*uint64)(unsafe.Pointer(&seed[8]))})
+	faketime = max(faketime, int64(startMs)*1e6)
 	s.start = faketime
+	s.processors = raftStressProcessors
 	if s.hasHost != 0 {
 		const setFlags, closeOnExec = 2, 1
 		fcntl(raftStressHost, setFlags, closeOnExec)
@@ -104,6 +117,9 @@ func raftStressStart(seed []byte) {
 		kernel.Syscall6(prlimit, 0, data, uintptr(unsafe.Pointer(&limit)), 0, 0, 0)
 	}
 }
+
+// raftStressAssign sets a field whose type depends on the version of Go.
+func raftStressAssign[T uint32 | uint64](to *T, value uint64) { *to = T(value) }
 
 func raftStressSet(text, name string, to *uint64) {
 	if len(text) > len(name) && text[:len(name)] == name {
@@ -253,10 +269,7 @@ func raftStressExit() {
 	s := &raftStress
 	end := [7]uint64{
 		s.waits, s.hash, uint64(s.lastWait), uint64(used[0]*1e9 + used[1]), uint64(s.started),
-		uint64(uintptr(unsafe.Pointer(&s.switches))),
-	}
-	if s.hasSockets {
-		end[6] = 1
+		uint64(uintptr(unsafe.Pointer(&s.switches))), s.needsRealTime,
 	}
 	raftStressSend(raftStressEnd, unsafe.Pointer(&end), unsafe.Sizeof(end))
 	raftStressFlush()
@@ -422,10 +435,30 @@ func raftStressSocket() {
 // raftStressEndIfMixed ends a run that needs real time: other programs cannot reach its sockets,
 // which are in memory.
 func raftStressEndIfMixed() {
-	if s := &raftStress; s.started > 0 && s.hasSockets && s.hasHost != 0 {
+	if raftStress.started > 0 && raftStress.hasSockets {
+		raftStressNeedRealTime()
+	}
+}
+
+// raftStressNeedRealTime ends a run that does what is not simulated. The host then runs the test in
+// real time.
+//
+//go:linkname raftStressNeedRealTime
+func raftStressNeedRealTime() {
+	if raftStress.hasHost != 0 {
+		raftStress.needsRealTime = 1
 		raftStressExit()
 		exit(0)
 	}
+}
+
+// raftStressSetProcessors is GOMAXPROCS without an effect on the scheduler.
+func raftStressSetProcessors(n int) int {
+	before := raftStress.processors
+	if n > 0 {
+		raftStress.processors = n
+	}
+	return before
 }
 
 // raftStressPause lets others run while a goroutine waits for something outside the program.

@@ -10,6 +10,23 @@ func raftStressChild(change int32)
 //go:linkname raftStressPause runtime.raftStressPause
 func raftStressPause()
 
+//go:linkname raftStressNeedRealTime runtime.raftStressNeedRealTime
+func raftStressNeedRealTime()
+
+// raftStressStarted is called after an attempt to start a program. A copy of the test binary would
+// have a virtual clock and sockets of its own.
+func raftStressStarted(program string, err *error) {
+	if *err != nil {
+		return
+	}
+	raftStressChild(1)
+	var own, other Stat_t
+	if Stat("/proc/self/exe", &own) == nil && Stat(program, &other) == nil &&
+		own.Dev == other.Dev && own.Ino == other.Ino {
+		raftStressNeedRealTime()
+	}
+}
+
 // raftStressWait waits for a child process, while the goroutines of the program continue.
 func raftStressWait(pid int, status *_C_int, options int, rusage *Rusage) (found int, err error) {
 	for {
@@ -51,7 +68,7 @@ func Getpid() int { return raftStressPid }
 
 func Kill(pid int, signal Signal) error {
 	if pid == raftStressPid {
-		pid = raftStressOwnPid()
+		pid = raftStressGetpid()
 	}
 	return raftStressKill(pid, signal)
 }

@@ -8,6 +8,7 @@ import { cachedFile, cacheFolder, findingsFile, removeOldFiles } from "./cache.t
 import { CannotCompile, type GoSettings, go, goSettings, NeedsRealTime } from "./go-tool.ts";
 import { instrument, type Overlay, writeOverlay } from "./overlay.ts";
 import { packagesOf } from "./packages.ts";
+import { startDateMs } from "./start-date.ts";
 import type { CompileRequest, Target } from "./target.ts";
 
 export interface CompiledTests extends Pick<Target, "engine" | "wasmExec"> {
@@ -21,6 +22,8 @@ export interface CompiledTests extends Pick<Target, "engine" | "wasmExec"> {
   readonly root: string;
   /** Environment variables that the package's own sources read. */
   readonly variables: readonly string[];
+  /** The date at which the clock of a run starts. */
+  readonly startMs: number;
   /** Whether the tests use the labs' package labrpc. */
   readonly isLab: boolean;
   /** Whether they may start other programs. */
@@ -76,7 +79,7 @@ async function compileFor(
     flags,
     target.identity,
     moduleOf && readFileSync(moduleOf, "utf8"),
-    packages.map((each) => [each.directory, ...each.sources]),
+    packages.map((each) => [each.directory, ...each.sources, ...each.otherHashes]),
     ...overlay,
   ]);
   if (!existsSync(findingsFile(file))) {
@@ -104,6 +107,7 @@ async function compileFor(
     // Tests may read files outside the folder of their package.
     root: dirname(moduleOf ?? directory),
     variables: variablesIn(own),
+    startMs: startDateMs(own, moduleOf === undefined ? directory : dirname(moduleOf)),
     startsPrograms,
     hasRaceDetector,
     findings: readFileSync(findingsFile(file), "utf8"),
@@ -142,6 +146,13 @@ async function compile(
  * on its seed only.
  */
 function variablesIn(source: string): readonly string[] {
-  const calls = source.matchAll(/\b(?:Getenv|LookupEnv)\("(\w+)"\)/g);
-  return [...new Set([...calls].map(([, name]) => name!))].sort();
+  const names = new Set<string>();
+  const constants = new Set<string>();
+  const calls = /\b(?:Getenv|LookupEnv)\((?:"(\w+)"|(?:\w+\.)?(\w+))\)/g;
+  for (const [, name, constant] of source.matchAll(calls))
+    if (name === undefined) constants.add(constant!);
+    else names.add(name);
+  for (const [, constant, name] of source.matchAll(/\b(\w+)(?: +string)? *:?= *"(\w+)"/g))
+    if (constants.has(constant!)) names.add(name!);
+  return [...names].sort();
 }

@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { CannotCompile, go } from "./go-tool.ts";
@@ -10,10 +11,15 @@ export interface GoPackage {
   readonly isOwn: boolean;
   /** The sources by file name. */
   readonly sources: ReadonlyMap<string, string>;
+  /** The names and hashes of its other files that are compiled in: C, assembly, embedded files. */
+  readonly otherHashes: readonly string[];
 }
 
-const format =
-  "{{if not .Standard}}{{.Name}}\t{{.Dir}}\t{{with .Module}}{{not .Main}}{{end}}{{end}}";
+const otherFiles = ["C", "CXX", "H", "S", "Syso", "Embed", "TestEmbed", "XTestEmbed"]
+  .map((kind) => `{{range .${kind}Files}}\t{{.}}{{end}}`)
+  .join("");
+const fields = `{{.Name}}\t{{.Dir}}\t{{with .Module}}{{not .Main}}{{end}}${otherFiles}`;
+const format = `{{if not .Standard}}${fields}{{end}}`;
 
 /** Returns all packages that the tests in a directory need. Throws CannotCompile. */
 export async function packagesOf(
@@ -26,16 +32,23 @@ export async function packagesOf(
   if (exitCode !== 0) throw new CannotCompile("'go list' fails");
   const found = new Map<string, GoPackage>();
   for (const line of stdout.split("\n").filter((line) => line !== "")) {
-    const [name = "", directory = "", isForeign] = line.split("\t");
+    const [name = "", directory = "", isForeign, ...others] = line.split("\t");
     // The generated main package of the tests has the same folder and comes last.
     if (found.has(directory)) continue;
     const sources = sourcesIn(directory);
-    found.set(directory, { name, directory, isOwn: isForeign !== "true", sources });
+    const otherHashes = others.map((file) =>
+      createHash("sha256")
+        .update(file)
+        .update(readFileSync(join(directory, file)))
+        .digest("hex"),
+    );
+    found.set(directory, { name, directory, isOwn: isForeign !== "true", sources, otherHashes });
   }
   return [...found.values()];
 }
 
 function sourcesIn(directory: string): ReadonlyMap<string, string> {
-  const names = readdirSync(directory).filter((name) => name.endsWith(".go"));
+  // Go ignores names that begin with a dot, such as the dangling links of editors.
+  const names = readdirSync(directory).filter((name) => /^[^._].*\.go$/.test(name));
   return new Map(names.map((name) => [name, readFileSync(join(directory, name), "utf8")]));
 }

@@ -14,6 +14,16 @@ export interface Change {
   readonly until?: number;
 }
 
+/** Makes the function with this head return at once. */
+export function returning(head: string, results: string): Change {
+  return { from: `${head} {\n`, to: `$&\tif true {\n\t\treturn ${results}\n\t}\n` };
+}
+
+/** Renames a function, `write` to `raftStressWrite`, so that another one can take its place. */
+export function renamed(name: string): Change {
+  return { from: `func ${name}(`, to: `func raftStress${name[0]!.toUpperCase()}${name.slice(1)}(` };
+}
+
 /** Applies changes to a file. Throws NotSupported if a text is not found as often as expected. */
 export function changeSource(
   file: string,

@@ -1,11 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Overlay } from "../build/overlay.ts";
-import { type Change, changeSource } from "./changes.ts";
+import { type Change, changeSource, renamed, returning } from "./changes.ts";
 import { NotSupported } from "./not-supported.ts";
-
-/** 1 January 2027, the start of every run: later than the certificates that tests contain. */
-const epochSeconds = 1_798_761_600;
 
 /** Changes of package testing, with WebAssembly, too. */
 export const testingChanges: readonly Change[] = [
@@ -17,8 +14,6 @@ export const testingChanges: readonly Change[] = [
     to: `$&\tprint("--- SKIP: " + c.name + "\\n")\n`,
   },
 ];
-
-const nextSample = "\tif true {\n\t\treturn raftStressWorkBytes\n\t}\n";
 
 /**
  * Changes of Go's library, by file. The functions whose names begin with raftStress are in
@@ -67,8 +62,8 @@ export const libraryChanges: Readonly<Record<string, readonly Change[]>> = {
   // Time passes for who computes for long, and others run: one can be the timer that stops it. What
   // a goroutine allocates measures its work, the same in each run.
   "runtime/malloc.go": [
-    { from: "func nextSample() int64 {\n", to: `$&${nextSample}`, since: 24 },
-    { from: "func nextSample() uintptr {\n", to: `$&${nextSample}`, until: 23 },
+    { ...returning("func nextSample() int64", "raftStressWorkBytes"), since: 24 },
+    { ...returning("func nextSample() uintptr", "raftStressWorkBytes"), until: 23 },
     { from: "\tmProf_Malloc(mp, x, size)\n", to: "\traftStressCompute(mp)\n" },
   ],
   "runtime/mgc.go": [
@@ -88,7 +83,6 @@ export const libraryChanges: Readonly<Record<string, readonly Change[]>> = {
     },
   ],
   "runtime/time_fake.go": [
-    { from: "= 1257894000000000000\n", to: `= ${epochSeconds}_000_000_000\n` },
     { from: "\treturn faketime / 1e9,", to: "\traftStressReadClock()\n$&" },
     // Output has no heads with the time. Messages of instrumented code go to the host.
     {
@@ -102,7 +96,8 @@ export const libraryChanges: Readonly<Record<string, readonly Change[]>> = {
   // All random numbers come from the seed.
   "runtime/rand.go": [
     { from: "\tseed := &globalRand.seed\n", to: "\traftStressStart(startupRand)\n$&" },
-    { from: "\tmp := getg().m\n", to: "\tmp := raftStressSource()\n", count: 2 },
+    { from: "\tmp := getg().m\n", to: "\tmp := raftStressSource()\n", count: 2, until: 26 },
+    { from: "\tmp := getg().m\n", to: "\tmp := raftStressSource()\n", count: 3, since: 27 },
   ],
   "runtime/time.go": [
     { from: "t.rand = cheaprand()", to: "t.rand = uint32(rand())", since: 25 },
@@ -119,8 +114,11 @@ export const libraryChanges: Readonly<Record<string, readonly Change[]>> = {
   "runtime/runtime1.go": [{ from: "envs[i] = gostring(", to: "envs[i] = gostringnocopy(" }],
   // Programs choose a number of goroutines by the number of processors.
   "runtime/debug.go": [
-    { from: "func GOMAXPROCS(n int) int {\n", to: "$&\tif true {\n\t\treturn 4\n\t}\n" },
-    { from: "func NumCPU() int {\n", to: "$&\tif true {\n\t\treturn 4\n\t}\n" },
+    returning("func GOMAXPROCS(n int) int", "raftStressSetProcessors(n)"),
+    returning("func NumCPU() int", "raftStressProcessors"),
+  ],
+  "runtime/cpuprof.go": [
+    { from: "func SetCPUProfileRate(hz int) {\n", to: "$&\traftStressNeedRealTime()\n" },
   ],
   "internal/syscall/unix/getrandom.go": [
     {
@@ -141,7 +139,7 @@ $&	for i := range p {
   "syscall/exec_unix.go": [
     {
       from: "func forkExec(argv0 string, argv []string, attr *ProcAttr) (pid int, err error) {\n",
-      to: "$&\tdefer func() {\n\t\tif err == nil {\n\t\t\traftStressChild(1)\n\t\t}\n\t}()\n",
+      to: "$&\tdefer raftStressStarted(argv0, &err)\n",
     },
   ],
   "syscall/syscall_linux.go": [
@@ -151,20 +149,20 @@ $&	for i := range p {
     },
   ],
   [`syscall/zsyscall_linux_${process.arch === "x64" ? "amd64" : "arm64"}.go`]: [
-    { from: "func Flock(", to: "func raftStressFlock(" },
-    { from: "func Fdatasync(", to: "func raftStressFdatasync(" },
-    { from: "func Fsync(", to: "func raftStressFsync(" },
-    { from: "func Getpid(", to: "func raftStressOwnPid(" },
-    { from: "func Kill(", to: "func raftStressKill(" },
+    ...["Flock", "Fdatasync", "Fsync", "Getpid", "Kill"].map(renamed),
+    ...["Getcwd", "fstatat", "openat", "write", "pwrite"].map(renamed),
   ],
-  "os/pidfd_linux.go": [
-    { from: "func checkPidfd() error {\n", to: "$&\tif true {\n\t\treturn syscall.ENOSYS\n\t}\n" },
-  ],
+  "os/pidfd_linux.go": [returning("func checkPidfd() error", "syscall.ENOSYS")],
   "os/wait_waitid.go": [
-    {
-      from: "func (p *Process) blockUntilWaitable() (bool, error) {\n",
-      to: "$&\tif true {\n\t\treturn false, nil\n\t}\n",
-    },
+    returning("func (p *Process) blockUntilWaitable() (bool, error)", "false, nil"),
+  ],
+  // The links to the user's files look like these files.
+  "os/dirent_linux.go": [{ from: "return ModeSymlink", to: "return ^FileMode(0)" }],
+  "internal/syscall/unix/at_fstatat.go": [
+    returning(
+      "func Fstatat(dirfd int, path string, stat *syscall.Stat_t, flags int) error",
+      "syscall.RaftStressStat(dirfd, path, stat, flags)",
+    ),
   ],
   "testing/testing.go": testingChanges,
 };
@@ -196,10 +194,13 @@ export function changedLibrary(goRoot: string, minorVersion: number): Overlay {
   overlay.set(join(sources, "runtime/zz_raft_stress_race.go"), helperFile("race"));
   overlay.set(join(sources, "runtime/zz_raft_stress_no_race.go"), noRace);
   overlay.set(join(sources, "syscall/zz_raft_stress.go"), helperFile("syscall"));
+  overlay.set(join(sources, "syscall/zz_raft_stress_files.go"), helperFile("files"));
   return overlay;
 }
 
+export const helpers = ["runtime", "race", "syscall", "files", "network"] as const;
+
 /** Returns the file that is added to a package of Go's library. */
-export function helperFile(name: "runtime" | "race" | "syscall" | "network"): string {
+export function helperFile(name: (typeof helpers)[number]): string {
   return readFileSync(new URL(`../../runtime/native/${name}.go`, import.meta.url), "utf8");
 }

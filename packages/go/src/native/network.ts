@@ -49,7 +49,7 @@ export const networkChanges: Readonly<Record<string, readonly Change[]>> = {
     // A writer does not wait for the reader of some megabytes.
     { from: "const defaultBuffer = 65535", to: "const defaultBuffer = 2_500_000" },
     // A packet to a port without a socket is lost, and then refused.
-    { from: "assignedPort int", to: "isRefused, isClosed bool\n\t$&" },
+    { from: "assignedPort int", to: "isRefused, isClosed atomic.Bool\n\t$&" },
     {
       from: 'return 0, os.NewSyscallError("write", syscall.ECONNRESET)',
       to: 'return ffd.raftStressNobody("write", len(p))',
@@ -57,7 +57,7 @@ export const networkChanges: Readonly<Record<string, readonly Change[]>> = {
     },
     {
       from: "func (ffd *fakeNetFD) Read(p []byte) (n int, err error) {\n",
-      to: '$&\tif ffd.isRefused {\n\t\treturn ffd.raftStressNobody("read", 0)\n\t}\n',
+      to: '$&\tif ffd.isRefused.Load() {\n\t\treturn ffd.raftStressNobody("read", 0)\n\t}\n',
     },
     // The second write to a closed connection fails.
     {
@@ -69,21 +69,51 @@ export const networkChanges: Readonly<Record<string, readonly Change[]>> = {
     // So does the use of a closed socket.
     {
       from: "func (ffd *fakeNetFD) Close() (err error) {\n",
-      to: "$&\tif ffd.isClosed {\n\t\treturn ErrClosed\n\t}\n\tffd.isClosed = true\n",
+      to: "$&\tif ffd.isClosed.Swap(true) {\n\t\treturn ErrClosed\n\t}\n",
     },
     {
       from: "func (ffd *fakeNetFD) writeTo(p []byte, sa syscall.Sockaddr) (n int, err error) {\n",
-      to: "$&\tif ffd.isClosed {\n\t\treturn 0, ErrClosed\n\t}\n",
+      to: "$&\tif ffd.isClosed.Load() {\n\t\treturn 0, ErrClosed\n\t}\n",
     },
     {
       from: "\tfa := fakeAddr(raddr)\n",
       to:
-        "\tif !raftStressIsLocal(fd.raddr) {\n" +
-        "\t\treturn wrapErr(raftStressUnreachable(ctx))\n\t}\n$&",
+        "\tif !raftStressIsLocal(fd.raddr) {\n" + "\t\treturn raftStressUnreachable(ctx)\n\t}\n$&",
     },
+    ...["Read", "Write"].map((kind) => ({
+      from: `func (ffd *fakeNetFD) Set${kind}Deadline(t time.Time) error {\n`,
+      to: "$&\tif ffd.isClosed.Load() {\n\t\treturn ErrClosed\n\t}\n",
+    })),
+    // A read returns all bytes of a stream that have arrived, or one packet.
+    {
+      from: "ffd.readDeadline.Load(), p, false, nil)",
+      to: "ffd.readDeadline.Load(), p, ffd.fd.sotype != syscall.SOCK_STREAM, nil)",
+    },
+    {
+      from: "\treturn n, from, nil\n",
+      to: "\tif !wholePacket {\n\t\tn += q.raftStressReadMore(b[n:])\n\t}\n$&",
+    },
+    { from: "return wrapErr(syscall.ETIMEDOUT)", to: "return mapErr(ctx.Err())", count: 2 },
+    // The kernel checks the names of Unix sockets, which may be relative or abstract.
+    { from: 'if sa.Name != "" {', to: "if sa.Name != \"\" && sa.Name[0] == '/' {" },
+    // A socket in memory has no file.
+    needsKernel("func (ffd *fakeNetFD) dup() (f *os.File, err error) {"),
     // Setting an option succeeds and has no effect.
-    { from: "if raddr != nil && ctrlCtxFn != nil {", to: "if false {" },
+    {
+      from: "if raddr != nil && ctrlCtxFn != nil {",
+      to:
+        "if err := raftStressPrepare(ctx, net, family, sotype, laddr, raddr, ctrlCtxFn); " +
+        "err != nil {\n\t\treturn nil, err\n\t} else if false {",
+    },
     { from: 'return os.NewSyscallError("setWriteBuffer", syscall.ENOTSUP)', to: "return nil" },
+  ],
+  "rawconn.go": [
+    { from: "c.fd.pfd.RawControl(f)", to: "c.fd.raftStressControl(f)" },
+    needsKernel("func (c *rawConn) Read(f func(uintptr) bool) error {"),
+    needsKernel("func (c *rawConn) Write(f func(uintptr) bool) error {"),
+  ],
+  "file_stub.go": [
+    { from: "{ return nil,", to: "{ raftStressNeedRealTime(); return nil,", count: 3 },
   ],
   "sockopt_fake.go": [
     { from: "return syscall.ENOPROTOOPT", to: "return nil", count: 4 },
@@ -95,6 +125,10 @@ export const networkChanges: Readonly<Record<string, readonly Change[]>> = {
   ],
   "ipsock_posix.go": [{ from: '"js", "wasip1":', to: '"js", "wasip1", "linux":', count: 2 }],
 };
+
+function needsKernel(head: string): Change {
+  return { from: head, to: "$& raftStressNeedRealTime()" };
+}
 
 /** Gives package net sockets in memory, instead of the kernel's. */
 export async function networkInMemory(
@@ -127,7 +161,7 @@ export async function networkInMemory(
   for (const file of js)
     if (file !== "interface_stub.go" && !isCommon(file))
       write(file, `zz_${file.replace(/(?:_js)?\.go$/, "_memory.go")}`);
-  write("ipsock_posix.go", "ipsock_posix.go");
+  for (const file of ["ipsock_posix.go", "rawconn.go"]) write(file, file);
   overlay.set(join(folder, "zz_raft_stress.go"), helperFile("network"));
   return overlay;
 }

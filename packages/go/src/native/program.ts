@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, constants, openSync, rmSync } from "node:fs";
+import { closeSync, constants, openSync, rmSync, symlinkSync } from "node:fs";
 import type { MessagePort } from "node:worker_threads";
 import { RunChecks } from "../checks/found-violation.ts";
 import { repeatable, takeOutput } from "../run/output.ts";
@@ -99,10 +99,7 @@ class Program {
         end: {
           exitCode: exitCode ?? undefined,
           signal: signal ?? undefined,
-          stopped:
-            stopped ??
-            watchdog.stopped ??
-            (end?.hasChildren && end.hasSockets ? "programs" : undefined),
+          stopped: stopped ?? watchdog.stopped ?? (end?.needsRealTime ? "unsimulated" : undefined),
           output,
           cpuMs: end?.cpuMs ?? watchdog.cpuMs,
           switchesAt: end?.switchesAt ?? 0,
@@ -126,11 +123,12 @@ class Program {
 
   #start(path: string) {
     const { file, args, environment, folder, outputFile } = this.#task;
+    symlinkSync(file, `${path}/go.test`);
     const output = openSync(outputFile, "a");
     const own = openSync(path, constants.O_RDONLY | constants.O_DIRECTORY);
     try {
       const child = spawn(file, args, {
-        argv0: "go.test",
+        argv0: `${ownFolder}/go.test`,
         cwd: `${path}/${folder.directory}`,
         env: {
           ...environment,

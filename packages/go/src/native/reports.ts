@@ -12,8 +12,8 @@ export interface ProgramReport {
   readonly cpuMs: number;
   /** Whether it has started other programs, which take real time. */
   readonly hasChildren: boolean;
-  /** Whether it has used sockets, which are in memory. */
-  readonly hasSockets: boolean;
+  /** Whether it has ended because it does what is not simulated. */
+  readonly needsRealTime: boolean;
   /** The address of its number of switches of goroutines. */
   readonly switchesAt: number;
 }
@@ -87,7 +87,7 @@ export class ReportStream {
       cpuMs: number(3) / 1e6,
       hasChildren: number(4) > 0,
       switchesAt: number(5),
-      hasSockets: number(6) > 0,
+      needsRealTime: number(6) > 0,
     };
   }
 

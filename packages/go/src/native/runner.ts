@@ -60,7 +60,7 @@ export class NativeRunner extends BaseRunner {
         { ...task, port: port2 },
         { transferList: [port2] },
       );
-      this.#switchesAt = end.switchesAt;
+      this.#switchesAt ||= end.switchesAt;
       return { ...end, output: Buffer.from(end.output), schedule };
     } catch (error) {
       if (!this.#isClosed) throw error;

@@ -52,7 +52,7 @@ export abstract class BaseRunner implements GoRunner {
 
   #launch(args: readonly string[], job: GoJob): Promise<GoRun> {
     const { test, seed, isHarsh } = job;
-    const { variables, isLab } = this.options.tests;
+    const { variables, isLab, startMs } = this.options.tests;
     const schedule = scheduleOf(test, seed, isHarsh);
     const given = variables.flatMap((name) => {
       const value = process.env[name];
@@ -62,6 +62,7 @@ export abstract class BaseRunner implements GoRunner {
       HOME: "/tmp",
       RAFT_STRESS: "1",
       RAFT_STRESS_SEED: seed,
+      RAFT_STRESS_START_MS: String(startMs),
       ...Object.fromEntries(given),
       ...scheduleVariables(seed, schedule, isLab),
     };

@@ -22,8 +22,12 @@ export function planFolder(root: string, directory: string): FolderPlan {
   let from = root;
   let to = "work";
   for (const next of [...steps, undefined]) {
-    for (const { name } of readdirSync(from, { withFileTypes: true }))
-      if (name !== next) links.push([`${to}/${name}`, join(from, name)]);
+    for (const entry of readdirSync(from, { withFileTypes: true })) {
+      const { name } = entry;
+      // Programs do not see links with this mark; see runtime/native/files.go.
+      const mark = sep === "/" && !entry.isSymbolicLink() ? "/." : "";
+      if (name !== next) links.push([`${to}/${name}`, mark + join(from, name)]);
+    }
     if (next === undefined) break;
     from = join(from, next);
     to = `${to}/${next}`;

@@ -30,8 +30,7 @@ export interface GoJob {
 /**
  * Why a run was stopped. It used too much processor time as a whole (`overdue`), with the race
  * detector (`busy`) or without a switch of goroutines (`spinning`). The time for all runs is over
- * (`late`). It has started other programs, which cannot reach its sockets in memory, so that the
- * test needs real time (`programs`).
+ * (`late`). It does what is not simulated, so that the test needs real time (`unsimulated`).
  */
 export type StopReason =
   | "overdue"
@@ -40,7 +39,7 @@ export type StopReason =
   | "memory"
   | "late"
   | "closed"
-  | "programs";
+  | "unsimulated";
 
 export interface GoRun {
   /** Undefined if the program did not end by itself. */

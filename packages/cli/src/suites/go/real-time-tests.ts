@@ -5,7 +5,7 @@ import { UserError } from "../../terminal/exit-codes.ts";
 import type { Backend } from "../suite.ts";
 
 /**
- * The tests of a package that need real time, because they start other programs and use sockets.
+ * The tests of a package that need real time, because they do what is not simulated.
  * They are found when they run on the virtual clock.
  */
 export class RealTimeTests {
@@ -50,7 +50,8 @@ export class RealTimeTests {
     if (this.#names.size === 0) return [];
     const names = [...this.#names].join(", ");
     return [
-      `in real time, because they start programs, which cannot reach sockets in memory: ${names}`,
+      "in real time, because they start programs, use sockets or wait in the kernel in a way " +
+        `that is not simulated (docs/go.md): ${names}`,
       ...(this.#backend?.warnings?.() ?? []),
     ];
   }

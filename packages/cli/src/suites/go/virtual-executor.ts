@@ -95,7 +95,7 @@ export class VirtualExecutor implements Executor {
   ): Promise<RunResult | typeof needsRealTime | undefined> {
     const { checkDeterminism, archive } = this.#parts.options;
     const run = await this.#runOnce(job, folder.output);
-    if (run.stopped === "programs") return needsRealTime;
+    if (run.stopped === "unsimulated") return needsRealTime;
     if (run.stopped === "closed" || isUnfinished(job.test, run)) return undefined;
     const result = this.#judge(job, run, folder);
     const isRepeated = checkDeterminism || result.outcome !== "pass";
@@ -107,7 +107,7 @@ export class VirtualExecutor implements Executor {
   /** Repeats an earlier run and records the messages between its servers. */
   async #record(job: Job, folder: RunFolder): Promise<RunResult | undefined> {
     const run = await this.#runOnce(job, folder.output, true);
-    if (run.stopped === "closed" || run.stopped === "programs") return undefined;
+    if (run.stopped === "closed" || run.stopped === "unsimulated") return undefined;
     const { entries = [], unreadable = [] } = run;
     const result = this.#judge(job, run, folder);
     const servers = 1 + entries.reduce((highest, { server }) => Math.max(highest, server), -1);

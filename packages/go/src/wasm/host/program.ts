@@ -63,6 +63,7 @@ interface Go {
 /** One run of a Go program with its own clock, files and random numbers. */
 export class GoProgram implements Machine {
   readonly clock = new VirtualClock();
+  readonly startMs: number;
   readonly #request: ProgramRequest;
   readonly #go: Go;
   readonly #instance: WebAssembly.Instance;
@@ -84,6 +85,7 @@ export class GoProgram implements Machine {
   /** `wasmExec`: the source of Go's file wasm_exec.js. */
   constructor(module: WebAssembly.Module, wasmExec: string, request: ProgramRequest) {
     this.#request = request;
+    this.startMs = Number(request.environment.RAFT_STRESS_START_MS);
     this.#files = new Files(request.folder, request.directory);
     this.#random = createCipheriv("aes-128-ctr", request.seed, new Uint8Array(16));
     const world = makeWorld(this, this.#files, (callback) => this.#callbacks.push(callback));

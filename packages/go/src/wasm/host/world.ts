@@ -1,12 +1,11 @@
 import type { VirtualClock } from "./clock.ts";
 import { type Files, makeFs } from "./files.ts";
 
-/** 1 January 2020, the start of every run. */
-const epochMs = 1_577_836_800_000;
-
 /** What a program does when it uses the world. */
 export interface Machine {
   readonly clock: VirtualClock;
+  /** The date at which the clock starts. */
+  readonly startMs: number;
   /** Called before each read of the calendar or the monotonic clock. Adds its cost to the clock. */
   chargeClockRead(isCalendar: boolean): void;
   fillRandomly(bytes: Uint8Array): Uint8Array;
@@ -35,7 +34,7 @@ export function makeWorld(
       getTimezoneOffset = () => 0;
       getTime(): number {
         program.chargeClockRead(true);
-        return epochMs + Math.floor(clock.nowNs / 1e6);
+        return program.startMs + Math.floor(clock.nowNs / 1e6);
       }
     },
     performance: {

@@ -1,0 +1,89 @@
+// Makes the folder of a run look like the user's own; see src/run/run-folder.ts. These functions
+// stand in the place of those of package syscall; see src/native/library.ts.
+
+package syscall
+
+import (
+	"internal/stringslite"
+	"unsafe"
+)
+
+const (
+	// The path of the run's folder, the same in each run.
+	raftStressFolder = "/proc/self/fd/4"
+	// The targets of links to the user's files begin with this.
+	raftStressLink = "/./"
+)
+
+//go:linkname raftStressNow runtime.nanotime
+func raftStressNow() int64
+
+// RaftStressStat follows the links that raft-stress has made. Otherwise filepath.Walk would find no
+// files in testdata.
+func RaftStressStat(at int, path string, stat *Stat_t, flags int) error {
+	err := raftStressFstatat(at, path, stat, flags)
+	if err != nil || stat.Mode&S_IFMT != S_IFLNK {
+		return err
+	}
+	var target [len(raftStressLink)]byte
+	readlinkat(at, path, target[:])
+	if string(target[:]) == raftStressLink || path == raftStressFolder || path == "/proc/self" {
+		return raftStressFstatat(at, path, stat, flags&^_AT_SYMLINK_NOFOLLOW)
+	}
+	return nil
+}
+
+func fstatat(at int, path string, stat *Stat_t, flags int) error {
+	return RaftStressStat(at, path, stat, flags)
+}
+
+// Getcwd hides the real path of the run's folder.
+func Getcwd(path []byte) (int, error) {
+	length, err := raftStressGetcwd(path)
+	var folder [PathMax]byte
+	end, _ := Readlink(raftStressFolder, folder[:])
+	if err != nil || end < len(raftStressFolder) || end >= length ||
+		string(path[:end]) != string(folder[:end]) {
+		return length, err
+	}
+	start := copy(path, raftStressFolder)
+	return start + copy(path[start:], path[end:length]), nil
+}
+
+// Whether a descriptor is that of a file in the run's folder that is open for writing.
+var raftStressIsOwn [1024]bool
+
+//go:norace
+func openat(at int, path string, flags int, mode uint32) (int, error) {
+	fd, err := raftStressOpenat(at, path, flags, mode)
+	if err == nil && fd < len(raftStressIsOwn) {
+		raftStressIsOwn[fd] = flags&(O_WRONLY|O_RDWR) != 0 &&
+			(path[0] != '/' || stringslite.HasPrefix(path, raftStressFolder))
+		var stat Stat_t
+		if flags&(O_CREAT|O_TRUNC) != 0 && Fstat(fd, &stat) == nil && stat.Size == 0 {
+			raftStressTouch(fd)
+		}
+	}
+	return fd, err
+}
+
+func write(fd int, p []byte) (int, error) {
+	defer raftStressTouch(fd)
+	return raftStressWrite(fd, p)
+}
+
+func pwrite(fd int, p []byte, offset int64) (int, error) {
+	defer raftStressTouch(fd)
+	return raftStressPwrite(fd, p, offset)
+}
+
+// raftStressTouch gives a file of the run the virtual time as that of its last change.
+//
+//go:norace
+func raftStressTouch(fd int) {
+	if fd >= 0 && fd < len(raftStressIsOwn) && raftStressIsOwn[fd] {
+		now := NsecToTimespec(raftStressNow())
+		times := [2]Timespec{now, now}
+		RawSyscall6(SYS_UTIMENSAT, uintptr(fd), 0, uintptr(unsafe.Pointer(&times)), 0, 0, 0)
+	}
+}

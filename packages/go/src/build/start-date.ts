@@ -1,0 +1,44 @@
+import { X509Certificate } from "node:crypto";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+
+const usualStartMs = Date.UTC(2027, 0, 1);
+const dayMs = 86_400_000;
+const certificate = /-----BEGIN CERTIFICATE-----[\w+/=\s]+-----END CERTIFICATE-----/g;
+
+/**
+ * Returns the date at which the clock of a run starts. It depends only on the user's files, so that
+ * runs repeat on another day: a fixed date, or the day after that of the newest certificate in the
+ * sources or below `root`. One that is not valid yet at `todayMs` is meant to be refused.
+ */
+export function startDateMs(sources: string, root: string, todayMs = Date.now()): number {
+  const texts = sources.includes('"crypto/') ? [sources, ...certificateFiles(root)] : [];
+  return texts
+    .flatMap((text) => text.match(certificate) ?? [])
+    .map(validFromMs)
+    .filter((fromMs) => fromMs <= todayMs)
+    .reduce((latest, fromMs) => Math.max(latest, fromMs + dayMs), usualStartMs);
+}
+
+function certificateFiles(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+      const path = join(folder, entry.name);
+      if (entry.isDirectory())
+        return /^\.|^node_modules$/.test(entry.name) ? [] : certificateFiles(path);
+      return entry.isFile() && /\.(?:pem|crt|cert?)$/.test(path) ? readFileSync(path, "utf8") : [];
+    });
+  } catch {
+    // The tests cannot read it either.
+    return [];
+  }
+}
+
+/** Returns NaN for a damaged certificate, which tests have on purpose. */
+function validFromMs(text: string): number {
+  try {
+    return Date.parse(new X509Certificate(text).validFrom);
+  } catch {
+    return Number.NaN;
+  }
+}
