@@ -50,6 +50,9 @@ var raftStressLock sync.Mutex
 var (
 	raftStressCalls    int32
 	raftStressNetworks int32
+	raftStressServices int32
+	// The numbers of services, which begin at 1, by the addresses of their receivers.
+	raftStressReceivers = map[uintptr]int32{}
 	// The numbers of all ClientEnds, which begin at 1.
 	raftStressEnds = map[raftStressEndName]int32{}
 	// The latest term in which each ClientEnd called each method.
@@ -101,6 +104,18 @@ func raftStressMakeEnd(net *Network, name interface{}, end **ClientEnd) {
 	}
 	(*end).raftStressId = int32(len(raftStressEnds)) + 1
 	raftStressEnds[raftStressEndName{net.raftStressId, name}] = (*end).raftStressId
+}
+
+// raftStressMakeService numbers a new service. The numbers tell which instance of a server handles
+// a request that was sent at the time of a restart.
+func raftStressMakeService(receiver interface{}) {
+	raftStressLock.Lock()
+	defer raftStressLock.Unlock()
+	if v := reflect.ValueOf(receiver); v.Kind() == reflect.Ptr {
+		raftStressServices++
+		raftStressReceivers[v.Pointer()] = raftStressServices
+		print("\x01" + `["service"]`)
+	}
 }
 
 // raftStressEnd returns the number of a ClientEnd as text; 0 if it is unknown.
@@ -232,12 +247,15 @@ const (
 
 // raftStressArrived reports that the handler of a request begins. In real time, decoding a request
 // with gob takes about 100 µs on one processor, while goroutines run on the others.
-func raftStressArrived(id int32) {
+func raftStressArrived(id int32, receiver reflect.Value) {
 	time.Sleep(100 * time.Microsecond)
 	if id != 0 {
 		raftStressLock.Lock()
 		n := &raftStressNumbers
-		n[0], n[1], n[2] = 2, 2, id
+		n[0], n[1], n[2], n[3] = 3, 2, id, 0
+		if receiver.Kind() == reflect.Ptr {
+			n[3] = raftStressReceivers[receiver.Pointer()]
+		}
 		print("\x01")
 		raftStressLock.Unlock()
 		raftStressCheck()

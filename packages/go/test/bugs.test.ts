@@ -107,7 +107,7 @@ it.skipIf(!hasGo)(
     const runner = openRunner({ tests, directory, workers: 1, timeoutMs: 90_000 });
     try {
       process.env.BUG = "two-votes";
-      const job = { test: "TestManyElections2A", seed: "5eed000000000001", isHarsh: false };
+      const job = { test: "TestManyElections2A", seed: "5eed000000000000", isHarsh: false };
       const { violation, unreadable } = await runner.run({
         ...job,
         outputFile: join(scratch, "output"),

@@ -14,6 +14,7 @@ function starts(from: number, nameOf: (server: number) => string = String, more 
   return [
     ...servers.map((to) => ["connect", ends[to], nameOf(to)]),
     ["make", from, 100 + from + more, 200 + from + more, ...ends],
+    ["service"],
   ];
 }
 
@@ -39,8 +40,8 @@ function appends({ id, from, to, term }: Message, terms: readonly number[], comm
   return Int32Array.from([...head, ...terms]);
 }
 
-function answers(id: number, term: number, isGranted: boolean): Report[] {
-  return [Int32Array.of(2, id), Int32Array.of(3, id, term, isGranted ? 1 : 0, missing)];
+function answers(id: number, term: number, isGranted: boolean, service = 0): Report[] {
+  return [Int32Array.of(2, id, service), Int32Array.of(3, id, term, isGranted ? 1 : 0, missing)];
 }
 
 function findings(reports: readonly Report[]) {
@@ -126,7 +127,16 @@ it("ignores what a killed instance answers when its successor has started", () =
     expect.stringContaining(finding),
   ]);
   const restarts = [["stop", "1"], ...starts(1, String, 100)];
-  expect(findings([...saved, ...restarts, ...answers(2, 1, true)]).found).toEqual([]);
+  expect(findings([...saved, ...restarts, ...answers(2, 1, true, 2)]).found).toEqual([]);
+});
+
+it("counts what a new instance answers to a request from before its start", () => {
+  const restarted = [...cluster(), ...election, ["stop", "1"], ...starts(1, String, 100)];
+  const commits = appends({ id: 3, from: 0, to: 2, term: 1 }, [1], 1);
+  const foundIf = (service: number) =>
+    findings([...restarted, ...answers(2, 1, true, service), commits]).found;
+  expect(foundIf(4)).toEqual([]);
+  expect(foundIf(2)).toEqual([expect.stringMatching(/^Durable Quorum: /)]);
 });
 
 it("ignores messages whose fields have other names, and reports their method", () => {

@@ -25,10 +25,14 @@ const points: readonly Change[] = [
   [/\breqMsg\{/g, (found) => `${found}raftStressId: raftStressId, `],
   // The handler of a request, in `Service.dispatch`.
   [
-    /(\w+)\.Call\(\[\]reflect\.Value\{[^}]*, (\w+)\}\)/g,
-    (found, method, reply) =>
-      `raftStressArrived(req.raftStressId); ${found}; ` +
+    /(\w+)\.Call\(\[\]reflect\.Value\{([^},]+)[^}]*, (\w+)\}\)/g,
+    (found, method, receiver, reply) =>
+      `raftStressArrived(req.raftStressId, ${receiver}); ${found}; ` +
       `raftStressAnswered(req.raftStressId, ${method}, ${reply})`,
+  ],
+  [
+    /^func MakeService\((\w+) [^()]+\) \*Service \{/gm,
+    (found, receiver) => `${found} raftStressMakeService(${receiver});`,
   ],
   // Connections and servers.
   [/^type (?:ClientEnd|Network) struct \{/gm, (found) => `${found} raftStressId int32;`],

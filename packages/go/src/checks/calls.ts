@@ -36,12 +36,8 @@ export interface Route {
 export interface SentCall extends Route {
   readonly paper: PaperCall;
   readonly request: Request;
-  /**
-   * The number of starts of the receiver when the request was sent. The labs' network never gives
-   * it to a later instance.
-   */
-  readonly boots: number;
-  hasArrived?: boolean;
+  /** The number of starts of the receiver when the request arrived; undefined before. */
+  boots?: number;
 }
 
 /** Returns the fields of a request by their names in the paper. */

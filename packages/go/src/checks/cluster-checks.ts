@@ -131,8 +131,7 @@ export class ClusterChecks implements CheckedRun {
     if (!request.isOther && !this.#sentTerm(from, request.term, sentTexts[kind])) return undefined;
     const paper = this.#messages.requestSent(from, kind, fieldsOf(kind, request));
     if (paper === undefined) return undefined;
-    const { boots } = this.#checks.records[route.to]!;
-    const call = { ...route, paper, request, boots };
+    const call = { ...route, paper, request };
     if (kind !== rpcKinds.requestVote && !this.#checks.hasOtherRequests)
       this.#commits.sent(call, this.events, this.nowUs);
     return call;
@@ -140,14 +139,14 @@ export class ClusterChecks implements CheckedRun {
 
   arrived(call: SentCall): void {
     const record = this.#checks.records[call.to]!;
-    if (record.raft === undefined || record.boots !== call.boots) return;
-    call.hasArrived = true;
+    if (record.raft === undefined) return;
+    call.boots = record.boots;
     this.#messages.requestArrived(call.to, call.paper);
   }
 
   answered(call: SentCall, { term, isGranted, matchIndex }: Reply): void {
     // A handler may still run after its server has crashed.
-    if (!call.hasArrived || this.#checks.records[call.to]!.boots !== call.boots) return;
+    if (this.#checks.records[call.to]!.boots !== call.boots) return;
     // The term of a refusal may be unset.
     const isCurrent = isGranted === true && term !== undefined;
     if (isCurrent && !this.#sentTerm(call.to, term, "answered a request of")) return;

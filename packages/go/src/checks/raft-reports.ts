@@ -7,6 +7,7 @@ import { methodNames, Recording } from "./recording.ts";
 /** The reports that the instrumented code sends as JSON. Frequent ones are sent as numbers. */
 type TextReport =
   | readonly ["failed"]
+  | readonly ["service"]
   | readonly ["connect", end: number, server: string]
   | readonly ["enable", end: number, isEnabled: boolean]
   | readonly ["stop", server: string]
@@ -25,8 +26,11 @@ interface Cluster {
   readonly names: readonly string[];
   readonly checks: ClusterChecks;
   readonly recording: Recording | undefined;
-  /** The servers that have started. */
-  readonly started: Set<number>;
+  /**
+   * The servers that have started, each with the number of services before its last start. The
+   * service of the running instance has a higher number.
+   */
+  readonly started: Map<number, number>;
   /** Whether instances share ends, so that their messages cannot be told apart. */
   hasSharedEnds: boolean;
 }
@@ -83,6 +87,7 @@ export class RaftReports {
   #failed: Cluster | undefined;
   #nowMs = 0;
   #reports = 0;
+  #services = 0;
   #hasOtherRequests = false;
   /** Methods that are not in the paper, or whose messages lack the fields of the paper. */
   readonly unreadable = new Set<string>();
@@ -142,6 +147,9 @@ export class RaftReports {
         this.#failed ??= this.#latest;
         for (const cluster of this.#clusters.values())
           this.#now(cluster).recording?.end("the test has failed");
+        return;
+      case "service":
+        this.#services++;
         return;
       case "connect":
         this.#connect(report[1], report[2]);
@@ -212,11 +220,13 @@ export class RaftReports {
     const { checks, recording } = this.#now(call.cluster);
     if (step === steps.returned) {
       recording?.returned(id, numbers[2] === 1);
-      if (call.isHalfOver || !call.hasArrived) this.#calls.delete(id);
+      if (call.isHalfOver || call.boots === undefined) this.#calls.delete(id);
       call.isHalfOver = true;
     } else if (step === steps.arrived) {
       recording?.arrived(id);
-      checks.arrived(call);
+      // Around a restart, the labs' network may give a request to the old instance or the new one.
+      const service = numbers[2] || Infinity;
+      if (service > (call.cluster.started.get(call.to) ?? 0)) checks.arrived(call);
     } else {
       const reply = {
         term: orUndefined(numbers[2]!),
@@ -284,7 +294,7 @@ export class RaftReports {
     const cluster = this.#clusters.get(key) ?? this.#newCluster(names);
     this.#clusters.set(key, cluster);
     this.#latest = cluster;
-    cluster.started.add(server);
+    cluster.started.set(server, this.#services);
     cluster.hasSharedEnds ||= ends.some(({ from }) => from !== undefined);
     const { checks, recording } = this.#now(cluster);
     checks.booted(server);
@@ -318,7 +328,7 @@ export class RaftReports {
         this.#report(violation);
       }),
       recording: this.#isRecorded ? new Recording() : undefined,
-      started: new Set(),
+      started: new Map(),
       hasSharedEnds: false,
     };
     if (this.#hasOtherRequests) cluster.checks.hasOtherRequests();

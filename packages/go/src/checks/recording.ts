@@ -8,7 +8,7 @@ export const methodNames: Readonly<Record<RpcKind, string>> = {
   [rpcKinds.installSnapshot]: "InstallSnapshot",
 };
 
-type RecordedCall = Omit<SentCall, "paper" | "boots">;
+type RecordedCall = Omit<SentCall, "paper">;
 
 /**
  * Records the events of one cluster as a trace in the format of simulated runs, so that failures
