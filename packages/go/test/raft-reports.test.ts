@@ -130,6 +130,20 @@ it("ignores what a killed instance answers when its successor has started", () =
   expect(findings([...saved, ...restarts, ...answers(2, 1, true, 2)]).found).toEqual([]);
 });
 
+it("accepts a second vote for the leader that a server already follows", () => {
+  const rivals = [
+    ...cluster(),
+    requestsVote({ id: 3, from: 2, to: 1, term: 1 }),
+    requestsVote({ id: 4, from: 0, to: 2, term: 1 }),
+    ...election,
+  ];
+  const follows = [appends({ id: 5, from: 0, to: 2, term: 1 }, []), ...answers(5, 1, true)];
+  expect(findings([...rivals, ...follows, ...answers(4, 1, true)]).found).toEqual([]);
+  expect(findings([...rivals, ...answers(4, 1, true)]).found).toEqual([
+    expect.stringMatching(/^One Vote per Term: S2 /),
+  ]);
+});
+
 it("counts what a new instance answers to a request from before its start", () => {
   const restarted = [...cluster(), ...election, ["stop", "1"], ...starts(1, String, 100)];
   const commits = appends({ id: 3, from: 0, to: 2, term: 1 }, [1], 1);

@@ -314,8 +314,10 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
     // Some implementations set and persist votedFor when they follow the term's leader, and then
     // grant its late request. The election is over, so that vote does not count.
     const isLeader = checks.electionSafety.of(call.term) === call.from;
-    const { isInspected, currentTerm, votedFor } = record;
-    const isKnown = isInspected && currentTerm === call.term && votedFor === call.from;
+    const { isInspected, currentTerm, votedFor, leaderContactTerm } = record;
+    const isKnown = isInspected
+      ? currentTerm === call.term && votedFor === call.from
+      : leaderContactTerm >= call.term;
     if (isLeader && isKnown && checks.oneVote.of(server, call.term) !== undefined) return;
     if (!checks.oneVote.voted(server, call.term, call.from)) return;
     if (isInspected) record.atEventEnd.push(() => this.compareLogs(record, call));
