@@ -106,6 +106,32 @@ export const members = [
     caughtBy: ["TestChangesUnderFaults2P"],
   },
   {
+    name: "learners-get-no-entries",
+    fault: "a leader sends its log only to voters",
+    file: "membership.js",
+    find: " || learners.includes(server)",
+    replace: "",
+    caughtBy: ["TestLearners2P"],
+  },
+  {
+    name: "reads-count-earlier-requests",
+    fault: "a read counts replies to requests that were sent just before it",
+    file: "leadership.js",
+    find: "term: currentTerm, sequence }",
+    replace:
+      "term: currentTerm,\n        " +
+      "sequence: 1 + Math.max(0, ...state.group.peers.map((peer) => peer.repliedSequence)) }",
+    caughtBy: ["TestReads2P"],
+  },
+  {
+    name: "reads-wait-for-the-next-command",
+    fault: "readIndex() returns the index after the last committed one",
+    file: "leadership.js",
+    find: "index: log.serviceIndex(index)",
+    replace: "index: log.serviceIndex(index) + 1",
+    caughtBy: ["TestReads2P"],
+  },
+  {
     name: "reads-at-once",
     fault: "a leader reads without heartbeats",
     file: "leadership.js",
@@ -131,7 +157,8 @@ export const members = [
     replace:
       "const isLeased = state.group.quorums.every(({ peers, own, majority }) => own +\n" +
       "        peers.filter((peer) => now - peer.lastContactMs < 350).length >= majority);\n    " +
-      "if (isLeased) {\n        resolve(log.serviceIndex(index));\n        return;\n    }\n    " +
+      'if (isLeased && state.role === "leader" && knowsCommitted) {\n' +
+      "        resolve(log.serviceIndex(index));\n        return;\n    }\n    " +
       "state.reads.push({ resolve, index: log.serviceIndex(index), term: currentTerm,",
     caughtBy: ["TestReads2P"],
   },

@@ -1,4 +1,4 @@
-import { serverNames } from "../sim/sim-event.ts";
+import { type Servers, serverNames } from "../sim/sim-event.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
 import type { UsedMembers } from "./facts/members.ts";
@@ -50,31 +50,24 @@ export class VoterMajority extends Check {
     const decision = `S${leader} ${what} ${serverNames(counted)}`;
     const why =
       joint === undefined
-        ? reason(after, voters, counted)
+        ? nonVoters(after, voters, counted)
         : ": a joint configuration needs a majority of each set";
-    this.violated(leader, `${decision}, no majority of the voters ${setText(voters)}${why}`, [
-      (joint ?? after).seen,
-      this.now(leader, decision),
-    ]);
+    const { previous } = joint ?? after;
+    const earlier =
+      previous !== undefined && isQuorum(previous, counted)
+        ? `; they are a majority of the earlier members ${membersText(previous)}`
+        : "";
+    const sentence = `${decision}, no majority of the voters ${setText(voters)}${why}${earlier}`;
+    this.violated(leader, sentence, [(joint ?? after).seen, this.now(leader, decision)]);
   }
 }
 
-/** Names the servers without a vote, or the members of which the leader had a majority. */
-function reason(
-  { members, previous }: UsedMembers,
-  voters: readonly number[],
-  counted: readonly number[],
-): string {
+/** Names the servers without a vote, if there would be a majority with them. */
+function nonVoters({ members }: UsedMembers, voters: Servers, counted: Servers): string {
   const others = counted.filter((server) => !voters.includes(server));
-  const missing = Math.floor(voters.length / 2) + 1 - (counted.length - others.length);
-  if (others.length >= missing) {
-    const [first] = others;
-    const what = members.learners.includes(first!) ? "a learner" : "not a voter";
-    return others.length === 1
-      ? `: S${first}, which is ${what}, does not count`
-      : `: ${serverNames(others)}, which are not among them, do not count`;
-  }
-  return previous !== undefined && isQuorum(previous, counted)
-    ? `, but one of the earlier members ${membersText(previous)}`
-    : "";
+  if (2 * counted.length <= voters.length) return "";
+  const what = members.learners.includes(others[0]!) ? "a learner" : "not a voter";
+  return others.length === 1
+    ? `: S${others[0]}, which is ${what}, does not count`
+    : `: ${serverNames(others)}, which are not among them, do not count`;
 }

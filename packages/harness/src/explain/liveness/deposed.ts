@@ -1,6 +1,7 @@
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
+import { votersOf } from "../../invariants/facts/members.ts";
 import type { TraceEntry } from "../../sim/trace.ts";
-import { fieldOf, numberOf } from "../packets.ts";
+import { fieldOf, numberOf, voteTermOf } from "../packets.ts";
 import { campaignsOf } from "./elections.ts";
 import type { Finding, Leadership, Standstill } from "./standstill.ts";
 import { duration, stepAt, times } from "./texts.ts";
@@ -54,6 +55,27 @@ export function explainDeposed(standstill: Standstill): Finding | undefined {
       stepAt(stands, `starts an election in term ${term}`),
       ...(successor === undefined ? [] : [stepAt(successor.since, `leads term ${successor.term}`)]),
     ],
+  };
+}
+
+/** Members adopt the terms of a removed server, which hears no leader and starts elections (§6). */
+export function explainRemovedCandidate(standstill: Standstill): Finding | undefined {
+  const { calls, members, history } = standstill;
+  const adopted = calls.filter((call) => {
+    const { from, to, answer } = call;
+    if (votersOf(members).includes(from) || answer === undefined) return false;
+    const before = history.stateBefore(to, answer.event);
+    const term = history.stateAfter(to, answer.event)?.currentTerm;
+    return before?.role === "leader" && term === voteTermOf(call) && term !== before.currentTerm;
+  });
+  const last = adopted.at(-1);
+  if (last === undefined || adopted.length < 3) return undefined;
+  return {
+    sentence:
+      `S${last.from}, which is no longer a voter, requested votes in term ${voteTermOf(last)}, ` +
+      `and S${last.to}, the leader, stepped down instead of ignoring it (§6)`,
+    facts: [`removed servers have deposed a leader ${times(adopted.length)}`],
+    steps: [stepAt(last.sent, "starts an election"), stepAt(last.answer!, "steps down")],
   };
 }
 

@@ -1,4 +1,5 @@
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
+import { votersOf } from "../../invariants/facts/members.ts";
 import type { StateDetail, TraceEntry } from "../../sim/trace.ts";
 import { isAhead } from "../history.ts";
 import { fieldOf, numberOf, type TracedCall, voteTermOf } from "../packets.ts";
@@ -96,7 +97,11 @@ export function refusalReason(call: TracedCall, standstill: Standstill): string 
   const areEqual = own.lastIndex === lastIndex && own.lastTerm === lastTerm;
   const bothEnd = lastIndex === 0 ? "are empty" : `end at index ${lastIndex} of term ${lastTerm}`;
   const logs = areEqual ? `both logs ${bothEnd}` : `${ownEnd} is not ${comparison}`;
-  return `although it had not voted in term ${term}${older} and ${logs}`;
+  // §6: its own members must not matter, since it may lack the entry that changes them.
+  const voters = votersOf(standstill.history.membersOf(to, answer.event));
+  const outsider = [to, from].find((server) => !voters.includes(server));
+  const members = outsider === undefined ? "" : `; in the log of S${to}, S${outsider} is no voter`;
+  return `although it had not voted in term ${term}${older} and ${logs}${members}`;
 }
 
 /** Describes a log in parentheses: `empty`, `ends at index 7 of term 3`. */

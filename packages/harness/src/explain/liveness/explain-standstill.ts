@@ -3,7 +3,7 @@ import type { History } from "../history.ts";
 import { numberOf } from "../packets.ts";
 import { explainAbdication } from "./abdication.ts";
 import { explainCommit } from "./commit.ts";
-import { explainDeposed } from "./deposed.ts";
+import { explainDeposed, explainRemovedCandidate } from "./deposed.ts";
 import { explainIgnoredTerms } from "./ignored-terms.ts";
 import { explainLoneLeader } from "./lone-leader.ts";
 import { explainNoLeader } from "./no-leader.ts";
@@ -22,6 +22,7 @@ export function explainStandstill(history: History): Explanation | undefined {
   const found =
     explainWaiting(standstill) ??
     explainLoneLeader(standstill) ??
+    explainRemovedCandidate(standstill) ??
     (leader === undefined ? undefined : explainReplication(leader, standstill)) ??
     explainAbdication(standstill) ??
     explainDeposed(standstill) ??

@@ -1,4 +1,4 @@
-import { isQuorum } from "../../invariants/facts/members.ts";
+import { isQuorum, votersOf } from "../../invariants/facts/members.ts";
 import { serverNames } from "../../sim/sim-event.ts";
 import { type History, isAhead } from "../history.ts";
 import { occasionOf } from "../occasion.ts";
@@ -14,9 +14,18 @@ const longestTimeoutMs = 3000;
  * up-to-date as those of a majority (§5.4.1), but starts none.
  */
 export function idleWinner(standstill: Standstill): Finding | undefined {
-  const { voters, members, states, startMs, endMs, history } = standstill;
+  const { voters, running, members, states, startMs, endMs, history } = standstill;
   if (voters.some((server) => states[server] === undefined)) return noElections(standstill);
-  const [server, ...others] = voters.filter((candidate) => {
+  // A removed server is needed until a voter has the entry that removes it (dissertation, §4.2.2).
+  const isNeeded = (server: number) =>
+    states[server] !== undefined &&
+    !voters.includes(server) &&
+    voters.every(
+      (voter) =>
+        isAhead(states[server]!, states[voter]!) &&
+        votersOf(history.membersOf(voter, Infinity)).includes(server),
+    );
+  const [server, ...others] = [...voters, ...running.filter(isNeeded)].filter((candidate) => {
     const granting = voters.filter((voter) => !isAhead(states[voter]!, states[candidate]!));
     const quietMs = endMs - Math.max(lastActionMs(history, candidate), startMs);
     return isQuorum(members, granting) && quietMs >= longestTimeoutMs;
@@ -37,7 +46,8 @@ export function idleWinner(standstill: Standstill): Finding | undefined {
     sentence:
       `S${server} could win an election, but has started none ${since?.text ?? duringAll}` +
       refusableRequests(standstill, server) +
-      neither,
+      neither +
+      (voters.includes(server) ? "" : `; S${server} is removed by an entry that no voter has yet`),
     facts: others.flatMap((other) => {
       const text = idleSince(history, other)?.text;
       return text === undefined ? [] : [`S${other} has started none ${text}`];

@@ -22,7 +22,8 @@ export function explainIgnoredTerms(standstill: Standstill): Finding | undefined
     const last = higher.at(-1);
     if (last === undefined || higher.length < fewMessages) continue;
     const { kind, method, peer } = last.detail;
-    const what = kind === "reply" ? `reply to ${method}` : method;
+    const isRefusal = Object.values(last.detail.fields).includes(false);
+    const what = kind === "reply" ? `${isRefusal ? "refusal of" : "reply to"} ${method}` : method;
     return {
       sentence:
         `S${server} has stayed in term ${state.currentTerm}, although it received ` +

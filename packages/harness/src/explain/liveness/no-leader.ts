@@ -63,7 +63,10 @@ function wonWithoutLeading(
   const { members } = standstill;
   const won = campaigns.filter(
     (campaign) =>
-      isQuorum(members, campaign.votes) && !campaign.hasLed && isInTime(campaign, standstill),
+      isQuorum(members, campaign.votes) &&
+      isQuorum(standstill.history.membersOf(campaign.candidate, Infinity), campaign.votes) &&
+      !campaign.hasLed &&
+      isInTime(campaign, standstill),
   );
   const last = won.at(-1);
   if (last === undefined) return undefined;

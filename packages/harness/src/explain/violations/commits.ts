@@ -121,7 +121,31 @@ export function acknowledgedText(
       ? `no other ${other} had acknowledged index ${index}`
       : `only ${serverNames(holders)} had acknowledged index ${index}, ${count}; ` +
         majorityText(members);
-  return [who, ...lower].join("; ");
+  return [who, ...lower, ...formerAcknowledgements(history, leader, index, event, holders)].join(
+    "; ",
+  );
+}
+
+/** A leader that is elected again may have kept the matchIndex of its earlier term. */
+function formerAcknowledgements(
+  history: History,
+  leader: number,
+  index: number,
+  event: number,
+  holders: readonly number[],
+): readonly string[] {
+  const end = history
+    .changesOf(leader)
+    .findLast(
+      ({ entry, before, after, hasRestarted }) =>
+        entry.event < event &&
+        (hasRestarted || (before.role === "leader" && after.role !== "leader")),
+    );
+  if (end === undefined || end.hasRestarted) return [];
+  const when = `when S${leader} led term ${end.before.currentTerm}`;
+  return [...acknowledgements(history, leader, end.entry.event - 1)]
+    .filter(([server, last]) => last.index >= index && !holders.includes(server))
+    .map(([server, last]) => `S${server} had acknowledged index ${last.index} ${when}`);
 }
 
 /** Returns the highest index that each follower had acknowledged to the leader in its term. */

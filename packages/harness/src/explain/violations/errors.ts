@@ -107,10 +107,10 @@ function contradictionIn(state: StateDetail): string | undefined {
   const { commitIndex, lastApplied, firstIndex, lastIndex } = state;
   const log = lastIndex === 0 ? "its log was empty" : `its log ended at index ${lastIndex}`;
   if (commitIndex > lastIndex) return `had commitIndex ${commitIndex}, but ${log}`;
-  if (lastApplied > lastIndex) return `had lastApplied ${lastApplied}, but ${log}`;
   const began = `its log began at index ${firstIndex}, after a snapshot`;
   if (lastApplied < firstIndex - 1) return `had lastApplied ${lastApplied}, but ${began}`;
   if (commitIndex < firstIndex - 1) return `had commitIndex ${commitIndex}, but ${began}`;
+  if (lastApplied > lastIndex) return `had lastApplied ${lastApplied}, but ${log}`;
   return undefined;
 }
 

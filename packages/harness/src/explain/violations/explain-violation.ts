@@ -55,6 +55,7 @@ const explainers: Readonly<Record<string, Explain>> = {
   "Monotone Term": occasion,
   "Monotone Commit": changed,
   "Snapshot Consistency": occasion,
+  "Log Members": usedMembers,
   "Commit Rule": committed,
   "Commit Before Apply": occasion,
   "Durable Quorum": committed,
@@ -245,6 +246,20 @@ function occasion({ history, failure, server }: Case): ReturnType<Explain> {
   const what = occasionOf(history, server, failure.event);
   if (what?.startsWith("applied") && failure.property !== "Monotone Commit") return {};
   return { circumstances: what === undefined ? [] : [`This happened when S${server} ${what}`] };
+}
+
+/** Members must change with the log, not with commitIndex (§6). */
+function usedMembers(its: Case): ReturnType<Explain> {
+  const { history, server, failure } = its;
+  const change = history.changesOf(server).find(({ entry }) => entry.event === failure.event);
+  if (change === undefined || change.hasRestarted) return occasion(its);
+  const { before, after } = change;
+  const isSameLog = before.lastIndex === after.lastIndex && before.lastTerm === after.lastTerm;
+  if (!isSameLog || after.commitIndex <= before.commitIndex) return occasion(its);
+  const committed = `committed index ${after.commitIndex}`;
+  return {
+    circumstances: [`They changed when S${server} ${committed}, not when it got the entry`],
+  };
 }
 
 function committed({ history, failure, sentence, evidence, servers, server }: Case) {

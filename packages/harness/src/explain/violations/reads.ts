@@ -29,20 +29,24 @@ function missedBy(
   { event }: TraceEntry,
   { server, began }: { readonly server: number; readonly began: number },
 ): string | undefined {
-  const state = history.stateAfter(server, event);
-  if (state === undefined) return undefined;
-  const { role, currentTerm: term } = state;
-  if (role !== "leader") return `It was a ${role} in term ${term} then`;
-  const heard = history.calls
-    .filter(
-      ({ from, kind, sent, reply }) =>
-        from === server &&
-        kind === rpcKinds.appendEntries &&
-        sent.event >= began &&
-        reply !== undefined &&
-        reply.event <= event,
-    )
-    .map(({ to }) => to);
+  const called = history.stateAfter(server, began);
+  if (called === undefined) return undefined;
+  const { role, currentTerm: term } = called;
+  if (role !== "leader") return `At the call it was a ${role} in term ${term}`;
+  const answered = history.calls.filter(
+    ({ from, kind, reply }) =>
+      from === server &&
+      kind === rpcKinds.appendEntries &&
+      reply !== undefined &&
+      reply.event > began &&
+      reply.event <= event,
+  );
+  const heard = answered.filter(({ sent }) => sent.event >= began).map(({ to }) => to);
+  if (heard.length === 0 && answered.length > 0)
+    return (
+      "After the call it had received only replies to requests from before the call: they do not " +
+      "show that it still led"
+    );
   const members = history.membersOf(server, event);
   const others = [...new Set(heard)].toSorted((a, b) => a - b);
   if (others.length === 0)
@@ -52,7 +56,6 @@ function missedBy(
       `After the call it had heard only from ${serverNames(others)}, with S${server} itself ` +
       countText(history, members, [server, ...others])
     );
-  const called = history.stateAfter(server, began)!;
   if (termIn(called, called.commitIndex) === term) return undefined;
   return `When it was called, S${server} had not yet committed an entry of its own term ${term}`;
 }

@@ -5,11 +5,8 @@ import { fieldOf, methodOf, numberOf, type TracedCall } from "../packets.ts";
 
 /** Explains too many RPCs or bytes by the messages on the busiest link. */
 export function traffic(history: History, { cause, atMs, event }: Failure): readonly string[] {
-  const windowMs = cause.includes("Event Storm")
-    ? 100
-    : cause.includes("in a second")
-      ? 1000
-      : atMs;
+  const isRate = /in a second|more heartbeats/.test(cause);
+  const windowMs = cause.includes("Event Storm") ? 100 : isRate ? 1000 : atMs;
   const calls = history.calls.filter(
     ({ sent }) => sent.atMs >= atMs - windowMs && sent.event <= event,
   );

@@ -205,7 +205,7 @@ async function propose(
 }
 
 /** Fails if new terms keep beginning although there are no faults. */
-async function checkLeaderStays(phase: FaultPhase, majority: Servers): Promise<void> {
+export async function checkLeaderStays(phase: FaultPhase, majority: Servers): Promise<void> {
   const { lab } = phase;
   let before = 0;
   let after = highestTerm(await phase.states(majority));

@@ -1,19 +1,21 @@
 import { TestFailure } from "../../failure.ts";
 import { partition } from "../../net/links.ts";
 import type { FaultPhase } from "../beyond/fault-phase.ts";
-import { livenessBoundMs } from "../beyond/liveness.ts";
+import { checkAgreement, livenessBoundMs, livenessLimit } from "../beyond/liveness.ts";
 import { expect } from "../lab/expect.ts";
 
 /** Linearizable reads (§8), and the transfer of leadership (§3.10 of the dissertation). */
 
 /** Begins a read on each server. Its index must not be below that of any command applied before. */
-function readOnAll({ lab }: FaultPhase): Promise<void> {
+function readOnAll({ lab }: FaultPhase, onIndex?: (index: number) => void): Promise<void> {
   const { cluster, simulation } = lab;
   return cluster.visit(lab.allServers(), (server) => {
     const applied = cluster.logs.maxIndex;
     const { events: began } = simulation;
     void Promise.resolve(cluster.raft(server)!.readIndex!()).then((index) => {
-      if (index === undefined || index >= applied) return;
+      if (index === undefined) return;
+      onIndex?.(index);
+      if (index >= applied) return;
       const text = `S${server} returned ${index} from readIndex(), called in event #${began}`;
       simulation.trace.test(text, { kind: "read", server, index, applied, began });
       throw TestFailure.of({
@@ -53,6 +55,10 @@ export async function reads(phase: FaultPhase): Promise<void> {
     if (random.chance(30)) await phase.pauseFor(server, random.logUniform(300, 3000));
     else if (random.chance(20)) await phase.restart(server, random.logUniform(1, 500));
     else {
+      // Replies from before the partition then arrive after a read has begun, and prove nothing.
+      cluster.network.longReordering = random.chance(50);
+      await phase.sleep(150);
+      cluster.network.longReordering = false;
       phase.setLinks(partition(lab.servers, [server], lab.others(server)));
       await phase.awaitLeader(3000, lab.others(server), leader.term);
       await phase.sleep(random.logUniform(10, 1000));
@@ -60,6 +66,28 @@ export async function reads(phase: FaultPhase): Promise<void> {
     }
     cluster.setClockRate(server, 1);
   }
+  await phase.join();
+  await checkReadEnds(phase);
+}
+
+/** Without faults, a read must return an index that is applied without further commands. */
+async function checkReadEnds(phase: FaultPhase): Promise<void> {
+  const { lab } = phase;
+  await checkAgreement(phase, lab.allServers());
+  lab.step("a read must succeed without faults");
+  let lowest = Infinity;
+  const succeeds = async () => {
+    await readOnAll(phase, (index) => {
+      lowest = Math.min(lowest, index);
+    });
+    return lowest <= lab.cluster.logs.maxIndex;
+  };
+  expect(await lab.waitUntil(succeeds, livenessBoundMs), () => ({
+    cause: `no read succeeded without faults ${livenessLimit}`,
+    expected: `readIndex() to return ${lab.cluster.logs.maxIndex}, the last index in env.apply()`,
+    seen: lowest === Infinity ? "no index from any server" : `${lowest}`,
+    aspect: "progress",
+  }));
 }
 
 /** Leadership is transferred to servers that are up to date, behind, paused or down. */

@@ -1,7 +1,7 @@
 import { partition } from "../../net/links.ts";
 import type { Servers } from "../../sim/sim-event.ts";
 import type { FaultPhase } from "../beyond/fault-phase.ts";
-import { checkAgreement, heal } from "../beyond/liveness.ts";
+import { checkAgreement, checkLeaderStays, heal } from "../beyond/liveness.ts";
 import { completeShapes } from "../beyond/partitions.ts";
 import { startReads } from "./leadership.ts";
 import { change, tryChange } from "./operator.ts";
@@ -47,6 +47,7 @@ export async function removeLeaders(phase: FaultPhase): Promise<void> {
     const leader = await phase.awaitLeader(3000);
     if (leader === undefined) continue;
     const voters = random.shuffled(lab.others(leader.server)).slice(0, random.between(1, 4));
+    if (voters.length === 1 && random.chance(50)) await leaveAlone(phase, leader.server, voters);
     const changing = tryChange(phase, voters, [], 3000);
     await phase.sleep(random.logUniform(0.1, 100));
     if (random.chance(30)) await phase.restart(leader.server, random.logUniform(1, 500));
@@ -55,6 +56,18 @@ export async function removeLeaders(phase: FaultPhase): Promise<void> {
     if (random.chance(70)) await tryChange(phase, lab.allServers(), [], 3000);
   }
   await finish(phase, random.shuffled(lab.allServers()).slice(0, 3));
+}
+
+/**
+ * The leader of two voters appends its own removal, and restarts before the other has the entry.
+ * Now only the removed server can be elected (§4.2.2 of the dissertation).
+ */
+async function leaveAlone(phase: FaultPhase, leader: number, other: Servers): Promise<void> {
+  await tryChange(phase, [leader, ...other], [], 3000);
+  await phase.sleep(300);
+  phase.lab.disconnect(leader);
+  await tryChange(phase, other, [], 0);
+  await phase.restart(leader, 0);
 }
 
 /** Cuts a server and `companions` off from all others for a while. */
@@ -80,7 +93,8 @@ export async function learners(phase: FaultPhase): Promise<void> {
     const one = random.chance(50) ? leader?.server : undefined;
     await isolateWith(phase, one ?? voters[0]!, order.slice(voters.length));
   }
-  await finish(phase, random.shuffled(lab.allServers()).slice(0, 3));
+  const order = random.shuffled(lab.allServers());
+  await finish(phase, order.slice(0, 3), order.slice(3, 4));
 }
 
 /** Random changes while servers restart, leaders are lost and the network is partitioned. */
@@ -116,10 +130,14 @@ export async function changesUnderFaults(phase: FaultPhase): Promise<void> {
   await finish(phase, random.shuffled(lab.allServers()).slice(0, 3));
 }
 
-/** Ends all faults. The members must change to `voters`, and agree on a command. */
-async function finish(phase: FaultPhase, voters: Servers): Promise<void> {
+/**
+ * Ends all faults. The members must change, apply a command, and keep their leader although removed
+ * servers start elections.
+ */
+async function finish(phase: FaultPhase, voters: Servers, learners: Servers = []): Promise<void> {
   await heal(phase, phase.lab.allServers());
-  await change(phase, voters);
-  phase.lab.step("the new voters must agree on a command");
-  await checkAgreement(phase, voters);
+  await change(phase, voters, learners);
+  phase.lab.step("the new members must agree on a command, and keep their leader");
+  await checkAgreement(phase, [...voters, ...learners]);
+  await checkLeaderStays(phase, voters);
 }

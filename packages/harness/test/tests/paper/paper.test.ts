@@ -35,6 +35,7 @@ it("each mutant is found, and the first sentence names the fault", async () => {
       if ((await harness.runIteration(job, makeRaft, quick)).failure !== undefined)
         ({ failure } = await harness.runIteration(job, makeRaft, { ...settings, record: true }));
     }
+    expect(failure, mutant.name).toBeDefined();
     const sentence = failure?.explanation?.sentence ?? failure?.reason;
     blocks.push(`${mutant.name}: ${mutant.fault}\n${failure?.cause}\n  ${sentence}\n`);
   }
