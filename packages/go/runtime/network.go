@@ -357,6 +357,8 @@ type raftStressShape struct {
 	fields [raftStressMeanings]int
 	// Numbers of boolean fields that are not in the paper, and of fields of pre-votes.
 	others []int
+	// Whether a field that is not in the paper can contain entries.
+	hasContainer bool
 	// Size of an entry, and offset and type of its term. The size is 0 if entries have no term.
 	size, termAt uintptr
 	termType     reflect.Type
@@ -411,6 +413,7 @@ func (s *raftStressShape) make(t reflect.Type) {
 		if kind == reflect.Bool || raftStressIsNumber(kind) && strings.Contains(name, "prevote") {
 			s.others = append(s.others, i)
 		}
+		s.hasContainer = s.hasContainer || kind >= reflect.Array && kind != reflect.String
 	}
 }
 
@@ -489,6 +492,8 @@ func (s *raftStressShape) sent(id, end, kind int32, v reflect.Value) {
 	count := 0
 	if field := s.fields[raftStressEntries]; field >= 0 {
 		count = s.entries(v.Field(field), n[11:])
+	} else if s.hasContainer {
+		count = -1
 	}
 	n[10] = int32(count)
 	n[0] = 10

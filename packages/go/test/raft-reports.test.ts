@@ -144,6 +144,20 @@ it("accepts a second vote for the leader that a server already follows", () => {
   ]);
 });
 
+it("accepts a commit that a killed leader has announced", () => {
+  const killed = [...cluster(), ...election, ...answers(2, 1, true), ["stop", "0"]];
+  const announces = appends({ id: 3, from: 0, to: 1, term: 1 }, [1], 1);
+  const successor = [
+    requestsVote({ id: 4, from: 1, to: 2, term: 2 }),
+    ...answers(4, 2, true),
+    appends({ id: 5, from: 1, to: 2, term: 2 }, [1], 1),
+  ];
+  expect(findings([...killed, announces, ...answers(3, 1, true), ...successor]).found).toEqual([]);
+  expect(findings([...killed, announces, ...successor]).found).toEqual([
+    expect.stringMatching(/^Durable Quorum: /),
+  ]);
+});
+
 it("counts what a new instance answers to a request from before its start", () => {
   const restarted = [...cluster(), ...election, ["stop", "1"], ...starts(1, String, 100)];
   const commits = appends({ id: 3, from: 0, to: 2, term: 1 }, [1], 1);

@@ -1,5 +1,6 @@
 import type { Job, OptionalMethod, RunSettings } from "@raft-stress/harness";
 import type { RunResult } from "../results/run-result.ts";
+import { whyNotWritten } from "../terminal/exit-codes.ts";
 
 /** Runs that are sent to a thread together. */
 export interface Batch {
@@ -86,4 +87,17 @@ export interface Executor {
   currentRuns(): readonly CurrentRun[];
   /** Resolves when all runs, threads and processes have been stopped. */
   close(): Promise<void>;
+}
+
+/**
+ * Ends the runs after an error such as a full disk or too many open files: the next run would fail,
+ * too. Throws any other error.
+ */
+export function endForSystemError(error: unknown): BatchEnd {
+  // An error from another thread has only its message.
+  const isOfSystem =
+    error instanceof Error &&
+    ("syscall" in error || /\bE(?:MFILE|NFILE|NOSPC|DQUOT|AGAIN)\b/.test(error.message));
+  if (!isOfSystem) throw error;
+  return { type: "notLoaded", what: "a run", why: `could not be made: ${whyNotWritten(error)}` };
 }

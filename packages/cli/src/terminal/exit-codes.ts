@@ -40,5 +40,6 @@ export class UserError extends Error {
 /** Returns the system's reason in an error of node:fs: `no such file or directory`. */
 export function whyNotWritten(error: unknown): string {
   const message = error instanceof Error ? error.message : String(error);
+  if (/\bEMFILE\b/.test(message)) return "too many open files";
   return /^E[A-Z]+: (.+?), \w+/.exec(message)?.[1] ?? message;
 }

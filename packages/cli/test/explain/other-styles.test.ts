@@ -1,15 +1,35 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import type { Failure } from "@raft-stress/harness";
 import { expect, it } from "vitest";
 import { bundle } from "../../testing/raft-thread.mjs";
 import { newDirectory } from "../support/command.ts";
 import { fileOf, jobsOf, runAll } from "../support/rafts.ts";
 
 const callbacks = "examples/callbacks/raft.cjs";
+const members = "examples/members/raft.ts";
 const labStyle = "examples/lab-style/raft.ts";
 
 /** Faults in Rafts of users, most of them without inspect(): file, test, code before and after. */
 const faults = {
+  "a leader adopts the terms of removed servers": [
+    members,
+    "TestRemoveLeaders2P",
+    "if (hearsLeader)",
+    "if (false)",
+  ],
+  "a removed server that is still needed starts no election": [
+    members,
+    "TestRemoveLeaders2P",
+    "const isOut = isCommitted && ",
+    "const isOut = ",
+  ],
+  "a learner votes": [
+    members,
+    "TestLearners2P",
+    "voters.forEach(",
+    "[...voters, ...this.group().learners].forEach(",
+  ],
   "a former leader keeps its heartbeat timer": [
     callbacks,
     "TestReElection2A",
@@ -47,7 +67,7 @@ const faults = {
     "    if (!this.hasLed) void this.replicator(this.currentTerm);\n    this.hasLed = true;\n",
   ],
   "a leader remains leader without a majority": [
-    "examples/members/raft.ts",
+    members,
     "TestBridges2X",
     "if (!this.hearsMajority())",
     "if (false)",
@@ -63,11 +83,21 @@ it("the first sentences name faults in Rafts of other styles", async () => {
     const code = readFileSync(path, "utf8");
     expect(code).toContain(before);
     writeFileSync(path, code.replace(before, after));
-    const results = await runAll(await bundle(path), jobsOf(test, [1, 2, 7]), { record: true });
-    const failure = results.find((result) => result.failure !== undefined)?.failure;
+    const raft = await bundle(path);
+    let failure: Failure | undefined;
+    for (const job of jobsOf(test, [1, 2, 7, 3, 4, 5, 6]))
+      failure ??= (await runAll(raft, [job], { record: true }))[0]!.failure;
+    expect(failure, name).toBeDefined();
     const { sentence, facts = [] } = failure?.explanation ?? { sentence: "not explained" };
     const first = facts.slice(0, 1).map((fact) => `\n  - ${fact}`);
     blocks.push(`${name}: ${test}\n${failure?.cause}\n  ${sentence}${first}\n`);
   }
   await expect(blocks.join("\n")).toMatchFileSnapshot("other-styles.txt");
+});
+
+it("a Raft whose entries have another name is not accused", async () => {
+  const path = join(newDirectory(), "raft.cjs");
+  writeFileSync(path, readFileSync(fileOf(callbacks), "utf8").replace(/\bentries\b/g, "batch"));
+  const [result] = await runAll(await bundle(path), jobsOf("TestPersist22C", [1]));
+  expect(result!.failure).toBeUndefined();
 });

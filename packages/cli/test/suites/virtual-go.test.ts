@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { compileTests } from "@raft-stress/go";
 import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
-import { newDirectory, runLines, start } from "../support/command.ts";
+import { bin, environment, newDirectory, runLines, start } from "../support/command.ts";
 import { project } from "../support/project.ts";
 
 const hasGo = spawnSync("go", ["version"]).status === 0;
@@ -29,6 +29,7 @@ describe.skipIf(!hasGo)("--go on the virtual clock", { timeout: 2 * compileMs },
       "TestPanics",
       "TestDeadlock",
       "TestHangsBesideATicker",
+      "TestWaitsForAClient",
       "TestFiles",
     ];
     const args = [
@@ -86,6 +87,11 @@ describe.skipIf(!hasGo)("--go on the virtual clock", { timeout: 2 * compileMs },
           /^still running after 10m of .*, the test waits \(select.*\) in outcomes\.TestHangs/,
         ),
       ],
+      TestWaitsForAClient: [
+        "stuck",
+        "deadlock",
+        expect.stringMatching(/ in outcomes\.TestWaitsFor/),
+      ],
       TestFiles: ["fail", "failed", expect.any(String)],
     });
     expect(runs.every(({ traceHash }) => /^[0-9a-f]{16}$/.test(traceHash))).toBe(true);
@@ -113,6 +119,15 @@ describe.skipIf(!hasGo)("--go on the virtual clock", { timeout: 2 * compileMs },
     expect(runs).toHaveLength(4 * runLines(real.stdout).length);
     for (const { test, traceHash } of runs)
       expect(Boolean(traceHash), test).toBe(!test.startsWith("TestReal"));
+  });
+
+  it.runIf(process.platform === "linux")("reports too few descriptors in a sentence", async () => {
+    const args = ["--go", outcomes, "TestSleepsAnHour", "-n", "99", "-p", "99", "-q"];
+    const limited = ["-c", 'ulimit -n 50; exec "$@"', "sh", process.execPath, bin, ...args];
+    const options = { cwd: newDirectory(), env: environment, reject: false };
+    const { stderr, exitCode } = await execa("sh", limited, options);
+    expect(stderr).toMatch(/^raft-stress: a run could not be made: too many open files[^\n]*$/);
+    expect([3, 74]).toContain(exitCode);
   });
 
   it("compiles again when an embedded file has changed", async () => {

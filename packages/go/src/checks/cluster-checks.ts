@@ -51,6 +51,16 @@ const unchecked: ReadonlySet<string> = new Set(
   ].map(({ name }) => name),
 );
 
+/** Invariants whose checks must know every request that a server has received. */
+const needAllRequests: ReadonlySet<string> = new Set(
+  [
+    invariants.durableQuorum,
+    invariants.commitRule,
+    invariants.commitBeforeApply,
+    invariants.writeAhead,
+  ].map(({ name }) => name),
+);
+
 /** Persisted state is not readable in Go runs. */
 const noDisks = { voted() {}, acknowledged() {} };
 
@@ -72,19 +82,26 @@ export class ClusterChecks implements CheckedRun {
   /** For each pending call of GetState, the latest known term of the server before it. */
   readonly #termAtCall = new Map<number, number>();
   readonly servers: number;
+  /**
+   * Whether a request has arrived that a server sent after it was killed. The tester of 2025
+   * connects killed servers again, and their goroutines may still run.
+   */
+  hasHeardKilled = false;
 
   constructor(servers: number, report: ViolationReport) {
     this.servers = servers;
     this.#report = report;
     this.#checks = new Checks(this, servers, true);
     this.#messages = new MessageMonitor(this.#checks, noDisks);
-    this.#commits = new LeaderCommits(servers, report);
+    this.#commits = new LeaderCommits(servers, (violation) => this.fail(violation));
   }
 
   /** Called by the checks for each violation. */
   fail(thrown: unknown): void {
     if (!(thrown instanceof InvariantViolation)) throw thrown;
-    if (!unchecked.has(thrown.details.property)) this.#report(thrown);
+    const { property } = thrown.details;
+    if (unchecked.has(property) || (this.hasHeardKilled && needAllRequests.has(property))) return;
+    this.#report(thrown);
   }
 
   /** Returns how often each invariant was checked, in the order of `invariantKeys`. */

@@ -79,6 +79,8 @@ export class RaftReports {
   /** The running instances by the name of their server. */
   readonly #running = new Map<string, Instance>();
   readonly #calls = new Map<number, Call>();
+  /** Pending calls that killed instances have made. */
+  readonly #callsOfKilled = new Map<number, Cluster>();
   readonly #stateCalls = new Map<number, Instance>();
   /** By the address of their `Persister` and of their channel of committed commands. */
   readonly #byAddress = new Map<number, Instance>();
@@ -216,7 +218,12 @@ export class RaftReports {
       return;
     }
     const call = this.#calls.get(id);
-    if (call === undefined) return;
+    if (call === undefined) {
+      const cluster = this.#callsOfKilled.get(id);
+      if (cluster !== undefined && step === steps.arrived) cluster.checks.hasHeardKilled = true;
+      this.#callsOfKilled.delete(id);
+      return;
+    }
     const { checks, recording } = this.#now(call.cluster);
     if (step === steps.returned) {
       recording?.returned(id, numbers[2] === 1);
@@ -243,6 +250,7 @@ export class RaftReports {
   #sent(numbers: Int32Array): void {
     const id = numbers[1]!;
     const { from, to } = this.#ends[numbers[2]!] ?? {};
+    if (from?.isKilled) this.#callsOfKilled.set(id, from.cluster);
     if (from === undefined || to === undefined || from.isKilled) return;
     const kind = numbers[3] as RpcKind;
     const request = {

@@ -141,7 +141,8 @@ class Program {
         // A process group of its own.
         detached: true,
       });
-      child.stdio[3]!.on("data", (chunk: Buffer) => this.#stream.push(chunk));
+      // Without free descriptors there are no pipes, and an error event follows.
+      child.stdio?.[3]?.on("data", (chunk: Buffer) => this.#stream.push(chunk));
       return child;
     } finally {
       closeSync(output);

@@ -1,3 +1,4 @@
+import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { MessageChannel, type MessagePort } from "node:worker_threads";
 import { Piscina } from "piscina";
@@ -22,15 +23,18 @@ export class NativeRunner extends BaseRunner {
 
   constructor(options: GoRunnerOptions) {
     super(options);
+    const threads = Math.min(Math.ceil(options.workers / runsPerThread), availableParallelism());
     this.#threads = new Piscina({
       filename: fileURLToPath(new URL("../native-worker.mjs", import.meta.url)),
       minThreads: 1,
-      maxThreads: Math.ceil(options.workers / runsPerThread),
-      concurrentTasksPerWorker: runsPerThread,
+      maxThreads: threads,
+      concurrentTasksPerWorker: Math.max(runsPerThread, Math.ceil(options.workers / threads)),
       idleTimeout: 60_000,
       // The checks make many objects that are needed only for a moment.
       resourceLimits: { maxYoungGenerationSizeMb: 64 },
     });
+    // A thread that cannot start rejects its tasks, if it has any.
+    this.#threads.on("error", () => {});
   }
 
   protected async start({ args, schedule, environment }: Launch, job: GoJob): Promise<GoRun> {

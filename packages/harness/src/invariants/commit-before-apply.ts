@@ -38,7 +38,8 @@ export class CommitBeforeApply extends Check {
         .map((holder) => holder.server),
     );
     const what = `S${server} applied ${showCommand(command)} at index ${index}`;
-    this.violated(server, `${what} before it was committed: only ${names} can have that entry`, [
+    const who = holders === 0 ? names : `only ${names}`;
+    this.violated(server, `${what} before it was committed: ${who} can have that entry`, [
       this.now(server, `${what}; entries up to that index had reached ${names}`),
     ]);
   }

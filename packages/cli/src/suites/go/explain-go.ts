@@ -55,13 +55,13 @@ function lateCommand(reason: string, entries: readonly TraceEntry[]): Explanatio
   );
   if (late?.detail?.kind !== "apply") return undefined;
   const { server } = late;
-  const changes = (["crash", "start"] as const).flatMap((kind) => {
-    const found = entries.findLast(
-      ({ event, detail }) =>
-        event < late.event && detail?.kind === kind && detail.servers.includes(server),
-    );
-    return found ?? [];
-  });
+  const before = entries.filter(
+    ({ event, detail }) =>
+      event < late.event &&
+      (detail?.kind === "crash" || detail?.kind === "start") &&
+      detail.servers.includes(server),
+  );
+  const changes = before.slice(before.findLastIndex(({ detail }) => detail?.kind === "crash"));
   const command = `the command with index ${late.detail.index}`;
   const step = ({ event, atMs }: TraceEntry, text: string) => ({ event, atMs, server, text });
   return {

@@ -10,6 +10,7 @@ import {
   type BatchEnd,
   type CurrentRun,
   type Executor,
+  endForSystemError,
   type OnResults,
   oneRun,
 } from "../../runner/executor.ts";
@@ -17,7 +18,7 @@ import { awaitInterrupt } from "../../terminal/interrupt.ts";
 import type { IsLog } from "../output/go-failure.ts";
 import { parseLabLine } from "../output/lab-line.ts";
 import { RunLog } from "../output/run-log.ts";
-import { filesOf, type RunFolder, type Scratch } from "../process/run-folder.ts";
+import { checkSpace, filesOf, type RunFolder, type Scratch } from "../process/run-folder.ts";
 import { explainGo } from "./explain-go.ts";
 import { logCallsIn } from "./log-calls.ts";
 import type { RealTimeTests } from "./real-time-tests.ts";
@@ -61,7 +62,11 @@ export class VirtualExecutor implements Executor {
     this.#lateTimer = setTimeout(() => parts.runner.stopLate(), forMs + graceMs).unref();
   }
 
-  async run({ jobs, settings }: Batch, onResults: OnResults): Promise<BatchEnd> {
+  run(batch: Batch, onResults: OnResults): Promise<BatchEnd> {
+    return this.#runBatch(batch, onResults).catch(endForSystemError);
+  }
+
+  async #runBatch({ jobs, settings }: Batch, onResults: OnResults): Promise<BatchEnd> {
     const { scratch, realTime } = this.#parts;
     for (const [position, job] of jobs.entries()) {
       const onResult = (result: RunResult) => onResults([[position, result]]);
@@ -97,6 +102,7 @@ export class VirtualExecutor implements Executor {
     const run = await this.#runOnce(job, folder.output);
     if (run.stopped === "unsimulated") return needsRealTime;
     if (run.stopped === "closed" || isUnfinished(job.test, run)) return undefined;
+    if (run.exitCode !== 0) checkSpace(folder);
     const result = this.#judge(job, run, folder);
     const isRepeated = checkDeterminism || result.outcome !== "pass";
     const checked = isRepeated ? await this.#repeat(job, run, result, folder) : result;

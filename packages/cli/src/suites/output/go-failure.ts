@@ -33,7 +33,10 @@ export function goRace(output: string): Cause | undefined {
   const at = output.indexOf("WARNING: DATA RACE");
   if (at === -1) return undefined;
   const report = output.slice(at, output.indexOf("==================", at) + 1 || undefined);
-  const accesses = report.split(/\n\n/).slice(0, 2).map(topGoFrame);
+  const accesses = report
+    .split(/\n\n/)
+    .slice(0, 2)
+    .map((stack) => topGoFrame(stack));
   const frames = [...new Set(accesses.filter((frame) => frame !== undefined))].toSorted();
   return causeOf("data race", frames.length === 0 ? undefined : frames.join(" and "));
 }

@@ -10,7 +10,11 @@ export function whereTestIs(output: string, test: string): string {
   const tests = all.filter((block) => block.includes("testing.tRunner("));
   const isParent = (block: string) => /^testing\.\(\*T\)\.Run\(/m.test(block);
   const stack = [...own, ...tests].find((block) => !isParent(block)) ?? own[0] ?? "";
-  const place = topGoFrame(stack);
+  // A test that waits for the network is in the function that uses it.
+  const goSources = /^\s+(\S+\/src\/)testing\/testing\.go:/m.exec(stack)?.[1];
+  const isLibrary = (file: string) =>
+    file.endsWith("/labrpc.go") || (goSources !== undefined && file.startsWith(goSources));
+  const place = topGoFrame(stack, isLibrary);
   if (place === undefined) return "";
   const state = /^goroutine \d+ [^[]*\[([^\],]+)/m.exec(stack)?.[1];
   const isRunning = state === undefined || state.startsWith("run");
@@ -28,11 +32,14 @@ const addedFunction = /[.*]raftStress/;
  * Returns the innermost function that is not Go's own: `kv.(*Server).apply (server.go:120)`. A
  * stack has two lines for each function: `FUNCTION(ARGUMENTS)` and `FILE:LINE`.
  */
-export function topGoFrame(text: string): string | undefined {
+export function topGoFrame(
+  text: string,
+  isSkipped?: (file: string) => boolean,
+): string | undefined {
   for (const [, call, file, line] of text.matchAll(
     /^ *(\S.*)\((?:[^()\n]*|\.\.\.)\)\n\s+(\S+\.go):(\d+)/gm,
   )) {
-    if (goLibrary.test(call!) || addedFunction.test(call!)) continue;
+    if (goLibrary.test(call!) || addedFunction.test(call!) || isSkipped?.(file!)) continue;
     if (/\/src\/(?:runtime|testing|sync|internal)\//.test(file!)) continue;
     return `${shortName(call!)} (${file!.split("/").at(-1)}:${line})`;
   }

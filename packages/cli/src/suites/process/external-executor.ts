@@ -9,11 +9,11 @@ import {
   type BatchEnd,
   type CurrentRun,
   type Executor,
+  endForSystemError,
   type OnResults,
   oneRun,
 } from "../../runner/executor.ts";
 import { isOverloaded, LoadWatch } from "../../runner/machine-load.ts";
-import { whyNotWritten } from "../../terminal/exit-codes.ts";
 import { awaitInterrupt } from "../../terminal/interrupt.ts";
 import { parseLabLine } from "../output/lab-line.ts";
 import { type Ending, goSeconds } from "../output/outcome.ts";
@@ -70,10 +70,7 @@ export class ExternalExecutor implements Executor {
       }
       return { type: "done" };
     } catch (error) {
-      if (!(error instanceof Error && "syscall" in error)) throw error;
-      // For example a full disk or too many open files. The next run would fail, too.
-      const why = `could not be made: ${whyNotWritten(error)}`;
-      return { type: "notLoaded", what: "a run", why };
+      return endForSystemError(error);
     }
   }
 

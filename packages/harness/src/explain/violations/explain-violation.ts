@@ -180,8 +180,13 @@ function lateRequest({ history, failure, server, sentence }: Case): ReturnType<E
   const sent = history.calls.find(
     (call) => call.from === server && call.sent.event === event && voteTermOf(call) !== undefined,
   );
-  if (state?.role !== "follower" || sent === undefined || !sentence.includes("voted for"))
-    return {};
+  if (sent === undefined || !sentence.includes("voted for")) return {};
+  const other = /voted for (S\d+) and for/.exec(sentence)?.[1];
+  if (state === undefined && other !== undefined) {
+    const voted = `S${server} voted for ${other} in term ${voteTermOf(sent)}`;
+    return { violation: `${voted}, and then sent RequestVote of the same term` };
+  }
+  if (state?.role !== "follower") return {};
   const { currentTerm, votedFor } = state;
   const vote = votedFor === undefined ? "no vote" : `a vote for S${votedFor}`;
   return {

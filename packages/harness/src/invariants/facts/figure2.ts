@@ -125,8 +125,11 @@ const noEntries: readonly EntryRecord[] = [];
 
 /** Returns the entries of an AppendEntries; undefined if they are not an array. */
 export function entriesOf(args: Fields): readonly unknown[] | undefined {
-  const entries = args.entries ?? args.Entries ?? none;
-  return Array.isArray(entries) ? entries : undefined;
+  const entries = args.entries ?? args.Entries;
+  if (Array.isArray(entries)) return entries;
+  // A heartbeat may lack the field, but entries may also have another name.
+  const other = entries ?? Object.values(args).find((value) => value && typeof value === "object");
+  return other === undefined ? none : undefined;
 }
 
 /** Returns the term of an entry, of any type; undefined if it has none. */

@@ -317,7 +317,7 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
     const { isInspected, currentTerm, votedFor, leaderContactTerm } = record;
     const isKnown = isInspected
       ? currentTerm === call.term && votedFor === call.from
-      : leaderContactTerm >= call.term;
+      : leaderContactTerm >= call.term || checks.hasOtherRequests;
     if (isLeader && isKnown && checks.oneVote.of(server, call.term) !== undefined) return;
     if (!checks.oneVote.voted(server, call.term, call.from)) return;
     if (isInspected) record.atEventEnd.push(() => this.compareLogs(record, call));
