@@ -313,7 +313,7 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
     this.compareVotedFor(record, call.term, call.from);
     // Some implementations set and persist votedFor when they follow the term's leader, and then
     // grant its late request. The election is over, so that vote does not count.
-    const isLeader = checks.electionSafety.of(call.term) === call.from;
+    const isLeader = this.hasWon(call);
     const { isInspected, currentTerm, votedFor, leaderContactTerm } = record;
     const isKnown = isInspected
       ? currentTerm === call.term && votedFor === call.from
@@ -324,6 +324,15 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
     if (isLeader) return;
     checks.writeAhead.voteGranted(record, call);
     this.diskSamples.voted(server, call.term, call.from);
+  }
+
+  /** A leader that has sent only unreadable requests is known by its votes. */
+  private hasWon({ from, term }: PaperCall): boolean {
+    const { electionSafety, oneVote, records, hasOtherRequests, changesMembers } = this.checks;
+    if (electionSafety.of(term) === from) return true;
+    if (!hasOtherRequests || changesMembers) return false;
+    const voters = records.filter(({ server }) => oneVote.of(server, term) === from);
+    return 2 * voters.length > records.length;
   }
 
   /**
