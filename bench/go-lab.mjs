@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { compileTests, openRunner } from "../packages/go/dist/index.js";
+import { compileTests, GoRunner } from "../packages/go/dist/index.js";
 
 const directory = fileURLToPath(new URL("../examples/go-lab/raft", import.meta.url));
 const outcomes = fileURLToPath(new URL("../packages/go/test/fixtures/outcomes", import.meta.url));
@@ -30,7 +30,7 @@ export async function measureGo() {
 /** Returns the mean processor time of a round of tests, including that of this process. */
 async function onVirtualClock(directory, pattern, rounds, scratch) {
   const tests = await compileTests({ directory, tags: undefined });
-  const runner = openRunner({ tests, directory, workers: 1, timeoutMs: 600_000 });
+  const runner = new GoRunner({ tests, directory, workers: 1, timeoutMs: 600_000 });
   try {
     const names = (await runner.list()).filter((name) => pattern.test(name));
     const round = async (number) => {

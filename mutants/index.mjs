@@ -7,4 +7,4 @@ export { hunt, inThisThread, jobOf } from "./hunt.mjs";
 export { goals, page } from "./page.mjs";
 export { readRecord, writeRecord } from "./record.mjs";
 export { atOnce, batched, builtIn, importRaft, labStyle, writeRaft } from "./styles.mjs";
-export { faultsOfTheHarness, judge } from "./verdict.mjs";
+export { faultsOfTheHarness, judge } from "./summary.mjs";

@@ -7,7 +7,7 @@ import {
   judge,
   mutantsOfProperties,
   noticedBy,
-} from "./verdict.mjs";
+} from "./summary.mjs";
 
 /** @typedef {import("./index.mjs").Row} Row */
 /** @typedef {import("./index.mjs").PageInput} PageInput */

@@ -9,7 +9,7 @@ import { goals, page } from "../mutants/page.mjs";
 import { measureAll } from "../mutants/processes.mjs";
 import { readRecord, writeRecord } from "../mutants/record.mjs";
 import { styles } from "../mutants/styles.mjs";
-import { faultsOfTheHarness, figures } from "../mutants/verdict.mjs";
+import { faultsOfTheHarness, figures } from "../mutants/summary.mjs";
 import * as harness from "../packages/harness/dist/index.js";
 
 /**

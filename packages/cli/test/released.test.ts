@@ -62,3 +62,17 @@ it("runs a service and shows a history of b704044", async () => {
   expect(stdout).toMatch(/\n1 passed, 0 failed$/);
   expect((await start(["history", "history.jsonl"], { cwd })).stdout).toContain("· 1 night ·");
 });
+
+it.each(["a6089d0", "b704044"])("exports everything that %s exported", async (commit) => {
+  const lines = readFileSync(join(released, commit, "exports.txt"), "utf8")
+    .trim()
+    .split("\n");
+  for (const line of lines) {
+    const [name, entry, exported] = line.split(" ") as [string, string, string];
+    const folder = join(released, "../../..", name);
+    const { exports } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
+    expect(Object.keys(await import(join(folder, exports[entry].default))), line).toContain(
+      exported,
+    );
+  }
+});

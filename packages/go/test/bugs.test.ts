@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { explain } from "@raft-stress/harness/explain";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { compileTests, type GoRunner, openRunner } from "../dist/index.js";
+import { compileTests, GoRunner } from "../dist/index.js";
 import { bugs, writeBuggyLab, writeOldBuggyLab } from "./support/bugs.ts";
 
 const hasGo = spawnSync("go", ["version"]).status === 0;
@@ -20,7 +20,7 @@ describe.skipIf(!hasGo)("a Go lab with a mistake", { timeout: compileMs }, () =>
     const directory = writeBuggyLab(join(scratch, "lab"));
     const tests = await compileTests({ directory, tags: undefined });
     // In virtual time: the longest test takes 67 s, and a deadlock lasts until the timeout.
-    runner = openRunner({ tests, directory, workers: 1, timeoutMs: 90_000 });
+    runner = new GoRunner({ tests, directory, workers: 1, timeoutMs: 90_000 });
   }, compileMs);
   afterAll(async () => {
     await runner?.close();
@@ -104,7 +104,7 @@ it.skipIf(!hasGo)(
     const scratch = mkdtempSync(join(tmpdir(), "go-old-"));
     const directory = writeOldBuggyLab(scratch);
     const tests = await compileTests({ directory, tags: undefined });
-    const runner = openRunner({ tests, directory, workers: 1, timeoutMs: 90_000 });
+    const runner = new GoRunner({ tests, directory, workers: 1, timeoutMs: 90_000 });
     try {
       process.env.BUG = "two-votes";
       const job = { test: "TestManyElections2A", seed: "5eed000000000000", isHarsh: false };

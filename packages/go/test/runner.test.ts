@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { compileTests, type GoRun, type GoRunner, openRunner } from "../dist/index.js";
+import { compileTests, type GoRun, GoRunner } from "../dist/index.js";
 
 const hasGo = spawnSync("go", ["version"]).status === 0;
 if (!hasGo) process.stderr.write("go is not installed: the virtual clock for Go is not tested\n");
@@ -23,7 +23,7 @@ describe.skipIf(!hasGo)("a Go test on the virtual clock", { timeout: 240_000 }, 
   beforeAll(async () => {
     const tests = await compileTests({ directory, tags: undefined });
     expect(tests.whyNotNative).toBeUndefined();
-    runner = openRunner({ tests, directory, workers: 2, timeoutMs: 600_000 });
+    runner = new GoRunner({ tests, directory, workers: 2, timeoutMs: 600_000 });
   }, 240_000);
   afterAll(async () => {
     await runner?.close();
@@ -96,7 +96,7 @@ it.skipIf(!hasGo)(
     writeFileSync(join(scratch, "small_test.go"), small);
     const request = { directory: scratch, tags: undefined };
     const tests = await compileTests({ ...request, engine: "wasm" });
-    const runner = openRunner({ ...request, tests, workers: 1, timeoutMs: 600_000 });
+    const runner = new GoRunner({ ...request, tests, workers: 1, timeoutMs: 600_000 });
     try {
       expect(await runner.list()).toEqual(["TestSleeps"]);
       const job = { test: "TestSleeps", seed, isHarsh: false, outputFile: join(scratch, "output") };

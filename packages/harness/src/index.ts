@@ -12,10 +12,10 @@ export type {
 } from "./run-types.ts";
 export { type Ambient, installAmbient } from "./sandbox/install.ts";
 export { installForRealClock } from "./sandbox/install-real.ts";
-export type { Effect } from "./sim/journal.ts";
+// Act is the name in a6089d0.
+export type { Effect, Effect as Act } from "./sim/journal.ts";
 export type { BeforeEvent } from "./sim/run-observer.ts";
 export type { Job } from "./sim/seed.ts";
-export { formatSeed, parseSeed } from "./sim/seed.ts";
 export type {
   ApplyDetail,
   Detail,

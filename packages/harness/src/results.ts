@@ -4,13 +4,21 @@
  */
 
 export { evidenceLines } from "./failure.ts";
-export { type Invariant, invariantKeys, invariants } from "./invariants/catalogue.ts";
+// The names of a6089d0.
+export {
+  type Invariant,
+  type Invariant as Property,
+  invariantKeys,
+  invariantKeys as propertyKeys,
+  invariants,
+  invariants as properties,
+} from "./invariants/catalogue.ts";
 export {
   type CoverageCounter,
   coverageCounters,
   coverageKeys,
 } from "./invariants/facts/coverage.ts";
-export { runSeed } from "./sim/seed.ts";
+export { formatSeed, parseSeed, runSeed } from "./sim/seed.ts";
 export { machineName } from "./sim/sim-event.ts";
 export {
   registerSourceMap,

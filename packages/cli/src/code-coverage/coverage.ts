@@ -18,7 +18,7 @@ export interface UnreachedCode extends Unreached {
 }
 
 /** Collects which code of the user the runs execute. */
-export class Coverage {
+export class CodeCoverage {
   readonly #scripts: ReadonlyMap<string, { bundle: BundledRaft; reached: ReachedCharacters }>;
 
   constructor(bundles: readonly BundledRaft[]) {

@@ -31,14 +31,14 @@ export interface ClosingOptions {
   /** Number of merged shards. Their speed is not known. */
   readonly shards?: number;
   /** The command to try after clean runs. */
-  readonly next?: NextStep | undefined;
+  readonly next?: Suggestion | undefined;
   /** The path of the report, if one was written. */
   readonly report?: string | undefined;
   /** Only with --coverage. */
   readonly unreachedCode?: readonly UnreachedCode[] | undefined;
 }
 
-export interface NextStep {
+export interface Suggestion {
   /** What the command adds, such as `adversarial scheduling`. */
   readonly why: string;
   readonly command: string;

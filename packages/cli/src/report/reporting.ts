@@ -10,9 +10,9 @@ import type { Command } from "../suites/suite.ts";
 import { createPaints } from "../terminal/output.ts";
 import type { ClosingOptions } from "./closing.ts";
 import { runLine, startLine, summaryLine } from "./json-lines.ts";
-import { nextStep } from "./next-step.ts";
 import { failureLine, startProgress } from "./progress.ts";
 import { type ReportFiles, writeReports } from "./report-files.ts";
+import { suggestion } from "./suggestion.ts";
 import { namesOf, textWidth, wrap } from "./text.ts";
 
 /** Prints and stores the results of the runs, except their logs. */
@@ -77,7 +77,7 @@ export function startReporting(
         wallSeconds: runsEndedMs / 1000,
         goal,
         isReplay: comment !== undefined,
-        next: reason === "done" ? nextStep(session) : undefined,
+        next: reason === "done" ? suggestion(session) : undefined,
         replayCommand: backend.replayCommand,
       };
       await printResults(tally, ending, session, files, comment);

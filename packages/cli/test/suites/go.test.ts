@@ -284,21 +284,13 @@ describe.skipIf(!hasGo)("--go", { timeout: compileMs }, () => {
 const cgo = spawnSync("go", ["env", "CGO_ENABLED"], { encoding: "utf8" });
 const hasRaceDetector = cgo.stdout?.trim() === "1";
 
-it.skipIf(!hasRaceDetector)(
-  "--race reports data races with both positions",
+it.skipIf(!hasRaceDetector).each(["virtual", "real"])(
+  "--race reports data races with both positions on the %s clock",
   { timeout: compileMs },
-  async () => {
-    const { stdout, exitCode } = await go([
-      "--go",
-      lab,
-      "TestRace2C",
-      "2A",
-      "--race",
-      "-n",
-      "2",
-      "--json",
-      "-",
-    ]);
+  async (clock) => {
+    const args = ["--go", lab, "TestRace2C", "2A", "--race", "-n", "2", "--json", "-"];
+    const { stdout, exitCode } = await start([...args, "--clock", clock], { timeoutMs: compileMs });
+    expect(Boolean(runLines(stdout)[0]?.traceHash)).toBe(clock === "virtual");
     expect(exitCode).toBe(1);
     expect(runLines(stdout)).toMatchObject([
       { test: "TestElection2A", outcome: "pass" },
@@ -314,6 +306,13 @@ it.skipIf(!hasRaceDetector)(
     ]);
   },
 );
+
+it.skipIf(!hasGo)("--race says so if it cannot detect races", { timeout: compileMs }, async () => {
+  const options = { env: { CGO_ENABLED: "0" }, timeoutMs: compileMs };
+  const { stderr, exitCode } = await start(["--go", lab, "2A", "-r", "-n", "1"], options);
+  expect(stderr).toContain("data races are not detected: that needs a C compiler");
+  expect(exitCode).toBe(0);
+});
 
 describe("without --go", () => {
   it("a hint is printed in a Go module with tests", async () => {

@@ -44,6 +44,8 @@ export interface GoSettings {
   /** For example 26. */
   readonly minorVersion: number;
   readonly moduleCache: string;
+  /** Go turns this off without a C compiler. */
+  readonly hasCgo: boolean;
   /** All settings that affect a compilation. */
   readonly all: string;
 }
@@ -55,5 +57,12 @@ export async function goSettings(directory: string): Promise<GoSettings> {
   if (exitCode !== 0) throw new CannotCompile(all);
   const [goRoot = "", version = "", moduleCache = ""] = stdout.split("\n");
   const minorVersion = Number(/^go1\.(\d+)/.exec(version)?.[1]);
-  return { goRoot, version, minorVersion, moduleCache, all: stdout };
+  return {
+    goRoot,
+    version,
+    minorVersion,
+    moduleCache,
+    hasCgo: stdout.endsWith("\n1"),
+    all: stdout,
+  };
 }

@@ -58,8 +58,8 @@ interface Call extends SentCall {
   isHalfOver?: boolean;
 }
 
-/** The steps of a call, as network.go numbers them. */
-const steps = { sent: 1, arrived: 2, answered: 3, returned: 4 } as const;
+/** The stages of a call, as network.go numbers them. */
+const stages = { sent: 1, arrived: 2, answered: 3, returned: 4 } as const;
 /** Stands for a field that a message does not have. */
 const missing = -(2 ** 31);
 const orUndefined = (number: number) => (number === missing ? undefined : number);
@@ -208,28 +208,28 @@ export class RaftReports {
     }
   }
 
-  /** Handles a step of a call; see network.go for the order of the numbers. */
+  /** Handles a stage of a call; see network.go for the order of the numbers. */
   #takeNumbers(numbers: Int32Array): void {
     // Iterating over the numbers to name them would be slow.
-    const step = numbers[0]!;
+    const stage = numbers[0]!;
     const id = numbers[1]!;
-    if (step === steps.sent) {
+    if (stage === stages.sent) {
       this.#sent(numbers);
       return;
     }
     const call = this.#calls.get(id);
     if (call === undefined) {
       const cluster = this.#callsOfKilled.get(id);
-      if (cluster !== undefined && step === steps.arrived) cluster.checks.hasHeardKilled = true;
+      if (cluster !== undefined && stage === stages.arrived) cluster.checks.hasHeardKilled = true;
       this.#callsOfKilled.delete(id);
       return;
     }
     const { checks, recording } = this.#now(call.cluster);
-    if (step === steps.returned) {
+    if (stage === stages.returned) {
       recording?.returned(id, numbers[2] === 1);
       if (call.isHalfOver || call.boots === undefined) this.#calls.delete(id);
       call.isHalfOver = true;
-    } else if (step === steps.arrived) {
+    } else if (stage === stages.arrived) {
       recording?.arrived(id);
       // Around a restart, the labs' network may give a request to the old instance or the new one.
       const service = numbers[2] || Infinity;

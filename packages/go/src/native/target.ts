@@ -27,11 +27,12 @@ export function nativeTarget(settings: GoSettings, { tags, race }: CompileReques
     const network = await networkInMemory(goRoot, environment, minorVersion);
     return new Map([...changedLibrary(goRoot, minorVersion), ...network]);
   };
+  // The changes for the race detector are those of one architecture.
+  const canDetect = settings.hasCgo && process.arch === "x64";
   return {
     engine: "native",
     environment,
-    // The changes for the race detector are those of one architecture.
-    flags: [...(race && process.arch === "x64" ? ["-race"] : []), "-tags", allTags.join(",")],
+    flags: [...(race && canDetect ? ["-race"] : []), "-tags", allTags.join(",")],
     library,
     identity: [libraryChanges, networkChanges, ...helpers.map(helperFile)],
   };

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { patternOf, testNames } from "../arguments.ts";
 import { type FolderPlan, planFolder } from "./run-folder.ts";
-import type { GoJob, GoRun, GoRunner, GoRunnerOptions } from "./runner.ts";
+import type { GoJob, GoRun, GoRunnerOptions } from "./runner.ts";
 import { type Schedule, scheduleOf, scheduleVariables } from "./schedule.ts";
 
 /** Number of tests with `t.Parallel` that run concurrently. */
@@ -17,10 +17,9 @@ export interface Launch {
 }
 
 /** What is the same for native programs and WebAssembly. */
-export abstract class BaseRunner implements GoRunner {
+export abstract class BaseRunner {
   protected readonly options: GoRunnerOptions;
   protected readonly folder: FolderPlan;
-  readonly undetected: ReadonlySet<string> = new Set();
 
   constructor(options: GoRunnerOptions) {
     this.options = options;

@@ -48,6 +48,8 @@ export interface GoRun {
   readonly signal?: string | undefined;
   /** Undefined if the program ended itself. */
   readonly stopped: StopReason | undefined;
+  /** Whether `stopped` is `overdue`; for programs of b704044. */
+  readonly wasOverdue?: boolean;
   readonly schedule: Schedule;
   /** The output. If `outputFile` exists, that contains the beginning, and this the rest. */
   readonly output: Buffer;
@@ -71,21 +73,6 @@ export interface GoRun {
   readonly fault?: string | undefined;
   /** The trace of the servers; empty if it was not recorded. */
   readonly entries?: readonly TraceEntry[];
-}
-
-/** Runs compiled tests. Each run has its own virtual clock. */
-export interface GoRunner {
-  /** The virtual milliseconds that a run may take. */
-  readonly timeoutMs: number;
-  /** Tests that run without the race detector, because they take too long with it. */
-  readonly undetected: ReadonlySet<string>;
-  /** Returns the names of all tests, examples and fuzz tests. */
-  list(): Promise<readonly string[]>;
-  run(job: GoJob): Promise<GoRun>;
-  /** Makes all current runs print their stacks and end, because the time for them is over. */
-  stopLate(): void;
-  /** Stops all runs. */
-  close(): Promise<void>;
 }
 
 /** Processor milliseconds that a run may take. After them, Go prints its stacks and ends. */

@@ -116,8 +116,8 @@ async function coverageBackend(
   { tests, seed }: Session,
 ): Promise<Pick<Backend, "onRun" | "unreachedCode">> {
   const { catalogue } = await import("../../plan/catalogue.ts");
-  const { Coverage } = await import("../../code-coverage/coverage.ts");
-  const coverage = new Coverage([raft, kv].filter((bundle) => bundle !== undefined));
+  const { CodeCoverage } = await import("../../code-coverage/coverage.ts");
+  const coverage = new CodeCoverage([raft, kv].filter((bundle) => bundle !== undefined));
   const suites = new Set(tests.map(({ suite }) => (suite === "raft" ? "beyond" : suite)));
   const beyond = catalogue.filter(({ suite, isBeyond }) => isBeyond && suites.has(suite));
   const names = beyond.map(({ name }) => name);

@@ -4,9 +4,8 @@ import {
   CannotCompile,
   type CompiledTests,
   compileTests,
-  type GoRunner,
+  GoRunner,
   NeedsRealTime,
-  openRunner,
 } from "@raft-stress/go";
 import { externalReplayFor } from "../../options/invocation.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
@@ -60,8 +59,13 @@ export async function openVirtual(
     const tests = await compileTests({ directory, tags, race, onCompile });
     if (tests.whyNotNative !== undefined)
       notify(`the tests run as WebAssembly, which is slower: ${tests.whyNotNative}`);
+    if (race && !tests.hasRaceDetector)
+      notify(
+        "data races are not detected: that needs a C compiler, and either --clock real or " +
+          "Go 1.23 or newer on Linux for x86-64",
+      );
     const timeoutMs = options.timeout ?? (tests.isLab ? labTimeoutMs : runTimeoutMs(options));
-    const runner = openRunner({ tests, directory, workers, timeoutMs, tags });
+    const runner = new GoRunner({ tests, directory, workers, timeoutMs, tags });
     const names = await runner.list();
     if (names.length === 0) {
       await runner.close();

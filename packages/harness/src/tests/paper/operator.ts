@@ -33,7 +33,7 @@ export function tryChange(
         return checkStartResult(server, raft.changeMembers!(next, others), "changeMembers()");
       };
       if (membersText(present) === wanted) isDone = true;
-      else if (!inOneStep || !ask(voters).isLeader) ask(nextStep(present, voters));
+      else if (!inOneStep || !ask(voters).isLeader) ask(nextVoters(present, voters));
     });
     return isDone;
   }, limitMs);
@@ -60,7 +60,7 @@ export async function change(
 }
 
 /** Returns voters that differ from the present ones in at most one server. */
-function nextStep({ voterSets }: Members, wanted: Servers): Servers {
+function nextVoters({ voterSets }: Members, wanted: Servers): Servers {
   const present = voterSets.at(-1)!;
   const added = wanted.find((server) => !present.includes(server));
   if (added !== undefined) return [...present, added];

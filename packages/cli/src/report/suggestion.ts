@@ -3,7 +3,7 @@ import { isExternal } from "../options/table.ts";
 import { catalogue } from "../plan/catalogue.ts";
 import type { TestInfo } from "../plan/select.ts";
 import type { Session } from "../plan/session.ts";
-import type { NextStep } from "./closing.ts";
+import type { Suggestion } from "./closing.ts";
 
 /** Returns the pattern that selects the tests beyond the lab that a test belongs to. */
 function beyondLabOf({ suite, edition }: TestInfo): string | undefined {
@@ -30,11 +30,11 @@ function nextPart(tests: readonly TestInfo[], catalogue: readonly TestInfo[]): s
  * Returns the command that is most likely to find a failure after clean runs: for a user's Raft the
  * next part of the lab, then the tests beyond the lab, adversarial scheduling, and more runs.
  */
-export function nextStep({
+export function suggestion({
   options,
   request,
   tests,
-}: Pick<Session, "options" | "request" | "tests">): NextStep | undefined {
+}: Pick<Session, "options" | "request" | "tests">): Suggestion | undefined {
   const { iter, race, clock, loop, seed, shard } = options;
   const isReplay = seed !== undefined && iter === 1;
   if (isExternal(options) || clock === "real" || loop || shard || isReplay) return undefined;

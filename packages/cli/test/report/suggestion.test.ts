@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { completeOptions, type RawOptions } from "../../src/options/complete.ts";
 import { catalogue } from "../../src/plan/catalogue.ts";
-import { nextStep } from "../../src/report/next-step.ts";
+import { suggestion } from "../../src/report/suggestion.ts";
 import { testInfo } from "../support/tests.ts";
 
 describe("the next command after clean runs", () => {
@@ -10,7 +10,7 @@ describe("the next command after clean runs", () => {
   const next = (values: RawOptions, tests = [lab], patterns: readonly string[] = []) => {
     const { options } = completeOptions([{ values, label: (name) => name }]);
     const session = { options, tests, request: { patterns, options, directory: "." } };
-    return nextStep(session)?.command.replace(/^.*raft-stress /, "");
+    return suggestion(session)?.command.replace(/^.*raft-stress /, "");
   };
 
   it("is the next part of the lab for a user's Raft, and then 2X", () => {
