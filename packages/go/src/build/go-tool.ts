@@ -28,7 +28,13 @@ export async function go(
   const tool = GOROOT === undefined ? "go" : join(GOROOT, "bin", "go");
   const { exitCode, stdout, all, code } = await execa(tool, args, {
     cwd: directory,
-    env: { ...environment, ...goEnvironment(directory) },
+    // With less garbage collection, the first compilation takes a fifth less processor time.
+    env: {
+      GOGC: process.env.GOGC ?? "off",
+      GOMEMLIMIT: process.env.GOMEMLIMIT ?? "1GiB",
+      ...environment,
+      ...goEnvironment(directory),
+    },
     all: true,
     stdin: "ignore",
     reject: false,
