@@ -36,8 +36,13 @@ export default defineConfig({
       },
     ],
     pool: "forks",
-    // The processes keep all cores busy: threads that help to collect garbage only add work.
-    execArgv: ["--single-threaded-gc"],
+    // The processes keep all cores busy: threads that help to collect garbage only add work. Most
+    // code runs too briefly for V8's thorough compilation.
+    execArgv: [
+      "--single-threaded-gc",
+      "--max-inlined-bytecode-size-cumulative=200",
+      "--no-turbo-loop-peeling",
+    ],
     // A server on the real clock may print after its test has ended, which the runner would report
     // as an error.
     disableConsoleIntercept: true,

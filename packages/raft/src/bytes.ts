@@ -39,9 +39,9 @@ export class ByteWriter {
   varint(value: number): void {
     this.reserve(MAX_VARINT_BYTES);
     let rest = value;
-    // Bitwise operators work on 32 bits only.
+    // Shifts work on 32 bits only.
     while (rest > 0x7fffffff) {
-      this.bytes[this.length++] = (rest % 128) | 0x80;
+      this.bytes[this.length++] = (rest & 0x7f) | 0x80;
       rest = Math.floor(rest / 128);
     }
     while (rest >= 0x80) {

@@ -57,7 +57,7 @@ export class EncodedEntries {
     this.writer = new ByteWriter(HEADER_ROOM + stored.length - start + SPARE_ROOM);
     this.writer.length = HEADER_ROOM;
     this.writer.copy(stored.subarray(start));
-    this.ends = ends.map((end) => end - start + HEADER_ROOM);
+    this.ends = Array.from(ends, (end) => end - start + HEADER_ROOM);
   }
 
   append(entry: Entry): void {
@@ -79,7 +79,7 @@ export class EncodedEntries {
     const from = this.ends[count - 1]!;
     writer.bytes.copyWithin(HEADER_ROOM, from, writer.length);
     writer.length -= from - HEADER_ROOM;
-    this.ends = this.ends.slice(count).map((end) => end - (from - HEADER_ROOM));
+    this.ends = Array.from(this.ends.slice(count), (end) => end - (from - HEADER_ROOM));
   }
 
   /** Returns the whole persistent state. The bytes are valid until the next change. */
@@ -92,11 +92,15 @@ export class EncodedEntries {
   ): Uint8Array {
     const vote = votedFor === undefined ? 0 : votedFor + 1;
     header.length = 0;
-    for (const value of [FORMAT, currentTerm, vote, snapshotIndex, snapshotTerm, this.ends.length])
-      header.varint(value);
+    header.varint(FORMAT);
+    header.varint(currentTerm);
+    header.varint(vote);
+    header.varint(snapshotIndex);
+    header.varint(snapshotTerm);
+    header.varint(this.ends.length);
     const { bytes, length } = this.writer;
     const start = HEADER_ROOM - header.length;
-    bytes.set(header.bytes.subarray(0, header.length), start);
+    for (let i = 0; i < header.length; i++) bytes[start + i] = header.bytes[i]!;
     const state = bytes.subarray(start, length);
     return configuration === undefined ? state : withConfiguration(configuration, state);
   }

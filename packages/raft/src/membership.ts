@@ -29,7 +29,7 @@ export class Group {
     this.peers = peers.filter(
       ({ server }) => isVoter(members, server) || learners.includes(server),
     );
-    this.quorums = voterSets.map((voters) => ({
+    this.quorums = Array.from(voterSets, (voters) => ({
       peers: peers.filter(({ server }) => voters.includes(server)),
       own: voters.includes(me) ? 1 : 0,
       majority: Math.floor(voters.length / 2) + 1,

@@ -71,7 +71,8 @@ export class Cluster extends Connections implements ObservedCluster {
     const servers = Array.from({ length: size }, (_, server) => server);
     const { initialVoters = servers } = options;
     const saveObservers: SaveObserver[] = [];
-    const machines = servers.map((server) => {
+    // Once optimised, map() returns another kind of array, and V8 compiles all its readers again.
+    const machines = Array.from(servers, (server) => {
       const disk = new MemoryPersister(simulation, server, monitor, saveObservers);
       return new Machine(server, disk, initialVoters.includes(server) ? initialVoters : []);
     });
@@ -106,10 +107,9 @@ export class Cluster extends Connections implements ObservedCluster {
 
   /** Reports whether the server has booted and not crashed since. */
   isAlive(server: number): boolean {
-    return (
-      this.machines[server]?.incarnation?.raft !== undefined &&
-      !this.steps.pausedCrashes.has(server)
-    );
+    const { pausedCrashes } = this.steps;
+    if (pausedCrashes.size > 0 && pausedCrashes.has(server)) return false;
+    return this.machines[server]?.incarnation?.raft !== undefined;
   }
 
   /** The Raft of a running server. Call it only in an event of that server. */

@@ -18,7 +18,10 @@ export class SeedSteps {
   happens(letter: "c" | "x" | "p", server: number): boolean {
     const counts = this.counts[letter];
     counts[server] = (counts[server] ?? 0) + 1;
-    return hasStep(this.seed, `${letter}${server}`, counts[server]);
+    const { steps, without } = this.seed;
+    return (
+      (steps ?? without) === undefined || hasStep(this.seed, `${letter}${server}`, counts[server])
+    );
   }
 
   /** Number of commands that were proposed to a server, including those that were left out. */

@@ -53,7 +53,7 @@ export class RecordShape {
     let copy = this.latest?.(object, copier, depth, describes);
     for (let i = 0; i < this.known.length && copy === undefined; i++) {
       const copyRecord = this.known[i]!;
-      copy = copyRecord(object, copier, depth, describes);
+      if (copyRecord !== this.latest) copy = copyRecord(object, copier, depth, describes);
       if (copy !== undefined) this.latest = copyRecord;
     }
     return copy;

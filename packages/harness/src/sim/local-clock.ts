@@ -8,6 +8,8 @@ import type { SimEvent } from "./sim-event.ts";
 export class LocalClock {
   /** What `Date` adds to the time of this clock, in milliseconds. */
   dateOffsetMs = 0;
+  /** False until a rate is set. Most clocks are those of the run, and need no arithmetic. */
+  private isSkewed = false;
   #ratePerMille = 1000;
   /** When the current rate was set, on the run's clock and on this one. */
   #sinceUs = 0;
@@ -16,6 +18,7 @@ export class LocalClock {
   /** Sets the rate from now on; 1000 is the rate of the run's clock. */
   setRate(ratePerMille: number, nowUs: number): void {
     this.#shownUs = this.readUs(nowUs);
+    this.isSkewed = true;
     this.#sinceUs = nowUs;
     this.#ratePerMille = ratePerMille;
   }
@@ -38,12 +41,13 @@ export class LocalClock {
 
   /** Converts a time of the run's clock to this clock. */
   readUs(nowUs: number): number {
+    if (!this.isSkewed) return nowUs;
     return this.#shownUs + Math.floor(((nowUs - this.#sinceUs) * this.#ratePerMille) / 1000);
   }
 
   /** Converts a delay on this clock to the run's clock, rounded up. */
   toRunUs(delayUs: number): number {
-    return Math.ceil((delayUs * 1000) / this.#ratePerMille);
+    return this.isSkewed ? Math.ceil((delayUs * 1000) / this.#ratePerMille) : delayUs;
   }
 
   #fromRunUs(delayUs: number): number {

@@ -107,7 +107,7 @@ export class Simulation {
   private readonly realElapsedUs: (() => number) | undefined;
   /** Whether `schedule` only adds to the queue: without observer, adversary and real clock. */
   private readonly schedulesDirectly: boolean;
-  private readonly clocks = new Map<number, LocalClock>();
+  private readonly clocks: LocalClock[] = [];
   /** Functions to call at the end of the current event. */
   private readonly deferred: (() => void)[] = [];
   /** The server whose errors are ignored until the current event ends. */
@@ -264,9 +264,8 @@ export class Simulation {
 
   /** The clock of a server, or of the tester. */
   clockOf(server: number): LocalClock {
-    const clock = this.clocks.get(server) ?? new LocalClock();
-    this.clocks.set(server, clock);
-    return clock;
+    this.clocks[server - TESTER] ??= new LocalClock();
+    return this.clocks[server - TESTER]!;
   }
 
   /**
@@ -344,7 +343,7 @@ export class Simulation {
       this.fail(thrown);
     }
     const { kind } = event;
-    // An `invoke` event that was scheduled again (see cluster/proposal.ts) has not resolved the
+    // An `invoke` event that was scheduled again (see cluster/visit.ts) has not resolved the
     // test's promise yet.
     if (!this.synchronous || kind === testerWake || (kind === invoke && event.heapIndex < 0))
       drain();
