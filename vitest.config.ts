@@ -48,7 +48,7 @@ export default defineConfig({
     disableConsoleIntercept: true,
     server: { deps: { external: [/\/packages\/\w+\/dist\//, /\/mutants\/.*\.mjs$/] } },
     // Many tests wait for a command or for real time.
-    maxWorkers: availableParallelism() + 1,
+    maxWorkers: availableParallelism() + 2,
     testTimeout: 60_000,
     hookTimeout: 60_000,
   },

@@ -36,7 +36,7 @@ export const bugs: readonly Bug[] = [
     // Votes of an earlier term are counted.
     name: "stale-votes",
     test: "TestManyElections2A",
-    run: 7,
+    run: 39,
     changes: [
       {
         file: "election.go",
@@ -59,7 +59,7 @@ export const bugs: readonly Bug[] = [
     // The index is read before the lock is taken. Another command may take the same index.
     name: "early-index",
     test: "TestConcurrentStarts2B",
-    run: 4,
+    run: 1,
     changes: [
       {
         file: "raft.go",
@@ -77,7 +77,7 @@ export const bugs: readonly Bug[] = [
     // A leader handles replies to requests of earlier terms.
     name: "old-replies",
     test: "TestSnapshotInstallUnreliable2D",
-    run: 14,
+    run: 22,
     changes: [
       {
         file: "replication.go",
@@ -90,7 +90,7 @@ export const bugs: readonly Bug[] = [
     // A late refusal lowers nextIndex below matchIndex.
     name: "late-refusals",
     test: "TestSnapshotInstallUnreliable2D",
-    run: 22,
+    run: 71,
     changes: [
       {
         file: "replication.go",
