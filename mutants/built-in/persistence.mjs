@@ -146,7 +146,7 @@ export const persistence = [
     name: "encoding-offsets-not-moved",
     fault: "after a snapshot, deletes the wrong entries from the encoded log that it saves",
     file: "codec.js",
-    find: ".map((end) => end - (from - HEADER_ROOM))",
+    find: ", (end) => end - (from - HEADER_ROOM)",
     replace: "",
     rare: true,
     caughtBy: ["TestSnapshotInstallCrash2D", "TestSnapshotInstallUnCrash2D"],
