@@ -1,6 +1,6 @@
 // Runs Go tests on the virtual clock, with the real Go tool: one for each way in which a run ends.
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -74,6 +74,17 @@ describe.skipIf(!hasGo)("a Go test on the virtual clock", { timeout: 240_000 }, 
         ["work/left-by-a-run", "kept beside the log"],
       ]);
     }
+  });
+
+  it("gives a panic the same trace hash in another folder", async () => {
+    const moved = { directory: join(scratch, "another folder"), tags: undefined };
+    cpSync(directory, moved.directory, { recursive: true });
+    const tests = await compileTests(moved);
+    const other = new GoRunner({ ...moved, tests, workers: 1, timeoutMs: 600_000 });
+    const job = { test: "TestPanics", seed, isHarsh: false, outputFile: join(scratch, "moved") };
+    const { traceHash } = await other.run(job).finally(() => other.close());
+    expect(traceHash).toMatch(/^[\da-f]{16}$/);
+    expect(traceHash).toBe((await run("TestPanics")).traceHash);
   });
 
   it("repeats a run from its seed on any thread, and varies it with another seed", async () => {

@@ -25,14 +25,16 @@ export function takeOutput(file: string, hasFailed: boolean): Buffer {
 
 /**
  * Returns what is the same in the output of each run with a seed. Leaves out addresses, which may
- * depend on threads, and what follows a fatal error of the runtime: the stacks of threads.
+ * depend on threads, the folders of sources, and what follows a fatal error of the runtime: the
+ * stacks of threads.
  */
 export function repeatable(output: Uint8Array, hasFailed: boolean): Uint8Array {
   if (!hasFailed) return output;
   const text = Buffer.from(output).toString("latin1");
   const error = /^fatal error: .*$/m.exec(text);
   const upToError = error === null ? text : text.slice(0, error.index + error[0].length);
-  return Buffer.from(upToError.replace(/\b0x[\da-f]+\b/g, ""), "latin1");
+  const varying = /\b0x[\da-f]+\b|\t\/[^\t\n]*\/(?=[^/\n]+\.(?:go|s):\d)/g;
+  return Buffer.from(upToError.replace(varying, ""), "latin1");
 }
 
 /**
