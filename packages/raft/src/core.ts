@@ -5,12 +5,13 @@ import {
   handlePreVote,
   handleRequestVote,
   handleVoteReply,
+  hearsLeader,
   retryVotes,
   startElection,
 } from "./election.ts";
 import { handleAppendEntries, handleInstallSnapshot } from "./follower.ts";
 import { beginRead, beginTransfer, type Read, takeReads } from "./leadership.ts";
-import { changeMembers, mayCampaign } from "./membership.ts";
+import { changeMembers, isVoter, mayCampaign } from "./membership.ts";
 import type {
   AppendEntriesArgs,
   AppendEntriesReply,
@@ -103,6 +104,9 @@ export class RaftCore {
   }
 
   receiveRequestVote(args: RequestVoteArgs, now: number): RequestVoteReply {
+    // §6: a removed server that has never seen a change of members uses no pre-votes.
+    if (hearsLeader(this.state, now) && !isVoter(this.state.members, args.candidateId))
+      return { term: this.state.currentTerm, voteGranted: false };
     this.observe(args.candidateId, args.term, now);
     return handleRequestVote(this.state, args, now);
   }

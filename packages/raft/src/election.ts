@@ -117,11 +117,8 @@ export function handlePreVote(
   args: RequestVoteArgs,
   now: number,
 ): RequestVoteReply {
-  const silenceMs = state.role === "leader" ? 0 : now - state.leaderContactMs;
   const voteGranted =
-    silenceMs >= state.options.electionTimeoutMinMs &&
-    args.term > state.currentTerm &&
-    isUpToDate(state, args);
+    !hearsLeader(state, now) && args.term > state.currentTerm && isUpToDate(state, args);
   return { term: state.currentTerm, voteGranted };
 }
 
@@ -147,4 +144,9 @@ function countVotes(state: RaftState, now: number): void {
   if (!state.group.hasMajority((peer) => peer.voteGranted)) return;
   if (state.preVoting) campaign(state, now);
   else becomeLeader(state, now);
+}
+
+/** Whether the server leads, or has heard from a leader within the shortest election timeout. */
+export function hearsLeader({ role, leaderContactMs, options }: RaftState, now: number): boolean {
+  return role === "leader" || now - leaderContactMs < options.electionTimeoutMinMs;
 }

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { makeRaft as builtInRaft } from "@raft-stress/raft";
 import { afterAll, expect, it } from "vitest";
 import {
   atOnce,
@@ -54,4 +55,9 @@ it("the built-in Raft passes all tests, also with adversarial scheduling", async
         });
         expect(`${name} ${run}: ${outcome} ${failure?.reason ?? ""}`).toBe(`${name} ${run}: pass `);
       }
+});
+
+it("the built-in Raft ignores a removed server that never saw a change of members", async () => {
+  const job = { test: "TestChangesUnderFaults2P", iteration: 0, seed: "01e197c1f0ded770" };
+  expect((await harness.runIteration(job, builtInRaft, settings)).failure).toBeUndefined();
 });
