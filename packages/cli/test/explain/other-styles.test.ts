@@ -12,6 +12,12 @@ const labStyle = "examples/lab-style/raft.ts";
 
 /** Faults in Rafts of users, most of them without inspect(): file, test, code before and after. */
 const faults = {
+  "a server does not check its role again after a wait": [
+    labStyle,
+    "TestFigure8Unreliable2C",
+    'if (this.role !== "leader") this.campaign();',
+    'if (this.role === "leader") continue;\nawait sleep(100);\nthis.campaign();',
+  ],
   "a leader adopts the terms of removed servers": [
     members,
     "TestRemoveLeaders2P",

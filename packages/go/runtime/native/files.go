@@ -53,6 +53,9 @@ func Getcwd(path []byte) (int, error) {
 // Whether a descriptor is that of a file in the run's folder that is open for writing.
 var raftStressIsOwn [1024]bool
 
+// Whether the program watches files, and would see a change of their time as an event.
+var raftStressWatches bool
+
 //go:norace
 func openat(at int, path string, flags int, mode uint32) (int, error) {
 	fd, err := raftStressOpenat(at, path, flags, mode)
@@ -81,7 +84,7 @@ func pwrite(fd int, p []byte, offset int64) (int, error) {
 //
 //go:norace
 func raftStressTouch(fd int) {
-	if fd >= 0 && fd < len(raftStressIsOwn) && raftStressIsOwn[fd] {
+	if fd >= 0 && fd < len(raftStressIsOwn) && raftStressIsOwn[fd] && !raftStressWatches {
 		now := NsecToTimespec(raftStressNow())
 		times := [2]Timespec{now, now}
 		RawSyscall6(SYS_UTIMENSAT, uintptr(fd), 0, uintptr(unsafe.Pointer(&times)), 0, 0, 0)

@@ -144,6 +144,10 @@ $&	for i := range p {
   ],
   "syscall/syscall_linux.go": [
     {
+      from: "func RawSyscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {\n",
+      to: "$&\tif trap == SYS_INOTIFY_INIT1 {\n\t\traftStressWatches = true\n\t}\n",
+    },
+    {
       from: "wpid, err = wait4(pid, &status, options, rusage)",
       to: "wpid, err = raftStressWait(pid, &status, options, rusage)",
     },
