@@ -338,14 +338,18 @@ var raftStressFieldNames = [raftStressMeanings][]string{
 	raftStressYes: {
 		"votegranted", "isvotegranted", "granted", "grant", "voted", "vote", "success", "issuccess",
 	},
-	raftStressMatch:             {"matchindex"},
-	raftStressValid:             {"valid", "isvalid"},
-	raftStressLastLogIndex:      {"lastlogindex", "candidatelastlogindex", "lastindex"},
-	raftStressPrevLogIndex:      {"prevlogindex", "previndex"},
-	raftStressLastIncludedIndex: {"lastincludedindex", "lastincludeindex", "snapshotindex"},
-	raftStressLastLogTerm:       {"lastlogterm", "candidatelastlogterm", "lastterm"},
-	raftStressPrevLogTerm:       {"prevlogterm", "prevterm"},
-	raftStressLastIncludedTerm:  {"lastincludedterm", "lastincludeterm", "snapshotterm"},
+	raftStressMatch:        {"matchindex"},
+	raftStressValid:        {"valid", "isvalid"},
+	raftStressLastLogIndex: {"lastlogindex", "candidatelastlogindex", "lastindex"},
+	raftStressPrevLogIndex: {"prevlogindex", "previndex"},
+	raftStressLastIncludedIndex: {
+		"lastincludedindex", "lastincludeindex", "lastincludedlogindex", "snapshotindex",
+	},
+	raftStressLastLogTerm: {"lastlogterm", "candidatelastlogterm", "lastterm"},
+	raftStressPrevLogTerm: {"prevlogterm", "prevterm"},
+	raftStressLastIncludedTerm: {
+		"lastincludedterm", "lastincludeterm", "lastincludedlogterm", "snapshotterm",
+	},
 }
 
 // raftStressMissing stands for a number that a message does not have.

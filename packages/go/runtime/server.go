@@ -98,12 +98,18 @@ func raftStressCountState() int {
 	return raftStressStateCalls
 }
 
-// raftStressReceived reports a committed command that a service takes from the channel of a server.
-// The command is only reported if it is a number or a printable text. Other messages are ignored.
+// raftStressReceived reports a command or a snapshot that a service takes from the channel of a
+// server. The command is only reported if it is a number or a printable text.
 func raftStressReceived(channel, message interface{}) {
 	m := reflect.ValueOf(message)
 	if reflect.TypeOf(channel).Kind() != reflect.Chan || m.Kind() != reflect.Struct {
 		return
+	}
+	if valid := m.FieldByName("SnapshotValid"); valid.Kind() == reflect.Bool && valid.Bool() {
+		if index := m.FieldByName("SnapshotIndex"); index.Kind() == reflect.Int {
+			raftStressReport(`["snapshot",` + raftStressAddress(channel) + "," +
+				strconv.FormatInt(index.Int(), 10) + "]")
+		}
 	}
 	index, command := m.FieldByName("CommandIndex"), m.FieldByName("Command")
 	if !index.IsValid() {

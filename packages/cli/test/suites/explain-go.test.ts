@@ -85,3 +85,40 @@ it("explains a command that a killed server delivered after its successor had st
   ]);
   expect(explained("server 2 apply out of order: index 50 after 0").explanation).toBeUndefined();
 });
+
+it("states what a server delivered before a command that is out of order", () => {
+  const moment = { events: 0, nowMs: 0 };
+  const trace = new Trace("trace", moment);
+  const deliver = (index: number, isSnapshot = false) => {
+    moment.events++;
+    trace.line("APPL", 1, "", { kind: "apply", index, isSnapshot });
+  };
+  const explained = (index: number) => {
+    const reason = `apply error: server 1 apply out of order, got ${index}`;
+    const failure = { cause: reason, reason, kind: "failed" } as const;
+    const job = { test: "TestSnapshotInstall2D", iteration: 0, seed: "0000000000000001" };
+    const result = { job, outcome: "fail", seconds: 1, realMs: 1, failure } as const;
+    return explainGo(result, trace.entries, true).failure!.explanation?.sentence;
+  };
+  deliver(3);
+  deliver(4);
+  expect(explained(4)).toBeUndefined();
+  const fields = { lastIncludedIndex: 9 };
+  trace.line("RECV", 1, "", {
+    kind: "arrival",
+    call: 1,
+    peer: 0,
+    method: "InstallSnapshot",
+    fields,
+  });
+  deliver(10);
+  expect(explained(10)).toBe(
+    "S1 delivered the command with index 10 after the command with index 4, not the snapshot up " +
+      "to index 9 that it had received",
+  );
+  deliver(19, true);
+  deliver(11);
+  expect(explained(11)).toBe(
+    "S1 delivered the command with index 11 after the snapshot up to index 19",
+  );
+});

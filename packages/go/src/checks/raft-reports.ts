@@ -16,7 +16,8 @@ type TextReport =
   | readonly ["save", persister: number]
   | readonly ["getState", call: number, end: number]
   | readonly ["state", call: number, term: number, leads: boolean]
-  | readonly ["received", channel: number, index: number, command: string | null];
+  | readonly ["received", channel: number, index: number, command: string | null]
+  | readonly ["snapshot", channel: number, index: number];
 
 /**
  * The servers of one Raft cluster. A test can have several. The servers of a cluster have the same
@@ -196,13 +197,14 @@ export class RaftReports {
           this.#now(instance.cluster).checks.getStateReturned(call, instance.server, term, leads);
         return;
       }
+      case "snapshot":
       case "received": {
-        const [, channel, index, command] = report;
+        const [kind, channel, index, command = null] = report;
         const instance = this.#byAddress.get(channel);
         if (instance === undefined) return;
         const { server, isKilled } = instance;
         const { checks, recording } = this.#now(instance.cluster);
-        recording?.applied(server, index, command ?? "a command", isKilled);
+        recording?.applied(server, { index, isSnapshot: kind === "snapshot", isKilled }, command);
         if (command !== null && !isKilled) checks.applied(server, index, command);
       }
     }

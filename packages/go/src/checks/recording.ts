@@ -65,10 +65,14 @@ export class Recording {
     this.#trace.test(`${kind} S${server}`, { kind, servers: [server] });
   }
 
-  /** `isKilled`: whether the server was killed before it delivered the command. */
-  applied(server: number, index: number, command: string, isKilled: boolean): void {
-    const detail = { kind: "apply", index, isSnapshot: false, isKilled } as const;
-    this.#trace.line("APPL", server, `${index}: ${command}`, detail);
+  /** `isKilled`: whether the server was killed before. `command` is null if it is not known. */
+  applied(
+    server: number,
+    message: { readonly index: number; readonly isSnapshot: boolean; readonly isKilled: boolean },
+    command: string | null,
+  ): void {
+    const what = command ?? (message.isSnapshot ? "a snapshot" : "a command");
+    this.#trace.line("APPL", server, `${message.index}: ${what}`, { kind: "apply", ...message });
   }
 
   sent(id: number, call: RecordedCall): void {

@@ -20,11 +20,13 @@ export function explainGo(
   const { failure, outcome } = result;
   const last = entries.at(-1);
   if (failure === undefined || last === undefined) return result;
-  const late = failure.kind === "violation" ? undefined : lateCommand(failure.reason, entries);
-  if (late !== undefined) {
+  const delivery = failure.kind === "violation" ? undefined : deliveryIn(failure.reason, entries);
+  if (delivery?.detail.isKilled) {
     const cause = `${failure.cause} (from the killed instance of the server)`;
-    return { ...result, failure: { ...failure, cause, explanation: late } };
+    return { ...result, failure: { ...failure, cause, explanation: late(delivery, entries) } };
   }
+  if (delivery !== undefined && failure.reason.includes("out of order"))
+    return { ...result, failure: { ...failure, ...outOfOrder(delivery, entries) } };
   const hasNoProgress = isComplete && (outcome === "timeout" || noProgress.test(failure.reason));
   if (failure.kind !== "violation" && !(hasNoProgress && failure.kind !== "deadlock"))
     return result;
@@ -40,36 +42,79 @@ export function explainGo(
   return explanation === undefined ? result : { ...result, failure: { ...failure, explanation } };
 }
 
+type Delivery = TraceEntry & { readonly detail: { readonly kind: "apply" } };
+
+const isDelivery = (entry: TraceEntry): entry is Delivery => entry.detail?.kind === "apply";
+
 /**
- * Explains a failure by a command that a killed server delivered after the test had started its
- * successor. Testers do not tell the two apart, and report the number of the server and an index.
+ * Returns the delivery that a tester's message is about: it has the number of the server and an
+ * index. One of a killed server is preferred, which testers take for one of its successor.
  */
-function lateCommand(reason: string, entries: readonly TraceEntry[]): Explanation | undefined {
+function deliveryIn(reason: string, entries: readonly TraceEntry[]): Delivery | undefined {
   const numbers = new Set(reason.match(/\d+/g)?.map(Number));
-  const late = entries.findLast(
-    ({ server, detail }) =>
-      detail?.kind === "apply" &&
-      detail.isKilled &&
-      numbers.has(server) &&
-      numbers.has(detail.index),
-  );
-  if (late?.detail?.kind !== "apply") return undefined;
-  const { server } = late;
-  const before = entries.filter(
-    ({ event, detail }) =>
-      event < late.event &&
+  const named = entries
+    .filter(isDelivery)
+    .filter(({ server, detail }) => numbers.has(server) && numbers.has(detail.index));
+  return named.findLast(({ detail }) => detail.isKilled) ?? named.at(-1);
+}
+
+/** Returns the events before a delivery in which the test has crashed or started its server. */
+function restartsBefore({ event, server }: Delivery, entries: readonly TraceEntry[]) {
+  return entries.filter(
+    ({ detail, ...entry }) =>
+      entry.event < event &&
       (detail?.kind === "crash" || detail?.kind === "start") &&
       detail.servers.includes(server),
   );
+}
+
+function messageOf({ detail: { index, isSnapshot } }: Delivery): string {
+  return isSnapshot ? `the snapshot up to index ${index}` : `the command with index ${index}`;
+}
+
+function stepOf({ event, atMs }: TraceEntry, server: number, text: string) {
+  return { event, atMs, server, text };
+}
+
+/** Explains a message that a killed server delivered after the test had started its successor. */
+function late(delivery: Delivery, entries: readonly TraceEntry[]): Explanation {
+  const { server } = delivery;
+  const before = restartsBefore(delivery, entries);
   const changes = before.slice(before.findLastIndex(({ detail }) => detail?.kind === "crash"));
-  const command = `the command with index ${late.detail.index}`;
-  const step = ({ event, atMs }: TraceEntry, text: string) => ({ event, atMs, server, text });
+  const instance = `the killed instance of S${server}`;
   return {
-    sentence: `The message is from the killed instance of S${server}, which delivered ${command}`,
+    sentence: `The message is from ${instance}, which delivered ${messageOf(delivery)}`,
     facts: [],
     steps: [
-      ...changes.map((entry) => step(entry, entry.text)),
-      step(late, `the killed instance of S${server} delivers ${command}`),
+      ...changes.map((entry) => stepOf(entry, server, entry.text)),
+      stepOf(delivery, server, `${instance} delivers ${messageOf(delivery)}`),
     ],
   };
+}
+
+/** States what a server had delivered before, unless the delivery follows that. */
+function outOfOrder(delivery: Delivery, entries: readonly TraceEntry[]) {
+  const { server, event, detail } = delivery;
+  const start = restartsBefore(delivery, entries).at(-1);
+  const own = entries.filter(
+    (entry) => entry.server === server && entry.event > (start?.event ?? 0) && entry.event <= event,
+  );
+  const deliveries = own.filter(isDelivery).filter(({ detail }) => !detail.isKilled);
+  const previous = deliveries.at(-2);
+  if (detail.isSnapshot || previous?.detail.index === detail.index - 1) return undefined;
+  const after = previous === undefined ? "first after its start" : `after ${messageOf(previous)}`;
+  const request = own.findLast(
+    ({ detail: packet }) =>
+      packet?.kind === "arrival" && packet.fields.lastIncludedIndex === detail.index - 1,
+  );
+  const snapshot = `the snapshot up to index ${detail.index - 1}`;
+  const without = request === undefined ? "" : `, not ${snapshot} that it had received`;
+  const steps = [
+    ...deliveries
+      .slice(-3)
+      .map((each) => stepOf(each, server, `S${server} delivers ${messageOf(each)}`)),
+    ...(request === undefined ? [] : [stepOf(request, server, `S${server} receives ${snapshot}`)]),
+  ];
+  const sentence = `S${server} delivered ${messageOf(delivery)} ${after}${without}`;
+  return { explanation: { sentence, facts: [], steps: steps.sort((a, b) => a.event - b.event) } };
 }
