@@ -45,6 +45,13 @@ it("inserts the calls of schedules only into code, and keeps line numbers", () =
   expect(instrumentSchedule(source, started, false)).not.toContain("raftStressLock");
 });
 
+it("finds loops with strings and on one line, but leaves literals alone", () => {
+  const loop = (code: string) => instrumentSchedule(code, new Set(), false);
+  expect(loop('go f(); for get() != "{" {}')).toBe('go f(); for get() != "{" { raftStressLoop();}');
+  for (const code of ["for m[key{1}] {", "for has([]int{1}) {", "for i := range list {"])
+    expect(loop(code)).toBe(code);
+});
+
 it("blanks comments and strings, and keeps all positions", () => {
   const text = 'a := \'x\' // {\nb := `\n{` /* \n */ + "\\"{"';
   const code = codeOnly(text);

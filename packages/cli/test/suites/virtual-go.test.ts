@@ -110,7 +110,7 @@ describe.skipIf(!hasGo)("--go on the virtual clock", { timeout: 2 * compileMs },
 
   it.runIf(process.platform === "linux")("passes what passes on a real machine", async () => {
     const args = ["--go", join(outcomes, "../machine"), "-p", "4", "--json", "-"];
-    const options = { env: { MACHINE_MODE: "given" }, timeoutMs: compileMs };
+    const options = { env: { MACHINE_MODE: "given", MACHINE_SIZE: "small" }, timeoutMs: compileMs };
     const real = await start([...args, "-n", "1", "--clock", "real"], options);
     const virtual = await start([...args, "-n", "4", "--check-determinism"], options);
     const runs = runLines(virtual.stdout);

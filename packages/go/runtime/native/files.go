@@ -21,6 +21,7 @@ func raftStressNow() int64
 // RaftStressStat follows the links that raft-stress has made. Otherwise filepath.Walk would find no
 // files in testdata.
 func RaftStressStat(at int, path string, stat *Stat_t, flags int) error {
+	path = raftStressRealPath(path)
 	err := raftStressFstatat(at, path, stat, flags)
 	if err != nil || stat.Mode&S_IFMT != S_IFLNK {
 		return err
@@ -31,6 +32,14 @@ func RaftStressStat(at int, path string, stat *Stat_t, flags int) error {
 		return raftStressFstatat(at, path, stat, flags&^_AT_SYMLINK_NOFOLLOW)
 	}
 	return nil
+}
+
+// raftStressRealPath leads from the number that Getpid returns to the program's own process.
+func raftStressRealPath(path string) string {
+	if stringslite.HasPrefix(path, raftStressProcess) {
+		return "/proc/self" + path[len(raftStressProcess):]
+	}
+	return path
 }
 
 func fstatat(at int, path string, stat *Stat_t, flags int) error {
@@ -58,7 +67,7 @@ var raftStressWatches bool
 
 //go:norace
 func openat(at int, path string, flags int, mode uint32) (int, error) {
-	fd, err := raftStressOpenat(at, path, flags, mode)
+	fd, err := raftStressOpenat(at, raftStressRealPath(path), flags, mode)
 	if err == nil && fd < len(raftStressIsOwn) {
 		raftStressIsOwn[fd] = flags&(O_WRONLY|O_RDWR) != 0 &&
 			(path[0] != '/' || stringslite.HasPrefix(path, raftStressFolder))

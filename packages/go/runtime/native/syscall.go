@@ -62,13 +62,18 @@ func Fsync(fd int) error {
 func Fdatasync(fd int) error { return Fsync(fd) }
 
 // The same in each run, and no number of a real process.
-const raftStressPid = 1<<22 + 1
+const (
+	raftStressPid     = 4194305
+	raftStressProcess = "/proc/4194305"
+)
 
 func Getpid() int { return raftStressPid }
 
+// Kill sends a signal for the program itself to the calling thread, which handles it at once.
+// Another thread would do so when virtual time has passed.
 func Kill(pid int, signal Signal) error {
 	if pid == raftStressPid {
-		pid = raftStressGetpid()
+		return Tgkill(raftStressGetpid(), Gettid(), signal)
 	}
 	return raftStressKill(pid, signal)
 }

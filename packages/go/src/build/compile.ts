@@ -143,12 +143,12 @@ async function compile(
 
 /**
  * Returns the environment variables that a source reads. A run gets no others, so that it depends
- * on its seed only.
+ * on its seed only. Sources may read them with functions of their own, such as `envOr`.
  */
 function variablesIn(source: string): readonly string[] {
   const names = new Set<string>();
   const constants = new Set<string>();
-  const calls = /\b(?:Getenv|LookupEnv)\((?:"(\w+)"|(?:\w+\.)?(\w+))\)/g;
+  const calls = /\b(?!(?:Un)?[sS]et[eE]nv)\w*[eE]nv\w*\((?:"(\w+)"|(?:\w+\.)?(\w+))[,)]/g;
   for (const [, name, constant] of source.matchAll(calls))
     if (name === undefined) constants.add(constant!);
     else names.add(name);

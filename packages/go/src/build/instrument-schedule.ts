@@ -7,10 +7,13 @@ export function startedFunctions(sources: Iterable<string>): ReadonlySet<string>
   return new Set(found.map(([, name]) => name!));
 }
 
-/** All loops except those over a `range`, which end. */
+/** All loops except those over a `range`, which end. A brace in brackets begins a literal. */
 const loops: Change = [
-  /^[ \t]*(?:\w+:[ \t]*)?for\b(?![^\n]*\brange\b)[^\n{}"]*\{/gm,
-  (found) => `${found} raftStressLoop();`,
+  /\bfor\b(?![^\n{]*\brange\b)([^\n{}]*)\{/g,
+  (found, head) =>
+    head!.split(/[([]/).length === head!.split(/[)\]]/).length
+      ? `${found} raftStressLoop();`
+      : found,
 ];
 
 /** The places before the statements `x.mu.Lock()` and `x.mu.RLock()`. */
@@ -22,7 +25,7 @@ const locks: Change = [
 /**
  * Inserts calls at which a schedule may delay a goroutine: when it starts, and before it takes a
  * lock. `delays` is false for the labs' own files, which get no such calls. Loops get a call that
- * yields from time to time, because a WebAssembly program has one thread and no preemption.
+ * yields from time to time, because a run has one processor and no preemption.
  */
 export function instrumentSchedule(
   source: string,

@@ -23,14 +23,11 @@ type Instrumenter = (source: string, file: string) => string;
 export function instrument(packages: readonly GoPackage[], isRace = false): Overlay {
   const overlay: Overlay = new Map();
   const isLab = packages.some(({ name }) => name === "labrpc");
-  for (const each of packages.filter(({ isOwn }) => isOwn)) {
+  for (const each of packages.filter(({ isOwn }) => isOwn).flatMap(withExternalTests)) {
     const { name, directory, sources } = each;
-    // The tests of a folder may belong to a separate package.
-    const clause = new RegExp(`^package ${name}\\b`, "m");
-    const files = [...sources].filter(([, source]) => clause.test(codeOnly(source)));
     for (const [helper, change] of instrumentersFor(each, isLab, isRace)) {
       let isChanged = false;
-      for (const [file, original] of files) {
+      for (const [file, original] of sources) {
         const path = join(directory, file);
         const source = overlay.get(path) ?? original;
         const instrumented = change(source, file);
@@ -38,16 +35,24 @@ export function instrument(packages: readonly GoPackage[], isRace = false): Over
         overlay.set(path, instrumented);
         isChanged = true;
       }
-      if (isChanged)
-        overlay.set(
-          join(directory, `zz_raft_stress_${helper}`),
-          isRace && helper !== "schedule.go"
-            ? hiddenFromDetector(helperFor(name, helper, isLab))
-            : helperFor(name, helper, isLab),
-        );
+      if (!isChanged) continue;
+      const text = helperFor(name, helper, isLab);
+      overlay.set(
+        join(directory, `zz_raft_stress_${helper}${name.endsWith("_test") ? "_test" : ""}.go`),
+        isRace && helper !== "schedule" ? hiddenFromDetector(text) : text,
+      );
     }
   }
   return overlay;
+}
+
+/** The tests in the folder of package `raft` may belong to package `raft_test`. */
+function withExternalTests(own: GoPackage): readonly GoPackage[] {
+  return [own.name, `${own.name}_test`].map((name) => {
+    const clause = new RegExp(`^\\uFEFF?package ${name}\\b`, "m");
+    const sources = [...own.sources].filter(([, source]) => clause.test(codeOnly(source)));
+    return { ...own, name, sources: new Map(sources) };
+  });
 }
 
 /** Returns the instrumenters for a package, each with the `runtime/` file that it needs. */
@@ -57,14 +62,14 @@ function instrumentersFor(
   isRace: boolean,
 ): readonly (readonly [helper: string, instrument: Instrumenter])[] {
   // The codec's lock would hide data races.
-  if (name === "labgob") return isRace ? [] : [["codec.go", instrumentCodec]];
-  if (name === "labrpc") return [["network.go", instrumentNetwork]];
+  if (name === "labgob") return isRace ? [] : [["codec", instrumentCodec]];
+  if (name === "labrpc") return [["network", instrumentNetwork]];
   const started = startedFunctions(sources.values());
   const isTester = (file: string) =>
     file.endsWith("_test.go") || (isLab && (testerPackages.test(name) || testerFiles.test(file)));
   const schedule: Instrumenter = (source, file) =>
     instrumentSchedule(source, started, !isTester(file));
-  return [...(isLab ? [["server.go", instrumentServer] as const] : []), ["schedule.go", schedule]];
+  return [...(isLab ? [["server", instrumentServer] as const] : []), ["schedule", schedule]];
 }
 
 /**
@@ -73,8 +78,8 @@ function instrumentersFor(
  */
 const unitNs = { lab: 1_000_000, other: 30_000 };
 
-function helperFor(name: string, file: string, isLab: boolean): string {
-  const text = readFileSync(new URL(`../../runtime/${file}`, import.meta.url), "utf8");
+function helperFor(name: string, helper: string, isLab: boolean): string {
+  const text = readFileSync(new URL(`../../runtime/${helper}.go`, import.meta.url), "utf8");
   return text
     .replace(/^package PACKAGE$/m, `package ${name}`)
     .replace("UNIT_NS", String(isLab ? unitNs.lab : unitNs.other));

@@ -48,6 +48,14 @@ export const networkChanges: Readonly<Record<string, readonly Change[]>> = {
     },
     // A writer does not wait for the reader of some megabytes.
     { from: "const defaultBuffer = 65535", to: "const defaultBuffer = 2_500_000" },
+    // A packet is lost if the buffer of its receiver is full.
+    { from: 'return 0, os.NewSyscallError("send", syscall.ENOBUFS)', to: "return len(b), nil" },
+    {
+      from: "\treturn peer.queue.write(",
+      to:
+        "\tif _, isUDP := ffd.fd.laddr.(*UDPAddr); isUDP {\n" +
+        "\t\treturn ffd.writeTo(p, nil)\n\t}\n$&",
+    },
     // A packet to a port without a socket is lost, and then refused.
     { from: "assignedPort int", to: "isRefused, isClosed atomic.Bool\n\t$&" },
     {

@@ -47,6 +47,12 @@ export async function runProgram(task: ProgramTask, orders: MessagePort): Promis
 const signals = { closed: "SIGKILL", late: "SIGQUIT" } as const;
 export type Order = keyof typeof signals;
 
+/**
+ * Matches the stack of a goroutine that would run on a real machine, and may end the loop that
+ * keeps the only processor.
+ */
+const starved = /^goroutine \d+ [^[\n]*\[(?:runnable|sleep)\b/m;
+
 class Program {
   readonly #task: ProgramTask;
   /** The report at which it panics; 0 for none. */
@@ -94,12 +100,14 @@ class Program {
       // Ends the programs that it has left behind.
       if (end?.hasChildren !== false) endGroup(child.pid);
       const output = takeOutput(outputFile, exitCode !== 0);
+      const needsRealTime =
+        end?.needsRealTime || (watchdog.stopped === "spinning" && starved.test(output.toString()));
       return {
         violationAt: this.#violationAt,
         end: {
           exitCode: exitCode ?? undefined,
           signal: signal ?? undefined,
-          stopped: stopped ?? watchdog.stopped ?? (end?.needsRealTime ? "unsimulated" : undefined),
+          stopped: stopped ?? (needsRealTime ? "unsimulated" : watchdog.stopped),
           output,
           cpuMs: end?.cpuMs ?? watchdog.cpuMs,
           switchesAt: end?.switchesAt ?? 0,
