@@ -1,4 +1,4 @@
-import { compileTests } from "./build/compile.ts";
+import { compileTests } from "./compile.ts";
 import { NativeRunner } from "./native/runner.ts";
 import type { BaseRunner } from "./run/base-runner.ts";
 import type { GoJob, GoRun, GoRunnerOptions } from "./run/runner.ts";

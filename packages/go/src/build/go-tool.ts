@@ -5,6 +5,17 @@ import { goEnvironment } from "../arguments.ts";
 /** The tests do not compile for the virtual clock. The message is the reason. */
 export class CannotCompile extends Error {}
 
+/** This machine or this version of Go cannot run tests on the virtual clock in this way. */
+export class NotSupported extends CannotCompile {
+  /** Whether the documentation says so. */
+  readonly isExpected: boolean;
+
+  constructor(message: string, isExpected = false) {
+    super(message);
+    this.isExpected = isExpected;
+  }
+}
+
 /** The tests cannot run on the virtual clock. The message is the reason. */
 export class NeedsRealTime extends Error {}
 

@@ -24,3 +24,26 @@ export interface Target {
   /** Differs if these changes differ. */
   readonly identity: unknown;
 }
+
+export interface CompiledTests extends Pick<Target, "engine" | "wasmExec"> {
+  /** Why a new version of Go cannot run them natively, for a message; usually undefined. */
+  readonly whyNotNative: string | undefined;
+  /** Path of the test binary or the WebAssembly module. */
+  readonly file: string;
+  /** Hash of all sources and settings of the compilation. */
+  readonly codeHash: string;
+  /** The folder whose files the tests can read: that of the module, or else of the package. */
+  readonly root: string;
+  /** Environment variables that the package's own sources read. */
+  readonly variables: readonly string[];
+  /** The date at which the clock of a run starts. */
+  readonly startMs: number;
+  /** Whether the tests use the labs' package labrpc. */
+  readonly isLab: boolean;
+  /** Whether they may start other programs. */
+  readonly startsPrograms: boolean;
+  /** Whether they report data races. */
+  readonly hasRaceDetector: boolean;
+  /** The output of `go vet`; empty if it finds nothing. */
+  readonly findings: string;
+}

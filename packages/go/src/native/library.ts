@@ -1,19 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { type Change, changeSource, renamed, returning, testingChanges } from "../build/changes.ts";
+import { NotSupported } from "../build/go-tool.ts";
 import type { Overlay } from "../build/overlay.ts";
-import { type Change, changeSource, renamed, returning } from "./changes.ts";
-import { NotSupported } from "./not-supported.ts";
-
-/** Changes of package testing, with WebAssembly, too. */
-export const testingChanges: readonly Change[] = [
-  // Reports the failure of a test, where the recording ends: later events do not explain it.
-  { from: "func (c *common) Fail() {\n", to: `$&\tprint("\\x01[\\"failed\\"]")\n` },
-  // Go prints this only with -test.v.
-  {
-    from: "func (c *common) SkipNow() {\n",
-    to: `$&\tprint("--- SKIP: " + c.name + "\\n")\n`,
-  },
-];
 
 /**
  * Changes of Go's library, by file. The functions whose names begin with raftStress are in

@@ -1,10 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { go } from "../build/go-tool.ts";
+import { type Change, changeSource } from "../build/changes.ts";
+import { go, NotSupported } from "../build/go-tool.ts";
 import type { Overlay } from "../build/overlay.ts";
-import { type Change, changeSource } from "./changes.ts";
 import { helperFile } from "./library.ts";
-import { NotSupported } from "./not-supported.ts";
 
 /**
  * Changes of the sockets that Go has for GOOS=js, so that they behave as those of Linux. The

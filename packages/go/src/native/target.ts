@@ -1,11 +1,10 @@
 import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { cacheFolder } from "../build/cache.ts";
-import type { GoSettings } from "../build/go-tool.ts";
+import { type GoSettings, NotSupported } from "../build/go-tool.ts";
 import type { CompileRequest, Target } from "../build/target.ts";
 import { changedLibrary, helperFile, helpers, libraryChanges } from "./library.ts";
 import { networkChanges, networkInMemory } from "./network.ts";
-import { NotSupported } from "./not-supported.ts";
 
 /** The first minor version of Go 1 whose runtime has all places that are changed. */
 const firstVersion = 23;

@@ -1,5 +1,5 @@
 import type { TraceEntry } from "@raft-stress/harness/explain";
-import type { CompiledTests } from "../build/compile.ts";
+import type { CompiledTests } from "../build/target.ts";
 import type { FoundViolation } from "../checks/found-violation.ts";
 import type { Schedule } from "./schedule.ts";
 

@@ -1,9 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { type Change, changeSource, testingChanges } from "../build/changes.ts";
 import { type GoSettings, NeedsRealTime } from "../build/go-tool.ts";
 import type { CompileRequest, Target } from "../build/target.ts";
-import { type Change, changeSource } from "../native/changes.ts";
-import { testingChanges } from "../native/library.ts";
 
 /** Changes of Go's library, by file. */
 const changes: Readonly<Record<string, readonly Change[]>> = {

@@ -1,4 +1,4 @@
-import { NotSupported } from "./not-supported.ts";
+import { NotSupported } from "./go-tool.ts";
 
 /**
  * A change of a source of Go's library: a text that must occur a certain number of times, and what
@@ -39,3 +39,14 @@ export function changeSource(
     throw new NotSupported(`Go 1.${minorVersion} is not supported: ${found}`);
   }, source);
 }
+
+/** Changes of package testing, with WebAssembly, too. */
+export const testingChanges: readonly Change[] = [
+  // Reports the failure of a test, where the recording ends: later events do not explain it.
+  { from: "func (c *common) Fail() {\n", to: `$&\tprint("\\x01[\\"failed\\"]")\n` },
+  // Go prints this only with -test.v.
+  {
+    from: "func (c *common) SkipNow() {\n",
+    to: `$&\tprint("--- SKIP: " + c.name + "\\n")\n`,
+  },
+];

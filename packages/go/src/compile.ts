@@ -1,38 +1,21 @@
 import { existsSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { moduleFile, vetArguments } from "../arguments.ts";
-import { NotSupported } from "../native/not-supported.ts";
-import { nativeTarget } from "../native/target.ts";
-import { wasmTarget } from "../wasm/target.ts";
-import { cachedFile, cacheFolder, findingsFile, removeOldFiles } from "./cache.ts";
-import { CannotCompile, type GoSettings, go, goSettings, NeedsRealTime } from "./go-tool.ts";
-import { instrument, type Overlay, writeOverlay } from "./overlay.ts";
-import { packagesOf } from "./packages.ts";
-import { startDateMs } from "./start-date.ts";
-import type { CompileRequest, Target } from "./target.ts";
-
-export interface CompiledTests extends Pick<Target, "engine" | "wasmExec"> {
-  /** Why a new version of Go cannot run them natively, for a message; usually undefined. */
-  readonly whyNotNative: string | undefined;
-  /** Path of the test binary or the WebAssembly module. */
-  readonly file: string;
-  /** Hash of all sources and settings of the compilation. */
-  readonly codeHash: string;
-  /** The folder whose files the tests can read: that of the module, or else of the package. */
-  readonly root: string;
-  /** Environment variables that the package's own sources read. */
-  readonly variables: readonly string[];
-  /** The date at which the clock of a run starts. */
-  readonly startMs: number;
-  /** Whether the tests use the labs' package labrpc. */
-  readonly isLab: boolean;
-  /** Whether they may start other programs. */
-  readonly startsPrograms: boolean;
-  /** Whether they report data races. */
-  readonly hasRaceDetector: boolean;
-  /** The output of `go vet`; empty if it finds nothing. */
-  readonly findings: string;
-}
+import { moduleFile, vetArguments } from "./arguments.ts";
+import { cachedFile, cacheFolder, findingsFile, removeOldFiles } from "./build/cache.ts";
+import {
+  CannotCompile,
+  type GoSettings,
+  go,
+  goSettings,
+  NeedsRealTime,
+  NotSupported,
+} from "./build/go-tool.ts";
+import { instrument, type Overlay, writeOverlay } from "./build/overlay.ts";
+import { packagesOf } from "./build/packages.ts";
+import { startDateMs } from "./build/start-date.ts";
+import type { CompiledTests, CompileRequest, Target } from "./build/target.ts";
+import { nativeTarget } from "./native/target.ts";
+import { wasmTarget } from "./wasm/target.ts";
 
 /**
  * Compiles the tests of a package for the virtual clock, unless the cache contains them: natively
