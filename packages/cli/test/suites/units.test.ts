@@ -10,7 +10,7 @@ import { LoadWatch } from "../../src/runner/machine-load.ts";
 import { reportSlowRuns } from "../../src/runner/slow-runs.ts";
 import { fillIn, splitWords } from "../../src/suites/exec/command-line.ts";
 import { goTests } from "../../src/suites/go/go-target.ts";
-import { judgeVirtualRun } from "../../src/suites/go/virtual-outcome.ts";
+import { isUnfinished, judgeVirtualRun } from "../../src/suites/go/virtual-outcome.ts";
 import { normalised } from "../../src/suites/output/cause.ts";
 import { anyCause } from "../../src/suites/output/causes.ts";
 import { goDeadlock } from "../../src/suites/output/deadlock.ts";
@@ -424,4 +424,16 @@ gs     0x0
   expect(judgeVirtualRun("TestA", run, output, 1000, () => false).failure?.reason).toBe(
     "spinning: 5 minutes of processor time, the test waits (sleep) in kvtest.TestA (a_test.go:5)",
   );
+});
+
+it.each([
+  ["chan receive, 30 minutes", 0, false],
+  ["chan receive, 30 minutes", 60_000, false],
+  ["chan receive, 30 minutes", 3_600_000, true],
+  ["chan receive", 0, true],
+  ["sleep, 30 minutes", 0, true],
+])("at the end of --for, [%s] after a pass in %i ms is unfinished: %s", (state, ms, expected) => {
+  const stack = `goroutine 7 [${state}]:\nlab/kv.TestA(0x2)\n\t/lab/kv/a_test.go:5 +0x2\n`;
+  const run = { stopped: "late", output: Buffer.from(stack) } as unknown as GoRun;
+  expect(isUnfinished("TestA", run, ms)).toBe(expected);
 });

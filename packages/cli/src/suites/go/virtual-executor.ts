@@ -47,6 +47,8 @@ export class VirtualExecutor implements Executor {
   readonly #parts: VirtualExecutorParts;
   readonly #isLog: IsLog;
   readonly #active = new Map<Job, number>();
+  /** By test, the virtual time of its longest run that has passed. */
+  readonly #longestMs = new Map<string, number>();
   readonly #lateTimer: NodeJS.Timeout | undefined;
   /** RPC methods that are not checked, because their fields are not named as in the paper. */
   readonly uncheckedMethods = new Set<string>();
@@ -101,8 +103,10 @@ export class VirtualExecutor implements Executor {
     const { checkDeterminism, archive } = this.#parts.options;
     const run = await this.#runOnce(job, folder.output);
     if (run.stopped === "unsimulated") return needsRealTime;
-    if (run.stopped === "closed" || isUnfinished(job.test, run)) return undefined;
+    const longestMs = this.#longestMs.get(job.test) ?? 0;
+    if (run.stopped === "closed" || isUnfinished(job.test, run, longestMs)) return undefined;
     if (run.exitCode !== 0) checkSpace(folder);
+    else this.#longestMs.set(job.test, Math.max(longestMs, run.virtualMs ?? 0));
     const result = this.#judge(job, run, folder);
     const isRepeated = checkDeterminism || result.outcome !== "pass";
     const checked = isRepeated ? await this.#repeat(job, run, result, folder) : result;

@@ -52,16 +52,22 @@ function spinningVerdict(text: string): Verdict {
   return verdict("spinning", `${sentence}${where}`);
 }
 
-/** For how long the test has waited in one place, in minutes, from the stacks of all goroutines. */
-function minutesWaited(test: string, text: string): string | undefined {
+/**
+ * For how many minutes the test has waited in one place, from the stacks of all goroutines. A sleep
+ * does not count, because it ends.
+ */
+function minutesWaited(test: string, text: string): number {
   const [name] = test.split("/");
   const own = text.split("\n\n").find((stack) => stack.includes(`.${name}(`));
-  return /^goroutine .*, (\d+) minutes/m.exec(own ?? "")?.[1];
+  return Number(/^goroutine [^[]*\[(?!sleep).*, (\d+) minutes/m.exec(own ?? "")?.[1] ?? 0);
 }
 
-/** Reports whether the end of --for stopped a run whose test was not waiting in vain. */
-export function isUnfinished(test: string, { stopped, output }: GoRun): boolean {
-  return stopped === "late" && minutesWaited(test, output.toString()) === undefined;
+/**
+ * Reports whether the end of --for stopped a run whose test was not waiting in vain. `longestMs`:
+ * the virtual time of the longest run of the test that has passed; 0 without one.
+ */
+export function isUnfinished(test: string, { stopped, output }: GoRun, longestMs: number): boolean {
+  return stopped === "late" && minutesWaited(test, output.toString()) * 60_000 <= 2 * longestMs;
 }
 
 /** A violated invariant has ended the run with a panic where the message was sent. */
