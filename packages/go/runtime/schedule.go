@@ -14,10 +14,19 @@ type raftStressSchedule struct {
 	lockRate, lock   uint32
 	startRate, start uint32
 	loops            uint32
+	// The time, in nanoseconds, until which earlier delays have used up their share.
+	usedUntil int64
 }
 
 // The unit of the delays. It is shorter than the shortest timeouts that tests use.
 const raftStressUnit time.Duration = UNIT_NS
+
+// Delays take at most 1/raftStressShare of the time, after a burst of so many units. Otherwise a
+// test that takes a million locks would miss its deadlines. 0: no limit.
+const (
+	raftStressShare = SHARE
+	raftStressBurst = 1000
+)
 
 var raftStress = func() (s raftStressSchedule) {
 	numbers := [5]uint32{}
@@ -41,10 +50,34 @@ func (s *raftStressSchedule) pause(rate, most uint32) {
 	if rate == 0 {
 		return
 	}
-	if word := s.next(); word%rate == 0 {
+	word := s.next()
+	if word%rate != 0 {
+		return
+	}
+	if start := raftStressNow(); s.use(start, 0) {
 		runtime.Gosched()
 		raftStressSleep(word / rate % (most + 1))
+		s.use(start, raftStressNow()-start)
 	}
+}
+
+// raftStressNow reads the clock, which takes virtual time, only if delays have a limit.
+func raftStressNow() int64 {
+	if raftStressShare == 0 {
+		return 0
+	}
+	return time.Now().UnixNano()
+}
+
+// use counts a delay that began at start. It reports whether another one may follow.
+//
+//go:norace
+func (s *raftStressSchedule) use(start, length int64) bool {
+	if s.usedUntil < start {
+		s.usedUntil = start
+	}
+	s.usedUntil += raftStressShare * length
+	return s.usedUntil-start <= raftStressShare*raftStressBurst*int64(raftStressUnit)
 }
 
 // next returns a random number. Goroutines share the state without synchronization, which would
