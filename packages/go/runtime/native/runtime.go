@@ -63,6 +63,8 @@ var raftStress struct {
 	collector  *g
 	collecting bool
 	collectAt  uint64
+	// The goroutine that waits for a signal.
+	signalWaiter guintptr
 	// Threads that have waited in a system call for long.
 	blocked int32
 }
@@ -173,6 +175,7 @@ func raftStressSwitch(gp *g) {
 	faketime += raftStressSwitchNs
 	s.switched = faketime
 	s.switches++
+	raftStressSignal()
 	// Its type depends on the version of Go.
 	left := (*int64)(unsafe.Pointer(&getg().m.p.ptr().mcache.nextSample))
 	if s.running != nil {
@@ -327,6 +330,9 @@ func raftStressIdle() bool {
 		ready(s.collector, 0, false)
 		return true
 	}
+	if raftStressSignal() {
+		return true
+	}
 	if s.children != 0 {
 		return raftStressFollow()
 	}
@@ -349,12 +355,25 @@ func raftStressOthers() int32 {
 	others := mcount() - sched.nmidle - sched.nmidlelocked - sched.nmsys - 1
 	unlock(&sched.lock)
 	others -= int32(extraMLength.Load()) // the spare thread for calls from C
-	gp := getg().m.curg
-	isInCall := gp != nil && readgstatus(gp) == _Gsyscall
-	if sig.state.Load() == sigReceiving && !isInCall {
-		others-- // the thread that waits for signals, after signal.Notify
-	}
 	return others
+}
+
+// raftStressAwaitSignal waits for a signal after signal.Notify. Go would wait in a thread, which
+// wakes up at another moment in each run.
+func raftStressAwaitSignal() {
+	raftStress.signalWaiter.set(getg())
+	gopark(nil, nil, waitReasonZero, traceBlockGeneric, 1)
+}
+
+// raftStressSignal ends that wait if a signal has arrived, and reports whether it did.
+func raftStressSignal() bool {
+	waiter := raftStress.signalWaiter.ptr()
+	if waiter == nil || sig.note.key == 0 {
+		return false
+	}
+	raftStress.signalWaiter = 0
+	ready(waiter, 0, false)
+	return true
 }
 
 // raftStressThread is called before another thread gets the processor. It waits until threads that

@@ -63,6 +63,7 @@ export const libraryChanges: Readonly<Record<string, readonly Change[]>> = {
       to: "\t\treturn gcController.heapLive.Load() >= raftStressFullHeap()\n",
     },
   ],
+  "runtime/sigqueue.go": [{ from: "notetsleepg(&sig.note, -1)", to: "raftStressAwaitSignal()" }],
   "runtime/panic.go": [{ from: "func startpanic_m() bool {\n", to: "$&\traftStressExit()\n" }],
   // Time passes when no goroutine can run.
   "runtime/lock_futex.go": [
