@@ -31,8 +31,16 @@ export async function compileTests(request: CompileRequest): Promise<CompiledTes
     if (!(error instanceof NotSupported)) throw error;
     whyNotNative = error.isExpected ? undefined : error.message;
   }
-  const tests = await compileFor(wasmTarget(settings, request), settings, request);
-  return { ...tests, whyNotNative };
+  try {
+    return {
+      ...(await compileFor(wasmTarget(settings, request), settings, request)),
+      whyNotNative,
+    };
+  } catch (error) {
+    if (error instanceof NeedsRealTime && whyNotNative !== undefined)
+      error.message = `${whyNotNative}; as WebAssembly, ${error.message}`;
+    throw error;
+  }
 }
 
 async function compileFor(
@@ -120,7 +128,10 @@ async function compile(
   // Vet checks the original sources. It runs after the compiler, whose packages it needs.
   const vetList = writeOverlay(library, join(folder, "vet"));
   const vetFlags = ["-overlay", vetList, ...flags.filter((flag) => flag !== "-race")];
-  const vetted = await go(directory, vetArguments(vetFlags), environment);
+  let vetted = await go(directory, vetArguments(vetFlags), environment);
+  // The vet of Go 1.23 does not find the files that an overlay adds.
+  if (/^vet: open .*\/zz_/m.test(vetted.all))
+    vetted = await go(directory, vetArguments(vetFlags.slice(2)), environment);
   return vetted.exitCode === 0 ? "" : vetted.all;
 }
 
