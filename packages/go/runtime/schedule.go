@@ -28,6 +28,9 @@ const (
 	raftStressBurst = 1000
 )
 
+// The units that 20,000 rounds of loops take.
+const raftStressLoopUnits = LOOP_UNITS
+
 var raftStress = func() (s raftStressSchedule) {
 	numbers := [5]uint32{}
 	at := 0
@@ -104,7 +107,7 @@ func raftStressStart() { raftStress.pause(raftStress.startRate, raftStress.start
 // enough, because the clock may advance only when all goroutines wait.
 func raftStressLoop() {
 	if raftStress.hasLooped() {
-		raftStressSleep(1)
+		raftStressSleep(raftStressLoopUnits)
 	}
 }
 

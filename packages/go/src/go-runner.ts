@@ -32,9 +32,12 @@ export class GoRunner {
       this.undetected.add(job.test);
     }
     const { directory, tags } = this.#options;
-    this.#withoutDetector ??= compileTests({ directory, tags }).then(
-      (tests) => new NativeRunner({ ...this.#options, tests }),
-    );
+    this.#withoutDetector ??= compileTests({ directory, tags }).then(async (tests) => {
+      const runner = new NativeRunner({ ...this.#options, tests });
+      // The watchdog needs an earlier run to recognise a loop that keeps the processor.
+      await runner.list();
+      return runner;
+    });
     return (await this.#withoutDetector).run(job);
   }
 

@@ -76,14 +76,18 @@ function instrumentersFor(
  * The unit of the delays of schedules, and their limit; see runtime/schedule.go. The timeouts of the
  * labs are hundreds of milliseconds; other packages have some of a few.
  */
-const delays = { lab: { unitNs: 1_000_000, share: 0 }, other: { unitNs: 30_000, share: 4 } };
+const delays = {
+  lab: { unitNs: 1_000_000, share: 0, loopUnits: 1 },
+  other: { unitNs: 30_000, share: 4, loopUnits: 10 },
+};
 
 function helperFor(name: string, helper: string, isLab: boolean): string {
   const text = readFileSync(new URL(`../../runtime/${helper}.go`, import.meta.url), "utf8");
-  const { unitNs, share } = isLab ? delays.lab : delays.other;
+  const { unitNs, share, loopUnits } = isLab ? delays.lab : delays.other;
   return text
     .replace(/^package PACKAGE$/m, `package ${name}`)
     .replace("UNIT_NS", String(unitNs))
+    .replace("LOOP_UNITS", String(loopUnits))
     .replace("SHARE", String(share));
 }
 
