@@ -39,18 +39,32 @@ export function causeOf(message: string, frame: string | undefined): Cause {
   return { cause: `${normalised(reason)}${at}`, reason: `${reason}${at}` };
 }
 
+/** `\r` is a carriage return in `plainText`: programs print it after their progress. */
 const failureWords =
-  /\b(?:error|failed|failure|fatal|panic|assert\w*|exception|expected|abort\w*)\b/i;
+  /(?<=\b|\\r)(?:error|failed|failure|fatal|panic|assert\w*|exception|expected|abort\w*)\b/i;
+const failureMark = /(?<=\b|\\r)(?:FAIL|not ok)\b/;
 /** Matches lines that report a failure without its cause. */
-const uninformative = /^(?:FAIL|=== [A-Z]+ .*|exit status \d+|make: .*|\d+ passed, \d+ failed)$/;
+const uninformative =
+  /^(?:FAIL(?:\t.*)?|(?:=== [A-Z]+|--- FAIL:|make:) .*|exit status \d+|\d+ passed, \d+ failed)$/;
 
-/** Returns the last line with a word such as "error", else the last line. */
+const searchedCharacters = 4 * 1024 ** 2;
+/** An earlier line with "error" is probably about an error that the program has handled. */
+const recentLines = 1000;
+
+/** Returns the last line with a word such as "error", else with FAIL, else the last line. */
 export function lastErrorLine(output: string): string | undefined {
   const lines = output
-    .slice(output.lastIndexOf("\n", output.length - 64 * 1024) + 1)
-    .split(/\r?\n/)
+    .slice(output.lastIndexOf("\n", output.length - searchedCharacters) + 1)
+    .split("\n")
     .map((line) => line.trim())
     .filter((line) => line !== "" && !uninformative.test(line));
-  const last = lines.findLast((line) => failureWords.test(line)) ?? lines.at(-1);
-  return last?.replace(/^\d{4}[/-]\d{2}[/-]\d{2}[ T]\d{2}:\d{2}:\d{2}(?:[.,]\d+)?Z? /, "");
+  const last =
+    lines.slice(-recentLines).findLast((line) => failureWords.test(line)) ??
+    lines.findLast((line) => failureMark.test(line)) ??
+    lines.at(-1);
+  if (last === undefined) return undefined;
+  // `causeOf` removes the middle of a long line.
+  const at = (failureWords.exec(last) ?? failureMark.exec(last))?.index ?? 0;
+  if (last.length > longestReason && at > longestReason / 4) return `... ${last.slice(at)}`;
+  return last.replace(/^\d{4}[/-]\d{2}[/-]\d{2}[ T]\d{2}:\d{2}:\d{2}(?:[.,]\d+)?Z? /, "");
 }

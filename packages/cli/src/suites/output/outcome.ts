@@ -129,7 +129,7 @@ export function judgeFailure(
 
 /** Reports whether a Go test has skipped itself. Go prints this only with `-test.v`. */
 function hasSkipped(tail: string, test: string): boolean {
-  const skipped = [...tail.matchAll(/^\s*--- SKIP: (\S+)/gm)].map(([, name]) => name);
+  const skipped = [...tail.matchAll(/^[ \t]*--- SKIP: (\S+)/gm)].map(([, name]) => name);
   return skipped.includes(test);
 }
 
@@ -172,6 +172,6 @@ export function judgeGoPass(tail: string, test: string): Verdict {
 
 /** Returns the time that Go prints for a test, in seconds. */
 export function goSeconds(output: string): number | undefined {
-  const found = /^\s*--- (?:FAIL|PASS): \S+ \(([\d.]+)s\)/m.exec(output)?.[1];
+  const found = /^[ \t]*--- (?:FAIL|PASS): \S+ \(([\d.]+)s\)/m.exec(output)?.[1];
   return found === undefined ? undefined : Number(found);
 }
