@@ -141,7 +141,8 @@ async function workFor(
   await Promise.all(all.map((runner) => runner.close()));
   await withReplyTimeout(worker.close(true));
   // This worker may have written after the command had removed its data.
-  if (absent >= 3) await withReplyTimeout(redis.del(...Object.values(worker.keys)));
+  if ((await withReplyTimeout(redis.exists(commandKey(id)))) === 0)
+    await withReplyTimeout(redis.del(...Object.values(worker.keys)));
   broker.closeCopies();
   notify(`raft-stress: worker: executed ${runs} runs for ${from}`);
 }

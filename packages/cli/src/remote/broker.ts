@@ -152,6 +152,8 @@ async function tryToConnect(
  * can run code on the workers.
  */
 function checkUrl(text: string): void {
+  if (/^rediss?:\/\/.*(?:[/?#]|%(?![\da-f]{2})).*@/is.test(text))
+    throw new UserError("--redis: in a password, write / as %2F, ? as %3F, # as %23 and % as %25");
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url === undefined || !/^rediss?:$/.test(url.protocol) || url.host === "")
     throw new UserError(
@@ -167,7 +169,7 @@ function checkUrl(text: string): void {
 
 /** Returns a URL without user and password. It may be misspelt. */
 function withoutPassword(url: string): string {
-  return url.replace(/^((?:\w+:)?\/*).*@/s, "$1");
+  return url.replace(/^((?:\w+:)?\/*).*@/s, "$1").replace(/[?&]password=[^&]*/, "");
 }
 
 /**

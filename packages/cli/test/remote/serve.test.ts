@@ -171,6 +171,8 @@ describe("serve and worker", () => {
     expect(wrong.exitCode).toBe(2);
     const misspelt = await start(["worker", "--redis", "redis:/:secret@127.0.0.1"]);
     expect(misspelt.stderr).toMatch(/ must be a URL such as .*, got 'redis:\/127\.0\.0\.1'$/);
+    const unescaped = await start(["worker", "--redis", redis.url.replace("//", "//:100%@")]);
+    expect(unescaped.stderr).toMatch(/^raft-stress: --redis: in a password, write .* % as %25$/);
   });
 
   it("name a certificate that is not trusted", async () => {
