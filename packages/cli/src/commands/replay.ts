@@ -58,7 +58,13 @@ const headerBytes = 1024 ** 2;
 
 function readHeader(file: string): LogHeader {
   if (!statSync(file).isFile()) throw new UserError(`replay: '${file}' is not a file; ${usage}`);
-  const header = parseLogHeader(readText(file, headerBytes));
+  const text = readText(file, headerBytes);
+  let header: LogHeader | undefined;
+  try {
+    header = parseLogHeader(text);
+  } catch {
+    throw new UserError(`replay: the line 'external:' of '${file}' was changed: give the original`);
+  }
   if (!header) throw new UserError(`replay: '${file}' is not the log of a run: it has no header`);
   return header;
 }

@@ -9,8 +9,9 @@ import {
 import { dirname, resolve } from "node:path";
 import { execa } from "execa";
 import type { Options } from "../options/table.ts";
+import { orRemove } from "../results/log-store.ts";
 import type { Tally } from "../results/tally.ts";
-import { decode, encodingOf, readText } from "../results/text-file.ts";
+import { decode, encodingOf, parseJson, readText } from "../results/text-file.ts";
 import { UserError, whyNotWritten } from "../terminal/exit-codes.ts";
 
 /** The results of one test in one night: a line of the history file, as JSON. */
@@ -61,12 +62,13 @@ export function readHistory(file: string): readonly TestNight[] {
   const byRuns = new Map<string, TestNight>();
   const lines = readText(file).split("\n");
   for (const [index, line] of lines.entries()) {
-    if (line.trim() === "") continue;
     const night = parse(line);
-    // If the disk was full, the last line is incomplete.
-    if (!night && index === lines.length - 1) break;
-    if (!night)
-      throw new UserError(`--history: line ${index + 1} of '${file}' is not a result of a test`);
+    if (night === undefined || (index === lines.length - 1 && isIncomplete(line))) continue;
+    if (night === "invalid")
+      throw new UserError(
+        `--history: line ${index + 1} of '${file}' is not a result of a test: remove the line, ` +
+          "or give another file",
+      );
     const key = runsKey(night);
     // Without this, the night would keep its old position in the map.
     byRuns.delete(key);
@@ -84,13 +86,24 @@ export function runsKey({ subject, test, commit, code, seed, at }: TestNight): s
   return JSON.stringify([subject, test, commit, code ?? (isCommitted ? "" : at), seed]);
 }
 
-function parse(line: string): TestNight | undefined {
+/** Returns undefined for a line without data, such as a comment. */
+function parse(line: string): TestNight | "invalid" | undefined {
   try {
-    const night = JSON.parse(line) as TestNight;
-    return night.v === version && night.total > 0 ? night : undefined;
+    const night = parseJson(line) as TestNight | undefined;
+    if (night === undefined) return undefined;
+    const { v, at, test, failed, total, causes } = night;
+    const areNumbers = [failed, total].every(Number.isInteger) && total > 0 && failed <= total;
+    const isValid = v === version && areNumbers && at && test && Array.isArray(causes);
+    return isValid ? night : "invalid";
   } catch {
-    return undefined;
+    return "invalid";
   }
+}
+
+/** Reports whether a line is the beginning of a night whose end did not fit on the disk. */
+function isIncomplete(line: string): boolean {
+  const start = `{"v":${version},"at":"`;
+  return start.startsWith(line.slice(0, start.length)) && parse(line) === "invalid";
 }
 
 /**
@@ -116,7 +129,11 @@ function endLastLine(file: string): void {
   const text = decode(bytes);
   const start = text.lastIndexOf("\n") + 1;
   if (start === text.length && encodingOf(bytes) === "utf-8") return;
-  writeFileSync(`${file}.new`, parse(text.slice(start)) ? `${text}\n` : text.slice(0, start));
+  const last = text.slice(start);
+  const isKept = last !== "" && !isIncomplete(last);
+  orRemove(`${file}.new`, () =>
+    writeFileSync(`${file}.new`, isKept ? `${text}\n` : text.slice(0, start)),
+  );
   renameSync(`${file}.new`, file);
 }
 

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { readText } from "../results/text-file.ts";
+import { checkCode, parseJson, readText } from "../results/text-file.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import type { OptionSource, RawOptions } from "./complete.ts";
 import { nearest } from "./nearest.ts";
@@ -55,26 +55,17 @@ export async function configSources(
 
 async function read(path: string, shown: string): Promise<unknown> {
   if (!existsSync(path)) throw new UserError(`configuration file '${shown}' does not exist`);
+  const isCode = /\.[cm]?[jt]s$/i.test(path);
+  if (isCode) checkCode(path, "--config");
   try {
-    if (/\.json$/i.test(path)) return await parseJson(readText(path));
+    if (!isCode) return parseJson(readText(path));
     const module: unknown = await import(pathToFileURL(path).href);
     return (module as { default?: unknown }).default;
   } catch (error) {
-    throw new UserError(
-      `configuration file '${shown}' cannot be read: ` +
-        `${error instanceof Error ? error.message : String(error)}`,
-    );
+    // A SyntaxError quotes several lines of the file.
+    const why = (error instanceof Error ? error.message : String(error)).replaceAll(/\s+/g, " ");
+    throw new UserError(`configuration file '${shown}' cannot be read: ${why}`);
   }
-}
-
-/** Parses JSON, in which comments and trailing commas are allowed. Throws SyntaxError. */
-async function parseJson(text: string): Promise<unknown> {
-  const { tokenizer } = await import("acorn");
-  const tokens = [...tokenizer(text, { ecmaVersion: "latest" })].map(({ start, end }) =>
-    text.slice(start, end),
-  );
-  const isTrailing = (token: string, i: number) => token === "," && /^[}\]]/.test(tokens[i + 1]!);
-  return JSON.parse(tokens.filter((token, i) => !isTrailing(token, i)).join(""));
 }
 
 function asSection(value: unknown, shown: string): Section {

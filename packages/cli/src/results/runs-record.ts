@@ -21,7 +21,7 @@ import { orRemove } from "./log-store.ts";
 import type { RunFinished } from "./run-result.ts";
 import { Moments, type MomentsState } from "./statistics.ts";
 import { emptyTestTally, momentsOf, named, type TestTally, tallyOf } from "./tally.ts";
-import { readText } from "./text-file.ts";
+import { parseJson, readText } from "./text-file.ts";
 
 /** The file in an output directory that counts all runs. Passing runs have no logs. */
 const fileName = "runs.json";
@@ -100,7 +100,7 @@ function readRecord(directory: string): RunsRecordFile | undefined {
   const file = join(directory, fileName);
   if (!existsSync(file)) return undefined;
   try {
-    const stored = JSON.parse(readText(file)) as RunsRecordFile | RecordOfVersion1;
+    const stored = parseJson(readText(file)) as RunsRecordFile | RecordOfVersion1;
     const record: RunsRecordFile =
       stored.v === 1
         ? {
@@ -116,7 +116,7 @@ function readRecord(directory: string): RunsRecordFile | undefined {
   } catch {
     // Reported below.
   }
-  throw new UserError(`--resume: '${file}' is not a record of runs`);
+  throw new UserError(`'${file}' is not a record of runs: restore it, or remove it to start again`);
 }
 
 function restored(

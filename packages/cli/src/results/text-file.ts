@@ -11,7 +11,36 @@ export function readText(file: string, mostBytes?: number): string {
   try {
     return decode(mostBytes === undefined ? readFileSync(file) : beginningOf(file, mostBytes));
   } catch (error) {
-    throw new UserError(`'${file}' cannot be read: ${whyNotWritten(error)}`);
+    const isTooLong = /TOO_L(ONG|ARGE)/.test(`${(error as NodeJS.ErrnoException).code}`);
+    const why = isTooLong
+      ? "it has more than 512 MB; read it with less or grep"
+      : whyNotWritten(error);
+    throw new UserError(`'${file}' cannot be read: ${why}`);
+  }
+}
+
+/** Matches the marks of a quotation and of a code block at the start of a line. */
+const marks = /^[> \t]*(?:(?:```|~~~).*)?/gm;
+/** Matches a string, or a comment. */
+const comment = /("(?:\\.|[^"\\\n])*")|\/\/.*|\/\*[\s\S]*?\*\//g;
+/** Matches a string, or a comma before the end of an object or a list. */
+const trailingComma = /("(?:\\.|[^"\\\n])*")|,(?=\s*[\]}])/g;
+
+/**
+ * Parses JSON as people write and paste it: with comments, trailing commas, and in a quotation or
+ * a code block. Returns undefined if the text has nothing else. Throws SyntaxError.
+ */
+export function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    const blank = (found: string) => found.replaceAll(/./g, " ");
+    const unlessString = (found: string, string?: string) => string ?? blank(found);
+    const json = text
+      .replaceAll(marks, blank)
+      .replaceAll(comment, unlessString)
+      .replaceAll(trailingComma, unlessString);
+    return json.trim() === "" ? undefined : JSON.parse(json);
   }
 }
 
@@ -26,7 +55,7 @@ function beginningOf(file: string, mostBytes: number): Buffer {
 }
 
 /** Throws UserError for code in UTF-16, which neither Node nor the bundler can read. */
-export function checkCode(file: string, option: "--raft" | "--kv"): void {
+export function checkCode(file: string, option: string): void {
   if (encodingOf(readFileSync(file)) !== "utf-8")
     throw new UserError(
       `${option}: '${basename(file)}' is in UTF-16: save it in UTF-8`,
@@ -35,7 +64,8 @@ export function checkCode(file: string, option: "--raft" | "--kv"): void {
 }
 
 export function decode(bytes: Buffer): string {
-  return new TextDecoder(encodingOf(bytes)).decode(bytes).replaceAll("\r\n", "\n");
+  const text = new TextDecoder(encodingOf(bytes)).decode(bytes);
+  return text.replaceAll(text.includes("\n") ? /\r?\r\n/g : "\r", "\n");
 }
 
 /** Finds the encoding of a text whose first character is an ASCII one or a byte order mark. */

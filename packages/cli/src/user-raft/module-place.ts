@@ -3,6 +3,7 @@ import { builtinModules } from "node:module";
 import { basename, dirname, extname } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Plugin, PluginBuild } from "esbuild";
+import { encodingOf } from "../results/text-file.ts";
 
 /**
  * Gives each module its own `import.meta.url`, `__dirname` and the like. In a bundle esbuild has
@@ -12,7 +13,10 @@ export const placesOfModules: Plugin = {
   name: "places-of-modules",
   setup(build) {
     build.onLoad({ filter: /\.[cm]?[jt]sx?$/, namespace: "file" }, async ({ path }) => {
-      const text = await readFile(path, "utf8");
+      const bytes = await readFile(path);
+      if (encodingOf(bytes) !== "utf-8")
+        return { errors: [{ text: `'${basename(path)}' is in UTF-16: save it in UTF-8` }] };
+      const text = bytes.toString();
       if (!/\bimport\.meta\b|\b__(file|dir)name\b/.test(text)) return undefined;
       return { contents: await withOwnPlace(path, text, build), loader: "js" };
     });

@@ -1,7 +1,7 @@
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, extname, join, resolve } from "node:path";
 import { nearest } from "../options/nearest.ts";
-import { checkCode } from "../results/text-file.ts";
+import { checkCode, readText } from "../results/text-file.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 
 const extensions = [".ts", ".mts", ".cts", ".tsx", ".js", ".mjs", ".cjs", ".jsx"];
@@ -40,7 +40,7 @@ export function raftFile(
 function fileOfDirectory(directory: string): string | undefined {
   const description = join(directory, "package.json");
   const { main = "index" } = existsSync(description)
-    ? (JSON.parse(readFileSync(description, "utf8")) as { readonly main?: string })
+    ? (JSON.parse(readText(description)) as { readonly main?: string })
     : {};
   const path = join(directory, main);
   const candidates = ["", ...extensions, ...extensions.map((extension) => `/index${extension}`)];

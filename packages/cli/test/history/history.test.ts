@@ -113,6 +113,9 @@ describe("the history file", () => {
     expect(readHistory(file)).toEqual([night(2), night(1, { failed: 1 })]);
     appendHistory(file, [{ ...night(3), total: 0 }]);
     expect(() => readHistory(file)).toThrow(`line 4 of '${file}' is not a result of a test`);
+    // Another file of one line is not taken for an incomplete night, which would be removed.
+    writeFileSync(file, '{"iter":5}');
+    expect(() => readHistory(file)).toThrow("line 1 of");
   });
 
   it("counts the runs of a continued command once in uncommitted code", () => {
@@ -127,6 +130,7 @@ describe("the history file", () => {
   it.each([
     ["an incomplete line", JSON.stringify(night(2)).slice(0, 40), []],
     ["a line without a line break", JSON.stringify(night(2)), [night(2)]],
+    ["a pasted line", `\`\`\`\n// nightly\n> ${JSON.stringify(night(2))}\n\`\`\``, [night(2)]],
   ])("can be continued after %s", (_, last, nights) => {
     const file = join(newDirectory(), "nights.jsonl");
     writeFileSync(file, `${JSON.stringify(night(1))}\n${last}`);

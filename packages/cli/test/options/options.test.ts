@@ -175,9 +175,10 @@ describe("the sources of options", () => {
 
   it("reads JSON with comments and trailing commas, as editors save it", async () => {
     const text = '\uFEFF// nightly runs\r\n{\r\n  "iter": 3, /* , */ "exec": "a // ,}",\r\n}\r\n';
-    for (const encoding of ["utf8", "utf16le"] as const) {
-      writeFileSync(join(directory, "comments.json"), text, encoding);
-      const sources = await configSources("comments.json", undefined, directory);
+    const pasted = `\`\`\`json\n${text.slice(1)}\`\`\``.replaceAll(/^(?=.)/gm, "> ");
+    for (const saved of [text, Buffer.from(text, "utf16le"), pasted]) {
+      writeFileSync(join(directory, "comments.jsonc"), saved);
+      const sources = await configSources("comments.jsonc", undefined, directory);
       expect(completeOptions(sources).options).toMatchObject({ iter: 3, exec: "a // ,}" });
     }
   });
@@ -185,6 +186,8 @@ describe("the sources of options", () => {
   it.each<[string, string, string | undefined, string]>([
     ["unknown.json", '{ "iterr": 1 }', undefined, "there is no option 'iterr'; nearest: iter"],
     ["broken.json", "{", undefined, "cannot be read"],
+    ["apart.json", '{ "iter": 1 2 }', undefined, "cannot be read"],
+    ["wide.mjs", "e\0x\0", undefined, "'wide.mjs' is in UTF-16"],
     ["list.json", "[]", undefined, "must contain an object of options"],
     ["inner.json", '{ "config": "x" }', undefined, "there is no option 'config'"],
     [

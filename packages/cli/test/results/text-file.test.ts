@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
+import { bundleRaft } from "../../src/user-raft/bundle.ts";
 import { fixtures, newDirectory, start } from "../support/command.ts";
 import { project } from "../support/project.ts";
 
@@ -23,6 +24,7 @@ const quoted = (text: string) => text.replaceAll(/^/gm, "> ").replaceAll(/ +$/gm
 it.each<[string, (text: string) => Buffer]>([
   ["in UTF-16", (text) => Buffer.from(`\uFEFF${windows(text)}`, "utf16le")],
   ["with a byte order mark", (text) => Buffer.from(`\uFEFF\n\n${text}`)],
+  ["in a job's log", (text) => Buffer.from(text.replaceAll(/^/gm, "2026-01-02T03:04:05.67Z "))],
   [
     "in an issue",
     (text) => Buffer.from(quoted(`It fails:\n\n\`\`\`text\n${text}\`\`\`\n000001 INFO #1 x\n`)),
@@ -51,4 +53,12 @@ it("names the encoding of a Raft in UTF-16", async () => {
   const { stderr, exitCode } = await start(["--raft", "raft.ts"], { cwd: directory });
   expect(stderr).toBe("raft-stress: --raft: 'raft.ts' is in UTF-16: save it in UTF-8");
   expect(exitCode).toBe(3);
+});
+
+it("names the encoding of a module that a Raft imports", async () => {
+  const directory = project({ "raft.ts": 'import "./log.ts";' });
+  writeFileSync(join(directory, "log.ts"), "\uFEFFexport default 1;\r\n", "utf16le");
+  await expect(bundleRaft(join(directory, "raft.ts"), "raft.ts")).rejects.toThrow(
+    "'log.ts' is in UTF-16",
+  );
 });

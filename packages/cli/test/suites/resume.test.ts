@@ -183,7 +183,8 @@ describe("--resume", () => {
     for (const text of ["{", JSON.stringify({ ...kept, tests: [{ name: "T" }] })]) {
       writeFileSync(join(cwd, "d", "runs.json"), text);
       expect((await start([...exec, "T", "--resume", "d"], { cwd })).stderr).toBe(
-        "raft-stress: --resume: 'd/runs.json' is not a record of runs",
+        "raft-stress: 'd/runs.json' is not a record of runs: restore it, or remove it to start " +
+          "again",
       );
     }
   });
