@@ -178,6 +178,9 @@ async function main(): Promise<number> {
   rejectGoTestFlags(process.argv.slice(2));
   let status: number = exitCodes.passed;
   const program: Command = buildProgram(async (load, command) => {
+    // In the environment or a file, the URL is for these commands and does not disturb others.
+    if (program.opts().redis !== undefined && !["serve", "worker"].includes(command.name()))
+      throw new UserError("--redis is for `raft-stress serve` and `raft-stress worker`");
     const options = await readOptions(program.opts());
     const action = await load();
     status = await action.run(command.args, options, command.optsWithGlobals());

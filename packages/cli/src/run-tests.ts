@@ -33,8 +33,9 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     const session = await openSession(suite.opened, tests, suite.subject);
     const { options } = session;
     if (options.dryRun) return dryRun(session);
-    const files = openReportFiles(options, session.output.printReport);
     const command = await startCommand(session, suite);
+    // Not earlier: a command that is refused the directory must not empty the files of its owner.
+    const files = openReportFiles(options, session.output.printReport);
     const record = new RunsRecord(command);
     const reporting = startReporting(command, files, record);
     const reason = await makeRuns(command, reporting, interruption);
@@ -66,9 +67,7 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
 
 /** Loads what the options name. Throws UserError. */
 async function openSuite(opened: OpenRequest): Promise<Suite> {
-  const { exec, go, redis } = opened.options;
-  if (redis !== undefined)
-    throw new UserError("--redis is for `raft-stress serve` and `raft-stress worker`");
+  const { exec, go } = opened.options;
   if (exec !== undefined)
     return (await import("./suites/exec/exec-command.ts")).openExec(opened, exec);
   if (go !== undefined) return (await import("./suites/go/go-suite.ts")).openGo(opened, go);
@@ -89,7 +88,7 @@ async function startCommand(session: Session, suite: Suite): Promise<Command> {
   const given = options.output ?? options.resume;
   const logs = new LogStore(given ?? directoryNameFor(new Date()));
   const backend = await suite.start(session, plan, logs.directory);
-  if (given !== undefined || options.shard) logs.claim();
+  if (given !== undefined || options.shard) logs.claim(given !== undefined);
   const { codeHash } = backend.origin;
   if (codeHash !== undefined && before.codeHash !== undefined && codeHash !== before.codeHash)
     session.output.notify(

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { type CommitPlan, commitConfidence, commitPlan } from "../bisect/commit-plan.ts";
 import { WorkTree } from "../bisect/work-tree.ts";
 import { type ChildSessionRequest, measure, type Results } from "../child-session/measure.ts";
-import { shellWord } from "../options/invocation.ts";
+import { quoted } from "../options/invocation.ts";
 import type { Options } from "../options/table.ts";
 import { randomSeed } from "../plan/open-session.ts";
 import { counted } from "../report/text.ts";
@@ -50,7 +50,7 @@ function optionsFor(given: Options, command: readonly string[]): Options {
     throw new UserError(
       "bisect: the command after -- is run as the test: leave out --exec, --go and --raft",
     );
-  return { ...given, seed, exec: command.map(shellWord).join(" "), clock: "real" };
+  return { ...given, seed, exec: command.map(quoted).join(" "), clock: "real" };
 }
 
 interface Session extends ChildSessionRequest {

@@ -1,4 +1,4 @@
-import { readFile, writeFile } from "node:fs/promises";
+import { readFile, rm, writeFile } from "node:fs/promises";
 import { extname } from "node:path";
 import { builtFile } from "../bundles.ts";
 import { testCommandFor } from "../options/invocation.ts";
@@ -54,6 +54,8 @@ async function writeNew(file: string, text: string): Promise<void> {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "EEXIST")
       throw new UserError(`'${file}' already exists: give the name of a new file`);
+    // The next attempt would refuse to replace a part of the file.
+    await rm(file).catch(() => {});
     throw new UserError(`'${file}' cannot be written: ${whyNotWritten(error)}`);
   }
 }

@@ -4,7 +4,7 @@ import type { Options } from "../options/table.ts";
 import { findLog, parseTrace, type TraceLine } from "../results/log-file.ts";
 import { readText } from "../results/text-file.ts";
 import { UserError } from "../terminal/exit-codes.ts";
-import { createOutput, createPaints, type Paints } from "../terminal/output.ts";
+import { createOutput, createPaints, harmless, type Paints } from "../terminal/output.ts";
 
 /** Selects the lines of a log to show. */
 interface LogFilter {
@@ -46,7 +46,8 @@ export async function run(
     output.columns ?? pipeColumns,
     createPaints(output.colour.print),
   ).join("\n");
-  if (process.stdout.isTTY && lines.length > (process.stdout.rows ?? 24)) await page(shown);
+  if (process.stdout.isTTY && lines.length > (process.stdout.rows ?? 24))
+    await page(harmless(shown, output.colour.print));
   else output.print(shown);
   return 0;
 }
@@ -79,7 +80,7 @@ export function columns(
   width: number,
   paint: Paints,
 ): readonly string[] {
-  const servers = 1 + Math.max(0, ...lines.map(({ server = 0 }) => server));
+  const servers = 1 + lines.reduce((most, { server = 0 }) => Math.max(most, server), 0);
   const prefix = 18;
   const wide = Math.floor((width - prefix) / servers);
   const column = wide < leastColumn ? width - prefix : wide;

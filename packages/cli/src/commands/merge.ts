@@ -1,5 +1,6 @@
 import { basename, join } from "node:path";
 import { recordNight } from "../history/changes.ts";
+import { withTest } from "../options/invocation.ts";
 import type { Options } from "../options/table.ts";
 import { exitCode, goalOf } from "../plan/goal.ts";
 import { wordFor } from "../plan/select.ts";
@@ -35,6 +36,7 @@ export async function run(directories: readonly string[], options: Options): Pro
     options.history === undefined
       ? undefined
       : recordNight(options.history, { subject, commit, code, seed }, tally);
+  const [start, end] = plan.replay.split(` ${replayTest} `);
   const ending = {
     reason: "done",
     wallSeconds: 0,
@@ -42,7 +44,7 @@ export async function run(directories: readonly string[], options: Options): Pro
     shards: distinct.length,
     night,
     replayCommand: (test: string, runSeed: string) =>
-      plan.replay.replace(replayTest, wordFor(test, plan.tests)).replace(replaySeed, runSeed),
+      withTest(start!, wordFor(test, plan.tests), end!.replace(replaySeed, runSeed)),
   } as const;
   const what = plan.subject === "built-in" ? "built-in Raft" : plan.subject;
   const heading = `${namesOf(plan.tests)} × ${plan.iterations} · ${what} · seed ${seed}`;

@@ -2,6 +2,7 @@ import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { basename, delimiter, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { packageRoot } from "../bundles.ts";
+import { plainText } from "../terminal/plain-text.ts";
 import { formatDuration } from "./durations.ts";
 import { longName, type OptionName, type OptionSpec, type Options, optionTable } from "./table.ts";
 
@@ -49,8 +50,25 @@ function runnable(path: string): string {
 }
 
 /** Quotes a word that a shell would split or expand. */
-export function shellWord(word: string): string {
+export function quoted(word: string): string {
   return /^[\w./:=@%+,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+}
+
+/**
+ * Quotes a word of a command that the user copies. What would not be printed as it is, such as a
+ * line break, is written as bytes in `$'...'`.
+ */
+export function shellWord(word: string): string {
+  if (!/[\n\t]|##\[/.test(word) && plainText(word) === word) return quoted(word);
+  const escaped = (text: string) =>
+    text === "\n" ? "\\n" : Buffer.from(text).toString("hex").replaceAll(/../g, "\\x$&");
+  return `$'${word.replaceAll(/[^ -~]|['\\#]/gu, escaped)}'`;
+}
+
+/** Adds the name of a test to a command line, at the end if it looks like an option. */
+export function withTest(start: string, test: string, end: string): string {
+  const name = shellWord(test);
+  return test.startsWith("-") ? `${start} ${end} -- ${name}` : `${start} ${name} ${end}`;
 }
 
 /** Returns command-line words for those of the named options that differ from their defaults. */
@@ -84,11 +102,7 @@ export function externalReplayFor(
   const limit = optionWords(options, "timeout");
   return (test, seed, log) => {
     if (log !== undefined && exec?.includes("{iter}")) return `${start} replay ${shellWord(log)}`;
-    const words = `--seed ${seed} -n 1${limit}`;
-    const name = shellWord(test);
-    return test.startsWith("-")
-      ? `${start}${what} ${words} -- ${name}`
-      : `${start}${what} ${name} ${words}`;
+    return withTest(`${start}${what}`, test, `--seed ${seed} -n 1${limit}`);
   };
 }
 

@@ -1,6 +1,7 @@
 import {
   closeSync,
   constants,
+  existsSync,
   fstatSync,
   ftruncateSync,
   openSync,
@@ -9,6 +10,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
+import { dirname, resolve } from "node:path";
 import type { Options } from "../options/table.ts";
 import type { OpenRequest } from "../plan/session.ts";
 import type { Tally } from "../results/tally.ts";
@@ -27,7 +29,7 @@ interface ReportFile {
 
 export type ReportFiles = { readonly [K in ReportKind]?: ReportFile };
 
-type ReportOptions = Pick<Options, ReportKind | "reporter" | "resume">;
+type ReportOptions = Pick<Options, ReportKind | "output" | "reporter" | "resume">;
 
 /** Returns the file name of each requested report. */
 function fileNames({ json, junit, summary, reporter }: ReportOptions): Map<ReportKind, string> {
@@ -49,8 +51,11 @@ function fileNames({ json, junit, summary, reporter }: ReportOptions): Map<Repor
 export function checkReportFiles(options: ReportOptions): boolean {
   const onStdout: ReportKind[] = [];
   for (const [kind, name] of fileNames(options)) {
+    const folder = resolve(dirname(name));
+    const isMadeLater =
+      folder === resolve(options.output ?? options.resume ?? "") && !existsSync(folder);
     if (name === "-") onStdout.push(kind);
-    else
+    else if (!isMadeLater)
       orReject(kind, name, () => {
         const found = statSync(name, { throwIfNoEntry: false, bigint: true });
         // The reader of a named pipe would see its end.

@@ -52,7 +52,7 @@ export function formatLogHeader(
       `raft-stress ${ownVersion()}, node ${process.versions.node}, v8 ` +
       `${process.versions.v8}, ${process.platform} ${process.arch}`,
     directory: request.directory,
-    flags: process.argv.slice(2).map(shellWord).join(" ").replaceAll("\n", "\\n"),
+    flags: process.argv.slice(2).map(shellWord).join(" "),
     outcome: result.outcome,
     excused: result.excused,
     cause: failure?.cause,
@@ -82,8 +82,8 @@ export function logWriter(session: Session, backend: Backend, logs: LogStore): S
     const replay = backend.replayCommand(job.test, job.seed);
     const header = formatLogHeader(result, session, backend.origin, replay);
     const text = `${header}${log ?? ""}`;
-    // The name of an external test can contain any character.
-    return logs.save(`${job.test.replace(/[^\w.-]/g, "_")}_${name}`, {
+    // The name of an external test can have any characters, and any length.
+    return logs.save(`${job.test.replace(/[^\w.-]/g, "_").slice(0, 200)}_${name}`, {
       text: text.endsWith("\n") ? text : `${text}\n`,
       ...files,
     });
@@ -119,7 +119,9 @@ export function parseLogHeader(text: string): LogHeader | undefined {
  * Returns the log in a text, without the marks of a quotation and of a code block that a mail or an
  * issue adds to it. Returns undefined if there is no log.
  */
-export function findLog(text: string): string | undefined {
+export function findLog(saved: string): string | undefined {
+  // GitHub and `kubectl logs --timestamps` put the time before each line.
+  const text = saved.replaceAll(/^\d{4}-\d\d-\d\dT[\d:.]+Z(?: |$)/gm, "");
   const found = new RegExp(`^([>\\t ]*)${firstLine}[\\t ]*$`, "m").exec(text);
   if (!found) return undefined;
   const quote = found[1]!;

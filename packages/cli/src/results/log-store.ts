@@ -1,11 +1,13 @@
 import {
   accessSync,
   appendFileSync,
+  closeSync,
   constants,
   cpSync,
   existsSync,
   mkdirSync,
-  readFileSync,
+  openSync,
+  readSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -52,23 +54,26 @@ export interface LogContent {
 
 /** The directory with the results of a command. It is made for the first log. */
 export class LogStore {
-  readonly directory: string;
+  directory: string;
   isMade = false;
 
   constructor(directory: string) {
     this.directory = directory;
   }
 
-  #make(): void {
-    mkdirSync(this.directory, { recursive: true });
+  /** A command that started in the same second may have taken the default name. */
+  #make(mayExist: boolean): void {
+    const name = this.directory;
+    for (let copy = 2; !mkdirSync(this.directory, { recursive: true }) && !mayExist; copy++)
+      this.directory = `${name}-${copy}`;
     this.isMade = true;
   }
 
-  /** Makes the directory that the user gave. Throws UserError if another command uses it. */
-  claim(): void {
+  /** Makes the directory at once. Throws UserError if another command uses one that was given. */
+  claim(isGiven: boolean): void {
     let user: number | undefined;
     try {
-      this.#make();
+      this.#make(isGiven);
       user = takeLock(join(this.directory, "lock"));
     } catch (error) {
       throw new UserError(`logs cannot be written to '${this.directory}': ${whyNotWritten(error)}`);
@@ -84,14 +89,12 @@ export class LogStore {
   save(name: string, { text, bodyFile, artifactsDirectory }: LogContent): string | undefined {
     let base = join(this.directory, name);
     try {
-      this.#make();
-      base = newLog(base);
+      this.#make(this.isMade);
+      base = newLog(join(this.directory, name));
       const path = `${base}.log`;
       orRemove(path, () => {
         writeFileSync(path, text);
-        const body = bodyFile === undefined ? Buffer.of() : readFileSync(bodyFile);
-        appendFileSync(path, body);
-        if (body.length > 0 && body.at(-1) !== 0x0a) appendFileSync(path, "\n");
+        if (bodyFile !== undefined) appendLines(path, bodyFile);
       });
     } catch (error) {
       markUnwritten(`${base}.log`, error);
@@ -107,9 +110,25 @@ export class LogStore {
   }
 }
 
+/** Appends a file of any size to another one, and completes its last line. */
+function appendLines(path: string, file: string): void {
+  const descriptor = openSync(file, "r");
+  const part = Buffer.allocUnsafe(1024 ** 2);
+  let isComplete = true;
+  try {
+    for (let size = readSync(descriptor, part); size > 0; size = readSync(descriptor, part)) {
+      appendFileSync(path, part.subarray(0, size));
+      isComplete = part[size - 1] === 0x0a;
+    }
+  } finally {
+    closeSync(descriptor);
+  }
+  if (!isComplete) appendFileSync(path, "\n");
+}
+
 /**
  * Creates `STEM.log`, or `STEM-2.log` if that exists, and returns its path without the ending. A
- * log is never overwritten: another command may write to the same directory.
+ * log is never overwritten: an earlier command may have written to the same directory.
  */
 function newLog(stem: string): string {
   for (let copy = 1; ; copy++) {

@@ -1,6 +1,6 @@
 import type { Job, OptionalMethod, RunSettings } from "@raft-stress/harness";
 import type { RunResult } from "../results/run-result.ts";
-import { whyNotWritten } from "../terminal/exit-codes.ts";
+import { isShortage, whyNotWritten } from "../terminal/exit-codes.ts";
 
 /** Runs that are sent to a thread together. */
 export interface Batch {
@@ -96,10 +96,6 @@ export interface Executor {
  * too. Throws any other error.
  */
 export function endForSystemError(error: unknown): BatchEnd {
-  // An error from another thread has only its message.
-  const isOfSystem =
-    error instanceof Error &&
-    ("syscall" in error || /\bE(?:MFILE|NFILE|NOSPC|DQUOT|AGAIN)\b/.test(error.message));
-  if (!isOfSystem) throw error;
+  if (!isShortage(error) && !(error instanceof Error && "syscall" in error)) throw error;
   return { type: "notLoaded", what: "a run", why: `could not be made: ${whyNotWritten(error)}` };
 }

@@ -1,5 +1,5 @@
-import { readFileSync } from "node:fs";
-import { availableParallelism, loadavg } from "node:os";
+import { closeSync, openSync, readFileSync } from "node:fs";
+import { availableParallelism, devNull, loadavg } from "node:os";
 
 /**
  * Returns the machine's load. On Linux this is the current number of other runnable threads. On
@@ -47,3 +47,16 @@ export function isOverloaded(load: number): boolean {
 
 /** Allows for the noise of single samples. */
 const tolerance = 0.5;
+
+/**
+ * Throws the system's error if fewer file descriptors are left. A thread or a process that lacks
+ * them does not report that, and may never start.
+ */
+export function checkDescriptors(needed: number): void {
+  const opened: number[] = [];
+  try {
+    while (opened.length < needed) opened.push(openSync(devNull, "r"));
+  } finally {
+    for (const each of opened) closeSync(each);
+  }
+}

@@ -1,5 +1,5 @@
 import { CommanderError } from "commander";
-import { exitCodes, UserError } from "./exit-codes.ts";
+import { exitCodes, isShortage, UserError, whyNotWritten } from "./exit-codes.ts";
 import { harmless } from "./output.ts";
 
 export interface Explanation {
@@ -13,8 +13,8 @@ export interface Explanation {
  * sentence for a UserError, and contains the stack for a bug.
  */
 export function explain(error: unknown): Explanation {
-  if (error instanceof UserError)
-    return { text: harmless(`raft-stress: ${error.message}`), exitCode: error.exitCode };
+  if (error instanceof UserError) return sentence(error.message, error.exitCode);
+  if (isShortage(error)) return sentence(whyNotWritten(error), exitCodes.incomplete);
   if (error instanceof CommanderError) return explainCommandLine(error);
   const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);
   const request =
@@ -26,13 +26,16 @@ export function explain(error: unknown): Explanation {
 /** Rewrites the messages of Commander, which also throws after printing --help or --version. */
 function explainCommandLine({ exitCode, message }: CommanderError): Explanation {
   if (exitCode === 0) return { text: "", exitCode: exitCodes.passed };
-  const sentence = message
+  const text = message
     .replace(/^error: /, "")
     .replace(/\n\(Did you mean (.*)\?\)$/, "; nearest: $1")
     .replace(/^option '.*(--.+)' argument missing$/, "$1: the value is missing")
     .replace(/^missing required argument '(.+)'$/, "the argument $1 is missing");
-  return {
-    text: harmless(`raft-stress: ${sentence}; raft-stress --help lists the options`),
-    exitCode: exitCodes.usage,
-  };
+  return sentence(`${text}; raft-stress --help lists the options`, exitCodes.usage);
+}
+
+/** The text may quote a misplaced word of the command line, such as the URL for --redis. */
+function sentence(text: string, exitCode: number): Explanation {
+  const withoutPassword = text.replaceAll(/\b(rediss?:\/\/)(?!:PASSWORD@)\S*@/g, "$1");
+  return { text: harmless(`raft-stress: ${withoutPassword}`), exitCode };
 }

@@ -37,9 +37,14 @@ export class UserError extends Error {
   }
 }
 
+/** Reports whether an error, also one of another thread, says that the machine lacks something. */
+export function isShortage(error: unknown): boolean {
+  return error instanceof Error && /\bE(?:MFILE|NFILE|NOSPC|DQUOT|AGAIN)\b/.test(error.message);
+}
+
 /** Returns the system's reason in an error of node:fs: `no such file or directory`. */
 export function whyNotWritten(error: unknown): string {
   const message = error instanceof Error ? error.message : String(error);
-  if (/\bEMFILE\b/.test(message)) return "too many open files";
+  if (/\bEMFILE\b/.test(message)) return "too many open files: raise `ulimit -n` or lower -p";
   return /^E[A-Z]+: (.+?), \w+/.exec(message)?.[1] ?? message;
 }

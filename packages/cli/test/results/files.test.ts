@@ -34,6 +34,15 @@ describe("the directory of the logs", () => {
     expect(readFileSync(join(directory, "TestX_0.log"), "utf8")).toBe("text\n");
   });
 
+  it("is not that of a command that started in the same second", () => {
+    const directory = join(scratch, "20261121_041500");
+    const bodyFile = join(scratch, "body");
+    writeFileSync(bodyFile, "x".repeat(3_000_000));
+    const logs = [1, 2].map(() => new LogStore(directory).save("T_0", { text: "a\n", bodyFile })!);
+    expect(logs).toEqual([join(directory, "T_0.log"), join(`${directory}-2`, "T_0.log")]);
+    expect(readFileSync(logs[1]!, "utf8")).toHaveLength(3_000_003);
+  });
+
   it("must be a writable directory", () => {
     const file = join(scratch, "file");
     writeFileSync(file, "");
@@ -116,6 +125,8 @@ describe("a word for the shell", () => {
     ["it's", "'it'\\''s'"],
     ["", "''"],
     ["$HOME", "'$HOME'"],
+    ["a\n'b\u2028", "$'a\\n\\x27b\\xe2\\x80\\xa8'"],
+    ["##[a]", "$'\\x23\\x23[a]'"],
   ])("quotes %s as %s", (word, text) => {
     expect(shellWord(word)).toBe(text);
   });

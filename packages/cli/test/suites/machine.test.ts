@@ -31,36 +31,42 @@ it("commands that end at once leave time for the progress and for Ctrl-C", async
 
 it("a directory belongs to one command at a time, until that ends or is killed", async () => {
   const cwd = newDirectory();
-  const first = start(["--exec", "sleep 60", "-n", "1", "-o", "night"], { cwd });
-  await until(() => contentOf(join(cwd, "night", "lock")) !== "");
-  const args = ["--exec", "true", "-n", "1", "--resume", "night"];
+  const common = ["-n", "1", "-o", "night", "--json", "night/runs.jsonl"];
+  const first = start(["--exec", "sleep 60", ...common], { cwd });
+  await until(() => contentOf(join(cwd, "night", "runs.jsonl")) !== "");
+  const args = ["--exec", "true", ...common];
   const second = await start(args, { cwd });
+  expect(contentOf(join(cwd, "night", "runs.jsonl"))).toContain("sleep 60");
   expect(second.stderr).toContain(
     `'night' is in use by another raft-stress (process ${first.pid}): wait for its end, or give`,
   );
   expect(second.exitCode).toBe(2);
   first.kill("SIGKILL");
   await first;
-  expect(lastLine((await start(args, { cwd })).stdout)).toBe("1 passed, 0 failed");
+  expect(lastLine((await start([...args, "--resume", "night"], { cwd })).stdout)).toBe(
+    "1 passed, 0 failed",
+  );
 });
 
-it.skipIf(process.platform === "win32")(
-  "too few open files are reported in a sentence",
-  async () => {
-    const command = [process.execPath, bin, "--exec", "sleep 1", "-n", "99", "-p", "99", "-q"];
-    const { stdout, stderr, exitCode } = await execa(
-      "sh",
-      ["-c", 'ulimit -n 60; exec "$@"', "sh", ...command],
-      { cwd: newDirectory(), env: environment, reject: false },
-    );
-    expect(stdout).toBe("");
-    expect(stderr).toBe("raft-stress: a run could not be made: too many open files");
-    expect(exitCode).toBe(3);
-  },
-);
+it.skipIf(process.platform === "win32").each([
+  [60, ["--exec", "sleep 1", "-n", "99", "-p", "99"], "a run could not be made: ", 3],
+  [26, ["2A", "-p", "2"], "", 74],
+])("%i open files are too few, which a sentence says", async (limit, args, what, status) => {
+  const { stdout, stderr, exitCode } = await execa(
+    "sh",
+    ["-c", `ulimit -n ${limit}; exec "$@"`, "sh", process.execPath, bin, ...args, "-q"],
+    { cwd: newDirectory(), env: environment, reject: false },
+  );
+  expect(stdout).toBe("");
+  expect(stderr).toBe(`raft-stress: ${what}too many open files: raise \`ulimit -n\` or lower -p`);
+  expect(exitCode).toBe(status);
+});
 
 it.skipIf(process.platform !== "linux")("a report on a full disk fails the command", async () => {
-  const { stdout, exitCode } = await start(["TestCount2B", "-n", "1", "--json", "/dev/full"]);
+  const { stdout, exitCode } = await start(["TestCount2B", "-n", "1", "--json", "/dev/full"], {
+    // It is for `serve`, and may be set for all commands.
+    env: { RAFT_STRESS_REDIS: "redis://localhost" },
+  });
   expect(lastLine(stdout)).toBe("1 passed, 0 failed");
   expect(exitCode).toBe(74);
 });
@@ -70,7 +76,7 @@ it("a log that is too long is reported in a sentence", async () => {
   writeFileSync(join(cwd, "long.log"), "raft-stress log, format 1\n");
   truncateSync(join(cwd, "long.log"), 600 * 1024 ** 2);
   const { stderr } = await start(["logs", "long.log"], { cwd });
-  expect(stderr).toMatch(/^raft-stress: 'long\.log' cannot be read: .*$/);
+  expect(stderr).toMatch(/^raft-stress: 'long\.log' cannot be read: it has more than 512 MB.*$/);
 });
 
 it.skipIf(process.platform !== "linux")("a stopped process of a Raft is replaced", async () => {

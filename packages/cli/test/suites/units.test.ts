@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { GoRun } from "@raft-stress/go";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { shellWord } from "../../src/options/invocation.ts";
+import { quoted } from "../../src/options/invocation.ts";
 import { selectTests } from "../../src/plan/select.ts";
 import { LoadWatch } from "../../src/runner/machine-load.ts";
 import { reportSlowRuns } from "../../src/runner/slow-runs.ts";
@@ -35,7 +35,7 @@ describe("the words of --exec", () => {
   it("are those of a shell", () => {
     fc.assert(
       fc.property(fc.array(fc.string(), { minLength: 1 }), (words) => {
-        expect(splitWords(words.map(shellWord).join(" "))).toEqual(words);
+        expect(splitWords(words.map(quoted).join(" "))).toEqual(words);
       }),
     );
   });
@@ -64,7 +64,7 @@ describe("the words of --exec", () => {
   it("have placeholders; for a shell each value is one word", () => {
     const values = { test: "a b", seed: "1f", iter: "3", "seed:int": "5", worker: "0" };
     expect(fillIn("{test}-{seed}-{iter}-{other}", values)).toBe("a b-1f-3-{other}");
-    expect(fillIn("run {test} | tee {iter}", values, shellWord)).toBe("run 'a b' | tee 3");
+    expect(fillIn("run {test} | tee {iter}", values, quoted)).toBe("run 'a b' | tee 3");
   });
 });
 
@@ -229,6 +229,15 @@ describe("causes", () => {
     expect(goPanic(`${printed}panic: not handled\n${stacks}`)?.cause).toBe(
       "panic: not handled in raft.(*Raft).tick (raft.go:9)",
     );
+  });
+
+  it.each([
+    ["a long line", `FAIL the reason\n${"x".repeat(100_000)}\n`],
+    ["many lines", `FAIL the reason\n${"x\n".repeat(100_000)}FAIL\tlab\t0.1s\n`],
+    ["many empty lines", `FAIL the reason${"\n".repeat(1_000_000)}`],
+    ["progress", `${"1%\r".repeat(999)}FAIL the reason${"\r2%".repeat(999)}`],
+  ])("is not lost in %s", (_, output) => {
+    expect(anyCause(output)?.reason).toContain("FAIL the reason");
   });
 
   it("is undefined for an output without text", () => {

@@ -25,6 +25,18 @@ describe("the message for an error that ended the command", () => {
     });
   });
 
+  it("is one sentence if the machine lacks something", () => {
+    expect(explain(new Error("spawn node EMFILE"))).toEqual({
+      text: "raft-stress: too many open files: raise `ulimit -n` or lower -p",
+      exitCode: 74,
+    });
+  });
+
+  it("does not show the password of a misplaced URL", () => {
+    const error = new CommanderError(1, "x", "error: unknown option '--rds=redis://:a@b@host'");
+    expect(explain(error).text).toContain("'--rds=redis://host'");
+  });
+
   it("contains the stack of a bug", () => {
     const { text, exitCode } = explain(new TypeError("x is not a function"));
     expect(exitCode).toBe(70);

@@ -6,6 +6,7 @@ import type { TestInfo } from "../../plan/select.ts";
 import type { OpenRequest } from "../../plan/session.ts";
 import type { Executor } from "../../runner/executor.ts";
 import { codePosition } from "../../runner/lost-run.ts";
+import { checkDescriptors, processors } from "../../runner/machine-load.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { harmless } from "../../terminal/output.ts";
 import { raftFile } from "../../user-raft/raft-file.ts";
@@ -29,6 +30,9 @@ export function implementationFiles({ options, request }: OpenRequest): Implemen
 
 type Bundles = Omit<WorkerSetup, "settings">;
 
+/** With some reserve. */
+const descriptorsPerThread = 7;
+
 /**
  * Starts the threads that make the runs. For the built-in implementation they start while this
  * thread loads the list of tests, for the user's files while it bundles them.
@@ -40,6 +44,8 @@ export async function startPool(
   const { options, settings } = opened;
   const { workers } = options;
   const { timeoutMs } = goalOf(options);
+  // One more thread repeats the runs of a lost one.
+  checkDescriptors(descriptorsPerThread * (Math.min(workers, processors) + 1));
   const isBuiltIn = files.raft === undefined && files.kv === undefined;
   if (isBuiltIn || isDebugged()) {
     const setup = {

@@ -1,6 +1,6 @@
 import { accessSync, constants, statSync } from "node:fs";
 import { basename, resolve } from "node:path";
-import { shellWord } from "../../options/invocation.ts";
+import { quoted } from "../../options/invocation.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
 import type { OpenRequest } from "../../plan/session.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
@@ -48,7 +48,7 @@ function execTarget(
       worker: String(worker),
     };
     const [file, ...args] = shell
-      ? ["/bin/sh", "-c", fillIn(command, values, shellWord)]
+      ? ["/bin/sh", "-c", fillIn(command, values, quoted)]
       : words.map((word) => fillIn(word, values));
     return { file: file!, args, directory };
   };

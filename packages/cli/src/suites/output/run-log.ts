@@ -37,7 +37,7 @@ export class RunLog {
   note(line: string): void {
     const size = fstatSync(this.descriptor).size;
     const atLineStart = size === 0 || this.#read(size - 1, 1)[0] === 0x0a;
-    writeSync(this.descriptor, `${atLineStart ? "" : "\n"}raft-stress: ${line}\n`);
+    this.#append(Buffer.from(`${atLineStart ? "" : "\n"}raft-stress: ${line}\n`));
   }
 
   /**
@@ -59,7 +59,7 @@ export class RunLog {
     const mark = Buffer.from(`\nraft-stress: ${this.#cut} bytes are left out here (--log-limit)\n`);
     this.#markBytes = mark.length;
     ftruncateSync(this.descriptor, this.#headBytes);
-    writeSync(this.descriptor, Buffer.concat([mark, tail]));
+    this.#append(Buffer.concat([mark, tail]));
   }
 
   /** Returns the last bytes as text. */
@@ -79,6 +79,14 @@ export class RunLog {
 
   close(): void {
     closeSync(this.descriptor);
+  }
+
+  #append(bytes: Buffer): void {
+    try {
+      writeSync(this.descriptor, bytes);
+    } catch {
+      // A full disk is reported at the end of the run.
+    }
   }
 
   #read(start: number, length: number): Buffer {

@@ -183,8 +183,12 @@ export class ExternalExecutor implements Executor {
   }
 }
 
-/** A raft-stress that is run as the command must not inherit --exec or --go from this one. */
+/**
+ * A raft-stress that is run as the command must not inherit --exec or --go from this one, and a
+ * command that prints its environment must not show the password of Redis.
+ */
 const withoutOwnOptions = {
+  [environmentName("redis")]: undefined,
   [environmentName("exec")]: undefined,
   [environmentName("go")]: undefined,
 };

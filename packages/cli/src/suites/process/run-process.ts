@@ -1,8 +1,9 @@
 import { closeSync, openSync, readFileSync } from "node:fs";
-import { constants, devNull } from "node:os";
+import { constants } from "node:os";
 import { join } from "node:path";
 import { execa } from "execa";
 import type { Options } from "../../options/table.ts";
+import { checkDescriptors } from "../../runner/machine-load.ts";
 import type { Ending, TimeLimits } from "../output/outcome.ts";
 import type { RunLog } from "../output/run-log.ts";
 import { hasGroups, type RunProcesses } from "./process-group.ts";
@@ -28,7 +29,7 @@ export async function runProcess(
   run: number,
 ) {
   const { launch, folder, log, environment } = request;
-  checkDescriptors();
+  checkDescriptors(neededDescriptors);
   const measure = options.timing && canMeasure;
   const timesFile = join(folder.path, "times");
   const times = measure ? openSync(timesFile, "w") : undefined;
@@ -73,16 +74,6 @@ export async function runProcess(
 
 /** The file descriptors that Node needs to start a process, with some reserve. */
 const neededDescriptors = 4;
-
-/** Throws the system's error if too few are left: execa could not report it. */
-function checkDescriptors(): void {
-  const opened: number[] = [];
-  try {
-    while (opened.length < neededDescriptors) opened.push(openSync(devNull, "r"));
-  } finally {
-    for (const each of opened) closeSync(each);
-  }
-}
 
 /** execa accepts any file descriptor, but its types allow only the first few. */
 function descriptor(number: number): 3 {
