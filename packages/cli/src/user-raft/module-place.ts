@@ -23,10 +23,13 @@ export const placesOfModules: Plugin = {
   },
 };
 
-async function withOwnPlace(file: string, text: string, { esbuild }: PluginBuild): Promise<string> {
+async function withOwnPlace(file: string, text: string, build: PluginBuild): Promise<string> {
   const url = JSON.stringify(pathToFileURL(file).href);
   const [name, directory] = [JSON.stringify(file), JSON.stringify(dirname(file))];
-  const { outputFiles } = await esbuild.build({
+  const meta =
+    `var metaOfModule = { url: ${url}, filename: ${name}, dirname: ${directory}, ` +
+    `resolve: ${await resolver(file, text, build)} };`;
+  const { outputFiles } = await build.esbuild.build({
     entryPoints: [`./${basename(file)}`],
     absWorkingDir: dirname(file),
     write: false,
@@ -42,20 +45,29 @@ async function withOwnPlace(file: string, text: string, { esbuild }: PluginBuild
       "import.meta.url": url,
       "import.meta.filename": name,
       "import.meta.dirname": directory,
-      "import.meta.resolve": "resolveFromHere",
+      "import.meta": "metaOfModule",
       __filename: name,
       __dirname: directory,
     },
-    footer: { js: text.includes("import.meta.resolve") ? resolver(url) : "" },
+    banner: { js: /\bimport\.meta\b(?!\.(url|filename|dirname))/.test(text) ? meta : "" },
   });
   return outputFiles[0]!.text;
 }
 
-/** Returns `import.meta.resolve` for a module. The packages that it imports are in the bundle. */
-function resolver(url: string): string {
-  return `function resolveFromHere(name) {
-    if (/^([.]{0,2}[/]|[a-z]+:)/.test(name)) return new URL(name, ${url}).href;
-    if (${JSON.stringify(builtinModules)}.includes(name)) return "node:" + name;
-    throw new Error("import.meta.resolve finds only files and Node's modules, got '" + name + "'");
+/** Returns the code of `import.meta.resolve`. Runs read no files, so packages are searched now. */
+async function resolver(file: string, text: string, build: PluginBuild): Promise<string> {
+  const found = Object.fromEntries(builtinModules.map((name) => [name, `node:${name}`]));
+  const from = { resolveDir: dirname(file), kind: "import-statement" } as const;
+  for (const [, name] of text.matchAll(/\bimport\.meta\.resolve\(\s*["'`]([^"'`]+)/g)) {
+    const { path, namespace } = await build.resolve(name!, from);
+    if (namespace === "file") found[name!] ??= pathToFileURL(path).href;
+  }
+  return `(name) => {
+    const base = ${JSON.stringify(pathToFileURL(file).href)};
+    if (/^([.]{0,2}[/]|[a-z]+:)/.test(name)) return new URL(name, base).href;
+    const url = new Map(${JSON.stringify(Object.entries(found))}).get(name);
+    if (url !== undefined) return url;
+    throw new Error("import.meta.resolve needs a path, or an installed package in quotes, got '" +
+      name + "'");
   }`;
 }

@@ -232,10 +232,13 @@ export class Vote { static make() { return new Vote(); } fail(): never { throw n
       "raft.mjs": `${importBuiltIn}
         class Vote { static make() { return new Vote(); } }
         export const makeRaft = (env) => {
-          env.log("INFO", Vote.make().constructor.name + " " + import.meta.filename);
+          const { filename } = import.meta;
+          const names = [Vote.make().constructor.name, filename, import.meta.resolve("dep")];
+          env.log("INFO", names.join(" "));
           return builtIn(env);
         };`,
+      "node_modules/dep/index.js": "",
     });
-    expect(log).toMatch(/ INFO S0 #\d+ Vote \/.*\/raft\.mjs\n/);
+    expect(log).toMatch(/ INFO S0 #\d+ Vote \/.*\/raft\.mjs file:.*\/dep\/index\.js\n/);
   });
 });
