@@ -1,6 +1,6 @@
 # docker build -t raft-stress --build-arg SOURCE=https://HOST/raft-stress.git \
 #   --build-context code=src examples/nightly
-# docker run --rm raft-stress 2B -n 1000 -p 4 --raft /code/raft.ts
+# docker run --rm -v "$PWD/results:/work" raft-stress 2B -n 1000 -p 4 --raft /code/raft.ts
 FROM node:24-slim
 # The git URL of raft-stress
 ARG SOURCE

@@ -25,9 +25,11 @@ jobs:
       - uses: actions/setup-node@v7
         with: { node-version: 24 }
       - run: npm install --no-save --allow-git=root "git+$SOURCE"
+      # With exec and without npx, raft-stress receives the signal that cancels the job, and
+      # records its runs.
       - name: run
         run: >-
-          npx raft-stress $TESTS --raft "$RAFT" -n "$RUNS" -p 4
+          exec node_modules/.bin/raft-stress $TESTS --raft "$RAFT" -n "$RUNS" -p 4
           --seed "$GITHUB_RUN_ID" --shard "${{ matrix.shard }}/4" --output results
       - uses: actions/upload-artifact@v7
         if: always()
@@ -44,13 +46,13 @@ jobs:
       - uses: actions/download-artifact@v8
         with: { pattern: shard-*, path: shards }
       # Caches cannot be changed. Each night restores the latest one and saves a new one.
-      - uses: actions/cache/restore@v5
+      - uses: actions/cache/restore@v6
         with: { path: history.jsonl, key: "raft-${{ github.run_id }}", restore-keys: raft- }
       - name: merge
-        run: npx raft-stress merge shards/* --history history.jsonl --junit junit.xml
+        run: node_modules/.bin/raft-stress merge shards/* --history history.jsonl --junit junit.xml
       - uses: actions/upload-artifact@v7
         if: always()
         with: { name: junit, path: junit.xml }
-      - uses: actions/cache/save@v5
+      - uses: actions/cache/save@v6
         if: always()
         with: { path: history.jsonl, key: "raft-${{ github.run_id }}" }

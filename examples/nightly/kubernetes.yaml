@@ -1,5 +1,5 @@
 # Distributes the runs over eight pods. Push the image of the Dockerfile to a registry that your
-# nodes use. After the job, mount the volume in a pod and run:
+# nodes use, and replace REGISTRY below. After the job, mount the volume in a pod and run:
 #   raft-stress merge /results/shard-* --junit /results/junit.xml
 apiVersion: v1
 kind: PersistentVolumeClaim
@@ -31,7 +31,7 @@ spec:
       restartPolicy: Never
       containers:
         - name: raft-stress
-          image: raft-stress:latest
+          image: REGISTRY/raft-stress:latest
           command: ["/bin/sh", "-c"]
           # Kubernetes counts from 0, and --shard from 1. With exec, raft-stress receives the signal
           # that stops the pod, and records its runs.

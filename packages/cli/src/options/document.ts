@@ -25,6 +25,9 @@ current directory. It contains options by their long names, with \`"NAME": false
 { "workers": 4, "profiles": { "nightly": { "loop": true, "for": "2h" } } }
 \`\`\`
 
+Comments and trailing commas are allowed. Configurations, logs, histories and \`runs.json\` are also
+read in UTF-16, with the line breaks of Windows, and pasted into a quotation or a code block.
+
 Durations need a unit: \`500ms\`, \`90s\`, \`2m\`, \`8h\`, \`1h30m\`.
 
 Logs are named \`OUTPUT/TEST_N.log\`, where N is the number of runs that the command had finished
@@ -32,7 +35,8 @@ before this one. An existing log is never overwritten: the new one is named \`TE
 \`raft-stress replay LOG\` repeats the run.
 
 \`OUTPUT/runs.json\` records the finished runs for \`--resume OUTPUT\`. Without \`--output\` or
-\`--resume\`, the directory is created with the first log.
+\`--resume\`, the directory is created with the first log. If another command has taken its name,
+\`-2\` is added.
 
 ## Exit status
 

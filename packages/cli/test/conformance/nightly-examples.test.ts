@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { chmodSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, renameSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
@@ -32,25 +32,18 @@ const read = (name: string): unknown =>
     .at(-1)!
     .toJS();
 
-/** Creates a directory with `raft-stress` and `npx` in its folder bin. Returns its path. */
+const binFolder = join("node_modules", ".bin");
+
+/** Creates a directory with `raft-stress` in the folder where npm installs it. Returns its path. */
 function installed(): string {
   const cwd = newDirectory();
-  mkdirSync(join(cwd, "bin"));
-  for (const [name, skip] of [
-    ["npx", "shift; "],
-    ["raft-stress", ""],
-  ] as const) {
-    writeFileSync(
-      join(cwd, "bin", name),
-      `#!/bin/sh\n${skip}exec '${process.execPath}' '${bin}' "$@"`,
-    );
-    chmodSync(join(cwd, "bin", name), 0o755);
-  }
+  mkdirSync(join(cwd, binFolder), { recursive: true });
+  symlinkSync(bin, join(cwd, binFolder, "raft-stress"));
   return cwd;
 }
 
 function shell(cwd: string, command: string, env: Readonly<Record<string, string>>) {
-  const PATH = `${join(cwd, "bin")}:${process.env.PATH}`;
+  const PATH = `${join(cwd, binFolder)}:${process.env.PATH}`;
   return execa("sh", ["-c", command], {
     cwd,
     env: { ...environment, ...env, PATH },
@@ -81,6 +74,12 @@ describe("the examples for nightly runs", () => {
     expect(merged).toMatchObject({ stderr: "", exitCode: 0 });
     expect(merged.stdout).toMatch(/\n16 runs in 4 shards\n16 passed, 0 failed$/);
     expect(readFileSync(join(cwd, "history.jsonl"), "utf8").trim().split("\n")).toHaveLength(2);
+
+    const command = commandOf("shard", "run").replace(/\$\{\{.*\}\}/, "1");
+    const long = shell(cwd, command, { ...given, RUNS: "1000000" });
+    await once(long.stdout, "data");
+    long.kill("SIGTERM");
+    expect(await long).toMatchObject({ exitCode: 143 });
   });
 
   it("Kubernetes: a restarted pod continues its shard", async () => {
