@@ -37,8 +37,9 @@ export function watchForInterrupts() {
     onSignal(given: () => void) {
       stop = given;
     },
-    /** Restores the default handling. */
+    /** Restores the default handling, unless the command is about to end with a signal's status. */
     ignore() {
+      if (exitCode !== undefined) return;
       for (const { signal, handler } of handlers) process.off(signal, handler);
     },
   };
