@@ -205,8 +205,8 @@ const implementation = {
     { letter: "r", oppositeLetter: "R" },
   ),
   timeout: duration(
-    "Real-time limit for one run. On Linux, time spent waiting for a processor does not count. " +
-      "A run that exceeds the limit is stopped and counts as failed.",
+    "Real-time limit for one run. For built-in tests on Linux, time spent waiting for a " +
+      "processor does not count. A run that exceeds the limit is stopped and counts as failed.",
     { letter: "T", defaultText: "60s; 10m on the real clock and for external tests" },
   ),
 } as const;

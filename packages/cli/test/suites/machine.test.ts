@@ -88,3 +88,12 @@ it.skipIf(process.platform !== "linux")("a stopped process of a Raft is replaced
   process.kill(Number(child), "SIGSTOP");
   expect(lastLine((await run).stdout)).toBe("150 passed, 0 failed");
 });
+
+it.skipIf(process.platform !== "linux")(
+  "a run that ends while the command is stopped passes",
+  async () => {
+    const stop = 'sleep 0.05; kill -STOP $PPID; setsid sh -c "sleep 1.5; kill -CONT $PPID" &';
+    const { stdout } = await start(["--exec", stop, "--shell", "-n", "1", "-T", "1s"]);
+    expect(lastLine(stdout)).toBe("1 passed, 0 failed");
+  },
+);

@@ -54,6 +54,7 @@ export async function runProcess(
   if (times !== undefined) closeSync(times);
   if (child.pid !== undefined) processes.started(run, child.pid);
   const guard = new TimeGuard(request, options, processes, run);
+  child.once("exit", () => guard.stop());
   const result = await child;
   const realMs = performance.now() - startedMs;
   guard.stop();
@@ -86,6 +87,9 @@ function signalOfStatus(status: number | undefined): string | undefined {
   return Object.entries(constants.signals).find(([, number]) => number === status - 128)?.[0];
 }
 
+/** Real milliseconds until Node has reported the end of a process. */
+const exitReportMs = 50;
+
 /**
  * Enforces the time limit of a run. It sends a signal on which many programs print their stacks,
  * and kills the run later.
@@ -101,7 +105,7 @@ class TimeGuard {
     processes: RunProcesses,
     run: number,
   ) {
-    this.#timer = setTimeout(() => {
+    const exceed = () => {
       this.timedOut = true;
       if (keepHung) {
         log.note(`still running after ${timeoutMs / 1000} s: left alone (--keep-hung)`);
@@ -116,6 +120,11 @@ class TimeGuard {
         );
         processes.kill(run);
       }, grace);
+    };
+    // If this process was busy or stopped, the run may have ended long ago. Node reports that
+    // only after the timers that are due.
+    this.#timer = setTimeout(() => {
+      this.#timer = setTimeout(exceed, exitReportMs);
     }, timeoutMs);
   }
 
