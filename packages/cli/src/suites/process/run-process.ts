@@ -1,8 +1,9 @@
 import { closeSync, openSync, readFileSync } from "node:fs";
-import { constants, devNull } from "node:os";
+import { constants } from "node:os";
 import { join } from "node:path";
 import { execa } from "execa";
 import type { Options } from "../../options/table.ts";
+import { checkDescriptors } from "../../runner/machine-load.ts";
 import type { Ending, TimeLimits } from "../output/outcome.ts";
 import type { RunLog } from "../output/run-log.ts";
 import { hasGroups, type RunProcesses } from "./process-group.ts";
@@ -28,7 +29,7 @@ export async function runProcess(
   run: number,
 ) {
   const { launch, folder, log, environment } = request;
-  checkDescriptors();
+  checkDescriptors(neededDescriptors);
   const measure = options.timing && canMeasure;
   const timesFile = join(folder.path, "times");
   const times = measure ? openSync(timesFile, "w") : undefined;
@@ -53,6 +54,7 @@ export async function runProcess(
   if (times !== undefined) closeSync(times);
   if (child.pid !== undefined) processes.started(run, child.pid);
   const guard = new TimeGuard(request, options, processes, run);
+  child.once("exit", () => guard.stop());
   const result = await child;
   const realMs = performance.now() - startedMs;
   guard.stop();
@@ -74,16 +76,6 @@ export async function runProcess(
 /** The file descriptors that Node needs to start a process, with some reserve. */
 const neededDescriptors = 4;
 
-/** Throws the system's error if too few are left: execa could not report it. */
-function checkDescriptors(): void {
-  const opened: number[] = [];
-  try {
-    while (opened.length < neededDescriptors) opened.push(openSync(devNull, "r"));
-  } finally {
-    for (const each of opened) closeSync(each);
-  }
-}
-
 /** execa accepts any file descriptor, but its types allow only the first few. */
 function descriptor(number: number): 3 {
   return number as 3;
@@ -94,6 +86,9 @@ function signalOfStatus(status: number | undefined): string | undefined {
   if (status === undefined || status <= 128) return undefined;
   return Object.entries(constants.signals).find(([, number]) => number === status - 128)?.[0];
 }
+
+/** Real milliseconds until Node has reported the end of a process. */
+const exitReportMs = 50;
 
 /**
  * Enforces the time limit of a run. It sends a signal on which many programs print their stacks,
@@ -110,7 +105,7 @@ class TimeGuard {
     processes: RunProcesses,
     run: number,
   ) {
-    this.#timer = setTimeout(() => {
+    const exceed = () => {
       this.timedOut = true;
       if (keepHung) {
         log.note(`still running after ${timeoutMs / 1000} s: left alone (--keep-hung)`);
@@ -125,6 +120,11 @@ class TimeGuard {
         );
         processes.kill(run);
       }, grace);
+    };
+    // If this process was busy or stopped, the run may have ended long ago. Node reports that
+    // only after the timers that are due.
+    this.#timer = setTimeout(() => {
+      this.#timer = setTimeout(exceed, exitReportMs);
     }, timeoutMs);
   }
 
