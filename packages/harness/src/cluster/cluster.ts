@@ -270,7 +270,8 @@ export class Cluster extends Connections implements ObservedCluster {
       throw new RangeError(`a clock rate must be 0.001 to 1000, got ${rate}`);
     if (!this.simulation.isVirtual) return;
     if (rate !== 1) this.monitor?.coverage.count("skewedClocks");
-    this.simulation.trace.test(`the clock of S${server} runs at rate ${rate}`);
+    const text = `the clock of S${server} runs at rate ${rate}`;
+    this.simulation.trace.test(text, { kind: "clock", server, rate });
     this.simulation.setClockRate(server, Math.round(rate * 1000));
   }
 
@@ -372,7 +373,7 @@ export class Cluster extends Connections implements ObservedCluster {
       trace.test(
         `S${server} accepts ${showCommand(command)} at index ${result.index} in term ` +
           `${result.term}`,
-        { kind: "command", server, number: this.steps.commands(server) },
+        { kind: "command", server, number: this.steps.commands(server), index: result.index },
       );
     return result;
   }

@@ -49,6 +49,9 @@ export type Detail =
   | CommandDetail
   | MembersDetail
   | ReadDetail
+  | WriteDetail
+  | TransferDetail
+  | ClockDetail
   | FaultDetail;
 
 export interface PacketDetail {
@@ -125,6 +128,7 @@ interface CommandDetail {
   readonly server: number;
   /** Number of the command among all proposed to the server, from 1, including rejected ones. */
   readonly number: number;
+  readonly index: number;
 }
 
 /** The test asks the leader for other members, from now on until the next step of the test. */
@@ -141,6 +145,26 @@ interface ReadDetail {
   readonly applied: number;
   /** The event in which it was called. */
   readonly began: number;
+}
+
+/** A server called persister.write(), or the promise of its oldest open call was settled. */
+interface WriteDetail {
+  readonly kind: "write";
+  readonly state: "called" | "resolved" | "rejected";
+}
+
+/** The test called transferLeadership(). */
+interface TransferDetail {
+  readonly kind: "transfer";
+  readonly server: number;
+  readonly to: number;
+}
+
+/** The test changed the rate of a server's clock. */
+interface ClockDetail {
+  readonly kind: "clock";
+  readonly server: number;
+  readonly rate: number;
 }
 
 /** A change that the test made to the cluster. `servers`: those that it affects. */
