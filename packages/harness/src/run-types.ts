@@ -19,7 +19,7 @@ export interface RunSettings {
   readonly stopAtEvent?: number;
   /** Return the whole trace as data, for explanations and diagrams. */
   readonly record?: boolean;
-  /** Run a failed run again, to confirm the failure and to write the log. Default: true. */
+  /** Run a failed run again, to confirm, explain and log the failure. Default: true. */
   readonly confirmFailures?: boolean;
   /** Measure processor time too. This takes longer than a short run. */
   readonly measureCpu?: boolean;

@@ -148,13 +148,13 @@ async function conclude(
       failure,
       log: settings.archive ? logText(simulation.trace, settings.traceLevel) : undefined,
     };
+  if (settings.confirmFailures === false) return { outcome, failure, log: undefined };
   if (settings.record) {
     const repeat: Repeat = (options) => pass("none", options);
     const explanation = await explainRun(failure, simulation.trace.entries, repeat);
     const explained = withExplanation(failure, simulation, explanation);
     return { outcome, failure: explained, log: logText(simulation.trace, settings.traceLevel) };
   }
-  if (settings.confirmFailures === false) return { outcome, failure, log: undefined };
   if (settings.clock === "real" || settings.stopAtEvent !== undefined)
     return { outcome, failure, log: logText(simulation.trace, settings.traceLevel) };
 

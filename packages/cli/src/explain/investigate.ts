@@ -45,6 +45,12 @@ const ratesEnd = 0.25;
 const shorterEnd = 0.35;
 const searchEnd = 0.65;
 
+/** Long runs leave less time for the search. */
+const recordingMsPerEvent = 0.05;
+
+/** Recording a second run of this many events is worth its time only if it is much shorter. */
+const longRunEvents = 10_000;
+
 /** The search for a shorter run ends after this number of batches without one. */
 const maxFruitlessBatches = 40;
 
@@ -69,9 +75,10 @@ export async function investigate(
   budgetMs: number,
 ): Promise<Investigation> {
   const startMs = performance.now();
-  const search = new Search(executor, failed, startMs + searchEnd * budgetMs);
-  await search.measureFailureRates(startMs + ratesEnd * budgetMs);
-  await search.shorten(startMs + (failed.isSafety ? shorterEnd : searchEnd) * budgetMs);
+  const searchMs = Math.max(budgetMs / 4, budgetMs - recordingMsPerEvent * failed.events);
+  const search = new Search(executor, failed, startMs + searchEnd * searchMs);
+  await search.measureFailureRates(startMs + ratesEnd * searchMs);
+  await search.shorten(startMs + (failed.isSafety ? shorterEnd : searchEnd) * searchMs);
   const steps = failed.isSafety && budgetMs > 0 ? await search.leaveOutSteps() : undefined;
   const [shortest, original, passing] = await search.record();
   return {
@@ -91,8 +98,9 @@ export async function investigate(
 /** Maximum number of characters of a readable seed. Seeds get longer only if time runs out. */
 const maxSeedLength = 160;
 
-/** Settings of runs whose events are recorded. */
-const recording = { record: true, confirmFailures: true };
+/** Settings of runs whose events are recorded. Only the one that is shown is also explained. */
+const recording = { record: true };
+const explaining = { record: true, confirmFailures: true };
 
 /** Number of candidates that each worker tries at a time. */
 const stepsWidth = 4;
@@ -188,10 +196,11 @@ class Search {
   }
 
   /** Records the shortest run, the original one if that is another, and the passing one. */
-  record(): Promise<readonly (RunResult | undefined)[]> {
+  async record(): Promise<readonly (RunResult | undefined)[]> {
     const { failed, shortest, passing } = this;
     const original = shortest === failed ? undefined : failed.job;
-    return this.run([shortest.job, original, passing?.job], recording);
+    const explained = await this.run([shortest.job], explaining);
+    return [...explained, ...(await this.run([original, passing?.job], recording))];
   }
 
   /** Makes runs on all workers. Starts none after `untilMs`: the results of these are undefined. */
@@ -217,6 +226,7 @@ class Search {
   }
 
   private keepIfShorter({ job, failure, events = Number.POSITIVE_INFINITY }: RunResult): void {
+    if (events > Math.max(longRunEvents, 0.8 * this.failed.events)) return;
     if (failure?.cause === this.failed.cause && events < this.shortest.events)
       this.shortest = { job, events };
   }

@@ -35,8 +35,9 @@ export async function explainRun(
     return other?.cause === failure.cause && other.atMs <= failure.atMs;
   };
   const explanation = await explainByExperiments(failure, entries, experiment);
-  if (explanation === undefined) return undefined;
+  const last = explanation?.steps.at(-1);
+  if (explanation === undefined || last === undefined) return explanation;
   const observer = new PlaceFinder(explanation, entries);
-  await repeat({ observer });
+  await repeat({ observer, stopAtEvent: last.event + 1 });
   return observer.placed(explanation);
 }
