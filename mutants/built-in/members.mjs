@@ -179,6 +179,14 @@ export const members = [
     caughtBy: ["TestTransfers2P"],
   },
   {
+    name: "transfer-without-catching-up",
+    fault: "a leader sends TimeoutNow before its successor has all entries",
+    file: "leadership.js",
+    find: " || state.peer(transfer.to).matchIndex < state.log.lastIndex",
+    replace: "",
+    caughtBy: ["TestTransfers2P"],
+  },
+  {
     name: "replies-before-the-write",
     fault: "replies before persister.write() has resolved",
     file: "driver.js",

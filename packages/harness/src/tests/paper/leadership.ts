@@ -77,15 +77,19 @@ async function checkReadEnds(phase: FaultPhase): Promise<void> {
   lab.step("a read must succeed without faults");
   let lowest = Infinity;
   const succeeds = async () => {
+    // A read must not depend on a later one, so only those of this round count.
+    let ofRound = Infinity;
     await readOnAll(phase, (index) => {
-      lowest = Math.min(lowest, index);
+      ofRound = Math.min(ofRound, index);
     });
-    return lowest <= lab.cluster.logs.maxIndex;
+    const hasEnded = await lab.waitUntil(() => ofRound <= lab.cluster.logs.maxIndex, 4000);
+    lowest = Math.min(lowest, ofRound);
+    return hasEnded;
   };
   expect(await lab.waitUntil(succeeds, livenessBoundMs), () => ({
     cause: `no read succeeded without faults ${livenessLimit}`,
     expected: `readIndex() to return ${lab.cluster.logs.maxIndex}, the last index in env.apply()`,
-    seen: lowest === Infinity ? "no index from any server" : `${lowest}`,
+    seen: lowest === Infinity ? "no index from any server within 4 s of a call" : `${lowest}`,
     aspect: "progress",
   }));
 }
@@ -112,7 +116,9 @@ export async function transfers(phase: FaultPhase): Promise<void> {
 }
 
 function transfer({ lab }: FaultPhase, from: number, to: number): Promise<void> {
-  const { cluster } = lab;
+  const { cluster, simulation } = lab;
+  const text = `S${from}.transferLeadership(${to})`;
+  simulation.trace.test(text, { kind: "transfer", server: from, to });
   return cluster.visit([from], () => cluster.raft(from)!.transferLeadership!(to));
 }
 
@@ -128,14 +134,23 @@ async function checkAccepts(phase: FaultPhase): Promise<void> {
   }));
 }
 
-/** Without faults, one of three transfers must succeed. */
+/** Without faults, one of three transfers must succeed, also to a server that lacks an entry. */
 async function checkTransfer(phase: FaultPhase): Promise<void> {
   const { lab, random } = phase;
   await lab.sleep(2000);
+  const isBehind = random.chance(50);
+  // A leader that waits for a lost call could not bring the server up to date in time.
+  lab.cluster.network.longDelays = false;
   for (let attempt = 0; attempt < 3; attempt++) {
     const leader = await lab.checkOneLeader();
     const to = random.pick(lab.others(leader));
     lab.step(`transfer leadership from S${leader} to S${to} without faults`);
+    if (isBehind) {
+      lab.disconnect(to);
+      await lab.cluster.proposeToAll(() => phase.newCommand());
+      await lab.sleep(30);
+      lab.connect(to);
+    }
     await transfer(phase, leader, to);
     await lab.sleep(1000);
     if (lab.cluster.isLeader(to)) return;
