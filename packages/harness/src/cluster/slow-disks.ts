@@ -69,21 +69,32 @@ export function slowWrite(
       callbackEvent(eventKinds.serverTimer, incarnation, "persister.write()", act),
       delayUs,
     );
+  const record = (state: "called" | "resolved" | "rejected") =>
+    simulation.trace.line("PERS", incarnation.server, `write() ${state}`, { kind: "write", state });
   return (state, snapshot) =>
     new Promise((resolve, reject) => {
+      record("called");
       const copies = [state.slice(), snapshot.slice()] as const;
       // One write at a time: they take effect in the order of the calls.
       const waitUs = Math.max(0, freeAtUs - simulation.nowUs);
       const totalUs = waitUs + logUniform(...durationUs, (bound) => random.int(0, bound));
       freeAtUs = simulation.nowUs + totalUs;
       if (random.int(0, 100) < failuresPerCent) {
-        after(totalUs, () => reject(new Error("the disk has rejected the write")));
+        // Made now, so that its stack shows the caller.
+        const error = new Error("the disk has rejected the write");
+        after(totalUs, () => {
+          record("rejected");
+          reject(error);
+        });
         return;
       }
       const savedUs = random.int(waitUs, totalUs + 1);
       after(savedUs, () => {
         disk.save(...copies);
-        after(totalUs - savedUs, resolve);
+        after(totalUs - savedUs, () => {
+          record("resolved");
+          resolve();
+        });
       });
     });
 }

@@ -28,7 +28,8 @@ export function omissionOf(history: History, suspect: Suspect): NamedOmission | 
   const call = handled && history.callOf(handled);
   if (call !== undefined) return { without: requestStep(history, call), text: "this request" };
   const own = history.changesOf(server).find(({ entry }) => entry.event === event);
-  if (own?.hasRestarted) {
+  const isStart = history.entriesOf(event).some(({ detail }) => detail?.kind === "start");
+  if (own?.hasRestarted ?? isStart) {
     const crashes = history.entries.filter(
       (entry) =>
         entry.event <= event &&

@@ -46,9 +46,7 @@ const maxExperiments = 12;
 export function explain(failure: Failure, entries: readonly TraceEntry[]): Explanation | undefined {
   const history = new History(entries);
   if (failure.aspect === "progress") {
-    // Elections and logs were in order, and the test has proposed no commands since.
-    if (/^no read succeeded|^leadership was not transferred/.test(failure.cause)) return undefined;
-    const explanation = explainStandstill(history);
+    const explanation = explainStandstill(history, failure.cause);
     return explanation && withSenders(explanation, history);
   }
   const draft = explainViolation(failure, history);

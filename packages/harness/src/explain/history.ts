@@ -1,7 +1,17 @@
 import type { Members } from "@raft-stress/raft/api";
 import { rpcKinds } from "../invariants/facts/figure2.ts";
-import type { StateDetail, TermRuns, TraceEntry } from "../sim/trace.ts";
-import { isReceived, numberOf, type PacketEntry, readCalls, type TracedCall } from "./packets.ts";
+import type { StateDetail, TraceEntry } from "../sim/trace.ts";
+import { ImpliedLogs } from "./implied-logs.ts";
+import { type Log, termOf } from "./log.ts";
+import {
+  fieldOf,
+  isReceived,
+  numberOf,
+  type PacketEntry,
+  readCalls,
+  type TracedCall,
+  voteTermOf,
+} from "./packets.ts";
 
 /** A change between two consecutive results of a server's inspect(). */
 export interface StateChange {
@@ -26,6 +36,7 @@ export class History {
   readonly #firstOf = new Map<number, number>();
   readonly #changes: StateChange[][];
   readonly #allServers: Members;
+  #implied: ImpliedLogs | undefined;
 
   constructor(entries: readonly TraceEntry[]) {
     this.entries = entries;
@@ -60,6 +71,13 @@ export class History {
     );
   }
 
+  /** The event in which a server last started, up to `event`. */
+  bootOf(server: number, event: number): number {
+    const isStart = ({ detail, event: at }: TraceEntry) =>
+      at <= event && detail?.kind === "start" && detail.servers.includes(server);
+    return this.entries.findLast(isStart)?.event ?? 0;
+  }
+
   /** All changes of a server's state, oldest first. Needs inspect(). */
   changesOf(server: number): readonly StateChange[] {
     return this.#changes[server] ?? [];
@@ -67,7 +85,30 @@ export class History {
 
   /** The state of a server at the end of an event; undefined without inspect(). */
   stateAfter(server: number, event: number): StateDetail | undefined {
-    return this.#changes[server]?.findLast(({ entry }) => entry.event <= event)?.after;
+    const changes = this.changesOf(server);
+    let [low, high] = [0, changes.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (changes[middle]!.entry.event <= event) low = middle + 1;
+      else high = middle;
+    }
+    return changes[low - 1]?.after;
+  }
+
+  /** What the messages imply. Undefined with inspect(), or if they are not all known. */
+  get implied(): ImpliedLogs | undefined {
+    if (this.#implied !== undefined || this.#changes.some(({ length }) => length > 0))
+      return this.#implied;
+    const isReadable = this.calls.every(hasReadableLog);
+    const first = this.calls.find((call) => voteTermOf(call) !== undefined);
+    // The oldest entries of a long trace are dropped.
+    if (isReadable && first && voteTermOf(first)! <= 1) this.#implied = new ImpliedLogs(this);
+    return this.#implied;
+  }
+
+  /** The log of a server at the end of an event, by inspect() or else by its messages. */
+  logAfter(server: number, event: number): Log | undefined {
+    return this.stateAfter(server, event) ?? this.implied?.logAfter(server, event);
   }
 
   /** The state of a server before an event; undefined without inspect(), or before its boot. */
@@ -146,27 +187,17 @@ const emptyState: StateDetail = {
   terms: [0, 0],
 };
 
+/** Whether the trace shows what a call does to the log of its receiver. */
+function hasReadableLog({ kind, method, sent }: TracedCall): boolean {
+  if (kind === rpcKinds.installSnapshot) return numberOf(sent, "lastIncludedIndex") !== undefined;
+  if (kind !== rpcKinds.appendEntries) return /vote|timeout/i.test(method);
+  const hasTerms = !fieldOf(sent, "entries") || sent.detail.entryTerms !== undefined;
+  return hasTerms && numberOf(sent, "prevLogIndex") !== undefined;
+}
+
 /** An empty log ends at -1 in the messages of implementations whose first entry has index 0. */
 function isBelowLog({ kind, sent }: TracedCall): boolean {
   return kind === rpcKinds.requestVote
     ? numberOf(sent, "lastLogIndex") === -1
     : numberOf(sent, "prevLogIndex") === -1 && (numberOf(sent, "entries") ?? 0) > 0;
 }
-
-/** Returns the term of the entry or snapshot at an index; undefined if it is not known. */
-export function termIn({ terms = [], lastIndex }: StateDetail, index: number): number | undefined {
-  if (index === 0) return 0;
-  return index > lastIndex ? undefined : termOf(terms, index);
-}
-
-function termOf(runs: TermRuns, index: number): number | undefined {
-  for (let i = runs.length - 2; i >= 0; i -= 2) if (runs[i]! <= index) return runs[i + 1];
-  return undefined;
-}
-
-/** Reports whether a log is more up-to-date than another one (§5.4.1). */
-export function isAhead(a: LogEnd, b: LogEnd): boolean {
-  return a.lastTerm > b.lastTerm || (a.lastTerm === b.lastTerm && a.lastIndex > b.lastIndex);
-}
-
-type LogEnd = Pick<StateDetail, "lastIndex" | "lastTerm">;

@@ -1,24 +1,32 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { makeRaft as builtInRaft } from "@raft-stress/raft";
+import type { MakeRaft } from "@raft-stress/raft/api";
 import { afterAll, expect, it } from "vitest";
 import { atOnce, importRaft, jobOf, writeRaft } from "../../../../mutants/index.mjs";
 import { explainByExperiments } from "../../src/explain/explain.ts";
+import { History } from "../../src/explain/history.ts";
 import * as harness from "../../src/index.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "raft-causes-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
+const settings = {
+  clock: "virtual",
+  traceLevel: "none",
+  archive: false,
+  checkDeterminism: false,
+} as const;
+
+function withoutInspect(make: MakeRaft): MakeRaft {
+  return (env) => Object.assign(make(env), { inspect: undefined });
+}
+
 /** Runs a test on a Raft with a one-line fault until it fails, and records that run. */
-async function failureOf(name: string, test: string) {
+async function failureOf(name: string, test: string, wrap = (make: MakeRaft) => make) {
   const fault = atOnce.mutants.find((mutant) => mutant.name === name)!;
-  const makeRaft = await importRaft(writeRaft(atOnce, join(directory, name), fault));
-  const settings = {
-    clock: "virtual",
-    traceLevel: "none",
-    archive: false,
-    checkDeterminism: false,
-  } as const;
+  const makeRaft = wrap(await importRaft(writeRaft(atOnce, join(directory, name), fault)));
   for (let run = 1; run <= 60; run++) {
     const job = jobOf(harness, test, run);
     const quick = { ...settings, confirmFailures: false };
@@ -75,6 +83,34 @@ it("the first sentences name the faults", async () => {
   }
   await expect(blocks.join("\n")).toMatchFileSnapshot("first-sentences.txt");
 });
+
+it("without inspect(), the messages show the faults", async () => {
+  const blocks: string[] = [];
+  for (const [name, test] of [
+    ["counts-votes-over-terms", "TestReElection2A"],
+    ["up-to-date-by-index-only", "TestRejoin2B"],
+    ["prevLogTerm-unchecked", "TestRejoin2B"],
+    ["commits-leaderCommit-unbounded", "TestRejoin2B"],
+    ["follower-commits-when-refusing", "TestRejoin2B"],
+    ["leader-counts-itself-twice", "TestFailNoAgree2B"],
+    ["leader-saves-no-entries", "TestPersist32C"],
+    ["new-leader-commits-its-log", "TestFigure82C"],
+    ["never-stops-probing", "TestFailAgree2B"],
+  ] as const) {
+    const { fault, failure } = await failureOf(name, test, withoutInspect);
+    blocks.push(`${name}: ${fault.fault}\n${failure.cause}\n  ${failure.explanation?.sentence}\n`);
+  }
+  await expect(blocks.join("\n")).toMatchFileSnapshot("without-inspect.txt");
+});
+
+it.each(["TestSingleConflicts2X", "TestSnapshotRaces2X", "TestCrashesAtSaves2X"])(
+  "the messages of a correct Raft show no mistake in %s",
+  async (test) => {
+    const [job, makeRaft] = [jobOf(harness, test, 1), withoutInspect(builtInRaft)];
+    const { entries } = await harness.runIteration(job, makeRaft, { ...settings, record: true });
+    expect(new History(entries!).implied?.mistakes).toEqual([]);
+  },
+);
 
 it.each([
   ["if the run fails without the step, too", true],

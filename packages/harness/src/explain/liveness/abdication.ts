@@ -1,6 +1,7 @@
+import { serverNames } from "../../sim/sim-event.ts";
 import { whenText } from "../occasion.ts";
 import type { Finding, Standstill } from "./standstill.ts";
-import { seconds, stepAt } from "./texts.ts";
+import { countText, seconds, stepAt } from "./texts.ts";
 
 /**
  * Explains leaders that step down in their own term. Figure 2 has no such rule, and the rules of
@@ -27,10 +28,18 @@ export function explainAbdication(standstill: Standstill): Finding | undefined {
   // With one change only, another leader must not have followed.
   const hasSuccessor = standstill.leaderships.some((other) => other.term > term);
   if (abdications.length < 2 && hasSuccessor) return undefined;
+  const answers = standstill.calls.flatMap(({ from, to, reply }) =>
+    from === server && reply && reply.event <= event && atMs - reply.atMs < 200 ? [to] : [],
+  );
+  const heard = [...new Set(answers)].toSorted((a, b) => a - b);
+  const count = countText(history, standstill.members, [server, ...heard]);
   return {
     sentence:
       `S${server}, the leader of term ${term}, stepped down at ${seconds(atMs)}` +
-      `${whenText(history, server, event)}, although it knew of no later term`,
+      `${whenText(history, server, event)}, although it knew of no later term` +
+      (heard.length === 0
+        ? ""
+        : `; ${serverNames(heard)} had answered it in the last 200 ms, with itself ${count}`),
     facts:
       abdications.length < 2
         ? []

@@ -20,10 +20,23 @@ export function explainCommit(leadership: Leadership, standstill: Standstill): F
   const settled = standstill.history
     .changesOf(leader)
     .findLast(({ entry }) => isSettled(entry, standstill))?.after;
-  if (own === undefined) return explainByMessages(leadership, exchanges, standstill);
+  if (own === undefined) {
+    const accepted = standstill.history.entries.findLast(
+      (entry) =>
+        entry.detail?.kind === "command" &&
+        entry.detail.server === leader &&
+        entry.event >= leadership.since.event &&
+        isSettled(entry, standstill),
+    )?.detail;
+    const sentence =
+      accepted?.kind === "command" && isBehind(exchanges, accepted.index, standstill);
+    return (
+      explainByMessages(leadership, exchanges, standstill) ?? (sentence ? { sentence } : undefined)
+    );
+  }
   if (settled === undefined) return undefined;
   const found =
-    isBehind(exchanges, leader, settled, standstill) ??
+    isBehind(exchanges, settled.lastIndex, standstill) ??
     doesNotCommit(leader, own, settled, standstill) ??
     commitsLess(exchanges, leader, settled) ??
     doesNotDeliver(standstill);
@@ -99,15 +112,16 @@ function snapshotAnsweredBy(
   delivered: number,
   { history }: Standstill,
 ): Finding | undefined {
-  const booted = history.entries.findLast(
-    ({ detail }) => detail?.kind === "start" && detail.servers.includes(server),
-  );
   const call = history.calls.findLast(
     ({ to, kind, answer }) =>
       to === server && kind === rpcKinds.installSnapshot && answer !== undefined,
   );
   const index = call && history.indexIn(call, "lastIncludedIndex");
-  if (index === undefined || index <= delivered || call!.answer!.event < (booted?.event ?? 0))
+  if (
+    index === undefined ||
+    index <= delivered ||
+    call!.answer!.event < history.bootOf(server, Infinity)
+  )
     return undefined;
   return {
     sentence:
@@ -128,18 +142,18 @@ function isSettled(entry: TraceEntry | undefined, { endMs }: Standstill): boolea
 
 function isBehind(
   exchanges: readonly Exchange[],
-  leader: number,
-  own: StateDetail,
+  lastIndex: number,
   standstill: Standstill,
 ): string | undefined {
-  const lastIndexOf = ({ other }: Exchange) => other?.lastIndex ?? own.lastIndex;
+  const lastIndexOf = ({ follower }: Exchange) =>
+    standstill.history.logAfter(follower, Infinity)?.lastIndex ?? lastIndex;
   const last = exchanges.toSorted((a, b) => lastIndexOf(a) - lastIndexOf(b))[0];
-  if (last === undefined || lastIndexOf(last) >= own.lastIndex) return undefined;
-  const { follower, appends } = last;
-  const missing = entriesText(lastIndexOf(last) + 1, own.lastIndex);
+  if (last === undefined || lastIndexOf(last) >= lastIndex) return undefined;
+  const { leader, follower, other, appends } = last;
+  const missing = entriesText(lastIndexOf(last) + 1, lastIndex);
   const entries = appends.reduce((sum, { sent }) => sum + (numberOf(sent, "entries") ?? 0), 0);
   return (
-    `S${follower} lacks ${missing}, which S${leader}, the ` +
+    `S${follower} ${other ? "lacks" : "has not acknowledged"} ${missing}, which S${leader}, the ` +
     `leader, has had for at least ${duration(usualDelayMs)}; in the last ` +
     `${duration(standstill.endMs - standstill.startMs)}, S${leader} sent it ${entries} entries ` +
     `in ${appends.length} AppendEntries`

@@ -24,6 +24,10 @@ export function explainDeposed(standstill: Standstill): Finding | undefined {
   if (campaign === undefined) return undefined;
   const { candidate, term, requests } = campaign;
   const stands = requests[0]!.sent;
+  // The leader may have asked for the election, to transfer its leadership.
+  const packet = standstill.history.packetOf(stands);
+  if (packet?.detail.kind === "arrival" && packet.detail.peer === former.server)
+    if (standstill.history.callOf(packet)?.kind === undefined) return undefined;
   const heard = lastHeard(candidate, former, stands, standstill);
   const after =
     heard === undefined

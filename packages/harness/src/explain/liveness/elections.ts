@@ -1,7 +1,6 @@
-import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { votersOf } from "../../invariants/facts/members.ts";
 import type { StateDetail, TraceEntry } from "../../sim/trace.ts";
-import { isAhead } from "../history.ts";
+import { isAhead } from "../log.ts";
 import { fieldOf, numberOf, type TracedCall, voteTermOf } from "../packets.ts";
 import type { Standstill } from "./standstill.ts";
 import { logEnd } from "./texts.ts";
@@ -82,10 +81,13 @@ export function refusalReason(call: TracedCall, standstill: Standstill): string 
   if (vote !== undefined && vote !== from)
     return `which had already voted for ${vote === to ? "itself" : `S${vote}`}`;
   if (vote === from) return `although it had already voted for S${from} in term ${term}`;
-  const own = state ?? candidateLog(to, answer.event, standstill);
+  const own = standstill.history.logAfter(to, answer.event - 1);
   if (own === undefined)
     return `although it had not voted in term ${term}, as far as the messages show`;
-  const [lastIndex, lastTerm] = [numberOf(sent, "lastLogIndex")!, numberOf(sent, "lastLogTerm")!];
+  const [lastIndex, lastTerm] = [
+    standstill.history.indexIn(call, "lastLogIndex")!,
+    numberOf(sent, "lastLogTerm")!,
+  ];
   const ownEnd = `its log (${remarkOn(own.lastIndex, own.lastTerm)})`;
   const comparison = `more up-to-date than that of S${from} (${remarkOn(lastIndex, lastTerm)})`;
   if (isAhead(own, { lastIndex, lastTerm }))
@@ -101,28 +103,13 @@ export function refusalReason(call: TracedCall, standstill: Standstill): string 
   const voters = votersOf(standstill.history.membersOf(to, answer.event));
   const outsider = [to, from].find((server) => !voters.includes(server));
   const members = outsider === undefined ? "" : `; in the log of S${to}, S${outsider} is no voter`;
-  return `although it had not voted in term ${term}${older} and ${logs}${members}`;
+  const source = state === undefined ? ", as far as the messages show" : "";
+  return `although it had not voted in term ${term}${older} and ${logs}${members}${source}`;
 }
 
 /** Describes a log in parentheses: `empty`, `ends at index 7 of term 3`. */
 function remarkOn(lastIndex: number, lastTerm: number): string {
   return lastIndex === 0 ? "empty" : logEnd(lastIndex, lastTerm);
-}
-
-/**
- * Returns where a server's log ended when it last requested votes. Undefined if the server has sent
- * or received entries since, which may have changed its log.
- */
-function candidateLog(server: number, event: number, { calls }: Standstill) {
-  const latest = calls.findLast(
-    ({ kind, from, to, sent }) =>
-      sent.event < event && (from === server || (to === server && kind !== rpcKinds.requestVote)),
-  );
-  if (latest?.kind !== rpcKinds.requestVote) return undefined;
-  const [lastIndex, lastTerm] = ["lastLogIndex", "lastLogTerm"].map((name) =>
-    numberOf(latest.sent, name),
-  );
-  return lastIndex === undefined || lastTerm === undefined ? undefined : { lastIndex, lastTerm };
 }
 
 function unansweredReason({ to, arrival }: TracedCall, { available }: Standstill): string {

@@ -9,31 +9,40 @@ import { explainLoneLeader } from "./lone-leader.ts";
 import { explainNoLeader } from "./no-leader.ts";
 import { explainRefusedProposals } from "./refuses-commands.ts";
 import { explainReplication } from "./replication.ts";
-import { type Leadership, readStandstill, type Standstill } from "./standstill.ts";
+import { type Finding, type Leadership, readStandstill, type Standstill } from "./standstill.ts";
+import { explainTransfer } from "./transfer.ts";
 import { explainWaiting } from "./waiting.ts";
 
 /**
  * Derives from a trace at level `trace` why the run made no progress. Returns undefined if the
  * trace does not show it, for example if the Raft uses other messages than those of Figure 2.
  */
-export function explainStandstill(history: History): Explanation | undefined {
-  const standstill = readStandstill(history);
-  const leader = lastLeader(standstill);
-  const found =
-    explainWaiting(standstill) ??
-    explainLoneLeader(standstill) ??
-    explainRemovedCandidate(standstill) ??
-    (leader === undefined ? undefined : explainReplication(leader, standstill)) ??
-    explainAbdication(standstill) ??
-    explainDeposed(standstill) ??
-    explainIgnoredTerms(standstill) ??
-    (leader === undefined
-      ? explainNoLeader(standstill)
-      : (explainCommit(leader, standstill) ?? explainRefusedProposals(leader, standstill)));
+export function explainStandstill(history: History, cause: string): Explanation | undefined {
+  const found = findingOf(readStandstill(history), cause);
   if (found === undefined) return undefined;
   const { sentence, facts = [], steps = [] } = found;
   const inOrder = steps.toSorted((a, b) => a.event - b.event);
   return { sentence, facts, steps: inOrder.slice(0, maxSteps) };
+}
+
+function findingOf(standstill: Standstill, cause: string): Finding | undefined {
+  // In these cases elections and logs were in order, and the test waited for something else.
+  if (cause.startsWith("no read succeeded")) return undefined;
+  if (cause.startsWith("leadership was not transferred")) return explainTransfer(standstill);
+  if (cause.startsWith("a leader did not step down")) return explainIgnoredTerms(standstill);
+  const leader = lastLeader(standstill);
+  const refused = leader && explainRefusedProposals(leader, standstill);
+  if (refused && cause.startsWith("no leader accepts commands")) return refused;
+  return (
+    explainWaiting(standstill) ??
+    explainLoneLeader(standstill) ??
+    explainRemovedCandidate(standstill) ??
+    (leader && explainReplication(leader, standstill)) ??
+    explainAbdication(standstill) ??
+    explainDeposed(standstill) ??
+    explainIgnoredTerms(standstill) ??
+    (leader ? (explainCommit(leader, standstill) ?? refused) : explainNoLeader(standstill))
+  );
 }
 
 const maxSteps = 12;

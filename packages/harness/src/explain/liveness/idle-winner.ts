@@ -1,8 +1,9 @@
 import { isQuorum, votersOf } from "../../invariants/facts/members.ts";
 import { serverNames } from "../../sim/sim-event.ts";
-import { type History, isAhead } from "../history.ts";
+import type { History } from "../history.ts";
+import { isAhead } from "../log.ts";
 import { occasionOf } from "../occasion.ts";
-import { fieldOf, isPacket, methodOf, numberOf, voteTermOf } from "../packets.ts";
+import { fieldOf, isPacket, methodOf, numberOf } from "../packets.ts";
 import type { Finding, Standstill } from "./standstill.ts";
 import { duration, seconds, stepAt } from "./texts.ts";
 
@@ -15,29 +16,30 @@ const longestTimeoutMs = 3000;
  */
 export function idleWinner(standstill: Standstill): Finding | undefined {
   const { voters, running, members, states, startMs, endMs, history } = standstill;
-  if (voters.some((server) => states[server] === undefined)) return noElections(standstill);
+  const logs = states.map((_, server) => history.logAfter(server, Infinity));
+  if (voters.some((server) => logs[server] === undefined)) return undefined;
+  const quietMs = (server: number) => endMs - Math.max(lastActionMs(history, server), startMs);
   // A removed server is needed until a voter has the entry that removes it (dissertation, §4.2.2).
   const isNeeded = (server: number) =>
     states[server] !== undefined &&
     !voters.includes(server) &&
     voters.every(
       (voter) =>
-        isAhead(states[server]!, states[voter]!) &&
+        isAhead(logs[server]!, logs[voter]!) &&
         votersOf(history.membersOf(voter, Infinity)).includes(server),
     );
   const [server, ...others] = [...voters, ...running.filter(isNeeded)].filter((candidate) => {
-    const granting = voters.filter((voter) => !isAhead(states[voter]!, states[candidate]!));
-    const quietMs = endMs - Math.max(lastActionMs(history, candidate), startMs);
-    return isQuorum(members, granting) && quietMs >= longestTimeoutMs;
+    const granting = voters.filter((voter) => !isAhead(logs[voter]!, logs[candidate]!));
+    return isQuorum(members, granting) && quietMs(candidate) >= longestTimeoutMs;
   });
   if (server === undefined) return undefined;
   const since = idleSince(history, server);
-  if (isQuorum(members, [server]) && states[server]!.role === "candidate")
+  if (isQuorum(members, [server]) && states[server]?.role === "candidate")
     return {
       sentence: `S${server} is the only voter, but has not become leader ${since?.text ?? ""}`,
       steps: since === undefined ? [] : [since.step],
     };
-  const duringAll = `for ${duration(endMs - startMs)}`;
+  const duringAll = `for ${duration(quietMs(server))}`;
   const neither =
     others.length === 0
       ? ""
@@ -45,40 +47,15 @@ export function idleWinner(standstill: Standstill): Finding | undefined {
   return {
     sentence:
       `S${server} could win an election, but has started none ${since?.text ?? duringAll}` +
-      refusableRequests(standstill, server) +
-      neither +
-      (voters.includes(server) ? "" : `; S${server} is removed by an entry that no voter has yet`),
+      (voters.includes(server)
+        ? refusableRequests(standstill, server)
+        : "; it is removed by an entry that no voter has yet") +
+      neither,
     facts: others.flatMap((other) => {
       const text = idleSince(history, other)?.text;
       return text === undefined ? [] : [`S${other} has started none ${text}`];
     }),
     steps: since === undefined ? [] : [since.step],
-  };
-}
-
-/** Without inspect(): every available server has waited for longer than an election timeout. */
-function noElections({ voters, members, startMs, endMs, history }: Standstill) {
-  // Requests with other names than those of Figure 2 may be elections.
-  if (!history.calls.some((call) => voteTermOf(call) !== undefined)) return undefined;
-  const lastMs = voters.map((server) => Math.max(startMs, lastActionMs(history, server)));
-  const quietMs = endMs - Math.max(...lastMs);
-  if (!isQuorum(members, voters) || quietMs < longestTimeoutMs) return undefined;
-  const elections = voters.map((server) => ({
-    server,
-    last: history.calls.findLast((call) => call.from === server && voteTermOf(call) !== undefined),
-  }));
-  return {
-    sentence:
-      `${serverNames(voters)} have had no leader for ${duration(quietMs)}, and none of them ` +
-      "has started an election in this time",
-    facts: elections.flatMap(({ server, last }) =>
-      last === undefined ? `S${server} has never started an election` : [],
-    ),
-    steps: elections.flatMap(({ last }) =>
-      last === undefined
-        ? []
-        : stepAt(last.sent, `started an election in term ${voteTermOf(last)}`),
-    ),
   };
 }
 
@@ -133,13 +110,15 @@ function idleSince(history: History, server: number) {
 function refusableRequests({ history, startMs }: Standstill, server: number): string {
   const counts = new Map<string, number>();
   let total = 0;
+  let answered = 0;
   for (const entry of history.entries) {
     if (entry.server !== server || entry.atMs < startMs || !isPacket(entry)) continue;
     if (entry.detail.kind !== "arrival") continue;
     const term = numberOf(entry, "term");
     const call = history.callOf(entry);
-    const isOld =
-      term !== undefined && term < (history.stateBefore(server, entry.event)?.currentTerm ?? 0);
+    const own = history.stateBefore(server, entry.event)?.currentTerm;
+    answered = Math.max(answered, numberOf(call?.answer, "term") ?? 0);
+    const isOld = term !== undefined && term < (own ?? answered);
     const isDenied = fieldOf(call?.answer, "voteGranted") === false;
     if (!isOld && !isDenied) continue;
     const method = methodOf(entry);

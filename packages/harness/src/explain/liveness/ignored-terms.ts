@@ -8,16 +8,22 @@ const fewMessages = 5;
 
 /** Explains a server that stays in its term although it receives messages of higher ones (§5.1). */
 export function explainIgnoredTerms(standstill: Standstill): Finding | undefined {
-  const { available, history, startMs } = standstill;
+  const { available, calls, history, startMs } = standstill;
   for (const server of available) {
+    // Without inspect(), its last request shows its term.
+    const sent = calls.findLast(
+      ({ from, kind }) => from === server && kind === rpcKinds.appendEntries,
+    )?.sent;
     const state = standstill.states[server];
-    if (state === undefined) continue;
+    const term = state?.currentTerm ?? numberOf(sent, "term");
+    if (term === undefined) continue;
     const higher = history.entries.filter(
       (entry): entry is PacketEntry =>
         entry.server === server &&
         entry.atMs >= startMs &&
+        (state !== undefined || entry.event < sent!.event) &&
         isPacket(entry) &&
-        (termShownBy(history, entry) ?? 0) > state.currentTerm,
+        (termShownBy(history, entry) ?? 0) > term,
     );
     const last = higher.at(-1);
     if (last === undefined || higher.length < fewMessages) continue;
@@ -26,7 +32,7 @@ export function explainIgnoredTerms(standstill: Standstill): Finding | undefined
     const what = kind === "reply" ? `${isRefusal ? "refusal of" : "reply to"} ${method}` : method;
     return {
       sentence:
-        `S${server} has stayed in term ${state.currentTerm}, although it received ` +
+        `S${server} has stayed in term ${term}, although it received ` +
         `${higher.length} messages of higher terms, the last one S${peer}'s ${what} with term ` +
         `${termShownBy(history, last)}`,
       steps: [stepAt(last, `receives S${peer}'s ${what} and stays in its term`)],

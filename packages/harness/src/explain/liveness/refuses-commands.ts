@@ -38,10 +38,17 @@ export function explainRefusedProposals(
   );
   const sinceMs = Math.max(last?.atMs ?? 0, since.atMs);
   if (endMs - sinceMs < usualPauseMs) return undefined;
+  const transfer = history.entries.findLast(
+    ({ detail }) => detail?.kind === "transfer" && detail.server === server,
+  );
+  const earlier = transfer && transfer.event < since.event ? ", in an earlier term" : "";
   return {
     sentence:
       `S${server} leads term ${term}, but has accepted no command for ` +
-      `${duration(endMs - sinceMs)}, since ${seconds(sinceMs)}`,
+      `${duration(endMs - sinceMs)}, since ${seconds(sinceMs)}` +
+      (transfer
+        ? `; it was asked to transfer leadership at ${seconds(transfer.atMs)}${earlier}`
+        : ""),
     steps: [stepAt(since, `leads term ${term}`)],
   };
 }
@@ -54,10 +61,11 @@ function refusesMembers(
 ): Finding {
   const hasOwnEntry = states[server]?.lastTerm === term;
   const time = duration(endMs - sinceMs);
+  const change =
+    members.voterSets.length > 1 ? "left the joint configuration" : "changed the members";
   return {
     sentence: hasOwnEntry
-      ? `S${server} leads term ${term}, but has not changed the members ${membersText(members)} ` +
-        `for ${time}`
+      ? `S${server} leads term ${term}, but has not ${change} ${membersText(members)} for ${time}`
       : `S${server} has led term ${term} for ${time} without an entry of that term in its log: ` +
         "before it has committed one, it may not change the members",
     steps: [stepAt(since, `leads term ${term}`)],

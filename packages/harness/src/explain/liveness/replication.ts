@@ -1,7 +1,8 @@
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import type { StateDetail, TraceEntry } from "../../sim/trace.ts";
 import type { Step } from "../explanation.ts";
-import { type History, termIn } from "../history.ts";
+import type { History } from "../history.ts";
+import { termIn } from "../log.ts";
 import { fieldOf, numberOf, type TracedCall } from "../packets.ts";
 import type { Finding, Leadership, Standstill } from "./standstill.ts";
 import { duration, logEnd, seconds, stepAt, times } from "./texts.ts";
@@ -104,8 +105,16 @@ function whyRefused(call: TracedCall, history: History): string {
   const leader = history.stateAfter(from, sent.event);
   const index = history.indexIn(call, "prevLogIndex");
   const term = numberOf(sent, "prevLogTerm");
-  if (own === undefined || index === undefined) return "";
+  if (index === undefined) return "";
   if ((numberOf(answer, "term") ?? 0) > (numberOf(sent, "term") ?? 0)) return "";
+  if (own === undefined) {
+    const mistake = history.implied?.mistakes.find(({ server }) => server === to);
+    const log = history.logAfter(to, answer!.event);
+    if (mistake !== undefined) return `; ${mistake.seen ?? mistake.text}`;
+    return log && index > log.lastIndex
+      ? `; as far as the messages show, the log of S${to} ${logEnd(log.lastIndex, log.lastTerm)}`
+      : "";
+  }
   const sentTerm = leader === undefined ? term : termIn(leader, index);
   if (term !== sentTerm && sentTerm !== undefined && term !== undefined && term > 0)
     return index === 0
@@ -133,12 +142,12 @@ function sameSnapshotAgain(
   const index = last && history.indexIn(last, "lastIncludedIndex");
   const same = answered.filter((call) => history.indexIn(call, "lastIncludedIndex") === index);
   if (last === undefined || index === undefined || same.length < manyRefusals) return undefined;
-  if (other === undefined || other.firstIndex <= index) return undefined;
+  if (other ? other.firstIndex <= index : fieldOf(last.sent, "done") === false) return undefined;
   return {
     sentence:
       `S${leader}, the leader, sends S${follower} the same snapshot again after each answer: ` +
       `${times(same.length)} in ${duration(last.sent.atMs - same[0]!.sent.atMs)}, up to index ` +
-      `${index}, although S${follower} has installed it`,
+      `${index}${other ? `, although S${follower} has installed it` : ""}`,
     steps: [
       stepAt(last.sent, `sends S${follower} the same snapshot again`),
       stepAt(last.answer!, "answers InstallSnapshot"),
@@ -319,8 +328,9 @@ function refusalSteps(refusals: readonly TracedCall[], follower: number): Step[]
   });
 }
 
-function getsHeartbeatsOnly(exchange: Exchange): Finding | undefined {
-  const { leader, follower, own, other, appends, snapshots } = exchange;
+function getsHeartbeatsOnly(exchange: Exchange, { history }: Standstill): Finding | undefined {
+  const { leader, follower, appends, snapshots } = exchange;
+  const [own, other] = [leader, follower].map((server) => history.logAfter(server, Infinity));
   if (own === undefined || other === undefined || other.lastIndex >= own.lastIndex)
     return undefined;
   const recent = appends.filter(({ sent }) => sent.atMs > appends.at(-1)!.sent.atMs - 2000);
@@ -332,11 +342,14 @@ function getsHeartbeatsOnly(exchange: Exchange): Finding | undefined {
   const answered = empty.findLast(({ answer }) => answer !== undefined);
   const isAccepted = fieldOf(answered?.answer, "success") === true;
   const index = numberOf(answered?.sent, "prevLogIndex");
+  const logs =
+    exchange.own === undefined
+      ? `S${follower} has acknowledged only index ${other.lastIndex}, and S${leader} has index ` +
+        `${own.lastIndex}`
+      : `the log of S${follower} ${logEnd(other.lastIndex, other.lastTerm)} and that of ` +
+        `S${leader} ${logEnd(own.lastIndex, own.lastTerm)}`;
   return {
-    sentence:
-      `S${leader}, the leader, sends S${follower} only heartbeats, although the log of ` +
-      `S${follower} ${logEnd(other.lastIndex, other.lastTerm)} and that of S${leader} ` +
-      `${logEnd(own.lastIndex, own.lastTerm)}`,
+    sentence: `S${leader}, the leader, sends S${follower} only heartbeats, although ${logs}`,
     facts: [
       ...(isAccepted && index !== undefined
         ? [
@@ -362,14 +375,15 @@ function getsHeartbeatsOnly(exchange: Exchange): Finding | undefined {
 
 function getsNothing(
   { leader, follower, appends }: Exchange,
-  { startMs, endMs }: Standstill,
+  { startMs, endMs, members }: Standstill,
   { since }: Leadership,
 ): Finding | undefined {
   const lastMs = appends.at(-1)?.sent.atMs ?? Math.max(startMs, since.atMs);
   if (endMs - lastMs < 1000) return undefined;
+  const learner = members.learners.includes(follower) ? ", a learner," : "";
   return {
     sentence:
-      `S${leader}, the leader, has sent S${follower} no AppendEntries for ` +
+      `S${leader}, the leader, has sent S${follower}${learner} no AppendEntries for ` +
       `${duration(endMs - lastMs)}`,
     steps: appends
       .slice(-1)

@@ -3,7 +3,8 @@ import { rpcKindOf, rpcKinds } from "../../invariants/facts/figure2.ts";
 import { votersOf } from "../../invariants/facts/members.ts";
 import { type StateDetail, type TraceEntry, testerEntry } from "../../sim/trace.ts";
 import type { Explanation } from "../explanation.ts";
-import { type History, isAhead } from "../history.ts";
+import type { History } from "../history.ts";
+import { isAhead } from "../log.ts";
 import { isPacket, numberOf, type TracedCall } from "../packets.ts";
 
 /** Most tests wait at most 10 s for progress. */

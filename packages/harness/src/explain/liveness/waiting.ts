@@ -1,6 +1,7 @@
 import { serverNames } from "../../sim/sim-event.ts";
 import type { Step } from "../explanation.ts";
-import type { TracedCall } from "../packets.ts";
+import { fieldOf, type TracedCall } from "../packets.ts";
+import { openWrites } from "../writes.ts";
 import type { Finding, Standstill } from "./standstill.ts";
 import { duration, seconds, stepAt } from "./texts.ts";
 
@@ -9,6 +10,8 @@ const longMs = 1000;
 
 /** Explains a lack of progress by requests whose handlers do not return. */
 export function explainWaiting(standstill: Standstill): Finding | undefined {
+  const stopped = stoppedByDisk(standstill);
+  if (stopped !== undefined) return stopped;
   const unanswered = oldestOfEachLink(standstill.calls.filter((call) => isStuck(call, standstill)));
   const oldest = unanswered[0];
   if (oldest === undefined) return undefined;
@@ -26,6 +29,25 @@ export function explainWaiting(standstill: Standstill): Finding | undefined {
     facts: unanswered.slice(0, 4).map((call) => factOf(call, standstill)),
     steps: stepsOf(unanswered, standstill),
   };
+}
+
+/** A server has sent nothing for a long time, and its last write has failed. */
+function stoppedByDisk({ history, available, endMs }: Standstill): Finding | undefined {
+  for (const server of available) {
+    const last = history.entries.findLast(
+      (entry) => entry.server === server && entry.detail?.kind === "write",
+    );
+    if (last?.detail?.kind !== "write" || last.detail.state !== "rejected") continue;
+    const hasActed = history.calls.some(({ from, to, sent, answer }) =>
+      from === server
+        ? sent.atMs > endMs - longMs
+        : to === server && fieldOf(answer, "success") && answer!.atMs > endMs - longMs,
+    );
+    if (hasActed || endMs - last.atMs < longMs) continue;
+    const sentence = openWrites(history, server, Infinity)[0]!;
+    return { sentence, steps: [stepAt(last, "learns that its write was rejected")] };
+  }
+  return undefined;
 }
 
 function isStuck(
@@ -72,23 +94,31 @@ function findCycle(unanswered: readonly TracedCall[]): number[] | undefined {
   return undefined;
 }
 
+/** The last thing that a server did, up to an event. */
+function lastAction(server: number, event: number, { history }: Standstill) {
+  return history.entries.findLast(
+    (entry) =>
+      entry.server === server &&
+      entry.event <= event &&
+      ["request", "answer", "deliver", "snapshot"].includes(entry.detail?.kind ?? ""),
+  );
+}
+
 /**
- * Finds a call that may block the handler of an unanswered request: the last message that the
- * server sent before the request arrived, if it still had no reply.
+ * Finds a call that may block the handler of an unanswered request: the last thing that the server
+ * did before the request arrived, if it still had no reply. It does not block a server that has
+ * remained silent long after it failed.
  */
-function ownCall({ to: server, arrival }: TracedCall, { calls }: Standstill) {
-  const at = arrival!.event;
-  const messages = calls.flatMap(({ from, to, sent, answer }) => [
-    ...(from === server ? [sent] : []),
-    ...(to === server && answer !== undefined ? [answer] : []),
-  ]);
-  const last = Math.max(...messages.map(({ event }) => event).filter((event) => event <= at));
-  return calls.find(
+function ownCall({ to: server, arrival }: TracedCall, standstill: Standstill) {
+  const last = lastAction(server, arrival!.event, standstill)?.event;
+  const isSilent = lastAction(server, Infinity, standstill)?.event === last;
+  return standstill.calls.find(
     ({ from, sent, reply, lost }) =>
       from === server &&
       sent.event === last &&
       reply === undefined &&
-      (lost?.event ?? Infinity) > at,
+      (lost === undefined ||
+        (lost.event > arrival!.event && (!isSilent || standstill.endMs - lost.atMs < longMs))),
   );
 }
 
@@ -100,13 +130,8 @@ function ownCallText(unanswered: TracedCall, standstill: Standstill): string {
 }
 
 /** States since when the server has sent nothing, if that is before it received the request. */
-function lastActionText({ to, arrival }: TracedCall, { history }: Standstill): string {
-  const last = history.entries.findLast(
-    ({ server, detail }) =>
-      server === to &&
-      detail !== undefined &&
-      ["request", "answer", "deliver", "snapshot"].includes(detail.kind),
-  );
+function lastActionText({ to, arrival }: TracedCall, standstill: Standstill): string {
+  const last = lastAction(to, Infinity, standstill);
   if (last === undefined || last.event >= arrival!.event) return "";
   const at = seconds(last.atMs);
   return last.detail?.kind === "snapshot"

@@ -4,7 +4,7 @@ import { serverNames } from "../../sim/sim-event.ts";
 import type { Findings } from "../draft.ts";
 import type { History, StateChange } from "../history.ts";
 import { countText, majorityText, stepAt } from "../liveness/texts.ts";
-import { packetText } from "../occasion.ts";
+import { contentsText, packetText, whenText } from "../occasion.ts";
 import { fieldOf, numberOf, type PacketEntry, type TracedCall } from "../packets.ts";
 
 /** Explains why a server had committed an index at the end of an event. */
@@ -65,7 +65,13 @@ function byLeader(
   call: TracedCall | undefined,
 ): Findings {
   const { server, event } = entry;
-  const when = packet === undefined ? "" : ` when it received ${packetText(history, packet)}`;
+  // The contents show it if the leader counted more than the follower acknowledged.
+  const isShort = call !== undefined && (history.lastIndexOf(call) ?? index) < index;
+  const contents = isShort ? contentsText(history, call) : "";
+  const when =
+    packet === undefined
+      ? whenText(history, server, event)
+      : ` when it received ${packetText(history, packet)}${contents}`;
   const committed = `S${server} committed it${when}`;
   const circumstances = [`${committed}: ${acknowledgedText(history, server, index, event)}`];
   const term = numberOf(call?.sent, "term");

@@ -19,11 +19,7 @@ export function deliveries(its: {
   const { history, failure, servers } = its;
   const [server] = servers;
   if (server === undefined) return {};
-  const bootEvent =
-    history.entries.findLast(
-      ({ event, detail }) =>
-        event <= failure.event && detail?.kind === "start" && detail.servers.includes(server),
-    )?.event ?? 0;
+  const bootEvent = history.bootOf(server, failure.event);
   const read = (kind: "deliver" | "apply"): Delivery[] =>
     history.entries.flatMap(({ server: by, event, detail }) =>
       by === server && event >= bootEvent && event <= failure.event && detail?.kind === kind

@@ -2,8 +2,9 @@ import type { Members } from "@raft-stress/raft/api";
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { isQuorum, votersOf } from "../../invariants/facts/members.ts";
 import { serverNames } from "../../sim/sim-event.ts";
+import type { TraceEntry } from "../../sim/trace.ts";
 import type { Suspect } from "../draft.ts";
-import type { History, StateChange } from "../history.ts";
+import type { History } from "../history.ts";
 import { countText, majorityText, stepAt } from "../liveness/texts.ts";
 import { packetText } from "../occasion.ts";
 import { fieldOf, isPacket, type PacketEntry, voteTermOf } from "../packets.ts";
@@ -28,22 +29,30 @@ interface VoteReply {
   readonly isGranted: boolean;
 }
 
-/** Explains the last election before an event in which `server` became leader. */
-export function electionOf(history: History, server: number, event: number): Election | undefined {
-  const change = history
-    .changesOf(server)
-    .findLast(
-      ({ before, after, entry }) =>
-        entry.event <= event &&
-        after.role === "leader" &&
-        (before.role !== "leader" || after.currentTerm !== before.currentTerm),
-    );
-  if (change === undefined) return undefined;
-  const { before, after, entry } = change;
-  const { currentTerm: term } = after;
+/**
+ * Explains the last election before an event in which `server` became leader. Without inspect(),
+ * `ledTerm` is the term that it led in this event.
+ */
+export function electionOf(
+  history: History,
+  server: number,
+  event: number,
+  ledTerm?: number,
+): Election | undefined {
+  const changes = history.changesOf(server);
+  const change = changes.findLast(
+    ({ before, after, entry }) =>
+      entry.event <= event &&
+      after.role === "leader" &&
+      (before.role !== "leader" || after.currentTerm !== before.currentTerm),
+  );
+  const term = changes.length === 0 ? ledTerm : change?.after.currentTerm;
+  if (term === undefined) return undefined;
+  const entry = change?.entry ?? { server, event };
   // Votes in other messages than those of Figure 2 are not known.
   const isReadable = history.calls.some(
-    (call) => call.from === server && voteTermOf(call) !== undefined,
+    (call) =>
+      call.from === server && (change ? voteTermOf(call) !== undefined : voteTermOf(call) === term),
   );
   if (!isReadable) return undefined;
   const replies = repliesOf(history, server, entry.event);
@@ -58,7 +67,8 @@ export function electionOf(history: History, server: number, event: number): Ele
     suspects: [],
     circumstance: undefined,
   };
-  if (before.role === "leader" && before.currentTerm < term) {
+  if (change?.before.role === "leader" && change.before.currentTerm < term) {
+    const { before, entry } = change;
     const packet = history.packetOf(entry);
     const on = packet === undefined ? "" : ` when it handled ${packetText(history, packet)}`;
     const text = `went from term ${before.currentTerm} to ${term} and remained leader`;
@@ -75,25 +85,17 @@ export function electionOf(history: History, server: number, event: number): Ele
       const seen = `S${server} received ${packetText(history, reply.packet)}`;
       return [{ ...stepAt(reply.packet, `counted ${counted}`), seen }];
     }),
-    circumstance: quorumText(history, change, votes, members),
+    circumstance: quorumText(history, entry, votes, members),
   };
 }
 
-/**
- * Describes the votes for earlier terms that reached a candidate of `term`. For servers without
- * inspect(): nobody knows which votes they counted.
- */
-export function earlierVotes(
-  history: History,
-  server: number,
-  event: number,
-  term: number,
-): readonly string[] {
+/** Describes the votes for earlier terms that reached a leader without inspect() as a candidate. */
+export function earlierVotes(history: History, { server, term, suspects }: Election): string[] {
   if (history.changesOf(server).length > 0) return [];
   const candidacy = history.calls.find((call) => call.from === server && voteTermOf(call) === term);
-  return repliesOf(history, server, event)
+  return repliesOf(history, server, suspects[0]?.event ?? 0)
     .filter((reply) => reply.isGranted && reply.term < term)
-    .filter(({ packet }) => packet.event > (candidacy?.sent.event ?? event))
+    .filter(({ packet }) => packet.event > (candidacy?.sent.event ?? Infinity))
     .map(
       (vote) =>
         `S${server}, in term ${term}, received the vote of S${vote.voter} for term ${vote.term}.`,
@@ -102,12 +104,10 @@ export function earlierVotes(
 
 /** All replies to a server's RequestVotes since its last boot, up to an event. */
 function repliesOf(history: History, server: number, event: number): VoteReply[] {
-  const boot = history
-    .changesOf(server)
-    .findLast(({ hasRestarted, entry }) => hasRestarted && entry.event <= event);
+  const boot = history.bootOf(server, event);
   return history.entries.flatMap((entry) => {
     if (entry.server !== server || entry.event > event) return [];
-    if (entry.event < (boot?.entry.event ?? 0)) return [];
+    if (entry.event < boot) return [];
     if (!isPacket(entry) || entry.detail.kind !== "reply") return [];
     const call = history.callOf(entry);
     const term = call && voteTermOf(call);
@@ -140,10 +140,10 @@ function wronglyCounted(
 /** Describes the event of an election with too few votes. */
 function quorumText(
   history: History,
-  { entry }: StateChange,
+  entry: Pick<TraceEntry, "server" | "event">,
   votes: readonly number[],
   members: Members,
-): string {
+): string | undefined {
   const name = `S${entry.server}`;
   const packet = history.packetOf(entry);
   const [first, second] = members.voterSets;
@@ -158,15 +158,17 @@ function quorumText(
       `${name} became leader when it received ${packetText(history, packet)}, with the votes of ` +
       `${serverNames(votes)}${needed}`
     );
-  if (!requests) return `${name} became leader without a new vote`;
-  const earlier = history
-    .changesOf(entry.server)
+  if (!requests)
+    return history.changesOf(entry.server).length === 0
+      ? undefined
+      : `${name} became leader without a new vote`;
+  const boot = history.bootOf(entry.server, entry.event);
+  const terms = history.calls
     .filter(
-      ({ entry: at, after, before }) =>
-        at.event < entry.event &&
-        after.role === "candidate" &&
-        after.currentTerm > before.currentTerm,
-    ).length;
+      ({ from, sent }) => from === entry.server && sent.event >= boot && sent.event < entry.event,
+    )
+    .flatMap((call) => voteTermOf(call) ?? []);
+  const earlier = new Set(terms).size;
   const which = earlier === 0 ? "the election" : `its election number ${earlier + 1}`;
   return (
     `${name} became leader when it started ${which}, before any reply to it` +

@@ -71,16 +71,15 @@ function oldReplies(history: History, server: number, event: number): readonly S
 export function behindSnapshot(history: History, server: number, event: number): readonly string[] {
   const { role, firstIndex = 1 } = history.stateAfter(server, event) ?? {};
   if (role !== "leader" || firstIndex === 1) return [];
-  const behind = [...acknowledgements(history, server, event)].filter(
-    ([, { index }]) => index < firstIndex - 1,
-  );
-  return behind
-    .slice(0, 1)
-    .map(
-      ([follower, { index }]) =>
-        `The log of S${server} began at index ${firstIndex}, after a snapshot, but ` +
-        `S${follower} had acknowledged only index ${index}`,
-    );
+  const acknowledged = acknowledgements(history, server, event);
+  const behind = Array.from({ length: history.servers }, (_, follower) => {
+    const known = acknowledged.get(follower)?.index;
+    const index = known ?? history.stateAfter(follower, event)?.lastIndex ?? Infinity;
+    const has = known === undefined ? "had entries only up to" : "had acknowledged only";
+    return index < firstIndex - 1 ? [`S${follower} ${has} index ${index}`] : [];
+  }).flat();
+  const began = `The log of S${server} began at index ${firstIndex}, after a snapshot`;
+  return behind.slice(0, 1).map((text) => `${began}, but ${text}`);
 }
 
 /** States when the server last discarded entries: it may have discarded others than it should. */

@@ -3,9 +3,9 @@ import type { Failure } from "../../run-types.ts";
 import type { Draft, Suspect } from "../draft.ts";
 import type { Step } from "../explanation.ts";
 import type { History } from "../history.ts";
-import { seconds } from "../liveness/texts.ts";
 import { occasionOf } from "../occasion.ts";
-import { isReceived, methodOf, numberOf, type PacketEntry, voteTermOf } from "../packets.ts";
+import { voteTermOf } from "../packets.ts";
+import { openWrites } from "../writes.ts";
 import { commitOf } from "./commits.ts";
 import { missedCompaction } from "./compaction.ts";
 import { deliveries } from "./deliveries.ts";
@@ -66,12 +66,14 @@ const explainers: Readonly<Record<string, Explain>> = {
   // A leader may send to a follower without end if it lacks entries that the follower needs.
   "endless events at the same virtual time": stating(behindSnapshot),
   "the persisted state is too large": stating(missedCompaction),
-  "a leader did not step down in a later term": ledOn,
   "a read misses a command that was applied before it": ({ history, failure }) =>
     staleRead(history, failure.event),
   "Apply Order": deliveries,
   "a server applied out of order": deliveries,
 };
+
+/** Violations by what a server has not persisted. */
+const aboutDisks = ["Write-Ahead Rule", "Durable Quorum", "Snapshot Consistency"];
 
 /** Explains a failure by facts about its server. */
 function stating(factsOf: (history: History, server: number, event: number) => readonly string[]) {
@@ -109,6 +111,14 @@ export function explainViolation(failure: Failure, history: History): Draft | un
     servers,
   });
   const steps: readonly Step[] = evidence.map(({ disk: _, ...seen }) => seen);
+  const isAboutLogs = explain === committed || explain === thrown || name === "Log Matching";
+  // An earlier mistake of the same kind is a hint for these, but not their cause.
+  const isOwn = name === "Commit Before Apply" || name === "Write-Ahead Rule";
+  const implied = (history.implied?.mistakes ?? []).filter((mistake) =>
+    name === "Stable Storage" ? !mistake.isSymptom : isAboutLogs || isOwn,
+  );
+  const causes = implied.filter(({ isSymptom }) => !isSymptom);
+  const writes = aboutDisks.includes(name) ? openWrites(history, subject, event) : [];
   const own = {
     event,
     atMs,
@@ -118,22 +128,27 @@ export function explainViolation(failure: Failure, history: History): Draft | un
   return {
     violation: sentence,
     effect: "this does not happen",
-    suspects: [],
-    circumstances: [],
     facts: [],
     ...found,
+    suspects: [...(found?.suspects ?? []), ...(isOwn ? [] : causes)],
+    circumstances: [
+      ...(found?.circumstances ?? []),
+      ...writes,
+      ...(causes.length > 0 ? causes : implied).slice(0, 1).map(({ text }) => text),
+    ],
     steps: steps.length === 0 ? [own] : steps,
   };
 }
 
 function election({ history, failure, sentence, evidence }: Case): ReturnType<Explain> {
   const term = numberAfter(sentence, "term")!;
-  const ofTerm = evidence
-    .flatMap(({ server, event }) => electionOf(history, server, event) ?? [])
-    .filter((each) => each.term === term)
-    .filter(({ server }, i, all) => all.findIndex((each) => each.server === server) === i)
-    .toReversed();
   const isQuorum = failure.property === "Election Quorum";
+  const ofTerm = evidence
+    .filter(({ server }) => !isQuorum || server === failure.server)
+    .toReversed()
+    .flatMap(({ server, event }) => electionOf(history, server, event, term) ?? [])
+    .filter((each) => each.term === term)
+    .filter(({ server }, i, all) => all.findIndex((each) => each.server === server) === i);
   const notLeading = evidence.flatMap(({ server, event }) => {
     // The others are voters.
     if (isQuorum && server !== failure.server) return [];
@@ -149,9 +164,6 @@ function election({ history, failure, sentence, evidence }: Case): ReturnType<Ex
   // A server that is no leader may still send the messages of one.
   const last = evidence.at(-1)!;
   const isFollower = !isQuorum && history.stateAfter(last.server, last.event)?.role === "follower";
-  const earlier = evidence.flatMap(({ server, event }) =>
-    earlierVotes(history, server, event, term),
-  );
   const [latest] = ofTerm;
   return {
     ...(isFollower && {
@@ -162,7 +174,10 @@ function election({ history, failure, sentence, evidence }: Case): ReturnType<Ex
       ...ofTerm.flatMap(({ circumstance }) => circumstance ?? []),
       ...(notLeading.length === 0 || isFollower ? [] : [notLeading.at(-1)!]),
     ],
-    facts: [...(isQuorum ? [] : ofTerm.map(votesText)), ...new Set(earlier)],
+    facts: [
+      ...(isQuorum ? [] : ofTerm.map(votesText)),
+      ...ofTerm.flatMap((each) => earlierVotes(history, each)),
+    ],
     effect:
       isQuorum && latest !== undefined
         ? `S${latest.server} does not lead term ${term}`
@@ -222,24 +237,6 @@ function changed(its: Case): ReturnType<Explain> {
   const acceptances = servers.flatMap((each) => wrongAcceptances(history, each, event));
   if (loss === undefined) return { suspects: acceptances, ...occasion(its) };
   return { suspects: acceptances, circumstances: [loss.text] };
-}
-
-/** A leader remained leader although it had received a message of a higher term. */
-function ledOn({ history, failure: { event }, server }: Case): ReturnType<Explain> {
-  const { currentTerm = Infinity } = history.stateAfter(server, event) ?? {};
-  const ignored = history.entries.find(
-    (entry): entry is PacketEntry =>
-      entry.server === server && isReceived(entry) && (numberOf(entry, "term") ?? 0) > currentTerm,
-  );
-  if (ignored === undefined) return {};
-  const { peer, kind } = ignored.detail;
-  const message = `S${peer}'s ${kind === "reply" ? "reply to " : ""}${methodOf(ignored)}`;
-  return {
-    circumstances: [
-      `At ${seconds(ignored.atMs)} it received ${message} with term ` +
-        `${numberOf(ignored, "term")}, and stayed in term ${currentTerm}`,
-    ],
-  };
 }
 
 function thrown({ history, failure }: Case): ReturnType<Explain> {

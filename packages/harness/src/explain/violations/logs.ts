@@ -2,8 +2,9 @@ import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { entriesText } from "../../invariants/violation.ts";
 import type { StateDetail } from "../../sim/trace.ts";
 import type { Suspect } from "../draft.ts";
-import { type History, type StateChange, termIn } from "../history.ts";
+import type { History, StateChange } from "../history.ts";
 import { stepAt } from "../liveness/texts.ts";
+import { termIn } from "../log.ts";
 import { contentsText, occasionOf, whenText } from "../occasion.ts";
 import { fieldOf, numberOf, type TracedCall } from "../packets.ts";
 

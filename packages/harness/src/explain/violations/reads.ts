@@ -3,8 +3,9 @@ import { isQuorum } from "../../invariants/facts/members.ts";
 import { serverNames } from "../../sim/sim-event.ts";
 import type { TraceEntry } from "../../sim/trace.ts";
 import type { Draft } from "../draft.ts";
-import { type History, termIn } from "../history.ts";
+import type { History } from "../history.ts";
 import { countText } from "../liveness/texts.ts";
+import { termIn } from "../log.ts";
 
 /** Explains why readIndex() returned an old index in an event. */
 export function staleRead(history: History, event: number): Partial<Draft> {
@@ -16,8 +17,24 @@ export function staleRead(history: History, event: number): Partial<Draft> {
     violation:
       `S${server} returned ${index} from readIndex(), although index ${applied} had been applied ` +
       "before the call",
-    circumstances: reason === undefined ? [] : [reason],
+    circumstances:
+      reason === undefined
+        ? []
+        : [reason, ...(reason.includes("had heard") ? slowClock(history, server, event) : [])],
   };
+}
+
+/** A leader may read without messages while it has a lease, which its own clock measures. */
+function slowClock({ entries }: History, server: number, event: number): readonly string[] {
+  // The rate now, and the lowest one since the last reply.
+  let [rate, lowest] = [1, 1];
+  for (const { detail, server: by, event: at } of entries) {
+    if (at > event) break;
+    if (detail?.kind === "clock" && detail.server === server) rate = detail.rate;
+    lowest = by === server && detail?.kind === "reply" ? rate : Math.min(lowest, rate);
+  }
+  if (lowest >= 1) return [];
+  return [`Its clock had run at ${lowest} times the normal rate, which extends any lease`];
 }
 
 /**
@@ -27,12 +44,14 @@ export function staleRead(history: History, event: number): Partial<Draft> {
 function missedBy(
   history: History,
   { event }: TraceEntry,
-  { server, began }: { readonly server: number; readonly began: number },
+  { server, began, index }: Readonly<Record<"server" | "began" | "index", number>>,
 ): string | undefined {
   const called = history.stateAfter(server, began);
-  if (called === undefined) return undefined;
-  const { role, currentTerm: term } = called;
+  if (called === undefined && history.implied === undefined) return undefined;
+  const { role = "leader", currentTerm: term } = called ?? {};
   if (role !== "leader") return `At the call it was a ${role} in term ${term}`;
+  const committed = called?.commands?.committed ?? called?.commitIndex ?? 0;
+  if (committed > index) return `At the call it had itself committed index ${committed}`;
   const answered = history.calls.filter(
     ({ from, kind, reply }) =>
       from === server &&
@@ -56,6 +75,6 @@ function missedBy(
       `After the call it had heard only from ${serverNames(others)}, with S${server} itself ` +
       countText(history, members, [server, ...others])
     );
-  if (termIn(called, called.commitIndex) === term) return undefined;
+  if (called === undefined || termIn(called, called.commitIndex) === term) return undefined;
   return `When it was called, S${server} had not yet committed an entry of its own term ${term}`;
 }

@@ -1,6 +1,7 @@
 import type { Failure } from "../../run-types.ts";
-import { type History, termIn } from "../history.ts";
+import type { History } from "../history.ts";
 import { duration } from "../liveness/texts.ts";
+import { termIn } from "../log.ts";
 import { fieldOf, methodOf, numberOf, type TracedCall } from "../packets.ts";
 
 /** Explains too many RPCs or bytes by the messages on the busiest link. */
@@ -14,7 +15,8 @@ export function traffic(history: History, { cause, atMs, event }: Failure): read
   const links = new Map<string, TracedCall[]>();
   for (const call of calls) {
     const link = `${call.from} ${call.to} ${methodOf(call.sent)}`;
-    links.set(link, [...(links.get(link) ?? []), call]);
+    if (!links.has(link)) links.set(link, []);
+    links.get(link)!.push(call);
   }
   const sum = (some: readonly TracedCall[]) =>
     some.reduce((total, call) => total + sizeOf(call), 0);
@@ -49,13 +51,13 @@ function entriesIn({ sent }: TracedCall): number {
 
 /** Counts the entries of a request that the receiver had when the request was sent. */
 function knownIn(history: History, call: TracedCall): number {
-  const log = history.stateBefore(call.to, call.sent.event);
+  const log = history.logAfter(call.to, call.sent.event - 1);
   const first = history.indexIn(call, "prevLogIndex");
   if (log === undefined || first === undefined) return 0;
+  const { firstIndex = 0 } = history.stateBefore(call.to, call.sent.event) ?? {};
   let known = 0;
   for (let index = first + 1; index <= first + entriesIn(call); index++) {
-    const isCovered = index < log.firstIndex;
-    if (isCovered || termIn(log, index) === history.termSent(call, index)) known++;
+    if (index < firstIndex || termIn(log, index) === history.termSent(call, index)) known++;
   }
   return known;
 }
