@@ -49,7 +49,7 @@ describe.skipIf(!hasGo)("a Go lab with a mistake", { timeout: compileMs }, () =>
     const run = await runner.run({ ...job, outputFile: join(scratch, "output"), isRecorded: true });
     const failure = { cause: "", reason: "", aspect: "progress", atMs: 0, event: 0 } as const;
     expect(explain(failure, run.entries!)?.sentence).toMatch(
-      /^S\d refuses the AppendEntries of S\d, the leader: .* S\d does not retry at a lower index$/,
+      /^S\d refuses the AppendEntries of S\d, the leader: .* S\d does not retry at a lower index; /,
     );
   });
 
