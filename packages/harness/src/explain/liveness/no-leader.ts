@@ -40,10 +40,21 @@ function noCandidate(standstill: Standstill): Finding | undefined {
     const time = duration(endMs - startMs);
     return { sentence: `no connected server has sent a request for ${time}` };
   }
+  const preVotes = standstill.calls.filter(
+    ({ method, sent, answer }) => /vote/i.test(method) && sent.atMs >= startMs && answer,
+  );
+  const refused = preVotes.filter(
+    ({ answer }) => !Object.values(answer!.detail.fields).includes(true),
+  );
+  const last = refused.at(-1);
   return {
     sentence:
       `${serverNames(voters)} had no leader for ${duration(endMs - startMs)}, and none of ` +
-      "them started an election",
+      "them started an election" +
+      (last === undefined
+        ? ""
+        : `; ${refused.length} of ${preVotes.length} pre-votes were refused, the last one of ` +
+          `S${last.from} by S${last.to}`),
     facts: voters.map((server) => `S${server} sent ${requestsOf(server, standstill)}`),
   };
 }
