@@ -61,8 +61,14 @@ function methodsOf(raft: Raft): readonly OptionalMethod[] {
   return optionalMethods.filter(
     (name) =>
       typeof raft[name] === "function" &&
-      (name !== "changeMembers" || raft.inspect?.().members !== undefined),
+      (name !== "changeMembers" || raft.inspect?.().members !== undefined) &&
+      (name !== "transferLeadership" || hasParameters(raft[name])),
   );
+}
+
+/** A Raft may have a private transferLeadership() that chooses the successor itself. */
+function hasParameters(method: (to: number) => void): boolean {
+  return method.length > 0 || !/^[^(]*\(\s*\)/.test(String(method));
 }
 
 /** The first call of every test is getState(), so it is checked too. */

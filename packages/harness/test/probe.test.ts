@@ -24,6 +24,14 @@ describe.each(["virtual", "real"] as const)("probe on the %s clock", (clock) => 
     expect(killed).toBe(1);
   });
 
+  it("takes transferLeadership for that of the interface only if it has a parameter", async () => {
+    const end = (transferLeadership: (to: number) => void) =>
+      probe(() => ({ ...silent(), transferLeadership }), clock);
+    expect(await end(() => {})).toMatchObject({ methods: [] });
+    for (const method of [(_to: number) => {}, (..._all: number[]) => {}])
+      expect(await end(method)).toMatchObject({ methods: ["transferLeadership"] });
+  });
+
   it("runs no event after the boot", async () => {
     let later = 0;
     const makeRaft: MakeRaft = ({ clock: { setTimeout } }) => {
