@@ -100,7 +100,14 @@ export async function runPass(
   const monitor =
     settings.checks === "off"
       ? undefined
-      : new Monitor(simulation, { servers, snapshots, thorough, diskAt, initialVoters });
+      : new Monitor(simulation, {
+          servers,
+          snapshots,
+          thorough,
+          diskAt,
+          initialVoters,
+          writesTakeTime,
+        });
   observer?.attach?.((server) => monitor?.inspect(server));
   const cluster = new Cluster(simulation, makeRaft, {
     servers,

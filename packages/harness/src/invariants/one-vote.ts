@@ -29,7 +29,8 @@ export class OneVote extends Check {
     const votes = this.votes[server]!;
     const former = votes.get(term);
     if (former === undefined) {
-      votes.set(term, { candidate, ...this.facts.now });
+      const { events, nowUs } = this.facts.simulation;
+      votes.set(term, { candidate, event: events, atUs: nowUs });
       return true;
     }
     if (former.candidate !== candidate) {
@@ -58,6 +59,16 @@ export class OneVote extends Check {
         ),
       ],
     );
+  }
+
+  /**
+   * The server restarted in `term`. Its votes for itself in later terms were never written, so they
+   * do not count. If it has led such a term, Write-Ahead Rule or Stable Storage is violated.
+   */
+  forgetOwn(server: number, term: number): void {
+    const votes = this.votes[server]!;
+    for (const [later, { candidate }] of votes)
+      if (later > term && candidate === server) votes.delete(later);
   }
 
   /** Returns the candidate for which the server sent its first vote in the term, if any. */

@@ -28,8 +28,9 @@ export class SnapshotConsistency extends Check {
   /** The service of `server` took a snapshot up to `index`. */
   took(server: number, index: number, bytes: Uint8Array): void {
     this.taken[index] ??= [];
-    if (!this.wasTaken(index, bytes))
-      this.taken[index].push({ server, bytes: bytes.slice(), ...this.facts.now });
+    if (this.wasTaken(index, bytes)) return;
+    const { events, nowUs } = this.facts.simulation;
+    this.taken[index].push({ server, bytes: Buffer.from(bytes), event: events, atUs: nowUs });
   }
 
   private wasTaken(index: number, bytes: Uint8Array): boolean {

@@ -30,6 +30,11 @@ export abstract class RunFacts {
   diskOf: DiskOf = cannotRead;
   /** Whether the test changes the members. Otherwise all servers are voters. */
   changesMembers = false;
+  /**
+   * Whether servers have `persister.write()`. They may send a RequestVote or a refusal while its
+   * term is being written: no other server relies on these.
+   */
+  writesTakeTime = false;
 
   constructor(simulation: CheckedRun, servers: number, snapshots: boolean) {
     this.simulation = simulation;

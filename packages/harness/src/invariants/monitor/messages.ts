@@ -139,7 +139,7 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
     else {
       const term = fields.term ?? fields.Term;
       if (!record.hasInspect) record.durable.answered(record, call, false, this.checks.now);
-      this.replyTermSent(record, term);
+      this.replyTermSent(record, term, term === call.term);
       if (term === call.term && record.isInspected)
         record.atEventEnd.push(() => this.snapshotAcknowledged(record, call));
     }
@@ -174,11 +174,11 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
 
   private appendReplied(record: ServerRecord, call: PaperCall, reply: Fields): void {
     const term = reply.term ?? reply.Term;
-    this.replyTermSent(record, term);
+    const accepts = isSuccess(reply);
+    this.replyTermSent(record, term, accepts);
     // A heartbeat without prevLogIndex may have other rules than the paper's AppendEntries.
     if (term === call.term && call.index >= 0 && record.isInspected)
       this.checks.candidatesYield.replied(record, call);
-    const accepts = isSuccess(reply);
     const matchIndex = matchIndexOf(reply);
     if (!record.hasInspect) {
       const hasAll = matchIndex === undefined || matchIndex >= call.index + call.count;
@@ -193,7 +193,7 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
     const granted = isGranted(reply);
     if (granted === undefined) this.checks.electionQuorum.areVotesReadable = false;
     const term = reply.term ?? reply.Term;
-    this.replyTermSent(record, term);
+    this.replyTermSent(record, term, granted !== false);
     if (granted) {
       this.requestAccepted(record, call, term);
       this.voteGranted(record, call);
@@ -210,8 +210,9 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
     else staleRequests.accepted(record.server, call);
   }
 
-  private replyTermSent(record: ServerRecord, term: unknown): void {
-    if (isWhole(term)) this.termSent(record, term, "a reply");
+  private replyTermSent(record: ServerRecord, term: unknown, accepts: boolean): void {
+    if (isWhole(term) && (accepts || !this.checks.writesTakeTime))
+      this.termSent(record, term, "a reply");
   }
 
   replyArrived(call: PaperCall): void {
@@ -294,7 +295,7 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
           checks.electionRestriction.requested(record, call);
       });
     if (!record.hasInspect) checks.stableStorage.requestedVotes(record, call);
-    this.termSent(record, term, "RequestVote");
+    if (!checks.writesTakeTime) this.termSent(record, term, "RequestVote");
     this.compareVotedFor(record, term, server);
     if (!checks.oneVote.voted(server, term, server)) return;
     if (term > this.latestVoteTerm) {
@@ -304,7 +305,7 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
       this.latestVoteTerm = term;
       this.candidates = 1;
     } else if (term === this.latestVoteTerm) this.candidates++;
-    this.diskSamples.voted(server, term, server);
+    if (!checks.writesTakeTime) this.diskSamples.voted(server, term, server);
   }
 
   private voteGranted(record: ServerRecord, call: PaperCall): void {

@@ -25,6 +25,8 @@ export interface MonitorOptions {
   readonly diskAt: readonly number[];
   /** The first voters, in tests that change the members. */
   readonly initialVoters?: readonly number[] | undefined;
+  /** Whether servers have `persister.write()`. */
+  readonly writesTakeTime?: boolean;
 }
 
 /**
@@ -59,6 +61,7 @@ export class Monitor implements ClusterObserver, EventEndObserver {
     this.states = new StateMonitor(this.checks, thorough, () => this.cluster?.hasFaults() ?? false);
     this.members = initialVoters && new MemberMonitor(this.checks, initialVoters);
     this.checks.changesMembers = initialVoters !== undefined;
+    this.checks.writesTakeTime = options.writesTakeTime ?? false;
   }
 
   /** Starts to check events. `cluster` contains the monitored servers. */
@@ -90,12 +93,14 @@ export class Monitor implements ClusterObserver, EventEndObserver {
 
   /** MakeRaft returned. `snapshotIndex`: last index of the service's snapshot, 0 without one. */
   booted(server: number, raft: Raft, snapshotIndex: number): void {
-    const { coverage, stableStorage, applyOrder } = this.checks;
+    const { coverage, stableStorage, applyOrder, oneVote, writesTakeTime } = this.checks;
     const record = this.records[server]!;
     record.begin(raft);
     if (record.boots > 1) {
       coverage.count("restarts");
       if (record.saves === 0 && record.highestSentTerm > 0) stableStorage.neverSaved(record);
+      const disk = writesTakeTime ? this.checks.diskOf(server) : undefined;
+      if (disk !== undefined) oneVote.forgetOwn(server, disk.currentTerm);
     }
     applyOrder.booted(server, snapshotIndex);
   }
@@ -332,7 +337,7 @@ export class Monitor implements ClusterObserver, EventEndObserver {
       const { atEventEnd } = record;
       if (atEventEnd.length === 0) return;
       for (const check of atEventEnd) check();
-      atEventEnd.length = 0;
+      while (atEventEnd.pop() !== undefined);
     } catch (thrown) {
       throw ImplementationError.of(record.server, "inspect()", thrown);
     }

@@ -172,7 +172,7 @@ export class StateMonitor {
       if (role === "leader" && currentTerm === call.term)
         this.checks.sentEntries.compare(record, call);
     }
-    calls.length = 0;
+    while (calls.pop() !== undefined);
   }
 
   /**

@@ -61,3 +61,40 @@ it("the built-in Raft ignores a removed server that never saw a change of member
   const job = { test: "TestChangesUnderFaults2P", iteration: 0, seed: "01e197c1f0ded770" };
   expect((await harness.runIteration(job, builtInRaft, settings)).failure).toBeUndefined();
 });
+
+/**
+ * Runs the built-in Raft so that it sends requests while a write is in progress: only RequestVote,
+ * whose replies then wait for the write, or all of them.
+ */
+async function failuresWithEarly(requests: "RequestVote" | "all"): Promise<readonly string[]> {
+  const fault = {
+    file: "driver.js",
+    find: "void this.afterWrite(persist, outbox).then(this.finish.bind(this));",
+    replace: `{
+      const isEarly = ({ method }) => ${requests === "all"} || method === "RequestVote";
+      for (const request of outbox?.filter(isEarly) ?? [])
+        this.env.peers[request.to].request(request.method, request.args, async (reply) => {
+          if (${requests !== "all"}) await persist();
+          this.replyArrived(request, reply);
+        });
+      const others = outbox?.filter((request) => !isEarly(request));
+      void this.afterWrite(persist, others).then(this.finish.bind(this));
+    }`,
+  };
+  const makeRaft = await importRaft(writeRaft(atOnce, join(directory, requests), fault));
+  const quick = { ...settings, confirmFailures: false };
+  const reasons: string[] = [];
+  for (let run = 1; run <= 20; run++) {
+    const job = jobOf(harness, "TestSlowWrites2P", run);
+    const { failure } = await harness.runIteration(job, makeRaft, quick);
+    if (failure !== undefined) reasons.push(failure.reason);
+  }
+  return reasons;
+}
+
+it("a candidate may request votes while it writes its term, but not lead", async () => {
+  expect(await failuresWithEarly("RequestVote")).toEqual([]);
+  expect(await failuresWithEarly("all")).toContainEqual(
+    expect.stringMatching(/sent AppendEntries of term \d+ before it persisted that term/),
+  );
+});
