@@ -1,4 +1,4 @@
-import { wrap } from "../packages/cli/dist/report/text.js";
+import { wrap } from "../packages/cli/dist/terminal/text.js";
 import {
   byFrequency,
   figures,

@@ -1,6 +1,6 @@
-// Runs all checks: types, lint, line width, dead code, tests and a short `raft-stress`. `npm test`
-// installs and builds first. Arguments are passed to vitest: `npm test -- packages/raft`. The last
-// line is `N passed, N failed`.
+// Runs all checks: types, lint, line width, import circles, dead code, tests and a short
+// `raft-stress`. `npm test` installs and builds first. Arguments are passed to vitest:
+// `npm test -- packages/raft`. The last line is `N passed, N failed`.
 import { execFile, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -25,6 +25,7 @@ const checks = [
   ["types", ...tool("typescript/bin/tsc", "-b")],
   ["lint and format", ...tool("@biomejs/biome/bin/biome", "check", "--error-on-warnings", ".")],
   ["line width", process.execPath, [join(root, "scripts", "line-width.mjs")]],
+  ["import circles", process.execPath, [join(root, "scripts", "import-circles.mjs")]],
   ["dead code", ...tool("knip/bin/knip.js")],
 ];
 

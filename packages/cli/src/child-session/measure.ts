@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
-import type { SessionRequest } from "../plan/session.ts";
 import type { Counts } from "../results/significance.ts";
+import type { SessionRequest } from "../session/session.ts";
 import { type ExitCode, exitCodes } from "../terminal/exit-codes.ts";
 
 /** The session to run, as JSON. */

@@ -1,11 +1,6 @@
 import type { Profiler } from "node:inspector";
 import { Session } from "node:inspector";
-
-/** The ranges of a script that ran, as the sorted offsets at which they begin and end. */
-export interface ReachedCode {
-  readonly script: string;
-  readonly edges: readonly number[];
-}
+import type { ReachedCode } from "../results/run-result.ts";
 
 /** Records which code of the user's scripts runs in this thread, with V8's coverage. */
 export class CoverageRecorder {

@@ -101,7 +101,7 @@ export function findUnreached(bundle: BundledRaft, reached: ReachedCharacters): 
       skipped = undefined;
     };
     for (const child of childrenOf(node)) {
-      if (isStep(node, child) && !reached.has(child.start)) {
+      if (mayBeSkipped(node, child) && !reached.has(child.start)) {
         skipped = { start: skipped?.start ?? child.start, end: child.end };
       } else {
         endSkipped();
@@ -116,7 +116,7 @@ export function findUnreached(bundle: BundledRaft, reached: ReachedCharacters): 
 }
 
 /** Reports whether a node may be skipped while its parent runs. */
-function isStep(parent: AnyNode, node: AnyNode): boolean {
+function mayBeSkipped(parent: AnyNode, node: AnyNode): boolean {
   if (parent.type === "ConditionalExpression") return node !== parent.test;
   // A default after ?? often exists only for the type checker.
   if (parent.type === "LogicalExpression") return node === parent.right && parent.operator !== "??";

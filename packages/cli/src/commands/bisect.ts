@@ -2,15 +2,15 @@ import { existsSync } from "node:fs";
 import { type CommitPlan, commitConfidence, commitPlan } from "../bisect/commit-plan.ts";
 import { WorkTree } from "../bisect/work-tree.ts";
 import { type ChildSessionRequest, measure, type Results } from "../child-session/measure.ts";
+import { randomSeed } from "../open-session.ts";
 import { quoted } from "../options/invocation.ts";
 import type { Options } from "../options/table.ts";
-import { randomSeed } from "../plan/open-session.ts";
-import { counted } from "../report/text.ts";
 import type { Counts } from "../results/significance.ts";
 import { formatRate } from "../results/statistics.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { untilInterrupted } from "../terminal/interrupt.ts";
 import { createOutput } from "../terminal/output.ts";
+import { counted } from "../terminal/text.ts";
 
 /** Failures of BAD that are enough to estimate its failure rate. */
 const failuresOfBad = 20;

@@ -6,15 +6,15 @@ import {
   type Results,
   type TestRuns,
 } from "../child-session/measure.ts";
+import { randomSeed } from "../open-session.ts";
 import type { Options } from "../options/table.ts";
-import { randomSeed } from "../plan/open-session.ts";
-import { alignColumns, counted } from "../report/text.ts";
-import { readCounts } from "../results/runs-record.ts";
+import { readCounts } from "../records/runs-record.ts";
 import { type Counts, chanceOfDifference, chanceOfRise } from "../results/significance.ts";
 import { formatPercent } from "../results/statistics.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { untilInterrupted } from "../terminal/interrupt.ts";
 import { createOutput } from "../terminal/output.ts";
+import { alignColumns, counted } from "../terminal/text.ts";
 
 /** Probability that comparing two equal Rafts reports a difference in any of the tests. */
 const falseAlarmRate = 0.01;

@@ -3,10 +3,10 @@ import { changeLine } from "../history/changes.ts";
 import { readHistory } from "../history/file.ts";
 import { type CommitRate, ratesOf, type SubjectHistory, type TestRates } from "../history/rates.ts";
 import type { Options } from "../options/table.ts";
-import { alignColumns, counted, shortCommit, textWidth, wrap } from "../report/text.ts";
 import { formatRate } from "../results/statistics.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput, createPaints, type Paints } from "../terminal/output.ts";
+import { alignColumns, counted, shortCommit, textWidth, wrap } from "../terminal/text.ts";
 
 /** Prints the failure rate of each test at each commit in a history file, and all increases. */
 export async function run([given]: readonly string[], options: Options): Promise<number> {

@@ -1,17 +1,17 @@
 import { basename, join } from "node:path";
 import { recordNight } from "../history/changes.ts";
 import { withTest } from "../options/invocation.ts";
+import { rangesOf, showShard } from "../options/shard.ts";
 import type { Options } from "../options/table.ts";
-import { exitCode, goalOf } from "../plan/goal.ts";
 import { wordFor } from "../plan/select.ts";
-import { rangesOf, showShard } from "../plan/shard.ts";
+import { readShard, replaySeed, replayTest, type ShardRecord } from "../records/runs-record.ts";
 import { checkReportFiles, openReportFiles } from "../report/report-files.ts";
 import { printResults } from "../report/reporting.ts";
-import { namesOf } from "../report/text.ts";
-import { readShard, replaySeed, replayTest, type ShardRecord } from "../results/runs-record.ts";
 import { mergeTallies, type Tally } from "../results/tally.ts";
+import { exitCode, goalOf } from "../session/goal.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
+import { namesOf } from "../terminal/text.ts";
 
 interface FoundShard extends ShardRecord {
   readonly directory: string;

@@ -2,15 +2,15 @@ import { existsSync, statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { parseSeed } from "@raft-stress/harness/seed";
 import type { DebugOptions } from "../debug/debug-run.ts";
+import { openRequest } from "../open-session.ts";
 import type { Options } from "../options/table.ts";
-import { openRequest } from "../plan/open-session.ts";
 import { wordFor } from "../plan/select.ts";
-import type { SessionRequest } from "../plan/session.ts";
-import { type LogHeader, parseLogHeader } from "../results/log-file.ts";
+import { type LogHeader, parseLogHeader } from "../records/log-file.ts";
 import type { RunFinished } from "../results/run-result.ts";
-import { readText } from "../results/text-file.ts";
 import { runTests } from "../run-tests.ts";
+import type { SessionRequest } from "../session/session.ts";
 import { UserError } from "../terminal/exit-codes.ts";
+import { readText } from "../terminal/text-file.ts";
 
 const usage = "give the log of a run (replay FILE), or a run seed and a test (replay SEED TEST)";
 

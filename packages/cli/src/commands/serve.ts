@@ -1,12 +1,12 @@
 import { randomUUID } from "node:crypto";
 import { isExternal, type Options } from "../options/table.ts";
-import { goalOf } from "../plan/goal.ts";
-import type { Session } from "../plan/session.ts";
 import { connectOrStart, hidePassword } from "../remote/broker.ts";
 import { ownBuild } from "../remote/protocol.ts";
 import { RemoteExecutor } from "../remote/remote-executor.ts";
 import { runTests } from "../run-tests.ts";
 import type { Executor } from "../runner/executor.ts";
+import { goalOf } from "../session/goal.ts";
+import type { Session } from "../session/session.ts";
 import { coverageError, openBuiltIn } from "../suites/built-in/built-in-suite.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import type { WorkerSetup } from "../workers/task.ts";

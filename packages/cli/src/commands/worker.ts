@@ -15,9 +15,9 @@ import {
   workersKey,
 } from "../remote/protocol.ts";
 import { UnitRunner } from "../remote/unit-runner.ts";
-import { namesOf } from "../report/text.ts";
 import { watchForInterrupts } from "../terminal/interrupt.ts";
 import { createOutput, harmless } from "../terminal/output.ts";
+import { namesOf } from "../terminal/text.ts";
 
 /** Makes runs for `raft-stress serve` until it is interrupted. Returns the exit status. */
 export async function run(_: readonly string[], options: Options): Promise<number> {

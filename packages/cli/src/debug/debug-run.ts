@@ -1,9 +1,9 @@
 import { spawn } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { withScriptPositions } from "@raft-stress/harness/results";
+import { openSession } from "../open-session.ts";
 import { isExternal } from "../options/table.ts";
-import { openSession } from "../plan/open-session.ts";
-import type { OpenRequest } from "../plan/session.ts";
+import type { OpenRequest } from "../session/session.ts";
 import { selectBuiltIn, subjectOf } from "../suites/built-in/built-in-suite.ts";
 import { bundle, implementationFiles } from "../suites/built-in/implementation.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";

@@ -37,7 +37,7 @@ const points = 10;
 const continuations = 6;
 
 /**
- * Fractions of the budget at which the steps of the search end: measuring the failure rates,
+ * Fractions of the budget at which the phases of the search end: measuring the failure rates,
  * finding a run with fewer events, and all searching. Only for a safety failure, the time after
  * `shorterEnd` is for leaving out steps. The rest is for recording the runs and for the report.
  */

@@ -3,10 +3,10 @@ import { join } from "node:path";
 import type { ReportData, RunData } from "@raft-stress/report";
 import type { TestRates } from "../history/rates.ts";
 import { ownVersion, shellWord } from "../options/invocation.ts";
-import type { Session } from "../plan/session.ts";
 import { orRemove } from "../results/log-store.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { type Cause, causesOf, type Tally } from "../results/tally.ts";
+import type { Session } from "../session/session.ts";
 import { markUnwritten } from "../terminal/output.ts";
 import type { Investigation, Investigations } from "./investigate.ts";
 

@@ -1,8 +1,8 @@
-import { counted, shortCommit } from "../report/text.ts";
 import { type Counts, chanceOfRise } from "../results/significance.ts";
 import { formatPercent } from "../results/statistics.ts";
 import type { Tally } from "../results/tally.ts";
 import { markUnwritten } from "../terminal/output.ts";
+import { counted, shortCommit } from "../terminal/text.ts";
 import {
   appendHistory,
   linesOf,

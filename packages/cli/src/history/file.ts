@@ -11,8 +11,8 @@ import { execa } from "execa";
 import type { Options } from "../options/table.ts";
 import { orRemove } from "../results/log-store.ts";
 import type { Tally } from "../results/tally.ts";
-import { decode, encodingOf, parseJson, readText } from "../results/text-file.ts";
 import { UserError, whyNotWritten } from "../terminal/exit-codes.ts";
+import { decode, encodingOf, parseJson, readText } from "../terminal/text-file.ts";
 
 /** The results of one test in one night: a line of the history file, as JSON. */
 export interface TestNight {

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { checkCode, parseJson, readText } from "../results/text-file.ts";
 import { UserError } from "../terminal/exit-codes.ts";
+import { checkCode, parseJson, readText } from "../terminal/text-file.ts";
 import type { OptionSource, RawOptions } from "./complete.ts";
 import { nearest } from "./nearest.ts";
 import { longName, type OptionName, optionNames } from "./table.ts";

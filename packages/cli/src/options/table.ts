@@ -1,7 +1,7 @@
 import { constants } from "node:os";
 import { parseSeed } from "@raft-stress/harness/seed";
-import { parseShard, type Shard } from "../plan/shard.ts";
 import { parseDuration } from "./durations.ts";
+import { parseShard, type Shard } from "./shard.ts";
 
 /** The claim that a failure rate is below `rate` with `confidence`, both in (0, 1). */
 export interface Evidence {

@@ -1,4 +1,4 @@
-import type { Range } from "./shard.ts";
+import type { Range } from "../options/shard.ts";
 
 /** The runs of a test that earlier commands have made. */
 export interface RunsBefore {

@@ -2,7 +2,6 @@ import { existsSync } from "node:fs";
 import { basename } from "node:path";
 import type { Explanation } from "@raft-stress/harness";
 import type { Investigation } from "../explain/investigate.ts";
-import { stoppedByFailures } from "../plan/goal.ts";
 import type { RunFailure } from "../results/run-result.ts";
 import {
   cleanRunsToShowFix,
@@ -12,9 +11,10 @@ import {
 } from "../results/statistics.ts";
 import type { Cause, FailedRun } from "../results/tally.ts";
 import { processors } from "../runner/machine-load.ts";
+import { stoppedByFailures } from "../session/goal.ts";
+import { counted, wrap } from "../terminal/text.ts";
 import type { ClosingOptions } from "./closing.ts";
 import { spaceTimeDiagram } from "./space-time-diagram.ts";
-import { counted, wrap } from "./text.ts";
 
 /** Tests of a cause that are listed by name. */
 const maxNamedTests = 3;

@@ -4,14 +4,14 @@ import type { UnreachedCode } from "../code-coverage/coverage.ts";
 import type { Investigations } from "../explain/investigate.ts";
 import { type NightReport, nightLines } from "../history/changes.ts";
 import type { Evidence } from "../options/table.ts";
-import { type Goal, isShown } from "../plan/goal.ts";
 import type { EndReason } from "../results/run-result.ts";
 import { cleanBound, confidence, formatPercent, runsNeeded } from "../results/statistics.ts";
 import { causesOf, type Tally } from "../results/tally.ts";
+import { type Goal, isShown } from "../session/goal.ts";
 import type { Paints } from "../terminal/output.ts";
+import { counted, grouped, wrap } from "../terminal/text.ts";
 import { causeBlock, heading } from "./cause-block.ts";
 import { invariantUse, statsLines, unreachedEvents } from "./stats-lines.ts";
-import { counted, grouped, wrap } from "./text.ts";
 
 /** The end of a command, for all kinds of reports. */
 export interface ClosingOptions {

@@ -2,9 +2,9 @@ import { nightLines } from "../history/changes.ts";
 import { formatRate } from "../results/statistics.ts";
 import { type Cause, causesOf, type Tally, type TestTally } from "../results/tally.ts";
 import { plainText } from "../terminal/plain-text.ts";
+import { counted } from "../terminal/text.ts";
 import { causeBlock } from "./cause-block.ts";
 import type { ClosingOptions } from "./closing.ts";
-import { counted } from "./text.ts";
 
 /** Formats the results as Markdown: counts, changes since earlier nights, causes and table. */
 export function markdownSummary(tally: Tally, options: ClosingOptions): string {

@@ -12,8 +12,8 @@ import {
 } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { Options } from "../options/table.ts";
-import type { OpenRequest } from "../plan/session.ts";
 import type { Tally } from "../results/tally.ts";
+import type { OpenRequest } from "../session/session.ts";
 import { UserError, whyNotWritten } from "../terminal/exit-codes.ts";
 import { isGithubActions, markUnwritten } from "../terminal/output.ts";
 import type { ClosingOptions } from "./closing.ts";

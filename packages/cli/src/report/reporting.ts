@@ -1,19 +1,19 @@
 import { formatDuration } from "../options/durations.ts";
+import { showShard } from "../options/shard.ts";
 import { isAdversarial, isExternal } from "../options/table.ts";
-import type { Goal } from "../plan/goal.ts";
-import type { OpenRequest, Session } from "../plan/session.ts";
-import { showShard } from "../plan/shard.ts";
+import type { RunsRecord } from "../records/runs-record.ts";
 import type { EndReason, RunFinished } from "../results/run-result.ts";
-import type { RunsRecord } from "../results/runs-record.ts";
 import { count, type Tally } from "../results/tally.ts";
+import type { Goal } from "../session/goal.ts";
+import type { OpenRequest, Session } from "../session/session.ts";
 import type { Command } from "../suites/suite.ts";
 import { createPaints } from "../terminal/output.ts";
+import { namesOf, textWidth, wrap } from "../terminal/text.ts";
 import type { ClosingOptions } from "./closing.ts";
 import { runLine, startLine, summaryLine } from "./json-lines.ts";
 import { failureLine, startProgress } from "./progress.ts";
 import { type ReportFiles, writeReports } from "./report-files.ts";
 import { suggestion } from "./suggestion.ts";
-import { namesOf, textWidth, wrap } from "./text.ts";
 
 /** Prints and stores the results of the runs, except their logs. */
 export type Reporting = ReturnType<typeof startReporting>;

@@ -12,7 +12,7 @@ import {
   type WatchedNumber,
   watchedNumbers,
 } from "../results/tally.ts";
-import { grouped } from "./text.ts";
+import { grouped } from "../terminal/text.ts";
 
 /** Minimum number of runs in which a test should cause all events that it is meant to cause. */
 const leastRuns = 100;

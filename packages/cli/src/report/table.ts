@@ -1,11 +1,11 @@
 import { stripVTControlCharacters } from "node:util";
 import Table from "cli-table3";
 import { isExternal, type Options } from "../options/table.ts";
-import { stoppedByFailures } from "../plan/goal.ts";
 import { formatRate, type Moments } from "../results/statistics.ts";
 import { type LabCount, labCounts, type Tally, type TestTally } from "../results/tally.ts";
+import { stoppedByFailures } from "../session/goal.ts";
 import type { Paints } from "../terminal/output.ts";
-import { wrap } from "./text.ts";
+import { wrap } from "../terminal/text.ts";
 
 export interface TableOptions
   extends Pick<Options, "clock" | "exec" | "go" | "maxFailures" | "stats" | "timing"> {

@@ -1,6 +1,11 @@
 import type { Failure, IterationResult } from "@raft-stress/harness";
-import type { ReachedCode } from "../code-coverage/recorder.ts";
 import type { LogContent } from "./log-store.ts";
+
+/** The ranges of a script that ran, as the sorted offsets at which they begin and end. */
+export interface ReachedCode {
+  readonly script: string;
+  readonly edges: readonly number[];
+}
 
 /** How an external run failed, in more detail than its outcome. */
 export type FailureKind =

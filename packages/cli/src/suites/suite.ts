@@ -1,12 +1,12 @@
 import type { UnreachedCode } from "../code-coverage/coverage.ts";
-import type { Goal } from "../plan/goal.ts";
 import type { Plan } from "../plan/plan.ts";
 import type { TestInfo } from "../plan/select.ts";
-import type { OpenRequest, Session } from "../plan/session.ts";
 import type { LogStore } from "../results/log-store.ts";
 import type { RunResult, SaveLog } from "../results/run-result.ts";
 import type { Tally } from "../results/tally.ts";
 import type { Executor } from "../runner/executor.ts";
+import type { Goal } from "../session/goal.ts";
+import type { OpenRequest, Session } from "../session/session.ts";
 
 /** The tested code with its tests: the built-in ones, a command, or those of a Go package. */
 export interface Suite {

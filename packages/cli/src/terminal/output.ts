@@ -1,14 +1,16 @@
 import { writeFileSync } from "node:fs";
 import { Socket } from "node:net";
 import pc from "picocolors";
-import type { Options } from "../options/table.ts";
 import { exitCodes, whyNotWritten } from "./exit-codes.ts";
 import { colouredText, plainText, withoutGithubCommands } from "./plain-text.ts";
+
+/** The value of --color. */
+type ColorChoice = "auto" | "always" | "never";
 
 export type Output = ReturnType<typeof createOutput>;
 
 /** Returns the command's output streams. Text of tests has no effect there, see `plain-text.ts`. */
-export function createOutput({ color }: Pick<Options, "color">, reportOnStdout = false) {
+export function createOutput({ color }: { readonly color: ColorChoice }, reportOnStdout = false) {
   const printStream = reportOnStdout ? process.stderr : process.stdout;
   const colour = {
     print: wantsColour(color, printStream.isTTY),
@@ -61,7 +63,7 @@ export function isGithubActions(): boolean {
  * variables are ignored.
  */
 export function wantsColour(
-  color: Options["color"],
+  color: ColorChoice,
   isTerminal: boolean | undefined,
   environment = process.env,
 ): boolean {

@@ -3,7 +3,7 @@ import { builtinModules } from "node:module";
 import { basename, dirname, extname } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Plugin, PluginBuild } from "esbuild";
-import { encodingOf } from "../results/text-file.ts";
+import { encodingOf } from "../terminal/text-file.ts";
 
 /**
  * Gives each module its own `import.meta.url`, `__dirname` and the like. In a bundle esbuild has

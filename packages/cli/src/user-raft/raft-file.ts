@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, extname, join, resolve } from "node:path";
 import { nearest } from "../options/nearest.ts";
-import { checkCode, readText } from "../results/text-file.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
+import { checkCode, readText } from "../terminal/text-file.ts";
 
 const extensions = [".ts", ".mts", ".cts", ".tsx", ".js", ".mjs", ".cjs", ".jsx"];
 

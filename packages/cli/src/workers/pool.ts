@@ -71,7 +71,7 @@ export class Pool implements Executor {
     this.#threads = startThreads(threads, Math.ceil(this.capacity / threads), setup);
     this.#limitBytes = sharedBytes + (threads + 1) * bytesPerThread;
     const intervalMs = Math.min(checkIntervalMs, Math.max(5, timeoutMs / 10));
-    // Fixed steps are added, so that time in which the machine was suspended does not count.
+    // Fixed intervals are added, so that time in which the machine was suspended does not count.
     this.#watchdog = setInterval(() => this.#watch(intervalMs), intervalMs).unref();
   }
 

@@ -2,12 +2,12 @@ import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
 import { completeOptions } from "../../src/options/complete.ts";
 import { runSettings } from "../../src/options/settings.ts";
-import { goalOf } from "../../src/plan/goal.ts";
 import { runLine, startLine, summaryLine } from "../../src/report/json-lines.ts";
 import { testLines, totalLine } from "../../src/report/panel-lines.ts";
 import { failureLine, heartbeatLine } from "../../src/report/progress.ts";
 import { renderTable } from "../../src/report/table.ts";
 import { count, emptyTally, type Tally } from "../../src/results/tally.ts";
+import { goalOf } from "../../src/session/goal.ts";
 import { createPaints } from "../../src/terminal/output.ts";
 import { type FakeRun, finished, someTests } from "../support/tests.ts";
 

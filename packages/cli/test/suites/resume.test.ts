@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
-import { FinishedIterations } from "../../src/results/runs-record.ts";
+import { FinishedIterations } from "../../src/records/runs-record.ts";
 import {
   type CommandOptions,
   fixtures,

@@ -16,12 +16,12 @@ export interface FolderPlan {
 export function planFolder(root: string, directory: string): FolderPlan {
   const folders = ["tmp", "work"];
   const links: [path: string, target: string][] = [];
-  const steps = relative(root, directory)
+  const names = relative(root, directory)
     .split(sep)
-    .filter((step) => step !== "");
+    .filter((name) => name !== "");
   let from = root;
   let to = "work";
-  for (const next of [...steps, undefined]) {
+  for (const next of [...names, undefined]) {
     for (const entry of readdirSync(from, { withFileTypes: true })) {
       const { name } = entry;
       // Programs do not see links with this mark; see runtime/native/files.go.

@@ -6,8 +6,8 @@ import { omissionOf } from "./experiments.ts";
 import type { Explanation, Step } from "./explanation.ts";
 import { History } from "./history.ts";
 import { explainStandstill } from "./liveness/explain-standstill.ts";
-import { seconds } from "./liveness/texts.ts";
 import { packetText } from "./occasion.ts";
+import { seconds } from "./texts.ts";
 import { explainViolation } from "./violations/explain-violation.ts";
 
 /**

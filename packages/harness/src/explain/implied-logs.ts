@@ -2,9 +2,9 @@ import { rpcKinds } from "../invariants/facts/figure2.ts";
 import type { TraceEntry } from "../sim/trace.ts";
 import type { Suspect } from "./draft.ts";
 import type { History } from "./history.ts";
-import { logEnd, stepAt } from "./liveness/texts.ts";
 import { isAhead, type Log, termIn } from "./log.ts";
 import { fieldOf, isPacket, numberOf, type TracedCall, voteTermOf } from "./packets.ts";
+import { logEnd, stepAt } from "./texts.ts";
 
 interface Mistake extends Suspect {
   /** Whether it only shows that the log had become wrong before. */

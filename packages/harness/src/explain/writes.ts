@@ -1,6 +1,6 @@
 import type { TraceEntry } from "../sim/trace.ts";
 import type { History } from "./history.ts";
-import { seconds } from "./liveness/texts.ts";
+import { seconds } from "./texts.ts";
 
 /**
  * States what had become of the calls of persister.write() since the last one that resolved. Empty

@@ -1,12 +1,12 @@
 import type { OptionalMethod } from "@raft-stress/harness";
 import { formatDuration } from "../../options/durations.ts";
 import type { Options } from "../../options/table.ts";
-import { goalOf } from "../../plan/goal.ts";
 import type { TestInfo } from "../../plan/select.ts";
-import type { OpenRequest } from "../../plan/session.ts";
 import type { Executor } from "../../runner/executor.ts";
 import { codePosition } from "../../runner/lost-run.ts";
 import { checkDescriptors, processors } from "../../runner/machine-load.ts";
+import { goalOf } from "../../session/goal.ts";
+import type { OpenRequest } from "../../session/session.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { harmless } from "../../terminal/output.ts";
 import { raftFile } from "../../user-raft/raft-file.ts";

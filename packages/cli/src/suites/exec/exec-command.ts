@@ -2,7 +2,7 @@ import { accessSync, constants, statSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { quoted } from "../../options/invocation.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
-import type { OpenRequest } from "../../plan/session.ts";
+import type { OpenRequest } from "../../session/session.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { judgePass, judgeProcess } from "../output/outcome.ts";
 import { prepareProcesses, processSuite } from "../process/process-suite.ts";

@@ -2,7 +2,7 @@ import { statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { runTimeoutMs } from "../../options/settings.ts";
 import { selectTests } from "../../plan/select.ts";
-import type { OpenRequest } from "../../plan/session.ts";
+import type { OpenRequest } from "../../session/session.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import { prepareProcesses, processSuite } from "../process/process-suite.ts";
 import { Scratch } from "../process/run-folder.ts";

@@ -11,7 +11,7 @@ import { externalReplayFor } from "../../options/invocation.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
 import type { Options } from "../../options/table.ts";
 import type { TestInfo } from "../../plan/select.ts";
-import type { OpenRequest } from "../../plan/session.ts";
+import type { OpenRequest } from "../../session/session.ts";
 import type { Scratch } from "../process/run-folder.ts";
 import type { Backend, Suite } from "../suite.ts";
 import { RealTimeTests } from "./real-time-tests.ts";

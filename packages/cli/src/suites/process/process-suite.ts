@@ -4,7 +4,7 @@ import { execa } from "execa";
 import { externalReplayFor } from "../../options/invocation.ts";
 import type { Options } from "../../options/table.ts";
 import type { TestInfo } from "../../plan/select.ts";
-import type { OpenRequest } from "../../plan/session.ts";
+import type { OpenRequest } from "../../session/session.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { markUnwritten } from "../../terminal/output.ts";
 import type { Backend, Suite } from "../suite.ts";

@@ -109,7 +109,7 @@ export class GoProgram implements Machine {
     try {
       // The promise is pending until the program ends, unless `main` has trapped.
       await Promise.race([this.#go.run(this.#instance), undefined]);
-      while (this.#exitCode === undefined) this.#step();
+      while (this.#exitCode === undefined) this.#advance();
     } catch (error) {
       this.#exitCode = 2;
       this.#write(Buffer.from(`${trapText(error)}\n\n${(error as Error).stack}\n`));
@@ -127,7 +127,7 @@ export class GoProgram implements Machine {
   }
 
   /** Called when all goroutines wait. Runs one callback, or else advances the clock. */
-  #step(): void {
+  #advance(): void {
     const callback = this.#callbacks.shift();
     if (callback) {
       callback();

@@ -1,7 +1,7 @@
 import { serverNames } from "../../sim/sim-event.ts";
 import { whenText } from "../occasion.ts";
+import { countText, seconds, stepAt } from "../texts.ts";
 import type { Finding, Standstill } from "./standstill.ts";
-import { countText, seconds, stepAt } from "./texts.ts";
 
 /**
  * Explains leaders that step down in their own term. Figure 2 has no such rule, and the rules of

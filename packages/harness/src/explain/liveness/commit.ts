@@ -4,10 +4,10 @@ import { entriesText } from "../../invariants/violation.ts";
 import { serverNames } from "../../sim/sim-event.ts";
 import type { StateDetail, TraceEntry } from "../../sim/trace.ts";
 import { fieldOf, numberOf, type TracedCall } from "../packets.ts";
+import { duration, entriesOnlyUpTo, stepAt } from "../texts.ts";
 import { acknowledgedText } from "../violations/commits.ts";
 import { type Exchange, exchangesOf, stateFacts } from "./replication.ts";
 import { type Finding, type Leadership, type Standstill, usualDelayMs } from "./standstill.ts";
-import { duration, entriesOnlyUpTo, stepAt } from "./texts.ts";
 
 /**
  * Explains why entries are not applied: a follower lacks them, or they are not committed, or not

@@ -2,9 +2,9 @@ import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { votersOf } from "../../invariants/facts/members.ts";
 import type { TraceEntry } from "../../sim/trace.ts";
 import { fieldOf, numberOf, voteTermOf } from "../packets.ts";
+import { duration, stepAt, times } from "../texts.ts";
 import { campaignsOf } from "./elections.ts";
 import type { Finding, Leadership, Standstill } from "./standstill.ts";
-import { duration, stepAt, times } from "./texts.ts";
 
 /** Explains a lack of progress by elections that replaced available leaders. */
 export function explainDeposed(standstill: Standstill): Finding | undefined {

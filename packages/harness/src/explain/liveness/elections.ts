@@ -2,8 +2,8 @@ import { votersOf } from "../../invariants/facts/members.ts";
 import type { StateDetail, TraceEntry } from "../../sim/trace.ts";
 import { isAhead } from "../log.ts";
 import { fieldOf, numberOf, type TracedCall, voteTermOf } from "../packets.ts";
+import { logEnd } from "../texts.ts";
 import type { Standstill } from "./standstill.ts";
-import { logEnd } from "./texts.ts";
 
 /** One server's candidacy in one term. */
 export interface Campaign {

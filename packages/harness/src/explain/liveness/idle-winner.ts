@@ -4,8 +4,8 @@ import type { History } from "../history.ts";
 import { isAhead } from "../log.ts";
 import { occasionOf } from "../occasion.ts";
 import { fieldOf, isPacket, methodOf, numberOf } from "../packets.ts";
+import { duration, seconds, stepAt } from "../texts.ts";
 import type { Finding, Standstill } from "./standstill.ts";
-import { duration, seconds, stepAt } from "./texts.ts";
 
 /** Election timeouts are shorter than this. */
 const longestTimeoutMs = 3000;

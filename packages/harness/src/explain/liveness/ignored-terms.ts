@@ -1,8 +1,8 @@
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import type { History } from "../history.ts";
 import { isPacket, numberOf, type PacketEntry, voteTermOf } from "../packets.ts";
+import { stepAt } from "../texts.ts";
 import type { Finding, Standstill } from "./standstill.ts";
-import { stepAt } from "./texts.ts";
 
 const fewMessages = 5;
 

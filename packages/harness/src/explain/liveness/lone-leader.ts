@@ -1,8 +1,8 @@
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { isQuorum, votersOf } from "../../invariants/facts/members.ts";
 import { serverNames } from "../../sim/sim-event.ts";
+import { duration, stepAt, votersText } from "../texts.ts";
 import type { Finding, Standstill } from "./standstill.ts";
-import { duration, stepAt, votersText } from "./texts.ts";
 
 /** With fewer refused requests, the next election may succeed. */
 const fewRequests = 3;

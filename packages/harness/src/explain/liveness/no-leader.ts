@@ -4,10 +4,10 @@ import type { TraceEntry } from "../../sim/trace.ts";
 import type { Step } from "../explanation.ts";
 import { occasionOf } from "../occasion.ts";
 import { numberOf } from "../packets.ts";
+import { countText, duration, stepAt, termList } from "../texts.ts";
 import { type Campaign, campaignsOf, isGranted, refusalReason, refusalsOf } from "./elections.ts";
 import { idleWinner } from "./idle-winner.ts";
 import type { Finding, Standstill } from "./standstill.ts";
-import { countText, duration, stepAt, termList } from "./texts.ts";
 
 /** Servers that start elections within this time have not received each other's requests. */
 const simultaneousMs = 5;

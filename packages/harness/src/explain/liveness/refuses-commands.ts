@@ -1,6 +1,6 @@
 import { membersText, votersOf } from "../../invariants/facts/members.ts";
+import { duration, seconds, stepAt } from "../texts.ts";
 import type { Finding, Leadership, Standstill } from "./standstill.ts";
-import { duration, seconds, stepAt } from "./texts.ts";
 
 /** Time in which the tests propose several commands to each leader. */
 const usualPauseMs = 3000;

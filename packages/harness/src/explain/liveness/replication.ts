@@ -4,8 +4,8 @@ import type { Step } from "../explanation.ts";
 import type { History } from "../history.ts";
 import { termIn } from "../log.ts";
 import { fieldOf, numberOf, type TracedCall } from "../packets.ts";
+import { duration, logEnd, seconds, stepAt, times } from "../texts.ts";
 import type { Finding, Leadership, Standstill } from "./standstill.ts";
-import { duration, logEnd, seconds, stepAt, times } from "./texts.ts";
 
 /** What a leader sent to one follower since the last fault. */
 export interface Exchange {

@@ -1,7 +1,7 @@
 import { methodOf } from "../packets.ts";
+import { seconds, stepAt } from "../texts.ts";
 import { campaignsOf, refusalReason, refusalsOf } from "./elections.ts";
 import type { Finding, Standstill } from "./standstill.ts";
-import { seconds, stepAt } from "./texts.ts";
 
 /** Explains how far the last transfer of leadership got (§3.10 of the dissertation). */
 export function explainTransfer(standstill: Standstill): Finding | undefined {

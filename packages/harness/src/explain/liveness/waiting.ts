@@ -1,9 +1,9 @@
 import { serverNames } from "../../sim/sim-event.ts";
 import type { Step } from "../explanation.ts";
 import { fieldOf, type TracedCall } from "../packets.ts";
+import { duration, seconds, stepAt } from "../texts.ts";
 import { openWrites } from "../writes.ts";
 import type { Finding, Standstill } from "./standstill.ts";
-import { duration, seconds, stepAt } from "./texts.ts";
 
 /** A handler that takes longer is blocked: by a lock, or by a call that it makes itself. */
 const longMs = 1000;

@@ -3,9 +3,9 @@ import { isQuorum, votersOf } from "../../invariants/facts/members.ts";
 import { serverNames } from "../../sim/sim-event.ts";
 import type { Findings } from "../draft.ts";
 import type { History, StateChange } from "../history.ts";
-import { countText, majorityText, stepAt } from "../liveness/texts.ts";
 import { contentsText, packetText, whenText } from "../occasion.ts";
 import { fieldOf, numberOf, type PacketEntry, type TracedCall } from "../packets.ts";
+import { countText, majorityText, stepAt } from "../texts.ts";
 
 /** Explains why a server had committed an index at the end of an event. */
 export function commitOf(

@@ -1,5 +1,5 @@
 import type { History } from "../history.ts";
-import { seconds } from "../liveness/texts.ts";
+import { seconds } from "../texts.ts";
 
 /** Compares the log of a server whose persisted state is too large with its service's snapshots. */
 export function missedCompaction(

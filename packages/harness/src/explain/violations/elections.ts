@@ -5,9 +5,9 @@ import { serverNames } from "../../sim/sim-event.ts";
 import type { TraceEntry } from "../../sim/trace.ts";
 import type { Suspect } from "../draft.ts";
 import type { History } from "../history.ts";
-import { countText, majorityText, stepAt } from "../liveness/texts.ts";
 import { packetText } from "../occasion.ts";
 import { fieldOf, isPacket, type PacketEntry, voteTermOf } from "../packets.ts";
+import { countText, majorityText, stepAt } from "../texts.ts";
 
 /** How a server came to lead a term. */
 export interface Election {

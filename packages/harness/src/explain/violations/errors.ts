@@ -4,9 +4,9 @@ import type { Failure } from "../../run-types.ts";
 import type { StateDetail } from "../../sim/trace.ts";
 import type { Findings, Suspect } from "../draft.ts";
 import type { History } from "../history.ts";
-import { seconds, stepAt } from "../liveness/texts.ts";
 import { contentsText, occasionOf, packetText, whenText } from "../occasion.ts";
 import { methodOf, numberOf } from "../packets.ts";
+import { seconds, stepAt } from "../texts.ts";
 import { acknowledgements } from "./commits.ts";
 import { mismatchOf } from "./logs.ts";
 

@@ -3,10 +3,10 @@ import { entriesText } from "../../invariants/violation.ts";
 import type { StateDetail } from "../../sim/trace.ts";
 import type { Suspect } from "../draft.ts";
 import type { History, StateChange } from "../history.ts";
-import { stepAt } from "../liveness/texts.ts";
 import { termIn } from "../log.ts";
 import { contentsText, occasionOf, whenText } from "../occasion.ts";
 import { fieldOf, numberOf, type TracedCall } from "../packets.ts";
+import { stepAt } from "../texts.ts";
 
 /** Finds AppendEntries whose entries are not those of the sender's log. Oldest first. */
 export function wrongRequests(history: History, event: number): readonly Suspect[] {

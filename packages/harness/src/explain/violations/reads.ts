@@ -4,8 +4,8 @@ import { serverNames } from "../../sim/sim-event.ts";
 import type { TraceEntry } from "../../sim/trace.ts";
 import type { Draft } from "../draft.ts";
 import type { History } from "../history.ts";
-import { countText } from "../liveness/texts.ts";
 import { termIn } from "../log.ts";
+import { countText } from "../texts.ts";
 
 /** Explains why readIndex() returned an old index in an event. */
 export function staleRead(history: History, event: number): Partial<Draft> {

@@ -1,8 +1,8 @@
 import type { Failure } from "../../run-types.ts";
 import type { History } from "../history.ts";
-import { duration } from "../liveness/texts.ts";
 import { termIn } from "../log.ts";
 import { fieldOf, methodOf, numberOf, type TracedCall } from "../packets.ts";
+import { duration } from "../texts.ts";
 
 /** Explains too many RPCs or bytes by the messages on the busiest link. */
 export function traffic(history: History, { cause, atMs, event }: Failure): readonly string[] {

@@ -1,8 +1,8 @@
 import { entriesText } from "../../invariants/violation.ts";
 import type { Suspect } from "../draft.ts";
 import type { History, StateChange } from "../history.ts";
-import { stepAt } from "../liveness/texts.ts";
 import { whenText } from "../occasion.ts";
+import { stepAt } from "../texts.ts";
 
 /** Finds events in which a server gave up or changed its vote within a term. Latest first. */
 export function voteChanges(history: History, server: number, event: number): readonly Suspect[] {

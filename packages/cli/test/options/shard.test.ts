@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { parseShard, rangesOf } from "../../src/options/shard.ts";
 import { Plan } from "../../src/plan/plan.ts";
-import { parseShard, rangesOf } from "../../src/plan/shard.ts";
 
 describe("shards", () => {
   it("are parsed from M/N", () => {

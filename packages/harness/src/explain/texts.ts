@@ -1,7 +1,10 @@
 import type { Members } from "@raft-stress/raft/api";
-import { setText, votersOf } from "../../invariants/facts/members.ts";
-import type { TraceEntry } from "../../sim/trace.ts";
-import type { History } from "../history.ts";
+import { setText, votersOf } from "../invariants/facts/members.ts";
+import type { TraceEntry } from "../sim/trace.ts";
+
+interface Cluster {
+  readonly servers: number;
+}
 
 /** `4.2 s`, `40 ms`. */
 export function duration(ms: number): string {
@@ -40,7 +43,7 @@ export function stepAt({ event, atMs, server }: TraceEntry, text: string) {
 }
 
 /** Names the voters: `5 servers`, `3 voters [S0 S1 S2]`. */
-export function votersText({ servers }: History, { voterSets }: Members): string {
+export function votersText({ servers }: Cluster, { voterSets }: Members): string {
   return voterSets
     .map((voters) =>
       voters.length === servers
@@ -52,14 +55,14 @@ export function votersText({ servers }: History, { voterSets }: Members): string
 
 /** Counts servers among the voters: `2 of 5 servers`, `2 of the 3 voters [S0 S1 S2]`. */
 export function countText(
-  history: History,
+  cluster: Cluster,
   { voterSets }: Members,
   servers: readonly number[],
 ): string {
   return voterSets
     .map((voters) => {
       const count = voters.filter((voter) => servers.includes(voter)).length;
-      if (voters.length === history.servers) return `${count} of ${voters.length} servers`;
+      if (voters.length === cluster.servers) return `${count} of ${voters.length} servers`;
       const names = setText(voters);
       if (count === 0) return `none of the voters ${names}`;
       if (voters.length === 1) return `the only voter ${names}`;

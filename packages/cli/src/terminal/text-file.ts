@@ -1,6 +1,6 @@
 import { closeSync, openSync, readFileSync, readSync } from "node:fs";
 import { basename } from "node:path";
-import { exitCodes, UserError, whyNotWritten } from "../terminal/exit-codes.ts";
+import { exitCodes, UserError, whyNotWritten } from "./exit-codes.ts";
 
 /**
  * Reads a text file as people save it: in UTF-8 or UTF-16, which PowerShell writes, with or

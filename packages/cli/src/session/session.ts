@@ -1,10 +1,10 @@
 import type { RunSettings } from "@raft-stress/harness";
+import type { Range } from "../options/shard.ts";
 import type { Options } from "../options/table.ts";
+import type { TestInfo } from "../plan/select.ts";
 import type { EarlierRuns } from "../results/earlier-record.ts";
 import type { RunFinished } from "../results/run-result.ts";
 import type { Output } from "../terminal/output.ts";
-import type { TestInfo } from "./select.ts";
-import type { Range } from "./shard.ts";
 
 /** The end of a session, for --watch. */
 export interface Finished {

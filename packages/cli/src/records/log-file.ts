@@ -1,9 +1,9 @@
 import type { ClockKind } from "@raft-stress/harness";
 import { ownVersion, shellWord } from "../options/invocation.ts";
-import type { Session } from "../plan/session.ts";
+import type { LogStore } from "../results/log-store.ts";
+import type { RunResult, SaveLog } from "../results/run-result.ts";
+import type { Session } from "../session/session.ts";
 import type { Backend, ExternalOrigin, LogOrigin } from "../suites/suite.ts";
-import type { LogStore } from "./log-store.ts";
-import type { RunResult, SaveLog } from "./run-result.ts";
 
 /** The header of a log. It contains what is needed to repeat the run and to compare the two. */
 export interface LogHeader {

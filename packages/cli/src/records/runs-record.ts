@@ -2,13 +2,9 @@ import { existsSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { coverageKeys, invariantKeys } from "@raft-stress/harness/results";
 import { ownVersion } from "../options/invocation.ts";
+import { type Shard, showShard } from "../options/shard.ts";
 import type { RunsBefore } from "../plan/plan.ts";
 import type { TestInfo } from "../plan/select.ts";
-import type { Session } from "../plan/session.ts";
-import { type Shard, showShard } from "../plan/shard.ts";
-import type { Command } from "../suites/suite.ts";
-import { UserError } from "../terminal/exit-codes.ts";
-import { markUnwritten } from "../terminal/output.ts";
 import {
   type EarlierRuns,
   readChecks,
@@ -16,12 +12,16 @@ import {
   type TestOfVersion1,
   type TestRecord,
   withShortestRuns,
-} from "./earlier-record.ts";
-import { orRemove } from "./log-store.ts";
-import type { RunFinished } from "./run-result.ts";
-import { Moments, type MomentsState } from "./statistics.ts";
-import { emptyTestTally, momentsOf, named, type TestTally, tallyOf } from "./tally.ts";
-import { parseJson, readText } from "./text-file.ts";
+} from "../results/earlier-record.ts";
+import { orRemove } from "../results/log-store.ts";
+import type { RunFinished } from "../results/run-result.ts";
+import { Moments, type MomentsState } from "../results/statistics.ts";
+import { emptyTestTally, momentsOf, named, type TestTally, tallyOf } from "../results/tally.ts";
+import type { Session } from "../session/session.ts";
+import type { Command } from "../suites/suite.ts";
+import { UserError } from "../terminal/exit-codes.ts";
+import { markUnwritten } from "../terminal/output.ts";
+import { parseJson, readText } from "../terminal/text-file.ts";
 
 /** The file in an output directory that counts all runs. Passing runs have no logs. */
 const fileName = "runs.json";

@@ -1,0 +1,49 @@
+// Finds imports that run in a circle, also those of types, which the linter allows. A circle may
+// have up to three files of one folder. The folders of a package's src/ form no circle at all.
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join, posix } from "node:path";
+import { fileURLToPath } from "node:url";
+
+const maxFiles = 3;
+const root = fileURLToPath(new URL("..", import.meta.url));
+
+const patterns = ["packages/*/src/*.ts", "packages/*/src/*.tsx"];
+const names = execFileSync("git", ["ls-files", ...patterns], { cwd: root, encoding: "utf8" });
+const imports = names
+  .split("\n")
+  .filter((name) => name !== "")
+  .flatMap((name) =>
+    [...readFileSync(join(root, name), "utf8").matchAll(/(?:from |import\()"(\.[^"]+)"/g)].map(
+      ([, path]) => [name, posix.join(posix.dirname(name), path)],
+    ),
+  );
+
+const folderOf = (name) => /^packages\/\w+\/src\/[^/]+\//.exec(name)?.[0];
+const betweenFolders = imports
+  .map((pair) => pair.map(folderOf))
+  .filter(([from, to]) => from !== undefined && to !== undefined);
+const found = [
+  ...circles(betweenFolders),
+  ...circles(imports).filter(
+    (files) => files.length > maxFiles || new Set(files.map(posix.dirname)).size > 1,
+  ),
+];
+for (const members of found) console.log(`these import each other: ${members.join(", ")}`);
+process.exitCode = found.length === 0 ? 0 : 1;
+
+/** Returns the groups of nodes that all reach each other. */
+function circles(edges) {
+  const next = new Map(edges.flat().map((node) => [node, []]));
+  for (const [from, to] of edges) next.get(from).push(to);
+  const reached = new Map();
+  for (const node of next.keys()) {
+    const all = new Set([node]);
+    for (const each of all) for (const to of next.get(each)) all.add(to);
+    reached.set(node, all);
+  }
+  return [...reached]
+    .map(([node, all]) => [node, [...all].filter((each) => reached.get(each).has(node)).sort()])
+    .filter(([node, group]) => group.length > 1 && group[0] === node)
+    .map(([, group]) => group);
+}
