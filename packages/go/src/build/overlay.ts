@@ -73,8 +73,8 @@ function instrumentersFor(
 }
 
 /**
- * The unit of the delays of schedules, and their limit; see runtime/schedule.go. The timeouts of the
- * labs are hundreds of milliseconds; other packages have some of a few.
+ * The constants of runtime/schedule.go. The timeouts of the labs are hundreds of milliseconds;
+ * other packages have some of a few.
  */
 const delays = {
   lab: { unitNs: 1_000_000, share: 0, loopUnits: 1 },
