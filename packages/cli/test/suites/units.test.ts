@@ -11,7 +11,7 @@ import { reportSlowRuns } from "../../src/runner/slow-runs.ts";
 import { fillIn, splitWords } from "../../src/suites/exec/command-line.ts";
 import { goTests } from "../../src/suites/go/go-target.ts";
 import { isUnfinished, judgeVirtualRun } from "../../src/suites/go/virtual-outcome.ts";
-import { normalised } from "../../src/suites/output/cause.ts";
+import { causeOf, normalised } from "../../src/suites/output/cause.ts";
 import { anyCause } from "../../src/suites/output/causes.ts";
 import { goDeadlock } from "../../src/suites/output/deadlock.ts";
 import { goPanic, goTestFailure } from "../../src/suites/output/go-failure.ts";
@@ -387,6 +387,23 @@ describe("a deadlock in a Go test is reported with the possible holder of the lo
     expect(goDeadlock(stacks.join("\n"), "TestAgree2B")).toBe(`${start}${end}`);
   });
 
+  it("but not with a function that takes another lock", () => {
+    const file = join(mkdtempSync(join(tmpdir(), "deadlock-")), "raft.go");
+    const ends = ["rf.wake[peer].L", "rf.mu"].map((mutex) => {
+      const applies = `func (rf *Raft) applier() {\n\t${mutex}.Lock()\n\trf.applyCh <- next\n}\n`;
+      writeFileSync(file, `${applies}func (rf *Raft) Start() {\n\trf.mu.Lock()\n}\n`);
+      const stacks = [
+        own.replace("/lab/raft/raft.go:92", `${file}:6`),
+        sender.replace("/lab/raft/raft.go:196", `${file}:3`),
+      ];
+      return goDeadlock(stacks.join("\n"), "TestAgree2B")?.split("; ")[1];
+    });
+    expect(ends).toEqual([
+      "a function may have returned without Unlock",
+      "raft.(*Raft).applier (raft.go:3) may have it, and waits in chan send",
+    ]);
+  });
+
   it("but not with a function that takes no lock", () => {
     const file = join(mkdtempSync(join(tmpdir(), "deadlock-")), "raft.go");
     const ends = ["", "\trf.mu.Lock()\n"].map((first) => {
@@ -445,4 +462,15 @@ it.each([
   const stack = `goroutine 7 [${state}]:\nlab/kv.TestA(0x2)\n\t/lab/kv/a_test.go:5 +0x2\n`;
   const run = { stopped: "late", output: Buffer.from(stack) } as unknown as GoRun;
   expect(isUnfinished("TestA", run, ms)).toBe(expected);
+});
+
+it("random commands do not divide a cause, nor fill its line", () => {
+  const [first, second] = ["aB3-", "Zy_9"].map((part) =>
+    causeOf(`one(${part.repeat(1250)}) failed to reach agreement`, undefined),
+  );
+  expect(first).toEqual({
+    cause: "one(#) failed to reach agreement",
+    reason: "one(aB3-aB3-...[5000 characters]) failed to reach agreement",
+  });
+  expect(second!.cause).toBe(first!.cause);
 });

@@ -11,11 +11,18 @@ export interface Cause {
 /** The start and the end of a longer message are kept: either may contain the reason. */
 const longestReason = 500;
 
+/** A word of this length with digits and both cases is data, such as a random command. */
+const data = /[\w-]{200,}/g;
+const isMixed = (word: string) => [/\d/, /[a-z]/, /[A-Z]/].every((kind) => kind.test(word));
+const shortened = (word: string) => `${word.slice(0, 8)}...[${word.length} characters]`;
+const shortenedData = /[\w-]{8}\.\.\.\[\d+ characters\]/g;
+
 /** Replaces addresses, ids, times, numbers and temporary paths, which vary between runs. */
 export function normalised(message: string): string {
   return (
     stripVTControlCharacters(message)
       .replace(/\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b/gi, "#")
+      .replace(shortenedData, "#")
       .replace(/\b0x[0-9a-f]+\b/gi, "#")
       .replace(/\/(?:tmp|var\/folders)\/[^\s:'"]+/g, "/tmp/#")
       .replace(/(?<![A-Za-z_])\b\d+(?:\.\d+)?(?:ns|µs|ms|s|m|h)?\b/g, "#")
@@ -29,7 +36,7 @@ export function normalised(message: string): string {
 
 /** `frame`: the position in the code. */
 export function causeOf(message: string, frame: string | undefined): Cause {
-  const text = message.trim();
+  const text = message.trim().replace(data, (word) => (isMixed(word) ? shortened(word) : word));
   const reason =
     text.length > longestReason
       ? `${text.slice(0, longestReason / 2)} ... (${text.length} characters) ... ` +

@@ -29,6 +29,8 @@ export function goDeadlock(output: string, test: string): string | undefined {
     return stack === own || frames.length === 0 ? [] : [{ stack, frames }];
   });
   const sentence = `deadlock: the test waits for a lock in ${show(blocked)}`;
+  const mutex = lockCall.exec(linesUpTo(blocked)?.at(-1) ?? "")?.[1];
+  const takesLock = (frame: Frame) => takes(frame, mutex);
   const waiting = others.find(({ stack, frames }) => inWait.test(stack) && frames.some(takesLock));
   const twice = others.find(
     ({ stack, frames }) => inMutex.test(stack) && frames.slice(1).some(takesLock),
@@ -51,17 +53,30 @@ function framesOf(stack: string): readonly Frame[] {
   );
 }
 
-/** Reports whether a function takes a lock above the line that it executes. */
-function takesLock({ place }: Frame): boolean {
+/** Matches `rf.mu.Lock()`, with the name of the mutex. */
+const lockCall = /(\w+)\.R?Lock\(\)/;
+
+/**
+ * Reports whether a function may take a mutex above the line that it executes, itself or with a
+ * helper such as `rf.lock()`. Without the name of the mutex, any one counts.
+ */
+function takes(frame: Frame, mutex: string | undefined): boolean {
+  return (linesUpTo(frame) ?? ["lock()"]).some(
+    (text) =>
+      /(?<!un|b|c)lock\(/i.test(text) &&
+      (mutex === undefined || !/\.[\w[\]]+\.R?Lock\(/.test(text) || text.includes(`.${mutex}.`)),
+  );
+}
+
+/** Returns the source of a function up to the line that it executes; undefined if it is missing. */
+function linesUpTo({ place }: Frame): readonly string[] | undefined {
   const [, file, line] = /^(.*):(\d+)$/.exec(place)!;
-  let lines: readonly string[];
   try {
-    lines = readFileSync(file!, "utf8").split("\n").slice(0, Number(line));
+    const lines = readFileSync(file!, "utf8").split("\n").slice(0, Number(line));
+    return lines.slice(lines.findLastIndex((text) => text.startsWith("func ")));
   } catch {
-    return true;
+    return undefined;
   }
-  const start = lines.findLastIndex((text) => text.startsWith("func "));
-  return lines.slice(start).some((text) => /(?<!un)lock\(\)/i.test(text));
 }
 
 function show({ name, place }: Frame): string {
