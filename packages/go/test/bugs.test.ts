@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { explain } from "@raft-stress/harness/explain";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { History } from "../../harness/src/explain/history.ts";
 import { compileTests, GoRunner } from "../dist/index.js";
 import { bugs, writeBuggyLab, writeOldBuggyLab } from "./support/bugs.ts";
 
@@ -75,6 +76,28 @@ describe.skipIf(!hasGo)("a Go lab with a mistake", { timeout: compileMs }, () =>
       return;
     }
     throw new Error("no run has a violation");
+  });
+
+  it("is explained by a vote that contradicts what the voter has acknowledged", async () => {
+    process.env.BUG = "longer-log";
+    const job = { test: "TestRejoin2B", seed: "5eed000000000000", isHarsh: false };
+    const outputFile = join(scratch, "output");
+    const { violation, entries } = await runner.run({ ...job, outputFile, isRecorded: true });
+    const { event, atMs } = entries!.at(-1)!;
+    const failure = { ...violation!, reason: violation!.sentence, event, atMs };
+    expect(explain(failure, entries!)?.sentence).toMatch(
+      /S\d voted in term \d+ for S\d, whose log ends .*, although it had acknowledged entry 2 /,
+    );
+  });
+
+  it("has no such contradictions without the mistake, although goroutines are late", async () => {
+    process.env.BUG = "none";
+    const outputFile = join(scratch, "output");
+    for (const test of ["TestPersist12C", "TestSnapshotBasic2D"])
+      for (const seed of ["5eed000000000001", "5eed000000000002"]) {
+        const run = await runner.run({ test, seed, isHarsh: false, outputFile, isRecorded: true });
+        expect(new History(run.entries!).implied?.mistakes).toEqual([]);
+      }
   });
 
   it("is explained by the crash in which a term was lost", async () => {

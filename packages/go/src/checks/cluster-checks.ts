@@ -161,6 +161,12 @@ export class ClusterChecks implements CheckedRun {
     this.#messages.requestArrived(call.to, call.paper);
   }
 
+  /** Reports whether the instance that received a request has not been killed since. */
+  isHandledByRunning({ to, boots }: SentCall): boolean {
+    const record = this.#checks.records[to]!;
+    return record.raft !== undefined && record.boots === boots;
+  }
+
   answered(call: SentCall, { term, isGranted, matchIndex }: Reply): void {
     // A handler may still run after its server has crashed.
     if (this.#checks.records[call.to]!.boots !== call.boots) return;

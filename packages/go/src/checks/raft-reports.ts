@@ -222,7 +222,10 @@ export class RaftReports {
     const call = this.#calls.get(id);
     if (call === undefined) {
       const cluster = this.#callsOfKilled.get(id);
-      if (cluster !== undefined && stage === stages.arrived) cluster.checks.hasHeardKilled = true;
+      if (cluster !== undefined && stage === stages.arrived) {
+        cluster.checks.hasHeardKilled = true;
+        this.#now(cluster).recording?.missed("a request of a killed server arrives");
+      }
       this.#callsOfKilled.delete(id);
       return;
     }
@@ -243,6 +246,7 @@ export class RaftReports {
         matchIndex: orUndefined(numbers[4]!),
       };
       recording?.answered(id, reply);
+      if (!checks.isHandledByRunning(call)) recording?.missed("a killed server answers");
       checks.answered(call, reply);
       if (call.isHalfOver) this.#calls.delete(id);
       call.isHalfOver = true;
@@ -356,6 +360,9 @@ export class RaftReports {
   #cannotRead(method: string): void {
     this.unreadable.add(method);
     this.#hasOtherRequests = true;
-    for (const { checks } of this.#clusters.values()) checks.hasOtherRequests();
+    for (const cluster of this.#clusters.values()) {
+      cluster.checks.hasOtherRequests();
+      this.#now(cluster).recording?.missed(`${method} is not readable`);
+    }
   }
 }

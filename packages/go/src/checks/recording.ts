@@ -1,4 +1,4 @@
-import { Trace, type TraceEntry, tracePacket } from "@raft-stress/harness/explain";
+import { Trace, type TraceEntry, testerEntry, tracePacket } from "@raft-stress/harness/explain";
 import { type RpcKind, rpcKinds } from "@raft-stress/harness/invariants";
 import { fieldsOf, type Reply, type SentCall } from "./calls.ts";
 
@@ -73,6 +73,11 @@ export class Recording {
   ): void {
     const what = command ?? (message.isSnapshot ? "a snapshot" : "a command");
     this.#trace.line("APPL", server, `${message.index}: ${what}`, { kind: "apply", ...message });
+  }
+
+  /** From now on, the messages of the trace do not show all that the servers do. */
+  missed(what: string): void {
+    this.#trace.line("MISS", testerEntry, what);
   }
 
   sent(id: number, call: RecordedCall): void {

@@ -126,6 +126,20 @@ export const bugs: readonly Bug[] = [
     ],
   },
   {
+    name: "longer-log",
+    test: "TestRejoin2B",
+    run: 1,
+    changes: [
+      {
+        file: "election.go",
+        from: "	lastTerm := rf.log.lastTerm()\n",
+        to:
+          "	lastTerm := rf.log.lastTerm()\n" +
+          '	if bug == "longer-log" {\n\t\tlastTerm = args.LastLogTerm\n\t}\n',
+      },
+    ],
+  },
+  {
     name: "two-votes",
     test: "TestManyElections2A",
     run: 1,

@@ -56,6 +56,8 @@ export class ImpliedLogs {
   #accepted = 0;
   /** False after an entry without a command: env.apply() then has other indices than messages. */
   #hasOneNumbering = true;
+  /** The event from which the trace of a Go test lacks messages, or has those of killed servers. */
+  #completeUntil = Number.POSITIVE_INFINITY;
 
   constructor(history: History) {
     this.#history = history;
@@ -63,12 +65,9 @@ export class ImpliedLogs {
     for (const entry of history.entries) this.#read(entry);
   }
 
-  /**
-   * Oldest first. None for the trace of a Go test, which has no commands: it may lack messages, and
-   * contain those of killed servers.
-   */
+  /** Oldest first. */
   get mistakes(): readonly Mistake[] {
-    return this.#accepted === 0 ? [] : this.#mistakes;
+    return this.#mistakes.filter(({ event }) => event < this.#completeUntil);
   }
 
   logAfter(server: number, event: number): Log {
@@ -77,6 +76,7 @@ export class ImpliedLogs {
 
   #read(entry: TraceEntry): void {
     const { detail } = entry;
+    if (entry.topic === "MISS") this.#completeUntil = Math.min(this.#completeUntil, entry.event);
     if (detail?.kind === "command") {
       this.#accepted = Math.max(this.#accepted, detail.index);
       this.#servers[detail.server]!.acceptedIn[detail.index] = entry.event;
@@ -87,6 +87,8 @@ export class ImpliedLogs {
     if (own === undefined) return;
     if (detail?.kind === "save") own.saveEvent = entry.event;
     if (detail?.kind === "deliver" && !detail.isSnapshot) this.#applies(own, entry, detail.index);
+    if (detail?.kind === "apply" && !this.#hasOneNumbering)
+      own.applied = Math.max(own.applied, own.committed);
     const call = isPacket(entry) ? this.#history.callOf(entry) : undefined;
     if (call?.kind === undefined) return;
     if (call.kind === rpcKinds.requestVote) {
@@ -95,6 +97,7 @@ export class ImpliedLogs {
       if (entry === call.answer) this.#votes(own, call);
     } else if (entry === call.sent) this.#sends(own, call);
     else if (detail?.kind === "arrival") this.#receives(own, entry, call);
+    else if (entry === call.answer) this.#answers(own, call);
     else if (entry === call.reply) this.#counts(own, call);
     if (own.log !== own.logs.at(-1)?.log) own.logs.push({ event: entry.event, log: own.log });
   }
@@ -121,6 +124,8 @@ export class ImpliedLogs {
       this.#mistakes.push({ ...stepAt(call.sent, `${claim}, its new term`), request: call });
       return;
     }
+    // A request may leave the server after the election is over.
+    if (Math.max(own.ledTerm, own.matched.length - 1) >= voteTermOf(call)!) return;
     if (isAhead(own.log, end)) this.#lost(own, call.sent, claim, own.shorter.get(end.lastIndex));
     if (own.log.lastIndex === end.lastIndex && own.log.lastTerm === end.lastTerm) return;
     // Entries after the known ones are its own, of the last term that it led.
@@ -184,7 +189,7 @@ export class ImpliedLogs {
   }
 
   #receives(own: Implied, arrival: TraceEntry, call: TracedCall): void {
-    const { from, sent } = call;
+    const { sent } = call;
     // Only the answer to the first arrival is known.
     const answer = arrival === call.arrival ? call.answer : undefined;
     const term = numberOf(sent, "term") ?? 0;
@@ -200,15 +205,7 @@ export class ImpliedLogs {
     if (isSnapshot) own.snapshotIndex = Math.max(own.snapshotIndex, end.lastIndex);
     else own.latest = call;
     if ((numberOf(answer, "term") ?? term) > term) return;
-    const place = `S${from}'s AppendEntries with prevLogIndex ${index} and prevLogTerm ${previous}`;
-    if (fieldOf(answer, "success") === false) {
-      // It may refuse a request that begins within its snapshot.
-      const isKept = index > Math.max(own.applied, own.snapshotIndex);
-      const cut = [...own.shorter].findLast(([last]) => last < index)?.[1];
-      if (isKept && termIn(own.log, index) === previous)
-        this.#lost(own, arrival, `refused ${place}`, cut);
-      return;
-    }
+    if (fieldOf(answer, "success") === false) return;
     for (let at = index + 1; at <= end.lastIndex && !isSnapshot; at++) {
       const entryTerm = this.#history.termSent(call, at) ?? 0;
       own.received[entryTerm] = Math.max(own.received[entryTerm] ?? 0, at);
@@ -218,12 +215,32 @@ export class ImpliedLogs {
     if (answer === undefined || matchIndex < end.lastIndex)
       own.isSure &&= termIn(own.log, end.lastIndex) === end.lastTerm;
     else if (!isReceived) {
-      const text = `accepted ${place}, although it had never received that entry`;
+      const text = `accepted ${this.#requestText(call)}, although it had never received that entry`;
       this.#mistakes.push(stepAt(arrival, text));
     } else if (fieldOf(sent, "done") !== false) this.#extend(own, call, "acknowledged");
     own.matched[term] = Math.max(own.matched[term] ?? 0, end.lastIndex);
     const leaderCommit = this.#history.indexIn(call, "leaderCommit") ?? Infinity;
     own.committed = Math.max(own.committed, Math.min(leaderCommit, own.matched[term]));
+  }
+
+  /** A slow handler may look at the log at any time between the arrival and the answer. */
+  #answers(own: Implied, call: TracedCall): void {
+    const { to, sent, arrival, answer } = call;
+    const isStale = (numberOf(answer, "term") ?? 0) > (numberOf(sent, "term") ?? 0);
+    if (arrival === undefined || isStale || fieldOf(answer, "success") !== false) return;
+    const { lastIndex: index, lastTerm } = this.#endIn(call, "prevLogIndex", "prevLogTerm");
+    // It may refuse a request that begins within its snapshot.
+    if (index <= Math.max(own.applied, own.snapshotIndex)) return;
+    const logs = [this.logAfter(to, arrival.event - 1), own.log];
+    if (logs.some((log) => termIn(log, index) !== lastTerm)) return;
+    const cut = [...own.shorter].findLast(([last]) => last < index)?.[1];
+    this.#lost(own, arrival, `refused ${this.#requestText(call)}`, cut);
+  }
+
+  #requestText(call: TracedCall): string {
+    const { lastIndex, lastTerm } = this.#endIn(call, "prevLogIndex", "prevLogTerm");
+    const fields = `prevLogIndex ${lastIndex} and prevLogTerm ${lastTerm}`;
+    return `S${call.from}'s AppendEntries with ${fields}`;
   }
 
   /** The log has the entries of the request. */
