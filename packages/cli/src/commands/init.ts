@@ -52,10 +52,12 @@ async function writeNew(file: string, text: string): Promise<void> {
   try {
     await writeFile(file, text, { flag: "wx" });
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "EEXIST")
+    const { code, syscall } = error as NodeJS.ErrnoException;
+    if (code === "EEXIST")
       throw new UserError(`'${file}' already exists: give the name of a new file`);
-    // The next attempt would refuse to replace a part of the file.
-    await rm(file).catch(() => {});
+    // The next attempt would refuse to replace a part of the file. If it could not be opened, it
+    // may be the user's.
+    if (syscall === "write") await rm(file).catch(() => {});
     throw new UserError(`'${file}' cannot be written: ${whyNotWritten(error)}`);
   }
 }
