@@ -135,10 +135,13 @@ export class RaftCore {
   /** Handles the reply to a request. Replies may be delayed, duplicated and reordered. */
   receiveReply(request: Outgoing, reply: Reply, now: number): void {
     const state = this.state;
+    const isBehind = reply.term > state.currentTerm;
     this.observe(request.to, reply.term, now);
     const peer = state.peer(request.to);
     if (request.method === "PreVote") {
-      if (state.preVoting && request.args.term === state.currentTerm + 1)
+      // By the next timeout, a server that uses no pre-votes could have raised the term again.
+      if (state.preVoting && isBehind) startElection(state, now);
+      else if (state.preVoting && request.args.term === state.currentTerm + 1)
         handleVoteReply(state, peer, reply as RequestVoteReply, now);
       return;
     }

@@ -57,8 +57,11 @@ it("the built-in Raft passes all tests, also with adversarial scheduling", async
       }
 });
 
-it("the built-in Raft ignores a removed server that never saw a change of members", async () => {
-  const job = { test: "TestChangesUnderFaults2P", iteration: 0, seed: "01e197c1f0ded770" };
+it.each([
+  ["keeps its leader", "01e197c1f0ded770"],
+  ["elects a leader", "60fdfea79e150815"],
+])("the built-in Raft %s beside a server that never saw a change of members", async (_, seed) => {
+  const job = { test: "TestChangesUnderFaults2P", iteration: 0, seed };
   expect((await harness.runIteration(job, builtInRaft, settings)).failure).toBeUndefined();
 });
 
