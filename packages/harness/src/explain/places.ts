@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import type { RaftView } from "@raft-stress/raft/api";
 import type { RunObserver, StateOf } from "../sim/run-observer.ts";
 import { eventKinds, type SimEvent } from "../sim/sim-event.ts";
@@ -60,7 +61,7 @@ export class PlaceFinder implements RunObserver {
   placed(explanation: Explanation): Explanation {
     const steps = explanation.steps.map((step) => {
       const place = step.server === undefined ? undefined : this.#places.get(step.event);
-      return place === undefined ? step : { ...step, place };
+      return place === undefined ? step : { ...step, place: assignment(place, step.text) };
     });
     return { ...explanation, steps };
   }
@@ -111,6 +112,28 @@ function shows(view: RaftView, wanted: StateDetail): boolean {
     view.lastIndex === wanted.lastIndex &&
     view.termAt(view.lastIndex) === wanted.lastTerm
   );
+}
+
+/**
+ * A change is seen at the next call of the harness. Returns the line of the same block above that
+ * call which assigns the variable that `text` names; `place` if there is none.
+ */
+export function assignment(place: string, text: string): string {
+  const variable = /\b(commitIndex|lastApplied|currentTerm|votedFor)\b/.exec(text)?.[1];
+  const [, file, line] = /^(.*):(\d+)$/.exec(place) ?? [];
+  if (variable === undefined || file === undefined) return place;
+  let lines: readonly string[];
+  try {
+    lines = readFileSync(file, "utf8").split("\n");
+  } catch {
+    return place;
+  }
+  const assigns = new RegExp(`^\\s*[\\w.#]*\\b${variable}\\s*[-+]?=[^=]`);
+  const indentAt = (index: number) => lines[index]?.search(/\S/);
+  const seenAt = Number(line) - 1;
+  for (let at = seenAt; at >= 0 && indentAt(at) === indentAt(seenAt); at--)
+    if (assigns.test(lines[at]!)) return `${file}:${at + 1}`;
+  return place;
 }
 
 /** Source and build files of raft-stress. */
