@@ -9,8 +9,11 @@ const signals = {
 
 export type Interruption = ReturnType<typeof watchForInterrupts>;
 
-/** `timeout` sends its signal twice: to the command and to its process group. */
-const sameSignalMs = 20;
+/**
+ * `timeout` sends its signal twice: to the command and to its process group. On a busy machine it
+ * may wait for a processor in between. A second Ctrl-C comes from a person, and must not be lost.
+ */
+const sameSignalMs = (signal: string) => (signal === "SIGINT" ? 20 : 1000);
 
 /** Handles SIGINT, SIGTERM and SIGHUP. The second signal ends the process at once. */
 export function watchForInterrupts() {
@@ -19,7 +22,7 @@ export function watchForInterrupts() {
   let stoppedMs = 0;
   const handlers = Object.entries(signals).map(([signal, code]) => {
     const handler = () => {
-      if (exitCode !== undefined && performance.now() - stoppedMs < sameSignalMs) return;
+      if (exitCode !== undefined && performance.now() - stoppedMs < sameSignalMs(signal)) return;
       if (exitCode !== undefined || !stop) process.exit(exitCode ?? code);
       exitCode = code;
       stop();

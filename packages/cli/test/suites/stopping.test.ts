@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
-import { environment, newDirectory, runLines, start } from "../support/command.ts";
+import { environment, newDirectory, runLines, signalAfterRun, start } from "../support/command.ts";
 
 /** Returns a number of seconds that no other test sleeps, to find the processes of a test. */
 const oddSeconds = (tag: number) => `${4000 + tag}.${process.pid}`;
@@ -192,11 +192,9 @@ describe("a command that is interrupted while external tests run", () => {
     },
   );
 
-  it.runIf(hasSetsid)("does not count a run that the same signal has ended", async () => {
-    // The command sees the end of the second run before it receives the signal itself.
-    const both = 'setsid sh -c "while kill -0 $$; do :; done; kill $PPID" & kill $$';
-    const script = `sh -c 'test {iter} -eq 0 || { ${both}; }'`;
-    const { stdout, exitCode } = await start(["--exec", script, "-n", "5"]);
+  it("does not count a run that the same signal has ended", async () => {
+    const args = ["--exec", "sh -c 'test {iter} -eq 0 || kill $$'", "-n", "5"];
+    const { stdout, exitCode } = await start(args, { env: signalAfterRun });
     expect(exitCode).toBe(143);
     expect(stdout).toMatch(/\n1 passed, 0 failed$/);
   });

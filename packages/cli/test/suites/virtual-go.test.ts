@@ -6,7 +6,14 @@ import { fileURLToPath } from "node:url";
 import { compileTests } from "@raft-stress/go";
 import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
-import { bin, environment, newDirectory, runLines, start } from "../support/command.ts";
+import {
+  bin,
+  environment,
+  newDirectory,
+  runLines,
+  signalAfterRun,
+  start,
+} from "../support/command.ts";
 import { project } from "../support/project.ts";
 
 const hasGo = spawnSync("go", ["version"]).status === 0;
@@ -228,9 +235,7 @@ func TestAlone2B(t *testing.T) {
       "signals_test.go": `package signals
 
 import (
-	"fmt"
 	"os"
-	"os/exec"
 	"syscall"
 	"testing"
 )
@@ -239,17 +244,15 @@ func TestKilled(t *testing.T) {
 	syscall.Kill(os.Getpid(), syscall.SIGKILL)
 }
 
-func TestInterrupted(t *testing.T) {
-	script := fmt.Sprintf("sleep 0.05; kill %d", os.Getppid())
-	exec.Command("setsid", "sh", "-c", script).Start()
+func TestTerminated(t *testing.T) {
 	syscall.Kill(os.Getpid(), syscall.SIGTERM)
 }
 `,
     });
-    const run = (name: string) =>
-      start(["--go", ".", name, "-n", "2"], { cwd, timeoutMs: compileMs });
+    const run = (name: string, env = {}) =>
+      start(["--go", ".", name, "-n", "2"], { cwd, env, timeoutMs: compileMs });
     expect((await run("TestKilled")).stdout).toMatch(/\nkilled by SIGKILL\n[\s\S]*, 2 failed$/);
-    const interrupted = await run("TestInterrupted");
+    const interrupted = await run("TestTerminated", signalAfterRun);
     expect(interrupted.exitCode).toBe(143);
     expect(lastLine(interrupted.stdout)).toBe("0 passed, 0 failed");
   });

@@ -49,6 +49,11 @@ export const environment: Readonly<Record<string, string | undefined>> = {
   RAFT_STRESS_SEED: "1",
 };
 
+/** With these variables, a SIGTERM that ends a run then reaches the command, too. */
+export const signalAfterRun = {
+  NODE_OPTIONS: `--import ${new URL("late-signal.mjs", import.meta.url)}`,
+};
+
 export interface CommandOptions {
   readonly cwd?: string;
   readonly env?: Readonly<Record<string, string | undefined>>;

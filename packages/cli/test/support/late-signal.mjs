@@ -1,0 +1,19 @@
+// Loaded into the command: gives it SIGTERM just after SIGTERM has ended one of its runs. The
+// timers of one thread keep their order under any load; those of two processes would not.
+import { subscribe } from "node:diagnostics_channel";
+import { isMainThread } from "node:worker_threads";
+
+const interrupt = () => setTimeout(() => process.emit("SIGTERM"), 100);
+
+// Runs of Go are started by other threads.
+const ends = new BroadcastChannel("ends");
+if (isMainThread) ends.onmessage = interrupt;
+ends.unref();
+
+subscribe("child_process", ({ process: run }) =>
+  run.on("exit", (_status, signal) => {
+    if (signal !== "SIGTERM") return;
+    if (isMainThread) interrupt();
+    else ends.postMessage(signal);
+  }),
+);
