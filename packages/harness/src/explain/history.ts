@@ -1,6 +1,6 @@
 import type { Members } from "@raft-stress/raft/api";
 import { rpcKinds } from "../invariants/facts/figure2.ts";
-import type { StateDetail, TraceEntry } from "../sim/trace.ts";
+import type { Detail, StateDetail, TraceEntry } from "../sim/trace.ts";
 import { ImpliedLogs } from "./implied-logs.ts";
 import { type Log, termOf } from "./log.ts";
 import {
@@ -12,6 +12,8 @@ import {
   type TracedCall,
   voteTermOf,
 } from "./packets.ts";
+
+type EntryOf<Kind> = TraceEntry & { readonly detail: Detail & { readonly kind: Kind } };
 
 /** A change between two consecutive results of a server's inspect(). */
 export interface StateChange {
@@ -62,6 +64,15 @@ export class History {
     let end = first;
     while (this.entries[end]?.event === event) end++;
     return this.entries.slice(first, end);
+  }
+
+  /** The last entry of a kind up to an event. With `server`, only entries by or about it count. */
+  last<Kind extends Detail["kind"]>(kind: Kind, server?: number, event = Infinity) {
+    return this.entries.findLast((entry): entry is EntryOf<Kind> => {
+      if (entry.detail?.kind !== kind || entry.event > event) return false;
+      const about = "server" in entry.detail ? entry.detail.server : entry.server;
+      return server === undefined || about === server;
+    });
   }
 
   /** The packet that arrived in an event; undefined if the event is no arrival. */

@@ -26,7 +26,7 @@ export class CommitBeforeApply extends Check {
 
   /** `server`, which has no inspect(), applied a command. All RPCs of the cluster are readable. */
   applied(server: number, index: number, command: unknown): void {
-    if (this.facts.changesMembers) return;
+    if (this.facts.initialVoters !== undefined) return;
     this.checked++;
     const { records } = this.facts;
     let holders = 0;

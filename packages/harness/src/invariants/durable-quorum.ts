@@ -58,7 +58,7 @@ export class DurableQuorum extends Check {
 
   /** Returns the servers that have persisted the entry; undefined if they are a majority. */
   private minority(index: number, term: number): readonly number[] | undefined {
-    if (this.facts.changesMembers) return undefined;
+    if (this.facts.initialVoters !== undefined) return undefined;
     this.checked++;
     const { records } = this.facts;
     let known = 0;

@@ -26,7 +26,7 @@ export class ElectionQuorum extends Check {
    * appoint a leader without an election. `sign`: how it acted as a leader.
    */
   elected(leader: number, term: number, sign: LeadershipSign): void {
-    if (!this.areVotesReadable || this.facts.changesMembers) return;
+    if (!this.areVotesReadable || this.facts.initialVoters !== undefined) return;
     const request = this.oneVote.find(leader, term);
     if (request?.candidate !== leader) return;
     this.checked++;

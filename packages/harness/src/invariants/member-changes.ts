@@ -1,16 +1,10 @@
+import type { Servers } from "../sim/sim-event.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
-import type { UsedMembers } from "./facts/members.ts";
-import { overlap } from "./facts/members.ts";
+import { setText, type UsedMembers } from "./facts/members.ts";
 import type { ServerRecord } from "./facts/server-record.ts";
 
-/**
- * A leader must change the members only when the previous change is committed.
- *
- * A change without joint consensus has two more conditions: majorities of the old and the new
- * voters overlap, and the leader has committed an entry of its own term. Otherwise a change by
- * another leader could be in force at the same time.
- */
+/** A leader must not change the members while another change may be in force. */
 export class MemberChanges extends Check {
   readonly invariant = invariants.memberChanges;
 
@@ -21,26 +15,25 @@ export class MemberChanges extends Check {
     const what = `S${server} changed the members from ${old.text} to ${later.text}`;
     const violated = (why: string) =>
       this.violated(server, `${what} ${why}`, [old.seen, this.now(server, what)]);
+    const open = `the change to ${old.text} at index ${old.index}`;
     if (commitIndex < old.index)
-      violated(
-        `before the change to ${old.text} at index ${old.index} was committed: its commitIndex ` +
-          `is ${commitIndex}`,
-      );
-    const isDirect =
-      old.members.voterSets.length === 1 &&
-      later.members.voterSets.length === 1 &&
-      // Of several new entries, one may have begun a joint configuration.
-      leader.lastIndex === formerLast + 1;
-    const [oldVoters, voters] = [old.members.voterSets[0]!, later.members.voterSets[0]!];
-    if (!isDirect || `${oldVoters.toSorted()}` === `${voters.toSorted()}`) return;
-    if (!overlap(old.members, later.members))
+      violated(`before ${open} was committed: its commitIndex is ${commitIndex}`);
+    // The other rules hold without joint consensus. Of several new entries, one may have used it.
+    const [from, to, ...joint] = [...old.members.voterSets, ...later.members.voterSets];
+    if (joint.length > 0 || leader.lastIndex > formerLast + 1) return;
+    if (setText(from!) === setText(to!)) return;
+    if (!overlap(from!, to!))
       violated("in one step: a majority of each can decide without the other");
-    const committed = Math.min(commitIndex, formerLast);
-    const term = leader.termAt(committed);
-    if (term !== undefined && term !== currentTerm)
-      violated(
-        `before it had committed an entry of its own term ${currentTerm}: another leader's ` +
-          "change may be in force",
-      );
+    const own = `an entry of its own term ${currentTerm}`;
+    if ((leader.termAt(Math.min(commitIndex, formerLast)) ?? currentTerm) !== currentTerm)
+      violated(`before it had committed ${own}: another leader's change may be in force`);
   }
+}
+
+/** Reports whether each majority of `a` has a server in each majority of `b`. */
+function overlap(a: Servers, b: Servers): boolean {
+  const common = a.filter((server) => b.includes(server)).length;
+  // Of a smallest majority, as many as possible are servers that the other set lacks.
+  const commonOf = ({ length }: Servers) => Math.max(0, (length >> 1) + 1 - (length - common));
+  return commonOf(a) + commonOf(b) > common;
 }

@@ -47,10 +47,12 @@ export type Detail =
   | ApplyDetail
   | SnapshotDetail
   | CommandDetail
-  | MembersDetail
   | ReadDetail
-  | WriteDetail
-  | TransferDetail
+  // The test asks leaders for other members until its next step, or for a transfer of leadership.
+  | { readonly kind: "members"; readonly wanted: Members }
+  | { readonly kind: "transfer"; readonly server: number; readonly to: number }
+  // A server called persister.write(), or the promise of its oldest open call was settled.
+  | { readonly kind: "write"; readonly state: "called" | "resolved" | "rejected" }
   | ClockDetail
   | FaultDetail;
 
@@ -131,33 +133,14 @@ interface CommandDetail {
   readonly index: number;
 }
 
-/** The test asks the leader for other members, from now on until the next step of the test. */
-interface MembersDetail {
-  readonly kind: "members";
-  readonly wanted: Members;
-}
-
 /** readIndex() returned an index below `applied`, that of a command applied before the call. */
-interface ReadDetail {
+export interface ReadDetail {
   readonly kind: "read";
   readonly server: number;
   readonly index: number;
   readonly applied: number;
   /** The event in which it was called. */
   readonly began: number;
-}
-
-/** A server called persister.write(), or the promise of its oldest open call was settled. */
-interface WriteDetail {
-  readonly kind: "write";
-  readonly state: "called" | "resolved" | "rejected";
-}
-
-/** The test called transferLeadership(). */
-interface TransferDetail {
-  readonly kind: "transfer";
-  readonly server: number;
-  readonly to: number;
 }
 
 /** The test changed the rate of a server's clock. */
@@ -231,13 +214,7 @@ export class Trace {
     const firstShown = Math.max(firstIndex - 1, lastIndex - maxTerms);
     const terms = termRuns(firstShown, lastIndex, (index) => termOrUnknown(view, index));
     const state = { role, currentTerm, votedFor, commitIndex, lastApplied, firstIndex, lastIndex };
-    // A copy: an implementation may change its lists.
-    const copy = members && {
-      members: {
-        voterSets: members.voterSets.map((set) => [...set]),
-        learners: [...members.learners],
-      },
-    };
+    const copy = members && { members: copyOfMembers(members) };
     const commands = view.serviceIndex && {
       commands: {
         compacted: view.serviceIndex(firstIndex - 1),
@@ -329,4 +306,9 @@ function withLastDetails(entries: readonly TraceEntry[]): readonly TraceEntry[] 
 /** Copies the first characters of a text. A slice would keep the whole text in memory. */
 function copyOfStart(text: string): string {
   return Buffer.from(text.slice(0, maxLineLength), "utf16le").toString("utf16le");
+}
+
+/** An implementation may change the lists that its inspect() has returned. */
+export function copyOfMembers({ voterSets, learners }: Members): Members {
+  return { voterSets: voterSets.map((set) => [...set]), learners: [...learners] };
 }

@@ -6,8 +6,8 @@ import type { Finding, Standstill } from "./standstill.ts";
 /** Explains how far the last transfer of leadership got (§3.10 of the dissertation). */
 export function explainTransfer(standstill: Standstill): Finding | undefined {
   const { history, calls } = standstill;
-  const asked = history.entries.findLast(({ detail }) => detail?.kind === "transfer");
-  if (asked?.detail?.kind !== "transfer") return undefined;
+  const asked = history.last("transfer");
+  if (asked === undefined) return undefined;
   const { server, to } = asked.detail;
   const start = stepAt({ ...asked, server }, `is asked to transfer leadership to S${to}`);
   const after = `after transferLeadership(${to}) on S${server} at ${seconds(asked.atMs)}`;
@@ -19,10 +19,8 @@ export function explainTransfer(standstill: Standstill): Finding | undefined {
       .filter((call) => call.from === server && call.to === to && call.sent.event >= asked.event)
       .map(({ sent }) => methodOf(sent));
     const sent = methods.length === 0 ? "nothing" : `only ${[...new Set(methods)].join(" and ")}`;
-    return {
-      sentence: `S${to} started no election ${after}; S${server} sent it ${sent}`,
-      steps: [start],
-    };
+    const sentence = `S${to} started no election ${after}; S${server} sent it ${sent}`;
+    return { sentence, steps: [start] };
   }
   const { term, requests, hasLed } = campaign;
   const steps = [start, stepAt(requests[0]!.sent, `starts an election in term ${term}`)];
@@ -30,8 +28,6 @@ export function explainTransfer(standstill: Standstill): Finding | undefined {
   const refusals = refusalsOf(campaign).map(
     (call) => `no vote from S${call.to}, ${refusalReason(call, standstill)}`,
   );
-  return {
-    sentence: [`S${to} started an election ${after}, and lost it`, ...refusals].join("; "),
-    steps,
-  };
+  const lost = `S${to} started an election ${after}, and lost it`;
+  return { sentence: [lost, ...refusals].join("; "), steps };
 }

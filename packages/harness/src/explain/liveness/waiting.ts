@@ -34,10 +34,8 @@ export function explainWaiting(standstill: Standstill): Finding | undefined {
 /** A server has sent nothing for a long time, and its last write has failed. */
 function stoppedByDisk({ history, available, endMs }: Standstill): Finding | undefined {
   for (const server of available) {
-    const last = history.entries.findLast(
-      (entry) => entry.server === server && entry.detail?.kind === "write",
-    );
-    if (last?.detail?.kind !== "write" || last.detail.state !== "rejected") continue;
+    const last = history.last("write", server);
+    if (last?.detail.state !== "rejected") continue;
     const hasActed = history.calls.some(({ from, to, sent, answer }) =>
       from === server
         ? sent.atMs > endMs - longMs

@@ -7,11 +7,9 @@ export function missedCompaction(
   server: number,
   event: number,
 ): readonly string[] {
-  const taken = history.entries.findLast(
-    (entry) => entry.server === server && entry.event <= event && entry.detail?.kind === "snapshot",
-  );
+  const taken = history.last("snapshot", server, event);
   const state = history.stateAfter(server, event);
-  if (taken?.detail?.kind !== "snapshot" || state === undefined) return [];
+  if (taken === undefined || state === undefined) return [];
   const { index } = taken.detail;
   const begins = `its log begins at index ${state.firstIndex} and ends at index ${state.lastIndex}`;
   const took = `took a snapshot up to index ${index} at ${seconds(taken.atMs)}`;

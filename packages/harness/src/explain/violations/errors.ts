@@ -115,9 +115,7 @@ function contradictionIn(state: StateDetail): string | undefined {
 
 /** Describes what a server saved last before an event. */
 export function lastSave(history: History, server: number, event: number): readonly string[] {
-  const save = history.entries.findLast(
-    (entry) => entry.server === server && entry.event < event && entry.detail?.kind === "save",
-  );
+  const save = history.last("save", server, event - 1);
   if (save === undefined) return [];
   const at = `at ${seconds(save.atMs)}${whenText(history, server, save.event)}`;
   const state = history.stateAfter(server, save.event);

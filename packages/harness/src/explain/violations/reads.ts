@@ -1,7 +1,7 @@
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { isQuorum } from "../../invariants/facts/members.ts";
 import { serverNames } from "../../sim/sim-event.ts";
-import type { TraceEntry } from "../../sim/trace.ts";
+import type { ReadDetail } from "../../sim/trace.ts";
 import type { Draft } from "../draft.ts";
 import type { History } from "../history.ts";
 import { termIn } from "../log.ts";
@@ -12,15 +12,13 @@ export function staleRead(history: History, event: number): Partial<Draft> {
   const entry = history.entriesOf(event).find(({ detail }) => detail?.kind === "read");
   if (entry?.detail?.kind !== "read") return {};
   const { server, index, applied } = entry.detail;
-  const reason = missedBy(history, entry, entry.detail);
+  const reason = missedBy(history, event, entry.detail);
+  const clock = reason?.includes("had heard") ? slowClock(history, server, event) : [];
   return {
     violation:
       `S${server} returned ${index} from readIndex(), although index ${applied} had been applied ` +
       "before the call",
-    circumstances:
-      reason === undefined
-        ? []
-        : [reason, ...(reason.includes("had heard") ? slowClock(history, server, event) : [])],
+    circumstances: reason === undefined ? [] : [reason, ...clock],
   };
 }
 
@@ -41,40 +39,28 @@ function slowClock({ entries }: History, server: number, event: number): readonl
  * §8: to know what is committed, the leader must have committed an entry of its own term; to know
  * that it still leads, it must have heard from a majority after the call.
  */
-function missedBy(
-  history: History,
-  { event }: TraceEntry,
-  { server, began, index }: Readonly<Record<"server" | "began" | "index", number>>,
-): string | undefined {
+function missedBy(history: History, event: number, read: ReadDetail): string | undefined {
+  const { server, began, index } = read;
   const called = history.stateAfter(server, began);
   if (called === undefined && history.implied === undefined) return undefined;
   const { role = "leader", currentTerm: term } = called ?? {};
   if (role !== "leader") return `At the call it was a ${role} in term ${term}`;
   const committed = called?.commands?.committed ?? called?.commitIndex ?? 0;
   if (committed > index) return `At the call it had itself committed index ${committed}`;
-  const answered = history.calls.filter(
-    ({ from, kind, reply }) =>
-      from === server &&
-      kind === rpcKinds.appendEntries &&
-      reply !== undefined &&
-      reply.event > began &&
-      reply.event <= event,
-  );
+  const answered = history.calls
+    .filter(({ from, kind }) => from === server && kind === rpcKinds.appendEntries)
+    .filter(({ reply }) => reply !== undefined && reply.event > began && reply.event <= event);
   const heard = answered.filter(({ sent }) => sent.event >= began).map(({ to }) => to);
-  if (heard.length === 0 && answered.length > 0)
-    return (
-      "After the call it had received only replies to requests from before the call: they do not " +
-      "show that it still led"
-    );
+  const late = "replies to requests from before the call: they do not show that it still led";
+  if (heard.length === 0)
+    return answered.length > 0
+      ? `After the call it had received only ${late}`
+      : "After the call it had heard from no server: it could not know whether it still led";
   const members = history.membersOf(server, event);
   const others = [...new Set(heard)].toSorted((a, b) => a - b);
-  if (others.length === 0)
-    return "After the call it had heard from no server: it could not know whether it still led";
+  const count = `with S${server} itself ${countText(history, members, [server, ...others])}`;
   if (!isQuorum(members, [server, ...others]))
-    return (
-      `After the call it had heard only from ${serverNames(others)}, with S${server} itself ` +
-      countText(history, members, [server, ...others])
-    );
+    return `After the call it had heard only from ${serverNames(others)}, ${count}`;
   if (called === undefined || termIn(called, called.commitIndex) === term) return undefined;
   return `When it was called, S${server} had not yet committed an entry of its own term ${term}`;
 }

@@ -37,19 +37,3 @@ export function votersOf({ voterSets }: Members): readonly number[] {
 export function isQuorum({ voterSets }: Members, servers: readonly number[]): boolean {
   return voterSets.every((voters) => hasMajority(voters, servers));
 }
-
-/**
- * Reports whether each majority of the old members has a server in each majority of the new ones.
- * During joint consensus one common set is enough.
- */
-export function overlap(old: Members, later: Members): boolean {
-  return old.voterSets.some((a) => later.voterSets.some((b) => setsOverlap(a, b)));
-}
-
-function setsOverlap(a: readonly number[], b: readonly number[]): boolean {
-  const common = a.filter((server) => b.includes(server)).length;
-  // Of a smallest majority, as many as possible are servers that the other set lacks.
-  const commonOf = (set: readonly number[]) =>
-    Math.max(0, Math.floor(set.length / 2) + 1 - (set.length - common));
-  return commonOf(a) + commonOf(b) > common;
-}

@@ -28,8 +28,8 @@ export abstract class RunFacts {
    * before they report a violation.
    */
   diskOf: DiskOf = cannotRead;
-  /** Whether the test changes the members. Otherwise all servers are voters. */
-  changesMembers = false;
+  /** The first voters, if the test changes the members. Otherwise all servers are voters. */
+  initialVoters: readonly number[] | undefined = undefined;
   /**
    * Whether servers have `persister.write()`. They may send a RequestVote or a refusal while its
    * term is being written: no other server relies on these.

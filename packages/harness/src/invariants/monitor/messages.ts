@@ -329,9 +329,9 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
 
   /** A leader that has sent only unreadable requests is known by its votes. */
   private hasWon({ from, term }: PaperCall): boolean {
-    const { electionSafety, oneVote, records, hasOtherRequests, changesMembers } = this.checks;
+    const { electionSafety, oneVote, records, hasOtherRequests, initialVoters } = this.checks;
     if (electionSafety.of(term) === from) return true;
-    if (!hasOtherRequests || changesMembers) return false;
+    if (!hasOtherRequests || initialVoters !== undefined) return false;
     const voters = records.filter(({ server }) => oneVote.of(server, term) === from);
     return 2 * voters.length > records.length;
   }

@@ -59,8 +59,8 @@ export class Monitor implements ClusterObserver, EventEndObserver {
     this.interimDisks = new InterimDisks(this.checks, thorough);
     this.messages = new MessageMonitor(this.checks, this.diskSamples);
     this.states = new StateMonitor(this.checks, thorough, () => this.cluster?.hasFaults() ?? false);
-    this.members = initialVoters && new MemberMonitor(this.checks, initialVoters);
-    this.checks.changesMembers = initialVoters !== undefined;
+    this.members = initialVoters && new MemberMonitor(this.checks);
+    this.checks.initialVoters = initialVoters;
     this.checks.writesTakeTime = options.writesTakeTime ?? false;
   }
 

@@ -3,12 +3,10 @@ import type { Servers } from "../../sim/sim-event.ts";
 import type { FaultPhase } from "../beyond/fault-phase.ts";
 import { checkAgreement, checkLeaderStays, heal } from "../beyond/liveness.ts";
 import { completeShapes } from "../beyond/partitions.ts";
-import { startReads } from "./leadership.ts";
 import { change, tryChange } from "./operator.ts";
+import { startReads } from "./reads.ts";
 
-/** Changes of members (§6). Removed servers keep running. */
-
-/** The cluster grows from one server to all and shrinks to one, which may be another one. */
+/** The cluster grows (§6) from one server to all and shrinks to one, which may be another one. */
 export async function growAndShrink(phase: FaultPhase): Promise<void> {
   const { lab, random } = phase;
   lab.cluster.network.reliable = random.chance(50);
@@ -51,7 +49,7 @@ export async function removeLeaders(phase: FaultPhase): Promise<void> {
     const changing = tryChange(phase, voters, [], 3000);
     await phase.sleep(random.logUniform(0.1, 100));
     if (random.chance(30)) await phase.restart(leader.server, random.logUniform(1, 500));
-    else if (random.chance(40)) await isolateWith(phase, leader.server, voters.slice(0, 1));
+    else if (random.chance(40)) await isolate(phase, [leader.server, voters[0]!]);
     await changing;
     if (random.chance(70)) await tryChange(phase, lab.allServers(), [], 3000);
   }
@@ -70,10 +68,9 @@ async function leaveAlone(phase: FaultPhase, leader: number, other: Servers): Pr
   await phase.restart(leader, 0);
 }
 
-/** Cuts a server and `companions` off from all others for a while. */
-async function isolateWith(phase: FaultPhase, server: number, companions: Servers): Promise<void> {
+/** Cuts a group off from all other servers for a while. */
+async function isolate(phase: FaultPhase, group: Servers): Promise<void> {
   const { lab, random } = phase;
-  const group = [...new Set([server, ...companions])];
   const others = lab.allServers().filter((other) => !group.includes(other));
   phase.setLinks(partition(lab.servers, group, others));
   await phase.sleep(random.logUniform(50, 2500));
@@ -91,14 +88,14 @@ export async function learners(phase: FaultPhase): Promise<void> {
     await tryChange(phase, voters, order.slice(voters.length), 3000);
     const leader = await phase.awaitLeader(2000);
     const one = random.chance(50) ? leader?.server : undefined;
-    await isolateWith(phase, one ?? voters[0]!, order.slice(voters.length));
+    await isolate(phase, [one ?? voters[0]!, ...order.slice(voters.length)]);
   }
   const order = random.shuffled(lab.allServers());
   await finish(phase, order.slice(0, 3), order.slice(3, 4));
 }
 
 /** Random changes while servers restart, leaders are lost and the network is partitioned. */
-export async function changesUnderFaults(phase: FaultPhase): Promise<void> {
+export async function underFaults(phase: FaultPhase): Promise<void> {
   const { lab, random } = phase;
   lab.cluster.snapshotInterval = random.between(3, 40);
   lab.cluster.network.reliable = random.chance(50);
@@ -119,21 +116,14 @@ export async function changesUnderFaults(phase: FaultPhase): Promise<void> {
   while (phase.isActive) {
     const order = random.shuffled(lab.allServers());
     const count = random.between(1, lab.servers);
-    await tryChange(
-      phase,
-      order.slice(0, count),
-      order.slice(count, random.between(count, 5)),
-      1500,
-    );
+    const learners = order.slice(count, random.between(count, lab.servers));
+    await tryChange(phase, order.slice(0, count), learners, 1500);
   }
   await phase.join();
   await finish(phase, random.shuffled(lab.allServers()).slice(0, 3));
 }
 
-/**
- * Ends all faults. The members must change, apply a command, and keep their leader although removed
- * servers start elections.
- */
+/** Without faults, the members must change, agree, and keep their leader beside removed servers. */
 async function finish(phase: FaultPhase, voters: Servers, learners: Servers = []): Promise<void> {
   await heal(phase, phase.lab.allServers());
   await change(phase, voters, learners);
