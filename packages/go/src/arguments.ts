@@ -1,6 +1,6 @@
 // Arguments and environment of the go tool and of test binaries. Imports no other module of this
 // package, so that it loads quickly.
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, delimiter, dirname, join } from "node:path";
 
 /** The vet checks that `go test` runs, without those that old versions of Go lack. */
@@ -31,15 +31,23 @@ export function moduleFile(directory: string): string | undefined {
 
 /**
  * What the go tool needs in its environment to build the package in `directory`. Labs from before
- * 2020 have no go.mod. They import each other's packages by their folders in `src`, which the go
- * tool finds if GOPATH contains the parent of `src`.
+ * 2021 have no go.mod. Older ones import packages by their folders in `src`, so GOPATH must contain
+ * the parent of `src`. That of 2020 imports "../labrpc", which the go tool refuses within GOPATH.
  */
 export function goEnvironment(directory: string): Readonly<Record<string, string>> {
   if (moduleFile(directory) !== undefined) return {};
   const { GOPATH } = process.env;
-  const workspace = parentOfSrc(directory);
+  const workspace = hasRelativeImports(directory) ? undefined : parentOfSrc(directory);
   const paths = [workspace, GOPATH].filter((path) => path !== undefined && path !== "");
   return { GO111MODULE: "off", ...(paths.length > 0 && { GOPATH: paths.join(delimiter) }) };
+}
+
+function hasRelativeImports(directory: string): boolean {
+  const files = readdirSync(directory).filter((name) => name.endsWith(".go"));
+  return files.some((name) => {
+    const [head] = readFileSync(join(directory, name), "utf8").split(/^(?:func|type|var|const)\b/m);
+    return /^[\w\s.(]*"\.\.?\//m.test(head!);
+  });
 }
 
 function parentOfSrc(directory: string): string | undefined {
