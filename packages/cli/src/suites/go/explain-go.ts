@@ -28,14 +28,16 @@ export function explainGo(
   if (delivery !== undefined && failure.reason.includes("out of order"))
     return { ...result, failure: { ...failure, ...outOfOrder(delivery, entries) } };
   const hasNoProgress = isComplete && (outcome === "timeout" || noProgress.test(failure.reason));
-  if (failure.kind !== "violation" && !(hasNoProgress && failure.kind !== "deadlock"))
+  const isWasteful = isComplete && /too many (?:or few )?RPC/.test(failure.reason);
+  const aspect = hasNoProgress ? "progress" : isWasteful ? "economy" : undefined;
+  if (failure.kind !== "violation" && (aspect === undefined || failure.kind === "deadlock"))
     return result;
   const explanation = explain(
     {
       event: last.event,
       atMs: last.atMs,
       ...failure,
-      ...(hasNoProgress && { aspect: "progress" }),
+      ...(aspect && { aspect }),
     },
     entries,
   );

@@ -114,8 +114,8 @@ export function explainViolation(failure: Failure, history: History): Draft | un
   const isAboutLogs = explain === committed || explain === thrown || name === "Log Matching";
   // An earlier mistake of the same kind is a hint for these, but not their cause.
   const isOwn = name === "Commit Before Apply" || name === "Write-Ahead Rule";
-  const implied = (history.implied?.mistakes ?? []).filter((mistake) =>
-    name === "Stable Storage" ? !mistake.isSymptom : isAboutLogs || isOwn,
+  const implied = (history.implied?.mistakes ?? []).filter(({ isSymptom, server }) =>
+    name === "Stable Storage" ? !isSymptom && server === subject : isAboutLogs || isOwn,
   );
   const causes = implied.filter(({ isSymptom }) => !isSymptom);
   const writes = aboutDisks.includes(name) ? openWrites(history, subject, event) : [];

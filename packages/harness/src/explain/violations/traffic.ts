@@ -6,7 +6,7 @@ import { duration } from "../texts.ts";
 
 /** Explains too many RPCs or bytes by the messages on the busiest link. */
 export function traffic(history: History, { cause, atMs, event }: Failure): readonly string[] {
-  const isRate = /in a second|more heartbeats/.test(cause);
+  const isRate = /in a second|idleness|more heartbeats/.test(cause);
   const windowMs = cause.includes("Event Storm") ? 100 : isRate ? 1000 : atMs;
   const calls = history.calls.filter(
     ({ sent }) => sent.atMs >= atMs - windowMs && sent.event <= event,
