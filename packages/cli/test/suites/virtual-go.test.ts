@@ -257,6 +257,58 @@ func TestTerminated(t *testing.T) {
     expect(lastLine(interrupted.stdout)).toBe("0 passed, 0 failed");
   });
 
+  it.each(["labrpc", "../labrpc"])("runs a lab without go.mod that imports %s", async (path) => {
+    const cwd = project({
+      "src/labrpc/labrpc.go": "package labrpc\n\nconst Servers = 3\n",
+      "src/raft/raft_test.go": `package raft
+
+import "testing"
+import "${path}"
+
+func TestServers(t *testing.T) { t.Fatal(labrpc.Servers, "servers") }
+`,
+    });
+    const { stdout } = await start(["--go", "src/raft", "-n", "1"], { cwd, timeoutMs: compileMs });
+    expect(stdout).toContain("raft_test.go:6: 3 servers");
+  });
+
+  it("does not fail a test because the simulated machine is slow", async () => {
+    const cwd = project({
+      "go.mod": "module example.org/busy\n\ngo 1.20\n",
+      "busy_test.go": `package busy
+
+import (
+	"testing"
+	"time"
+)
+
+var kept []byte
+
+// Allocates 100 MB, which takes half a second at the usual speed.
+func work(t *testing.T, limit time.Duration, message string) {
+	start := time.Now()
+	for i := 0; i < 100_000; i++ {
+		kept = make([]byte, 1000)
+	}
+	if time.Since(start) > limit {
+		t.Fatal(message)
+	}
+}
+
+func TestInTime(t *testing.T)  { work(t, 200*time.Millisecond, "timed out") }
+func TestTooLate(t *testing.T) { work(t, 20*time.Millisecond, "timed out") }
+func TestWrong(t *testing.T)   { work(t, 200*time.Millisecond, "wrong value") }
+`,
+    });
+    const args = ["--go", ".", "-n", "1", "--json", "-"];
+    const { stdout } = await start(args, { cwd, timeoutMs: compileMs });
+    expect(runLines(stdout).map(({ test, outcome }) => `${test} ${outcome}`)).toEqual([
+      "TestInTime pass",
+      "TestTooLate fail",
+      "TestWrong fail",
+    ]);
+  });
+
   it("selects subtests by name, always prints findings of go vet, and ends loops", async () => {
     const cwd = project({
       "go.mod": "module example.org/parts\n\ngo 1.20\n",

@@ -30,6 +30,8 @@ var raftStress struct {
 	panicAt, reports uint64
 	// Virtual nanoseconds that encoding a byte takes.
 	byteNs uint64
+	// The time that all work takes is divided by this.
+	speed uint64
 	// Timers end at a multiple of these nanoseconds, if all goroutines wait until then.
 	tick uint64
 	// Whether fd 3 leads to the host.
@@ -43,9 +45,10 @@ var raftStress struct {
 	start, switched int64
 	// The goroutine that runs, or the last one.
 	running *g
-	// Number and hash of the moments at which all goroutines waited, and the latest wait.
-	waits, hash uint64
-	lastWait    int64
+	// Number and hash of the moments at which all goroutines waited, and the duration of the latest
+	// wait and of all.
+	waits, hash      uint64
+	lastWait, waited int64
 	// How often a goroutine has continued.
 	switches uint64
 	// Child processes that were started, and those of them that have not been waited for.
@@ -76,6 +79,7 @@ func raftStressStart(seed []byte) {
 		seed[i] = byte(i + 1)
 	}
 	var memory, startMs uint64
+	s.speed = 1
 	for i := argc + 1; argv_index(argv, i) != nil; i++ {
 		const prefix = "RAFT_STRESS_"
 		each := gostringnocopy(argv_index(argv, i))
@@ -85,6 +89,7 @@ func raftStressStart(seed []byte) {
 		each = each[len(prefix):]
 		raftStressSet(each, "PANIC_AT=", &s.panicAt)
 		raftStressSet(each, "BYTE_NS=", &s.byteNs)
+		raftStressSet(each, "SPEED=", &s.speed)
 		raftStressSet(each, "TICK=", &s.tick)
 		raftStressSet(each, "HOST=", &s.hasHost)
 		raftStressSet(each, "MEMORY=", &memory)
@@ -152,7 +157,7 @@ func raftStressSource() *m {
 
 // raftStressReadClock is called when the program looks at the clock.
 func raftStressReadClock() {
-	faketime += raftStressReadNs
+	faketime += raftStressReadNs / int64(raftStress.speed)
 	if faketime-raftStress.switched > raftStressSliceNs {
 		raftStress.switched = faketime
 		if gp := getg(); gp == gp.m.curg && gp.m.locks == 0 && gp.m.preemptoff == "" {
@@ -172,7 +177,7 @@ func raftStressNano() int64 {
 // raftStressSwitch is called when a goroutine continues.
 func raftStressSwitch(gp *g) {
 	s := &raftStress
-	faketime += raftStressSwitchNs
+	faketime += raftStressSwitchNs / int64(s.speed)
 	s.switched = faketime
 	s.switches++
 	raftStressSignal()
@@ -189,7 +194,7 @@ func raftStressSwitch(gp *g) {
 // when it next calls a function.
 func raftStressCompute(mp *m) {
 	if gp := mp.curg; gp == getg() && !raftStress.collecting {
-		faketime += raftStressWorkNs
+		faketime += raftStressWorkNs / int64(raftStress.speed)
 		gp.preempt = true
 		gp.stackguard0 = stackPreempt
 	}
@@ -270,9 +275,9 @@ func raftStressExit() {
 	var used [2]int64
 	kernel.Syscall6(clockGettime, processorTime, uintptr(unsafe.Pointer(&used)), 0, 0, 0, 0)
 	s := &raftStress
-	end := [7]uint64{
+	end := [8]uint64{
 		s.waits, s.hash, uint64(s.lastWait), uint64(used[0]*1e9 + used[1]), uint64(s.started),
-		uint64(uintptr(unsafe.Pointer(&s.switches))), s.needsRealTime,
+		uint64(uintptr(unsafe.Pointer(&s.switches))), s.needsRealTime, uint64(s.waited),
 	}
 	raftStressSend(raftStressEnd, unsafe.Pointer(&end), unsafe.Sizeof(end))
 	raftStressFlush()
@@ -302,7 +307,7 @@ func raftStressPrint(p unsafe.Pointer, n int32) bool {
 			raftStressSend(raftStressNumbers, add(numbers, 4), 4*uintptr(*(*int32)(numbers)))
 		}
 	case 2:
-		faketime += int64(raftStressNumber(text, length) * s.byteNs)
+		faketime += int64(raftStressNumber(text, length) * s.byteNs / s.speed)
 	case 3:
 		if s.violatedCount < len(s.violated) {
 			s.violated[s.violatedCount] = raftStressNumber(text, length)
@@ -398,6 +403,7 @@ func raftStressJump() bool {
 	}
 	if when > faketime {
 		s.lastWait = when - faketime
+		s.waited += s.lastWait
 		faketime = when
 	}
 	s.waits++

@@ -114,6 +114,7 @@ class Program {
           ...(end && {
             virtualMs: end.virtualMs,
             lastWaitMs: end.lastWaitMs,
+            idleMs: end.idleMs,
             wakeUps: end.wakeUps,
             // Other programs take real time, so that such a run does not repeat exactly.
             ...(!end.hasChildren && {

@@ -8,6 +8,7 @@ const headBytes = 16;
 export interface ProgramReport {
   readonly virtualMs: number;
   readonly lastWaitMs: number;
+  readonly idleMs: number;
   readonly wakeUps: number;
   readonly cpuMs: number;
   /** Whether it has started other programs, which take real time. */
@@ -88,6 +89,7 @@ export class ReportStream {
       hasChildren: number(4) > 0,
       switchesAt: number(5),
       needsRealTime: number(6) > 0,
+      idleMs: number(7) / 1e6,
     };
   }
 

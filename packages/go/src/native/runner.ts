@@ -46,6 +46,7 @@ export class NativeRunner extends BaseRunner {
         ...(process.env.PATH !== undefined && { PATH: process.env.PATH }),
         RAFT_STRESS_MEMORY: String(reservedBytes),
         RAFT_STRESS_BYTE_NS: String(schedule.perEncodedByteNs ?? 100).padStart(9, "0"),
+        RAFT_STRESS_SPEED: job.isFast ? "10" : "01",
         GOGC: "off",
         GORACE: "atexit_sleep_ms=0",
         ...environment,

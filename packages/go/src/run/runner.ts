@@ -25,6 +25,8 @@ export interface GoJob {
   readonly outputFile: string;
   /** Whether to return the trace of the servers. */
   readonly isRecorded?: boolean;
+  /** Whether work takes a tenth of its usual virtual time, about as on a real machine. */
+  readonly isFast?: boolean;
 }
 
 /**
@@ -58,6 +60,8 @@ export interface GoRun {
   readonly virtualMs?: number;
   /** Virtual time for which all goroutines waited before the last wake-up. */
   readonly lastWaitMs?: number;
+  /** Virtual time for which all goroutines waited in all. Only native programs report it. */
+  readonly idleMs?: number;
   /** How often all goroutines waited. */
   readonly wakeUps?: number;
   readonly traceHash?: string;

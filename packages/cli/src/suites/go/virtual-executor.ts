@@ -1,6 +1,6 @@
 import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import type { GoRun, GoRunner } from "@raft-stress/go";
+import type { GoJob, GoRun, GoRunner } from "@raft-stress/go";
 import type { Job } from "@raft-stress/harness";
 import { explanationLines } from "@raft-stress/harness/explain";
 import type { Options } from "../../options/table.ts";
@@ -22,7 +22,7 @@ import { checkSpace, filesOf, type RunFolder, type Scratch } from "../process/ru
 import { explainGo } from "./explain-go.ts";
 import { logCallsIn } from "./log-calls.ts";
 import type { RealTimeTests } from "./real-time-tests.ts";
-import { isUnfinished, judgeVirtualRun } from "./virtual-outcome.ts";
+import { isUnfinished, judgeVirtualRun, missedDeadline, wasOverloaded } from "./virtual-outcome.ts";
 
 interface VirtualExecutorParts {
   readonly runner: GoRunner;
@@ -101,7 +101,7 @@ export class VirtualExecutor implements Executor {
     folder: RunFolder,
   ): Promise<RunResult | typeof needsRealTime | undefined> {
     const { checkDeterminism, archive } = this.#parts.options;
-    const run = await this.#runOnce(job, folder.output);
+    const { run, isFast } = await this.#runFairly(job, folder);
     if (run.stopped === "unsimulated") return needsRealTime;
     const longestMs = this.#longestMs.get(job.test) ?? 0;
     if (run.stopped === "closed" || isUnfinished(job.test, run, longestMs)) return undefined;
@@ -109,14 +109,16 @@ export class VirtualExecutor implements Executor {
     else this.#longestMs.set(job.test, Math.max(longestMs, run.virtualMs ?? 0));
     const result = this.#judge(job, run, folder);
     const isRepeated = checkDeterminism || result.outcome !== "pass";
-    const checked = isRepeated ? await this.#repeat(job, run, result, folder) : result;
+    const checked = isRepeated ? await this.#repeat(job, run, result, folder, isFast) : result;
     const isKept = checked !== undefined && (checked.outcome !== "pass" || archive);
     return isKept ? { ...checked, files: this.#filesOf(checked, run, folder) } : checked;
   }
 
   /** Repeats an earlier run and records the messages between its servers. */
   async #record(job: Job, folder: RunFolder): Promise<RunResult | undefined> {
-    const run = await this.#runOnce(job, folder.output, true);
+    // The runs of the command are over. One that is stopped would be explained by its middle.
+    clearTimeout(this.#lateTimer);
+    const { run } = await this.#runFairly(job, folder, true);
     if (run.stopped === "closed" || run.stopped === "unsimulated") return undefined;
     const { entries = [], unreadable = [] } = run;
     const result = this.#judge(job, run, folder);
@@ -124,10 +126,26 @@ export class VirtualExecutor implements Executor {
     return { ...explainGo(result, entries, unreadable.length === 0), entries, servers };
   }
 
-  async #runOnce({ seed, test }: Job, outputFile: string, isRecorded = false): Promise<GoRun> {
+  /**
+   * The simulated machine is slow, which ends busy tests sooner. If a test has missed a deadline
+   * and may have done so for that reason, its run on a fast machine counts.
+   */
+  async #runFairly(job: Job, folder: RunFolder, isRecorded = false) {
+    const outputFile = folder.output;
+    const run = await this.#runOnce(job, { outputFile, isRecorded });
+    if (!wasOverloaded(run) || !missedDeadline(this.#judge(job, run, folder)))
+      return { run, isFast: false };
+    rmSync(outputFile, { force: true });
+    return {
+      run: await this.#runOnce(job, { outputFile, isRecorded, isFast: true }),
+      isFast: true,
+    };
+  }
+
+  async #runOnce({ seed, test }: Job, how: Omit<GoJob, keyof Job | "isHarsh">): Promise<GoRun> {
     const { runner, options } = this.#parts;
     // With --race, schedules have more and longer delays.
-    const run = await runner.run({ seed, test, isHarsh: options.race, outputFile, isRecorded });
+    const run = await runner.run({ seed, test, isHarsh: options.race, ...how });
     await awaitInterrupt(run.signal);
     return run;
   }
@@ -165,13 +183,14 @@ export class VirtualExecutor implements Executor {
     first: GoRun,
     result: RunResult,
     folder: RunFolder,
+    isFast: boolean,
   ): Promise<RunResult | undefined> {
     // A run that was stopped in real time cannot be compared, and memory depends on threads.
     const isStopped = first.stopped !== undefined || result.failure?.kind === "memory";
     if (first.traceHash === undefined || isStopped) return result;
     if (first.cpuMs > longRunMs && !this.#parts.options.checkDeterminism) return result;
     const outputFile = `${folder.output}-again`;
-    const again = await this.#runOnce(job, outputFile, true);
+    const again = await this.#runOnce(job, { outputFile, isRecorded: true, isFast });
     rmSync(outputFile, { force: true });
     if (again.stopped === "closed") return undefined;
     // The end of --for, a limit or a signal has stopped this run, but not the first one.
