@@ -8,6 +8,7 @@ import {
   fixtures,
   logsIn,
   newDirectory,
+  printed,
   type RunLine,
   runLines,
   start,
@@ -282,14 +283,10 @@ describe("other options and commands", () => {
   });
 
   it("--progress line prints progress to stderr", async () => {
-    const { stderr, stdout } = await start([
-      "TestFigure8Unreliable2C",
-      "-l",
-      "--for",
-      "3s",
-      "--progress",
-      "line",
-    ]);
+    const command = start(["TestFigure8Unreliable2C", "-l", "--progress", "line"]);
+    await printed(command, /\n/);
+    command.kill("SIGINT");
+    const { stderr, stdout } = await command;
     // The remaining time is not known before the first run has finished.
     const line = /^0:00:0\d \d+ of \d+ runs(?:, about \S+ left)?$/m;
     expect(stderr).toMatch(line);

@@ -1,4 +1,4 @@
-import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { newDirectory, start } from "../support/command.ts";
@@ -21,7 +21,11 @@ it("--watch runs the tests again after each change, also if one does not compile
     rounds = seen;
     const next = changes.shift();
     if (next === undefined) command.kill("SIGINT");
-    else writeFileSync(file, next);
+    else {
+      // In one step, so that the command cannot find an empty file.
+      writeFileSync(`${file}.new`, next);
+      renameSync(`${file}.new`, file);
+    }
   });
   const { stdout, exitCode } = await command;
   expect(exitCode).toBe(130);

@@ -11,8 +11,14 @@ import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { Redis } from "ioredis";
 import { afterEach, describe, expect, it } from "vitest";
-import { exitCodes } from "../../src/terminal/exit-codes.ts";
-import { environment, fixtures, newDirectory, runLines, start } from "../support/command.ts";
+import {
+  environment,
+  fixtures,
+  newDirectory,
+  printed,
+  runLines,
+  start,
+} from "../support/command.ts";
 import { TestRedis } from "../support/redis.ts";
 
 /** The number of runs in the first test. NIGHT_RUNS makes the test longer. */
@@ -219,14 +225,9 @@ describe("serve and worker", () => {
     // Its Redis stands in the cache of the user.
     const env = { XDG_CACHE_HOME: newDirectory() };
     const serve = start(["serve", "2A", "-n", "2"], { env });
-    const worker = async () => {
-      for (let tries = 0; tries < 50; tries++) {
-        const tried = start(["worker"], { env });
-        ended.push(() => tried.kill("SIGKILL"));
-        if ((await Promise.race([tried, serve])).exitCode !== exitCodes.notLoaded) return;
-      }
-    };
-    void worker();
+    await printed(serve, /start workers with/);
+    const worker = start(["worker"], { env });
+    ended.push(() => worker.kill("SIGKILL"));
     expect(lastLine((await serve).stdout)).toBe("6 passed, 0 failed");
   });
 });

@@ -1,13 +1,17 @@
 // Tests the panel on a real terminal: a test can read the screen of tmux.
 import { spawnSync } from "node:child_process";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { bin, fixtures, newDirectory } from "../support/command.ts";
 
 const hasTmux = spawnSync("tmux", ["-V"]).status === 0;
 if (!hasTmux)
   process.stderr.write("tmux is not installed: the panel is not tested on a terminal\n");
 
-const server = `raft-stress-test-${process.pid}`;
+/** Each test has its own terminal, so that no key or output of an earlier one arrives late. */
+let server: string;
+let terminals = 0;
 
 function tmux(...args: readonly string[]): string {
   const { stdout, status, stderr } = spawnSync("tmux", ["-L", server, "-f", "/dev/null", ...args], {
@@ -39,7 +43,11 @@ function type(command: string): void {
 const command = `RAFT_STRESS_SEED=3 RAFT_STRESS_EXPLAIN_BUDGET=1ms '${process.execPath}' '${bin}'`;
 
 describe.skipIf(!hasTmux)("the panel", () => {
-  beforeAll(async () => {
+  let cwd: string;
+
+  beforeEach(async () => {
+    server = `raft-stress-test-${process.pid}-${terminals++}`;
+    cwd = newDirectory();
     const shell = [
       "env",
       "-u",
@@ -53,24 +61,21 @@ describe.skipIf(!hasTmux)("the panel", () => {
       "--norc",
       "--noprofile",
     ];
-    tmux("new-session", "-d", "-x", "100", "-y", "24", "-c", newDirectory(), ...shell);
+    tmux("new-session", "-d", "-x", "100", "-y", "24", "-c", cwd, ...shell);
     await shows(/ready>/);
   });
-  // The command of a failed test may still be running.
-  afterEach(async () => {
-    tmux("send-keys", "C-c");
-    await shows(/ready>\s*$/);
-  });
-  afterAll(() => void spawnSync("tmux", ["-L", server, "kill-server"]));
+  afterEach(() => void spawnSync("tmux", ["-L", server, "kill-server"]));
 
   it("shows the total and each test, and is replaced by the table", async () => {
-    tmux("resize-window", "-x", "100", "-y", "24");
-    type(`clear; ${command} 2A TestBackup2B -n 250 -p 2`);
-    const live = await shows(/^. +Tests ━+ 0:00:\d\d 0:00:\d\d +\d+%$/m);
-    expect(live).toMatch(/^[⠀-⣿✓] TestInitialElection2A +━+ +\d+\/250$/m);
-    const after = await shows(/1000 passed, 0 failed/);
+    // The last runs wait until the panel has been read.
+    const script = "test {iter} -lt 4 || until test -e seen; do sleep 0.05; done";
+    type(`clear; ${command} --shell --exec '${script}' TestFirst TestSecond -n 5 -p 2`);
+    await shows(/^. +Tests ━+ 0:00:\d\d 0:00:\d\d +80%$/m);
+    await shows(/^[⠀-⣿✓] TestFirst +━+ +4\/5$/m);
+    writeFileSync(join(cwd, "seen"), "");
+    const after = await shows(/10 passed, 0 failed/);
     expect(after).not.toMatch(/^. +Tests ━/m);
-    expect(after).toContain("│ TestBackup2B");
+    expect(after).toContain("│ TestSecond");
     await shows(/ready>\s*$/);
     expect(tmux("display-message", "-p", "#{cursor_flag}").trim()).toBe("1");
   });
@@ -85,7 +90,6 @@ describe.skipIf(!hasTmux)("the panel", () => {
     tmux("send-keys", "C-c");
     await shows(/^\d+ passed, \d+ failed\n+ready>/m);
     expect(tmux("display-message", "-p", "#{cursor_flag}").trim()).toBe("1");
-    type("clear; echo status $?");
   });
 
   it("is stopped by Ctrl-C with status 130", async () => {

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { newDirectory, runLines, start } from "../support/command.ts";
+import { newDirectory, overload, printed, runLines, start } from "../support/command.ts";
 
 /** Returns a command that runs a script with `sh`. The script must not contain a single quote. */
 const sh = (script: string) => `sh -c '${script}'`;
@@ -156,8 +156,10 @@ describe("--exec", () => {
   });
 
   it("lists slow runs", async () => {
-    const { stderr } = await start(["--exec", "sleep 1", "T", "-n", "1", "--slow", "300ms"]);
-    expect(stderr).toMatch(
+    const command = start(["--exec", "sleep 60", "T", "-n", "1", "--slow", "300ms"]);
+    await printed(command, /\n/);
+    command.kill("SIGINT");
+    expect((await command).stderr).toMatch(
       new RegExp(
         /^still running after \d\.\d s: T, iteration 0, seed [0-9a-f]{16}, pid \d+, /.source +
           /log so far: \S+output$/.source,
@@ -167,13 +169,10 @@ describe("--exec", () => {
   });
 
   it("starts fewer runs while the machine is overloaded, but always at least one", async () => {
-    const cwd = newDirectory();
-    const busy = sh("i=0; while [ $i -lt 200000 ]; do i=$((i+1)); done");
-    const args = ["--exec", busy, "-n", "6", "-p", "6", "--load-limit", "0.001", "--json", "-"];
-    const { stdout } = await start(args, { cwd });
+    const args = ["--exec", "true", "-n", "6", "-p", "6", "--load-limit", "50", "--json", "-"];
+    const { stdout } = await start(args, { env: overload });
     const beside = runLines(stdout).map((run) => (run as unknown as { beside: number }).beside);
-    expect(beside).toHaveLength(6);
-    expect(Math.max(...beside)).toBeLessThan(5);
+    expect(beside).toEqual([0, 0, 0, 0, 0, 0]);
   });
 
   it("does not pass its own --exec to a raft-stress that it starts", async () => {

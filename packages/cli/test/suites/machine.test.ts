@@ -1,10 +1,18 @@
 // Tests commands on a machine that lacks something, or on which others use the same files.
-import { readFileSync, truncateSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { execa } from "execa";
 import { expect, it } from "vitest";
-import { bin, environment, fixtures, newDirectory, start } from "../support/command.ts";
+import {
+  bin,
+  environment,
+  fixtures,
+  newDirectory,
+  start,
+  stopOnce,
+  until,
+  waitForRun,
+} from "../support/command.ts";
 
 const lastLine = (stdout: string) => stdout.split("\n").at(-1);
 
@@ -17,9 +25,12 @@ function contentOf(file: string): string {
   }
 }
 
-async function until(isDone: () => boolean): Promise<void> {
-  while (!isDone()) await sleep(20);
-}
+/**
+ * Returns a script that lets a command with `waitForRun` go on when the run's shell has ended, and
+ * `last` has been executed.
+ */
+const afterEnd = (last: string) =>
+  `setsid sh -c "while grep -q ') [^Z]' /proc/$$/stat; do sleep 0.02; done; ${last}; : > ready" &`;
 
 it("commands that end at once leave time for the progress and for Ctrl-C", async () => {
   const run = start(["--exec", "true", "-n", "1000000", "-p", "8", "--progress", "line"]);
@@ -49,7 +60,7 @@ it("a directory belongs to one command at a time, until that ends or is killed",
 });
 
 it.skipIf(process.platform === "win32").each([
-  [60, ["--exec", "sleep 1", "-n", "99", "-p", "99"], "a run could not be made: ", 3],
+  [60, ["--exec", "sleep 60", "-n", "99", "-p", "99"], "a run could not be made: ", 3],
   [26, ["2A", "-p", "2"], "", 74],
 ])("%i open files are too few, which a sentence says", async (limit, args, what, status) => {
   const { stdout, stderr, exitCode } = await execa(
@@ -82,18 +93,17 @@ it("a log that is too long is reported in a sentence", async () => {
 it.skipIf(process.platform !== "linux")("a stopped process of a Raft is replaced", async () => {
   const cwd = newDirectory();
   const args = ["TestInitialElection2A", "-n", "150", "--raft", fixtures.prints];
-  const run = start([...args, "--json", "runs.jsonl"], { cwd });
-  await until(() => contentOf(join(cwd, "runs.jsonl")).includes('"type":"run"'));
-  const [child] = contentOf(`/proc/${run.pid}/task/${run.pid}/children`).split(" ");
-  process.kill(Number(child), "SIGSTOP");
-  expect(lastLine((await run).stdout)).toBe("150 passed, 0 failed");
+  const { stdout } = await start(args, { cwd, env: stopOnce });
+  expect(existsSync(join(cwd, "stopped"))).toBe(true);
+  expect(lastLine(stdout)).toBe("150 passed, 0 failed");
 });
 
 it.skipIf(process.platform !== "linux")(
   "a run that ends while the command is stopped passes",
   async () => {
-    const stop = 'sleep 0.05; kill -STOP $PPID; setsid sh -c "sleep 1.5; kill -CONT $PPID" &';
-    const { stdout } = await start(["--exec", stop, "--shell", "-n", "1", "-T", "1s"]);
+    const stop = `sleep 0.05; kill -STOP $PPID; ${afterEnd("sleep 0.3; kill -CONT $PPID")}`;
+    const args = ["--exec", stop, "--shell", "-n", "1", "-T", "200ms"];
+    const { stdout } = await start(args, { env: waitForRun });
     expect(lastLine(stdout)).toBe("1 passed, 0 failed");
   },
 );

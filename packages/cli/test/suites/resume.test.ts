@@ -1,7 +1,6 @@
 // Tests --resume with external and built-in tests.
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import { FinishedIterations } from "../../src/records/runs-record.ts";
 import {
@@ -10,6 +9,7 @@ import {
   newDirectory,
   runLines,
   start as startWithSeed,
+  until,
 } from "../support/command.ts";
 import { project } from "../support/project.ts";
 
@@ -94,11 +94,16 @@ describe("--resume", () => {
         "4",
         "--resume",
         "d",
+        "--json",
+        "-",
       ],
       { cwd },
     );
-    for (let tries = 0; tries < 100 && !/"total":1[0-9]/.test(record(cwd)); tries++)
-      await sleep(100);
+    let lines = "";
+    child.stdout.on("data", (data) => {
+      lines += data;
+    });
+    await until(() => lines.match(/"type":"run"/g)?.length === 13);
     child.kill("SIGINT");
     expect((await child).exitCode).toBe(130);
     const again = await start(
@@ -199,11 +204,6 @@ describe("--resume", () => {
     expect(lastLine(stdout)).toBe("0 passed, 3 failed");
   });
 });
-
-function record(cwd: string): string {
-  const file = join(cwd, "d", "runs.json");
-  return existsSync(file) ? readFileSync(file, "utf8") : "";
-}
 
 it("records the missing iterations", () => {
   const made = new FinishedIterations();

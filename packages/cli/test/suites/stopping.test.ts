@@ -3,32 +3,41 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
-import { environment, newDirectory, runLines, signalAfterRun, start } from "../support/command.ts";
+import {
+  environment,
+  newDirectory,
+  printed,
+  runLines,
+  signalAfterRun,
+  start,
+  until,
+  waitForRun,
+} from "../support/command.ts";
 
 /** Returns a number of seconds that no other test sleeps, to find the processes of a test. */
 const oddSeconds = (tag: number) => `${4000 + tag}.${process.pid}`;
 
-/** Returns the number of processes that sleep for `oddSeconds(tag)`. */
-async function sleepers(tag: number): Promise<number> {
+/** Returns the command lines that contain `sleep` for `oddSeconds(tag)`, also those of shells. */
+async function processesOf(tag: number): Promise<readonly string[]> {
   const { execa } = await import("execa");
   const { stdout } = await execa("ps", ["-A", "-o", "args="], { env: environment });
-  return stdout.split("\n").filter((line) => line.includes(`sleep ${oddSeconds(tag)}`)).length;
+  return stdout.split("\n").filter((line) => line.includes(`sleep ${oddSeconds(tag)}`));
 }
 
-async function until(holds: () => Promise<boolean>): Promise<void> {
-  for (let tries = 0; tries < 200; tries++) {
-    if (await holds()) return;
-    await sleep(50);
-  }
-  throw new Error("the condition was not met within 10 s");
-}
+/** A killed process needs a processor to end. One that was left behind sleeps for an hour. */
+const allEnded = (tag: number) => until(async () => (await processesOf(tag)).length === 0);
+
+/** Returns a script that ends when its `sleep` runs in another session. */
+const sleepInSession = (tag: number) =>
+  `setsid sleep ${oddSeconds(tag)} & until grep -q ^sleep /proc/$!/cmdline; do sleep 0.02; done`;
 
 const hasSetsid = process.platform === "linux";
 
 describe("-T", () => {
   it("sends the signal that prints a test's stacks, waits, then kills the group", async () => {
     const cwd = newDirectory();
-    const polite = `trap "echo the stacks; exit 9" QUIT; echo begun; while :; do sleep 0.05; done`;
+    const polite =
+      'trap "echo the stacks; exit 9" QUIT; echo begun; : > ready; while :; do sleep 0.05; done';
     const { stdout } = await start(
       [
         "--exec",
@@ -39,13 +48,13 @@ describe("-T", () => {
         "-T",
         "500ms",
         "--grace",
-        "5s",
+        "30s",
         "--json",
         "-",
         "-o",
         "logs",
       ],
-      { cwd },
+      { cwd, env: waitForRun },
     );
     expect(runLines(stdout)).toMatchObject([
       {
@@ -65,7 +74,7 @@ describe("-T", () => {
   it("sends the signal of --timeout-signal, and kills processes that ignore it", async () => {
     const cwd = newDirectory();
     const stubborn =
-      `trap "" HUP INT QUIT TERM USR1; sh -c "sleep ${oddSeconds(1)}" & sleep ` +
+      `trap "" HUP INT QUIT TERM USR1; : > ready; sh -c "sleep ${oddSeconds(1)}" & sleep ` +
       `${oddSeconds(1)}; sleep ${oddSeconds(1)}`;
     const args = [
       "T",
@@ -82,43 +91,34 @@ describe("-T", () => {
       "-o",
       "logs",
     ];
-    const { stdout, stderr } = await start(["--exec", `sh -c '${stubborn}'`, ...args], { cwd });
+    const { stdout, stderr } = await start(["--exec", `sh -c '${stubborn}'`, ...args], {
+      cwd,
+      env: waitForRun,
+    });
     expect(stdout).toContain("\nstill running after 300ms (--timeout)\n");
     expect(stdout).toContain("; SIGUSR1 did not end it within 300ms, it was killed");
     expect(readFileSync(join(cwd, "logs", "T_0.log"), "utf8")).toContain(
       "sent SIGUSR1\nraft-stress: still running 0.3 s after SIGUSR1: killed with all its " +
         "processes\n",
     );
-    expect(await sleepers(1)).toBe(0);
+    await allEnded(1);
     expect(stderr).toBe("");
   });
 
   it.runIf(hasSetsid)("kills processes that have started their own session", async () => {
-    const { stdout } = await start([
-      "--exec",
-      `sh -c 'setsid sleep ${oddSeconds(2)} & sleep ${oddSeconds(2)}'`,
-      "-n",
-      "1",
-      "-T",
-      "400ms",
-      "--grace",
-      "200ms",
-    ]);
+    const script = `sh -c '${sleepInSession(2)}; : > ready; sleep ${oddSeconds(2)}'`;
+    const args = ["--exec", script, "-n", "1", "-T", "400ms", "--grace", "200ms"];
+    const { stdout } = await start(args, { env: waitForRun });
     expect(stdout).toMatch(/0 passed, 1 failed$/);
-    expect(await sleepers(2)).toBe(0);
+    await allEnded(2);
   });
 });
 
 it("--keep-hung lets a run continue for a debugger, and prints its process id", async () => {
   const child = start(["--exec", "sleep 1000", "T", "-n", "1", "-T", "300ms", "--keep-hung"]);
-  const pid = await new Promise<number>((resolve) => {
-    child.stderr.on("data", (data) => {
-      // After twice the limit, the timeout has been detected.
-      for (const [, seconds, found] of String(data).matchAll(/after (\S+) s.*pid (\d+)/g))
-        if (Number(seconds) >= 0.6) resolve(Number(found));
-    });
-  });
-  process.kill(pid);
+  const [, pid, log] = await printed(child, /pid (\d+), log so far: (.+)\n/);
+  await until(() => readFileSync(log!, "utf8").includes("left alone"));
+  process.kill(Number(pid));
   const { stdout, exitCode } = await child;
   expect(exitCode).toBe(1);
   expect(stdout).toContain("it was left alone (--keep-hung)");
@@ -136,18 +136,13 @@ describe("a run that ends", () => {
     ]);
     expect(exitCode).toBe(0);
     expect(stderr).toBe("raft-stress: 3 runs have left processes behind, which were ended");
-    expect(await sleepers(3)).toBe(0);
+    await allEnded(3);
   });
 
   it.runIf(hasSetsid)("leaves no process in another session behind", async () => {
-    const { stderr } = await start([
-      "--exec",
-      `sh -c 'setsid sleep ${oddSeconds(4)} & sleep 0.1'`,
-      "-n",
-      "2",
-    ]);
+    const { stderr } = await start(["--exec", `sh -c '${sleepInSession(4)}'`, "-n", "2"]);
     expect(stderr).toBe("raft-stress: 2 runs have left processes behind, which were ended");
-    expect(await sleepers(4)).toBe(0);
+    await allEnded(4);
   });
 });
 
@@ -166,6 +161,10 @@ describe("a command that is interrupted while external tests run", () => {
     );
   };
 
+  /** Waits for four runs and their children. The last starts after the first run was counted. */
+  const allSleep = (tag: number) =>
+    until(async () => (await processesOf(tag)).filter((line) => /^sleep/.test(line)).length === 8);
+
   it.each([
     ["SIGINT", 130, 5],
     ["SIGTERM", 143, 6],
@@ -176,7 +175,7 @@ describe("a command that is interrupted while external tests run", () => {
       const cwd = newDirectory();
       const args = ["--exec", script(tag), "T", "-n", "50", "-p", "4", "-o", "logs"];
       const child = start([...args, "--grace", "10m"], { cwd });
-      await until(async () => (await sleepers(tag)) >= 6);
+      await allSleep(tag);
       child.kill(signal);
       const { exitCode, stdout, stderr } = await child;
       expect(exitCode).toBe(status);
@@ -184,7 +183,7 @@ describe("a command that is interrupted while external tests run", () => {
         expect(line).toMatch(/^interrupted after \d+\.\d s: T, iteration \d+, seed /);
       expect(stdout).toContain("(interrupted)");
       expect(stdout).toMatch(/\n0 passed, 1 failed$/);
-      expect(await sleepers(tag)).toBe(0);
+      await allEnded(tag);
       expect(readdirSync(join(cwd, "logs")).toSorted()).toEqual(["T_0.log", "runs.json"]);
       expect(readFileSync(join(cwd, "logs", "T_0.log"), "utf8")).toMatch(
         /^raft-stress log, format 1\n.*\n\n/s,
@@ -201,11 +200,11 @@ describe("a command that is interrupted while external tests run", () => {
 
   it("a second time ends at once, and leaves no process behind", async () => {
     const child = start(["--exec", script(8), "T", "-n", "50", "-p", "4"]);
-    await until(async () => (await sleepers(8)) >= 6);
+    await allSleep(8);
     child.kill("SIGINT");
     await sleep(50);
     child.kill("SIGINT");
     expect((await child).exitCode).toBe(130);
-    expect(await sleepers(8)).toBe(0);
+    await allEnded(8);
   });
 });

@@ -1,6 +1,7 @@
 import { mkdtempSync, readdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 
@@ -49,10 +50,16 @@ export const environment: Readonly<Record<string, string | undefined>> = {
   RAFT_STRESS_SEED: "1",
 };
 
+const preload = (url: URL) => ({ NODE_OPTIONS: `--import ${url}` });
+
 /** With these variables, a SIGTERM that ends a run then reaches the command, too. */
-export const signalAfterRun = {
-  NODE_OPTIONS: `--import ${new URL("late-signal.mjs", import.meta.url)}`,
-};
+export const signalAfterRun = preload(new URL("late-signal.mjs", import.meta.url));
+/** With these, the command stands still until each run has created the file `ready`. */
+export const waitForRun = preload(new URL("wait-for-run.mjs", import.meta.url));
+/** With these, the first process of a Raft is stopped in the middle of its runs. */
+export const stopOnce = preload(new URL("stop-once.mjs", import.meta.url));
+/** With these, the machine has a load of 99. */
+export const overload = preload(new URL("overload.mjs", import.meta.url));
 
 export interface CommandOptions {
   readonly cwd?: string;
@@ -73,6 +80,28 @@ export function start(
     timeout: timeoutMs,
     stdin: "ignore",
   });
+}
+
+/** Waits until the stderr of a command matches. Throws if the command ends before. */
+export function printed(command: ReturnType<typeof start>, pattern: RegExp) {
+  return new Promise<RegExpExecArray>((resolve, reject) => {
+    let text = "";
+    command.stderr.on("data", (data) => {
+      text += data;
+      const match = pattern.exec(text);
+      if (match) resolve(match);
+    });
+    void command.then(() => reject(new Error(`stderr does not match ${pattern}:\n${text}`)));
+  });
+}
+
+/** Waits until a condition holds. Throws shortly before the time limit of a test. */
+export async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
+  const deadlineMs = performance.now() + 45_000;
+  while (!(await holds())) {
+    if (performance.now() > deadlineMs) throw new Error(`not true within 45 s: ${holds}`);
+    await sleep(50);
+  }
 }
 
 export interface RunLine {
