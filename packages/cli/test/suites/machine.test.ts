@@ -107,3 +107,16 @@ it.skipIf(process.platform !== "linux")(
     expect(lastLine(stdout)).toBe("1 passed, 0 failed");
   },
 );
+
+it.skipIf(process.platform !== "linux")(
+  "a run that obeys --timeout-signal while the command stands still is not called killed",
+  async () => {
+    const script =
+      `end() { sleep 0.05; ${afterEnd("sleep 0.2")} exit; }; trap end USR2; : > ready; ` +
+      "while :; do sleep 0.05; done";
+    const limits = ["-T", "100ms", "--timeout-signal", "usr2", "--grace", "100ms"];
+    const args = ["--exec", script, "--shell", "-n", "1", ...limits];
+    const { stdout } = await start(args, { env: waitForRun });
+    expect(stdout).toContain("still running after 100ms (--timeout); ended by SIGUSR2");
+  },
+);

@@ -20,6 +20,7 @@ ChildProcess.prototype.spawn = function (options) {
 
 const { kill } = process;
 process.kill = (pid, signal) => {
-  if (signal === "SIGUSR2") process.nextTick(standStill);
+  // After an immediate, Node handles timers before the ends of processes.
+  if (signal === "SIGUSR2") setImmediate(standStill);
   return kill(pid, signal);
 };

@@ -97,7 +97,7 @@ const exitReportMs = 50;
 class TimeGuard {
   timedOut = false;
   killed = false;
-  #timer: NodeJS.Timeout;
+  #timer: NodeJS.Timeout | undefined;
 
   constructor(
     { timeoutMs, log }: ProcessRequest,
@@ -113,19 +113,23 @@ class TimeGuard {
       }
       log.note(`still running after ${timeoutMs / 1000} s: sent ${timeoutSignal}`);
       processes.signal(run, timeoutSignal);
-      this.#timer = setTimeout(() => {
+      this.#after(grace, () => {
         this.killed = true;
         log.note(
           `still running ${grace / 1000} s after ${timeoutSignal}: killed with all its processes`,
         );
         processes.kill(run);
-      }, grace);
+      });
     };
+    this.#after(timeoutMs, exceed);
+  }
+
+  #after(delayMs: number, act: () => void): void {
     // If this process was busy or stopped, the run may have ended long ago. Node reports that
     // only after the timers that are due.
     this.#timer = setTimeout(() => {
-      this.#timer = setTimeout(exceed, exitReportMs);
-    }, timeoutMs);
+      this.#timer = setTimeout(act, exitReportMs);
+    }, delayMs);
   }
 
   stop(): void {
