@@ -42,8 +42,8 @@ async function watchTests(request: SessionRequest): Promise<number> {
     const { sources } = last;
     if (sources.length === 0) throw new UserError("--watch needs --raft, --kv or --go");
     const files = sources.length === 1 ? basename(sources[0]!) : `${sources.length} files`;
-    process.stderr.write(`\nraft-stress: waiting for a change of ${files}; Ctrl-C ends\n`);
     const status = await untilInterrupted(async (cancelSignal) => {
+      process.stderr.write(`\nraft-stress: waiting for a change of ${files}; Ctrl-C ends\n`);
       await changeOf(sources, startedMs, cancelSignal);
       return exitCodes.passed;
     });

@@ -1,7 +1,7 @@
 import { copyFileSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { newDirectory, start } from "../support/command.ts";
+import { newDirectory, signalAtPrompt, start } from "../support/command.ts";
 import { fileOf } from "../support/rafts.ts";
 
 it("--watch runs the tests again after each change, also if one does not compile", async () => {
@@ -31,4 +31,10 @@ it("--watch runs the tests again after each change, also if one does not compile
   expect(exitCode).toBe(130);
   expect(stdout.match(/^2 passed, 0 failed$/gm)).toHaveLength(2);
   expect(stderr).toContain("--raft: 'raft.cjs' cannot be loaded: raft.cjs:");
+});
+
+it("--watch handles Ctrl-C as soon as it says that it waits", async () => {
+  const args = ["--raft", fileOf("examples/callbacks/raft.cjs"), "TestInitialElection2A"];
+  const { exitCode } = await start([...args, "-n", "1", "--watch"], { env: signalAtPrompt });
+  expect(exitCode).toBe(130);
 });

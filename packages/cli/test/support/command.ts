@@ -54,6 +54,8 @@ const preload = (url: URL) => ({ NODE_OPTIONS: `--import ${url}` });
 
 /** With these variables, a SIGTERM that ends a run then reaches the command, too. */
 export const signalAfterRun = preload(new URL("late-signal.mjs", import.meta.url));
+/** With these, the command gets SIGINT when --watch begins to wait. */
+export const signalAtPrompt = preload(new URL("prompt-signal.mjs", import.meta.url));
 /** With these, the command stands still until each run has created the file `ready`. */
 export const waitForRun = preload(new URL("wait-for-run.mjs", import.meta.url));
 /** With these, the first process of a Raft is stopped in the middle of its runs. */
