@@ -18,6 +18,7 @@ const ownFolder = join(
 );
 /** Workers of the same user connect to it by default. */
 const ownSocket = join(ownFolder, "socket");
+const maxSocketBytes = process.platform === "linux" ? 107 : 103;
 
 const programs = ["valkey-server", "redis-server"] as const;
 
@@ -47,7 +48,8 @@ type Notify = (line: string) => void;
  * Throws UserError.
  */
 export async function connect(url: string | undefined, notify: Notify): Promise<Broker> {
-  if (url !== undefined) checkUrl(url);
+  if (url === undefined) checkOwnSocket();
+  else checkUrl(url);
   const broker = await tryToConnect(url ?? ownSocket, notify);
   if (!("why" in broker)) return { ...broker, isOwn: url === undefined };
   throw new UserError(
@@ -62,6 +64,7 @@ export async function connect(url: string | undefined, notify: Notify): Promise<
 /** Connects as `connect` does, but starts a Redis if no URL is given. Throws UserError. */
 export async function connectOrStart(url: string | undefined, notify: Notify): Promise<Broker> {
   if (url !== undefined) return connect(url, notify);
+  checkOwnSocket();
   // Another command may have started it. A killed command leaves it running.
   let broker = await tryToConnect(ownSocket, notify);
   const stopRestarting = "why" in broker ? startOwn() : undefined;
@@ -84,6 +87,15 @@ export async function connectOrStart(url: string | undefined, notify: Notify): P
       await close();
     },
   };
+}
+
+function checkOwnSocket(): void {
+  const bytes = Buffer.byteLength(ownSocket);
+  if (bytes > maxSocketBytes)
+    throw new UserError(
+      `the path of the socket of Redis, '${ownSocket}', has ${bytes} bytes, and the limit is ` +
+        `${maxSocketBytes}: set XDG_CACHE_HOME to a shorter path, or give --redis`,
+    );
 }
 
 /** Why there is no connection. */

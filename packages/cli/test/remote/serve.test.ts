@@ -221,6 +221,22 @@ describe("serve and worker", () => {
     );
   });
 
+  it.each([["serve", "2A"], ["worker"]])(
+    "%s reports a cache whose path is too long for a socket",
+    async (...args) => {
+      const cache = join(newDirectory(), "ü".repeat(50));
+      const socket = join(cache, "raft-stress", "redis", "socket");
+      const { stderr, exitCode } = await start(args, { env: { XDG_CACHE_HOME: cache } });
+      expect(stderr).toBe(
+        `raft-stress: the path of the socket of Redis, '${socket}', has ` +
+          `${Buffer.byteLength(socket)} bytes, and the limit is ` +
+          `${process.platform === "linux" ? 107 : 103}: set XDG_CACHE_HOME to a shorter path, or ` +
+          "give --redis",
+      );
+      expect(exitCode).toBe(2);
+    },
+  );
+
   it("connect to each other on one machine without a URL", async () => {
     // Its Redis stands in the cache of the user.
     const env = { XDG_CACHE_HOME: newDirectory() };
