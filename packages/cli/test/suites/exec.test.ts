@@ -1,5 +1,5 @@
 // Tests --exec with real commands.
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { newDirectory, overload, printed, runLines, start } from "../support/command.ts";
@@ -87,6 +87,21 @@ describe("--exec", () => {
     expect(text).toMatch(/^line 0\nline 1\n/);
     expect(text).toMatch(/\nraft-stress: \d+ bytes are left out here \(--log-limit\)\n/);
     expect(text).toMatch(/\nline 3999\n$/);
+  });
+
+  it("finds the reason of a failure in UTF-16, unless other output follows", async () => {
+    const cwd = newDirectory();
+    const text = Buffer.from("\ufeffbegun\r\nError: no leader in Zürich\r\n", "utf16le");
+    writeFileSync(join(cwd, "little"), text);
+    writeFileSync(join(cwd, "big"), text.swap16());
+    writeFileSync(join(cwd, "mixed"), Buffer.concat([text, Buffer.from("\nError: in UTF-8\n")]));
+    const args = ["--exec", sh("cat {test}; exit 1"), "big", "little", "mixed", "-n", "1"];
+    const { stdout } = await start([...args, "--json", "-"], { cwd });
+    expect(runLines(stdout).map(({ reason }) => reason)).toEqual([
+      "Error: no leader in Zürich (exit status 1)",
+      "Error: no leader in Zürich (exit status 1)",
+      "Error: in UTF-8 (exit status 1)",
+    ]);
   });
 
   it("keeps the artifacts of failed runs only, next to their logs", async () => {

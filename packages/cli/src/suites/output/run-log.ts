@@ -1,4 +1,5 @@
 import { closeSync, fstatSync, ftruncateSync, openSync, readSync, writeSync } from "node:fs";
+import { decode } from "../../terminal/text-file.ts";
 
 /** The number of bytes at the end of a passing run's output that are parsed. */
 export const passTailBytes = 64 * 1024;
@@ -66,7 +67,10 @@ export class RunLog {
   tail(bytes = passTailBytes): string {
     const { size } = fstatSync(this.descriptor);
     const length = Math.min(size, bytes);
-    return this.#read(size - length, length).toString("utf8");
+    const read = this.#read(size - length, length);
+    // PowerShell writes UTF-16 with a byte order mark. Other programs may add UTF-8 to that.
+    const isUtf16 = read[0]! >= 0xfe && read.subarray(-2).includes(0);
+    return isUtf16 ? decode(read) : read.toString("utf8");
   }
 
   /** Returns the output as text. The middle of a very long one is left out. */
