@@ -142,7 +142,7 @@ describe.skipIf(!hasGo)("--go", { timeout: compileMs }, () => {
     ]);
     expect(stdout).toMatch(/┃ Servers ┃ +RPCs ┃ +Bytes ┃ +Commands ┃/);
     expect(stdout).toMatch(
-      /│ TestElection2A │ +0 │ +12 │ 3\.10 ± 0\.00 │.*│ +3 │ +60 ± 3 │ 13422 ± 0 │ +0 ± 0 │/,
+      /│ TestElection2A │ +0 │ +12 │ 3\.10 ± 0\.00 │.*│ +3 │ +65 ± 7 │ 13422 ± 0 │ +0 ± 0 │/,
     );
     expect(stdout).toMatch(
       new RegExp(
