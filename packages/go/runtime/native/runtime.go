@@ -177,7 +177,10 @@ func raftStressNano() int64 {
 // raftStressSwitch is called when a goroutine continues.
 func raftStressSwitch(gp *g) {
 	s := &raftStress
-	faketime += raftStressSwitchNs / int64(s.speed)
+	// Otherwise timers would end, and the program would run beside the collector.
+	if !s.collecting {
+		faketime += raftStressSwitchNs / int64(s.speed)
+	}
 	s.switched = faketime
 	s.switches++
 	raftStressSignal()
@@ -509,13 +512,13 @@ func raftStressCollect() {
 	debug.gcstoptheworld = 2
 	for {
 		gopark(nil, nil, waitReasonForceGCIdle, traceBlockSystemGoroutine, 1)
-		now, tick, switches := faketime, getg().m.p.ptr().schedtick, s.switches
+		tick, switches := getg().m.p.ptr().schedtick, s.switches
 		gcStart(gcTrigger{kind: gcTriggerCycle, n: work.cycles.Load() + 1})
 		for gcphase != _GCoff {
 			Gosched()
 		}
 		s.collectAt = 2*gcController.heapMarked + raftStressGarbage
-		faketime, getg().m.p.ptr().schedtick, s.switches = now, tick, switches
+		getg().m.p.ptr().schedtick, s.switches = tick, switches
 		s.collecting = false
 	}
 }
