@@ -165,11 +165,12 @@ describe("serve and worker", () => {
   }, 300_000);
 
   it("refuse a Redis without a password on another machine, and a wrong password", async () => {
-    const open = await start(["serve", "2A", "--redis", "redis://10.1.2.3:6379"]);
+    const open = await start(["serve", "2A", "--redis", "redis://redis.invalid:6379"]);
     expect(open.exitCode).toBe(2);
     expect(open.stderr).toBe(
-      "raft-stress: --redis: redis://10.1.2.3:6379 needs a password, " +
-        "redis://:PASSWORD@10.1.2.3:6379: anyone who can write to it can run code on the workers",
+      "raft-stress: --redis: redis://redis.invalid:6379 needs a password, " +
+        "redis://:PASSWORD@redis.invalid:6379: " +
+        "anyone who can write to it can run code on the workers",
     );
     const redis = await startRedis("--requirepass", "secret");
     const wrong = await start(["worker", "--redis", redis.url.replace("//", "//:guess@")]);
