@@ -220,6 +220,13 @@ describe("causes", () => {
     expect(goTestFailure(output)?.cause).toBe(expected);
   });
 
+  it("is not the panic of a goroutine that fails after its test has failed", () => {
+    const late =
+      "panic: Fail in goroutine after TestLost has completed\n\ngoroutine 7 [running]:\n";
+    expect(goPanic(`--- FAIL: TestLost (0.1s)\n    lab_test.go:5: lost\n${late}`)).toBe(undefined);
+    expect(goPanic(late)?.cause).toBe("panic: Fail in goroutine after TestLost has completed");
+  });
+
   it("is not a panic that a Go test has recovered from", () => {
     const printed = "panic: handled\n";
     expect(goPanic(`${printed}--- FAIL: TestLost (0.1s)\n    lab_test.go:5: lost\n`)).toBe(

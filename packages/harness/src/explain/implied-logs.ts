@@ -120,7 +120,7 @@ export class ImpliedLogs {
   #requestsVote(own: Implied, call: TracedCall): void {
     const end = this.#endIn(call, "lastLogIndex", "lastLogTerm");
     const claim = `requested votes in term ${voteTermOf(call)} with a log that ${endText(end)}`;
-    if (end.lastTerm >= voteTermOf(call)!) {
+    if (end.lastTerm > 0 && end.lastTerm >= voteTermOf(call)!) {
       this.#mistakes.push({ ...stepAt(call.sent, `${claim}, its new term`), request: call });
       return;
     }

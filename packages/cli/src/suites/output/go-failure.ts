@@ -22,7 +22,10 @@ export function goPanicAt(output: string): number {
   const stacksAt = output.lastIndexOf("\ngoroutine ");
   if (stacksAt === -1 && output.includes("--- FAIL: ")) return -1;
   const before = stacksAt === -1 ? output : output.slice(0, stacksAt);
-  return [...before.matchAll(/^(?:panic|fatal error): /gm)].at(-1)?.index ?? -1;
+  const at = [...before.matchAll(/^(?:panic|fatal error): /gm)].at(-1)?.index ?? -1;
+  // Other goroutines of a test that has failed often fail in the same way a moment later.
+  const isEcho = /^panic: (?:Fail|Log) in goroutine after /.test(before.slice(at));
+  return isEcho && before.slice(0, at).includes("--- FAIL: ") ? -1 : at;
 }
 
 /**
