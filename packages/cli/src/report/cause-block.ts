@@ -103,7 +103,7 @@ function details(cause: string, failure: RunFailure): readonly string[] {
   return explanation === undefined
     ? reasonLines(cause, failure)
     : [
-        `  ${explanation.sentence}`,
+        ...(explanation.sentence === cause ? [] : [`  ${explanation.sentence}`]),
         ...explanation.facts.slice(0, maxFacts).map((fact) => `  - ${fact}`),
       ];
 }

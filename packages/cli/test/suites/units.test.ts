@@ -227,6 +227,11 @@ describe("causes", () => {
     expect(goPanic(late)?.cause).toBe("panic: Fail in goroutine after TestLost has completed");
   });
 
+  it("is the report of leaked goroutines, not its last line", () => {
+    const report = "goleak: found unexpected goroutines:";
+    expect(anyCause(`PASS\n${report}\n[Goroutine 13 in state select\n]\n`)?.cause).toBe(report);
+  });
+
   it("is not a panic that a Go test has recovered from", () => {
     const printed = "panic: handled\n";
     expect(goPanic(`${printed}--- FAIL: TestLost (0.1s)\n    lab_test.go:5: lost\n`)).toBe(

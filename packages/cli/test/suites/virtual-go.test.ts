@@ -309,6 +309,42 @@ func TestWrong(t *testing.T)   { work(t, 200*time.Millisecond, "wrong value") }
     ]);
   });
 
+  it("says if a failed run passes without its delays", async () => {
+    const cwd = project({
+      "go.mod": "module example.org/late\n\ngo 1.20\n",
+      "late.go": `package late
+
+func Start(ready *bool) {
+	go func() {
+		*ready = true
+	}()
+}
+`,
+      "late_test.go": `package late
+
+import (
+	"testing"
+	"time"
+)
+
+func TestSleepsTooBriefly(t *testing.T) {
+	for i := 0; i < 20; i++ {
+		ready := false
+		Start(&ready)
+		if time.Sleep(50 * time.Microsecond); !ready {
+			t.Fatal("not ready")
+		}
+	}
+}
+
+func TestAlwaysFails(t *testing.T) { t.Fatal("never ready") }
+`,
+    });
+    const { stdout } = await start(["--go", ".", "-n", "16"], { cwd, timeoutMs: compileMs });
+    expect(stdout).toMatch(/not ready\n.*\n {2}- the same seed passes without the short delays at/);
+    expect(stdout.match(/the same seed passes/g)).toHaveLength(1);
+  });
+
   it("selects subtests by name, always prints findings of go vet, and ends loops", async () => {
     const cwd = project({
       "go.mod": "module example.org/parts\n\ngo 1.20\n",

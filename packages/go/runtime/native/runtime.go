@@ -13,6 +13,9 @@ const (
 	// loops that never sleep would do endless work in no time.
 	raftStressReadNs   = 5000
 	raftStressSwitchNs = 5000
+	// The first reads after all goroutines have waited take as long as on a real machine.
+	raftStressQuickReads  = 10_000
+	raftStressQuickReadNs = 50
 	// A goroutine that reads the clock for longer than this lets others run, as Go's threads do.
 	raftStressSliceNs = 10e6
 	// A goroutine that has allocated so many bytes has computed for about this time.
@@ -49,6 +52,8 @@ var raftStress struct {
 	// wait and of all.
 	waits, hash      uint64
 	lastWait, waited int64
+	// Reads of the clock since the latest wait.
+	reads uint64
 	// How often a goroutine has continued.
 	switches uint64
 	// Child processes that were started, and those of them that have not been waited for.
@@ -157,7 +162,11 @@ func raftStressSource() *m {
 
 // raftStressReadClock is called when the program looks at the clock.
 func raftStressReadClock() {
-	faketime += raftStressReadNs / int64(raftStress.speed)
+	if raftStress.reads++; raftStress.reads <= raftStressQuickReads {
+		faketime += raftStressQuickReadNs
+	} else {
+		faketime += raftStressReadNs / int64(raftStress.speed)
+	}
 	if faketime-raftStress.switched > raftStressSliceNs {
 		raftStress.switched = faketime
 		if gp := getg(); gp == gp.m.curg && gp.m.locks == 0 && gp.m.preemptoff == "" {
@@ -400,7 +409,7 @@ func raftStressJump() bool {
 	if when == maxWhen {
 		return false
 	}
-	s.lastWait = 0
+	s.lastWait, s.reads = 0, 0
 	if tick := int64(s.tick); tick > 1 {
 		when = (when + tick - 1) / tick * tick
 	}

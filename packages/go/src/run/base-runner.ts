@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { patternOf, testNames } from "../arguments.ts";
 import { type FolderPlan, planFolder } from "./run-folder.ts";
 import type { GoJob, GoRun, GoRunnerOptions } from "./runner.ts";
-import { type Schedule, scheduleOf, scheduleVariables } from "./schedule.ts";
+import { plain, type Schedule, scheduleOf, scheduleVariables } from "./schedule.ts";
 
 /** Number of tests with `t.Parallel` that run concurrently. */
 const parallelTests = 8;
@@ -52,7 +52,7 @@ export abstract class BaseRunner {
   #launch(args: readonly string[], job: GoJob): Promise<GoRun> {
     const { test, seed, isHarsh } = job;
     const { variables, isLab, startMs } = this.options.tests;
-    const schedule = scheduleOf(test, seed, isHarsh);
+    const schedule = job.isPlain ? plain : scheduleOf(test, seed, isHarsh);
     const given = variables.flatMap((name) => {
       const value = process.env[name];
       return value === undefined ? [] : [[name, value] as const];

@@ -25,6 +25,8 @@ export interface GoJob {
   readonly outputFile: string;
   /** Whether to return the trace of the servers. */
   readonly isRecorded?: boolean;
+  /** Whether to leave out the delays of the seed. */
+  readonly isPlain?: boolean;
   /** Whether work takes a tenth of its usual virtual time, about as on a real machine. */
   readonly isFast?: boolean;
 }

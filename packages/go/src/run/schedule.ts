@@ -21,8 +21,10 @@ export interface Schedule {
   readonly hasTicks?: boolean;
 }
 
+export const plain: Schedule = { name: "plain", rate: 0, maxMs: 0, hasTicks: true };
+
 const gentle: readonly Schedule[] = [
-  { name: "plain", rate: 0, maxMs: 0, hasTicks: true },
+  plain,
   { name: "locks", rate: 4, maxMs: 3 },
   { name: "starts", rate: 4, maxMs: 20 },
   { name: "replies", rate: 4, maxMs: 200 },

@@ -44,6 +44,15 @@ export function explainGo(
   return explanation === undefined ? result : { ...result, failure: { ...failure, explanation } };
 }
 
+/** Explains a failed run whose seed passes without the delays of its schedule. */
+export function explainDelays(result: RunResult): RunResult {
+  const failure = result.failure!;
+  const where = result.schedule === "locks" ? "before locks" : "at the start of goroutines";
+  const fact = `the same seed passes without the short delays ${where}, which a busy machine has`;
+  const explanation = { sentence: failure.reason, facts: [fact], steps: [] };
+  return { ...result, failure: { ...failure, explanation } };
+}
+
 type Delivery = TraceEntry & { readonly detail: { readonly kind: "apply" } };
 
 const isDelivery = (entry: TraceEntry): entry is Delivery => entry.detail?.kind === "apply";

@@ -19,7 +19,7 @@ import type { IsLog } from "../output/go-failure.ts";
 import { parseLabLine } from "../output/lab-line.ts";
 import { RunLog } from "../output/run-log.ts";
 import { checkSpace, filesOf, type RunFolder, type Scratch } from "../process/run-folder.ts";
-import { explainGo } from "./explain-go.ts";
+import { explainDelays, explainGo } from "./explain-go.ts";
 import { logCallsIn } from "./log-calls.ts";
 import type { RealTimeTests } from "./real-time-tests.ts";
 import { isUnfinished, judgeVirtualRun, missedDeadline, wasOverloaded } from "./virtual-outcome.ts";
@@ -123,7 +123,13 @@ export class VirtualExecutor implements Executor {
     const { entries = [], unreadable = [] } = run;
     const result = this.#judge(job, run, folder);
     const servers = 1 + entries.reduce((highest, { server }) => Math.max(highest, server), -1);
-    return { ...explainGo(result, entries, unreadable.length === 0), entries, servers };
+    const explained = explainGo(result, entries, unreadable.length === 0);
+    const isDelayed = run.schedule.name === "locks" || run.schedule.name === "starts";
+    // Outside the labs, a test may have passed for years, since an idle machine has no such delays.
+    if (servers > 0 || !isDelayed || run.stopped !== undefined || result.outcome === "pass")
+      return { ...explained, entries, servers };
+    const plain = await this.#runOnce(job, { outputFile: folder.output, isPlain: true });
+    return { ...(plain.exitCode === 0 ? explainDelays(result) : result), entries, servers };
   }
 
   /**

@@ -48,7 +48,7 @@ export function causeOf(message: string, frame: string | undefined): Cause {
 
 /** `\r` is a carriage return in `plainText`: programs print it after their progress. */
 const failureWords =
-  /(?<=\b|\\r)(?:error|failed|failure|fatal|panic|assert\w*|exception|expected|abort\w*)\b/i;
+  /(?<=\b|\\r)(?:error|failed|failure|fatal|panic|assert\w*|exception|(?:un)?expected|abort\w*)\b/i;
 const failureMark = /(?<=\b|\\r)(?:FAIL|not ok)\b/;
 /** Matches lines that report a failure without its cause. */
 const uninformative =
