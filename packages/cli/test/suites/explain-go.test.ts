@@ -55,8 +55,15 @@ it("does not explain a lack of progress by messages of which some are unreadable
   expect(sentenceFor({ cause: reason, reason, kind: "failed" }, "fail", false)).toBeUndefined();
 });
 
-it("does not explain other failures", () => {
+it("explains too many RPCs by the busiest link", () => {
   const reason = "test_test.go:12: too many RPCs (99) for 3 entries";
+  expect(sentenceFor({ cause: reason, reason, kind: "failed" })).toBe(
+    `${reason}. S1 sent S0 100 AppendEntries in 9.9 s, 100 of them without entries.`,
+  );
+});
+
+it("does not explain other failures", () => {
+  const reason = "test_test.go:12: got index 3 but expected 2";
   expect(sentenceFor({ cause: reason, reason, kind: "failed" })).toBeUndefined();
 });
 
