@@ -51,11 +51,10 @@ export function invariantUse(tally: Tally) {
   // A Raft in Go has no inspect().
   const canInspect = tally.tests.some(({ test }) => test.suite !== "go");
   const possible = sources.filter(({ name }) => canInspect || name !== "inspect");
-  // A Raft that sends nothing has no election, but may still use the names.
+  // If nothing was sent, nothing has happened that would show what the Raft exposes.
   const hasSent = tally.tests.some(({ rpcs }) => rpcs.max > 0);
   const visible = possible.filter(
-    ({ name, checkedBy }) =>
-      checks[invariantKeys.indexOf(checkedBy)]! > 0 || (name === "messages" && !hasSent),
+    ({ checkedBy }) => checks[invariantKeys.indexOf(checkedBy)]! > 0 || !hasSent,
   );
   return {
     checked: all.filter((each) => each.checks > 0),

@@ -61,7 +61,8 @@ export class PlaceFinder implements RunObserver {
   placed(explanation: Explanation): Explanation {
     const steps = explanation.steps.map((step) => {
       const place = step.server === undefined ? undefined : this.#places.get(step.event);
-      return place === undefined ? step : { ...step, place: assignment(place, step.text) };
+      const line = place && assignment(place, step.text);
+      return line === undefined ? step : { ...step, place: line };
     });
     return { ...explanation, steps };
   }
@@ -116,12 +117,13 @@ function shows(view: RaftView, wanted: StateDetail): boolean {
 
 /**
  * A change is seen at the next call of the harness. Returns the line of the same block above that
- * call which assigns the variable that `text` names; `place` if there is none.
+ * call which assigns the variable that `text` names. If there is none, returns `place`, or
+ * undefined if the server only begins to wait there.
  */
-export function assignment(place: string, text: string): string {
+export function assignment(place: string, text: string): string | undefined {
   const variable = /\b(commitIndex|lastApplied|currentTerm|votedFor)\b/.exec(text)?.[1];
   const [, file, line] = /^(.*):(\d+)$/.exec(place) ?? [];
-  if (variable === undefined || file === undefined) return place;
+  if (file === undefined) return place;
   let lines: readonly string[];
   try {
     lines = readFileSync(file, "utf8").split("\n");
@@ -131,9 +133,9 @@ export function assignment(place: string, text: string): string {
   const assigns = new RegExp(`^\\s*[\\w.#]*\\b${variable}\\s*[-+]?=[^=]`);
   const indentAt = (index: number) => lines[index]?.search(/\S/);
   const seenAt = Number(line) - 1;
-  for (let at = seenAt; at >= 0 && indentAt(at) === indentAt(seenAt); at--)
+  for (let at = seenAt; variable && at >= 0 && indentAt(at) === indentAt(seenAt); at--)
     if (assigns.test(lines[at]!)) return `${file}:${at + 1}`;
-  return place;
+  return /\bawait [\w.#]*(?:sleep|wait|delay)\w*\(/i.test(lines[seenAt] ?? "") ? undefined : place;
 }
 
 /** Source and build files of raft-stress. */

@@ -20,7 +20,7 @@ export class EntryOrigin extends Check {
     const entry = `entry ${index} of term ${term}`;
     const fault =
       leader === undefined
-        ? `term ${term} has no leader`
+        ? `no server was seen to lead term ${term}`
         : `S${leader}, the leader of that term, never had it`;
     this.violated(server, `S${server} has ${entry}, but ${fault}`, [
       this.now(server, sightingText(server, sign, entry)),

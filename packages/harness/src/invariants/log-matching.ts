@@ -100,8 +100,8 @@ export class LogMatching extends Check {
   }
 
   /**
-   * A server crashed during an event, with this entry in its log. It may have sent the entry
-   * before, so a later sighting at another server is no violation of Entry Origin.
+   * A server has this entry from its first start, or crashed with it during an event and may have
+   * sent it before. A later sighting at another server is no violation of Entry Origin.
    */
   mayHold(server: number, index: number, term: number): void {
     if (this.find(index, term) === undefined) this.add(server, index, term, -1, "in log");

@@ -10,6 +10,7 @@ const source = `if (isNewer) {
   this.env.apply(snapshot);
 }
 this.persist();
+await sleep(20);
 `;
 
 it.each([
@@ -21,4 +22,11 @@ it.each([
   const file = join(mkdtempSync(join(tmpdir(), "places-")), "raft.ts");
   writeFileSync(file, source);
   expect(assignment(`${file}:${seen}`, text)).toBe(`${file}:${changed}`);
+});
+
+it("a line at which the server begins to wait is not that of a change", () => {
+  const file = join(mkdtempSync(join(tmpdir(), "places-")), "raft.ts");
+  writeFileSync(file, source);
+  expect(assignment(`${file}:6`, "S0 leads term 1")).toBe(`${file}:6`);
+  expect(assignment(`${file}:7`, "S0 leads term 1")).toBeUndefined();
 });

@@ -225,7 +225,7 @@ describe("votes", () => {
     { phase: "pre-vote" },
     { kind: "PreCandidate" },
     { pre: true },
-    { leadershipTransfer: true },
+    { dryRun: true },
   ])("a request with %j is not a RequestVote", (flag) =>
     cleanUnless((world, wrong) => {
       const args = { term: 1, ...asking, ...(wrong ? {} : flag) };
@@ -235,6 +235,12 @@ describe("votes", () => {
       answers(world, 2, second, { term: 0, voteGranted: true });
     }, /Message Terms|Write-Ahead Rule/),
   );
+
+  it("a request after a transfer of leadership is a RequestVote", () =>
+    cleanUnless((world, wrong) => {
+      const args = { term: 1, ...asking, [wrong ? "leadershipTransfer" : "dryRun"]: true };
+      answers(world, 2, request(world, 0, "RequestVote", args), { term: 0, voteGranted: true });
+    }, /Message Terms|Write-Ahead Rule/));
 
   it("a request with another name is not a RequestVote", () =>
     clean((world) => {
@@ -758,6 +764,15 @@ describe("commands", () => {
       changes(world, 1, { commitIndex: 1 });
       world.event(1, () => world.apply(1, 1, "a"));
     }, /Proposed Commands/));
+
+  it("all servers begin with an entry that no leader has created", () => {
+    const world = new CheckWorld({});
+    const first = { currentTerm: 1, terms: [0, 1] };
+    for (const server of [0, 1, 2]) world.boot(server, (shown) => Object.assign(shown, first));
+    expect(world.found).toBeUndefined();
+    changes(world, 1, { terms: [0, 1, 1] });
+    expect(world.found).toMatch(/S1 has entry 2 of term 1, but no server was seen to lead term 1/);
+  });
 
   it("a leader crashes in the event in which it sends an entry, and a follower stores it", () =>
     cleanUnless((world, wrong) => {

@@ -1,6 +1,7 @@
 import type { Explanation } from "../explanation.ts";
 import type { History } from "../history.ts";
 import { numberOf } from "../packets.ts";
+import { openWrites } from "../writes.ts";
 import { explainAbdication } from "./abdication.ts";
 import { explainCommit } from "./commit.ts";
 import { explainDeposed, explainRemovedCandidate } from "./deposed.ts";
@@ -18,11 +19,16 @@ import { explainWaiting } from "./waiting.ts";
  * trace does not show it, for example if the Raft uses other messages than those of Figure 2.
  */
 export function explainStandstill(history: History, cause: string): Explanation | undefined {
-  const found = findingOf(readStandstill(history), cause);
+  const standstill = readStandstill(history);
+  const found = findingOf(standstill, cause);
   if (found === undefined) return undefined;
   const { sentence, facts = [], steps = [] } = found;
   const inOrder = steps.toSorted((a, b) => a.event - b.event);
-  return { sentence, facts, steps: inOrder.slice(0, maxSteps) };
+  const writes = standstill.running
+    .filter((server) => history.last("write", server)?.detail.state === "rejected")
+    .flatMap((server) => openWrites(history, server, Infinity))
+    .filter((fact) => fact !== sentence);
+  return { sentence, facts: [...writes, ...facts], steps: inOrder.slice(0, maxSteps) };
 }
 
 function findingOf(standstill: Standstill, cause: string): Finding | undefined {

@@ -1,8 +1,10 @@
+import { isDeepStrictEqual } from "node:util";
 import type { Evidence } from "../../failure.ts";
 import type { Failure } from "../../run-types.ts";
 import type { Draft, Suspect } from "../draft.ts";
 import type { Step } from "../explanation.ts";
 import type { History } from "../history.ts";
+import { termIn } from "../log.ts";
 import { occasionOf } from "../occasion.ts";
 import { voteTermOf } from "../packets.ts";
 import { openWrites } from "../writes.ts";
@@ -256,6 +258,10 @@ function usedMembers(its: Case): ReturnType<Explain> {
   const change = history.changesOf(server).find(({ entry }) => entry.event === failure.event);
   if (change === undefined || change.hasRestarted) return occasion(its);
   const { before, after } = change;
+  const isCut =
+    after.firstIndex === before.firstIndex && termIn(after, before.lastIndex) !== before.lastTerm;
+  if (isCut && isDeepStrictEqual(before.members, after.members))
+    return { circumstances: [`S${server} kept them when it deleted the end of its log`] };
   const isSameLog = before.lastIndex === after.lastIndex && before.lastTerm === after.lastTerm;
   if (!isSameLog || after.commitIndex <= before.commitIndex) return occasion(its);
   const committed = `committed index ${after.commitIndex}`;

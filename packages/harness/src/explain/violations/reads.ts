@@ -45,6 +45,8 @@ function missedBy(history: History, event: number, read: ReadDetail): string | u
   if (called === undefined && history.implied === undefined) return undefined;
   const { role = "leader", currentTerm: term } = called ?? {};
   if (role !== "leader") return `At the call it was a ${role} in term ${term}`;
+  if (history.stateAfter(server, event)?.role === "follower")
+    return "When it returned the index, it had stepped down";
   const committed = called?.commands?.committed ?? called?.commitIndex ?? 0;
   if (committed > index) return `At the call it had itself committed index ${committed}`;
   const answered = history.calls

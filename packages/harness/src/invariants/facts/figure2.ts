@@ -105,13 +105,14 @@ function namesPreVote(name: string): boolean {
 
 /**
  * Reports whether a RequestVote is not that of Figure 2: it is marked as a pre-vote, or has a flag
- * that is true. The figure has no flags, so its rules may not apply.
+ * that is true. The figure has no flags, so its rules may not apply. They do apply to the election
+ * after a transfer of leadership.
  */
 function isOtherVote(args: Fields): boolean {
   for (const name in args) {
     const value = (args as Record<string, unknown>)[name];
     if (
-      value === true ||
+      (value === true && !/transfer|disrupt|force/i.test(name)) ||
       (value && namesPreVote(name)) ||
       (typeof value === "string" && preVoteName.test(value))
     )

@@ -94,6 +94,10 @@ export class StateMonitor {
       checks.stableStorage.restarted(record, view, vote, leader);
       if (view.lastIndex > checks.committed.lastIndex)
         checks.coverage.count("restartsWithUncommittedTail");
+    } else {
+      // Many Rafts begin with an entry that names the first members. It needs no leader.
+      for (let index = view.firstIndex; index <= view.lastIndex; index++)
+        checks.logMatching.mayHold(server, index, view.termAt(index));
     }
     record.isInspected = true;
     record.hasServiceIndex = typeof view.serviceIndex === "function";
