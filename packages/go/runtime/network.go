@@ -352,6 +352,12 @@ var raftStressFieldNames = [raftStressMeanings][]string{
 	},
 }
 
+// raftStressUsualName spells the name of a field as raftStressFieldNames does.
+func raftStressUsualName(name string) string {
+	usual := strings.NewReplacer("_", "", "idx", "index", "prelog", "prevlog", "previous", "prev")
+	return usual.Replace(strings.ToLower(name))
+}
+
 // raftStressMissing stands for a number that a message does not have.
 const raftStressMissing = -1 << 31
 
@@ -393,7 +399,7 @@ func (s *raftStressShape) make(t reflect.Type) {
 	byName := map[string]int{}
 	for i := 0; i < t.NumField(); i++ {
 		if field := t.Field(i); field.PkgPath == "" {
-			byName[strings.ToLower(field.Name)] = i
+			byName[raftStressUsualName(field.Name)] = i
 		}
 	}
 	for meaning, names := range raftStressFieldNames {
@@ -410,7 +416,7 @@ func (s *raftStressShape) make(t reflect.Type) {
 		s.makeEntries(t.Field(field).Type)
 	}
 	for i := 0; i < t.NumField(); i++ {
-		name, kind := strings.ToLower(t.Field(i).Name), t.Field(i).Type.Kind()
+		name, kind := raftStressUsualName(t.Field(i).Name), t.Field(i).Type.Kind()
 		if _, ok := byName[name]; !ok {
 			continue
 		}

@@ -47,6 +47,9 @@ func raftStressEndOf(end reflect.Value) string {
 // raftStressMake reports that a server starts: its persister, its channel of committed commands and
 // the ends through which it calls the servers.
 func raftStressMake(peers interface{}, me int, persister, applied interface{}) {
+	if disk, ok := persister.(interface{ RaftStateSize() int }); ok && disk.RaftStateSize() == 0 {
+		raftStressReport(`["empty"]`)
+	}
 	report := `["make",` + strconv.Itoa(me) + "," + raftStressAddress(persister) + "," +
 		raftStressAddress(applied)
 	for ends, i := reflect.ValueOf(peers), 0; i < ends.Len(); i++ {

@@ -205,6 +205,19 @@ it("finds a server that restarts in a lower term than it had", () => {
   expect(findings([...cluster(), ...election, ...before]).found).toEqual([]);
 });
 
+it("takes servers without their saved state for a new cluster with the same names", () => {
+  const [arrives, granted] = answers(1, 1, true);
+  const again = (before: readonly Report[]) => [
+    ...cluster(),
+    ["save", 100],
+    ...[election[0]!, arrives!, ["save", 101], granted!],
+    ...servers.flatMap((server) => [...before, ...starts(server, String, 20)]),
+    Int32Array.of(1, 3, 20 + endOf(1, 0), 1, 0, 1, 0, 0, missing, 0),
+  ];
+  expect(findings(again([])).found).toContainEqual(expect.stringMatching(/^One Vote per Term/));
+  expect(findings(again([["empty"]])).found).toEqual([]);
+});
+
 it("checks each of several clusters, which can share names and persist at different times", () => {
   const vote = requestsVote({ id: 3, from: 2, to: 1, term: 1 });
   const twice = [vote, ...answers(3, 1, true)];

@@ -142,6 +142,10 @@ export class ClusterChecks implements CheckedRun {
     this.#checks.saved();
   }
 
+  hasSaved(server: number): boolean {
+    return this.#checks.records[server]!.saves > 0;
+  }
+
   sent(route: Route, request: Request): SentCall | undefined {
     const { from, kind } = route;
     // Pre-votes have the term of an election that may not take place.

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { TraceEntry } from "@raft-stress/harness/explain";
 import type { RpcKind } from "@raft-stress/harness/invariants";
 import type { SentCall, ViolationReport } from "./calls.ts";
@@ -12,6 +13,7 @@ type TextReport =
   | readonly ["enable", end: number, isEnabled: boolean]
   | readonly ["stop", server: string]
   | readonly ["other", method: string]
+  | readonly ["empty"]
   | readonly ["make", server: number, persister: number, channel: number, ...ends: number[]]
   | readonly ["save", persister: number]
   | readonly ["getState", call: number, end: number]
@@ -73,8 +75,9 @@ const orUndefined = (number: number) => (number === missing ? undefined : number
 export class RaftReports {
   readonly #report: ViolationReport;
   readonly #isRecorded: boolean;
-  /** By the names of their servers. */
-  readonly #clusters = new Map<string, Cluster>();
+  readonly #clusters: Cluster[] = [];
+  /** Whether the server that starts next has no saved state. */
+  #isEmpty = false;
   /** By number, as network.go assigns them. */
   readonly #ends: End[] = [];
   /** The running instances by the name of their server. */
@@ -125,7 +128,7 @@ export class RaftReports {
    * was no cluster.
    */
   checkCounts(): readonly number[] {
-    const counts = [...this.#clusters.values()].map(({ checks }) => checks.checkCounts());
+    const counts = this.#clusters.map(({ checks }) => checks.checkCounts());
     const [first = [], ...rest] = counts;
     return rest.reduce((sums, each) => sums.map((sum, i) => sum + each[i]!), first);
   }
@@ -148,7 +151,7 @@ export class RaftReports {
     switch (report[0]) {
       case "failed":
         this.#failed ??= this.#latest;
-        for (const cluster of this.#clusters.values())
+        for (const cluster of this.#clusters)
           this.#now(cluster).recording?.end("the test has failed");
         return;
       case "service":
@@ -171,9 +174,13 @@ export class RaftReports {
         if (!report[1].startsWith("Raft.")) return;
         this.#cannotRead(report[1].slice("Raft.".length));
         return;
+      case "empty":
+        this.#isEmpty = true;
+        return;
       case "make": {
         const [, server, persister, channel, ...ends] = report;
         this.#make(server, [persister, channel], ends);
+        this.#isEmpty = false;
         return;
       }
       case "save": {
@@ -304,9 +311,10 @@ export class RaftReports {
     const own = names[server];
     if (own === undefined || names.length < ends.length) return;
     this.#kill(own);
-    const key = JSON.stringify(names);
-    const cluster = this.#clusters.get(key) ?? this.#newCluster(names);
-    this.#clusters.set(key, cluster);
+    const known = this.#clusters.findLast((each) => isDeepStrictEqual(each.names, names));
+    // The tests of shards delete a group of servers, and make another one with the same names.
+    const isReplaced = this.#isEmpty && known?.checks.hasSaved(server);
+    const cluster = known === undefined || isReplaced ? this.#newCluster(names) : known;
     this.#latest = cluster;
     cluster.started.set(server, this.#services);
     cluster.hasSharedEnds ||= ends.some(({ from }) => from !== undefined);
@@ -346,6 +354,7 @@ export class RaftReports {
       hasSharedEnds: false,
     };
     if (this.#hasOtherRequests) cluster.checks.hasOtherRequests();
+    this.#clusters.push(cluster);
     return cluster;
   }
 
@@ -360,7 +369,7 @@ export class RaftReports {
   #cannotRead(method: string): void {
     this.unreadable.add(method);
     this.#hasOtherRequests = true;
-    for (const cluster of this.#clusters.values()) {
+    for (const cluster of this.#clusters) {
       cluster.checks.hasOtherRequests();
       this.#now(cluster).recording?.missed(`${method} is not readable`);
     }
