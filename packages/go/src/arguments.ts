@@ -69,5 +69,7 @@ export function patternOf(test: string): string {
 
 /** Returns the names of the tests in the output of `-test.list`. */
 export function testNames(output: string): readonly string[] {
-  return output.split("\n").filter((line) => /^(?:Test|Fuzz|Example)[\p{L}\p{N}_]*$/u.test(line));
+  // A TestMain may call Run twice.
+  const lines = [...new Set(output.split("\n"))];
+  return lines.filter((line) => /^(?:Test|Fuzz|Example)[\p{L}\p{N}_]*$/u.test(line));
 }

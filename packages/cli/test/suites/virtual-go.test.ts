@@ -341,7 +341,7 @@ func TestAlwaysFails(t *testing.T) { t.Fatal("never ready") }
 `,
     });
     const { stdout } = await start(["--go", ".", "-n", "16"], { cwd, timeoutMs: compileMs });
-    expect(stdout).toMatch(/not ready\n.*\n {2}- the same seed passes without the short delays at/);
+    expect(stdout).toMatch(/not ready\n.*\n {2}- the same seed passes without the delays at/);
     expect(stdout.match(/the same seed passes/g)).toHaveLength(1);
   });
 

@@ -38,15 +38,16 @@ const harsh: readonly Schedule[] = [
 ];
 
 /**
- * The labs' tests that count messages or measure speed. Delays make a correct Raft repeat messages,
- * so these tests only start goroutines in random order, within 2 ms.
+ * The labs' tests that count messages, measure speed, or allow two seconds for many operations on
+ * shards. Delays would fail correct code, so these only start goroutines in random order, in 2 ms.
  */
-const economyTests = /^Test(?:RPCBytes|Count|Speed)\d?[A-D]?$/;
+const timedTests =
+  /^Test(?:RPCBytes|Count|Speed|StaticShards|Progress\w+5|Rejection5|JoinLeave5B)\d?[A-D]?$/;
 const fastMachine: Schedule = { name: "starts", rate: 1, maxMs: 2, perEncodedByteNs: 10 };
 
 /** Returns the schedule for a test and a seed of 16 hexadecimal digits. */
 export function scheduleOf(test: string, seed: string, isHarsh: boolean): Schedule {
-  if (economyTests.test(test)) return fastMachine;
+  if (timedTests.test(test)) return fastMachine;
   const schedules = isHarsh ? harsh : gentle;
   return schedules[Number.parseInt(seed.slice(-2), 16) % schedules.length]!;
 }

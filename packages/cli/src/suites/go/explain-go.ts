@@ -47,8 +47,10 @@ export function explainGo(
 /** Explains a failed run whose seed passes without the delays of its schedule. */
 export function explainDelays(result: RunResult): RunResult {
   const failure = result.failure!;
-  const where = result.schedule === "locks" ? "before locks" : "at the start of goroutines";
-  const fact = `the same seed passes without the short delays ${where}, which a busy machine has`;
+  const where = { locks: "before locks", starts: "at the start of goroutines" }[
+    `${result.schedule}`
+  ];
+  const fact = `the same seed passes without the delays ${where ?? "of replies"}`;
   const explanation = { sentence: failure.reason, facts: [fact], steps: [] };
   return { ...result, failure: { ...failure, explanation } };
 }

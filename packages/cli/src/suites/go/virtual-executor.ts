@@ -124,9 +124,10 @@ export class VirtualExecutor implements Executor {
     const result = this.#judge(job, run, folder);
     const servers = 1 + entries.reduce((highest, { server }) => Math.max(highest, server), -1);
     const explained = explainGo(result, entries, unreadable.length === 0);
-    const isDelayed = run.schedule.name === "locks" || run.schedule.name === "starts";
-    // Outside the labs, a test may have passed for years, since an idle machine has no such delays.
-    if (servers > 0 || !isDelayed || run.stopped !== undefined || result.outcome === "pass")
+    const { failure } = explained;
+    const isOpen = failure !== undefined && !failure.explanation && failure.kind !== "violation";
+    // A test may have passed for years, since an idle machine has none of the schedule's delays.
+    if (!isOpen || run.schedule.name === "plain" || run.stopped !== undefined)
       return { ...explained, entries, servers };
     const plain = await this.#runOnce(job, { outputFile: folder.output, isPlain: true });
     return { ...(plain.exitCode === 0 ? explainDelays(result) : result), entries, servers };
