@@ -67,6 +67,7 @@ var raftStressWatches bool
 
 //go:norace
 func openat(at int, path string, flags int, mode uint32) (int, error) {
+	raftStressOpen()
 	fd, err := raftStressOpenat(at, raftStressRealPath(path), flags, mode)
 	if err == nil && fd < len(raftStressIsOwn) {
 		raftStressIsOwn[fd] = flags&(O_WRONLY|O_RDWR) != 0 &&

@@ -21,6 +21,8 @@ const (
 	// A goroutine that has allocated so many bytes has computed for about this time.
 	raftStressWorkBytes = 1 << 20
 	raftStressWorkNs    = 5e6
+	// Virtual nanoseconds that it takes to open a file.
+	raftStressOpenNs = 50_000
 	// The number of processors that programs see.
 	raftStressProcessors = 4
 )
@@ -502,6 +504,12 @@ func raftStressSetProcessors(n int) int {
 //
 //go:linkname raftStressPause
 func raftStressPause() { timeSleep(1e6) }
+
+// raftStressOpen lets time pass when a file is opened. Programs that name files by the millisecond
+// rely on that.
+//
+//go:linkname raftStressOpen
+func raftStressOpen() { faketime += int64(raftStressOpenNs / raftStress.speed) }
 
 // The bytes that the program allocates between two collections of garbage.
 const raftStressGarbage = 16 << 20

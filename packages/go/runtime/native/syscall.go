@@ -10,6 +10,9 @@ func raftStressChild(change int32)
 //go:linkname raftStressPause runtime.raftStressPause
 func raftStressPause()
 
+//go:linkname raftStressOpen runtime.raftStressOpen
+func raftStressOpen()
+
 //go:linkname raftStressNeedRealTime runtime.raftStressNeedRealTime
 func raftStressNeedRealTime()
 
