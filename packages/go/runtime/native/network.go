@@ -7,6 +7,7 @@ import (
 	"internal/bytealg"
 	"internal/stringslite"
 	"os"
+	"runtime"
 	"syscall"
 	"time"
 	_ "unsafe"
@@ -17,6 +18,8 @@ func raftStressUseSocket()
 
 //go:linkname raftStressNeedRealTime runtime.raftStressNeedRealTime
 func raftStressNeedRealTime()
+
+func raftStressYield() { runtime.Gosched() }
 
 // A machine with one network card.
 var raftStressInterfaces = []Interface{

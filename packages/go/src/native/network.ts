@@ -45,6 +45,8 @@ export const networkChanges: Readonly<Record<string, readonly Change[]>> = {
       from: "\tfd.fakeNetFD.queue = newPacketQueue(defaultBuffer)\n",
       to: "\tif err := raftStressFind(fd.raddr); err != nil {\n\t\treturn wrapErr(err)\n\t}\n$&",
     },
+    // A real dial takes so long that a waiting listener accepts the connection meanwhile.
+    { from: "\t\tln.incoming <- incoming\n", to: "$&\t\traftStressYield()\n" },
     // A writer does not wait for the reader of some megabytes.
     { from: "const defaultBuffer = 65535", to: "const defaultBuffer = 2_500_000" },
     // A packet is lost if the buffer of its receiver is full.
