@@ -1,9 +1,9 @@
-import { readFileSync } from "node:fs";
 import type { RaftView } from "@raft-stress/raft/api";
 import type { RunObserver, StateOf } from "../sim/run-observer.ts";
 import { eventKinds, type SimEvent } from "../sim/sim-event.ts";
 import type { StateDetail, TraceEntry } from "../sim/trace.ts";
 import { firstPlace, mayContainUserCode, withSourcePositions } from "../source-positions.ts";
+import { lineOf } from "./changed-line.ts";
 import type { Explanation, Step } from "./explanation.ts";
 
 /** Stack frames that are searched for the user's code. */
@@ -23,18 +23,20 @@ type Sought = "request" | StateDetail;
  * the first one would slow down all runs.
  */
 export class PlaceFinder implements RunObserver {
-  /** By event number. */
-  readonly #sought = new Map<number, { readonly server: number; readonly what: Sought }>();
-  readonly #places = new Map<number, string>();
+  /** The steps whose line is still sought. */
+  readonly #sought = new Map<Step, Sought>();
+  /** The lines of the user's code on the stack, the most informative first. */
+  readonly #places = new Map<Step, readonly string[]>();
+  readonly #events: ReadonlySet<number>;
   #number = 0;
   #stateOf: StateOf | undefined;
   #isInspecting = false;
 
   constructor({ steps }: Explanation, entries: readonly TraceEntry[]) {
+    this.#events = new Set(steps.map(({ event }) => event));
     for (const step of steps) {
-      const { event, server } = step;
       const what = soughtBy(step, entries);
-      if (server !== undefined && what !== undefined) this.#sought.set(event, { server, what });
+      if (step.server !== undefined && what !== undefined) this.#sought.set(step, what);
     }
   }
 
@@ -60,25 +62,31 @@ export class PlaceFinder implements RunObserver {
   /** Returns the explanation with the places that were found. */
   placed(explanation: Explanation): Explanation {
     const steps = explanation.steps.map((step) => {
-      const place = step.server === undefined ? undefined : this.#places.get(step.event);
-      const line = place && assignment(place, step.text);
-      return line === undefined ? step : { ...step, place: line };
+      const places = this.#places.get(step);
+      const place = places && lineOf(step.text, places);
+      return place === undefined ? step : { ...step, place };
     });
     return { ...explanation, steps };
   }
 
   #recordPlace(isRequest: boolean): void {
-    const sought = this.#sought.get(this.#number);
-    if (sought === undefined || this.#places.has(this.#number) || this.#isInspecting) return;
-    const { server, what } = sought;
-    if (what === "request" ? !isRequest : !this.#hasChanged(server, what)) return;
+    if (!this.#events.has(this.#number) || this.#isInspecting) return;
+    for (const [step, what] of this.#sought) {
+      if (step.event !== this.#number) continue;
+      if (what === "request" ? isRequest : this.#hasChanged(step.server!, what)) this.#found(step);
+    }
+  }
+
+  #found(step: Step): void {
     const { stackTraceLimit } = Error;
     Error.stackTraceLimit = frames;
     const stack = new Error().stack ?? "";
     Error.stackTraceLimit = stackTraceLimit;
     if (!mayContainUserCode(stack)) return;
-    const place = userPlace(withSourcePositions(stack.split("\n").slice(1).join("\n")));
-    if (place !== undefined) this.#places.set(this.#number, place);
+    const places = userPlaces(withSourcePositions(stack.split("\n").slice(1).join("\n")));
+    if (places.length === 0) return;
+    this.#places.set(step, places);
+    this.#sought.delete(step);
   }
 
   /** inspect() may fail in the middle of an event, or use functions that are observed. */
@@ -115,40 +123,17 @@ function shows(view: RaftView, wanted: StateDetail): boolean {
   );
 }
 
-/**
- * A change is seen at the next call of the harness. Returns the line of the same block above that
- * call which assigns the variable that `text` names. If there is none, returns `place`, or
- * undefined if the server only begins to wait there.
- */
-export function assignment(place: string, text: string): string | undefined {
-  const variable = /\b(commitIndex|lastApplied|currentTerm|votedFor)\b/.exec(text)?.[1];
-  const [, file, line] = /^(.*):(\d+)$/.exec(place) ?? [];
-  if (file === undefined) return place;
-  let lines: readonly string[];
-  try {
-    lines = readFileSync(file, "utf8").split("\n");
-  } catch {
-    return place;
-  }
-  const assigns = new RegExp(`^\\s*[\\w.#]*\\b${variable}\\s*[-+]?=[^=]`);
-  const indentAt = (index: number) => lines[index]?.search(/\S/);
-  const seenAt = Number(line) - 1;
-  for (let at = seenAt; variable && at >= 0 && indentAt(at) === indentAt(seenAt); at--)
-    if (assigns.test(lines[at]!)) return `${file}:${at + 1}`;
-  return /\bawait [\w.#]*(?:sleep|wait|delay)\w*\(/i.test(lines[seenAt] ?? "") ? undefined : place;
-}
-
 /** Source and build files of raft-stress. */
 const ours = /harness\/(src|dist)\/|engine\.cjs/;
 
-/** Returns the first place in the user's source, such as `raft.ts:238`. */
-function userPlace(stack: string): string | undefined {
+/** Returns the places in the user's source, such as `raft.ts:238`, those of helpers last. */
+function userPlaces(stack: string): readonly string[] {
   const places = stack
     .split("\n")
     .map((frame) => firstPlace(frame) ?? "")
     .filter((place) => place !== "" && !ours.test(place));
   const isHelper = (place: string, at: number) =>
     helper.test(place) || (!place.endsWith(")") && helper.test(places[at + 1] ?? ""));
-  const chosen = places.find((place, at) => !isHelper(place, at)) ?? places[0];
-  return chosen?.replace(/:\d+( \(.*)?$/, "");
+  const others = places.filter((place, at) => !isHelper(place, at));
+  return [...others, ...places.filter(isHelper)].map((place) => place.replace(/:\d+( \(.*)?$/, ""));
 }
