@@ -8,6 +8,7 @@ import {
   numberOf,
   type PacketEntry,
   type TracedCall,
+  voteTermOf,
 } from "./packets.ts";
 
 /**
@@ -69,7 +70,8 @@ export function packetText(history: History, packet: PacketEntry): string {
   const granted = isVote ? fieldOf(packet, "voteGranted") : fieldOf(packet, "success");
   const of = term === undefined ? "" : ` of term ${term}`;
   if (granted === false) return `${sender} refusal of ${method}${of}`;
-  return isVote && granted === true ? `${sender} vote${of}` : `${sender} reply to ${method}${of}`;
+  if (!isVote || granted !== true) return `${sender} reply to ${method}${of}`;
+  return `${sender} ${voteTermOf(call) === undefined ? "pre-vote" : "vote"}${of}`;
 }
 
 /** Describes an AppendEntries by what it asks for: `with entries 3 to 7`, `without entries`. */

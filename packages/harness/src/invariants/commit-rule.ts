@@ -1,5 +1,7 @@
+import type { Members } from "@raft-stress/raft/api";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
+import { votersOf } from "./facts/members.ts";
 import type { ServerRecord } from "./facts/server-record.ts";
 
 /**
@@ -16,13 +18,16 @@ export class CommitRule extends Check {
    * `leader` raised its commitIndex to `index`, higher than that of any server before. `term`: the
    * term of the entry there.
    */
-  committed({ server, currentTerm }: ServerRecord, index: number, term: number): void {
+  committed(record: ServerRecord, index: number, term: number, members?: Members): void {
     this.checked++;
-    if (
-      term === currentTerm ||
-      this.facts.records.every((record) => record.holdsOnDisk(index, term))
-    )
-      return;
+    const { server, currentTerm } = record;
+    // A server that is no voter may be one by its own log, but needs a later entry to be elected.
+    const isHarmless = (other: ServerRecord) =>
+      other.holdsOnDisk(index, term) ||
+      (members !== undefined &&
+        !votersOf(members).includes(other.server) &&
+        other.lastTerm <= term);
+    if (term === currentTerm || this.facts.records.every(isHarmless)) return;
     const leader = `S${server}, leader of term ${currentTerm}`;
     this.violated(
       server,

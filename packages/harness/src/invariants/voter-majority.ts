@@ -20,7 +20,9 @@ export class VoterMajority extends Check {
   committed(leader: ServerRecord, used: UsedInEvent): void {
     const { server, currentTerm, commitIndex: index } = leader;
     const term = leader.termAt(index);
-    if (term === undefined) return;
+    // A leader may learn from a follower what an earlier leader has committed.
+    if (term === undefined || index <= this.facts.committed.lastCommittedBefore(currentTerm))
+      return;
     const holders = this.facts.records
       .filter((record) => record.holds(index, term) || record.holdsOnDisk(index, term))
       .map((record) => record.server);

@@ -113,6 +113,7 @@ export class WriteAhead extends Check {
       index <= record.diskSnapshotIndex ||
       index <= record.highestSnapshotReceived ||
       entry.server === server ||
+      (this.facts.hasOtherEntries && !record.isInspected) ||
       record.holdsOnDisk(index, term)
     )
       return;

@@ -765,6 +765,56 @@ describe("commands", () => {
       world.event(1, () => world.apply(1, 1, "a"));
     }, /Proposed Commands/));
 
+  it("commands wait in a queue behind a no-op", () => {
+    const world = new CheckWorld({});
+    const serviceIndex = (index: number) => Math.max(0, index - 1);
+    for (const server of [0, 1, 2])
+      world.boot(server, (shown) => Object.assign(shown, { serviceIndex }));
+    world.event(0, (shown) => Object.assign(shown, leader(1, [0, 1])));
+    world.event(0, () => world.start(0, "a", 1, 1));
+    world.event(0, () => world.start(0, "b", 2, 1));
+    expect(world.found).toBeUndefined();
+  });
+
+  it.each(["SyncLog", "InstallSnapshot"])("entries also travel in %s", (method) =>
+    cleanUnless((world, wrong) => {
+      changes(world, 0, leader(1, [0, 1]));
+      request(world, 0, "AppendEntries", append(1, 0, 0, [entry(1)]));
+      changes(world, 2, { currentTerm: 2 });
+      const snapshot = { term: 1, lastIncludedIndex: 0, lastIncludedTerm: 0 };
+      request(world, 0, method, { ...snapshot, tail: wrong ? [] : [entry(1)] });
+      changes(world, 2, { terms: [0, 1] });
+    }, /Stale Requests Refused: .*stored entry 1/),
+  );
+
+  const members = (...voters: number[]) => ({ members: { voterSets: [voters], learners: [] } });
+
+  it("the only voter commits an entry of an earlier term", () =>
+    cleanUnless(
+      (world, wrong) => {
+        changes(world, 0, { ...leader(1, [0, 1]), ...members(0) });
+        // This server could be elected with its later entry.
+        if (wrong) changes(world, 1, leader(2, [0, 2], 1));
+        changes(world, 0, leader(3, [0, 1]));
+        request(world, 0, "AppendEntries", append(3, 0, 0));
+        changes(world, 0, { commitIndex: 1 });
+      },
+      /Commit Rule/,
+      { initialVoters: [0] },
+    ));
+
+  it("a leader learns that an entry was committed with earlier members", () =>
+    cleanUnless(
+      (world, wrong) => {
+        changes(world, 0, { ...leader(1, [0, 1]), ...members(0) });
+        if (!wrong) changes(world, 0, { commitIndex: 1 });
+        changes(world, 1, { ...leader(2, [0, 1, 2], 1), ...members(1, 2) });
+        changes(world, 1, { commitIndex: 1 });
+      },
+      /Voter Majority/,
+      { initialVoters: [0] },
+    ));
+
   it("all servers begin with an entry that no leader has created", () => {
     const world = new CheckWorld({});
     const first = { currentTerm: 1, terms: [0, 1] };

@@ -18,6 +18,7 @@ export interface ShownServer {
   /** Terms by index, from 0. Those below `base` are ignored. */
   terms: number[];
   members?: Members;
+  serviceIndex?: (logIndex: number) => number;
 }
 
 export interface CheckWorldOptions {

@@ -88,10 +88,15 @@ function refuses(exchange: Exchange, { history }: Standstill): Finding | undefin
   if (final === undefined) return undefined;
   const overMs = last.answer!.atMs - refusals[0]!.answer!.atMs;
   if (final < indices[0]! && overMs < backUpMs) return undefined;
+  // Only a request after a refusal has arrived can be a retry.
+  const known = refusals.find(
+    ({ sent, reply }) => reply && numberOf(sent, "prevLogIndex") === final,
+  );
+  const isStuck = known !== undefined && known.reply!.event < last.sent.event;
   return {
     sentence:
       `S${follower} refuses the AppendEntries of S${leader}, the leader: ` +
-      `${times(refusals.length)} in ${duration(overMs)}, ${placeOf(indices, leader)}` +
+      `${times(refusals.length)} in ${duration(overMs)}, ${placeOf(indices, leader, isStuck)}` +
       whyRefused(last, history),
     facts: [...termAhead(last, follower), ...snapshotFact(exchange, history), ...messagesOf(last)],
     steps: refusalSteps(refusals, follower),
@@ -260,12 +265,12 @@ function missingText(
 }
 
 /** Describes the prevLogIndex of refused requests, above all that of the last ones. */
-function placeOf(indices: readonly number[], leader: number): string {
+function placeOf(indices: readonly number[], leader: number, isStuck: boolean): string {
   const [first, last] = [indices[0]!, indices.at(-1)!];
   const same = indices.length - 1 - indices.findLastIndex((index) => index !== last);
   if (same === indices.length)
-    return last === 0
-      ? "each time at prevLogIndex 0"
+    return last === 0 || !isStuck
+      ? `each time at prevLogIndex ${last}`
       : `each time at prevLogIndex ${last}, and S${leader} does not retry at a lower index`;
   const values = indices.filter((index, i) => index !== indices[i - 1]);
   const steps = values.slice(1).map((index, i) => values[i]! - index);
@@ -274,7 +279,7 @@ function placeOf(indices: readonly number[], leader: number): string {
       `from prevLogIndex ${first} down to ${last}: S${leader} lowers it by only 1 after each ` +
       "refusal"
     );
-  if (same >= manyRefusals)
+  if (same >= manyRefusals && isStuck)
     return (
       `the last ${same} times at prevLogIndex ${last}, and S${leader} does not retry at a lower ` +
       "index"

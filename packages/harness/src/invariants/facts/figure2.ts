@@ -133,6 +133,11 @@ export function entriesOf(args: Fields): readonly unknown[] | undefined {
   return other === undefined ? none : undefined;
 }
 
+/** Reports whether a field of a message is a list of entries. */
+export function hasEntries(message: Fields): boolean {
+  return Object.values(message).some((field) => Array.isArray(field) && isRecord(field[0]));
+}
+
 /** Returns the term of an entry, of any type; undefined if it has none. */
 export function entryTermOf(entry: unknown): unknown {
   if (typeof entry !== "object" || entry === null) return undefined;

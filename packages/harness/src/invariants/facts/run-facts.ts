@@ -28,6 +28,8 @@ export abstract class RunFacts {
    * before they report a violation.
    */
   diskOf: DiskOf = cannotRead;
+  /** Whether entries may have reached servers in messages that cannot be read. */
+  hasOtherEntries = false;
   /** The first voters, if the test changes the members. Otherwise all servers are voters. */
   initialVoters: readonly number[] | undefined = undefined;
   /**

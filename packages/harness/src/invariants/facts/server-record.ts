@@ -200,10 +200,14 @@ export class ServerRecord {
     return { index: this.lastIndex, term: this.lastTerm };
   }
 
-  /** Converts an index of start() and apply(), which number commands, to a log index. */
-  logIndexOf(serviceIndex: number): number {
+  /**
+   * Converts an index of start() and apply(), which number commands, to a log index. Undefined for
+   * a command that waits in a queue: other entries may get into the log before it.
+   */
+  logIndexOf(serviceIndex: number): number | undefined {
     if (!this.hasServiceIndex) return serviceIndex;
     const view = this.raft!.inspect!();
+    if (view.serviceIndex!(view.lastIndex) < serviceIndex) return undefined;
     // Binary search for the lowest log index up to which there are as many commands.
     let low = view.firstIndex - 1;
     let high = view.lastIndex;

@@ -82,12 +82,12 @@ export class LogMonitor {
   }
 
   /**
-   * Entries after `kept` were deleted. They are checked only if they were sent in AppendEntries.
+   * Entries after `kept` were deleted. They are checked only if entries travel in AppendEntries.
    */
   private checkTruncation(record: ServerRecord, view: RaftView, kept: number): void {
     const { logMatching, logTruncation } = this.checks;
     const entry = logMatching.find(kept + 1, record.terms[kept + 1]!);
-    if (entry !== undefined && entry.sentTerm >= 0)
+    if (entry !== undefined && entry.sentTerm >= 0 && !this.checks.hasOtherEntries)
       logTruncation.truncated(record, this.changeText(record, view, kept));
   }
 

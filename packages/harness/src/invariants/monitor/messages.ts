@@ -6,6 +6,7 @@ import {
   entriesOf,
   entryTermOf,
   type Fields,
+  hasEntries,
   isGranted,
   isRecord,
   isSuccess,
@@ -61,6 +62,8 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
     const fields = isRecord(args) ? args : {};
     const { events, nowUs } = checks.simulation;
     const call = kind && readRequest(kind, from, fields, events, nowUs);
+    if (call === undefined || kind === installSnapshot)
+      checks.hasOtherEntries ||= hasEntries(fields);
     if (call === undefined) {
       checks.hasOtherRequests = true;
       return undefined;
@@ -87,7 +90,7 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
         checks.leads(from, call.term, "sent AppendEntries");
         this.termSent(record, call.term, "AppendEntries");
         if (call.count > 0) this.entriesSent(record, call, entriesOf(fields)!);
-        else if (call.count < 0) checks.hasOtherRequests = true;
+        else if (call.count < 0) checks.hasOtherRequests = checks.hasOtherEntries = true;
         break;
       case installSnapshot:
         checks.leads(from, call.term, "sent InstallSnapshot");

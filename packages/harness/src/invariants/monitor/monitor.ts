@@ -163,7 +163,8 @@ export class Monitor implements ClusterObserver, EventEndObserver {
       return;
     }
     const entry = this.accepted(record, command, result);
-    if (entry.index === record.lastIndex + 1 && this.members === undefined) record.appended = entry;
+    if (entry?.index === record.lastIndex + 1 && this.members === undefined)
+      record.appended = entry;
   }
 
   /** The server accepted a command as the leader of the term that start() returned. */
@@ -171,7 +172,7 @@ export class Monitor implements ClusterObserver, EventEndObserver {
     record: ServerRecord,
     command: unknown,
     { index, term }: StartResult,
-  ): EntryRecord {
+  ): EntryRecord | undefined {
     const { checks } = this;
     const { server } = record;
     checks.leads(server, term, "accepted a command in start()");
@@ -180,6 +181,7 @@ export class Monitor implements ClusterObserver, EventEndObserver {
     const { events, nowUs } = this.simulation;
     checks.accepted.add(server, index, term, command, events, nowUs);
     const logIndex = record.logIndexOf(index);
+    if (logIndex === undefined) return undefined;
     const entry = checks.logMatching.entrySeen(server, logIndex, term, -1, "accepted");
     checks.logMatching.commandSeen(entry, server, command, "accepted");
     return entry;
@@ -228,7 +230,8 @@ export class Monitor implements ClusterObserver, EventEndObserver {
           checks.commitBeforeApply.uncommitted(record, index, command);
       });
       record.needsChecks = true;
-    } else if (!checks.hasOtherRequests) checks.commitBeforeApply.applied(server, index, command);
+    } else if (!checks.hasOtherRequests && !checks.hasOtherEntries)
+      checks.commitBeforeApply.applied(server, index, command);
   }
 
   private snapshotApplied(
@@ -250,7 +253,7 @@ export class Monitor implements ClusterObserver, EventEndObserver {
     proposedCommands.applied(server, index, command);
     // While a server is being stopped, its entries cannot be numbered.
     if (!isInspected || (hasServiceIndex && raft === undefined)) return;
-    const term = record.termAt(record.logIndexOf(index));
+    const term = record.termAt(record.logIndexOf(index) ?? record.lastIndex);
     startContract.applied(server, index, term, command, hasServiceIndex);
   }
 

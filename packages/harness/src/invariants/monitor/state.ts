@@ -54,7 +54,7 @@ export class StateMonitor {
       else this.checks.unchanged++;
     }
     if (record.saves !== record.savesAtLastEventEnd) this.log.logSaved(record);
-    if (view.commitIndex > record.commitIndex) this.commits(record, view.commitIndex);
+    if (view.commitIndex > record.commitIndex) this.commits(record, view);
     record.commitIndex = view.commitIndex;
     record.lastApplied = view.lastApplied;
   }
@@ -186,7 +186,7 @@ export class StateMonitor {
   private checkStoredEntries(record: ServerRecord): void {
     const { logMatching, staleRequests, electionSafety } = this.checks;
     const sentTerm = logMatching.find(record.lastIndex, record.lastTerm)?.sentTerm ?? -1;
-    if (sentTerm < 0 || sentTerm >= record.currentTerm) return;
+    if (sentTerm < 0 || sentTerm >= record.currentTerm || this.checks.hasOtherEntries) return;
     staleRequests.stored(record, electionSafety.of(sentTerm)!, sentTerm);
   }
 
@@ -206,7 +206,7 @@ export class StateMonitor {
   }
 
   /** The server raised its commitIndex. */
-  private commits(record: ServerRecord, commitIndex: number): void {
+  private commits(record: ServerRecord, { commitIndex, members }: RaftView): void {
     const { checks } = this;
     const { committed, coverage } = checks;
     const { server, currentTerm } = record;
@@ -227,7 +227,7 @@ export class StateMonitor {
     const term = committed.termAt(commitIndex)!;
     // Without readable messages, inspect() may omit an entry of the leader's own term.
     if (record.role === "leader" && record.highestSentTerm === currentTerm)
-      checks.commitRule.committed(record, commitIndex, term);
+      checks.commitRule.committed(record, commitIndex, term, members);
     if (checks.allInspected) checks.durableQuorum.committed(record, commitIndex, term);
     checks.leaderCompleteness.committed(commitIndex);
     if (committed.termAt(former + 1)! < currentTerm) coverage.count("commitsOfOlderTerms");

@@ -47,7 +47,7 @@ export async function dateJumps(phase: FaultPhase): Promise<void> {
     } catch (error) {
       if (!(error instanceof TestFailure)) throw error;
       const cause =
-        "no progress after the date jumped (timers may use Date.now(), not performance.now())";
+        "no progress after the date jumped (timers need performance.now(), not Date.now())";
       throw new TestFailure(`${cause}: ${error.message}`, { ...error.details, cause });
     }
     lab.connect(leader);
