@@ -108,6 +108,7 @@ export class WriteAhead extends Check {
     const { server } = record;
     const { index, term, arrivals } = entry;
     // Entries of a snapshot, and those that the server created itself, did not arrive in a request.
+    // Others may have arrived earlier, in one that cannot be read.
     if (
       index <= record.commitIndex ||
       index <= record.diskSnapshotIndex ||
