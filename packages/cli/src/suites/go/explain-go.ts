@@ -44,13 +44,16 @@ export function explainGo(
   return explanation === undefined ? result : { ...result, failure: { ...failure, explanation } };
 }
 
+const delayed: Readonly<Record<string, string>> = {
+  locks: "before locks",
+  starts: "at the start of goroutines",
+};
+
 /** Explains a failed run whose seed passes without the delays of its schedule. */
 export function explainDelays(result: RunResult): RunResult {
   const failure = result.failure!;
-  const where = { locks: "before locks", starts: "at the start of goroutines" }[
-    `${result.schedule}`
-  ];
-  const fact = `the same seed passes without the delays ${where ?? "of replies"}`;
+  const where = delayed[result.schedule!] ?? "of replies";
+  const fact = `the same seed passes without the delays ${where}`;
   const explanation = { sentence: failure.reason, facts: [fact], steps: [] };
   return { ...result, failure: { ...failure, explanation } };
 }
