@@ -82,6 +82,17 @@ export const members = [
     caughtBy: ["TestChangesUnderFaults2P"],
   },
   {
+    name: "single-server-change-without-no-op",
+    fault: "changes one voter at a time, also before it has committed an entry of its own term",
+    file: "membership.js",
+    find: "hasSameVoters ? [old] : [old, [...voters]]",
+    replace:
+      "hasSameVoters || old.filter((one) => !voters.includes(one)).length +\n" +
+      "        voters.filter((one) => !old.includes(one)).length === 1 ?\n" +
+      "        [[...voters]] : [old, [...voters]]",
+    caughtBy: ["TestChangesUnderFaults2P"],
+  },
+  {
     name: "truncation-keeps-members",
     fault: "keeps the members of an entry that it has deleted",
     file: "log.js",
@@ -151,12 +162,12 @@ export const members = [
   },
   {
     name: "reads-with-a-lease",
-    fault: "a leader reads without heartbeats for 350 ms of its own clock after a majority replied",
+    fault: "a leader reads without heartbeats for 150 ms of its own clock after a majority replied",
     file: "leadership.js",
     find: "state.reads.push({ resolve, index: log.serviceIndex(index), term: currentTerm,",
     replace:
       "const isLeased = state.group.quorums.every(({ peers, own, majority }) => own +\n" +
-      "        peers.filter((peer) => now - peer.lastContactMs < 350).length >= majority);\n    " +
+      "        peers.filter((peer) => now - peer.lastContactMs < 150).length >= majority);\n    " +
       'if (isLeased && state.role === "leader" && knowsCommitted) {\n' +
       "        resolve(log.serviceIndex(index));\n        return;\n    }\n    " +
       "state.reads.push({ resolve, index: log.serviceIndex(index), term: currentTerm,",

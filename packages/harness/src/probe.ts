@@ -43,7 +43,7 @@ export async function probe(
   let methods: readonly OptionalMethod[] = [];
   const makeChecked: MakeRaft = (env) => {
     const raft = checkedRaft(makeRaft(env));
-    methods = methodsOf(raft);
+    methods = optionalMethods.filter((name) => isUsable(raft, name));
     return raft;
   };
   const cluster = new Cluster(simulation, makeChecked, { servers, snapshots: false });
@@ -56,19 +56,12 @@ export async function probe(
   return probeEnd(simulation.error, methods);
 }
 
-/** The tests that change members also need `members` in the result of inspect(). */
-function methodsOf(raft: Raft): readonly OptionalMethod[] {
-  return optionalMethods.filter(
-    (name) =>
-      typeof raft[name] === "function" &&
-      (name !== "changeMembers" || raft.inspect?.().members !== undefined) &&
-      (name !== "transferLeadership" || hasParameters(raft[name])),
-  );
-}
-
-/** A Raft may have a private transferLeadership() that chooses the successor itself. */
-function hasParameters(method: (to: number) => void): boolean {
-  return method.length > 0 || !/^[^(]*\(\s*\)/.test(String(method));
+/** Reports whether the tests can use an optional method. */
+function isUsable(raft: Raft, name: OptionalMethod): boolean {
+  if (typeof raft[name] !== "function") return false;
+  if (name === "changeMembers") return raft.inspect?.().members !== undefined;
+  // A Raft may have a private transferLeadership() that chooses the successor itself.
+  return name === "readIndex" || raft[name].length > 0 || !/^[^(]*\(\s*\)/.test(`${raft[name]}`);
 }
 
 /** The first call of every test is getState(), so it is checked too. */

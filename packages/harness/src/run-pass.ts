@@ -96,27 +96,13 @@ export async function runPass(
   });
   const { snapshots, initialVoters, writesTakeTime = false } = test;
   const servers = clusterSize(test.servers, seed);
+  const setup = { servers, snapshots, initialVoters, writesTakeTime };
   const thorough = settings.checks === "race" || writesTakeTime;
   const monitor =
-    settings.checks === "off"
-      ? undefined
-      : new Monitor(simulation, {
-          servers,
-          snapshots,
-          thorough,
-          diskAt,
-          initialVoters,
-          writesTakeTime,
-        });
+    settings.checks === "off" ? undefined : new Monitor(simulation, { ...setup, thorough, diskAt });
   observer?.attach?.((server) => monitor?.inspect(server));
-  const cluster = new Cluster(simulation, makeRaft, {
-    servers,
-    snapshots,
-    monitor,
-    service: test.service?.of(kv),
-    initialVoters,
-    writesTakeTime,
-  });
+  const service = test.service?.of(kv);
+  const cluster = new Cluster(simulation, makeRaft, { ...setup, monitor, service });
   const lab = new Lab(simulation, cluster, test);
   const script = runScript(lab, test, kv);
   let notes: readonly string[] = [];

@@ -218,16 +218,10 @@ function nondeterministic(first: Pass, explanation: readonly string[]): Conclusi
   return { outcome: "nondeterministic", failure, log };
 }
 
+const allTests: readonly LabTest[] = [...labTests, ...beyondTests, ...paperTests, ...kvTests];
+
 function findTest(name: string): LabTest {
-  const test =
-    labTests.find(hasName(name)) ??
-    beyondTests.find(hasName(name)) ??
-    paperTests.find(hasName(name)) ??
-    kvTests.find(hasName(name));
+  const test = allTests.find((test) => test.name === name);
   if (test === undefined) throw new HarnessFault(`no test is called '${name}'`);
   return test;
-}
-
-function hasName(name: string): (test: LabTest) => boolean {
-  return (test) => test.name === name;
 }

@@ -347,3 +347,25 @@ describe("the package", () => {
     ]);
   });
 });
+
+describe("beside a removed server that never saw a change and uses no pre-votes", () => {
+  /** S0 follows S1, and has the entry that removes S2. */
+  function follower(): TestEnvironment {
+    const env = new TestEnvironment();
+    const members = { voterSets: [[0, 1]], learners: [] };
+    env.append({ entries: [{ term: 1, command: undefined, members }] });
+    return env;
+  }
+
+  it("a server that hears a leader keeps its term", () => {
+    const request = { term: 7, candidateId: 2, lastLogIndex: 0, lastLogTerm: 0 };
+    expect(follower().raft.handlers.RequestVote!(request)).toEqual({ term: 1, voteGranted: false });
+  });
+
+  it("a pre-vote is repeated at once when a reply has a higher term", () => {
+    const env = follower();
+    while (env.requests.length === 0) env.fireTimer();
+    env.takeRequests()[0]!.onReply({ term: 7, voteGranted: false });
+    expect(env.takeRequests()).toMatchObject([{ method: "PreVote", to: 1, args: { term: 8 } }]);
+  });
+});

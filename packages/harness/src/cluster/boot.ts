@@ -84,10 +84,8 @@ function raftEnv(
   const parts = { simulation, network, machine, random, saved: disk, apply };
   if (!writesTakeTime) return environmentOf(incarnation, parts);
   const delays = simulation.random.stream(randomKeys.disk, server, boot);
-  return environmentOf(incarnation, {
-    ...parts,
-    write: slowWrite(simulation, incarnation, disk, delays),
-  });
+  const write = slowWrite(simulation, incarnation, disk, delays);
+  return environmentOf(incarnation, { ...parts, write });
 }
 
 /**

@@ -11,7 +11,7 @@ import { Connections } from "./connections.ts";
 import { type ArmedCrash, type CrashPoint, CrashPoints } from "./crash-points.ts";
 import { type DiskContents, readDisk } from "./disk-reader.ts";
 import { Machine, ServerIncarnation } from "./machine.ts";
-import type { ClusterObserver, ObservedCluster } from "./observer.ts";
+import type { BeyondLab, ClusterObserver, ObservedCluster } from "./observer.ts";
 import { MemoryPersister, type SaveObserver } from "./persister.ts";
 import { SeedSteps } from "./seed-steps.ts";
 import type { Service } from "./service.ts";
@@ -21,7 +21,7 @@ import { SlowDisks } from "./slow-disks.ts";
 import { withoutSnapshotIndex } from "./snapshot-index.ts";
 import { Visit } from "./visit.ts";
 
-export interface ClusterOptions {
+export interface ClusterOptions extends BeyondLab {
   readonly servers: number;
   /** Whether the test's service takes snapshots and requires delivery without gaps. */
   readonly snapshots: boolean;
@@ -29,10 +29,6 @@ export interface ClusterOptions {
   readonly monitor?: ClusterObserver | undefined;
   /** The service above Raft; undefined: the test's own, which records the commands. */
   readonly service?: Service | undefined;
-  /** The voters of the first configuration; undefined: all servers. */
-  readonly initialVoters?: Servers | undefined;
-  /** Whether `Persister.write` is provided. */
-  readonly writesTakeTime?: boolean;
 }
 
 /** A command that a server accepted as leader. */
@@ -67,7 +63,7 @@ export class Cluster extends Connections implements ObservedCluster {
   private readonly disks: SlowDisks;
 
   constructor(simulation: Simulation, makeRaft: MakeRaft, options: ClusterOptions) {
-    const { servers: size, monitor, writesTakeTime = false } = options;
+    const { servers: size, monitor } = options;
     const servers = Array.from({ length: size }, (_, server) => server);
     const { initialVoters = servers } = options;
     const saveObservers: SaveObserver[] = [];
@@ -91,7 +87,7 @@ export class Cluster extends Connections implements ObservedCluster {
     this.service = options.service;
     this.snapshots = options.snapshots;
     this.steps = new SeedSteps(simulation.seed);
-    this.writesTakeTime = writesTakeTime;
+    this.writesTakeTime = options.writesTakeTime ?? false;
     monitor?.attach(this);
   }
 

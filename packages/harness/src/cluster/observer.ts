@@ -3,6 +3,14 @@ import type { MessageObserver } from "../net/observer.ts";
 import type { DiskContents } from "./disk-reader.ts";
 import type { DiskObserver, MemoryPersister } from "./persister.ts";
 
+/** What a cluster has that those of the lab lack. */
+export interface BeyondLab {
+  /** The first voters, if the test changes the members. Otherwise all servers are voters. */
+  readonly initialVoters?: readonly number[] | undefined;
+  /** Whether servers have `persister.write()`. */
+  readonly writesTakeTime?: boolean | undefined;
+}
+
 /** What an observer can ask about the cluster. */
 export interface ObservedCluster {
   /** Reports whether a server is down or disconnected, or the network unreliable. */

@@ -58,11 +58,7 @@ export function checkFirstState(raft: Raft): void {
 }
 
 /** Checks the result of start(). Throws an ImplementationError, also for a promise. */
-export function checkStartResult(
-  server: number,
-  result: StartResult,
-  method = "start()",
-): StartResult {
+export function checkStartResult(server: number, result: StartResult, method = "start()") {
   if (typeof result === "object" && result !== null && result.isLeader === false) return result;
   if (
     typeof result === "object" &&

@@ -1,6 +1,6 @@
 import type { Persister } from "@raft-stress/raft/api";
 import { callbackEvent } from "../sim/callback.ts";
-import { logUniform, type RandomStream } from "../sim/random.ts";
+import type { RandomStream } from "../sim/random.ts";
 import { eventKinds, type Incarnation } from "../sim/sim-event.ts";
 import type { Simulation } from "../sim/simulation.ts";
 import type { MemoryPersister, SaveObserver } from "./persister.ts";
@@ -48,11 +48,6 @@ export class SlowDisks implements SaveObserver {
   }
 }
 
-/** Shortest and longest duration of a write, in microseconds. */
-const durationUs = [50, 60_000] as const;
-
-const failuresPerCent = 5;
-
 /**
  * Returns `Persister.write` for one incarnation of a server. The new state replaces the old one at
  * some time before the promise resolves, so after a crash during the write either may be there.
@@ -64,37 +59,28 @@ export function slowWrite(
   random: RandomStream,
 ): NonNullable<Persister["write"]> {
   let freeAtUs = 0;
-  const after = (delayUs: number, act: () => void) =>
-    simulation.schedule(
-      callbackEvent(eventKinds.serverTimer, incarnation, "persister.write()", act),
-      delayUs,
-    );
+  const after = (delayUs: number, act: () => void) => {
+    const event = callbackEvent(eventKinds.serverTimer, incarnation, "persister.write()", act);
+    simulation.schedule(event, delayUs);
+  };
   const record = (state: "called" | "resolved" | "rejected") =>
     simulation.trace.line("PERS", incarnation.server, `write() ${state}`, { kind: "write", state });
-  return (state, snapshot) =>
-    new Promise((resolve, reject) => {
-      record("called");
-      const copies = [state.slice(), snapshot.slice()] as const;
-      // One write at a time: they take effect in the order of the calls.
-      const waitUs = Math.max(0, freeAtUs - simulation.nowUs);
-      const totalUs = waitUs + logUniform(...durationUs, (bound) => random.int(0, bound));
-      freeAtUs = simulation.nowUs + totalUs;
-      if (random.int(0, 100) < failuresPerCent) {
-        // Made now, so that its stack shows the caller.
-        const error = new Error("the disk has rejected the write");
-        after(totalUs, () => {
-          record("rejected");
-          reject(error);
-        });
-        return;
-      }
-      const savedUs = random.int(waitUs, totalUs + 1);
-      after(savedUs, () => {
-        disk.save(...copies);
-        after(totalUs - savedUs, () => {
-          record("resolved");
-          resolve();
-        });
-      });
-    });
+  return async (state, snapshot) => {
+    record("called");
+    const copies = [state.slice(), snapshot.slice()] as const;
+    // Made now, so that its stack shows the caller.
+    const error = random.chance(5) && new Error("the disk has rejected the write");
+    // One write at a time: they take effect in the order of the calls.
+    const beginsUs = Math.max(freeAtUs, simulation.nowUs);
+    freeAtUs = beginsUs + Math.round(1000 * random.logUniform(0.05, 60));
+    const [savedUs, endsUs] = [random.between(beginsUs, freeAtUs), freeAtUs];
+    await new Promise<void>((resolve) =>
+      after(savedUs - simulation.nowUs, () => {
+        if (!error) disk.save(...copies);
+        after(endsUs - savedUs, resolve);
+      }),
+    );
+    record(error ? "rejected" : "resolved");
+    if (error) throw error;
+  };
 }

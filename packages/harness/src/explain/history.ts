@@ -1,4 +1,3 @@
-import type { Members } from "@raft-stress/raft/api";
 import { rpcKinds } from "../invariants/facts/figure2.ts";
 import type { Detail, StateDetail, TraceEntry } from "../sim/trace.ts";
 import { ImpliedLogs } from "./implied-logs.ts";
@@ -12,6 +11,7 @@ import {
   type TracedCall,
   voteTermOf,
 } from "./packets.ts";
+import { type Voters, votersIn } from "./voters.ts";
 
 type EntryOf<Kind> = TraceEntry & { readonly detail: Detail & { readonly kind: Kind } };
 
@@ -37,14 +37,12 @@ export class History {
   /** Position of the first entry of each event, by event number. */
   readonly #firstOf = new Map<number, number>();
   readonly #changes: StateChange[][];
-  readonly #allServers: Members;
   #implied: ImpliedLogs | undefined;
 
   constructor(entries: readonly TraceEntry[]) {
     this.entries = entries;
     this.servers =
       1 + entries.reduce((highest, entry) => Math.max(highest, ...serversOf(entry)), 0);
-    this.#allServers = { voterSets: [[...Array(this.servers).keys()]], learners: [] };
     this.#byNumber = readCalls(entries);
     this.calls = [...this.#byNumber.values()];
     this.indexShift = this.calls.some(isBelowLog) ? 1 : 0;
@@ -127,18 +125,10 @@ export class History {
     return this.stateAfter(server, event - 1);
   }
 
-  /** Whether not all servers are voters all the time. */
-  get changesMembers(): boolean {
-    return this.#changes.some((changes) =>
-      changes.some(
-        ({ after: { members } }) => members && members.voterSets[0]?.length !== this.servers,
-      ),
-    );
-  }
-
-  /** The members that a server used at the end of an event. Without them in inspect(): all. */
-  membersOf(server: number, event: number): Members {
-    return this.stateAfter(server, event)?.members ?? this.#allServers;
+  /** The voters that a server used at the end of an event. Without them in inspect(): all. */
+  votersOf(server: number, event = Infinity): Voters {
+    const all = { voterSets: [[...Array(this.servers).keys()]], learners: [] };
+    return votersIn(this.stateAfter(server, event)?.members ?? all, this.servers);
   }
 
   /** A field of a request that contains an index, in the numbering of inspect(). */

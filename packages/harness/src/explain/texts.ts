@@ -1,10 +1,4 @@
-import type { Members } from "@raft-stress/raft/api";
-import { setText, votersOf } from "../invariants/facts/members.ts";
 import type { TraceEntry } from "../sim/trace.ts";
-
-interface Cluster {
-  readonly servers: number;
-}
 
 /** `4.2 s`, `40 ms`. */
 export function duration(ms: number): string {
@@ -40,41 +34,4 @@ export function logEnd(index: number, term: number): string {
 /** Makes a step or a suspect. `text` is the predicate of a sentence about the entry's server. */
 export function stepAt({ event, atMs, server }: TraceEntry, text: string) {
   return { event, atMs, server, text: `S${server} ${text}` };
-}
-
-/** Names the voters: `5 servers`, `3 voters [S0 S1 S2]`. */
-export function votersText({ servers }: Cluster, { voterSets }: Members): string {
-  return voterSets
-    .map((voters) =>
-      voters.length === servers
-        ? `${servers} servers`
-        : `${voters.length} voters ${setText(voters)}`,
-    )
-    .join(" and ");
-}
-
-/** Counts servers among the voters: `2 of 5 servers`, `2 of the 3 voters [S0 S1 S2]`. */
-export function countText(
-  cluster: Cluster,
-  { voterSets }: Members,
-  servers: readonly number[],
-): string {
-  return voterSets
-    .map((voters) => {
-      const count = voters.filter((voter) => servers.includes(voter)).length;
-      if (voters.length === cluster.servers) return `${count} of ${voters.length} servers`;
-      const names = setText(voters);
-      if (count === 0) return `none of the voters ${names}`;
-      if (voters.length === 1) return `the only voter ${names}`;
-      const share = count === voters.length ? "all" : `${count} of the`;
-      return `${share} ${voters.length} voters ${names}`;
-    })
-    .join(" and ");
-}
-
-/** `a majority is 2`; while two sets of voters decide, `a majority of each is needed`. */
-export function majorityText(members: Members): string {
-  return members.voterSets.length === 1
-    ? `a majority is ${Math.floor(votersOf(members).length / 2) + 1}`
-    : "a majority of each is needed";
 }

@@ -17,13 +17,7 @@ export interface Invariant {
  * - `messages and inspect`: both
  * - `members`: `members` in the result of inspect(); checked only in tests that change them
  */
-type Need =
-  | "nothing"
-  | "messages"
-  | "inspect"
-  | "messages or inspect"
-  | "messages and inspect"
-  | "members";
+type Need = "nothing" | "messages" | "inspect" | "members" | `messages ${"or" | "and"} inspect`;
 
 function invariant(name: string, source: string, needs: Need, statement: string): Invariant {
   return { name, statement, source, needs };

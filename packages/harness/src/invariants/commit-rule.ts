@@ -1,4 +1,3 @@
-import type { Members } from "@raft-stress/raft/api";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
 import { votersOf } from "./facts/members.ts";
@@ -18,15 +17,14 @@ export class CommitRule extends Check {
    * `leader` raised its commitIndex to `index`, higher than that of any server before. `term`: the
    * term of the entry there.
    */
-  committed(record: ServerRecord, index: number, term: number, members?: Members): void {
+  committed(record: ServerRecord, index: number, term: number): void {
     this.checked++;
     const { server, currentTerm } = record;
     // A server that is no voter may be one by its own log, but needs a later entry to be elected.
+    const voters = record.used && votersOf(record.used.members);
     const isHarmless = (other: ServerRecord) =>
       other.holdsOnDisk(index, term) ||
-      (members !== undefined &&
-        !votersOf(members).includes(other.server) &&
-        other.lastTerm <= term);
+      (voters?.includes(other.server) === false && other.lastTerm <= term);
     if (term === currentTerm || this.facts.records.every(isHarmless)) return;
     const leader = `S${server}, leader of term ${currentTerm}`;
     this.violated(

@@ -8,8 +8,8 @@ import type { ServerRecord } from "./facts/server-record.ts";
 export class MemberChanges extends Check {
   readonly invariant = invariants.memberChanges;
 
-  /** The leader appended an entry with `later` after `formerLast`, the last index before. */
-  changed(leader: ServerRecord, old: UsedMembers, later: UsedMembers, formerLast: number): void {
+  /** The leader appended an entry with `later`. */
+  changed(leader: ServerRecord, old: UsedMembers, later: UsedMembers): void {
     this.checked++;
     const { server, currentTerm, commitIndex } = leader;
     const what = `S${server} changed the members from ${old.text} to ${later.text}`;
@@ -20,12 +20,12 @@ export class MemberChanges extends Check {
       violated(`before ${open} was committed: its commitIndex is ${commitIndex}`);
     // The other rules hold without joint consensus. Of several new entries, one may have used it.
     const [from, to, ...joint] = [...old.members.voterSets, ...later.members.voterSets];
-    if (joint.length > 0 || leader.lastIndex > formerLast + 1) return;
+    if (joint.length > 0 || leader.lastIndex > old.lastIndex + 1) return;
     if (setText(from!) === setText(to!)) return;
     if (!overlap(from!, to!))
       violated("in one step: a majority of each can decide without the other");
     const own = `an entry of its own term ${currentTerm}`;
-    if ((leader.termAt(Math.min(commitIndex, formerLast)) ?? currentTerm) !== currentTerm)
+    if ((leader.termAt(Math.min(commitIndex, old.lastIndex)) ?? currentTerm) !== currentTerm)
       violated(`before it had committed ${own}: another leader's change may be in force`);
   }
 }

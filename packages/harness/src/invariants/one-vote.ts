@@ -61,10 +61,7 @@ export class OneVote extends Check {
     );
   }
 
-  /**
-   * The server restarted in `term`. Its votes for itself in later terms were never written, so they
-   * do not count. If it has led such a term, Write-Ahead Rule or Stable Storage is violated.
-   */
+  /** The server restarted in `term`: its votes for itself in later terms were never written. */
   forgetOwn(server: number, term: number): void {
     const votes = this.votes[server]!;
     for (const [later, { candidate }] of votes)

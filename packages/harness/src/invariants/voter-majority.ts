@@ -3,17 +3,23 @@ import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
 import { hasMajority, isQuorum, membersText, setText, type UsedMembers } from "./facts/members.ts";
 import type { ServerRecord } from "./facts/server-record.ts";
+import type { OneVote } from "./one-vote.ts";
 
 /** The members that a leader used before and after an event. Within it, it may have used either. */
 type UsedInEvent = readonly [before: UsedMembers, after: UsedMembers];
+type Predicate = (record: ServerRecord) => boolean;
 
 /** An election and a commit need a majority of each set of voters. */
 export class VoterMajority extends Check {
   readonly invariant = invariants.voterMajority;
 
-  /** `votes`: the servers that granted their vote to the new leader, with itself. */
-  elected({ server, currentTerm }: ServerRecord, votes: Servers, used: UsedInEvent): void {
-    this.compare(server, `leads term ${currentTerm} with the votes of`, votes, used);
+  /** Counts the votes for a new leader, by their messages or by inspect(). */
+  elected({ server, currentTerm: term }: ServerRecord, sent: OneVote, used: UsedInEvent): void {
+    const hasVoted = ({ server: voter, shownVote: shown }: ServerRecord) =>
+      voter === server ||
+      sent.of(voter, term) === server ||
+      (shown?.term === term && shown.candidate === server);
+    this.compare(server, `leads term ${term} with the votes of`, hasVoted, used);
   }
 
   /** The leader raised its commitIndex. */
@@ -23,14 +29,14 @@ export class VoterMajority extends Check {
     // A leader may learn from a follower what an earlier leader has committed.
     if (term === undefined || index <= this.facts.committed.lastCommittedBefore(currentTerm))
       return;
-    const holders = this.facts.records
-      .filter((record) => record.holds(index, term) || record.holdsOnDisk(index, term))
-      .map((record) => record.server);
+    const holds = (other: ServerRecord) =>
+      other.holds(index, term) || other.holdsOnDisk(index, term);
     const what = `committed entry ${index} in term ${currentTerm} with the copies of`;
-    this.compare(server, what, holders, used);
+    this.compare(server, what, holds, used);
   }
 
-  private compare(leader: number, what: string, counted: Servers, used: UsedInEvent): void {
+  private compare(leader: number, what: string, counts: Predicate, used: UsedInEvent): void {
+    const counted = this.facts.records.filter(counts).map(({ server }) => server);
     this.checked++;
     if (used.some(({ members }) => isQuorum(members, counted))) return;
     const isMinority = (voters: Servers) => !hasMajority(voters, counted);

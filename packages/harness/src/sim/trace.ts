@@ -47,13 +47,11 @@ export type Detail =
   | ApplyDetail
   | SnapshotDetail
   | CommandDetail
-  | ReadDetail
-  // The test asks leaders for other members until its next step, or for a transfer of leadership.
-  | { readonly kind: "members"; readonly wanted: Members }
-  | { readonly kind: "transfer"; readonly server: number; readonly to: number }
+  // readIndex(), called in the event `began`, returned too low an index.
+  | { readonly kind: "read"; readonly began: number }
   // A server called persister.write(), or the promise of its oldest open call was settled.
   | { readonly kind: "write"; readonly state: "called" | "resolved" | "rejected" }
-  | ClockDetail
+  | { readonly kind: "clock"; readonly server: number; readonly rate: number }
   | FaultDetail;
 
 export interface PacketDetail {
@@ -133,23 +131,6 @@ interface CommandDetail {
   readonly index: number;
 }
 
-/** readIndex() returned an index below `applied`, that of a command applied before the call. */
-export interface ReadDetail {
-  readonly kind: "read";
-  readonly server: number;
-  readonly index: number;
-  readonly applied: number;
-  /** The event in which it was called. */
-  readonly began: number;
-}
-
-/** The test changed the rate of a server's clock. */
-interface ClockDetail {
-  readonly kind: "clock";
-  readonly server: number;
-  readonly rate: number;
-}
-
 /** A change that the test made to the cluster. `servers`: those that it affects. */
 export interface FaultDetail {
   readonly kind: "start" | "crash" | "connect" | "disconnect" | "pause" | "resume" | "links";
@@ -203,7 +184,6 @@ export class Trace {
   state(server: number, view: RaftView): void {
     if (!this.traceOn) return;
     const { role, currentTerm, votedFor, commitIndex, lastApplied, firstIndex, lastIndex } = view;
-    const { members } = view;
     const lastTerm = termOrUnknown(view, lastIndex);
     const vote = votedFor === undefined ? "no vote" : `vote for S${votedFor}`;
     const log =
@@ -214,7 +194,7 @@ export class Trace {
     const firstShown = Math.max(firstIndex - 1, lastIndex - maxTerms);
     const terms = termRuns(firstShown, lastIndex, (index) => termOrUnknown(view, index));
     const state = { role, currentTerm, votedFor, commitIndex, lastApplied, firstIndex, lastIndex };
-    const copy = members && { members: copyOfMembers(members) };
+    const copy = view.members && { members: copyOfMembers(view.members) };
     const commands = view.serviceIndex && {
       commands: {
         compacted: view.serviceIndex(firstIndex - 1),

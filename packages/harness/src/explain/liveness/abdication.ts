@@ -1,6 +1,6 @@
 import { serverNames } from "../../sim/sim-event.ts";
 import { whenText } from "../occasion.ts";
-import { countText, seconds, stepAt } from "../texts.ts";
+import { seconds, stepAt } from "../texts.ts";
 import type { Finding, Standstill } from "./standstill.ts";
 
 /**
@@ -32,7 +32,7 @@ export function explainAbdication(standstill: Standstill): Finding | undefined {
     from === server && reply && reply.event <= event && atMs - reply.atMs < 200 ? [to] : [],
   );
   const heard = [...new Set(answers)].toSorted((a, b) => a - b);
-  const count = countText(history, standstill.members, [server, ...heard]);
+  const count = standstill.members.count([server, ...heard]);
   return {
     sentence:
       `S${server}, the leader of term ${term}, stepped down at ${seconds(atMs)}` +

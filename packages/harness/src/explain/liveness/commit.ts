@@ -1,5 +1,4 @@
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
-import { isQuorum, votersOf } from "../../invariants/facts/members.ts";
 import { entriesText } from "../../invariants/violation.ts";
 import { serverNames } from "../../sim/sim-event.ts";
 import type { StateDetail, TraceEntry } from "../../sim/trace.ts";
@@ -64,7 +63,7 @@ function explainByMessages(
   const leaderCommit = history.indexIn(latest, "leaderCommit") ?? Infinity;
   const matched = accepted.map(({ appends }) => Math.max(0, ...appends.map(lastIndexOf)));
   const index =
-    matched.toSorted((a, b) => b - a)[Math.floor(votersOf(standstill.members).length / 2) - 1] ?? 0;
+    matched.toSorted((a, b) => b - a)[Math.floor(standstill.members.all.length / 2) - 1] ?? 0;
   // A leader commits only entries of its own term by counting replicas (§5.4.2).
   const isOwn = sent.some(
     (call) =>
@@ -171,7 +170,7 @@ function doesNotCommit(
   const holders = standstill.available.filter(
     (server) => (standstill.states[server]?.lastIndex ?? 0) >= own.lastIndex,
   );
-  return !isQuorum(standstill.members, holders)
+  return !standstill.members.isQuorum(holders)
     ? undefined
     : `S${leader}, the leader, has committed ${entriesOnlyUpTo(own.commitIndex)}, although ` +
         acknowledgedText(standstill.history, leader, own.lastIndex, Infinity);

@@ -1,5 +1,4 @@
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
-import { votersOf } from "../../invariants/facts/members.ts";
 import type { TraceEntry } from "../../sim/trace.ts";
 import { fieldOf, numberOf, voteTermOf } from "../packets.ts";
 import { duration, stepAt, times } from "../texts.ts";
@@ -63,24 +62,18 @@ export function explainDeposed(standstill: Standstill): Finding | undefined {
 }
 
 /** Members adopt the terms of a removed server, which hears no leader and starts elections (§6). */
-export function explainRemovedCandidate(standstill: Standstill): Finding | undefined {
-  const { calls, members, history } = standstill;
+export function explainRemovedCandidate({ calls, members, history }: Standstill) {
   const adopted = calls.filter((call) => {
     const { from, to, answer } = call;
-    if (votersOf(members).includes(from) || answer === undefined) return false;
-    const before = history.stateBefore(to, answer.event);
-    const term = history.stateAfter(to, answer.event)?.currentTerm;
-    return before?.role === "leader" && term === voteTermOf(call) && term !== before.currentTerm;
+    if (members.all.includes(from) || answer === undefined) return false;
+    const leadsAfter = (event: number) => history.stateAfter(to, event)?.role === "leader";
+    return voteTermOf(call) && leadsAfter(answer.event - 1) && !leadsAfter(answer.event);
   });
-  const last = adopted.at(-1);
-  if (last === undefined || adopted.length < 3) return undefined;
-  return {
-    sentence:
-      `S${last.from}, which is no longer a voter, requested votes in term ${voteTermOf(last)}, ` +
-      `and S${last.to}, the leader, stepped down instead of ignoring it (§6)`,
-    facts: [`removed servers have deposed a leader ${times(adopted.length)}`],
-    steps: [stepAt(last.sent, "starts an election"), stepAt(last.answer!, "steps down")],
-  };
+  if (adopted.length < 3) return undefined;
+  const { from, to, answer } = adopted.at(-1)!;
+  const removed = `S${from}, which is no longer a voter, requested votes`;
+  const sentence = `${removed}, and S${to}, the leader, stepped down instead of ignoring it (§6)`;
+  return { sentence, steps: [stepAt(answer!, "steps down")] };
 }
 
 /** Whether a leader never sent AppendEntries of its term. */

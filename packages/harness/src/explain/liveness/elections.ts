@@ -1,5 +1,3 @@
-import { votersOf } from "../../invariants/facts/members.ts";
-import { serverNames } from "../../sim/sim-event.ts";
 import type { StateDetail, TraceEntry } from "../../sim/trace.ts";
 import { isAhead } from "../log.ts";
 import { fieldOf, numberOf, type TracedCall, voteTermOf } from "../packets.ts";
@@ -101,12 +99,8 @@ export function refusalReason(call: TracedCall, standstill: Standstill): string 
   const bothEnd = lastIndex === 0 ? "are empty" : `end at index ${lastIndex} of term ${lastTerm}`;
   const logs = areEqual ? `both logs ${bothEnd}` : `${ownEnd} is not ${comparison}`;
   // §6: its own members must not matter, since it may lack the entry that changes them.
-  const voters = votersOf(standstill.history.membersOf(to, answer.event));
-  const outsiders = [from, to].filter((server) => !voters.includes(server));
-  const are = outsiders.length === 1 ? "is no voter" : "are no voters";
-  const members = outsiders.length
-    ? `; in the log of S${to}, ${serverNames(outsiders)} ${are}`
-    : "";
+  const { all, text } = standstill.history.votersOf(to, answer.event);
+  const members = all.includes(from) && all.includes(to) ? "" : `; S${to} uses ${text}`;
   const source = state === undefined ? ", as far as the messages show" : "";
   return `although it had not voted in term ${term}${older} and ${logs}${members}${source}`;
 }

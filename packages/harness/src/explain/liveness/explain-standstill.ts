@@ -1,17 +1,16 @@
 import type { Explanation } from "../explanation.ts";
 import type { History } from "../history.ts";
 import { numberOf } from "../packets.ts";
-import { openWrites } from "../writes.ts";
+import { openWrite } from "../writes.ts";
 import { explainAbdication } from "./abdication.ts";
 import { explainCommit } from "./commit.ts";
 import { explainDeposed, explainRemovedCandidate } from "./deposed.ts";
 import { explainIgnoredTerms } from "./ignored-terms.ts";
 import { explainLoneLeader } from "./lone-leader.ts";
-import { explainNoLeader } from "./no-leader.ts";
+import { explainNoLeader, lostElection } from "./no-leader.ts";
 import { explainRefusedProposals } from "./refuses-commands.ts";
 import { explainReplication } from "./replication.ts";
 import { type Finding, type Leadership, readStandstill, type Standstill } from "./standstill.ts";
-import { explainTransfer } from "./transfer.ts";
 import { explainWaiting } from "./waiting.ts";
 
 /**
@@ -19,22 +18,20 @@ import { explainWaiting } from "./waiting.ts";
  * trace does not show it, for example if the Raft uses other messages than those of Figure 2.
  */
 export function explainStandstill(history: History, cause: string): Explanation | undefined {
-  const standstill = readStandstill(history);
+  const standstill = readStandstill(history, cause);
   const found = findingOf(standstill, cause);
   if (found === undefined) return undefined;
   const { sentence, facts = [], steps = [] } = found;
   const inOrder = steps.toSorted((a, b) => a.event - b.event);
-  const writes = standstill.running
-    .filter((server) => history.last("write", server)?.detail.state === "rejected")
-    .flatMap((server) => openWrites(history, server, Infinity))
-    .filter((fact) => fact !== sentence);
-  return { sentence, facts: [...writes, ...facts], steps: inOrder.slice(0, maxSteps) };
+  const writes = standstill.running.flatMap((server) => openWrite(history, server, Infinity));
+  const rejected = writes.filter((fact) => fact.includes("rejected"));
+  return { sentence, facts: [...rejected, ...facts], steps: inOrder.slice(0, maxSteps) };
 }
 
 function findingOf(standstill: Standstill, cause: string): Finding | undefined {
   // In these cases elections and logs were in order, and the test waited for something else.
   if (cause.startsWith("no read succeeded")) return undefined;
-  if (cause.startsWith("leadership was not transferred")) return explainTransfer(standstill);
+  if (cause.startsWith("leadership was not transferred")) return lostElection(standstill);
   if (cause.startsWith("a leader did not step down")) return explainIgnoredTerms(standstill);
   const leader = lastLeader(standstill);
   const refused = leader && explainRefusedProposals(leader, standstill);

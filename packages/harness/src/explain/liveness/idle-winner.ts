@@ -1,4 +1,3 @@
-import { isQuorum, votersOf } from "../../invariants/facts/members.ts";
 import { serverNames } from "../../sim/sim-event.ts";
 import type { History } from "../history.ts";
 import { isAhead } from "../log.ts";
@@ -21,24 +20,16 @@ export function idleWinner(standstill: Standstill): Finding | undefined {
   const quietMs = (server: number) => endMs - Math.max(lastActionMs(history, server), startMs);
   // A removed server is needed until a voter has the entry that removes it (dissertation, §4.2.2).
   const isNeeded = (server: number) =>
-    states[server] !== undefined &&
     !voters.includes(server) &&
-    voters.every(
-      (voter) =>
-        isAhead(logs[server]!, logs[voter]!) &&
-        votersOf(history.membersOf(voter, Infinity)).includes(server),
-    );
+    voters.every((voter) => history.votersOf(voter).all.includes(server));
   const [server, ...others] = [...voters, ...running.filter(isNeeded)].filter((candidate) => {
     const granting = voters.filter((voter) => !isAhead(logs[voter]!, logs[candidate]!));
-    return isQuorum(members, granting) && quietMs(candidate) >= longestTimeoutMs;
+    return members.isQuorum(granting) && quietMs(candidate) >= longestTimeoutMs;
   });
   if (server === undefined) return undefined;
   const since = idleSince(history, server);
-  if (isQuorum(members, [server]) && states[server]?.role === "candidate")
-    return {
-      sentence: `S${server} is the only voter, but has not become leader ${since?.text ?? ""}`,
-      steps: since === undefined ? [] : [since.step],
-    };
+  if (members.isQuorum([server]) && states[server]?.role === "candidate")
+    return { sentence: `S${server} is the only voter, but has not become leader ${since?.text}` };
   const duringAll = `for ${duration(quietMs(server))}`;
   const neither =
     others.length === 0

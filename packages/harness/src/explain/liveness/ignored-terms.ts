@@ -53,5 +53,7 @@ function termShownBy(history: History, packet: PacketEntry): number | undefined 
   if (call?.kind === undefined) return undefined;
   if (call.kind !== rpcKinds.requestVote) return numberOf(packet, "term");
   // Removed servers start elections: the others may ignore them while they have a leader (§6).
-  return history.changesMembers ? undefined : voteTermOf(call);
+  return history.votersOf(packet.server).all.length < history.servers
+    ? undefined
+    : voteTermOf(call);
 }

@@ -1,7 +1,6 @@
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
-import { isQuorum, votersOf } from "../../invariants/facts/members.ts";
 import { serverNames } from "../../sim/sim-event.ts";
-import { duration, stepAt, votersText } from "../texts.ts";
+import { duration, stepAt } from "../texts.ts";
 import type { Finding, Standstill } from "./standstill.ts";
 
 /** With fewer refused requests, the next election may succeed. */
@@ -12,7 +11,7 @@ const fewRequests = 3;
  * that still hear it refuse their votes to servers that need them (dissertation, §6.2 and §4.2.3).
  */
 export function explainLoneLeader(standstill: Standstill): Finding | undefined {
-  const { leaderships, calls, history, members, startMs, endMs } = standstill;
+  const { leaderships, calls, members, startMs, endMs } = standstill;
   const leader = leaderships.toSorted((a, b) => a.term - b.term).at(-1);
   if (leader === undefined) return undefined;
   const sent = calls.filter(
@@ -20,8 +19,8 @@ export function explainLoneLeader(standstill: Standstill): Finding | undefined {
       from === leader.server && kind === rpcKinds.appendEntries && sent.atMs >= startMs,
   );
   const answering = new Set(sent.filter(({ reply }) => reply).map(({ to }) => to));
-  const followers = votersOf(members).filter((voter) => answering.has(voter));
-  if (followers.length === 0 || isQuorum(members, [leader.server, ...followers])) return undefined;
+  const followers = members.all.filter((voter) => answering.has(voter));
+  if (followers.length === 0 || members.isQuorum([leader.server, ...followers])) return undefined;
   const refused = calls.filter(
     ({ from, to, method, answer, sent }) =>
       /vote/i.test(method) &&
@@ -37,7 +36,7 @@ export function explainLoneLeader(standstill: Standstill): Finding | undefined {
   const have = followers.length === 1 ? "has" : "have";
   return {
     sentence:
-      `S${server} still leads term ${term}, although of ${votersText(history, members)} only ` +
+      `S${server} still leads term ${term}, although of ${members.text} only ` +
       `${serverNames(followers)} ${have} answered it for ` +
       `${duration(endMs - Math.max(startMs, since.atMs))}; S${last.to} refuses its vote ` +
       "to the others",

@@ -1,10 +1,9 @@
-import { isQuorum } from "../../invariants/facts/members.ts";
 import { serverNames } from "../../sim/sim-event.ts";
 import type { TraceEntry } from "../../sim/trace.ts";
 import type { Step } from "../explanation.ts";
 import { occasionOf } from "../occasion.ts";
 import { numberOf } from "../packets.ts";
-import { countText, duration, stepAt, termList } from "../texts.ts";
+import { duration, stepAt, termList } from "../texts.ts";
 import { type Campaign, campaignsOf, isGranted, refusalReason, refusalsOf } from "./elections.ts";
 import { idleWinner } from "./idle-winner.ts";
 import type { Finding, Standstill } from "./standstill.ts";
@@ -27,6 +26,12 @@ export function explainNoLeader(standstill: Standstill): Finding | undefined {
     steps: stepsOf(campaigns, standstill),
   };
   return { ...found, facts: [...(found.facts ?? []), ...lastCampaigns(campaigns, standstill)] };
+}
+
+/** Explains the last election that was lost, such as one after a transfer of leadership. */
+export function lostElection(standstill: Standstill): Finding | undefined {
+  const lost = campaignsOf(standstill).findLast(({ hasLed }) => !hasLed);
+  return lost && { ...refused([lost], standstill), steps: stepsOf([lost], standstill) };
 }
 
 /** Returns undefined if the trace does not show which servers are candidates. */
@@ -74,8 +79,8 @@ function wonWithoutLeading(
   const { members } = standstill;
   const won = campaigns.filter(
     (campaign) =>
-      isQuorum(members, campaign.votes) &&
-      isQuorum(standstill.history.membersOf(campaign.candidate, Infinity), campaign.votes) &&
+      members.isQuorum(campaign.votes) &&
+      standstill.history.votersOf(campaign.candidate).isQuorum(campaign.votes) &&
       !campaign.hasLed &&
       isInTime(campaign, standstill),
   );
@@ -86,7 +91,7 @@ function wonWithoutLeading(
   const { candidate, term } = last;
   const terms = won.filter((other) => other.candidate === candidate).map((other) => other.term);
   const sentence =
-    `S${candidate} received the votes of ${countText(standstill.history, members, last.votes)} ` +
+    `S${candidate} received the votes of ${members.count(last.votes)} ` +
     `in ${termList(terms)}, but did not become leader`;
   const otherTerm = last.requests
     .filter(({ to }) => last.votes.includes(to))
@@ -123,7 +128,7 @@ function decisiveVote(
   const [candidate] = votes;
   return replies.find((_, i) => {
     const voters = replies.slice(0, i + 1).map(({ detail }) => detail.peer);
-    return isQuorum(members, [candidate!, ...voters]);
+    return members.isQuorum([candidate!, ...voters]);
   });
 }
 
@@ -232,7 +237,7 @@ function refused(campaigns: readonly Campaign[], standstill: Standstill): Findin
     refusals[0] ?? {
       candidate,
       term,
-      text: `it received the votes of ${countText(standstill.history, standstill.members, votes)}`,
+      text: `it received the votes of ${standstill.members.count(votes)}`,
     };
   return {
     sentence: `S${refusal.candidate} was not elected in term ${refusal.term}: ${refusal.text}`,

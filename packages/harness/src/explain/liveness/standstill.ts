@@ -1,11 +1,10 @@
-import type { Members } from "@raft-stress/raft/api";
 import { rpcKindOf, rpcKinds } from "../../invariants/facts/figure2.ts";
-import { votersOf } from "../../invariants/facts/members.ts";
 import { type StateDetail, type TraceEntry, testerEntry } from "../../sim/trace.ts";
 import type { Explanation } from "../explanation.ts";
 import type { History } from "../history.ts";
 import { isAhead } from "../log.ts";
 import { isPacket, numberOf, type TracedCall } from "../packets.ts";
+import type { Voters } from "../voters.ts";
 
 /** Most tests wait at most 10 s for progress. */
 const windowMs = 10_000;
@@ -24,8 +23,10 @@ export type Finding = Pick<Explanation, "sentence"> & Partial<Explanation>;
 /** The end of a run that made no progress: the time since the last fault, at most 10 s. */
 export interface Standstill {
   readonly history: History;
+  /** The cause that the test reported. */
+  readonly cause: string;
   /** Those of the latest log: the configuration in force, or the next one. */
-  readonly members: Members;
+  readonly members: Voters;
   readonly startMs: number;
   readonly endMs: number;
   /** Servers that are running and connected at the end and whose requests arrive. */
@@ -51,7 +52,7 @@ export interface Leadership {
   readonly since: TraceEntry;
 }
 
-export function readStandstill(history: History): Standstill {
+export function readStandstill(history: History, cause: string): Standstill {
   const { entries } = history;
   const endMs = entries.at(-1)?.atMs ?? 0;
   const { up, lastFaultMs } = readFaults(entries);
@@ -61,38 +62,28 @@ export function readStandstill(history: History): Standstill {
       sent.atMs >= startMs - longestCallMs && ((reply ?? lost)?.atMs ?? endMs) >= startMs,
   );
   const states = up.map((_, server) => history.stateAfter(server, Infinity));
-  const members = latestMembers(history, states, up);
-  const all = [...votersOf(members), ...members.learners];
+  const latest = states.findIndex(
+    (own, server) =>
+      own && up[server] && !states.some((other, i) => other && up[i] && isAhead(other, own)),
+  );
+  const members = history.votersOf(latest);
   const running = [...up.keys()].filter(
     (server) => up[server] && !isCutOff(server, up, calls, startMs),
   );
-  const available = running.filter((server) => all.includes(server));
   return {
     history,
+    cause,
     members,
     startMs,
     endMs,
     running,
-    available,
-    voters: available.filter((server) => votersOf(members).includes(server)),
+    available: running.filter((server) => [...members.all, ...members.learners].includes(server)),
+    voters: running.filter((server) => members.all.includes(server)),
     calls,
     states,
     delivered: readDeliveries(entries, up.length),
     leaderships: readLeaderships(entries),
   };
-}
-
-function latestMembers(
-  history: History,
-  states: Standstill["states"],
-  up: readonly boolean[],
-): Members {
-  let latest = 0;
-  for (const [server, state] of states.entries()) {
-    const other = states[latest];
-    if (up[server] && state && (!up[latest] || !other || isAhead(state, other))) latest = server;
-  }
-  return history.membersOf(latest, Infinity);
 }
 
 function readDeliveries(entries: readonly TraceEntry[], size: number): number[] {

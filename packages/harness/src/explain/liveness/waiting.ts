@@ -1,8 +1,7 @@
 import { serverNames } from "../../sim/sim-event.ts";
 import type { Step } from "../explanation.ts";
-import { fieldOf, type TracedCall } from "../packets.ts";
+import type { TracedCall } from "../packets.ts";
 import { duration, seconds, stepAt } from "../texts.ts";
-import { openWrites } from "../writes.ts";
 import type { Finding, Standstill } from "./standstill.ts";
 
 /** A handler that takes longer is blocked: by a lock, or by a call that it makes itself. */
@@ -10,8 +9,6 @@ const longMs = 1000;
 
 /** Explains a lack of progress by requests whose handlers do not return. */
 export function explainWaiting(standstill: Standstill): Finding | undefined {
-  const stopped = stoppedByDisk(standstill);
-  if (stopped !== undefined) return stopped;
   const unanswered = oldestOfEachLink(standstill.calls.filter((call) => isStuck(call, standstill)));
   const oldest = unanswered[0];
   if (oldest === undefined) return undefined;
@@ -29,23 +26,6 @@ export function explainWaiting(standstill: Standstill): Finding | undefined {
     facts: unanswered.slice(0, 4).map((call) => factOf(call, standstill)),
     steps: stepsOf(unanswered, standstill),
   };
-}
-
-/** A server has sent nothing for a long time, and its last write has failed. */
-function stoppedByDisk({ history, available, endMs }: Standstill): Finding | undefined {
-  for (const server of available) {
-    const last = history.last("write", server);
-    if (last?.detail.state !== "rejected") continue;
-    const hasActed = history.calls.some(({ from, to, sent, answer }) =>
-      from === server
-        ? sent.atMs > endMs - longMs
-        : to === server && fieldOf(answer, "success") && answer!.atMs > endMs - longMs,
-    );
-    if (hasActed || endMs - last.atMs < longMs) continue;
-    const sentence = openWrites(history, server, Infinity)[0]!;
-    return { sentence, steps: [stepAt(last, "learns that its write was rejected")] };
-  }
-  return undefined;
 }
 
 function isStuck(

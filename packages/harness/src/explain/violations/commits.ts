@@ -1,11 +1,10 @@
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
-import { isQuorum, votersOf } from "../../invariants/facts/members.ts";
 import { serverNames } from "../../sim/sim-event.ts";
 import type { Findings } from "../draft.ts";
 import type { History, StateChange } from "../history.ts";
 import { contentsText, packetText, whenText } from "../occasion.ts";
 import { fieldOf, numberOf, type PacketEntry, type TracedCall } from "../packets.ts";
-import { countText, majorityText, stepAt } from "../texts.ts";
+import { stepAt } from "../texts.ts";
 
 /** Explains why a server had committed an index at the end of an event. */
 export function commitOf(
@@ -101,32 +100,24 @@ export function acknowledgedText(
   event: number,
 ): string {
   // The leader counts before it appends an entry with other members.
-  const members = history.membersOf(leader, event - 1);
-  const voters = votersOf(members);
-  const highest = [...acknowledgements(history, leader, event)].filter(([server]) =>
-    voters.includes(server),
-  );
+  const voters = history.votersOf(leader, event - 1);
+  const highest = [...acknowledgements(history, leader, event)];
   const holders = highest.filter(([, last]) => last.index >= index).map(([server]) => server);
-  const isVoter = voters.includes(leader);
-  const counted = isVoter ? [leader, ...holders] : holders;
-  const itself = isVoter ? `with S${leader} itself ` : "";
-  const count = `${itself}${countText(history, members, counted)}`;
-  if (isQuorum(members, counted))
-    return holders.length === 0
-      ? "it is the only voter"
-      : `${serverNames(holders)} had acknowledged index ${index}, ${count}`;
+  const count = `with S${leader} itself ${voters.count([leader, ...holders])}`;
+  if (voters.isQuorum([leader])) return "it is the only voter";
+  if (voters.isQuorum([leader, ...holders]))
+    return `${serverNames(holders)} had acknowledged index ${index}, ${count}`;
   const lower = highest
     .filter(([, last]) => last.index > 0 && last.index < index)
     .map(([server, last]) => {
       const what = last.isSnapshot ? "the snapshot up to index" : "index";
       return `S${server} had acknowledged only ${what} ${last.index}`;
     });
-  const other = voters.length === history.servers ? "server" : "voter";
   const who =
     holders.length === 0
-      ? `no other ${other} had acknowledged index ${index}`
+      ? `no other server had acknowledged index ${index}`
       : `only ${serverNames(holders)} had acknowledged index ${index}, ${count}; ` +
-        majorityText(members);
+        `a majority is ${voters.majority}`;
   return [who, ...lower, ...formerAcknowledgements(history, leader, index, event, holders)].join(
     "; ",
   );

@@ -1,13 +1,11 @@
-import type { Members } from "@raft-stress/raft/api";
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
-import { isQuorum, votersOf } from "../../invariants/facts/members.ts";
 import { serverNames } from "../../sim/sim-event.ts";
 import type { TraceEntry } from "../../sim/trace.ts";
 import type { Suspect } from "../draft.ts";
 import type { History } from "../history.ts";
 import { packetText } from "../occasion.ts";
 import { fieldOf, isPacket, type PacketEntry, voteTermOf } from "../packets.ts";
-import { countText, majorityText, stepAt } from "../texts.ts";
+import { stepAt } from "../texts.ts";
 
 /** How a server came to lead a term. */
 export interface Election {
@@ -74,18 +72,17 @@ export function electionOf(
     const text = `went from term ${before.currentTerm} to ${term} and remained leader`;
     return { ...found, suspects: [stepAt(entry, `${text}${on}`)] };
   }
-  const members = history.membersOf(server, entry.event - 1);
-  if (isQuorum(members, votes)) return found;
+  if (history.votersOf(server, entry.event - 1).isQuorum(votes)) return found;
   return {
     ...found,
     suspects: replies.toReversed().flatMap((reply, i) => {
       const earlier = replies.slice(0, replies.length - 1 - i);
-      const counted = wronglyCounted(reply, earlier, term, members);
+      const counted = wronglyCounted(reply, earlier, term);
       if (counted === undefined) return [];
       const seen = `S${server} received ${packetText(history, reply.packet)}`;
       return [{ ...stepAt(reply.packet, `counted ${counted}`), seen }];
     }),
-    circumstance: quorumText(history, entry, votes, members),
+    circumstance: quorumText(history, entry, votes),
   };
 }
 
@@ -122,15 +119,10 @@ function wronglyCounted(
   { voter, term: votedIn, isGranted }: VoteReply,
   earlier: readonly VoteReply[],
   term: number,
-  members: Members,
 ): string | undefined {
   if (!isGranted)
     return `S${voter}'s refusal${votedIn === term ? "" : ` of term ${votedIn}`} as a vote`;
   if (votedIn < term) return `S${voter}'s vote of term ${votedIn}`;
-  if (!votersOf(members).includes(voter)) {
-    const what = members.learners.includes(voter) ? "a learner" : "not a voter";
-    return `the vote of S${voter}, which is ${what}`;
-  }
   const isRepeated = earlier.some(
     (other) => other.voter === voter && other.term === term && other.isGranted,
   );
@@ -142,14 +134,10 @@ function quorumText(
   history: History,
   entry: Pick<TraceEntry, "server" | "event">,
   votes: readonly number[],
-  members: Members,
 ): string | undefined {
   const name = `S${entry.server}`;
   const packet = history.packetOf(entry);
-  const [first, second] = members.voterSets;
-  const areAll = second === undefined && first?.length === history.servers;
-  const count = areAll ? "" : `, ${countText(history, members, votes)}`;
-  const needed = `${count}; ${majorityText(members)}`;
+  const needed = `; a majority is ${history.votersOf(entry.server, entry.event - 1).majority}`;
   const requests = history
     .entriesOf(entry.event)
     .some((sent) => isPacket(sent) && history.callOf(sent)?.kind === rpcKinds.requestVote);

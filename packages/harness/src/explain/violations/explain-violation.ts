@@ -1,13 +1,11 @@
-import { isDeepStrictEqual } from "node:util";
 import type { Evidence } from "../../failure.ts";
 import type { Failure } from "../../run-types.ts";
 import type { Draft, Suspect } from "../draft.ts";
 import type { Step } from "../explanation.ts";
 import type { History } from "../history.ts";
-import { termIn } from "../log.ts";
 import { occasionOf } from "../occasion.ts";
 import { voteTermOf } from "../packets.ts";
-import { openWrites } from "../writes.ts";
+import { openWrite } from "../writes.ts";
 import { commitOf } from "./commits.ts";
 import { missedCompaction } from "./compaction.ts";
 import { deliveries } from "./deliveries.ts";
@@ -57,7 +55,7 @@ const explainers: Readonly<Record<string, Explain>> = {
   "Monotone Term": occasion,
   "Monotone Commit": changed,
   "Snapshot Consistency": occasion,
-  "Log Members": usedMembers,
+  "Log Members": occasion,
   "Commit Rule": committed,
   "Commit Before Apply": occasion,
   "Durable Quorum": committed,
@@ -68,13 +66,14 @@ const explainers: Readonly<Record<string, Explain>> = {
   // A leader may send to a follower without end if it lacks entries that the follower needs.
   "endless events at the same virtual time": stating(behindSnapshot),
   "the persisted state is too large": stating(missedCompaction),
-  "a read misses a command that was applied before it": ({ history, failure }) =>
-    staleRead(history, failure.event),
+  "a read misses a command that was applied before it": (its) => ({
+    violation: its.history.last("read")?.text ?? its.sentence,
+    ...stating(staleRead)(its),
+  }),
   "Apply Order": deliveries,
   "a server applied out of order": deliveries,
 };
 
-/** Violations by what a server has not persisted. */
 const aboutDisks = ["Write-Ahead Rule", "Durable Quorum", "Snapshot Consistency"];
 
 /** Explains a failure by facts about its server. */
@@ -120,7 +119,6 @@ export function explainViolation(failure: Failure, history: History): Draft | un
     name === "Stable Storage" ? !isSymptom && server === subject : isAboutLogs || isOwn,
   );
   const causes = implied.filter(({ isSymptom }) => !isSymptom);
-  const writes = aboutDisks.includes(name) ? openWrites(history, subject, event) : [];
   const own = {
     event,
     atMs,
@@ -135,7 +133,7 @@ export function explainViolation(failure: Failure, history: History): Draft | un
     suspects: [...(found?.suspects ?? []), ...(isOwn ? [] : causes)],
     circumstances: [
       ...(found?.circumstances ?? []),
-      ...writes,
+      ...(aboutDisks.includes(name) ? openWrite(history, subject, event) : []),
       ...(causes.length > 0 ? causes : implied).slice(0, 1).map(({ text }) => text),
     ],
     steps: steps.length === 0 ? [own] : steps,
@@ -250,24 +248,6 @@ function occasion({ history, failure, server }: Case): ReturnType<Explain> {
   const what = occasionOf(history, server, failure.event);
   if (what?.startsWith("applied") && failure.property !== "Monotone Commit") return {};
   return { circumstances: what === undefined ? [] : [`This happened when S${server} ${what}`] };
-}
-
-/** Members must change with the log, not with commitIndex (§6). */
-function usedMembers(its: Case): ReturnType<Explain> {
-  const { history, server, failure } = its;
-  const change = history.changesOf(server).find(({ entry }) => entry.event === failure.event);
-  if (change === undefined || change.hasRestarted) return occasion(its);
-  const { before, after } = change;
-  const isCut =
-    after.firstIndex === before.firstIndex && termIn(after, before.lastIndex) !== before.lastTerm;
-  if (isCut && isDeepStrictEqual(before.members, after.members))
-    return { circumstances: [`S${server} kept them when it deleted the end of its log`] };
-  const isSameLog = before.lastIndex === after.lastIndex && before.lastTerm === after.lastTerm;
-  if (!isSameLog || after.commitIndex <= before.commitIndex) return occasion(its);
-  const committed = `committed index ${after.commitIndex}`;
-  return {
-    circumstances: [`They changed when S${server} ${committed}, not when it got the entry`],
-  };
 }
 
 function committed({ history, failure, sentence, evidence, servers, server }: Case) {

@@ -1,8 +1,10 @@
 import type { Members } from "@raft-stress/raft/api";
 import type { Evidence } from "../../failure.ts";
 
-/** The members that a server uses, as inspect() returned them. */
-export interface UsedMembers {
+/** The members that a server used at the end of an event, and its state then. */
+export interface UsedMembers extends Record<"commitIndex" | "lastIndex" | "lastTerm", number> {
+  /** The term that it led, if any. */
+  readonly led: number | undefined;
   readonly members: Members;
   readonly text: string;
   /** The members that it used before. */

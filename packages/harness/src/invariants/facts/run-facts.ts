@@ -32,10 +32,7 @@ export abstract class RunFacts {
   hasOtherEntries = false;
   /** The first voters, if the test changes the members. Otherwise all servers are voters. */
   initialVoters: readonly number[] | undefined = undefined;
-  /**
-   * Whether servers have `persister.write()`. They may send a RequestVote or a refusal while its
-   * term is being written: no other server relies on these.
-   */
+  /** Whether servers have `persister.write()`: a RequestVote or a refusal may then precede it. */
   writesTakeTime = false;
 
   constructor(simulation: CheckedRun, servers: number, snapshots: boolean) {

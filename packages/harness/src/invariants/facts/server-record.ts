@@ -3,6 +3,7 @@ import type { Moment } from "../violation.ts";
 import { DurableEntry } from "./durable-entry.ts";
 import type { EntryRecord } from "./entry-record.ts";
 import type { PaperCall } from "./figure2.ts";
+import type { UsedMembers } from "./members.ts";
 
 /** The last entry of a log, or of its snapshot. */
 export interface LogEnd {
@@ -56,6 +57,8 @@ export class ServerRecord {
   voteInTerm: number | undefined = undefined;
   /** The latest vote, of any incarnation. */
   shownVote: ShownVote | undefined = undefined;
+  /** Only in tests that change the members. */
+  used: UsedMembers | undefined = undefined;
   commitIndex = 0;
   lastApplied = 0;
   /** Last index of the snapshot; the log begins after it. */
@@ -152,6 +155,7 @@ export class ServerRecord {
 
   /** The server booted. */
   begin(raft: Raft): void {
+    this.used = undefined;
     this.raft = raft;
     this.boots++;
     this.hasInspect = typeof raft.inspect === "function";

@@ -1,62 +1,41 @@
-import type { Members, RaftView } from "@raft-stress/raft/api";
+import type { Members } from "@raft-stress/raft/api";
 import { copyOfMembers } from "../../sim/trace.ts";
 import { membersText, type UsedMembers } from "../facts/members.ts";
 import type { ServerRecord } from "../facts/server-record.ts";
 import { evidence } from "../violation.ts";
 import type { Checks } from "./checks.ts";
 
-/** A server at the end of its latest event. `led`: the term that it led, if any. */
-type Former = Pick<ServerRecord, "boots" | "commitIndex" | "lastIndex" | "lastTerm"> & {
-  readonly led: number | undefined;
-  readonly used: UsedMembers;
-};
+/** An event of a server is over, in a test that changes the members. `record` is up to date. */
+export function checkMembers(checks: Checks, record: ServerRecord, members: Members): void {
+  const { server, role, currentTerm, commitIndex, lastIndex, lastTerm } = record;
+  const former = record.used;
+  const [text, led] = [membersText(members), role === "leader" ? currentTerm : undefined];
+  // By Log Matching, the log was only extended if it still has its former last entry.
+  const isExtended = former !== undefined && record.termAt(former.lastIndex) === former.lastTerm;
+  const isSame = former?.text === text;
+  const began = `S${server} began to use the members ${text}`;
+  const seen = isSame ? former.seen : evidence(checks.now, server, began);
+  // After a truncation, an earlier entry may have the same members.
+  const index = !isExtended ? 0 : isSame ? former.index : former.lastIndex + 1;
+  const previous = isSame ? former.previous : former?.members;
+  const state = { led, commitIndex, lastIndex, lastTerm };
+  record.used = { ...state, members: copyOfMembers(members), text, previous, index, seen };
+  const since = isSame && isExtended ? former.lastIndex + 1 : lastIndex;
+  checks.logMembers.used(record, record.used, since, former ? how(record, former, isSame) : "");
+  if (former === undefined) return;
+  const used = [former, record.used] as const;
+  if (led && !isSame && isExtended) checks.memberChanges.changed(record, ...used);
+  if (led && former.led !== led) checks.voterMajority.elected(record, checks.oneVote, used);
+  // A leader that is no longer a member steps down when it commits the change.
+  if ((led || former.led === currentTerm) && commitIndex > former.commitIndex)
+    checks.voterMajority.committed(record, used);
+}
 
-/** Checks the members of the cluster, in tests that change them. */
-export class MemberMonitor {
-  private readonly checks: Checks;
-  private readonly former: Former[] = [];
-
-  constructor(checks: Checks) {
-    this.checks = checks;
-  }
-
-  /** An event of the server is over. `record` is up to date with `view`. */
-  check(record: ServerRecord, { members }: RaftView): void {
-    if (members === undefined) return;
-    const { server, boots, role, currentTerm, commitIndex, lastIndex, lastTerm } = record;
-    const { logMembers, memberChanges, voterMajority } = this.checks;
-    const former = this.former[server]?.boots === boots ? this.former[server] : undefined;
-    const used = this.usedBy(record, members, former);
-    const [isLeader, wasLeader] = [role === "leader", former?.led === currentTerm];
-    const led = isLeader ? currentTerm : undefined;
-    this.former[server] = { boots, commitIndex, lastIndex, lastTerm, led, used };
-    logMembers.used(record, used);
-    if (former === undefined) return;
-    if (isLeader && used.text !== former.used.text && used.index > 0)
-      memberChanges.changed(record, former.used, used, former.lastIndex);
-    if (isLeader && !wasLeader)
-      voterMajority.elected(record, this.votesFor(server, currentTerm), [former.used, used]);
-    // A leader that is no longer a member steps down when it commits the change.
-    if ((isLeader || wasLeader) && commitIndex > former.commitIndex)
-      voterMajority.committed(record, [former.used, used]);
-  }
-
-  private usedBy(record: ServerRecord, members: Members, former: Former | undefined): UsedMembers {
-    const [{ server }, text] = [record, membersText(members)];
-    // By Log Matching, the log was only extended if it still has its former last entry.
-    const isExtended = former !== undefined && record.termAt(former.lastIndex) === former.lastTerm;
-    // After a truncation, an earlier entry may have the same members.
-    if (former?.used.text === text) return isExtended ? former.used : { ...former.used, index: 0 };
-    const index = isExtended ? former.lastIndex + 1 : 0;
-    const seen = evidence(this.checks.now, server, `S${server} began to use the members ${text}`);
-    return { members: copyOfMembers(members), text, previous: former?.used.members, index, seen };
-  }
-
-  /** The servers that voted for the leader, by their messages or by inspect(). */
-  private votesFor(leader: number, term: number): number[] {
-    const { records, oneVote } = this.checks;
-    const hasVoted = ({ server, shownVote: shown }: ServerRecord) =>
-      oneVote.of(server, term) === leader || (shown?.term === term && shown.candidate === leader);
-    return [...records.keys()].filter((server) => server === leader || hasVoted(records[server]!));
-  }
+/** Members must change with the log, not with commitIndex (§6). */
+function how(record: ServerRecord, former: UsedMembers, isSame: boolean): string {
+  const { commitIndex, baseIndex, lastIndex } = record;
+  const isCut = baseIndex < former.lastIndex && !record.holds(former.lastIndex, former.lastTerm);
+  if (isCut) return isSame ? ": it kept them when it deleted the end of its log" : "";
+  if (isSame || lastIndex > former.lastIndex || commitIndex <= former.commitIndex) return "";
+  return `: they changed when it committed index ${commitIndex}, not when it got the entry`;
 }

@@ -1,5 +1,5 @@
 import type { ApplyMessage, Raft, RaftView, StartResult } from "@raft-stress/raft/api";
-import type { ClusterObserver, ObservedCluster } from "../../cluster/observer.ts";
+import type { BeyondLab, ClusterObserver, ObservedCluster } from "../../cluster/observer.ts";
 import type { MemoryPersister } from "../../cluster/persister.ts";
 import { snapshotIndexOf } from "../../cluster/snapshot-index.ts";
 import { ImplementationError } from "../../failure.ts";
@@ -11,11 +11,11 @@ import type { ServerRecord } from "../facts/server-record.ts";
 import { Checks } from "./checks.ts";
 import { DiskSamples, densePlan, sparsePlan } from "./disk-samples.ts";
 import { InterimDisks } from "./interim-disks.ts";
-import { MemberMonitor } from "./members.ts";
+import { checkMembers } from "./members.ts";
 import { MessageMonitor } from "./messages.ts";
 import { isSameState, StateMonitor } from "./state.ts";
 
-export interface MonitorOptions {
+export interface MonitorOptions extends BeyondLab {
   readonly servers: number;
   /** Whether the service takes snapshots. */
   readonly snapshots: boolean;
@@ -23,10 +23,6 @@ export interface MonitorOptions {
   readonly thorough: boolean;
   /** Numbers of the events after which the server's disk is read, for the report of a violation. */
   readonly diskAt: readonly number[];
-  /** The first voters, in tests that change the members. */
-  readonly initialVoters?: readonly number[] | undefined;
-  /** Whether servers have `persister.write()`. */
-  readonly writesTakeTime?: boolean;
 }
 
 /**
@@ -43,8 +39,6 @@ export class Monitor implements ClusterObserver, EventEndObserver {
   private readonly states: StateMonitor;
   private readonly diskSamples: DiskSamples;
   private readonly interimDisks: InterimDisks;
-  /** Undefined in tests that do not change the members. */
-  private readonly members: MemberMonitor | undefined;
   private cluster: ObservedCluster | undefined = undefined;
   /** The latest result of inspect() that `isUnchanged` found to differ. */
   private changedView: RaftView | undefined = undefined;
@@ -59,7 +53,6 @@ export class Monitor implements ClusterObserver, EventEndObserver {
     this.interimDisks = new InterimDisks(this.checks, thorough);
     this.messages = new MessageMonitor(this.checks, this.diskSamples);
     this.states = new StateMonitor(this.checks, thorough, () => this.cluster?.hasFaults() ?? false);
-    this.members = initialVoters && new MemberMonitor(this.checks);
     this.checks.initialVoters = initialVoters;
     this.checks.writesTakeTime = options.writesTakeTime ?? false;
   }
@@ -163,7 +156,7 @@ export class Monitor implements ClusterObserver, EventEndObserver {
       return;
     }
     const entry = this.accepted(record, command, result);
-    if (entry?.index === record.lastIndex + 1 && this.members === undefined)
+    if (entry?.index === record.lastIndex + 1 && this.checks.initialVoters === undefined)
       record.appended = entry;
   }
 
@@ -336,7 +329,8 @@ export class Monitor implements ClusterObserver, EventEndObserver {
       record.hasServiceIndex = typeof view.serviceIndex === "function";
       if (record.needsChecks) this.states.check(record, view);
       else this.states.checkChange(record, view, false);
-      this.members?.check(record, view);
+      if (this.checks.initialVoters && view.members)
+        checkMembers(this.checks, record, view.members);
       const { atEventEnd } = record;
       if (atEventEnd.length === 0) return;
       for (const check of atEventEnd) check();

@@ -206,7 +206,7 @@ export class StateMonitor {
   }
 
   /** The server raised its commitIndex. */
-  private commits(record: ServerRecord, { commitIndex, members }: RaftView): void {
+  private commits(record: ServerRecord, { commitIndex }: RaftView): void {
     const { checks } = this;
     const { committed, coverage } = checks;
     const { server, currentTerm } = record;
@@ -227,7 +227,7 @@ export class StateMonitor {
     const term = committed.termAt(commitIndex)!;
     // Without readable messages, inspect() may omit an entry of the leader's own term.
     if (record.role === "leader" && record.highestSentTerm === currentTerm)
-      checks.commitRule.committed(record, commitIndex, term, members);
+      checks.commitRule.committed(record, commitIndex, term);
     if (checks.allInspected) checks.durableQuorum.committed(record, commitIndex, term);
     checks.leaderCompleteness.committed(commitIndex);
     if (committed.termAt(former + 1)! < currentTerm) coverage.count("commitsOfOlderTerms");

@@ -1,6 +1,6 @@
 import type { ArmedCrash, CrashPoint } from "../../cluster/crash-points.ts";
 import type { ServerState } from "../../cluster/shape.ts";
-import type { Links } from "../../net/links.ts";
+import { type Links, partition } from "../../net/links.ts";
 import type { RandomStream } from "../../sim/random.ts";
 import type { Servers } from "../../sim/sim-event.ts";
 import type { Lab } from "../lab/lab.ts";
@@ -15,6 +15,8 @@ export interface Leader {
   readonly server: number;
   readonly term: number;
 }
+
+export type Script = (phase: FaultPhase) => Promise<void>;
 
 /** The range from which the duration of a run's faults is drawn, in virtual ms. */
 export interface DurationRange {
@@ -130,6 +132,14 @@ export class FaultPhase {
     return undefined;
   }
 
+  /** Yields the leader whenever there is one, until the end of the phase. */
+  async *leaders(): AsyncGenerator<Leader> {
+    while (this.isActive) {
+      const leader = await this.awaitLeader(Infinity);
+      if (leader !== undefined) yield leader;
+    }
+  }
+
   /**
    * Draws the target of a fault. Half of the draws give any server. The others give the leader, the
    * server with the highest term, or the one that has applied the fewest or the most entries.
@@ -216,6 +226,14 @@ export class FaultPhase {
     this.lab.disconnect(server);
     await this.sleep(delayMs);
     this.lab.connect(server);
+  }
+
+  /** Cuts a group off from all other servers for a while. */
+  async isolate(group: Servers, delayMs = this.random.logUniform(50, 2500)): Promise<void> {
+    const others = this.lab.allServers().filter((server) => !group.includes(server));
+    this.setLinks(partition(this.lab.servers, group, others));
+    await this.sleep(delayMs);
+    this.setLinks(undefined);
   }
 
   /**

@@ -6,6 +6,11 @@ export function expect(holds: boolean, describe: () => Expectation): asserts hol
   if (!holds) throw TestFailure.of(describe());
 }
 
+/** The same for a lack of progress, which the report then explains. */
+export function expectProgress(holds: boolean, cause: string, expected: string, seen = "none") {
+  expect(holds, () => ({ cause, expected, seen, aspect: "progress" }));
+}
+
 /** Fails if `command` is no number, in tests whose clients propose only numbers. */
 export function expectNumber(command: unknown, index: number): void {
   expect(typeof command === "number", () => ({

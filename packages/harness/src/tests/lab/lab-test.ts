@@ -1,4 +1,5 @@
 import type { KvModule } from "@raft-stress/kv/api";
+import type { BeyondLab } from "../../cluster/observer.ts";
 import type { Service } from "../../cluster/service.ts";
 import type { CoverageCounter } from "../../invariants/facts/coverage.ts";
 import { mix32, randomKeys, scale32 } from "../../sim/random.ts";
@@ -10,26 +11,15 @@ import type { Lab } from "./lab.ts";
  * key/value service since 2025. 2X and 3X: additional tests of Raft and of the service. 2P: the
  * rest of the paper.
  */
-export type Part =
-  | "2A"
-  | "2B"
-  | "2C"
-  | "2D"
-  | "2X"
-  | "2P"
-  | "3A"
-  | "3B"
-  | "3X"
-  | "4A"
-  | "4B"
-  | "4C";
+export type Part = RaftPart | "3A" | "3B" | "3X" | "4A" | "4B" | "4C";
+type RaftPart = "2A" | "2B" | "2C" | "2D" | "2X" | "2P";
 
 /** The methods of Raft that only some tests need. */
 export const optionalMethods = ["changeMembers", "readIndex", "transferLeadership"] as const;
 export type OptionalMethod = (typeof optionalMethods)[number];
 
 /** One test, of a lab or beyond it. */
-export interface LabTest {
+export interface LabTest extends BeyondLab {
   /** The name in the courses that call Raft lab 2, e.g. `TestBackup2B`. */
   readonly name: string;
   /** The name in the courses that call Raft lab 3, e.g. `TestBackup3B`. */
@@ -47,10 +37,6 @@ export interface LabTest {
   readonly snapshots: boolean;
   /** The events that the test is made to provoke. Over many runs each must occur. */
   readonly reaches?: readonly CoverageCounter[];
-  /** The voters of the first configuration; undefined: all servers, which stay the voters. */
-  readonly initialVoters?: readonly number[];
-  /** Whether servers can save with `Persister.write`. */
-  readonly writesTakeTime?: boolean;
   /** The optional method that the Raft must have. */
   readonly needs?: OptionalMethod | undefined;
   /** The service above Raft; undefined: the tester's log of applied commands. */
@@ -68,7 +54,7 @@ export interface ServiceUnderTest {
 
 /** Creates a test of Raft. `script`: the test between its first and its last line of output. */
 export function raftTest(
-  part: "2A" | "2B" | "2C" | "2D" | "2X" | "2P",
+  part: RaftPart,
   name: string,
   servers: ClusterSizes,
   title: string,

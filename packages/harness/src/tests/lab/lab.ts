@@ -6,7 +6,6 @@ import { TestFailure } from "../../failure.ts";
 import { type RandomStream, randomKeys } from "../../sim/random.ts";
 import type { Servers } from "../../sim/sim-event.ts";
 import type { Simulation } from "../../sim/simulation.ts";
-import type { Detail } from "../../sim/trace.ts";
 import { appliedBy, noAgreement } from "./agreement.ts";
 import { expect } from "./expect.ts";
 import type { LabTest } from "./lab-test.ts";
@@ -81,9 +80,9 @@ export class Lab {
   }
 
   /** Begins a step of the test. The report of a failure contains the step. */
-  step(description: string, detail?: Detail): void {
+  step(description: string): void {
     this.#step = description;
-    this.simulation.trace.test(description, detail);
+    this.simulation.trace.test(description);
   }
 
   // ---- setup and end of a test ----

@@ -1,27 +1,28 @@
 import { dateJumps } from "../beyond/clocks.ts";
 import { crashesAtSaves } from "../beyond/crashes.ts";
-import { type DurationRange, FaultPhase } from "../beyond/fault-phase.ts";
+import { FaultPhase, type Script } from "../beyond/fault-phase.ts";
 import { withProgress } from "../beyond/liveness.ts";
 import { type LabTest, raftTest } from "../lab/lab-test.ts";
 import * as members from "./members.ts";
 import { reads } from "./reads.ts";
 import { transfers } from "./transfers.ts";
 
-type Script = (phase: FaultPhase) => Promise<void>;
-
-const duration: DurationRange = { leastMs: 6000, mostMs: 12_000 };
+const duration = { leastMs: 6000, mostMs: 12_000 };
 
 /** A test that changes the members. It begins with `voters` of its servers. */
 const changes = (name: string, voters: number, servers: number, title: string, script: Script) => ({
-  ...raftTest("2P", name, servers, title, (lab) => script(new FaultPhase(lab, duration))),
+  ...raftTest("2P", name, servers, title, (lab) =>
+    members.run(new FaultPhase(lab, duration), script),
+  ),
   initialVoters: [...Array(voters).keys()],
   needs: "changeMembers" as const,
+  snapshots: script === members.underFaults,
 });
 
 /** A test of three servers that ends as those of part 2X do. */
-const faults = (name: string, title: string, script: Script, others?: Partial<LabTest>) => ({
+const faults = (name: string, title: string, script: Script, needs?: LabTest["needs"]) => ({
   ...raftTest("2P", name, 3, title, withProgress(duration, script)),
-  ...others,
+  needs,
 });
 
 /** The tests of part 2P: what the paper and the dissertation have beyond the lab. */
@@ -30,19 +31,13 @@ export const paperTests: readonly LabTest[] = [
   changes("ReplaceServers", 3, 6, "each server is replaced by another one", members.replaceServers),
   changes("RemoveLeaders", 5, 5, "leaders are removed from the cluster", members.removeLeaders),
   changes("Learners", 3, 5, "learners are promoted, and join a minority", members.learners),
+  changes("ChangesUnderFaults", 3, 5, "members change during faults", members.underFaults),
+  faults("Reads", "reads on new, deposed, paused and partitioned leaders", reads, "readIndex"),
+  faults("Transfers", "transfers to servers in any state", transfers, "transferLeadership"),
   {
-    ...changes("ChangesUnderFaults", 3, 5, "members change during faults", members.underFaults),
-    snapshots: true,
-  },
-  faults("Reads", "reads on new, deposed, paused and partitioned leaders", reads, {
-    needs: "readIndex",
-  }),
-  faults("Transfers", "transfers to servers that are up to date, behind or down", transfers, {
-    needs: "transferLeadership",
-  }),
-  faults("SlowWrites", "servers crash during writes that take time or fail", crashesAtSaves, {
+    ...faults("SlowWrites", "servers crash during writes that take time or fail", crashesAtSaves),
     snapshots: true,
     writesTakeTime: true,
-  }),
+  },
   faults("DateJumps", "the time of day changes by up to an hour", dateJumps),
 ];

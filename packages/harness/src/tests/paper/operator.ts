@@ -3,13 +3,13 @@ import { membersText } from "../../invariants/facts/members.ts";
 import type { Servers } from "../../sim/sim-event.ts";
 import type { FaultPhase } from "../beyond/fault-phase.ts";
 import { livenessBoundMs, livenessLimit } from "../beyond/liveness.ts";
-import { expect } from "../lab/expect.ts";
+import { expectProgress } from "../lab/expect.ts";
 
 /** Asks every leader to change the members. Returns whether one uses them within `limitMs`. */
 export function tryChange(phase: FaultPhase, voters: Servers, learners: Servers, limitMs: number) {
   const { lab, random } = phase;
-  const wanted = { voterSets: [voters], learners };
-  lab.step(`change the members to ${membersText(wanted)}`, { kind: "members", wanted });
+  const wanted = membersText({ voterSets: [voters], learners });
+  lab.step(`change the members to ${wanted}`);
   // A Raft may support only changes of one voter.
   const inOneStep = random.chance(50);
   let isDone = false;
@@ -21,28 +21,18 @@ export function tryChange(phase: FaultPhase, voters: Servers, learners: Servers,
       const others = learners.filter((learner) => !next.includes(learner));
       return checkStartResult(server, raft.changeMembers!(next, others), "changeMembers()");
     };
-    if (membersText(present) === membersText(wanted)) isDone = true;
+    if (membersText(present) === wanted) isDone = true;
     else if (!inOneStep || !ask(voters).isLeader) ask(oneStep(present.voterSets.at(-1)!, voters));
   };
-  return lab.waitUntil(
-    () => lab.cluster.visit(lab.allServers(), visit).then(() => isDone),
-    limitMs,
-  );
+  const visitAll = () => lab.cluster.visit(lab.allServers(), visit).then(() => isDone);
+  return lab.waitUntil(visitAll, limitMs);
 }
 
 /** Changes the members. Fails the test if that takes too long. */
 export async function change(phase: FaultPhase, voters: Servers, learners: Servers = []) {
-  const { cluster } = phase.lab;
-  const used = (server: number) => {
-    const members = cluster.raft(server)?.inspect?.().members;
-    return `S${server} ${members === undefined ? "down" : membersText(members)}`;
-  };
-  expect(await tryChange(phase, voters, learners, livenessBoundMs), () => ({
-    cause: `the members did not change ${livenessLimit}`,
-    expected: `a leader that uses ${membersText({ voterSets: [voters], learners })}`,
-    seen: cluster.servers.map(used).join("; "),
-    aspect: "progress",
-  }));
+  const isDone = await tryChange(phase, voters, learners, livenessBoundMs);
+  const expected = `a leader that uses ${membersText({ voterSets: [voters], learners })}`;
+  expectProgress(isDone, `the members did not change ${livenessLimit}`, expected);
 }
 
 /** Returns voters that differ from the present ones in at most one server. */

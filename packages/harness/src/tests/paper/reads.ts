@@ -1,19 +1,17 @@
-import { partition } from "../../net/links.ts";
 import type { FaultPhase } from "../beyond/fault-phase.ts";
-import { checkAgreement, livenessBoundMs, livenessLimit } from "../beyond/liveness.ts";
-import { expect } from "../lab/expect.ts";
+import { checkAgreement, heal, livenessBoundMs, livenessLimit } from "../beyond/liveness.ts";
+import { expect, expectProgress } from "../lab/expect.ts";
 
 /** Begins a read on each server. Its index must not be below that of any command applied before. */
-function readOnAll({ lab }: FaultPhase, returned?: number[]): Promise<void> {
-  const { cluster, simulation } = lab;
-  return cluster.visit(lab.allServers(), (server) => {
+function readOnAll({ lab: { cluster, simulation } }: FaultPhase, returned: number[] = []) {
+  return cluster.visit(cluster.servers, (server) => {
     const [applied, began] = [cluster.logs.maxIndex, simulation.events];
-    void Promise.resolve(cluster.raft(server)!.readIndex!()).then((index) => {
+    void Promise.resolve(cluster.raft(server)!.readIndex?.()).then((index) => {
       if (index === undefined) return;
-      returned?.push(index);
+      returned.push(index);
       expect(index >= applied, () => {
-        const text = `S${server} returned ${index} from readIndex(), called in event #${began}`;
-        simulation.trace.test(text, { kind: "read", server, index, applied, began });
+        const text = `S${server} returned ${index} from readIndex(), although index ${applied}`;
+        simulation.trace.test(`${text} had been applied before the call`, { kind: "read", began });
         const cause = "a read misses a command that was applied before it";
         const expected = `readIndex() of S${server} to return at least ${applied}`;
         return { cause, expected, seen: `${index}`, server, aspect: "safety" };
@@ -24,7 +22,6 @@ function readOnAll({ lab }: FaultPhase, returned?: number[]): Promise<void> {
 
 /** Reads on all servers until the end of the phase, if the Raft has readIndex(). */
 export function startReads(phase: FaultPhase): void {
-  if (phase.lab.cluster.raft(0)?.readIndex === undefined) return;
   phase.background("reads on all servers", async (random) => {
     while (phase.isActive) {
       await readOnAll(phase);
@@ -37,13 +34,10 @@ export function startReads(phase: FaultPhase): void {
 export async function reads(phase: FaultPhase): Promise<void> {
   const { lab, random } = phase;
   const { cluster } = lab;
+  cluster.network.reliable = random.chance(30);
   phase.startClient(random.logUniform(5, 60), 2000);
   startReads(phase);
-  while (phase.isActive) {
-    const leader = await phase.awaitLeader(3000);
-    if (leader === undefined) continue;
-    await phase.sleep(random.logUniform(1, 500));
-    const { server } = leader;
+  for await (const { server } of phase.leaders()) {
     if (random.chance(50)) cluster.setClockRate(server, random.pick([0.001, 0.1, 0.5, 0.9, 1.1]));
     if (random.chance(30)) await phase.pauseFor(server, random.logUniform(300, 3000));
     else if (random.chance(20)) await phase.restart(server, random.logUniform(1, 500));
@@ -52,33 +46,24 @@ export async function reads(phase: FaultPhase): Promise<void> {
       cluster.network.longReordering = random.chance(50);
       await phase.sleep(150);
       cluster.network.longReordering = false;
-      phase.setLinks(partition(lab.servers, lab.others(server)));
-      await phase.awaitLeader(3000, lab.others(server), leader.term);
-      await phase.sleep(random.logUniform(10, 1000));
-      phase.setLinks(undefined);
+      await phase.isolate([server], random.logUniform(500, 2500));
     }
+    await phase.sleep(random.logUniform(20, 500));
     cluster.setClockRate(server, 1);
   }
   await phase.join();
-  await checkReadEnds(phase);
-}
-
-/** Without faults, a read must return an index that is applied without further commands. */
-async function checkReadEnds(phase: FaultPhase): Promise<void> {
-  const { lab } = phase;
+  await heal(phase, lab.allServers());
   await checkAgreement(phase, lab.allServers());
-  lab.step("a read must succeed without faults");
+  lab.step("without faults, a read must return an index that is applied without further commands");
   let returned: number[] = [];
   const succeeds = async () => {
     // A read must not depend on a later one, so only those of this round count.
     returned = [];
     await readOnAll(phase, returned);
-    return lab.waitUntil(() => Math.min(...returned) <= lab.cluster.logs.maxIndex, 4000);
+    return lab.waitUntil(() => Math.min(...returned) <= cluster.logs.maxIndex, 4000);
   };
-  expect(await lab.waitUntil(succeeds, livenessBoundMs), () => ({
-    cause: `no read succeeded without faults ${livenessLimit}`,
-    expected: `readIndex() to return ${lab.cluster.logs.maxIndex}, the last index in env.apply()`,
-    seen: returned.join(" and ") || "no index from any server within 4 s of a call",
-    aspect: "progress",
-  }));
+  const hasRead = await lab.waitUntil(succeeds, livenessBoundMs);
+  const expected = `readIndex() to return ${cluster.logs.maxIndex}, the last index in env.apply()`;
+  const seen = returned.join(" and ") || "no index from any server within 4 s of a call";
+  expectProgress(hasRead, `no read succeeded without faults ${livenessLimit}`, expected, seen);
 }

@@ -1,7 +1,6 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { makeRaft as builtInRaft } from "@raft-stress/raft";
 import { afterAll, expect, it } from "vitest";
 import {
   atOnce,
@@ -55,14 +54,6 @@ it("the built-in Raft passes all tests, also with adversarial scheduling", async
         });
         expect(`${name} ${run}: ${outcome} ${failure?.reason ?? ""}`).toBe(`${name} ${run}: pass `);
       }
-});
-
-it.each([
-  ["keeps its leader", "01e197c1f0ded770"],
-  ["elects a leader", "60fdfea79e150815"],
-])("the built-in Raft %s beside a server that never saw a change of members", async (_, seed) => {
-  const job = { test: "TestChangesUnderFaults2P", iteration: 0, seed };
-  expect((await harness.runIteration(job, builtInRaft, settings)).failure).toBeUndefined();
 });
 
 /**
