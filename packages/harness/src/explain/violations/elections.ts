@@ -6,6 +6,7 @@ import type { History } from "../history.ts";
 import { packetText } from "../occasion.ts";
 import { fieldOf, isPacket, type PacketEntry, voteTermOf } from "../packets.ts";
 import { stepAt } from "../texts.ts";
+import type { Voters } from "../voters.ts";
 
 /** How a server came to lead a term. */
 export interface Election {
@@ -72,12 +73,13 @@ export function electionOf(
     const text = `went from term ${before.currentTerm} to ${term} and remained leader`;
     return { ...found, suspects: [stepAt(entry, `${text}${on}`)] };
   }
-  if (history.votersOf(server, entry.event - 1).isQuorum(votes)) return found;
+  const voters = history.votersOf(server, entry.event - 1);
+  if (voters.isQuorum(votes)) return found;
   return {
     ...found,
     suspects: replies.toReversed().flatMap((reply, i) => {
       const earlier = replies.slice(0, replies.length - 1 - i);
-      const counted = wronglyCounted(reply, earlier, term);
+      const counted = wronglyCounted(reply, earlier, term, voters);
       if (counted === undefined) return [];
       const seen = `S${server} received ${packetText(history, reply.packet)}`;
       return [{ ...stepAt(reply.packet, `counted ${counted}`), seen }];
@@ -119,10 +121,13 @@ function wronglyCounted(
   { voter, term: votedIn, isGranted }: VoteReply,
   earlier: readonly VoteReply[],
   term: number,
+  { all, learners }: Voters,
 ): string | undefined {
   if (!isGranted)
     return `S${voter}'s refusal${votedIn === term ? "" : ` of term ${votedIn}`} as a vote`;
   if (votedIn < term) return `S${voter}'s vote of term ${votedIn}`;
+  if (!all.includes(voter))
+    return `the vote of S${voter}, which is ${learners.includes(voter) ? "a learner" : "no voter"}`;
   const isRepeated = earlier.some(
     (other) => other.voter === voter && other.term === term && other.isGranted,
   );
