@@ -48,7 +48,7 @@ export type Detail =
   | SnapshotDetail
   | CommandDetail
   // readIndex(), called in the event `began`, returned too low an index.
-  | { readonly kind: "read"; readonly began: number }
+  | { readonly kind: "read"; readonly began: number; readonly index: number }
   // A server called persister.write(), or the promise of its oldest open call was settled.
   | { readonly kind: "write"; readonly state: "called" | "resolved" | "rejected" }
   | { readonly kind: "clock"; readonly server: number; readonly rate: number }

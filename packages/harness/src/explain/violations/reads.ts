@@ -8,17 +8,15 @@ import { termIn } from "../log.ts";
  * entry of its own term, and must have heard from a majority after the call.
  */
 export function staleRead(history: History, server: number, event: number): readonly string[] {
-  const began = history.last("read")?.detail.began ?? event;
+  const { began = event, index = 0 } = history.last("read")?.detail ?? {};
   const called = history.stateAfter(server, began);
   if (called === undefined && history.implied === undefined) return [];
   const { role = "leader", currentTerm: term } = called ?? {};
   if (role !== "leader") return [`At the call it was a ${role} in term ${term}`];
   if (history.stateAfter(server, event)?.role === "follower")
     return ["When it returned the index, it had stepped down"];
-  if (called !== undefined && termIn(called, called.commitIndex) !== term)
-    return [
-      `When it was called, S${server} had not yet committed an entry of its own term ${term}`,
-    ];
+  const committed = called?.commands?.committed ?? called?.commitIndex ?? 0;
+  if (committed > index) return [`At the call it had itself committed index ${committed}`];
   const answered = history.calls
     .filter(({ from, kind }) => from === server && kind === rpcKinds.appendEntries)
     .filter(({ reply }) => reply !== undefined && reply.event > began && reply.event <= event);
@@ -26,7 +24,9 @@ export function staleRead(history: History, server: number, event: number): read
     ...new Set(answered.filter(({ sent }) => sent.event >= began).map(({ to }) => to)),
   ];
   const voters = history.votersOf(server, event);
-  if (voters.isQuorum([server, ...heard])) return [];
+  const isNew = called !== undefined && termIn(called, called.commitIndex) !== term;
+  if (voters.isQuorum([server, ...heard]))
+    return isNew ? [`At the call it had not yet committed an entry of its own term ${term}`] : [];
   const count = `with S${server} itself ${voters.count([server, ...heard])}`;
   if (heard.length > 0)
     return [`After the call it had heard only from ${serverNames(heard.sort())}, ${count}`];

@@ -6,12 +6,13 @@ import { expect, expectProgress } from "../lab/expect.ts";
 function readOnAll({ lab: { cluster, simulation } }: FaultPhase, returned: number[] = []) {
   return cluster.visit(cluster.servers, (server) => {
     const [applied, began] = [cluster.logs.maxIndex, simulation.events];
-    void Promise.resolve(cluster.raft(server)!.readIndex?.()).then((index) => {
+    void Promise.resolve(cluster.raft(server)!.readIndex!()).then((index) => {
       if (index === undefined) return;
       returned.push(index);
       expect(index >= applied, () => {
-        const text = `S${server} returned ${index} from readIndex(), although index ${applied}`;
-        simulation.trace.test(`${text} had been applied before the call`, { kind: "read", began });
+        const read = `S${server} returned ${index} from readIndex()`;
+        const text = `${read}, although index ${applied} had been applied before the call`;
+        simulation.trace.test(text, { kind: "read", began, index });
         const cause = "a read misses a command that was applied before it";
         const expected = `readIndex() of S${server} to return at least ${applied}`;
         return { cause, expected, seen: `${index}`, server, aspect: "safety" };
@@ -22,6 +23,7 @@ function readOnAll({ lab: { cluster, simulation } }: FaultPhase, returned: numbe
 
 /** Reads on all servers until the end of the phase, if the Raft has readIndex(). */
 export function startReads(phase: FaultPhase): void {
+  if (phase.lab.cluster.raft(0)?.readIndex === undefined) return;
   phase.background("reads on all servers", async (random) => {
     while (phase.isActive) {
       await readOnAll(phase);
