@@ -25,7 +25,7 @@ export function explainStandstill(history: History, cause: string): Explanation 
   const inOrder = steps.toSorted((a, b) => a.event - b.event);
   const writes = standstill.running.flatMap((server) => openWrite(history, server, Infinity));
   const rejected = writes.filter((fact) => fact.includes("rejected"));
-  return { sentence, facts: [...rejected, ...facts], steps: inOrder.slice(0, maxSteps) };
+  return { sentence: [sentence, ...rejected].join("; "), facts, steps: inOrder.slice(0, maxSteps) };
 }
 
 function findingOf(standstill: Standstill, cause: string): Finding | undefined {
