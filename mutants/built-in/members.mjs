@@ -213,4 +213,12 @@ export const members = [
     replace: ".catch(() => {})",
     caughtBy: ["TestSlowWrites2P"],
   },
+  {
+    name: "rejected-write-never-repeated",
+    fault: "waits for ever after a write was rejected",
+    file: "disk.js",
+    find: ".catch(() => clock.sleep(RETRY_MS).then(attempt))",
+    replace: ".catch(() => new Promise(() => {}))",
+    caughtBy: ["TestSlowWrites2P"],
+  },
 ];

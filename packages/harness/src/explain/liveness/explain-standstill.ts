@@ -25,7 +25,13 @@ export function explainStandstill(history: History, cause: string): Explanation 
   const inOrder = steps.toSorted((a, b) => a.event - b.event);
   const writes = standstill.running.flatMap((server) => openWrite(history, server, Infinity));
   const rejected = writes.filter((fact) => fact.includes("rejected"));
-  return { sentence: [sentence, ...rejected].join("; "), facts, steps: inOrder.slice(0, maxSteps) };
+  // The rejected write of the server that the sentence is about may be why it has stopped.
+  const own = rejected.find((fact) => fact.split(/\W/)[0] === sentence.split(/\W/)[0]);
+  return {
+    sentence: own === undefined ? sentence : `${own}; ${sentence}`,
+    facts: [...rejected.filter((fact) => fact !== own), ...facts],
+    steps: inOrder.slice(0, maxSteps),
+  };
 }
 
 function findingOf(standstill: Standstill, cause: string): Finding | undefined {
