@@ -93,11 +93,12 @@ export const persistence = [
     name: "acknowledges-before-saving",
     fault: "a follower replies to AppendEntries before it saves the entries",
     file: "driver.js",
-    find: "AppendEntries: (args) => this.answer(core.receiveAppendEntries(args, clock.now())),",
+    find: "AppendEntries: (args) => this.answer(core.receiveAppendEntries, args),",
     replace:
       "AppendEntries: (args) => {\n            " +
-      "const reply = core.receiveAppendEntries(args, clock.now());\n            " +
-      "clock.setTimeout(() => this.answer(reply), 0);\n            return reply;\n        },",
+      "const reply = core.receiveAppendEntries(args, env.clock.now());\n            " +
+      "env.clock.setTimeout(() => this.answer(() => reply), 0);\n            " +
+      "return reply;\n        },",
     rare: true,
     caughtBy: [],
   },
@@ -105,11 +106,12 @@ export const persistence = [
     name: "votes-before-saving",
     fault: "a voter replies before it saves its vote",
     file: "driver.js",
-    find: "RequestVote: (args) => this.answer(core.receiveRequestVote(args, clock.now())),",
+    find: "RequestVote: (args) => this.answer(core.receiveRequestVote, args),",
     replace:
       "RequestVote: (args) => {\n            " +
-      "const reply = core.receiveRequestVote(args, clock.now());\n            " +
-      "clock.setTimeout(() => this.answer(reply), 0);\n            return reply;\n        },",
+      "const reply = core.receiveRequestVote(args, env.clock.now());\n            " +
+      "env.clock.setTimeout(() => this.answer(() => reply), 0);\n            " +
+      "return reply;\n        },",
     rare: true,
     caughtBy: [],
   },
@@ -138,16 +140,16 @@ export const persistence = [
     name: "encoding-not-truncated",
     fault: "deletes entries from the log, but not from the encoded log that it saves",
     file: "codec.js",
-    find: "this.ends.length = count;",
-    replace: "",
+    find: "while (this.sizes.length > count)",
+    replace: "while (false)",
     caughtBy: ["TestPersist22C", "TestFigure82C", "TestReliableChurn2C"],
   },
   {
     name: "encoding-offsets-not-moved",
     fault: "after a snapshot, deletes the wrong entries from the encoded log that it saves",
     file: "codec.js",
-    find: ", (end) => end - (from - HEADER_ROOM)",
-    replace: "",
+    find: "this.sizes.splice(0, count)",
+    replace: "this.sizes.splice(this.sizes.length - count)",
     rare: true,
     caughtBy: ["TestSnapshotInstallCrash2D", "TestSnapshotInstallUnCrash2D"],
   },

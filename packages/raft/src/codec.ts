@@ -49,37 +49,37 @@ const FIRST_STATE = Uint8Array.of(FORMAT, 0, 0, 0, 0, 0);
 /** The log's entries in encoded form, updated with each change of the log. */
 export class EncodedEntries {
   private readonly writer: ByteWriter;
-  /** The offset behind each entry. */
-  private ends: number[];
+  /** The bytes of each entry. */
+  private readonly sizes: number[];
+  /** The offset behind the last entry. The writer is further after a command that it rejected. */
+  private end: number;
 
-  /** Copies the entries in `stored` from `start` on. `ends`: the offset after each entry. */
-  constructor(stored: Uint8Array = new Uint8Array(0), start = 0, ends: readonly number[] = []) {
-    this.writer = new ByteWriter(HEADER_ROOM + stored.length - start + SPARE_ROOM);
-    this.writer.length = HEADER_ROOM;
-    this.writer.copy(stored.subarray(start));
-    this.ends = Array.from(ends, (end) => end - start + HEADER_ROOM);
+  /** Copies the `stored` entries. Takes over `sizes`. */
+  constructor(stored: Uint8Array = new Uint8Array(0), sizes: number[] = []) {
+    this.writer = new ByteWriter(HEADER_ROOM + stored.length + SPARE_ROOM);
+    this.writer.bytes.set(stored, HEADER_ROOM);
+    this.end = HEADER_ROOM + stored.length;
+    this.sizes = sizes;
   }
 
   append(entry: Entry): void {
+    this.writer.length = this.end;
     this.writer.varint(entry.term);
     if (entry.members !== undefined) this.writer.byte(MEMBERS);
     writeValue(this.writer, entry.members ?? entry.command);
-    this.ends.push(this.writer.length);
+    this.sizes.push(this.writer.length - this.end);
+    this.end = this.writer.length;
   }
 
   /** Keeps the first `count` entries. */
   truncateTo(count: number): void {
-    this.writer.length = count === 0 ? HEADER_ROOM : this.ends[count - 1]!;
-    this.ends.length = count;
+    while (this.sizes.length > count) this.end -= this.sizes.pop()!;
   }
 
   dropFirst(count: number): void {
-    if (count === 0) return;
-    const writer = this.writer;
-    const from = this.ends[count - 1]!;
-    writer.bytes.copyWithin(HEADER_ROOM, from, writer.length);
-    writer.length -= from - HEADER_ROOM;
-    this.ends = Array.from(this.ends.slice(count), (end) => end - (from - HEADER_ROOM));
+    const dropped = this.sizes.splice(0, count).reduce((sum, size) => sum + size, 0);
+    this.writer.bytes.copyWithin(HEADER_ROOM, HEADER_ROOM + dropped, this.end);
+    this.end -= dropped;
   }
 
   /** Returns the whole persistent state. The bytes are valid until the next change. */
@@ -97,11 +97,11 @@ export class EncodedEntries {
     header.varint(vote);
     header.varint(snapshotIndex);
     header.varint(snapshotTerm);
-    header.varint(this.ends.length);
-    const { bytes, length } = this.writer;
+    header.varint(this.sizes.length);
+    const { bytes } = this.writer;
     const start = HEADER_ROOM - header.length;
     for (let i = 0; i < header.length; i++) bytes[start + i] = header.bytes[i]!;
-    const state = bytes.subarray(start, length);
+    const state = bytes.subarray(start, this.end);
     return configuration === undefined ? state : withConfiguration(configuration, state);
   }
 }
@@ -130,10 +130,11 @@ export function restore(stored: Uint8Array): {
   const snapshotIndex = reader.varint();
   const snapshotTerm = reader.varint();
   const count = reader.varint();
-  const start = reader.offset;
+  const encoded = bytes.subarray(reader.offset);
   const entries: Entry[] = [];
-  const ends: number[] = [];
+  const sizes: number[] = [];
   for (let i = 0; i < count; i += 1) {
+    const start = reader.offset;
     const term = reader.varint();
     const members = readAfterMark(reader) as Members | undefined;
     entries.push(
@@ -141,7 +142,7 @@ export function restore(stored: Uint8Array): {
         ? { term, command: readValue(reader) }
         : { term, command: undefined, members },
     );
-    ends.push(reader.offset);
+    sizes.push(reader.offset - start);
   }
   if (reader.offset !== bytes.length)
     throw new DamagedStateError(
@@ -152,7 +153,7 @@ export function restore(stored: Uint8Array): {
   const state = { currentTerm, votedFor, snapshotIndex, snapshotTerm, entries };
   return {
     state: configuration === undefined ? state : { ...state, configuration },
-    encoded: new EncodedEntries(bytes, start, ends),
+    encoded: new EncodedEntries(encoded, sizes),
   };
 }
 

@@ -30,18 +30,15 @@ export class RaftServer implements Raft {
     this.core = core;
     const { write } = env.persister;
     this.persist = write && slowDisk(core, env, write);
-    const { clock } = env;
     // These closures only call methods: V8 discards the compiled code of closures when none exist,
     // as between two short runs, but keeps that of methods.
     this.handlers = {
-      RequestVote: (args: RequestVoteArgs) =>
-        this.answer(core.receiveRequestVote(args, clock.now())),
-      AppendEntries: (args: AppendEntriesArgs) =>
-        this.answer(core.receiveAppendEntries(args, clock.now())),
+      RequestVote: (args: RequestVoteArgs) => this.answer(core.receiveRequestVote, args),
+      AppendEntries: (args: AppendEntriesArgs) => this.answer(core.receiveAppendEntries, args),
       InstallSnapshot: (args: InstallSnapshotArgs) =>
-        this.answer(core.receiveInstallSnapshot(args, clock.now())),
-      PreVote: (args: RequestVoteArgs) => this.answer(core.receivePreVote(args, clock.now())),
-      TimeoutNow: (args: TimeoutNowArgs) => this.answer(core.receiveTimeoutNow(args, clock.now())),
+        this.answer(core.receiveInstallSnapshot, args),
+      PreVote: (args: RequestVoteArgs) => this.answer(core.receivePreVote, args),
+      TimeoutNow: (args: TimeoutNowArgs) => this.answer(core.receiveTimeoutNow, args),
     };
     this.carryOut(env.clock.now());
   }
@@ -87,8 +84,8 @@ export class RaftServer implements Raft {
 
   snapshot(index: number, snapshot: Uint8Array): void {
     if (this.killed) return;
-    // The service may reuse its buffer.
-    this.core.compact(index, snapshot.slice());
+    // The service may reuse its buffer. The slice() of Node's Buffer would not copy it.
+    this.core.compact(index, new Uint8Array(snapshot));
     this.carryOut(this.env.clock.now());
   }
 
@@ -102,9 +99,11 @@ export class RaftServer implements Raft {
   }
 
   /** Returns the reply to a request, or a promise of it if the disk takes time. */
-  private answer<Reply>(reply: Reply): Reply | Promise<Reply> | undefined {
+  private answer<Args, Reply>(receive: (args: Args, now: number) => Reply, args: Args) {
     if (this.killed) return undefined;
-    this.carryOut(this.env.clock.now());
+    const now = this.env.clock.now();
+    const reply = receive.call(this.core, args, now);
+    this.carryOut(now);
     return this.persist === undefined ? reply : this.afterWrite(this.persist, reply);
   }
 

@@ -72,10 +72,6 @@ export class RaftLog {
     return index - this.configurationsFrom(index)[0]!.count;
   }
 
-  numbering(): (index: number) => number {
-    return (index) => this.serviceIndex(index);
-  }
-
   /** The index of a command, for its service index. */
   indexOf(serviceIndex: number): number {
     const { configurations } = this;

@@ -18,6 +18,7 @@ interface Quorum {
 
 /** A configuration as one server uses it. */
 export class Group {
+  readonly members: Members;
   /** The other members, in order: those to which a leader sends its log. */
   readonly peers: readonly Progress[];
   private readonly quorums: readonly Quorum[];
@@ -26,6 +27,7 @@ export class Group {
 
   constructor(members: Members, me: number, peers: readonly Progress[]) {
     const { voterSets, learners } = members;
+    this.members = members;
     this.peers = peers.filter(
       ({ server }) => isVoter(members, server) || learners.includes(server),
     );

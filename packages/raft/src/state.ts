@@ -113,7 +113,8 @@ export class RaftState implements Omit<RaftView, "serviceIndex"> {
 
   /** Call it when an election begins, and after a leader has appended members. */
   useMembers(): void {
-    this.group = new Group(this.members, this.me, this.peers);
+    const { members } = this;
+    if (members !== this.group.members) this.group = new Group(members, this.me, this.peers);
   }
 
   get members(): Members {
@@ -122,7 +123,8 @@ export class RaftState implements Omit<RaftView, "serviceIndex"> {
 
   /** Absent while the log contains only commands: both indices are the same then. */
   get serviceIndex(): ((logIndex: number) => number) | undefined {
-    return this.log.configuration.count === 0 ? undefined : this.log.numbering();
+    const { log } = this;
+    return log.configuration.count === 0 ? undefined : log.serviceIndex.bind(log);
   }
 
   get firstIndex(): number {

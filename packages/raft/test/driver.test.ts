@@ -184,7 +184,7 @@ describe("the driver: persist, then send, then apply", () => {
       ],
       leaderCommit: 2,
     });
-    const buffer = Uint8Array.of(5, 6);
+    const buffer = Buffer.of(5, 6);
     env.raft.snapshot(2, buffer);
     buffer.fill(0);
     env.restart();
@@ -206,6 +206,15 @@ describe("the driver: persist, then send, then apply", () => {
       snapshotTerm: 1,
       entries: [{ command: "c" }],
     });
+  });
+
+  it("a command that cannot be encoded leaves nothing in the saved state", () => {
+    const env = new TestEnvironment();
+    env.becomeLeader();
+    expect(() => env.raft.start({ key: "k", value: () => {} })).toThrow(TypeError);
+    env.raft.start("next");
+    env.fireTimer();
+    expect(decodeState(env.state).entries).toEqual([{ term: 1, command: "next" }]);
   });
 
   it("an installed snapshot is persisted, then applied", () => {
@@ -324,6 +333,7 @@ describe("after kill()", () => {
     env.raft.snapshot(0, Uint8Array.of(1));
     expect(env.takeActions()).toEqual([]);
     expect(env.timers.size).toBe(0);
+    expect(env.raft.getState()).toEqual({ term: 1, isLeader: false });
   });
 });
 
