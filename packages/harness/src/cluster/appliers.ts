@@ -1,6 +1,8 @@
+import { Buffer } from "node:buffer";
 import type { ApplyMessage, Raft } from "@raft-stress/raft/api";
 import { type Expectation, TestFailure } from "../failure.ts";
-import type { ServiceLogs } from "./service-log.ts";
+import type { LabSnapshot, ServiceLogs } from "./service-log.ts";
+import { snapshotIndexOf } from "./snapshot-index.ts";
 
 /** Applies the messages that one incarnation of a server delivers, in order. */
 export interface Applier {
@@ -119,6 +121,11 @@ export class SnapshotApplier implements Applier {
     while (this.#written < index)
       this.#text += `,${JSON.stringify(this.#logs.at(this.#server, ++this.#written)) ?? "null"}`;
     const snapshot = encoder.encode(`[${index},${this.#text}]`);
+    const { snapshots } = this.#logs;
+    if (!snapshots.has(index)) {
+      const commands = this.#logs.upTo(this.#server, index);
+      snapshots.set(index, { index, commands, text: this.#text, bytes: Buffer.from(snapshot) });
+    }
     this.#onSnapshot?.(index, snapshot);
     raft?.snapshot(index, snapshot);
   }
@@ -129,7 +136,9 @@ export class SnapshotApplier implements Applier {
 
   /** `deliveredIndex`: the message's index; undefined for the persisted snapshot. */
   #restore(bytes: Uint8Array, deliveredIndex: number | undefined): void {
-    const { index, commands } = decodeSnapshot(bytes, this.#server);
+    const taken = this.#logs.snapshots.get(snapshotIndexOf(bytes));
+    const isTaken = taken !== undefined && Buffer.compare(taken.bytes, bytes) === 0;
+    const { index, commands, text } = isTaken ? taken : decodeSnapshot(bytes, this.#server);
     if (deliveredIndex !== undefined && deliveredIndex !== index) {
       throw wrong(
         this.#server,
@@ -143,8 +152,8 @@ export class SnapshotApplier implements Applier {
     }
     this.#logs.replace(this.#server, commands);
     this.#lastApplied = index;
-    this.#text = emptySlot;
-    this.#written = 0;
+    this.#text = text;
+    this.#written = commands.length - 1;
   }
 }
 
@@ -154,10 +163,11 @@ const decoder = new TextDecoder();
 /** The JSON text of slot 0, which is empty because indices begin at 1. */
 const emptySlot = "null";
 
-function decodeSnapshot(bytes: Uint8Array, server: number): { index: number; commands: unknown[] } {
+function decodeSnapshot(bytes: Uint8Array, server: number): LabSnapshot {
+  const json = decoder.decode(bytes);
   let parts: unknown;
   try {
-    parts = JSON.parse(decoder.decode(bytes));
+    parts = JSON.parse(json);
   } catch {
     parts = undefined;
   }
@@ -168,5 +178,6 @@ function decodeSnapshot(bytes: Uint8Array, server: number): { index: number; com
       seen: `${bytes.length} other bytes`,
     });
   }
-  return { index: parts[0] as number, commands: parts.slice(1) };
+  const text = json.slice(json.indexOf(",") + 1, json.lastIndexOf("]"));
+  return { index: parts[0] as number, commands: parts.slice(1), text, bytes };
 }

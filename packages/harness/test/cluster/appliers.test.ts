@@ -167,6 +167,25 @@ describe("the snapshot applier", () => {
     );
   });
 
+  it("restores the delivered bytes if they differ from the snapshot that was taken", () => {
+    const logs = new ServiceLogs(2);
+    const { raft, taken } = notingRaft();
+    const applier = new SnapshotApplier(0, logs, nothingSaved, { snapshotInterval: 2 });
+    applier.apply(command(1), raft);
+    const { bytes } = taken[0]!;
+    bytes.set(encodeSnapshot(1, [null, 777]));
+    new SnapshotApplier(1, logs, nothingSaved).apply(snapshot(1, bytes), undefined);
+    expect(logs.at(1, 1)).toBe(777);
+  });
+
+  it("takes the same snapshots after it has restored one", () => {
+    const { raft, taken } = notingRaft();
+    const saved = encodeSnapshot(1, [null, [100]]);
+    const applier = new SnapshotApplier(0, new ServiceLogs(1), saved, { snapshotInterval: 2 });
+    for (const index of [2, 3]) applier.apply(command(index), raft);
+    expect(taken).toEqual([{ index: 3, bytes: encodeSnapshot(3, [null, [100], 200, 300]) }]);
+  });
+
   it("fails if a snapshot is delivered with a wrong index", () => {
     const applier = new SnapshotApplier(2, new ServiceLogs(3), nothingSaved);
     const failure = failureOf(() =>
