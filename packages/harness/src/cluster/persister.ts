@@ -100,7 +100,7 @@ export class MemoryPersister implements Persister {
     const isNew = !sameBytes(this.snapshot, snapshot);
     this.observer?.saves(this.server, isNew, this);
     this.writeState(state instanceof Uint8Array ? [state] : state);
-    if (isNew) this.snapshot = snapshot.slice();
+    if (isNew) this.snapshot = copyOf(snapshot);
     this.observer?.saved(this.server, isNew ? this.snapshot : undefined);
     this.record();
     for (const one of this.saveObservers) one.after(this.server, "save");
@@ -113,7 +113,7 @@ export class MemoryPersister implements Persister {
   }
 
   readSnapshot(): Uint8Array {
-    return this.snapshot.length === 0 ? nothing : this.snapshot.slice();
+    return this.snapshot.length === 0 ? nothing : copyOf(this.snapshot);
   }
 
   stateSize(): number {
@@ -161,6 +161,11 @@ export class MemoryPersister implements Persister {
         { kind: "save", stateBytes: this.stateBytes, snapshotBytes: this.snapshot.length },
       );
   }
+}
+
+/** The slice() of a Buffer, which is a Uint8Array too, does not copy. */
+export function copyOf(bytes: Uint8Array): Uint8Array {
+  return Uint8Array.prototype.slice.call(bytes);
 }
 
 /** Adds the bytes from `from` to before `to` to a hash. */

@@ -3,7 +3,7 @@ import { callbackEvent } from "../sim/callback.ts";
 import type { RandomStream } from "../sim/random.ts";
 import { eventKinds, type Incarnation } from "../sim/sim-event.ts";
 import type { Simulation } from "../sim/simulation.ts";
-import type { MemoryPersister, SaveObserver } from "./persister.ts";
+import { copyOf, type MemoryPersister, type SaveObserver } from "./persister.ts";
 
 /**
  * Simulates saves that take time, as an fsync does: a server is paused during each of its saves.
@@ -67,7 +67,7 @@ export function slowWrite(
     simulation.trace.line("PERS", incarnation.server, `write() ${state}`, { kind: "write", state });
   return async (state, snapshot) => {
     record("called");
-    const copies = [state.slice(), snapshot.slice()] as const;
+    const copies = [copyOf(state), copyOf(snapshot)] as const;
     // Made now, so that its stack shows the caller.
     const error = random.chance(5) && new Error("the disk has rejected the write");
     // One write at a time: they take effect in the order of the calls.

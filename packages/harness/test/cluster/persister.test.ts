@@ -64,6 +64,15 @@ describe("MemoryPersister", () => {
     expect(next.readSnapshot()).toEqual(bytes(3, 4));
   });
 
+  it("copies a snapshot in a Buffer, whose slice() does not copy", () => {
+    const persister = new MemoryPersister(newSimulation(), 0);
+    const snapshot = Buffer.of(3, 4);
+    persister.save(bytes(1), snapshot);
+    snapshot[0] = 99;
+    persister.readSnapshot()[1] = 98;
+    expect([...persister.readSnapshot()]).toEqual([3, 4]);
+  });
+
   it("can save parts of what it returned, in another order", () => {
     const persister = new MemoryPersister(newSimulation(), 0);
     persister.save(bytes(1, 2, 3, 4), bytes(9));
