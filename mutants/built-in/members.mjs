@@ -8,9 +8,8 @@ export const members = [
     name: "uses-committed-members",
     fault: "uses the members in the latest committed entry, not in the latest entry",
     file: "state.js",
-    find: "new Group(this.members, this.me, this.peers)",
-    replace:
-      "new Group(this.log.configurationsFrom(this.commitIndex)[0].members, this.me, this.peers)",
+    find: "const { members } = this;",
+    replace: "const { members } = this.log.configurationsFrom(this.commitIndex)[0];",
     caughtBy: ["TestRemoveLeaders2P"],
   },
   {
@@ -203,6 +202,16 @@ export const members = [
     file: "driver.js",
     find: "this.persist === undefined ? reply : this.afterWrite(this.persist, reply)",
     replace: "reply",
+    caughtBy: ["TestSlowWrites2P"],
+  },
+  {
+    name: "snapshot-reply-before-the-write",
+    fault: "replies to InstallSnapshot before the write of the snapshot has resolved",
+    file: "driver.js",
+    find: "this.persist === undefined ? reply : this.afterWrite(this.persist, reply)",
+    replace:
+      "this.persist === undefined || (args.data && args.term === this.savedTerm) ? reply :\n" +
+      "this.afterWrite(this.persist, reply).finally(() => { this.savedTerm = reply.term; })",
     caughtBy: ["TestSlowWrites2P"],
   },
   {

@@ -30,6 +30,16 @@ const faults = {
     "const isOut = isCommitted && ",
     "const isOut = ",
   ],
+  "a leader reads at once if there is one voter, even if that is another server": [
+    members,
+    "TestRemoveLeaders2P",
+    "  appendGroup(voters",
+    `async readIndex() {
+      const leads = this.role === "leader" && this.termAt(this.commitIndex) === this.currentTerm;
+      if (leads && this.group().voters.length === 1) return this.serviceIndex(this.commitIndex);
+    }
+    appendGroup(voters`,
+  ],
   "a learner votes": [
     members,
     "TestLearners2P",

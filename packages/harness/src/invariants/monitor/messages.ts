@@ -154,6 +154,9 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
     if (baseIndex < call.index || baseIndex <= acknowledgedSnapshot) return;
     record.acknowledgedSnapshot = baseIndex;
     record.acknowledgedSnapshotAt = this.checks.now;
+    const disk = this.checks.writesTakeTime ? this.checks.diskOf(record.server) : undefined;
+    if (disk !== undefined && disk.lastIndex < call.index)
+      this.checks.writeAhead.entryOnDisk(record.server, call.index, call.logTerm, disk);
   }
 
   /**

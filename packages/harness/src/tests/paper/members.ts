@@ -1,3 +1,4 @@
+import { cutOutbound } from "../../net/links.ts";
 import { crashesAtSaves } from "../beyond/crashes.ts";
 import type { FaultPhase, Script } from "../beyond/fault-phase.ts";
 import { lostLeaders } from "../beyond/leaders.ts";
@@ -49,12 +50,13 @@ export async function removeLeaders(phase: FaultPhase): Promise<void> {
   const { lab, random } = phase;
   for await (const { server } of phase.leaders()) {
     const voters = random.shuffled(lab.others(server)).slice(0, random.between(1, 4));
-    if (voters.length === 1 && random.chance(50)) {
-      // Of two voters, only the removed one has the entry and can win (dissertation, §4.2.2).
+    if (voters.length === 1 && random.chance(80)) {
+      // The entry that removes one of two voters is lost (dissertation, §4.2.2), or its reply is.
       await tryChange(phase, [server, ...voters], [], 3000);
       await phase.sleep(300);
-      lab.disconnect(server);
-      await tryChange(phase, voters, [], 0);
+      phase.setLinks(cutOutbound(lab.servers, random.pick([server, ...voters])));
+      await tryChange(phase, voters, [], 100);
+      await phase.isolate([server], 1500);
       await phase.restart(server, 0);
     }
     const changing = tryChange(phase, voters, [], 3000);
