@@ -49,9 +49,9 @@ const FIRST_STATE = Uint8Array.of(FORMAT, 0, 0, 0, 0, 0);
 /** The log's entries in encoded form, updated with each change of the log. */
 export class EncodedEntries {
   private readonly writer: ByteWriter;
-  /** The bytes of each entry. */
+  /** The size of each entry, in bytes. */
   private readonly sizes: number[];
-  /** The offset behind the last entry. The writer is further after a command that it rejected. */
+  /** The offset behind the last entry. A failed `append` may leave bytes after it. */
   private end: number;
 
   /** Copies the `stored` entries. Takes over `sizes`. */

@@ -51,7 +51,7 @@ export async function removeLeaders(phase: FaultPhase): Promise<void> {
   for await (const { server } of phase.leaders()) {
     const voters = random.shuffled(lab.others(server)).slice(0, random.between(1, 4));
     if (voters.length === 1 && random.chance(80)) {
-      // The entry that removes one of two voters is lost (dissertation, §4.2.2), or its reply is.
+      // One of two voters is removed. The entry is lost (dissertation, §4.2.2), or the reply to it.
       await tryChange(phase, [server, ...voters], [], 3000);
       await phase.sleep(300);
       phase.setLinks(cutOutbound(lab.servers, random.pick([server, ...voters])));
