@@ -1,12 +1,14 @@
 // Runs all checks: types, lint, line width, import circles, dead code, tests and a short
 // `raft-stress`. `npm test` installs and builds first. Arguments are passed to vitest:
-// `npm test -- packages/raft`. The last line is `N passed, N failed`.
+// `npm test -- packages/raft`. The last line is `N passed, N failed`. The line before it names
+// what was left out because a program is not installed.
 import { execFile, spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { advice, has } from "./programs.mjs";
 
 // No check uses the network. Without this, Node would read the certificates at each start, which
 // takes as long as a short run.
@@ -16,6 +18,9 @@ const root = fileURLToPath(new URL("..", import.meta.url));
 const scratch = mkdtempSync(join(tmpdir(), "raft-stress-test-"));
 const vitestReport = join(scratch, "vitest.json");
 const vitestArgs = process.argv.slice(2);
+const missingFile = join(scratch, "missing-programs.txt");
+writeFileSync(missingFile, "");
+process.env.MISSING_PROGRAMS_FILE = missingFile;
 
 /** Returns the command line of a development tool, which works without a shell or PATH. */
 const tool = (path, ...args) => [process.execPath, [join(root, "node_modules", path), ...args]];
@@ -24,10 +29,14 @@ const tool = (path, ...args) => [process.execPath, [join(root, "node_modules", p
 const checks = [
   ["types", ...tool("typescript/bin/tsc", "-b")],
   ["lint and format", ...tool("@biomejs/biome/bin/biome", "check", "--error-on-warnings", ".")],
-  ["line width", process.execPath, [join(root, "scripts", "line-width.mjs")]],
-  ["import circles", process.execPath, [join(root, "scripts", "import-circles.mjs")]],
   ["dead code", ...tool("knip/bin/knip.js")],
 ];
+if (has("git")) {
+  checks.push(
+    ["line width", process.execPath, [join(root, "scripts", "line-width.mjs")]],
+    ["import circles", process.execPath, [join(root, "scripts", "import-circles.mjs")]],
+  );
+}
 
 const steps = [
   [
@@ -104,6 +113,7 @@ function vitestCounts() {
 
 const results = [...(await Promise.all(checks.map(check))), ...steps.map(run)];
 const tests = vitestCounts();
+const missing = [...new Set(readFileSync(missingFile, "utf8").match(/\w+/g))].sort();
 rmSync(scratch, { recursive: true, force: true });
 
 const others = results.filter(({ name }) => name !== "tests");
@@ -113,7 +123,10 @@ const failed =
 const passed = others.filter((step) => step.passed).length + tests.passed;
 const broken = results.filter((step) => !step.passed).map(({ name }) => name);
 if (broken.length > 0) process.stdout.write(`\nfailed: ${broken.join(", ")}\n`);
-process.stdout.write(
-  `\n${passed} passed, ${failed} failed${tests.skipped > 0 ? `, ${tests.skipped} skipped` : ""}\n`,
-);
+if (tests.skipped > 0 || missing.length > 0) {
+  const checksToo = missing.includes("git") ? " and 2 checks" : "";
+  const why = missing.length > 0 ? `: ${advice(missing)}` : "";
+  process.stdout.write(`\nleft out ${tests.skipped} tests${checksToo}${why}`);
+}
+process.stdout.write(`\n${passed} passed, ${failed} failed\n`);
 process.exitCode = failed === 0 && tests.passed > 0 ? 0 : 1;

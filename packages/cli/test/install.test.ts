@@ -1,16 +1,17 @@
 // Installs raft-stress with npm, as users do, and runs the command outside the repository.
-import { spawnSync } from "node:child_process";
+
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
+import { has } from "../../../scripts/programs.mjs";
 import { environment } from "./support/command.ts";
 import { project } from "./support/project.ts";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 const at = (path: string) => join(root, path);
-const hasGo = spawnSync("go", ["version"]).status === 0;
+const hasGo = has("go");
 
 /** npm reads settings from the environment, and `npm test` writes its own there. */
 const withoutNpm = Object.fromEntries(
@@ -57,7 +58,7 @@ describe("an installed raft-stress", { timeout: 600_000 }, () => {
     return (await execa(command, args, options)).all;
   }
 
-  it("from a git URL: npm builds it", async () => {
+  it.runIf(has("git"))("from a git URL: npm builds it", async () => {
     await install(`git+${pathToFileURL(root).href}`);
     expect(await run("TestBackup2B", "--raft", "raft.ts")).toMatch(/\n10 passed, 0 failed$/);
   });

@@ -1,15 +1,16 @@
 // Common mistakes in Go Rafts. The delays of schedules expose each of them within some runs.
-import { spawnSync } from "node:child_process";
+
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { explain } from "@raft-stress/harness/explain";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { has } from "../../../scripts/programs.mjs";
 import { History } from "../../harness/src/explain/history.ts";
 import { compileTests, GoRunner } from "../dist/index.js";
 import { bugs, writeBuggyLab, writeOldBuggyLab } from "./support/bugs.ts";
 
-const hasGo = spawnSync("go", ["version"]).status === 0;
+const hasGo = has("go");
 const maxRuns = 200;
 const compileMs = 240_000;
 

@@ -1,12 +1,14 @@
 // Compares the codec for the labs' package labgob with encoding/gob. Runs natively.
+
 import { spawnSync } from "node:child_process";
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
+import { has } from "../../../scripts/programs.mjs";
 
-const hasGo = spawnSync("go", ["version"]).status === 0;
+const hasGo = has("go");
 const fileOf = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
 it.skipIf(!hasGo)("the labs' codec agrees with gob on random values", { timeout: 240_000 }, () => {

@@ -1,14 +1,14 @@
 // Runs Go tests on the virtual clock, with the real Go tool: one for each way in which a run ends.
-import { spawnSync } from "node:child_process";
+
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { has } from "../../../scripts/programs.mjs";
 import { compileTests, type GoRun, GoRunner } from "../dist/index.js";
 
-const hasGo = spawnSync("go", ["version"]).status === 0;
-if (!hasGo) process.stderr.write("go is not installed: the virtual clock for Go is not tested\n");
+const hasGo = has("go");
 
 const directory = fileURLToPath(new URL("./fixtures/outcomes", import.meta.url));
 const seed = "5e1f09a7c3d2b481";

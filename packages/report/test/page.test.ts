@@ -6,8 +6,8 @@ import { runIteration, type TraceEntry } from "@raft-stress/harness";
 import { makeRaft } from "@raft-stress/raft";
 import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { has, pathOf } from "../../../scripts/programs.mjs";
 import { type RunData, renderReport } from "../src/index.ts";
-import { browserPath } from "./support/browser.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "raft-report-"));
 const file = join(directory, "report.html");
@@ -66,7 +66,7 @@ beforeAll(async () => {
     ],
   };
   writeFileSync(file, renderReport(data));
-  browser = await chromium.launch({ executablePath: browserPath() });
+  browser = await chromium.launch({ executablePath: pathOf("chromium")! });
 });
 
 afterAll(async () => {
@@ -90,7 +90,7 @@ async function open(hash = "", size = { width: 1200, height: 900 }): Promise<Pag
 
 const selected = (page: Page) => page.locator('.events [aria-current="true"]').textContent();
 
-describe("the report", () => {
+describe.runIf(has("chromium"))("the report", () => {
   it("opens from a file and escapes text", async () => {
     const page = await open();
     expect(await page.locator("h1").textContent()).toBe("1 of 50 runs failed");

@@ -2,6 +2,7 @@ import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execaSync } from "execa";
 import { describe, expect, it, vi } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
 import { commitPlan } from "../../src/bisect/commit-plan.ts";
 import { chanceOfFailures } from "../../src/results/significance.ts";
 import { fixtures, newDirectory, start } from "../support/command.ts";
@@ -24,7 +25,7 @@ describe("the runs of a step", () => {
   });
 });
 
-describe("bisect", () => {
+describe.runIf(has("git"))("bisect", () => {
   const raft = 'export { makeRaft } from "@raft-stress/raft";\n';
 
   /** A repository with a Raft that fails since the fourth of five commits. */

@@ -1,5 +1,6 @@
 // Tests `serve` and `worker` with a real Redis. Workers, the command and Redis are killed
 // meanwhile.
+
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync, readFileSync } from "node:fs";
@@ -11,6 +12,7 @@ import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { Redis } from "ioredis";
 import { afterEach, describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
 import {
   environment,
   fixtures,
@@ -49,7 +51,7 @@ const resultsIn = (file: string) =>
 
 const lastLine = (stdout: string) => stdout.split("\n").at(-1);
 
-describe("serve and worker", () => {
+describe.runIf(has("redis"))("serve and worker", () => {
   it(`report each of ${nightRuns} runs once, although every process is killed`, async () => {
     const redis = await startRedis();
     const cwd = newDirectory();
@@ -182,7 +184,7 @@ describe("serve and worker", () => {
     expect(unescaped.stderr).toMatch(/^raft-stress: --redis: in a password, write .* % as %25$/);
   });
 
-  it("name a certificate that is not trusted", async () => {
+  it.runIf(has("openssl"))("name a certificate that is not trusted", async () => {
     const cwd = newDirectory();
     const request = ["req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=localhost"];
     spawnSync("openssl", [...request, "-keyout", "key.pem", "-out", "cert.pem"], { cwd });

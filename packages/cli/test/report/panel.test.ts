@@ -1,13 +1,11 @@
 // Tests the panel on a real terminal: a test can read the screen of tmux.
+
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
 import { bin, fixtures, newDirectory } from "../support/command.ts";
-
-const hasTmux = spawnSync("tmux", ["-V"]).status === 0;
-if (!hasTmux)
-  process.stderr.write("tmux is not installed: the panel is not tested on a terminal\n");
 
 /** Each test has its own terminal, so that no key or output of an earlier one arrives late. */
 let server: string;
@@ -42,7 +40,7 @@ function type(command: string): void {
 
 const command = `RAFT_STRESS_SEED=3 RAFT_STRESS_EXPLAIN_BUDGET=1ms '${process.execPath}' '${bin}'`;
 
-describe.skipIf(!hasTmux)("the panel", () => {
+describe.runIf(has("tmux"))("the panel", () => {
   let cwd: string;
 
   beforeEach(async () => {
@@ -114,7 +112,7 @@ describe.skipIf(!hasTmux)("the panel", () => {
   });
 });
 
-it.runIf(process.platform === "linux" && spawnSync("script", ["-V"]).status === 0)(
+it.runIf(process.platform === "linux" && has("script"))(
   "is not shown on a terminal without a size",
   () => {
     // Without a terminal of its own, `script` creates one with 0 columns.

@@ -1,15 +1,16 @@
 // Tests --go with the real Go tool and the small module in fixtures/go-lab. Each of its tests ends
 // in a different way.
+
 import { spawnSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
 import { bin, environment, newDirectory, runLines, start } from "../support/command.ts";
 
-const hasGo = spawnSync("go", ["version"]).status === 0;
-if (!hasGo) process.stderr.write("go is not installed: --go is not tested\n");
+const hasGo = has("go", "ps");
 
 const lab = fileURLToPath(new URL("../fixtures/go-lab", import.meta.url));
 const lastLine = (stdout: string) => stdout.split("\n").at(-1);
@@ -281,8 +282,7 @@ describe.skipIf(!hasGo)("--go", { timeout: compileMs }, () => {
 });
 
 // The race detector needs a C compiler. Without one, Go turns cgo off.
-const cgo = spawnSync("go", ["env", "CGO_ENABLED"], { encoding: "utf8" });
-const hasRaceDetector = cgo.stdout?.trim() === "1";
+const hasRaceDetector = has("go", "cc");
 
 it.skipIf(!hasRaceDetector).each(["virtual", "real"])(
   "--race reports data races with both positions on the %s clock",

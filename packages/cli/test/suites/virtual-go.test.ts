@@ -1,11 +1,12 @@
 // Tests the --go option on the virtual clock. Output, logs and exit codes are those of real time.
-import { spawnSync } from "node:child_process";
+
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { compileTests } from "@raft-stress/go";
 import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
 import {
   bin,
   environment,
@@ -16,7 +17,7 @@ import {
 } from "../support/command.ts";
 import { project } from "../support/project.ts";
 
-const hasGo = spawnSync("go", ["version"]).status === 0;
+const hasGo = has("go");
 const outcomes = fileURLToPath(new URL("../../../go/test/fixtures/outcomes", import.meta.url));
 const lastLine = (stdout: string) => stdout.split("\n").at(-1);
 

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
-import { setTimeout as sleep } from "node:timers/promises";
+import { until } from "./command.ts";
 
 /** A Redis server of a test. */
 export class TestRedis {
@@ -15,7 +15,7 @@ export class TestRedis {
     const { port } = probe.address() as AddressInfo;
     probe.close();
     const redis = new TestRedis(port, args);
-    while (!(await answers(port))) await sleep(20);
+    await until(() => answers(port));
     return redis;
   }
 

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
 import { bin, environment, fixtures, logsIn, newDirectory, start } from "../support/command.ts";
 import { project } from "../support/project.ts";
 
@@ -116,7 +117,7 @@ describe("a command that is stopped", () => {
     expect(stdout).toMatch(/\(interrupted\)[\s\S]*0 passed, 0 failed$/);
   });
 
-  it("leaves no process in a native call after two signals", async () => {
+  it.runIf(has("ps"))("leaves no process in a native call after two signals", async () => {
     const cwd = project({ "raft.mjs": inNativeCall });
     const child = start(
       ["TestBasicAgree2B", "-n", "4", "-p", "2", "--raft", "raft.mjs", "-T", "1h"],
