@@ -24,7 +24,7 @@ export function describeFailure(
   simulation: Simulation,
   monitor: Monitor | undefined,
 ): Failure {
-  const { cause, expected, seen, server, timeline } = error.details;
+  const { cause, expected, seen, server, timeline, symptom } = error.details;
   const stack = error.stack === undefined ? undefined : withSourcePositions(error.stack);
   return {
     cause,
@@ -37,6 +37,7 @@ export function describeFailure(
     seen,
     server,
     timeline,
+    ...(symptom && { symptom }),
     stack,
     place: error instanceof ImplementationError && stack ? firstPlace(stack) : undefined,
     ...(error instanceof InvariantViolation ? describeViolation(error, monitor) : {}),

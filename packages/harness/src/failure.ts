@@ -1,5 +1,6 @@
 import { inspect } from "node:util";
 import { machineName } from "./sim/sim-event.ts";
+import type { Symptom } from "./symptom.ts";
 
 /**
  * The errors that end a run before its test passes. The message has all values. The cause is one
@@ -24,6 +25,7 @@ export interface Details {
   readonly aspect?: Aspect;
   /** A diagram of the operations that contradict each other, one line each. */
   readonly timeline?: readonly string[];
+  readonly symptom?: Symptom;
 }
 
 /** What a test expected and what it saw instead. */
@@ -96,9 +98,11 @@ export class InvariantViolation extends Error {
     sentence: string,
     server: number,
     evidence: readonly Evidence[],
+    symptom?: Symptom,
   ) {
     super(`${property}: ${sentence}`);
-    this.details = { cause: `${property} is violated`, property, source, evidence, server };
+    const cause = `${property} is violated`;
+    this.details = { cause, property, source, evidence, server, ...(symptom && { symptom }) };
     // The stack would only show the code of the check.
     delete this.stack;
   }

@@ -3,6 +3,7 @@ import type { Aspect, Evidence } from "./failure.ts";
 import type { BeforeEvent } from "./sim/run-observer.ts";
 import type { Job } from "./sim/seed.ts";
 import type { TraceEntry, TraceLevel } from "./sim/trace.ts";
+import type { Symptom } from "./symptom.ts";
 
 /** The input and the result of a run. Plain data, since both are sent between threads. */
 
@@ -65,6 +66,8 @@ export interface Failure {
   readonly seen?: string | undefined;
   /** Absent for external tests. `progress`: no leader was elected or no entry committed in time. */
   readonly aspect?: Aspect;
+  /** The failure as data, for its explanation. */
+  readonly symptom?: Symptom;
   /** The step of the test that was running. */
   readonly step?: string;
   /** Virtual time since the run began. */

@@ -67,7 +67,7 @@ export function runLine({ result, log }: RunFinished): string {
 
 function failureFields(failure: RunFailure | undefined): object {
   if (failure === undefined) return {};
-  const { stack: _, aspect: _aspect, atMs, ...shown } = failure;
+  const { stack: _, aspect: _aspect, symptom: _symptom, atMs, ...shown } = failure;
   return { ...shown, atMs: atMs && rounded(atMs, 3) };
 }
 

@@ -220,7 +220,9 @@ export class ClusterChecks implements CheckedRun {
       evidence(this.#starts[server]!, server, restarted),
     ];
     const sentence = `${restarted}: before its crash it had ${sent.text}`;
-    this.#report(new InvariantViolation(name, source, sentence, server, events));
+    this.#report(
+      new InvariantViolation(name, source, sentence, server, events, { kind: "stableStorage" }),
+    );
     return true;
   }
 

@@ -66,14 +66,15 @@ export class LeaderCommits {
     if (leader.terms[last] !== undefined) this.termsChecked++;
     if (last <= committable) return;
     const isShort = last > replicated;
-    const { name, source } = isShort ? invariants.durableQuorum : invariants.commitRule;
+    const symptom = { kind: isShort ? "durableQuorum" : "commitRule", index: last } as const;
+    const { name, source } = invariants[symptom.kind];
     const others = leader.matched.flatMap((match, server) => (match >= last ? [`S${server}`] : []));
     const fault = isShort
       ? `, which only ${[`S${from}`, ...others].join(", ")} had acknowledged`
       : ` of term ${leader.terms[last]} without an entry of its own term`;
     const sentence = `S${from}, leader of term ${term}, committed entry ${last}${fault}`;
     const seen = evidence({ event, atUs }, from, sentence);
-    this.#report(new InvariantViolation(name, source, sentence, from, [seen]));
+    this.#report(new InvariantViolation(name, source, sentence, from, [seen], symptom));
   }
 
   /** Called if the receiver accepted a request: its log matches up to the request's last entry. */

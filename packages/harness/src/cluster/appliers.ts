@@ -54,6 +54,7 @@ function applyInOrder(server: number, logs: ServiceLogs, index: number, command:
   if (index > 1 && !logs.has(server, index - 1)) {
     throw wrong(server, `applied index ${index} before index ${index - 1}`, {
       cause: "a server applied out of order",
+      symptom: { kind: "appliedOutOfOrder" },
       expected: `index ${index - 1} first`,
       seen: `index ${index}`,
     });
@@ -108,6 +109,7 @@ export class SnapshotApplier implements Applier {
     if (index !== this.#lastApplied + 1) {
       throw wrong(this.#server, `applied index ${index}, expected ${this.#lastApplied + 1}`, {
         cause: "a server applied out of order",
+        symptom: { kind: "appliedOutOfOrder" },
         expected: `index ${this.#lastApplied + 1}`,
         seen: `index ${index}`,
       });

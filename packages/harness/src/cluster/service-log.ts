@@ -146,6 +146,7 @@ function divergence(
       `${showCommand(otherCommand)}`,
     {
       cause: "servers applied different commands at one index",
+      symptom: { kind: "differentCommands", index },
       expected: `S${server} applies ${showCommand(otherCommand)}`,
       seen: showCommand(command),
       server,

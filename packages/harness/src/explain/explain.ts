@@ -6,7 +6,7 @@ import { omissionOf } from "./experiments.ts";
 import type { Explanation, Step } from "./explanation.ts";
 import { History } from "./history.ts";
 import { explainStandstill } from "./liveness/explain-standstill.ts";
-import { packetText } from "./occasion.ts";
+import { requestText } from "./occasion.ts";
 import { seconds } from "./texts.ts";
 import { explainViolation } from "./violations/explain-violation.ts";
 
@@ -46,7 +46,7 @@ const maxExperiments = 12;
 export function explain(failure: Failure, entries: readonly TraceEntry[]): Explanation | undefined {
   const history = new History(entries);
   if (failure.aspect === "progress") {
-    const explanation = explainStandstill(history, failure.cause);
+    const explanation = explainStandstill(history, failure.symptom?.kind);
     return explanation && withSenders(explanation, history);
   }
   const draft = explainViolation(failure, history);
@@ -87,7 +87,7 @@ function causeSteps(history: History, { event, atMs, server, text }: Suspect): r
   const packet = history.packetOf({ event, server });
   const sent = packet && history.callOf(packet)?.sent;
   if (sent === undefined || sent.event === event) return [step];
-  const what = packetText(history, sent).replace(/^S\d+'s /, "");
+  const what = requestText(sent);
   const request = { event: sent.event, atMs: sent.atMs, server: sent.server };
   return [{ ...request, text: `S${sent.server} sent ${what} to S${sent.detail.peer}` }, step];
 }

@@ -11,47 +11,56 @@ import {
   voteTermOf,
 } from "./packets.ts";
 
-/**
- * Returns what a server did in an event, as a predicate: `handled S2's AppendEntries of term 3`,
- * `became leader`. Undefined if the trace does not show it.
- */
-export function occasionOf(history: History, server: number, event: number): string | undefined {
+/** What a server did in an event. */
+interface Occasion {
+  readonly kind: "restart" | "election" | "message" | "command" | "apply" | "snapshot" | "append";
+  /** A predicate: `handled S2's AppendEntries of term 3`, `became leader`. */
+  readonly text: string;
+}
+
+/** Returns undefined if the trace does not show what the server did. */
+export function occasionOf(history: History, server: number, event: number): Occasion | undefined {
   const change = history.changesOf(server).find(({ entry }) => entry.event === event);
-  if (change?.hasRestarted) return "restarted";
+  if (change?.hasRestarted) return { kind: "restart", text: "restarted" };
   const packet = history.packetOf({ server, event });
   const handled = packet && `handled ${packetText(history, packet)}`;
   if (change !== undefined) {
     const { before, after } = change;
     if (after.role === "leader" && before.role !== "leader")
-      return handled === undefined ? "became leader" : `became leader as it ${handled}`;
+      return {
+        kind: "election",
+        text: handled ? `became leader as it ${handled}` : "became leader",
+      };
     if (after.currentTerm > before.currentTerm && packet !== undefined)
-      return `adopted term ${after.currentTerm} as it ${handled}`;
+      return { kind: "message", text: `adopted term ${after.currentTerm} as it ${handled}` };
   }
-  if (handled !== undefined) return handled;
+  if (handled !== undefined) return { kind: "message", text: handled };
   const entries = history.entriesOf(event);
   const own = entries.filter((entry) => entry.server === server);
   const accepts = entries.some(
     ({ detail }) => detail?.kind === "command" && detail.server === server,
   );
-  if (accepts) return "accepted a command in start()";
+  if (accepts) return { kind: "command", text: "accepted a command in start()" };
   const applied = own.find(({ detail }) => detail?.kind === "apply")?.detail;
   const isTrimmed = change !== undefined && change.after.firstIndex > change.before.firstIndex;
   if (applied?.kind === "apply")
     return isTrimmed
-      ? "discarded the entries of its service's snapshot"
-      : `applied index ${applied.index}`;
-  if (change !== undefined && change.before.role === "leader" && change.after.role === "leader")
-    if (change.after.lastIndex > change.before.lastIndex)
-      return `appended ${entriesText(change.before.lastIndex + 1, change.after.lastIndex)}`;
+      ? { kind: "snapshot", text: "discarded the entries of its service's snapshot" }
+      : { kind: "apply", text: `applied index ${applied.index}` };
+  if (change?.before.role === "leader" && change.after.role === "leader") {
+    const [first, last] = [change.before.lastIndex + 1, change.after.lastIndex];
+    if (first <= last) return { kind: "append", text: `appended ${entriesText(first, last)}` };
+  }
   const sent = own.filter(isPacket).filter(({ detail }) => detail.kind === "request");
-  if (sent.some((request) => /vote/i.test(methodOf(request)))) return "started an election";
-  return undefined;
+  return sent.some((request) => /vote/i.test(methodOf(request)))
+    ? { kind: "election", text: "started an election" }
+    : undefined;
 }
 
 /** The same as the end of a sentence: ` when it became leader`; empty if it is not known. */
 export function whenText(history: History, server: number, event: number): string {
   const occasion = occasionOf(history, server, event);
-  return occasion === undefined ? "" : ` when it ${occasion}`;
+  return occasion === undefined ? "" : ` when it ${occasion.text}`;
 }
 
 /** Names a packet: `S1's AppendEntries of term 3`, `S1's vote`, `S1's refusal of AppendEntries`. */
@@ -59,11 +68,7 @@ export function packetText(history: History, packet: PacketEntry): string {
   const { kind, peer } = packet.detail;
   const method = methodOf(packet);
   const sender = `S${kind === "request" ? packet.server : peer}'s`;
-  if (kind !== "reply") {
-    const term = numberOf(packet, "term");
-    const of = term === undefined ? "" : ` of term ${term}`;
-    return `${sender} ${method}${of}`;
-  }
+  if (kind !== "reply") return `${sender} ${requestText(packet)}`;
   const call = history.callOf(packet);
   const term = numberOf(call?.sent, "term");
   const isVote = call?.kind === rpcKinds.requestVote;
@@ -72,6 +77,12 @@ export function packetText(history: History, packet: PacketEntry): string {
   if (granted === false) return `${sender} refusal of ${method}${of}`;
   if (!isVote || granted !== true) return `${sender} reply to ${method}${of}`;
   return `${sender} ${voteTermOf(call) === undefined ? "pre-vote" : "vote"}${of}`;
+}
+
+/** Names a request without its sender: `AppendEntries of term 3`. */
+export function requestText(packet: PacketEntry): string {
+  const term = numberOf(packet, "term");
+  return term === undefined ? methodOf(packet) : `${methodOf(packet)} of term ${term}`;
 }
 
 /** Describes an AppendEntries by what it asks for: `with entries 3 to 7`, `without entries`. */

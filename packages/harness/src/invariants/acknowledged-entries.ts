@@ -32,7 +32,7 @@ export class AcknowledgedEntries extends Check {
         ),
         this.now(server, `S${server} changed its log: ${has}`),
       ],
-      "messages with inspect()",
+      { compares: "messages with inspect()" },
     );
   }
 
@@ -41,11 +41,8 @@ export class AcknowledgedEntries extends Check {
     const { server } = follower;
     const what = `S${server} acknowledged entry ${index} of term ${lastTerm} to S${leader}`;
     const has = follower.textAt(index);
-    this.violated(
-      server,
-      `${what}, but ${has}`,
-      [this.now(server, `${what}; ${has}`)],
-      "messages with inspect()",
-    );
+    this.violated(server, `${what}, but ${has}`, [this.now(server, `${what}; ${has}`)], {
+      compares: "messages with inspect()",
+    });
   }
 }

@@ -1,7 +1,8 @@
 import type { Evidence } from "../failure.ts";
+
 import type { Invariant } from "./catalogue.ts";
 import type { RunFacts } from "./facts/run-facts.ts";
-import { type Comparison, evidence } from "./violation.ts";
+import { type About, evidence } from "./violation.ts";
 
 /** Checks one invariant in one run. */
 export abstract class Check {
@@ -22,14 +23,16 @@ export abstract class Check {
   /**
    * Reports a violation by `server`. `sentence`: what happened, with servers, terms and indices.
    * `events`: the events that contradict each other, oldest first. `compares`: the two sources of
-   * indices that were compared, if they may number entries differently.
+   * indices that were compared, if they may number entries differently. `values`: those of the
+   * sentence that its explanation needs.
    */
   protected violated(
     server: number,
     sentence: string,
     events: readonly Evidence[],
-    compares?: Comparison,
+    { compares, ...values }: About = {},
   ): void {
-    this.facts.report({ invariant: this.invariant, server, sentence, evidence: events, compares });
+    const { invariant } = this;
+    this.facts.report({ invariant, server, sentence, evidence: events, compares, values });
   }
 }

@@ -32,7 +32,7 @@ export class CommitRule extends Check {
       `${leader}, committed entry ${index} of term ${term} without an entry of its own term: a ` +
         "later leader may overwrite it",
       [this.now(server, `${leader}, raised commitIndex to ${index}, an entry of term ${term}`)],
-      "messages with inspect()",
+      { compares: "messages with inspect()", index },
     );
   }
 }

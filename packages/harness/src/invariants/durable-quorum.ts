@@ -32,6 +32,7 @@ export class DurableQuorum extends Check {
             serverNames(holders),
         ),
       ],
+      { index },
     );
   }
 
@@ -53,6 +54,7 @@ export class DurableQuorum extends Check {
             serverNames(holders),
         ),
       ],
+      { index },
     );
   }
 

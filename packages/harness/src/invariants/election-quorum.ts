@@ -60,6 +60,7 @@ export class ElectionQuorum extends Check {
         ...grants,
         this.now(leader, `S${leader} ${acted} term ${term}`),
       ],
+      { term },
     );
   }
 }

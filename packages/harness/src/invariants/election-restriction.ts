@@ -37,7 +37,7 @@ export class ElectionRestriction extends Check {
         ),
         this.now(voter, `S${voter} granted its vote; its log ended with ${voterEnd}`),
       ],
-      "messages with inspect()",
+      { compares: "messages with inspect()" },
     );
   }
 
@@ -55,7 +55,7 @@ export class ElectionRestriction extends Check {
       server,
       `${what}, but its log ends with entry ${lastIndex} of term ${lastTerm}`,
       [this.now(server, what)],
-      "messages with inspect()",
+      { compares: "messages with inspect()" },
     );
   }
 }

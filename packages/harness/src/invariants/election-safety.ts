@@ -58,10 +58,15 @@ export class ElectionSafety extends Check {
         this.impostor(server, term, sign) ??
         this.impostor(known.server, term, known.sign) ??
         `term ${term} has two leaders, S${known.server} and S${server}`;
-      this.violated(server, sentence, [
-        evidence(known, known.server, `S${known.server} ${known.sign} in term ${term}`),
-        this.now(server, `S${server} ${sign} in term ${term}`),
-      ]);
+      this.violated(
+        server,
+        sentence,
+        [
+          evidence(known, known.server, `S${known.server} ${known.sign} in term ${term}`),
+          this.now(server, `S${server} ${sign} in term ${term}`),
+        ],
+        { term },
+      );
     }
     return false;
   }

@@ -22,8 +22,11 @@ export class EntryOrigin extends Check {
       leader === undefined
         ? `no server was seen to lead term ${term}`
         : `S${leader}, the leader of that term, never had it`;
-    this.violated(server, `S${server} has ${entry}, but ${fault}`, [
-      this.now(server, sightingText(server, sign, entry)),
-    ]);
+    this.violated(
+      server,
+      `S${server} has ${entry}, but ${fault}`,
+      [this.now(server, sightingText(server, sign, entry))],
+      { index, term },
+    );
   }
 }

@@ -77,7 +77,7 @@ export class LeaderCompleteness extends Check {
         evidence(election, server, `S${server} became leader in term ${term}; ${has}`),
         this.commitOf(index),
       ],
-      "messages with inspect()",
+      { compares: "messages with inspect()", index },
     );
   }
 
@@ -87,10 +87,12 @@ export class LeaderCompleteness extends Check {
     const { server, currentTerm } = leader;
     const leads = `S${server} leads term ${currentTerm}`;
     const has = leader.textAt(index);
-    this.violated(server, `${leads} without ${this.textOf(index)}: ${has}`, [
-      this.commitOf(index),
-      this.now(server, `${leads}; ${has}`),
-    ]);
+    this.violated(
+      server,
+      `${leads} without ${this.textOf(index)}: ${has}`,
+      [this.commitOf(index), this.now(server, `${leads}; ${has}`)],
+      { index },
+    );
   }
 
   private commitOf(index: number): Evidence {

@@ -127,7 +127,7 @@ export class LogMatching extends Check {
         evidence(former, former.server, sightingText(former.server, former.sign, known)),
         this.now(server, sightingText(server, sign, other)),
       ],
-      "service with log",
+      { compares: "service with log", index: entry.index, hasTwoCommands: true },
     );
   }
 
@@ -176,7 +176,10 @@ export class LogMatching extends Check {
         ),
         this.now(server, `${sightingText(server, sign, entry)}, after ${ours}`),
       ],
-      former.sign === sign ? undefined : "messages with inspect()",
+      {
+        compares: former.sign === sign ? undefined : "messages with inspect()",
+        index: known.index,
+      },
     );
   }
 }

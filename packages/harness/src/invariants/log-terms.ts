@@ -28,6 +28,6 @@ export class LogTerms extends Check {
     const limitText = isSent ? `in a request of term ${limit}` : `but is in term ${limit}`;
     const sentence =
       term < prevTerm ? `${what} after an entry of term ${prevTerm}` : `${what}, ${limitText}`;
-    this.violated(server, sentence, [this.now(server, sentence)]);
+    this.violated(server, sentence, [this.now(server, sentence)], { index });
   }
 }

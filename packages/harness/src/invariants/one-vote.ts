@@ -41,6 +41,7 @@ export class OneVote extends Check {
           evidence(former, server, voteText(server, term, former.candidate)),
           this.now(server, voteText(server, term, candidate)),
         ],
+        { term, votes: [former.candidate, candidate] },
       );
     }
     return false;

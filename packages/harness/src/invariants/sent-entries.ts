@@ -24,7 +24,7 @@ export class SentEntries extends Check {
       server,
       `S${server}, leader of term ${call.term}, ${what}, but ${has}`,
       [this.now(server, `S${server} ${what}; ${has}`)],
-      "messages with inspect()",
+      { compares: "messages with inspect()", index: last },
     );
   }
 

@@ -73,7 +73,7 @@ export class SnapshotConsistency extends Check {
       server,
       `${what} with term ${String(term)}, but the committed entry there is of term ${known}`,
       [committed.evidenceOf(index), this.now(server, `${what} with term ${String(term)}`)],
-      "service with log",
+      { compares: "service with log" },
     );
   }
 
@@ -93,14 +93,14 @@ export class SnapshotConsistency extends Check {
         leader,
         `${what}, but only ${committed.lastIndex} entries are committed`,
         [seen],
-        "messages with inspect()",
+        { compares: "messages with inspect()" },
       );
     else
       this.violated(
         leader,
         `${what}, but the committed entry there is of term ${term}`,
         [committed.evidenceOf(index), seen],
-        "messages with inspect()",
+        { compares: "messages with inspect()" },
       );
   }
 
@@ -160,7 +160,7 @@ export class SnapshotConsistency extends Check {
       server,
       `S${server} persisted a log that begins after index ${baseIndex}, but ${has}${lost}`,
       [this.now(server, `S${server} persisted its log from index ${baseIndex + 1} on, and ${has}`)],
-      record.hasServiceIndex ? undefined : "service with log",
+      { compares: record.hasServiceIndex ? undefined : "service with log" },
     );
   }
 
@@ -177,7 +177,7 @@ export class SnapshotConsistency extends Check {
       server,
       `${what}: a crash between the two saves would lose entries`,
       [this.now(server, `${what}; until the next save it had ${has}`)],
-      "service with log",
+      { compares: "service with log" },
     );
   }
 }

@@ -42,7 +42,7 @@ export class StaleRequests extends Check {
       server,
       `${what}, which no leader has sent since S${leader} in term ${sentTerm}`,
       [this.now(server, what)],
-      "messages with inspect()",
+      { compares: "messages with inspect()" },
     );
   }
 }

@@ -57,7 +57,7 @@ export class StartContract extends Check {
           `S${server} applied ${applied} at index ${index}, an entry of term ${term}`,
         ),
       ],
-      isMapped ? undefined : "service with log",
+      { compares: isMapped ? undefined : "service with log" },
     );
   }
 

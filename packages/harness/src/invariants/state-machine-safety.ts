@@ -31,10 +31,12 @@ export class StateMachineSafety extends Check {
     if (former.command === command || sameCommand(former.command, command)) return false;
     const theirs = `S${former.server} applied ${showCommand(former.command)} at index ${index}`;
     const ours = `S${server} applied ${showCommand(command)}`;
-    this.violated(server, `${theirs}, but ${ours}`, [
-      evidence(former, former.server, theirs),
-      this.now(server, `${ours} at index ${index}`),
-    ]);
+    this.violated(
+      server,
+      `${theirs}, but ${ours}`,
+      [evidence(former, former.server, theirs), this.now(server, `${ours} at index ${index}`)],
+      { index },
+    );
     return false;
   }
 
@@ -45,6 +47,8 @@ export class StateMachineSafety extends Check {
     if (term === committed.termAt(index)) return;
     const former = committed.evidenceOf(index);
     const ours = `S${server} committed entry ${index} of term ${term}`;
-    this.violated(server, `${former.text}, but ${ours}`, [former, this.now(server, ours)]);
+    this.violated(server, `${former.text}, but ${ours}`, [former, this.now(server, ours)], {
+      index,
+    });
   }
 }

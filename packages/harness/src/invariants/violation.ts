@@ -1,8 +1,14 @@
 import type { Evidence } from "../failure.ts";
-import type { Invariant } from "./catalogue.ts";
+import type { Symptom, SymptomValues } from "../symptom.ts";
+import { type Invariant, invariantKeys, invariants } from "./catalogue.ts";
 
 /** Two sources of indices that a check compares. See `Numbering`. */
 export type Comparison = "service with log" | "messages with inspect()";
+
+/** What a check knows of a violation beside its sentence. */
+export interface About extends SymptomValues {
+  readonly compares?: Comparison | undefined;
+}
 
 /** A violation of an invariant. `Check.violated` describes the fields. */
 export interface Violation {
@@ -11,6 +17,11 @@ export interface Violation {
   readonly sentence: string;
   readonly evidence: readonly Evidence[];
   readonly compares: Comparison | undefined;
+  readonly values: SymptomValues;
+}
+
+export function symptomOf({ invariant, values }: Violation): Symptom {
+  return { kind: invariantKeys.find((key) => invariants[key] === invariant)!, ...values };
 }
 
 /**

@@ -6,7 +6,7 @@ import type { EntryRecord } from "./facts/entry-record.ts";
 import type { PaperCall } from "./facts/figure2.ts";
 import type { RunFacts } from "./facts/run-facts.ts";
 import type { ServerRecord } from "./facts/server-record.ts";
-import { type Comparison, evidence } from "./violation.ts";
+import { type About, evidence } from "./violation.ts";
 
 /** A message of a term that the server may not have persisted. */
 interface UnsavedTerm {
@@ -195,7 +195,10 @@ export class WriteAhead extends Check {
         ? `only term ${disk.currentTerm}`
         : `term ${term} with ${voteText(disk.votedFor)}`;
     const voted = `S${server} voted for ${candidateText} in term ${term}`;
-    this.violatedOnDisk(server, `${voted}, but persisted ${has}`, voted, disk);
+    this.violatedOnDisk(server, `${voted}, but persisted ${has}`, voted, disk, {
+      term,
+      votes: [candidate],
+    });
   }
 
   /** `disk` was read at the end of the event in which `server` acknowledged the entry. */
@@ -209,7 +212,7 @@ export class WriteAhead extends Check {
       `${what}, but did not persist it: it persisted ${diskText(disk)}`,
       what,
       disk,
-      "messages with inspect()",
+      { compares: "messages with inspect()" },
     );
   }
 
@@ -234,9 +237,9 @@ export class WriteAhead extends Check {
     sentence: string,
     text: string,
     disk: DiskContents,
-    compares?: Comparison,
+    about?: About,
   ): void {
     const event = { ...this.now(server, text), disk: diskText(disk) };
-    this.violated(server, sentence, [event], compares);
+    this.violated(server, sentence, [event], about);
   }
 }

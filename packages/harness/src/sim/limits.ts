@@ -31,6 +31,7 @@ export function endlessEvents(event: SimEvent, count: number, nowMs: number): St
   const cause = "endless events at the same virtual time";
   return new StuckError(`${cause} (${count} at ${nowMs} ms; the last is ${event.describe()})`, {
     cause,
+    symptom: { kind: "endlessEvents" },
     ...serverOf(event),
   });
 }

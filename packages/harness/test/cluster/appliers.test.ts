@@ -65,6 +65,7 @@ describe("the plain applier", () => {
     expect(failure.message).toBe("S1 applied index 3 before index 2");
     expect(failure.details).toEqual({
       cause: "a server applied out of order",
+      symptom: { kind: "appliedOutOfOrder" },
       expected: "index 2 first",
       seen: "index 3",
       server: 1,

@@ -69,6 +69,7 @@ describe("ServiceLogs", () => {
     );
     expect((failure as TestFailure).details).toEqual({
       cause: "servers applied different commands at one index",
+      symptom: { kind: "differentCommands", index: 1 },
       expected: "S1 applies 100",
       seen: '"other"',
       server: 1,

@@ -1,4 +1,9 @@
-import { type Explanation, explain, type TraceEntry } from "@raft-stress/harness/explain";
+import {
+  type Explanation,
+  explain,
+  type Symptom,
+  type TraceEntry,
+} from "@raft-stress/harness/explain";
 import type { RunResult } from "../../results/run-result.ts";
 
 /** Messages of the labs' tester when a cluster makes no progress. */
@@ -38,10 +43,17 @@ export function explainGo(
       atMs: last.atMs,
       ...failure,
       ...(aspect && { aspect }),
+      ...(isWasteful && wasteIn(failure.reason)),
     },
     entries,
   );
   return explanation === undefined ? result : { ...result, failure: { ...failure, explanation } };
+}
+
+/** Reads from a message of the labs' tester what there was too much of. */
+function wasteIn(reason: string): { readonly symptom?: Symptom } {
+  if (reason.includes("bytes")) return { symptom: { kind: "tooManyBytes" } };
+  return reason.includes("idleness") ? { symptom: { kind: "tooManyIdleRpcs" } } : {};
 }
 
 const delayed: Readonly<Record<string, string>> = {

@@ -63,26 +63,33 @@ export function refusalsOf({ requests, votes }: Campaign): TracedCall[] {
   });
 }
 
-/**
- * Returns why a candidate received no vote from a server, as a clause about the server: `which had
- * already voted for S2`, or `although ...` if the rules of Raft do not explain the refusal.
- */
-export function refusalReason(call: TracedCall, standstill: Standstill): string {
+/** Why a candidate received no vote from a server. */
+export interface Refusal {
+  /** False if the rules of Raft do not explain it. */
+  readonly isLegal: boolean;
+  /** A clause about the server: `which had already voted for S2`, `although ...`. */
+  readonly text: string;
+}
+
+const legal = (text: string): Refusal => ({ isLegal: true, text });
+const although = (text: string): Refusal => ({ isLegal: false, text: `although ${text}` });
+
+export function refusalReason(call: TracedCall, standstill: Standstill): Refusal {
   const { sent, to, from, answer } = call;
-  if (answer === undefined) return unansweredReason(call, standstill);
-  if (isGranted(call)) return "whose reply that grants it did not arrive in time";
+  if (answer === undefined) return legal(unansweredReason(call, standstill));
+  if (isGranted(call)) return legal("whose reply that grants it did not arrive in time");
   const term = numberOf(sent, "term")!;
   const replyTerm = numberOf(answer, "term") ?? term;
-  if (replyTerm > term) return `which was already in term ${replyTerm}`;
-  if (replyTerm < term) return `although that is a new term: it answered with term ${replyTerm}`;
+  if (replyTerm > term) return legal(`which was already in term ${replyTerm}`);
+  if (replyTerm < term) return although(`that is a new term: it answered with term ${replyTerm}`);
   const state = standstill.history.stateBefore(to, answer.event);
   const vote = voteOf(call, standstill, state);
   if (vote !== undefined && vote !== from)
-    return `which had already voted for ${vote === to ? "itself" : `S${vote}`}`;
-  if (vote === from) return `although it had already voted for S${from} in term ${term}`;
+    return legal(`which had already voted for ${vote === to ? "itself" : `S${vote}`}`);
+  if (vote === from) return although(`it had already voted for S${from} in term ${term}`);
   const own = standstill.history.logAfter(to, answer.event - 1);
   if (own === undefined)
-    return `although it had not voted in term ${term}, as far as the messages show`;
+    return although(`it had not voted in term ${term}, as far as the messages show`);
   const [lastIndex, lastTerm] = [
     standstill.history.indexIn(call, "lastLogIndex")!,
     numberOf(sent, "lastLogTerm")!,
@@ -90,7 +97,7 @@ export function refusalReason(call: TracedCall, standstill: Standstill): string 
   const ownEnd = `its log (${remarkOn(own.lastIndex, own.lastTerm)})`;
   const comparison = `more up-to-date than that of S${from} (${remarkOn(lastIndex, lastTerm)})`;
   if (isAhead(own, { lastIndex, lastTerm }))
-    return `whose log (${remarkOn(own.lastIndex, own.lastTerm)}) is ${comparison}`;
+    return legal(`whose log (${remarkOn(own.lastIndex, own.lastTerm)}) is ${comparison}`);
   const older =
     state?.votedFor === undefined
       ? ""
@@ -102,7 +109,7 @@ export function refusalReason(call: TracedCall, standstill: Standstill): string 
   const { all, text } = standstill.history.votersOf(to, answer.event);
   const members = all.includes(from) && all.includes(to) ? "" : `; S${to} uses ${text}`;
   const source = state === undefined ? ", as far as the messages show" : "";
-  return `although it had not voted in term ${term}${older} and ${logs}${members}${source}`;
+  return although(`it had not voted in term ${term}${older} and ${logs}${members}${source}`);
 }
 
 /** Describes a log in parentheses: `empty`, `ends at index 7 of term 3`. */

@@ -1,3 +1,4 @@
+import type { SymptomKind } from "../../symptom.ts";
 import type { Explanation } from "../explanation.ts";
 import type { History } from "../history.ts";
 import { numberOf } from "../packets.ts";
@@ -17,31 +18,35 @@ import { explainWaiting } from "./waiting.ts";
  * Derives from a trace at level `trace` why the run made no progress. Returns undefined if the
  * trace does not show it, for example if the Raft uses other messages than those of Figure 2.
  */
-export function explainStandstill(history: History, cause: string): Explanation | undefined {
-  const standstill = readStandstill(history, cause);
-  const found = findingOf(standstill, cause);
+export function explainStandstill(
+  history: History,
+  kind: SymptomKind | undefined,
+): Explanation | undefined {
+  const standstill = readStandstill(history, kind);
+  const found = findingOf(standstill);
   if (found === undefined) return undefined;
-  const { sentence, facts = [], steps = [] } = found;
+  const { sentence, idle, facts = [], steps = [] } = found;
   const inOrder = steps.toSorted((a, b) => a.event - b.event);
   const writes = standstill.running.flatMap((server) => openWrite(history, server, Infinity));
-  const rejected = writes.filter((fact) => fact.includes("rejected"));
+  const rejected = writes.filter(({ isRejected }) => isRejected);
   // The rejected write of the server that the sentence is about may be why it has stopped.
-  const own = rejected.find((fact) => fact.split(/\W/)[0] === sentence.split(/\W/)[0]);
+  const own = rejected.find(({ server }) => server === idle);
   return {
-    sentence: own === undefined ? sentence : `${own}; ${sentence}`,
-    facts: [...rejected.filter((fact) => fact !== own), ...facts],
+    sentence: own === undefined ? sentence : `${own.text}; ${sentence}`,
+    facts: [...rejected.filter((write) => write !== own).map(({ text }) => text), ...facts],
     steps: inOrder.slice(0, maxSteps),
   };
 }
 
-function findingOf(standstill: Standstill, cause: string): Finding | undefined {
+function findingOf(standstill: Standstill): Finding | undefined {
+  const { kind } = standstill;
   // In these cases elections and logs were in order, and the test waited for something else.
-  if (cause.startsWith("no read succeeded")) return undefined;
-  if (cause.startsWith("leadership was not transferred")) return lostElection(standstill);
-  if (cause.startsWith("a leader did not step down")) return explainIgnoredTerms(standstill);
+  if (kind === "noRead") return undefined;
+  if (kind === "noTransfer") return lostElection(standstill);
+  if (kind === "noStepDown") return explainIgnoredTerms(standstill);
   const leader = lastLeader(standstill);
   const refused = leader && explainRefusedProposals(leader, standstill);
-  if (refused && cause.startsWith("no leader accepts commands")) return refused;
+  if (refused && kind === "noCommandAccepted") return refused;
   return (
     explainWaiting(standstill) ??
     explainLoneLeader(standstill) ??

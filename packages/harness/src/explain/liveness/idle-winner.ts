@@ -42,6 +42,7 @@ export function idleWinner(standstill: Standstill): Finding | undefined {
         ? refusableRequests(standstill, server)
         : "; it is removed by an entry that no voter has yet") +
       neither,
+    idle: server,
     facts: others.flatMap((other) => {
       const text = idleSince(history, other)?.text;
       return text === undefined ? [] : [`S${other} has started none ${text}`];
@@ -90,7 +91,7 @@ function idleSince(history: History, server: number) {
   const occasion = hasRestarted ? undefined : occasionOf(history, server, entry.event);
   return {
     text: `since it ${did} ${atSeconds}`,
-    step: stepAt(entry, occasion === undefined ? did : `${did} when it ${occasion}`),
+    step: stepAt(entry, occasion === undefined ? did : `${did} when it ${occasion.text}`),
   };
 }
 

@@ -4,7 +4,14 @@ import type { Step } from "../explanation.ts";
 import { occasionOf } from "../occasion.ts";
 import { numberOf } from "../packets.ts";
 import { duration, stepAt, termList } from "../texts.ts";
-import { type Campaign, campaignsOf, isGranted, refusalReason, refusalsOf } from "./elections.ts";
+import {
+  type Campaign,
+  campaignsOf,
+  isGranted,
+  type Refusal,
+  refusalReason,
+  refusalsOf,
+} from "./elections.ts";
 import { idleWinner } from "./idle-winner.ts";
 import type { Finding, Standstill } from "./standstill.ts";
 
@@ -150,7 +157,7 @@ function gaveUpIn({ candidate, term }: Campaign, standstill: Standstill): Findin
   return {
     sentence:
       `S${candidate}, a candidate in term ${term}, became a follower in the same term when it ` +
-      `${occasion}, although no server led that term`,
+      `${occasion.text}, although no server led that term`,
   };
 }
 
@@ -226,14 +233,13 @@ function refused(campaigns: readonly Campaign[], standstill: Standstill): Findin
   const refusals = campaigns.toReversed().flatMap((campaign) =>
     refusalsOf(campaign)
       .filter(({ to }) => standstill.voters.includes(to))
-      .map((call) => ({
-        candidate: campaign.candidate,
-        term: campaign.term,
-        text: `no vote from S${call.to}, ${refusalReason(call, standstill)}`,
-      })),
+      .map((call) => {
+        const { isLegal, text } = refusalReason(call, standstill);
+        return { ...campaign, isLegal, text: `no vote from S${call.to}, ${text}` };
+      }),
   );
   // A refusal that Raft's rules do not explain is the cause, whichever candidate it concerns.
-  const refusal = refusals.find(({ text }) => text.includes(", although ")) ??
+  const refusal = refusals.find(({ isLegal }) => !isLegal) ??
     refusals[0] ?? {
       candidate,
       term,
@@ -268,7 +274,7 @@ function lastCampaigns(campaigns: readonly Campaign[], standstill: Standstill): 
 function refusalsText(campaign: Campaign, standstill: Standstill): string {
   const byReason = new Map<string, number[]>();
   for (const call of refusalsOf(campaign)) {
-    const reason = refusalReason(call, standstill);
+    const reason = refusalReason(call, standstill).text;
     byReason.set(reason, [...(byReason.get(reason) ?? []), call.to]);
   }
   return [...byReason]
@@ -300,7 +306,7 @@ function stepsOf(campaigns: readonly Campaign[], standstill: Standstill): Step[]
 }
 
 /** Only a refusal that the rules of Raft do not explain is described. */
-function refusalText(candidate: number, reason: string): string {
-  const remark = reason.startsWith("although") ? `, ${reason}` : "";
+function refusalText(candidate: number, { isLegal, text }: Refusal): string {
+  const remark = isLegal ? "" : `, ${text}`;
   return `does not vote for S${candidate}${remark}`;
 }

@@ -8,14 +8,18 @@ const usualPauseMs = 3000;
 export function explainRefusedProposals(leader: Leadership, end: Standstill): Finding | undefined {
   const sentence = refusedChange(leader, end) ?? refusedCommands(leader, end);
   if (sentence === undefined) return undefined;
-  return { sentence, steps: [stepAt(leader.since, `leads term ${leader.term}`)] };
+  return {
+    sentence,
+    idle: leader.server,
+    steps: [stepAt(leader.since, `leads term ${leader.term}`)],
+  };
 }
 
 function refusedChange({ server, term }: Leadership, end: Standstill): string | undefined {
-  const { cause, members, states } = end;
+  const { kind, members, states } = end;
   const leads = `S${server} leads term ${term}`;
   if (!members.all.includes(server)) return `${leads}, although it is not among ${members.text}`;
-  if (!cause.startsWith("the members did not change")) return undefined;
+  if (kind !== "noMemberChange") return undefined;
   return states[server]?.lastTerm === term
     ? `${leads}, but does not complete a change: it still uses ${members.text}`
     : `${leads} without an entry of that term: it must commit one before it changes the members`;

@@ -1,9 +1,9 @@
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
-import type { StateDetail, TraceEntry } from "../../sim/trace.ts";
+import type { StateDetail } from "../../sim/trace.ts";
 import type { Step } from "../explanation.ts";
 import type { History } from "../history.ts";
 import { termIn } from "../log.ts";
-import { fieldOf, numberOf, type TracedCall } from "../packets.ts";
+import { fieldOf, numberOf, type PacketEntry, type TracedCall } from "../packets.ts";
 import { duration, logEnd, seconds, stepAt, times } from "../texts.ts";
 import type { Finding, Leadership, Standstill } from "./standstill.ts";
 
@@ -290,8 +290,8 @@ function placeOf(indices: readonly number[], leader: number, isStuck: boolean): 
 }
 
 /** Returns the text of a packet without its direction: `AppendEntries(57) {...}`. */
-function messageOf({ text }: TraceEntry): string {
-  return text.replace(/^(->|<-) S\d+ /, "");
+function messageOf({ text, detail }: PacketEntry): string {
+  return text.slice(text.indexOf(`${detail.method}(`));
 }
 
 function messagesOf({ from, to, sent, answer }: TracedCall): string[] {
@@ -390,6 +390,7 @@ function getsNothing(
     sentence:
       `S${leader}, the leader, has sent S${follower}${learner} no AppendEntries for ` +
       `${duration(endMs - lastMs)}`,
+    idle: leader,
     steps: appends
       .slice(-1)
       .map(({ sent }) => stepAt(sent, `sends S${follower} its last AppendEntries`)),

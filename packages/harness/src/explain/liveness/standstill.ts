@@ -1,5 +1,6 @@
 import { rpcKindOf, rpcKinds } from "../../invariants/facts/figure2.ts";
 import { type StateDetail, type TraceEntry, testerEntry } from "../../sim/trace.ts";
+import type { SymptomKind } from "../../symptom.ts";
 import type { Explanation } from "../explanation.ts";
 import type { History } from "../history.ts";
 import { isAhead } from "../log.ts";
@@ -18,13 +19,17 @@ const longestCallMs = 8000;
 export const usualDelayMs = 1000;
 
 /** What an explanation consists of; only the sentence is necessary. Steps may be in any order. */
-export type Finding = Pick<Explanation, "sentence"> & Partial<Explanation>;
+export interface Finding extends Partial<Explanation> {
+  readonly sentence: string;
+  /** The server that does not act, if the finding is about one. */
+  readonly idle?: number;
+}
 
 /** The end of a run that made no progress: the time since the last fault, at most 10 s. */
 export interface Standstill {
   readonly history: History;
-  /** The cause that the test reported. */
-  readonly cause: string;
+  /** What the test waited for, unless it was a leader or an agreement. */
+  readonly kind: SymptomKind | undefined;
   /** Those of the latest log: the configuration in force, or the next one. */
   readonly members: Voters;
   readonly startMs: number;
@@ -52,7 +57,7 @@ export interface Leadership {
   readonly since: TraceEntry;
 }
 
-export function readStandstill(history: History, cause: string): Standstill {
+export function readStandstill(history: History, kind: SymptomKind | undefined): Standstill {
   const { entries } = history;
   const endMs = entries.at(-1)?.atMs ?? 0;
   const { up, lastFaultMs } = readFaults(entries);
@@ -72,7 +77,7 @@ export function readStandstill(history: History, cause: string): Standstill {
   );
   return {
     history,
-    cause,
+    kind,
     members,
     startMs,
     endMs,

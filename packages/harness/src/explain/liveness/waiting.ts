@@ -23,6 +23,7 @@ export function explainWaiting(standstill: Standstill): Finding | undefined {
         `${cycle.length === 2 ? "the other" : "another of them"} has not answered`;
   return {
     sentence,
+    idle: to,
     facts: unanswered.slice(0, 4).map((call) => factOf(call, standstill)),
     steps: stepsOf(unanswered, standstill),
   };

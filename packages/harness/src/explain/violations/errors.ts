@@ -90,9 +90,9 @@ function lastCompaction(history: History, server: number, event: number): readon
       ({ entry, before, after }) => entry.event <= event && after.firstIndex > before.firstIndex,
     );
   const occasion = change && occasionOf(history, server, change.entry.event);
-  return change === undefined || occasion === undefined
-    ? []
-    : [`The log of S${server} has begun at index ${change.after.firstIndex} since it ${occasion}`];
+  if (change === undefined || occasion === undefined) return [];
+  const { firstIndex } = change.after;
+  return [`The log of S${server} has begun at index ${firstIndex} since it ${occasion.text}`];
 }
 
 function loweredText(before: StateDetail | undefined, after: StateDetail): string | undefined {

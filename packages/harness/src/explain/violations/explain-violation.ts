@@ -1,5 +1,6 @@
 import type { Evidence } from "../../failure.ts";
 import type { Failure } from "../../run-types.ts";
+import type { SymptomKind, SymptomValues } from "../../symptom.ts";
 import type { Draft, Suspect } from "../draft.ts";
 import type { Step } from "../explanation.ts";
 import type { History } from "../history.ts";
@@ -22,7 +23,8 @@ interface Case {
   readonly failure: Failure;
   /** The violation without the name of the invariant. */
   readonly sentence: string;
-  /** The server of the failure, or else the first one that the sentence names; -1 for none. */
+  readonly symptom: SymptomValues & { readonly kind?: SymptomKind };
+  /** The server that the failure is about; -1 for none. */
   readonly server: number;
   /** Events of the test count for the server of the latest one that has a server. */
   readonly evidence: readonly (Evidence & { readonly server: number })[];
@@ -32,49 +34,52 @@ interface Case {
 
 type Explain = (its: Case) => Partial<Omit<Draft, "steps">>;
 
-/** By the name of the invariant, or by the cause that a test reports. */
-const explainers: Readonly<Record<string, Explain>> = {
-  "Election Safety": election,
-  "Election Quorum": election,
-  "One Vote per Term": (its) => ({
+const explainers: Readonly<Partial<Record<SymptomKind, Explain>>> = {
+  electionSafety: election,
+  electionQuorum: election,
+  oneVote: (its) => ({
     suspects: its.servers.flatMap((server) => [
       ...restartLosses(its.history, server, its.failure.event),
       ...voteChanges(its.history, server, its.failure.event),
     ]),
     ...lateRequest(its),
   }),
-  "Log Matching": logs,
-  "Entry Origin": logs,
-  "Log Terms": logs,
-  "Sent Entries": logs,
-  "Acknowledged Entries": changed,
-  "Leader Append-Only": occasion,
-  "Log Truncation": occasion,
-  "Write-Ahead Rule": lateRequest,
-  "Stable Storage": stating(lastSave),
-  "Monotone Term": occasion,
-  "Monotone Commit": changed,
-  "Snapshot Consistency": occasion,
-  "Log Members": occasion,
-  "Commit Rule": committed,
-  "Commit Before Apply": occasion,
-  "Durable Quorum": committed,
-  "Leader Completeness": committed,
-  "State Machine Safety": committed,
-  "servers applied different commands at one index": committed,
-  "No Event Storm": busy,
+  logMatching: logs,
+  entryOrigin: logs,
+  logTerms: logs,
+  sentEntries: logs,
+  acknowledgedEntries: changed,
+  leaderAppendOnly: occasion,
+  logTruncation: occasion,
+  writeAhead: lateRequest,
+  stableStorage: stating(lastSave),
+  monotoneTerm: occasion,
+  monotoneCommit: changed,
+  snapshotConsistency: occasion,
+  logMembers: occasion,
+  commitRule: committed,
+  commitBeforeApply: occasion,
+  durableQuorum: committed,
+  leaderCompleteness: committed,
+  stateMachineSafety: committed,
+  differentCommands: committed,
+  eventStorm: busy,
   // A leader may send to a follower without end if it lacks entries that the follower needs.
-  "endless events at the same virtual time": stating(behindSnapshot),
-  "the persisted state is too large": stating(missedCompaction),
-  "a read misses a command that was applied before it": (its) => ({
+  endlessEvents: stating(behindSnapshot),
+  stateTooLarge: stating(missedCompaction),
+  staleRead: (its) => ({
     violation: its.history.last("read")?.text ?? its.sentence,
     ...stating(staleRead)(its),
   }),
-  "Apply Order": deliveries,
-  "a server applied out of order": deliveries,
+  applyOrder: deliveries,
+  appliedOutOfOrder: deliveries,
 };
 
-const aboutDisks = ["Write-Ahead Rule", "Durable Quorum", "Snapshot Consistency"];
+const aboutDisks: readonly (SymptomKind | undefined)[] = [
+  "writeAhead",
+  "durableQuorum",
+  "snapshotConsistency",
+];
 
 /** Explains a failure by facts about its server. */
 function stating(factsOf: (history: History, server: number, event: number) => readonly string[]) {
@@ -94,29 +99,31 @@ function busy({ history, failure }: Case) {
  */
 export function explainViolation(failure: Failure, history: History): Draft | undefined {
   const { property, cause: title, reason, evidence = [], event, atMs, server } = failure;
-  const name = property ?? title;
+  const symptom: Case["symptom"] = failure.symptom ?? {};
+  const { kind } = symptom;
   const explain =
-    explainers[name] ??
+    (kind && explainers[kind]) ??
     (failure.aspect === "economy" ? busy : failure.stack === undefined ? undefined : thrown);
   if (property === undefined && explain === undefined) return undefined;
-  const sentence = reason.replace(`${name}: `, "");
+  const sentence = reason.replace(`${property ?? title}: `, "");
   const latestFirst = evidence.toReversed().map((seen) => seen.server);
   const servers = [...new Set([...latestFirst, server])].filter((each) => each !== undefined);
-  const subject = server ?? Number(/\bS(\d+)\b/.exec(sentence)?.[1] ?? -1);
+  const subject = server ?? symptom.server ?? -1;
   const found: ReturnType<Explain> | undefined = explain?.({
     history,
     failure,
     sentence,
+    symptom,
     server: subject,
     evidence: evidence.map((seen) => ({ ...seen, server: seen.server ?? servers[0] ?? -1 })),
     servers,
   });
   const steps: readonly Step[] = evidence.map(({ disk: _, ...seen }) => seen);
-  const isAboutLogs = explain === committed || explain === thrown || name === "Log Matching";
+  const isAboutLogs = explain === committed || explain === thrown || kind === "logMatching";
   // An earlier mistake of the same kind is a hint for these, but not their cause.
-  const isOwn = name === "Commit Before Apply" || name === "Write-Ahead Rule";
+  const isOwn = kind === "commitBeforeApply" || kind === "writeAhead";
   const implied = (history.implied?.mistakes ?? []).filter(({ isSymptom, server }) =>
-    name === "Stable Storage" ? !isSymptom && server === subject : isAboutLogs || isOwn,
+    kind === "stableStorage" ? !isSymptom && server === subject : isAboutLogs || isOwn,
   );
   const causes = implied.filter(({ isSymptom }) => !isSymptom);
   const own = {
@@ -133,16 +140,18 @@ export function explainViolation(failure: Failure, history: History): Draft | un
     suspects: [...(found?.suspects ?? []), ...(isOwn ? [] : causes)],
     circumstances: [
       ...(found?.circumstances ?? []),
-      ...(aboutDisks.includes(name) ? openWrite(history, subject, event) : []),
+      ...(aboutDisks.includes(kind)
+        ? openWrite(history, subject, event).map(({ text }) => text)
+        : []),
       ...(causes.length > 0 ? causes : implied).slice(0, 1).map(({ text }) => text),
     ],
     steps: steps.length === 0 ? [own] : steps,
   };
 }
 
-function election({ history, failure, sentence, evidence }: Case): ReturnType<Explain> {
-  const term = numberAfter(sentence, "term")!;
-  const isQuorum = failure.property === "Election Quorum";
+function election({ history, failure, symptom, evidence }: Case): ReturnType<Explain> {
+  const term = symptom.term!;
+  const isQuorum = symptom.kind === "electionQuorum";
   const ofTerm = evidence
     .filter(({ server }) => !isQuorum || server === failure.server)
     .toReversed()
@@ -157,7 +166,7 @@ function election({ history, failure, sentence, evidence }: Case): ReturnType<Ex
     const { role, currentTerm } = state;
     if (role === "leader" && currentTerm === term) {
       const what = occasionOf(history, server, event);
-      return what === undefined ? [] : `S${server} ${what}`;
+      return what === undefined ? [] : `S${server} ${what.text}`;
     }
     return `inspect() says that S${server} was a ${role} in term ${currentTerm} then`;
   });
@@ -189,16 +198,15 @@ function election({ history, failure, sentence, evidence }: Case): ReturnType<Ex
  * A RequestVote counts as the vote of its sender for itself. But the sender may be a follower that
  * sent it late, with the term that it had then.
  */
-function lateRequest({ history, failure, server, sentence }: Case): ReturnType<Explain> {
+function lateRequest({ history, failure, server, symptom: { votes } }: Case): ReturnType<Explain> {
   const { event } = failure;
   const state = history.stateAfter(server, event);
   const sent = history.calls.find(
     (call) => call.from === server && call.sent.event === event && voteTermOf(call) !== undefined,
   );
-  if (sent === undefined || !sentence.includes("voted for")) return {};
-  const other = /voted for (S\d+) and for/.exec(sentence)?.[1];
-  if (state === undefined && other !== undefined) {
-    const voted = `S${server} voted for ${other} in term ${voteTermOf(sent)}`;
+  if (sent === undefined || votes === undefined) return {};
+  if (state === undefined && votes.length > 1) {
+    const voted = `S${server} voted for S${votes[0]} in term ${voteTermOf(sent)}`;
     return { violation: `${voted}, and then sent RequestVote of the same term` };
   }
   if (state?.role !== "follower") return {};
@@ -212,8 +220,8 @@ function lateRequest({ history, failure, server, sentence }: Case): ReturnType<E
   };
 }
 
-function logs({ history, failure: { event }, sentence, evidence, servers }: Case) {
-  const index = numberAfter(sentence, "entry");
+function logs({ history, failure: { event }, symptom, evidence, servers }: Case) {
+  const { index } = symptom;
   const requests = wrongRequests(history, event);
   // A request that is itself the violation cannot be left out.
   const own = requests.filter((request) => request.event === event);
@@ -224,7 +232,7 @@ function logs({ history, failure: { event }, sentence, evidence, servers }: Case
     );
   return {
     suspects: [...requests, ...damages(history, servers, event)],
-    circumstances: sentence.includes(" has two commands, ")
+    circumstances: symptom.hasTwoCommands
       ? evidence.slice(-1).map(({ text }) => text)
       : [...own.map(({ text }) => text), ...origins].slice(0, 1),
   };
@@ -244,22 +252,24 @@ function thrown({ history, failure }: Case): ReturnType<Explain> {
 }
 
 /** The occasion of a change that is itself the violation. */
-function occasion({ history, failure, server }: Case): ReturnType<Explain> {
+function occasion({ history, failure, symptom, server }: Case): ReturnType<Explain> {
   const what = occasionOf(history, server, failure.event);
-  if (what?.startsWith("applied") && failure.property !== "Monotone Commit") return {};
-  return { circumstances: what === undefined ? [] : [`This happened when S${server} ${what}`] };
+  if (what?.kind === "apply" && symptom.kind !== "monotoneCommit") return {};
+  return {
+    circumstances: what === undefined ? [] : [`This happened when S${server} ${what.text}`],
+  };
 }
 
-function committed({ history, failure, sentence, evidence, servers, server }: Case) {
+function committed({ history, failure, symptom, evidence, servers, server }: Case) {
   const { event } = failure;
-  const index = numberAfter(sentence, "entry") ?? numberAfter(sentence, "index");
+  const { index } = symptom;
   if (index === undefined) return {};
   const commits = evidence
     .toReversed()
     .flatMap(({ server, event }) => commitOf(history, server, index, event) ?? []);
   // A leader may lack a committed entry because it was elected without a majority.
   const election =
-    failure.property === "Leader Completeness" ? electionOf(history, server, event) : undefined;
+    symptom.kind === "leaderCompleteness" ? electionOf(history, server, event) : undefined;
   return {
     suspects: [
       ...(election?.suspects ?? []),
@@ -279,10 +289,4 @@ function damages(history: History, servers: readonly number[], event: number): r
     ...wrongAcceptances(history, server, event),
     ...restartLosses(history, server, event),
   ]);
-}
-
-/** Returns the first number after a word of a violation's sentence. */
-function numberAfter(sentence: string, word: string): number | undefined {
-  const found = new RegExp(`\\b${word} (\\d+)`).exec(sentence)?.[1];
-  return found === undefined ? undefined : Number(found);
 }

@@ -122,7 +122,7 @@ export function originText(
         entry.event <= event && termIn(after, index) === term && termIn(before, index) !== term,
     );
   const occasion = origin && occasionOf(history, server, origin.entry.event);
-  return occasion && `S${server} got this entry when it ${occasion}`;
+  return occasion && `S${server} got this entry when it ${occasion.text}`;
 }
 
 /** Finds the event's change to entries that the server already had; undefined if there is none. */

@@ -5,13 +5,13 @@ import { fieldOf, methodOf, numberOf, type TracedCall } from "../packets.ts";
 import { duration } from "../texts.ts";
 
 /** Explains too many RPCs or bytes by the messages on the busiest link. */
-export function traffic(history: History, { cause, atMs, event }: Failure): readonly string[] {
-  const isRate = /in a second|idleness|more heartbeats/.test(cause);
-  const windowMs = cause.includes("Event Storm") ? 100 : isRate ? 1000 : atMs;
+export function traffic(history: History, { symptom, atMs, event }: Failure): readonly string[] {
+  const kind = symptom?.kind;
+  const windowMs = kind === "eventStorm" ? 100 : kind === "tooManyIdleRpcs" ? 1000 : atMs;
   const calls = history.calls.filter(
     ({ sent }) => sent.atMs >= atMs - windowMs && sent.event <= event,
   );
-  const sizeOf = cause.includes("bytes") ? entriesIn : () => 1;
+  const sizeOf = kind === "tooManyBytes" ? entriesIn : () => 1;
   const links = new Map<string, TracedCall[]>();
   for (const call of calls) {
     const link = `${call.from} ${call.to} ${methodOf(call.sent)}`;

@@ -33,7 +33,7 @@ import { StableStorage } from "../stable-storage.ts";
 import { StaleRequests } from "../stale-requests.ts";
 import { StartContract } from "../start-contract.ts";
 import { StateMachineSafety } from "../state-machine-safety.ts";
-import type { Violation } from "../violation.ts";
+import { symptomOf, type Violation } from "../violation.ts";
 import { VoterMajority } from "../voter-majority.ts";
 import { WriteAhead } from "../write-ahead.ts";
 
@@ -103,8 +103,9 @@ export class Checks extends RunFacts implements Record<InvariantKey, Check> {
       this.deferred ??= violation;
       return;
     }
+    const { name, source } = invariant;
     this.simulation.fail(
-      new InvariantViolation(invariant.name, invariant.source, sentence, server, evidence),
+      new InvariantViolation(name, source, sentence, server, evidence, symptomOf(violation)),
     );
   }
 

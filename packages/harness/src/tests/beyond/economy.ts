@@ -78,6 +78,7 @@ async function checkBytes(
   const times = maxLogs === 1 ? "" : `${maxLogs} times `;
   expect(bytes <= maxBytes, () => ({
     cause: `too many RPC bytes ${when}`,
+    symptom: { kind: "tooManyBytes" },
     expected: `at most ${maxBytes} bytes, ${times}the size of the log`,
     seen: `${bytes} bytes`,
     aspect: "economy",

@@ -92,6 +92,7 @@ function checkHeartbeats(lab: Lab, leader: number, rpcs: number, first: number):
     cause:
       "a leader that is elected again sends more heartbeats (timers of its earlier terms may " +
       "still be running)",
+    symptom: { kind: "tooManyIdleRpcs" },
     expected: perSecond(first),
     seen: `${perSecond(rpcs)} when S${leader} leads for the third time`,
     server: leader,

@@ -69,6 +69,7 @@ function checkNoOldLeader(states: readonly (ServerState | undefined)[], term: nu
   states.forEach((state, server) => {
     expect(!state?.isLeader || state.term >= term, () => ({
       cause: "a leader did not step down in a later term",
+      symptom: { kind: "noStepDown" },
       expected: `S${server} to step down, because a server that it reaches was in term ${term}`,
       seen: `a leader of term ${state!.term}, ${stepDownMs / 1000} s later`,
       server,

@@ -50,6 +50,7 @@ async function rpcBytes(lab: Lab): Promise<void> {
   const most = lab.servers * commands * commandBytes + 50_000;
   expect(bytes <= most, () => ({
     cause: "too many RPC bytes",
+    symptom: { kind: "tooManyBytes" },
     expected: `at most ${most} bytes`,
     seen: `${bytes} bytes`,
     aspect: "economy",
@@ -294,6 +295,7 @@ async function rpcCount(lab: Lab): Promise<void> {
   const most = 3 * 20;
   expect(idle <= most, () => ({
     cause: "too many RPCs in a second without commands",
+    symptom: { kind: "tooManyIdleRpcs" },
     expected: `at most ${most}`,
     seen: `${idle}`,
     aspect: "economy",

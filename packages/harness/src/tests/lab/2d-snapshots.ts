@@ -47,6 +47,7 @@ function checkStateSize(lab: Lab): void {
   const { server, bytes } = lab.cluster.largestState();
   expect(bytes < maxStateBytes, () => ({
     cause: "the persisted state is too large",
+    symptom: { kind: "stateTooLarge", server },
     expected: `fewer than ${maxStateBytes} bytes on each server`,
     seen: `${bytes} bytes on S${server}`,
     aspect: "economy",

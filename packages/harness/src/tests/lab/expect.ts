@@ -1,5 +1,6 @@
 import { showCommand } from "../../cluster/service-log.ts";
 import { type Expectation, TestFailure } from "../../failure.ts";
+import type { SymptomKind } from "../../symptom.ts";
 
 /** Fails the test with the result of `describe` unless `holds`. */
 export function expect(holds: boolean, describe: () => Expectation): asserts holds {
@@ -7,8 +8,14 @@ export function expect(holds: boolean, describe: () => Expectation): asserts hol
 }
 
 /** The same for a lack of progress, which the report then explains. */
-export function expectProgress(holds: boolean, cause: string, expected: string, seen = "none") {
-  expect(holds, () => ({ cause, expected, seen, aspect: "progress" }));
+export function expectProgress(
+  holds: boolean,
+  kind: SymptomKind,
+  cause: string,
+  expected: string,
+  seen = "none",
+) {
+  expect(holds, () => ({ cause, expected, seen, aspect: "progress", symptom: { kind } }));
 }
 
 /** Fails if `command` is no number, in tests whose clients propose only numbers. */

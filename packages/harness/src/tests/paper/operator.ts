@@ -32,7 +32,7 @@ export function tryChange(phase: FaultPhase, voters: Servers, learners: Servers,
 export async function change(phase: FaultPhase, voters: Servers, learners: Servers = []) {
   const isDone = await tryChange(phase, voters, learners, livenessBoundMs);
   const expected = `a leader that uses ${membersText({ voterSets: [voters], learners })}`;
-  expectProgress(isDone, `the members did not change ${livenessLimit}`, expected);
+  expectProgress(isDone, "noMemberChange", `the members did not change ${livenessLimit}`, expected);
 }
 
 /** Returns voters that differ from the present ones in at most one server. */

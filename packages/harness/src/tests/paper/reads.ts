@@ -15,7 +15,14 @@ function readOnAll({ lab: { cluster, simulation } }: FaultPhase, returned: numbe
         simulation.trace.test(text, { kind: "read", began, index });
         const cause = "a read misses a command that was applied before it";
         const expected = `readIndex() of S${server} to return at least ${applied}`;
-        return { cause, expected, seen: `${index}`, server, aspect: "safety" };
+        return {
+          cause,
+          expected,
+          seen: `${index}`,
+          server,
+          aspect: "safety",
+          symptom: { kind: "staleRead" },
+        };
       });
     });
   });
@@ -67,5 +74,11 @@ export async function reads(phase: FaultPhase): Promise<void> {
   const hasRead = await lab.waitUntil(succeeds, livenessBoundMs);
   const expected = `readIndex() to return ${cluster.logs.maxIndex}, the last index in env.apply()`;
   const seen = returned.join(" and ") || "no index from any server within 4 s of a call";
-  expectProgress(hasRead, `no read succeeded without faults ${livenessLimit}`, expected, seen);
+  expectProgress(
+    hasRead,
+    "noRead",
+    `no read succeeded without faults ${livenessLimit}`,
+    expected,
+    seen,
+  );
 }

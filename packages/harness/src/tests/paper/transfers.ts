@@ -19,7 +19,12 @@ export async function transfers(phase: FaultPhase): Promise<void> {
     if (state === "down") await phase.crash(to);
     await transfer(server, to, state);
     const cause = "no leader accepts commands after a transfer began";
-    expectProgress(await lab.waitUntil(accepts, 5000), cause, "a command accepted within 5 s");
+    expectProgress(
+      await lab.waitUntil(accepts, 5000),
+      "noCommandAccepted",
+      cause,
+      "a command accepted within 5 s",
+    );
     await phase.boot(to);
     await phase.sleep(random.logUniform(1, 500));
   }
@@ -40,5 +45,11 @@ export async function transfers(phase: FaultPhase): Promise<void> {
     if (cluster.isLeader(to)) return;
   }
   const cause = "leadership was not transferred in three attempts without faults";
-  expectProgress(false, cause, "the named server to lead within 1 s", "another leader each time");
+  expectProgress(
+    false,
+    "noTransfer",
+    cause,
+    "the named server to lead within 1 s",
+    "another leader each time",
+  );
 }

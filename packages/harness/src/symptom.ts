@@ -1,0 +1,39 @@
+import type { InvariantKey } from "./invariants/catalogue.ts";
+
+/** Failures other than violations that have an explanation of their own. */
+type OtherKind =
+  | "differentCommands"
+  | "appliedOutOfOrder"
+  | "staleRead"
+  | "endlessEvents"
+  | "stateTooLarge"
+  | "tooManyBytes"
+  | "tooManyIdleRpcs"
+  | "noRead"
+  | "noTransfer"
+  | "noStepDown"
+  | "noCommandAccepted"
+  | "noMemberChange";
+
+export type SymptomKind = InvariantKey | OtherKind;
+
+/** What a failure is about. A value is absent if the failure is not about one. */
+export interface SymptomValues {
+  /** The server, if the failure was not found in one of its events. */
+  readonly server?: number;
+  readonly term?: number;
+  /** The index of a log entry. */
+  readonly index?: number;
+  /** Whether the commands of that entry differ, and not its place in the log. */
+  readonly hasTwoCommands?: boolean;
+  /** The candidates that the server is taken to have voted for in `term`, in this order. */
+  readonly votes?: readonly number[];
+}
+
+/**
+ * A failure as data. Explanations choose their rules by it and never read a message, so that a new
+ * wording cannot change a diagnosis.
+ */
+export interface Symptom extends SymptomValues {
+  readonly kind: SymptomKind;
+}
