@@ -16,7 +16,7 @@ export interface TestRuns extends Counts {
   readonly failures: ReadonlySet<number> | undefined;
 }
 
-/** The results of each test by name. */
+/** The results of each test by name. It lacks tests without a run that passed or failed. */
 export type Results = ReadonlyMap<string, TestRuns>;
 
 /** Why a session could not run. */
@@ -51,7 +51,8 @@ export async function measure(
       cancelSignal,
     });
     cancelSignal.throwIfAborted();
-    if (exitCode === exitCodes.passed || exitCode === exitCodes.failed)
+    const { passed, failed, noEvidence } = exitCodes;
+    if (exitCode === passed || exitCode === failed || exitCode === noEvidence)
       return resultsIn(readFileSync(json, "utf8"));
     const why = stderr.replace(/^raft-stress: /gm, "").trim();
     return {
@@ -74,7 +75,7 @@ function resultsIn(text: string): Results {
   const results = new Map<string, { total: number; failed: number; failures: Set<number> }>();
   for (const line of text.trimEnd().split("\n")) {
     const { type, test, iteration, outcome } = JSON.parse(line) as RunLine;
-    if (type !== "run") continue;
+    if (type !== "run" || outcome === "skip") continue;
     const runs = results.get(test) ?? { total: 0, failed: 0, failures: new Set() };
     results.set(test, runs);
     runs.total++;

@@ -1,5 +1,5 @@
-import { existsSync } from "node:fs";
 import { type CommitPlan, commitConfidence, commitPlan } from "../bisect/commit-plan.ts";
+import { Repository } from "../bisect/repository.ts";
 import { WorkTree } from "../bisect/work-tree.ts";
 import { type ChildSessionRequest, measure, type Results } from "../child-session/measure.ts";
 import { randomSeed } from "../open-session.ts";
@@ -32,10 +32,11 @@ export async function run(words: readonly string[], given: Options): Promise<num
   const options = optionsFor(given, command);
   const output = createOutput(options);
   return untilInterrupted(async (cancelSignal) => {
-    const tree = await WorkTree.add(process.cwd());
+    const repository = await Repository.open(process.cwd());
+    const tree = new WorkTree(repository, process.cwd());
     try {
       const session = { patterns, options, cancelSignal };
-      return await new Search(tree, output.print, session).run(good!, bad!);
+      return await new Search(repository, tree, output.print, session).run(good!, bad!);
     } finally {
       await tree.remove();
     }
@@ -63,26 +64,32 @@ interface NotTested {
 }
 
 class Search {
+  readonly #repository: Repository;
   readonly #tree: WorkTree;
   readonly #print: (line: string) => void;
   readonly #session: Session;
 
-  constructor(tree: WorkTree, print: (line: string) => void, session: Session) {
+  constructor(
+    repository: Repository,
+    tree: WorkTree,
+    print: (line: string) => void,
+    session: Session,
+  ) {
+    this.#repository = repository;
     this.#tree = tree;
     this.#print = print;
     this.#session = session;
   }
 
   async run(goodName: string, badName: string): Promise<number> {
-    const tree = this.#tree;
-    const [good, bad] = [await tree.commit(goodName), await tree.commit(badName)];
-    if (await tree.isBefore(bad, good))
+    const repository = this.#repository;
+    const [good, bad] = [await repository.commit(goodName), await repository.commit(badName)];
+    const bases = await repository.mergeBases(good, bad);
+    if (bases.includes(bad))
       throw new UserError(`bisect: ${badName} is not after ${goodName}: give GOOD first, then BAD`);
-    await tree.checkOut(bad);
-    const { test, counts: ofBad } = await this.#measureBad(badName);
+    const { test, counts: ofBad } = await this.#measureBad(bad, badName);
     this.#print(`${badName}: ${test} fails in ${rateOf(ofBad)}`);
-    await tree.checkOut(good);
-    const ofGood = await this.#measureGood(goodName, test, ofBad);
+    const ofGood = await this.#measureGood(good, goodName, test, ofBad);
     this.#print(`${goodName}: ${test} fails in ${rateOf(ofGood)}`);
     const plan = commitPlan(ofGood, ofBad);
     if (!plan)
@@ -90,15 +97,19 @@ class Search {
         `bisect: ${test} fails about as often at ${goodName} as at ${badName}: give an older ` +
           "GOOD, or measure longer with --for",
       );
+    for (const base of bases) if (base !== good) await this.#checkBase(base, test, plan);
     return this.#search(good, bad, test, plan);
   }
 
   /** Finds the test that fails most often in BAD, and measures its failure rate. */
-  async #measureBad(name: string): Promise<{ readonly test: string; readonly counts: Counts }> {
+  async #measureBad(
+    commit: string,
+    name: string,
+  ): Promise<{ readonly test: string; readonly counts: Counts }> {
     const { patterns, options } = this.#session;
     const endMs = performance.now() + (options.for ?? defaultForMs);
     for (let runs = firstRuns; ; runs *= growth) {
-      const tests = await this.#measure(patterns, { runs, failures: failuresOfBad });
+      const tests = await this.#measure(commit, patterns, { runs, failures: failuresOfBad });
       if ("why" in tests)
         throw new UserError(`bisect: the tests cannot be run at ${name}: ${tests.why}`);
       const rate = ({ failed, total }: Counts) => failed / total;
@@ -114,39 +125,62 @@ class Search {
   }
 
   /** Measures GOOD in as many runs as would show the failure rate of BAD. */
-  async #measureGood(name: string, test: string, bad: Counts): Promise<Counts> {
+  async #measureGood(commit: string, name: string, test: string, bad: Counts): Promise<Counts> {
     const { runs } = commitPlan({ failed: 0, total: 1 }, bad)!;
-    const counts = await this.#measureTest(test, { runs, failures: failuresOfBad });
+    const counts = await this.#measureTest(commit, test, { runs, failures: failuresOfBad });
     if ("why" in counts)
       throw new UserError(`bisect: ${test} cannot be run at ${name}: ${counts.why}`);
     return counts;
   }
 
-  async #search(good: string, bad: string, test: string, plan: CommitPlan): Promise<number> {
-    const tree = this.#tree;
-    let state = await tree.start(good, bad);
-    const [steps, failures] = [counted(state.stepsLeft, "step"), counted(plan.failures, "run")];
-    this.#print(
-      `About ${steps} left. A commit is bad if ${failures} of at most ${plan.runs} ` +
-        `fail${plan.failures === 1 ? "s" : ""} (${commitConfidence * 100}% confidence)`,
+  /** GOOD is on another branch. Throws UserError if the commit where it begins is not good. */
+  async #checkBase(base: string, test: string, plan: CommitPlan): Promise<void> {
+    if ((await this.#mark(base, test, plan)) === "good") return;
+    throw new UserError(
+      "bisect: GOOD is not an ancestor of BAD, and their common ancestor is not good: give an " +
+        "older GOOD",
     );
-    while (state.firstBad === undefined && state.candidates.length === 0) {
-      const counts = await this.#measureTest(test, plan);
-      const [mark, result] = judge(counts, plan);
-      this.#print(`  ${mark.padEnd(4)}  ${await tree.describe("HEAD")} (${result})`);
-      state = await tree.mark(mark);
+  }
+
+  /** Each step leaves fewer suspects that have not been tested, so the search ends. */
+  async #search(firstGood: string, lastBad: string, test: string, plan: CommitPlan) {
+    const repository = this.#repository;
+    const good = [firstGood];
+    let bad = lastBad;
+    let suspects = await repository.suspects(bad, good);
+    const steps = counted(Math.ceil(Math.log2(suspects.length)), "step");
+    this.#print(
+      `About ${steps} left. A commit is bad if ${counted(plan.failures, "run")} of at most ` +
+        `${plan.runs} fail${plan.failures === 1 ? "s" : ""} ` +
+        `(${commitConfidence * 100}% confidence)`,
+    );
+    const tested = new Set([bad]);
+    for (;;) {
+      const commit = suspects.find((suspect) => !tested.has(suspect));
+      if (commit === undefined) break;
+      tested.add(commit);
+      const mark = await this.#mark(commit, test, plan);
+      if (mark === "good") good.push(commit);
+      if (mark === "bad") bad = commit;
+      suspects = await repository.suspects(bad, good);
     }
-    if (state.firstBad !== undefined) return this.#confirm(state.firstBad, test, plan);
+    if (suspects.length === 1) return this.#confirm(bad, test, plan);
     this.#print("Some commits cannot be tested. The first bad commit is one of:");
-    for (const commit of state.candidates) this.#print(`  ${await tree.describe(commit)}`);
+    for (const commit of suspects) this.#print(`  ${await repository.describe(commit)}`);
     return exitCodes.noEvidence;
+  }
+
+  /** Tests a commit, and prints the result. */
+  async #mark(commit: string, test: string, plan: CommitPlan): Promise<Mark> {
+    const [mark, result] = judge(await this.#measureTest(commit, test, plan), plan);
+    this.#print(`  ${mark.padEnd(4)}  ${await this.#repository.describe(commit)} (${result})`);
+    return mark;
   }
 
   /** Measures the failure rate of the commit that was found, as one failure may be chance. */
   async #confirm(commit: string, test: string, plan: CommitPlan): Promise<number> {
-    await this.#tree.checkOut(commit);
-    const counts = await this.#measureTest(test, { ...plan, failures: plan.runs });
-    this.#print(`First bad commit: ${await this.#tree.describe(commit)}`);
+    const counts = await this.#measureTest(commit, test, { ...plan, failures: plan.runs });
+    this.#print(`First bad commit: ${await this.#repository.describe(commit)}`);
     if ("why" in counts || counts.failed < plan.failures) {
       this.#print(`Not confirmed: ${test} did not fail there again. Measure longer with --for`);
       return exitCodes.noEvidence;
@@ -155,31 +189,35 @@ class Search {
     return exitCodes.passed;
   }
 
-  async #measureTest(test: string, plan: CommitPlan): Promise<Counts | NotTested> {
-    const measured = await this.#measure([test], plan);
-    return "why" in measured ? measured : measured.get(test)!;
+  async #measureTest(commit: string, test: string, plan: CommitPlan): Promise<Counts | NotTested> {
+    const measured = await this.#measure(commit, [test], plan);
+    if ("why" in measured) return measured;
+    // The name is also a pattern, which may match other tests.
+    return measured.get(test) ?? { why: `there is no test ${test}` };
   }
 
   /** Throws UserError if the runs fail to start for a reason other than the code of the commit. */
   async #measure(
+    commit: string,
     patterns: readonly string[],
     { runs, failures }: CommitPlan,
   ): Promise<Results | NotTested> {
+    const why = await this.#tree.checkOut(commit);
+    if (why !== undefined) return { why };
     const { directory } = this.#tree;
-    if (!existsSync(directory)) return { why: "the current directory does not exist there" };
     const options = { ...this.#session.options, iter: runs, maxFailures: failures };
     const measured = await measure({ patterns, options }, directory, this.#session.cancelSignal);
     const { notLoaded, noTest } = exitCodes;
     if ("why" in measured && measured.exitCode !== notLoaded && measured.exitCode !== noTest)
       throw new UserError(`bisect: ${measured.why}`, measured.exitCode);
-    return measured;
+    if ("why" in measured || measured.size > 0) return measured;
+    return { why: "no run passed or failed: each was skipped, or stopped by --for" };
   }
 }
 
-function judge(
-  counts: Counts | NotTested,
-  { failures }: CommitPlan,
-): [mark: "good" | "bad" | "skip", result: string] {
+type Mark = "good" | "bad" | "skip";
+
+function judge(counts: Counts | NotTested, { failures }: CommitPlan): [mark: Mark, result: string] {
   if ("why" in counts) return ["skip", counts.why];
   const result = `${counts.failed} of ${counts.total} failed`;
   return [counts.failed >= failures ? "bad" : "good", result];

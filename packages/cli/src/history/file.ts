@@ -12,6 +12,7 @@ import type { Options } from "../options/table.ts";
 import { orRemove } from "../results/log-store.ts";
 import type { Tally } from "../results/tally.ts";
 import { UserError, whyNotWritten } from "../terminal/exit-codes.ts";
+import { withoutRepository } from "../terminal/git.ts";
 import { decode, encodingOf, parseJson, readText } from "../terminal/text-file.ts";
 
 /** The results of one test in one night: a line of the history file, as JSON. */
@@ -156,7 +157,12 @@ export async function testedCommit(
   const { stdout, exitCode } = await execa(
     "git",
     ["describe", "--always", "--dirty", "--abbrev=40", "--exclude=*"],
-    { cwd: isDirectory ? path : dirname(path), reject: false, stderr: "ignore" },
+    {
+      cwd: isDirectory ? path : dirname(path),
+      reject: false,
+      stderr: "ignore",
+      env: await withoutRepository(),
+    },
   );
   return exitCode === 0 ? stdout : undefined;
 }

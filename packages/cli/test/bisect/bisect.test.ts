@@ -1,4 +1,4 @@
-import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execaSync } from "execa";
 import { describe, expect, it, vi } from "vitest";
@@ -37,14 +37,15 @@ describe.runIf(has("git"))("bisect", () => {
       else if (commit < 4) writeFileSync(join(cwd, "raft.mjs"), raft);
       writeFileSync(join(cwd, "notes"), `${commit}\n`);
       git(cwd, "add", ".");
-      const author = ["-c", "user.name=A", "-c", "user.email=a@example.org"];
-      git(cwd, ...author, "commit", "--quiet", "-m", `commit ${commit}`);
+      git(cwd, "commit", "--quiet", "-m", `commit ${commit}`);
     }
     writeFileSync(join(cwd, "notes"), "not committed\n");
     return cwd;
   }
 
-  const git = (cwd: string, ...words: readonly string[]) => execaSync("git", words, { cwd }).stdout;
+  const settings = ["user.name=A", "user.email=a@example.org", "protocol.file.allow=always"];
+  const git = (cwd: string, ...words: readonly string[]) =>
+    execaSync("git", [...settings.flatMap((setting) => ["-c", setting]), ...words], { cwd }).stdout;
   const workTrees = (cwd: string) => git(cwd, "worktree", "list").split("\n");
 
   it("finds the commit that raised a failure rate without changing the user's files", async () => {
@@ -60,7 +61,7 @@ describe.runIf(has("git"))("bisect", () => {
     expect(git(cwd, "status", "--short")).toBe(" M notes");
   });
 
-  it("removes its work tree when it is interrupted", async () => {
+  it.runIf(has("coreutils"))("removes its work tree when it is interrupted", async () => {
     const cwd = repository();
     const running = start(["bisect", "HEAD~4", "HEAD", "--", "sleep", "60"], { cwd });
     await vi.waitFor(() => expect(workTrees(cwd)).toHaveLength(2), { timeout: 30_000 });
@@ -68,4 +69,100 @@ describe.runIf(has("git"))("bisect", () => {
     expect((await running).exitCode).toBe(130);
     expect(workTrees(cwd)).toHaveLength(1);
   });
+
+  /** Writes a file and commits it. */
+  function commit(cwd: string, subject: string, file: string, text: string): void {
+    writeFileSync(join(cwd, file), text);
+    git(cwd, "add", ".");
+    git(cwd, "commit", "--quiet", "--allow-empty", "-m", subject);
+  }
+
+  /** A repository with commits c1, c2, ..., in which `sh t.sh` ends with these statuses. */
+  function scripts(statuses: readonly number[], ...options: readonly string[]): string {
+    const cwd = newDirectory();
+    git(cwd, "init", "--quiet", ...options);
+    for (const [i, status] of statuses.entries())
+      commit(cwd, `c${i + 1}`, "t.sh", `exit ${status}\n`);
+    return cwd;
+  }
+
+  const bisect = (cwd: string, good: string, env = {}, script = "t.sh") =>
+    start(["bisect", good, "HEAD", "--", "sh", script], { cwd, env });
+  const firstBad = (stdout: string) => /^First bad commit: \w+ (.*)/m.exec(stdout)?.[1];
+
+  it("works with SHA-256 and with a hook that fails", async () => {
+    const cwd = scripts([0, 0, 0, 1, 1, 1], "--object-format=sha256");
+    writeFileSync(join(cwd, ".git/hooks/post-checkout"), "#!/bin/sh\nexit 2\n", { mode: 0o755 });
+    expect(firstBad((await bisect(cwd, "HEAD~5")).stdout)).toBe("c4");
+    expect(workTrees(cwd)).toHaveLength(1);
+  });
+
+  it("keeps the user's changes with the variables that Git gives to aliases", async () => {
+    const cwd = scripts([0, 0, 1]);
+    commit(cwd, "c4", "t.sh", "git reset --hard --quiet; exit 1\n");
+    appendFileSync(join(cwd, "t.sh"), "# staged\n");
+    git(cwd, "add", ".");
+    appendFileSync(join(cwd, "t.sh"), "# not staged\n");
+    const state = () => git(cwd, "status", "--branch", "--porcelain=2") + git(cwd, "diff");
+    const before = state();
+    const env = {
+      GIT_DIR: join(cwd, ".git"),
+      GIT_WORK_TREE: cwd,
+      GIT_INDEX_FILE: join(cwd, ".git/index"),
+    };
+    expect(firstBad((await bisect(cwd, "HEAD~3", env)).stdout)).toBe("c3");
+    expect(state()).toBe(before);
+  });
+
+  it("tests each commit with its own version of a submodule", async () => {
+    const cwd = scripts([]);
+    git(cwd, "submodule", "--quiet", "add", scripts([0, 0, 1, 1]), "lib");
+    const versions = git(join(cwd, "lib"), "rev-list", "--reverse", "HEAD").split("\n");
+    for (const [i, version] of versions.entries()) {
+      git(join(cwd, "lib"), "checkout", "--quiet", version);
+      commit(cwd, `with c${i + 1}`, "notes", "");
+    }
+    expect(firstBad((await bisect(cwd, "HEAD~3", {}, "lib/t.sh")).stdout)).toBe("with c3");
+    expect(git(cwd, "status", "--short")).toBe("");
+  });
+
+  it("refuses a GOOD on another branch that has corrected the failure", async () => {
+    const cwd = scripts([1, 0]);
+    git(cwd, "tag", "corrected");
+    git(cwd, "checkout", "--quiet", "HEAD~");
+    commit(cwd, "other", "notes", "");
+    const { stderr, exitCode } = await bisect(cwd, "corrected");
+    expect(stderr).toContain("their common ancestor is not good");
+    expect(exitCode).toBe(2);
+  });
+
+  it("names a missing commit in an empty repository and in a shallow clone", async () => {
+    const missing = "raft-stress: bisect: there is no commit 'HEAD~1'";
+    expect(await bisect(scripts([]), "HEAD~1")).toMatchObject({ stderr: missing, exitCode: 2 });
+    const cwd = newDirectory();
+    git(cwd, "clone", "--quiet", "--depth=1", `file://${scripts([0, 1])}`, ".");
+    expect((await bisect(cwd, "HEAD~1")).stderr).toBe(
+      `${missing}: this clone is shallow, so run \`git fetch --unshallow\``,
+    );
+  });
+
+  it.runIf(has("go"))(
+    "takes a skipped test for neither good nor bad",
+    async () => {
+      const cwd = scripts([]);
+      writeFileSync(join(cwd, "go.mod"), "module small\n\ngo 1.19\n");
+      for (const [i, call] of ["Log", "Skip", "Fatal"].entries()) {
+        const tests = `func TestA(t *testing.T) { t.Skip() }
+        func TestB(t *testing.T) { t.${call}() }`;
+        commit(cwd, `c${i + 1}`, "a_test.go", `package small\nimport "testing"\n${tests}\n`);
+      }
+      const args = ["bisect", "HEAD~2", "HEAD", "--go", "."];
+      const { stdout, exitCode } = await start(args, { cwd, timeoutMs: 280_000 });
+      expect(stdout).toMatch(/^HEAD: TestB fails in 20 of 20 runs/);
+      expect(stdout).toMatch(/\n {2}skip {2}\w+ c2 \(no run passed or failed/);
+      expect(stdout.split("is one of:")[1]?.match(/ c\d/g)?.toSorted()).toEqual([" c2", " c3"]);
+      expect(exitCode).toBe(5);
+    },
+    300_000,
+  );
 });

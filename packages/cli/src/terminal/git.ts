@@ -1,0 +1,12 @@
+import { execa } from "execa";
+
+/**
+ * Returns the variables that tie Git to one repository, each as undefined. Git sets them for
+ * aliases and hooks. With them, a command in another directory changes the user's checkout.
+ */
+export async function withoutRepository(): Promise<Readonly<Record<string, undefined>>> {
+  const { stdout = "" } = await execa("git", ["rev-parse", "--local-env-vars"], { reject: false });
+  // The settings of `git -c` hold for any repository.
+  const names = stdout.split("\n").filter((name) => /^GIT_(?!CONFIG_)/.test(name));
+  return Object.fromEntries(names.map((name) => [name, undefined]));
+}
