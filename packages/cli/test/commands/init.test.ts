@@ -11,6 +11,7 @@ import { join, relative } from "node:path";
 import { labTests } from "@raft-stress/harness";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
 import { environment, newDirectory, runLines, start } from "../support/command.ts";
 import { fileOf } from "../support/rafts.ts";
 
@@ -50,7 +51,7 @@ describe("init", () => {
     expect(tested.stdout).toContain("0 passed, 1 failed");
   });
 
-  it("quotes the file name in the command", async () => {
+  it.runIf(has("coreutils"))("quotes the file name in the command", async () => {
     const cwd = newDirectory();
     const { stdout } = await init(cwd, "it's my raft.ts");
     const command = /First test: (.*)$/.exec(stdout)?.[1];

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
 import { completeOptions, type RawOptions } from "../../src/options/complete.ts";
 import { reportToGithub } from "../../src/report/github.ts";
 import { markdownSummary } from "../../src/report/markdown.ts";
@@ -37,7 +38,7 @@ describe("the GitHub report", () => {
   });
 });
 
-it("the GitHub report finds the file of a Go failure in the repository", () => {
+it.runIf(has("git"))("the GitHub report finds the file of a Go failure in the repository", () => {
   const failed = emptyTally(someTests.slice(0, 1));
   count(failed, finished({ outcome: "fail", cause: "agreement_test.go:20: a write is lost" }));
   const lines: string[] = [];

@@ -1,8 +1,10 @@
 // Tests that text of tests reaches each output whole and without effect.
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
 import { environment, newDirectory, start } from "../support/command.ts";
 import { project } from "../support/project.ts";
 
@@ -69,7 +71,7 @@ describe("text that tests print", () => {
     expect(reasons).toContainEqual(expect.stringMatching(/x the reason \(exit status 1\)$/));
   });
 
-  it("can be part of a replay command", async () => {
+  it.runIf(has("coreutils"))("can be part of a replay command", async () => {
     const command = /^ {2}replay: (.* -- -entity)$/m.exec(found.stdout)![1]!;
     const again = await execa(command, {
       cwd,

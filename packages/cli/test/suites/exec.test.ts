@@ -1,7 +1,9 @@
 // Tests --exec with real commands.
+
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
 import { newDirectory, overload, printed, runLines, start } from "../support/command.ts";
 
 /** Returns a command that runs a script with `sh`. The script must not contain a single quote. */
@@ -14,7 +16,7 @@ function body(text: string): string {
   return text.slice(text.indexOf("\n\n") + 2);
 }
 
-describe("--exec", () => {
+describe.runIf(has("coreutils"))("--exec", () => {
   it("describes a run in environment variables", async () => {
     const cwd = newDirectory();
     const script =

@@ -1,8 +1,10 @@
 // Tests commands on a machine that lacks something, or on which others use the same files.
+
 import { existsSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
 import {
   bin,
   environment,
@@ -32,34 +34,40 @@ function contentOf(file: string): string {
 const afterEnd = (last: string) =>
   `setsid sh -c "while grep -q ') [^Z]' /proc/$$/stat; do sleep 0.02; done; ${last}; : > ready" &`;
 
-it("commands that end at once leave time for the progress and for Ctrl-C", async () => {
-  const run = start(["--exec", "true", "-n", "1000000", "-p", "8", "--progress", "line"]);
-  run.stderr.once("data", () => run.kill("SIGINT"));
-  const { stderr, exitCode } = await run;
-  expect(stderr).toMatch(/^\d:\d\d:\d\d \d+ of 1000000 runs/);
-  expect(exitCode).toBe(130);
-});
+it.runIf(has("coreutils"))(
+  "commands that end at once leave time for the progress and for Ctrl-C",
+  async () => {
+    const run = start(["--exec", "true", "-n", "1000000", "-p", "8", "--progress", "line"]);
+    run.stderr.once("data", () => run.kill("SIGINT"));
+    const { stderr, exitCode } = await run;
+    expect(stderr).toMatch(/^\d:\d\d:\d\d \d+ of 1000000 runs/);
+    expect(exitCode).toBe(130);
+  },
+);
 
-it("a directory belongs to one command at a time, until that ends or is killed", async () => {
-  const cwd = newDirectory();
-  const common = ["-n", "1", "-o", "night", "--json", "night/runs.jsonl"];
-  const first = start(["--exec", "sleep 60", ...common], { cwd });
-  await until(() => contentOf(join(cwd, "night", "runs.jsonl")) !== "");
-  const args = ["--exec", "true", ...common];
-  const second = await start(args, { cwd });
-  expect(contentOf(join(cwd, "night", "runs.jsonl"))).toContain("sleep 60");
-  expect(second.stderr).toContain(
-    `'night' is in use by another raft-stress (process ${first.pid}): wait for its end, or give`,
-  );
-  expect(second.exitCode).toBe(2);
-  first.kill("SIGKILL");
-  await first;
-  expect(lastLine((await start([...args, "--resume", "night"], { cwd })).stdout)).toBe(
-    "1 passed, 0 failed",
-  );
-});
+it.runIf(has("coreutils"))(
+  "a directory belongs to one command at a time, until that ends or is killed",
+  async () => {
+    const cwd = newDirectory();
+    const common = ["-n", "1", "-o", "night", "--json", "night/runs.jsonl"];
+    const first = start(["--exec", "sleep 60", ...common], { cwd });
+    await until(() => contentOf(join(cwd, "night", "runs.jsonl")) !== "");
+    const args = ["--exec", "true", ...common];
+    const second = await start(args, { cwd });
+    expect(contentOf(join(cwd, "night", "runs.jsonl"))).toContain("sleep 60");
+    expect(second.stderr).toContain(
+      `'night' is in use by another raft-stress (process ${first.pid}): wait for its end, or give`,
+    );
+    expect(second.exitCode).toBe(2);
+    first.kill("SIGKILL");
+    await first;
+    expect(lastLine((await start([...args, "--resume", "night"], { cwd })).stdout)).toBe(
+      "1 passed, 0 failed",
+    );
+  },
+);
 
-it.skipIf(process.platform === "win32").each([
+it.runIf(process.platform !== "win32" && has("coreutils")).each([
   [60, ["--exec", "sleep 60", "-n", "99", "-p", "99"], "a run could not be made: ", 3],
   [26, ["2A", "-p", "2"], "", 74],
 ])("%i open files are too few, which a sentence says", async (limit, args, what, status) => {
@@ -98,7 +106,7 @@ it.skipIf(process.platform !== "linux")("a stopped process of a Raft is replaced
   expect(lastLine(stdout)).toBe("150 passed, 0 failed");
 });
 
-it.skipIf(process.platform !== "linux")(
+it.runIf(process.platform === "linux" && has("coreutils"))(
   "a run that ends while the command is stopped passes",
   async () => {
     const stop = `sleep 0.05; kill -STOP $PPID; ${afterEnd("sleep 0.3; kill -CONT $PPID")}`;
@@ -108,7 +116,7 @@ it.skipIf(process.platform !== "linux")(
   },
 );
 
-it.skipIf(process.platform !== "linux")(
+it.runIf(process.platform === "linux" && has("coreutils"))(
   "a run that obeys --timeout-signal while the command stands still is not called killed",
   async () => {
     const script =

@@ -1,7 +1,9 @@
 // Tests --resume with external and built-in tests.
+
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
 import { FinishedIterations } from "../../src/records/runs-record.ts";
 import {
   type CommandOptions,
@@ -81,7 +83,7 @@ describe("--resume", () => {
     expect(other.stderr).toContain("the runs of 'd' have the seed 000000000000005e, got --seed 1");
   });
 
-  it("repeats the runs that an interrupt ended", async () => {
+  it.runIf(has("coreutils"))("repeats the runs that an interrupt ended", async () => {
     const cwd = newDirectory();
     const child = start(
       [
@@ -176,25 +178,28 @@ describe("--resume", () => {
     );
   });
 
-  it("refuses a directory of another command, and an invalid record", async () => {
-    const cwd = newDirectory();
-    await start([...exec, "T", "-n", "1", "--resume", "d"], { cwd });
-    const other = await start(["--exec", "true", "T", "-n", "2", "--resume", "d"], { cwd });
-    expect(other.exitCode).toBe(2);
-    expect(other.stderr).toMatch(
-      /'d\/runs\.json' records runs of '--exec sh -c .*', but this command runs '--exec true'/,
-    );
-    const kept = JSON.parse(readFileSync(join(cwd, "d", "runs.json"), "utf8")) as object;
-    for (const text of ["{", JSON.stringify({ ...kept, tests: [{ name: "T" }] })]) {
-      writeFileSync(join(cwd, "d", "runs.json"), text);
-      expect((await start([...exec, "T", "--resume", "d"], { cwd })).stderr).toBe(
-        "raft-stress: 'd/runs.json' is not a record of runs: restore it, or remove it to start " +
-          "again",
+  it.runIf(has("coreutils"))(
+    "refuses a directory of another command, and an invalid record",
+    async () => {
+      const cwd = newDirectory();
+      await start([...exec, "T", "-n", "1", "--resume", "d"], { cwd });
+      const other = await start(["--exec", "true", "T", "-n", "2", "--resume", "d"], { cwd });
+      expect(other.exitCode).toBe(2);
+      expect(other.stderr).toMatch(
+        /'d\/runs\.json' records runs of '--exec sh -c .*', but this command runs '--exec true'/,
       );
-    }
-  });
+      const kept = JSON.parse(readFileSync(join(cwd, "d", "runs.json"), "utf8")) as object;
+      for (const text of ["{", JSON.stringify({ ...kept, tests: [{ name: "T" }] })]) {
+        writeFileSync(join(cwd, "d", "runs.json"), text);
+        expect((await start([...exec, "T", "--resume", "d"], { cwd })).stderr).toBe(
+          "raft-stress: 'd/runs.json' is not a record of runs: restore it, or remove it to start " +
+            "again",
+        );
+      }
+    },
+  );
 
-  it("counts earlier failures for --max-failures", async () => {
+  it.runIf(has("coreutils"))("counts earlier failures for --max-failures", async () => {
     const cwd = newDirectory();
     await start(["--exec", "false", "T", "-n", "2", "--resume", "d"], { cwd });
     const { stdout } = await start(

@@ -1,8 +1,10 @@
 // Tests time limits and interrupts. They must leave no process behind and no incomplete log.
+
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
 import {
   environment,
   newDirectory,
@@ -33,7 +35,7 @@ const sleepInSession = (tag: number) =>
 
 const hasSetsid = process.platform === "linux";
 
-describe("-T", () => {
+describe.runIf(has("coreutils", "ps"))("-T", () => {
   it("sends the signal that prints a test's stacks, waits, then kills the group", async () => {
     const cwd = newDirectory();
     const polite =
@@ -114,17 +116,20 @@ describe("-T", () => {
   });
 });
 
-it("--keep-hung lets a run continue for a debugger, and prints its process id", async () => {
-  const child = start(["--exec", "sleep 1000", "T", "-n", "1", "-T", "300ms", "--keep-hung"]);
-  const [, pid, log] = await printed(child, /pid (\d+), log so far: (.+)\n/);
-  await until(() => readFileSync(log!, "utf8").includes("left alone"));
-  process.kill(Number(pid));
-  const { stdout, exitCode } = await child;
-  expect(exitCode).toBe(1);
-  expect(stdout).toContain("it was left alone (--keep-hung)");
-});
+it.runIf(has("coreutils", "ps"))(
+  "--keep-hung lets a run continue for a debugger, and prints its process id",
+  async () => {
+    const child = start(["--exec", "sleep 1000", "T", "-n", "1", "-T", "300ms", "--keep-hung"]);
+    const [, pid, log] = await printed(child, /pid (\d+), log so far: (.+)\n/);
+    await until(() => readFileSync(log!, "utf8").includes("left alone"));
+    process.kill(Number(pid));
+    const { stdout, exitCode } = await child;
+    expect(exitCode).toBe(1);
+    expect(stdout).toContain("it was left alone (--keep-hung)");
+  },
+);
 
-describe("a run that ends", () => {
+describe.runIf(has("coreutils", "ps"))("a run that ends", () => {
   it("leaves no process in its group behind, which is reported", async () => {
     const { stderr, exitCode } = await start([
       "--exec",
@@ -146,65 +151,70 @@ describe("a run that ends", () => {
   });
 });
 
-describe("a command that is interrupted while external tests run", () => {
-  /**
-   * Returns a command whose first run fails at once. The other runs have a child that ignores
-   * signals, on Linux in a separate session.
-   */
-  const script = (tag: number) => {
-    const child =
-      `${hasSetsid ? "setsid " : ""}sh -c "trap \\"\\" HUP INT QUIT TERM; sleep ` +
-      `${oddSeconds(tag)}; sleep ${oddSeconds(tag)}"`;
-    return (
-      `sh -c 'test {iter} -eq 0 && exit 1; trap "" HUP INT QUIT TERM; ${child} & sleep ` +
-      `${oddSeconds(tag)}; sleep ${oddSeconds(tag)}'`
-    );
-  };
-
-  /** Waits for four runs and their children. The last starts after the first run was counted. */
-  const allSleep = (tag: number) =>
-    until(async () => (await processesOf(tag)).filter((line) => /^sleep/.test(line)).length === 8);
-
-  it.each([
-    ["SIGINT", 130, 5],
-    ["SIGTERM", 143, 6],
-    ["SIGHUP", 129, 7],
-  ] as const)(
-    "by %s prints the table, exits %i without waiting for --grace, and leaves no process behind",
-    async (signal, status, tag) => {
-      const cwd = newDirectory();
-      const args = ["--exec", script(tag), "T", "-n", "50", "-p", "4", "-o", "logs"];
-      const child = start([...args, "--grace", "10m"], { cwd });
-      await allSleep(tag);
-      child.kill(signal);
-      const { exitCode, stdout, stderr } = await child;
-      expect(exitCode).toBe(status);
-      for (const line of stderr.split("\n").filter((text) => text !== ""))
-        expect(line).toMatch(/^interrupted after \d+\.\d s: T, iteration \d+, seed /);
-      expect(stdout).toContain("(interrupted)");
-      expect(stdout).toMatch(/\n0 passed, 1 failed$/);
-      await allEnded(tag);
-      expect(readdirSync(join(cwd, "logs")).toSorted()).toEqual(["T_0.log", "runs.json"]);
-      expect(readFileSync(join(cwd, "logs", "T_0.log"), "utf8")).toMatch(
-        /^raft-stress log, format 1\n.*\n\n/s,
+describe.runIf(has("coreutils", "ps"))(
+  "a command that is interrupted while external tests run",
+  () => {
+    /**
+     * Returns a command whose first run fails at once. The other runs have a child that ignores
+     * signals, on Linux in a separate session.
+     */
+    const script = (tag: number) => {
+      const child =
+        `${hasSetsid ? "setsid " : ""}sh -c "trap \\"\\" HUP INT QUIT TERM; sleep ` +
+        `${oddSeconds(tag)}; sleep ${oddSeconds(tag)}"`;
+      return (
+        `sh -c 'test {iter} -eq 0 && exit 1; trap "" HUP INT QUIT TERM; ${child} & sleep ` +
+        `${oddSeconds(tag)}; sleep ${oddSeconds(tag)}'`
       );
-    },
-  );
+    };
 
-  it("does not count a run that the same signal has ended", async () => {
-    const args = ["--exec", "sh -c 'test {iter} -eq 0 || kill $$'", "-n", "5"];
-    const { stdout, exitCode } = await start(args, { env: signalAfterRun });
-    expect(exitCode).toBe(143);
-    expect(stdout).toMatch(/\n1 passed, 0 failed$/);
-  });
+    /** Waits for four runs and their children. The last starts after the first run was counted. */
+    const allSleep = (tag: number) =>
+      until(
+        async () => (await processesOf(tag)).filter((line) => /^sleep/.test(line)).length === 8,
+      );
 
-  it("a second time ends at once, and leaves no process behind", async () => {
-    const child = start(["--exec", script(8), "T", "-n", "50", "-p", "4"]);
-    await allSleep(8);
-    child.kill("SIGINT");
-    await sleep(50);
-    child.kill("SIGINT");
-    expect((await child).exitCode).toBe(130);
-    await allEnded(8);
-  });
-});
+    it.each([
+      ["SIGINT", 130, 5],
+      ["SIGTERM", 143, 6],
+      ["SIGHUP", 129, 7],
+    ] as const)(
+      "by %s prints the table, exits %i without waiting for --grace, and leaves no process behind",
+      async (signal, status, tag) => {
+        const cwd = newDirectory();
+        const args = ["--exec", script(tag), "T", "-n", "50", "-p", "4", "-o", "logs"];
+        const child = start([...args, "--grace", "10m"], { cwd });
+        await allSleep(tag);
+        child.kill(signal);
+        const { exitCode, stdout, stderr } = await child;
+        expect(exitCode).toBe(status);
+        for (const line of stderr.split("\n").filter((text) => text !== ""))
+          expect(line).toMatch(/^interrupted after \d+\.\d s: T, iteration \d+, seed /);
+        expect(stdout).toContain("(interrupted)");
+        expect(stdout).toMatch(/\n0 passed, 1 failed$/);
+        await allEnded(tag);
+        expect(readdirSync(join(cwd, "logs")).toSorted()).toEqual(["T_0.log", "runs.json"]);
+        expect(readFileSync(join(cwd, "logs", "T_0.log"), "utf8")).toMatch(
+          /^raft-stress log, format 1\n.*\n\n/s,
+        );
+      },
+    );
+
+    it("does not count a run that the same signal has ended", async () => {
+      const args = ["--exec", "sh -c 'test {iter} -eq 0 || kill $$'", "-n", "5"];
+      const { stdout, exitCode } = await start(args, { env: signalAfterRun });
+      expect(exitCode).toBe(143);
+      expect(stdout).toMatch(/\n1 passed, 0 failed$/);
+    });
+
+    it("a second time ends at once, and leaves no process behind", async () => {
+      const child = start(["--exec", script(8), "T", "-n", "50", "-p", "4"]);
+      await allSleep(8);
+      child.kill("SIGINT");
+      await sleep(50);
+      child.kill("SIGINT");
+      expect((await child).exitCode).toBe(130);
+      await allEnded(8);
+    });
+  },
+);

@@ -192,7 +192,7 @@ describe("a reader that closes stdout", () => {
     expect([0, 141]).toContain(exitCode);
   });
 
-  it("can be head", async () => {
+  it.runIf(has("coreutils"))("can be head", async () => {
     const { stdout, stderr } = await execa({
       shell: true,
       env: environment,

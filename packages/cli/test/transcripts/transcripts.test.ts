@@ -3,6 +3,7 @@ import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
 import { bin, environment, newDirectory } from "../support/command.ts";
 import { fileOf } from "../support/rafts.ts";
 
@@ -39,14 +40,18 @@ async function outputOf(line: string, cwd: string): Promise<string> {
 
 const names = readdirSync(here).filter((name) => name.endsWith(".txt"));
 
-it.concurrent.for(names)("%s", { timeout: 300_000 }, async (name, { expect }) => {
-  const cwd = newDirectory();
-  symlinkSync(fileOf("examples"), join(cwd, "examples"));
-  symlinkSync(fileOf("packages/cli/test/fixtures"), join(cwd, "fixtures"));
-  const transcript: string[] = [];
-  for (const line of readFileSync(join(here, name), "utf8").match(/^\$.*$/gm) ?? []) {
-    const command = line.slice(1).trim();
-    transcript.push(`${line}\n${command === "" ? "" : await outputOf(command, cwd)}`);
-  }
-  await expect(transcript.join("")).toMatchFileSnapshot(join(here, name));
-});
+it.runIf(has("coreutils")).concurrent.for(names)(
+  "%s",
+  { timeout: 300_000 },
+  async (name, { expect }) => {
+    const cwd = newDirectory();
+    symlinkSync(fileOf("examples"), join(cwd, "examples"));
+    symlinkSync(fileOf("packages/cli/test/fixtures"), join(cwd, "fixtures"));
+    const transcript: string[] = [];
+    for (const line of readFileSync(join(here, name), "utf8").match(/^\$.*$/gm) ?? []) {
+      const command = line.slice(1).trim();
+      transcript.push(`${line}\n${command === "" ? "" : await outputOf(command, cwd)}`);
+    }
+    await expect(transcript.join("")).toMatchFileSnapshot(join(here, name));
+  },
+);
