@@ -1,6 +1,7 @@
 // NeedsPrograms is the name in b704044.
 export { CannotCompile, NeedsRealTime, NeedsRealTime as NeedsPrograms } from "./build/go-tool.ts";
 export type { CompiledTests, CompileRequest } from "./build/target.ts";
+export { isTesterFile } from "./build/tester-files.ts";
 export { compileTests } from "./compile.ts";
 export { GoRunner } from "./go-runner.ts";
 export type { GoJob, GoRun, GoRunnerOptions } from "./run/runner.ts";

@@ -14,6 +14,7 @@ function starts(from: number, nameOf: (server: number) => string = String, more 
   return [
     ...servers.map((to) => ["connect", ends[to], nameOf(to)]),
     ["make", from, 100 + from + more, 200 + from + more, ...ends],
+    ["made", 100 + from + more, 300 + from + more],
     ["service"],
   ];
 }
@@ -191,14 +192,14 @@ it("finds a server that restarts in a lower term than it had", () => {
   ];
   const lost = "Stable Storage: S1 restarted in term 1: before its crash it had requested votes";
   const seesState = [
-    ["getState", 1, 100 + endOf(1, 0)],
+    ["getState", 1, 401],
     ["state", 1, 1, false],
   ];
   const answersRequest = [appends({ id: 5, from: 0, to: 1, term: 1 }, [1]), ...answers(5, 1, true)];
   for (const next of [seesState, answersRequest])
     expect(findings([...restarted, ...next]).found).toEqual([`${lost} in term 3`]);
   const before = [
-    ["getState", 1, endOf(1, 0)],
+    ["getState", 1, 301],
     ["stop", "1"],
     ["state", 1, 1, false],
   ];

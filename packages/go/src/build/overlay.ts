@@ -1,75 +1,59 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
-import { codeOnly } from "./go-text.ts";
-import { instrumentCodec, instrumentNetwork } from "./instrument-network.ts";
-import { instrumentSchedule, startedFunctions } from "./instrument-schedule.ts";
-import { instrumentServer } from "./instrument-server.ts";
+import { basename, dirname, join } from "node:path";
+import type { GoSettings } from "./go-tool.ts";
+import { type Folder, type Helper, helpers, hookSources, placeHooks } from "./hooks.ts";
 import type { GoPackage } from "./packages.ts";
+import { isTesterFile } from "./tester-files.ts";
 
 /** Sources by path that replace or add files for the Go tool. The user's files do not change. */
 export type Overlay = Map<string, string>;
 
-/** Packages and files that come with the labs. Schedules do not delay their goroutines. */
-const testerPackages = /^(?:labrpc|labgob|tester\d*|porcupine|models\d*|shardcfg)$/;
-const testerFiles = /^(?:config|persister|server|util)\.go$|^test.*\.go$/;
-
-/** Inserts calls into a source file with the given name. */
-type Instrumenter = (source: string, file: string) => string;
-
 /**
- * Inserts calls into the user's packages that report what happens and apply schedules. The called
+ * The calls in the user's packages that report what happens and apply schedules. The called
  * functions are in `runtime/`.
  */
-export function instrument(packages: readonly GoPackage[], isRace = false): Overlay {
-  const overlay: Overlay = new Map();
+export interface Instrumentation {
+  /** Differs if the result of `apply` differs. It is known without a start of Go's parser. */
+  readonly identity: unknown;
+  /** Returns the changed and added sources, and the names of the hooks in them. */
+  apply(settings: GoSettings): Promise<{ overlay: Overlay; hooks: readonly string[] }>;
+}
+
+export function instrument(packages: readonly GoPackage[], isRace = false): Instrumentation {
   const isLab = packages.some(({ name }) => name === "labrpc");
-  for (const each of packages.filter(({ isOwn }) => isOwn).flatMap(withExternalTests)) {
-    const { name, directory, sources } = each;
-    for (const [helper, change] of instrumentersFor(each, isLab, isRace)) {
-      let isChanged = false;
-      for (const [file, original] of sources) {
-        const path = join(directory, file);
-        const source = overlay.get(path) ?? original;
-        const instrumented = change(source, file);
-        if (instrumented === source) continue;
-        overlay.set(path, instrumented);
-        isChanged = true;
-      }
-      if (!isChanged) continue;
-      const text = helperFor(name, helper, isLab);
-      overlay.set(
-        join(directory, `zz_raft_stress_${helper}${name.endsWith("_test") ? "_test" : ""}.go`),
-        isRace && helper !== "schedule" ? hiddenFromDetector(text) : text,
-      );
-    }
-  }
-  return overlay;
+  const folders = packages.filter(({ isOwn }) => isOwn).map((own) => folderOf(own, isLab, isRace));
+  const texts = new Map(helpers.map((helper) => [helper, helperText(helper, isLab, isRace)]));
+  return {
+    identity: [hookSources(), folders, ...texts],
+    async apply(settings) {
+      const files = await placeHooks(folders, settings);
+      const overlay: Overlay = new Map(files.map(({ path, text }) => [path, text]));
+      for (const { path, package: name, hooks } of files)
+        for (const helper of new Set(hooks.map((hook) => hook.helper))) {
+          const file = `zz_raft_stress_${helper}${name.endsWith("_test") ? "_test" : ""}.go`;
+          const text = texts.get(helper)!.replace(/^package PACKAGE$/m, `package ${name}`);
+          overlay.set(join(dirname(path), file), text);
+        }
+      const names = files.flatMap(({ hooks }) => hooks.map(({ name }) => name));
+      return { overlay, hooks: [...new Set(names)].sort() };
+    },
+  };
 }
 
-/** The tests in the folder of package `raft` may belong to package `raft_test`. */
-function withExternalTests(own: GoPackage): readonly GoPackage[] {
-  return [own.name, `${own.name}_test`].map((name) => {
-    const clause = new RegExp(`^\\uFEFF?package ${name}\\b`, "m");
-    const sources = [...own.sources].filter(([, source]) => clause.test(codeOnly(source)));
-    return { ...own, name, sources: new Map(sources) };
+function folderOf(own: GoPackage, isLab: boolean, isRace: boolean): Folder {
+  const { name, importPath, directory } = own;
+  const sources = [...own.sources].map(([file, text]) => {
+    const path = join(directory, file);
+    return { path, text, isTester: isLab ? isTesterFile(path) : file.endsWith("_test.go") };
   });
+  return { name, importPath, directory, sources, helpers: helpersFor(name, isLab, isRace) };
 }
 
-/** Returns the instrumenters for a package, each with the `runtime/` file that it needs. */
-function instrumentersFor(
-  { name, sources }: GoPackage,
-  isLab: boolean,
-  isRace: boolean,
-): readonly (readonly [helper: string, instrument: Instrumenter])[] {
+function helpersFor(name: string, isLab: boolean, isRace: boolean): readonly Helper[] {
   // The codec's lock would hide data races.
-  if (name === "labgob") return isRace ? [] : [["codec", instrumentCodec]];
-  if (name === "labrpc") return [["network", instrumentNetwork]];
-  const started = startedFunctions(sources.values());
-  const isTester = (file: string) =>
-    file.endsWith("_test.go") || (isLab && (testerPackages.test(name) || testerFiles.test(file)));
-  const schedule: Instrumenter = (source, file) =>
-    instrumentSchedule(source, started, !isTester(file));
-  return [...(isLab ? [["server", instrumentServer] as const] : []), ["schedule", schedule]];
+  if (name === "labgob") return isRace ? [] : ["codec"];
+  if (name === "labrpc") return ["network"];
+  return isLab ? ["server", "schedule"] : ["schedule"];
 }
 
 /**
@@ -81,14 +65,13 @@ const delays = {
   other: { unitNs: 30_000, share: 4, loopUnits: 10 },
 };
 
-function helperFor(name: string, helper: string, isLab: boolean): string {
-  const text = readFileSync(new URL(`../../runtime/${helper}.go`, import.meta.url), "utf8");
+function helperText(helper: Helper, isLab: boolean, isRace: boolean): string {
   const { unitNs, share, loopUnits } = isLab ? delays.lab : delays.other;
-  return text
-    .replace(/^package PACKAGE$/m, `package ${name}`)
+  const text = readFileSync(new URL(`../../runtime/${helper}.go`, import.meta.url), "utf8")
     .replace("UNIT_NS", String(unitNs))
     .replace("LOOP_UNITS", String(loopUnits))
     .replace("SHARE", String(share));
+  return isRace && helper !== "schedule" ? hiddenFromDetector(text) : text;
 }
 
 /**

@@ -44,6 +44,8 @@ export interface CompiledTests extends Pick<Target, "engine" | "wasmExec"> {
   readonly startsPrograms: boolean;
   /** Whether they report data races. */
   readonly hasRaceDetector: boolean;
+  /** The names of the hooks that were placed in their sources; see hooks.ts. */
+  readonly hooks: readonly string[];
   /** The output of `go vet`; empty if it finds nothing. */
   readonly findings: string;
 }

@@ -15,8 +15,10 @@ type TextReport =
   | readonly ["other", method: string]
   | readonly ["empty"]
   | readonly ["make", server: number, persister: number, channel: number, ...ends: number[]]
+  | readonly ["made", persister: number, server: number]
+  | readonly ["kill", server: number]
   | readonly ["save", persister: number]
-  | readonly ["getState", call: number, end: number]
+  | readonly ["getState", call: number, server: number]
   | readonly ["state", call: number, term: number, leads: boolean]
   | readonly ["received", channel: number, index: number, command: string | null]
   | readonly ["snapshot", channel: number, index: number];
@@ -42,7 +44,11 @@ interface Cluster {
 interface Instance {
   readonly cluster: Cluster;
   readonly server: number;
+  /** The calls of constructors that have not returned. One may call another. */
+  constructors: number;
   isKilled: boolean;
+  /** Whether its method Kill was called, which a test may do while it is in the network. */
+  wasToldToStop?: boolean;
 }
 
 /** A `ClientEnd` of package labrpc, through which a server calls another one. */
@@ -86,7 +92,7 @@ export class RaftReports {
   /** Pending calls that killed instances have made. */
   readonly #callsOfKilled = new Map<number, Cluster>();
   readonly #stateCalls = new Map<number, Instance>();
-  /** By the address of their `Persister` and of their channel of committed commands. */
+  /** By their address, and those of their `Persister` and their channel of committed commands. */
   readonly #byAddress = new Map<number, Instance>();
   /** The cluster that started last, and the one whose trace explains the failure. */
   #latest: Cluster | undefined;
@@ -179,8 +185,22 @@ export class RaftReports {
         return;
       case "make": {
         const [, server, persister, channel, ...ends] = report;
-        this.#make(server, [persister, channel], ends);
+        const starting = this.#byAddress.get(persister);
+        if (starting?.constructors) starting.constructors++;
+        else this.#make(server, [persister, channel], ends);
         this.#isEmpty = false;
+        return;
+      }
+      case "made": {
+        const instance = this.#byAddress.get(report[1]);
+        if (!instance?.constructors) return;
+        instance.constructors--;
+        this.#byAddress.set(report[2], instance);
+        return;
+      }
+      case "kill": {
+        const instance = this.#byAddress.get(report[1]);
+        if (instance !== undefined) instance.wasToldToStop = true;
         return;
       }
       case "save": {
@@ -190,7 +210,7 @@ export class RaftReports {
         return;
       }
       case "getState": {
-        const instance = this.#ends[report[2]]?.from;
+        const instance = this.#byAddress.get(report[2]);
         if (instance === undefined) return;
         this.#stateCalls.set(report[1], instance);
         this.#now(instance.cluster).checks.getStateCalled(report[1], instance.server);
@@ -200,7 +220,7 @@ export class RaftReports {
         const [, call, term, leads] = report;
         const instance = this.#stateCalls.get(call);
         this.#stateCalls.delete(call);
-        if (instance !== undefined && !instance.isKilled)
+        if (instance !== undefined && !instance.isKilled && !instance.wasToldToStop)
           this.#now(instance.cluster).checks.getStateReturned(call, instance.server, term, leads);
         return;
       }
@@ -321,7 +341,7 @@ export class RaftReports {
     const { checks, recording } = this.#now(cluster);
     checks.booted(server);
     recording?.started(server);
-    const instance = { cluster, server, isKilled: false };
+    const instance = { cluster, server, constructors: 1, isKilled: false };
     this.#running.set(own, instance);
     for (const address of addresses) this.#byAddress.set(address, instance);
     for (const [to, end] of ends.entries()) {

@@ -1,0 +1,124 @@
+// Changes of a source that keep the numbers of its lines.
+
+package main
+
+import (
+	"fmt"
+	"go/ast"
+	"go/token"
+	"sort"
+	"strings"
+)
+
+// Hook is a place at which a function of a helper is called.
+type Hook struct {
+	Helper string `json:"helper"`
+	Name   string `json:"name"`
+	Line   int    `json:"line"`
+}
+
+// File is a source, and the changes that are to be made in it.
+type File struct {
+	Source
+	pkg   *Package
+	tree  *ast.File
+	edits []edit
+	hooks []Hook
+	// Declarations that follow the last line.
+	appendix string
+}
+
+// An edit replaces some bytes at an offset.
+type edit struct {
+	offset, length int
+	text           string
+}
+
+// placed records a hook. The changes of a file without hooks are dropped.
+func (f *File) placed(name string, at ast.Node) {
+	f.hooks = append(f.hooks, Hook{f.pkg.helper, name, f.pkg.positions.Position(at.Pos()).Line})
+}
+
+// replace replaces a token of this length. The new text must have no line break.
+func (f *File) replace(at token.Pos, length int, text string) {
+	f.edits = append(f.edits, edit{f.pkg.positions.File(at).Offset(at), length, text})
+}
+
+// insert inserts a text without line breaks, after those that were inserted there before.
+func (f *File) insert(at token.Pos, format string, values ...any) {
+	f.replace(at, 0, fmt.Sprintf(format, values...))
+}
+
+// begin places a hook that is the first statement of a block.
+func (f *File) begin(name string, block *ast.BlockStmt, format string, values ...any) {
+	f.placed(name, block)
+	f.insert(block.Lbrace+1, " "+format+";", values...)
+}
+
+// names returns the names of a receiver, of parameters or of results. Those that have none get one.
+func (f *File) names(list *ast.FieldList) (names []string) {
+	fresh := func(at ast.Node) string { return fmt.Sprint("raftStress", at.Pos()) }
+	if list == nil {
+		return nil
+	}
+	if !list.Opening.IsValid() {
+		// A single result.
+		f.insert(list.Pos(), "(")
+		defer f.insert(list.End(), ")")
+	}
+	for _, field := range list.List {
+		if len(field.Names) == 0 {
+			names = append(names, fresh(field))
+			f.insert(field.Pos(), "%s ", fresh(field))
+		}
+		for _, identifier := range field.Names {
+			name := identifier.Name
+			if name == "_" {
+				name = fresh(identifier)
+				f.replace(identifier.Pos(), 1, name)
+			}
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+func (f *File) edited() string {
+	sort.SliceStable(f.edits, func(i, j int) bool {
+		a, b := f.edits[i], f.edits[j]
+		return a.offset < b.offset || a.offset == b.offset && a.length < b.length
+	})
+	var text strings.Builder
+	done := 0
+	for _, each := range f.edits {
+		text.WriteString(f.Text[done:each.offset])
+		text.WriteString(each.text)
+		done = each.offset + each.length
+	}
+	return text.String() + f.Text[done:] + f.appendix
+}
+
+// lastName returns c for the expressions c, a.b.c, *c, (c) and c[T], and otherwise "".
+func lastName(expression ast.Expr) string {
+	switch e := expression.(type) {
+	case *ast.Ident:
+		return e.Name
+	case *ast.SelectorExpr:
+		return e.Sel.Name
+	case *ast.StarExpr:
+		return lastName(e.X)
+	case *ast.ParenExpr:
+		return lastName(e.X)
+	case *ast.IndexExpr:
+		return lastName(e.X)
+	}
+	return ""
+}
+
+// fullName returns the name of a function, or Type.Name for a method.
+func fullName(function *ast.FuncDecl) string {
+	if function.Recv.NumFields() == 0 {
+		return function.Name.Name
+	}
+	return lastName(function.Recv.List[0].Type) + "." + function.Name.Name
+}

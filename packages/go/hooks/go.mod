@@ -1,0 +1,3 @@
+module raft-stress/hooks
+
+go 1.20

@@ -1,0 +1,66 @@
+// Command hooks inserts calls of the functions in ../runtime into the sources of Go packages.
+//
+// It reads packages as JSON from its input, and writes the changed files with their hooks as JSON;
+// src/build/hooks.ts has both types. Every line keeps its number. It must compile with Go 1.20.
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+)
+
+// A placer inserts the calls of the functions in one file of ../runtime, its helper.
+type placer struct {
+	place      func(*Package)
+	needsTypes bool
+}
+
+// To add a kind of hook, write a function that calls File.placed and File.insert, and call it from
+// the placer of its helper.
+var placers = map[string]placer{
+	"codec":    {place: placeCodec},
+	"network":  {place: placeNetwork},
+	"schedule": {place: placeSchedule},
+	"server":   {place: placeServer, needsTypes: true},
+}
+
+// ChangedFile is a source with at least one hook.
+type ChangedFile struct {
+	Path    string `json:"path"`
+	Package string `json:"package"`
+	Text    string `json:"text"`
+	Hooks   []Hook `json:"hooks"`
+}
+
+func main() {
+	var folders []Folder
+	err := json.NewDecoder(os.Stdin).Decode(&folders)
+	if err == nil {
+		err = json.NewEncoder(os.Stdout).Encode(instrument(folders))
+	}
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+}
+
+func instrument(folders []Folder) []ChangedFile {
+	changed := []ChangedFile{}
+	packages := parse(folders)
+	for _, p := range packages {
+		for _, helper := range p.Helpers {
+			if placers[helper].needsTypes {
+				p.check(packages)
+			}
+			p.helper = helper
+			placers[helper].place(p)
+		}
+		for _, f := range p.files {
+			if len(f.hooks) > 0 {
+				changed = append(changed, ChangedFile{f.Path, p.name, f.edited(), f.hooks})
+			}
+		}
+	}
+	return changed
+}

@@ -1,0 +1,153 @@
+// Packages: their syntax trees and types.
+
+package main
+
+import (
+	"errors"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"path/filepath"
+	"strings"
+)
+
+// Folder contains a package, and perhaps its external tests.
+type Folder struct {
+	Name       string
+	ImportPath string
+	Directory  string
+	Sources    []Source
+	// The keys of the placers for this package.
+	Helpers []string
+}
+
+// Source is a file as the user wrote it.
+type Source struct {
+	Path string
+	Text string
+	// Whether it is a test or comes with the course. Schedules do not delay its goroutines.
+	IsTester bool
+}
+
+// Package consists of the files of a folder that have one package clause.
+type Package struct {
+	Folder
+	name      string
+	positions *token.FileSet
+	files     []*File
+	// The helper whose hooks are being placed.
+	helper string
+	// Both are nil before check.
+	types *types.Package
+	info  *types.Info
+}
+
+func parse(folders []Folder) (packages []*Package) {
+	positions := token.NewFileSet()
+	for _, folder := range folders {
+		own := &Package{Folder: folder, name: folder.Name, positions: positions}
+		external := &Package{Folder: folder, name: folder.Name + "_test", positions: positions}
+		packages = append(packages, own, external)
+		for _, source := range folder.Sources {
+			tree, err := parser.ParseFile(positions, source.Path, source.Text, 0)
+			if err != nil {
+				// The compiler reports this, unless a build constraint leaves the file out.
+				continue
+			}
+			for _, p := range []*Package{own, external} {
+				if tree.Name.Name == p.name {
+					p.files = append(p.files, &File{Source: source, pkg: p, tree: tree})
+				}
+			}
+		}
+	}
+	return packages
+}
+
+// check finds the types of the package's expressions. Only the given packages can be imported:
+// loading Go's library would take seconds. What depends on other packages has no valid type.
+func (p *Package) check(all []*Package) {
+	if p.info != nil {
+		return
+	}
+	p.info = &types.Info{
+		Types: map[ast.Expr]types.TypeAndValue{},
+		Defs:  map[*ast.Ident]types.Object{},
+		Uses:  map[*ast.Ident]types.Object{},
+	}
+	var trees []*ast.File
+	for _, f := range p.files {
+		trees = append(trees, f.tree)
+	}
+	config := types.Config{Importer: importer{p, all}, Error: func(error) {}}
+	p.types, _ = config.Check(p.ImportPath, p.positions, trees, p.info)
+}
+
+type importer struct {
+	from *Package
+	all  []*Package
+}
+
+func (i importer) Import(path string) (*types.Package, error) {
+	for _, p := range i.all {
+		isRelative := path[0] == '.' && p.Directory == filepath.Join(i.from.Directory, path)
+		if p.ImportPath == path || isRelative {
+			// The types are nil if the tests of two packages import each other's package.
+			if p.check(i.all); p.types != nil {
+				return p.types, nil
+			}
+			break
+		}
+	}
+	return nil, errors.New("not loaded")
+}
+
+// pathTo returns the path with which p imports another package. The labs of 2020 have no module,
+// and use relative paths.
+func (p *Package) pathTo(other *types.Package) string {
+	if !strings.HasPrefix(other.Path(), "_/") {
+		return other.Path()
+	}
+	path, _ := filepath.Rel(p.ImportPath, other.Path())
+	return "./" + filepath.ToSlash(path)
+}
+
+// functions calls visit for each function and method that has a body.
+func (p *Package) functions(visit func(*File, *ast.FuncDecl)) {
+	for _, f := range p.files {
+		for _, declaration := range f.tree.Decls {
+			if function, ok := declaration.(*ast.FuncDecl); ok && function.Body != nil {
+				visit(f, function)
+			}
+		}
+	}
+}
+
+// nodes calls visit for each node of the package.
+func (p *Package) nodes(visit func(*File, ast.Node)) {
+	for _, f := range p.files {
+		ast.Inspect(f.tree, func(node ast.Node) bool {
+			visit(f, node)
+			return true
+		})
+	}
+}
+
+// named returns the declaration of t if it is a type with this name, or an alias of one.
+func named(t types.Type, name string) *types.TypeName {
+	// Go 1.20 has no types.Unalias.
+	if alias, ok := t.(interface{ Rhs() types.Type }); ok {
+		return named(alias.Rhs(), name)
+	}
+	if t, ok := t.(*types.Named); ok && t.Obj().Name() == name {
+		return t.Obj()
+	}
+	return nil
+}
+
+// pointsTo reports whether t is a pointer to a type with this name.
+func pointsTo(t types.Type, name string) bool {
+	pointer, ok := t.Underlying().(*types.Pointer)
+	return ok && named(pointer.Elem(), name) != nil
+}

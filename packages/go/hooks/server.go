@@ -1,0 +1,93 @@
+// The hooks of ../runtime/server.go. They rely on the names that the course's tester uses.
+
+package main
+
+import (
+	"go/ast"
+	"go/types"
+	"strings"
+)
+
+// placeServer reports when a server starts, saves, returns its state or is killed, and what its
+// service receives.
+func placeServer(p *Package) {
+	p.functions(func(f *File, function *ast.FuncDecl) {
+		object := p.info.Defs[function.Name]
+		if object == nil {
+			return
+		}
+		signature, ok := object.Type().(*types.Signature)
+		if !ok {
+			return
+		}
+		name := function.Name.Name
+		switch parameters := constructorParameters(signature); {
+		case parameters != nil:
+			placeConstructor(f, function, parameters)
+		case signature.Recv() == nil || !is[*types.Pointer](signature.Recv().Type()):
+		case pointsTo(signature.Recv().Type(), "Persister") && isSave(name):
+			f.begin("save", function.Body, "raftStressSave(%s)", f.names(function.Recv)[0])
+		case name == "GetState" && returnsState(signature):
+			results := f.names(function.Type.Results)
+			f.begin("getState", function.Body, "defer raftStressState(%s, &%s, &%s)()",
+				f.names(function.Recv)[0], results[0], results[1])
+		case name == "Kill":
+			f.begin("kill", function.Body, "raftStressKill(%s)", f.names(function.Recv)[0])
+		}
+	})
+	for i, f := range p.files {
+		placeReceives(f, i)
+	}
+}
+
+// isSave reports whether a method of Persister saves the state of Raft.
+func isSave(name string) bool {
+	return strings.HasPrefix(name, "Save") && name != "SaveSnapshot"
+}
+
+func returnsState(signature *types.Signature) bool {
+	results := signature.Results()
+	return results.Len() == 2 && types.Identical(results.At(0).Type(), types.Typ[types.Int]) &&
+		types.Identical(results.At(1).Type(), types.Typ[types.Bool])
+}
+
+// constructorParameters returns the positions of the peers, the server's number, the persister and
+// the channel of committed commands among the parameters. It returns nil if one is missing.
+func constructorParameters(signature *types.Signature) []int {
+	peers, me, persister, applied := -1, -1, -1, -1
+	for i := 0; i < signature.Params().Len(); i++ {
+		t := signature.Params().At(i).Type()
+		list, isList := t.Underlying().(*types.Slice)
+		switch {
+		case isList && pointsTo(list.Elem(), "ClientEnd") && peers < 0:
+			peers = i
+		// Of several numbers, it is the one after the peers, as in the course's Make.
+		case types.Identical(t, types.Typ[types.Int]) && (me < 0 || peers == i-1):
+			me = i
+		case pointsTo(t, "Persister"):
+			persister = i
+		case messageOf(t) != nil:
+			applied = i
+		}
+	}
+	if peers < 0 || me < 0 || persister < 0 || applied < 0 {
+		return nil
+	}
+	return []int{peers, me, persister, applied}
+}
+
+// placeConstructor reports the start of a server, and the value that stands for it afterwards.
+func placeConstructor(f *File, function *ast.FuncDecl, at []int) {
+	server := "nil"
+	if results := f.names(function.Type.Results); len(results) > 0 {
+		server = "&" + results[0]
+	}
+	names := f.names(function.Type.Params)
+	f.begin("make", function.Body, "defer raftStressMake(%s, %s, %s, %s, %s)()",
+		names[at[0]], names[at[1]], names[at[2]], names[at[3]], server)
+}
+
+func is[T any](value any) bool {
+	_, ok := value.(T)
+	return ok
+}

@@ -1,0 +1,133 @@
+import { spawnSync } from "node:child_process";
+import { beforeAll, describe, expect, it } from "vitest";
+import { type GoSettings, goSettings } from "../src/build/go-tool.ts";
+import { type Folder, type Helper, placeHooks } from "../src/build/hooks.ts";
+
+const hasGo = spawnSync("go", ["version"]).status === 0;
+const compileMs = 240_000;
+
+function folder(name: string, text: string, helpers: readonly Helper[], isTester = false): Folder {
+  const directory = `/src/${name}`;
+  const sources = [{ path: `${directory}/any.go`, text: `package ${name}; ${text}`, isTester }];
+  return { name, importPath: `lab/${name}`, directory, sources, helpers };
+}
+
+const course = [
+  folder("labrpc", "type ClientEnd struct{}", []),
+  folder("api", "type ApplyMsg struct{}; type Persister struct{}; var Applied chan ApplyMsg", []),
+];
+const imports = 'import ("lab/labrpc"; "../api"; "sync"); type R struct{ sync.Mutex }; ';
+const parameters = "p []*labrpc.ClientEnd, me int, d *api.Persister, c chan api.ApplyMsg";
+
+describe.skipIf(!hasGo)("hooks", () => {
+  let settings: GoSettings;
+  beforeAll(async () => {
+    settings = await goSettings(import.meta.dirname);
+    await placeHooks([], settings);
+  }, compileMs);
+
+  /** Returns `NAME:LINE` of the hooks, and the changed text without the numbers in our names. */
+  async function placed(own: Folder) {
+    const [file] = await placeHooks([...course, own], settings);
+    const text = file?.text.replace(/(raftStress[A-Za-z]*)\d+/g, "$1") ?? "";
+    const hooks = (file?.hooks ?? []).filter(({ name }) => name !== "receivers");
+    const [lines] = text.split(/\n(?:func raftStress|var _ = gob)/);
+    if (file) expect(lines!.split("\n")).toHaveLength(own.sources[0]!.text.split("\n").length);
+    return { text, hooks: hooks.map(({ name, line }) => `${name}:${line}`).join(" ") };
+  }
+
+  it.each([
+    ['for get() != "{" { // for {\n}', "loop:1", '"{" { raftStressLoop(); // for {'],
+    ["for has([]int{1},\n2) {}", "loop:2", "2) { raftStressLoop();}"],
+    ["again: if busy() {\ngoto again }", "loop:2", "raftStressLoop(); goto again"],
+    ["goto end; end: for range list {}", "", ""],
+    ["r.peers[f(1)].mu.\nRLock()", "lock:1", "raftStressLock(); r.peers"],
+    ["switch { case a: mu.Lock() }", "lock:1", "a: raftStressLock(); mu.Lock()"],
+    ['defer mu.Lock(); file.Lock(1); print("a.Lock()") /* a.Lock() */', "", ""],
+    ["go func(\na struct{},\n) {}(b)", "start:3", ") { raftStressStart();}(b)"],
+    ["go r.f()", "start:1", "func f() { raftStressStart(); go r.f()"],
+    ["for {", "", ""],
+  ])("of schedules in %j", async (code, hooks, text) => {
+    const found = await placed(folder("raft", `func f() { ${code} }`, ["schedule"]));
+    expect(found).toEqual({ hooks, text: expect.stringContaining(text) });
+  });
+
+  it("do not delay the tester", async () => {
+    const code = "func f() { go f(); go func() {}(); for { mu.Lock() } }";
+    expect((await placed(folder("raft", code, ["schedule"], true))).hooks).toBe("loop:1");
+  });
+
+  const makes = "defer raftStressMake(p, me, d, c, &raftStress)();";
+  it.each([
+    [`func Make(${parameters}) *R { return nil }`, "make:1", `(raftStress *R) { ${makes}`],
+    [`func New(\n${parameters.replaceAll(",", ", // {\n")},\n) any {}`, "make:6", makes],
+    [`func (r *R) init(group int, ${parameters}, size int) {}`, "make:1", "(p, me, d, c, nil)"],
+    [
+      `func Make(${parameters.replace(" d ", " _ ")}) (r *R, err error) {}`,
+      "make:1",
+      "(p, me, raftStress, c, &r)",
+    ],
+    ["func StartServer(p []*labrpc.ClientEnd, me int, d *api.Persister) {}", "", ""],
+    ["func (*R) GetState() (int, bool) {}", "getState:1", "(raftStress int, raftStress bool)"],
+    ["func (n *R) GetState() (term int,\nok bool) {}", "getState:2", "State(n, &term, &ok)()"],
+    ["func (n *R) GetState() string {}", "", ""],
+    ["func (n *R) Kill() {}", "kill:1", "{ raftStressKill(n);}"],
+    ["type Persister struct{}; func (p *Persister) Save(\n) {}", "save:2", "raftStressSave(p)"],
+    ["type Persister struct{}; func (p *Persister) SaveSnapshot() {}", "", ""],
+  ])("of servers in %j", async (code, hooks, text) => {
+    const found = await placed(folder("raft", imports + code, ["server"]));
+    expect(found).toEqual({ hooks, text: expect.stringContaining(text) });
+  });
+
+  const keeps = "raftStressKeep(&raftStressFrom, api.Applied)";
+  const reports = "raftStressReceived(raftStressFrom, m);";
+  it.each([
+    ["for m := range api.Applied {}", `range  ${keeps} { ${reports}}`],
+    ["select { case m, ok := <-api.Applied: }", `<- ${keeps}: ${reports}`],
+    ["var m any; select { case m = (<-api.Applied): }", `${keeps}): ${reports}`],
+    ["m := <-api.Applied", "m :=  raftStressReceive(api.Applied)"],
+    ["if m, ok := <-api.Applied; ok {}", "m, ok :=  raftStressReceiveOk(api.Applied); ok"],
+    ["c := api.Applied; f(<-c)", "f( raftStressReceive(c))"],
+    ["select { case out <- <-api.Applied: }", "out <-  raftStressReceive(api.Applied):"],
+    ["go func() { for m := range api.Applied {} }()", "go func() { var raftStressFrom "],
+  ])("of services in %j", async (code, text) => {
+    const own = folder("kv", `${imports}func f(m any) { if true { ${code} } }`, ["server"]);
+    const found = await placed(own);
+    expect(found).toEqual({ hooks: "receive:1", text: expect.stringContaining(text) });
+    expect(found.text).toContain('package kv; import raftStressApi "lab/api";');
+  });
+
+  it("leave other channels alone, whatever their names are", async () => {
+    const code = "func f(applyCh chan int) { for m := range applyCh { <-applyCh } }";
+    expect((await placed(folder("kv", code, ["server"]))).hooks).toBe("");
+  });
+
+  it("of the network number the requests that Call makes", async () => {
+    const code = `type ClientEnd struct{ name any }; type Network struct{}; type reqMsg struct{}
+      func (e *ClientEnd) Call(method string,
+        args, reply any) bool { e.callf(method, Marshall(args)); send(reqMsg{}) }
+      func (e *ClientEnd) Forward() { send(reqMsg{args: nil}, ClientEnd{"a"}) }
+      func (s *Service) dispatch(r reqMsg) { m.Func.Call([]reflect.Value{s.v, args.Elem(), out}) }`;
+    const own = { ...folder("labrpc", code, ["network"]), importPath: "other/labrpc" };
+    const { text } = await placed(own);
+    for (const part of [
+      "(raftStress bool) { raftStressId, raftStressEnded := ",
+      "raftStressCall(e.raftStressId, method, args, &raftStress);",
+      "e.callf(method, raftStressTagged(Marshall(args), raftStressId))",
+      "r.raftStressId |= raftStressTagOf(r.args); raftStressArrived(",
+      "send(reqMsg{raftStressId: raftStressId, })",
+      'send(reqMsg{args: nil}, ClientEnd{0, "a"})',
+      "raftStressArrived(r.raftStressId, s.v); m.Func.Call(",
+      "out}); raftStressAnswered(r.raftStressId, m.Func, out)",
+    ])
+      expect(text).toContain(part);
+  });
+
+  it("of the codec replace gob", async () => {
+    const code = "type E struct { gob *gob.Encoder } // gob.Encoder";
+    expect((await placed(folder("labgob", code, ["codec"]))).text).toBe(
+      "package labgob; type E struct { gob *raftStressEncoder } // gob.Encoder\n" +
+        "var _ = gob.Register\n",
+    );
+  });
+});
