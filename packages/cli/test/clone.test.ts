@@ -1,0 +1,31 @@
+// Tests a clone of this repository on machines that differ from the usual one.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { execa } from "execa";
+import { expect, it } from "vitest";
+import { has } from "../../../scripts/programs.mjs";
+import { newDirectory } from "./support/command.ts";
+import { fileOf } from "./support/rafts.ts";
+
+it.runIf(has("git"))("has no line ends of Windows with the defaults of Git there", async () => {
+  const clone = newDirectory();
+  await execa("git", ["clone", "--config", "core.autocrlf=true", fileOf("."), clone]);
+  for (const name of ["raft-stress", "pnpm-lock.yaml"])
+    expect(readFileSync(join(clone, name), "utf8")).not.toContain("\r");
+});
+
+it("leaves out the tests of a missing program, except in CI", async () => {
+  const missing = join(newDirectory(), "missing");
+  const vitest = [fileOf("node_modules/vitest/vitest.mjs"), "run", "remote/serve.test.ts"];
+  const run = (CI: string | undefined) =>
+    execa(process.execPath, vitest, {
+      cwd: fileOf("."),
+      env: { CI, PATH: newDirectory(), MISSING_PROGRAMS_FILE: missing },
+      reject: false,
+    });
+  expect((await run(undefined)).exitCode).toBe(0);
+  expect(readFileSync(missing, "utf8")).toContain("redis");
+  const { stderr, exitCode } = await run("true");
+  expect(stderr).toContain("CI is set, so no test may be left out: they need Redis");
+  expect(exitCode).toBe(1);
+}, 120_000);
