@@ -26,7 +26,7 @@ function checkoutLauncher(): string | undefined {
     return undefined;
   const path = relative(process.cwd(), root);
   return process.platform === "win32"
-    ? `node ${join(path, "scripts", "launch.mjs")}`
+    ? `node ${shellWord(join(path, "scripts", "launch.mjs"))}`
     : runnable(join(path, "raft-stress"));
 }
 
@@ -49,9 +49,11 @@ function runnable(path: string): string {
   return shellWord(path.includes("/") ? path : `./${path}`);
 }
 
-/** Quotes a word that a shell would split or expand. */
+const plainWord = /^[\w./:=@%+,-]+$/;
+
+/** Quotes a word that a POSIX shell would split or expand. */
 export function quoted(word: string): string {
-  return /^[\w./:=@%+,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+  return plainWord.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 
 /**
@@ -59,6 +61,9 @@ export function quoted(word: string): string {
  * line break, is written as bytes in `$'...'`.
  */
 export function shellWord(word: string): string {
+  // cmd.exe knows only double quotes. Programs take a backslash before one for an escape.
+  if (process.platform === "win32" && !plainWord.test(word))
+    return `"${word.replaceAll(/\\+(?="|$)/g, "$&$&").replaceAll('"', '\\"')}"`;
   if (!/[\n\t]|##\[/.test(word) && plainText(word) === word) return quoted(word);
   const escaped = (text: string) =>
     text === "\n" ? "\\n" : Buffer.from(text).toString("hex").replaceAll(/../g, "\\x$&");

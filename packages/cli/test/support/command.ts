@@ -60,6 +60,8 @@ export const signalAtPrompt = preload(new URL("prompt-signal.mjs", import.meta.u
 export const waitForRun = preload(new URL("wait-for-run.mjs", import.meta.url));
 /** With these, the first process of a Raft is stopped in the middle of its runs. */
 export const stopOnce = preload(new URL("stop-once.mjs", import.meta.url));
+/** With these, the command believes that it runs on Windows. */
+export const asOnWindows = preload(new URL("windows.mjs", import.meta.url));
 /** With these, the machine has a load of 99. */
 export const overload = preload(new URL("overload.mjs", import.meta.url));
 

@@ -15,6 +15,9 @@ const placeholder = /\{(test|seed|seed:int|iter|worker)\}/g;
 /** Matches space between words, or a part of a word: 'quoted', "quoted", \escaped or plain. */
 const part = /(\s+)|'([^']*)'|"((?:\\.|[^"\\])*)"|\\(.?)|([^\s'"\\]+)/gsy;
 
+/** On Windows a backslash divides paths, so it escapes only quotes. */
+const partOnWindows = /(\s+)|'([^']*)'|"((?:\\"|[^"])*)"|\\(['"])|([^\s'"\\]+|\\)/gsy;
+
 /** Syntax that needs a shell: `operator` outside of quotes, `expansion` in double quotes. */
 const operator = /[|&;<>()`]|\$(?=[\w({])/;
 const expansion = /`|\$(?=[\w({])/;
@@ -24,10 +27,14 @@ const expansion = /`|\$(?=[\w({])/;
  * UserError for operators and variables, which need a shell.
  */
 export function splitWords(text: string): readonly string[] {
+  const isWindows = process.platform === "win32";
+  const escapes = isWindows ? /\\(")/g : /\\(["\\$`\n])/g;
   const words: string[] = [];
   let isInWord = false;
   let end = 0;
-  for (const [whole, space, single, double, escaped, plain] of text.matchAll(part)) {
+  for (const [whole, space, single, double, escaped, plain] of text.matchAll(
+    isWindows ? partOnWindows : part,
+  )) {
     end += whole.length;
     const special =
       plain === undefined
@@ -35,7 +42,7 @@ export function splitWords(text: string): readonly string[] {
         : operator.exec(plain);
     if (special) throw needsShell(special[0]);
     if (space === undefined) {
-      const unquoted = single ?? double?.replaceAll(/\\(["\\$`\n])/g, "$1") ?? escaped ?? plain;
+      const unquoted = single ?? double?.replaceAll(escapes, "$1") ?? escaped ?? plain;
       words.push(`${isInWord ? words.pop() : ""}${unquoted}`);
     }
     isInWord = space === undefined;

@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, join, resolve, sep } from "node:path";
 import { runTimeoutMs } from "../../options/settings.ts";
 import { selectTests } from "../../plan/select.ts";
 import type { OpenRequest } from "../../session/session.ts";
@@ -78,10 +78,11 @@ function takeDirectory(
 ): { readonly directory: string; readonly patterns: readonly string[] } {
   const isPath =
     given.includes("/") ||
+    given.includes(sep) ||
     given.startsWith(".") ||
     // Tests and parts begin with a capital or a digit.
     /^[a-z]/.test(given) ||
-    statSync(join(directory, given), { throwIfNoEntry: false })?.isDirectory();
+    statSync(resolve(directory, given), { throwIfNoEntry: false })?.isDirectory();
   return isPath
     ? { directory: given, patterns }
     : { directory: ".", patterns: [given, ...patterns] };
