@@ -1,10 +1,11 @@
-import { writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { changeLine, changesOf } from "../../src/history/changes.ts";
 import { appendHistory, readHistory, type TestNight } from "../../src/history/file.ts";
 import { ratesOf } from "../../src/history/rates.ts";
 import { fixtures, newDirectory, start } from "../support/command.ts";
+import { fileOf } from "../support/rafts.ts";
 
 function night(day: number, more: Partial<TestNight> = {}): TestNight {
   return {
@@ -175,4 +176,18 @@ it("rejects a file that cannot be written before anything runs", async () => {
     "raft-stress: --history: 'nowhere/nights' cannot be written: no such file or directory",
   );
   expect(exitCode).toBe(2);
+});
+
+it("finds no new cause in the name of a temporary folder, wherever TMPDIR is", async () => {
+  // Not in /tmp, whose paths are replaced anyway.
+  const scratch = fileOf(`node_modules/.cache/scratch (${process.pid})`);
+  mkdirSync(scratch, { recursive: true });
+  const cwd = newDirectory();
+  const args = ["--exec", 'echo "error: no $TMPDIR/wal"; exit 1', "--shell", "--history", "nights"];
+  const night = () => start(args, { cwd, env: { TMPDIR: scratch } });
+  await night();
+  const { stdout, exitCode } = await night();
+  rmSync(scratch, { recursive: true });
+  expect(stdout).toContain("No new cause");
+  expect(exitCode).toBe(1);
 });

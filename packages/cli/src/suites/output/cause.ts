@@ -1,3 +1,6 @@
+import { realpathSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 
 /** The cause of a failed run, from its output. Failures with the same `cause` are grouped. */
@@ -17,10 +20,25 @@ const isMixed = (word: string) => [/\d/, /[a-z]/, /[A-Z]/].every((kind) => kind.
 const shortened = (word: string) => `${word.slice(0, 8)}...[${word.length} characters]`;
 const shortenedData = /[\w-]{8}\.\.\.\[\d+ characters\]/g;
 
+let ownPaths: RegExp | undefined;
+
+/** Returns a pattern for paths in the temporary folders of commands, wherever TMPDIR is. */
+function ownTemporaryPaths(): RegExp {
+  const starts = [resolve(tmpdir()), realpathSync(tmpdir())].map((folder) =>
+    // Programs also print the paths of Windows with slashes, or with doubled backslashes.
+    join(folder, "raft-stress-").replaceAll(/([\\/])|[^\w]/g, (found, divider) =>
+      divider ? "[\\\\/]+" : `\\${found}`,
+    ),
+  );
+  return new RegExp(`(?:${starts.join("|")})[^\\s:'"]+`, "g");
+}
+
 /** Replaces addresses, ids, times, numbers and temporary paths, which vary between runs. */
 export function normalised(message: string): string {
+  ownPaths ??= ownTemporaryPaths();
   return (
     stripVTControlCharacters(message)
+      .replace(ownPaths, "/tmp/#")
       .replace(/\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b/gi, "#")
       .replace(shortenedData, "#")
       .replace(/\b0x[0-9a-f]+\b/gi, "#")

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import type { RunResult } from "../../results/run-result.ts";
 import { exitCodes, UserError, whyNotWritten } from "../../terminal/exit-codes.ts";
 
@@ -24,7 +24,8 @@ export class Scratch {
   /** Throws UserError if the directory cannot be made. */
   constructor() {
     try {
-      this.path = mkdtempSync(join(tmpdir(), "raft-stress-"));
+      // Absolute, because runs start in other directories.
+      this.path = mkdtempSync(resolve(tmpdir(), "raft-stress-"));
     } catch (error) {
       throw new UserError(
         `no directory can be made for temporary files (TMPDIR): ${whyNotWritten(error)}`,
