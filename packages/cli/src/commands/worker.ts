@@ -32,6 +32,11 @@ export async function run(_: readonly string[], options: Options): Promise<numbe
     isStopped = true;
     notify("raft-stress: worker: stopping; other workers will repeat the unfinished runs");
   });
+  let refusal: unknown;
+  broker.refused.catch((error: unknown) => {
+    isStopped = true;
+    refusal = error;
+  });
   const print = (text: string) => void process.stderr.write(harmless(text, colour.notify));
   const parts = { broker, build, parallelRuns: options.workers, notify, print };
   const refused = new Set<string>();
@@ -41,6 +46,7 @@ export async function run(_: readonly string[], options: Options): Promise<numbe
     else await workFor(command, parts, () => isStopped);
   }
   await broker.close();
+  if (refusal !== undefined) throw refusal;
   return interruption.exitCode!;
 }
 

@@ -9,6 +9,7 @@ import { findOnPath } from "../suites/process/timing.ts";
 import { exitCodes, UserError, whyNotWritten } from "../terminal/exit-codes.ts";
 import { takeLock } from "../terminal/process-lock.ts";
 import { commandKey, commandsKey } from "./protocol.ts";
+import { watchForRefusal } from "./refusal.ts";
 
 /** The folder of the Redis that `serve` starts. Other users of the machine cannot open it. */
 const ownFolder = join(
@@ -32,6 +33,8 @@ const restartAfterMs = 1000;
 export interface Broker {
   /** Commands wait while the connection is lost. */
   readonly redis: Redis;
+  /** Rejects with UserError when Redis refuses a command for good. That command never ends. */
+  readonly refused: Promise<never>;
   /** Closes the copies that BullMQ has made of the connection. */
   closeCopies(): void;
   /** The URL without the password, or the path of the socket. */
@@ -131,11 +134,14 @@ async function tryToConnect(
     isLost = false;
   });
   const shown = withoutPassword(url);
+  const refused = watchForRefusal(redis, shown);
   try {
-    await redis.connect();
-    await redis.ping();
+    await Promise.race([refused, redis.connect()]);
+    // BullMQ needs scripts with any two keys. A worker would learn that only with its first work.
+    await Promise.race([refused, redis.eval("return 1", 2, commandsKey, commandKey(""))]);
   } catch (error) {
     redis.disconnect();
+    if (error instanceof UserError) throw error;
     if (/NOAUTH|WRONGPASS/.test(`${refusal} ${error}`))
       throw new UserError(`--redis: ${shown} refuses the password`);
     const { code = "", message } = refusal ?? (error as NodeJS.ErrnoException);
@@ -150,6 +156,7 @@ async function tryToConnect(
   connected = true;
   return {
     redis,
+    refused,
     url: shown,
     closeCopies: () => redis.closeCopies(),
     async close() {

@@ -84,7 +84,8 @@ export class RemoteExecutor implements Executor {
 
   async run(batch: Batch, onResults: OnResults): Promise<BatchEnd> {
     if (batch.settings !== undefined) return this.#options.local.run(batch, onResults);
-    return this.#runUnit(batch, [...batch.jobs.keys()], onResults);
+    const end = this.#runUnit(batch, [...batch.jobs.keys()], onResults);
+    return Promise.race([end, this.#options.broker.refused]);
   }
 
   /** Executes the runs at some positions of a batch. */

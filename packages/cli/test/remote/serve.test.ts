@@ -199,6 +199,34 @@ describe.runIf(has("redis"))("serve and worker", () => {
     );
   });
 
+  it.each([
+    ["INFO (NOPERM", ["--user", "default", "on", "nopass", "~*", "+@all", "-@dangerous"]],
+    ["EVAL (NOPERM", ["--user", "default", "on", "nopass", "~*", "+@all", "-@scripting"]],
+    ["EVAL (C", ["--cluster-enabled", "yes", "--dir", newDirectory()]],
+  ])("end if Redis refuses %s...)", async (what, settings) => {
+    const { url } = await startRedis(...settings);
+    for (const args of [["serve", "2A"], ["worker"]]) {
+      const { stderr, exitCode } = await start([...args, "--redis", url]);
+      expect(stderr).toContain(`raft-stress: --redis: ${url} refuses ${what}`);
+      expect(exitCode).toBe(3);
+    }
+  });
+
+  it("end if Redis begins to refuse commands during the runs", async () => {
+    const { url } = await startRedis();
+    const serve = start(["serve", "2A", "--loop", "--redis", url]);
+    const worker = startWorker(url);
+    await printed(worker, /executing runs/);
+    const store = new Redis(url);
+    ended.push(() => store.disconnect());
+    await store.acl("SETUSER", "default", "-@scripting");
+    expect((await serve).stderr).toContain(`${url} refuses EVAL`);
+    // 74 if it has results of finished runs.
+    expect([3, 74]).toContain((await serve).exitCode);
+    expect((await worker).stderr).toContain(`${url} refuses EVAL`);
+    expect((await worker).exitCode).toBe(3);
+  });
+
   it("report workers of another build by name", async () => {
     const redis = await startRedis();
     const store = new Redis(redis.url);
