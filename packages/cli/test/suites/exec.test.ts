@@ -172,6 +172,11 @@ describe.runIf(has("coreutils"))("--exec", () => {
     expect(lastLine(until.stdout)).toBe("29 passed, 0 failed");
   });
 
+  it("waits for a limit that is longer than Node's timers allow", async () => {
+    const { stderr, exitCode } = await start(["--exec", "sleep 0.5", "-n", "1", "-T", "25d"]);
+    expect({ stderr, exitCode }).toEqual({ stderr: "", exitCode: 0 });
+  });
+
   it("lists slow runs", async () => {
     const command = start(["--exec", "sleep 60", "T", "-n", "1", "--slow", "300ms"]);
     await printed(command, /\n/);

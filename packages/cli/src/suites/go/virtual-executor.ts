@@ -14,6 +14,7 @@ import {
   type OnResults,
   oneRun,
 } from "../../runner/executor.ts";
+import { after } from "../../runner/timer.ts";
 import { awaitInterrupt } from "../../terminal/interrupt.ts";
 import type { IsLog } from "../output/go-failure.ts";
 import { parseLabLine } from "../output/lab-line.ts";
@@ -49,7 +50,7 @@ export class VirtualExecutor implements Executor {
   readonly #active = new Map<Job, number>();
   /** By test, the virtual time of its longest run that has passed. */
   readonly #longestMs = new Map<string, number>();
-  readonly #lateTimer: NodeJS.Timeout | undefined;
+  readonly #cancelStop: (() => void) | undefined;
   /** RPC methods that are not checked, because their fields are not named as in the paper. */
   readonly uncheckedMethods = new Set<string>();
   /** The first error of the checks themselves, with its stack. */
@@ -61,7 +62,7 @@ export class VirtualExecutor implements Executor {
     this.#isLog = logCallsIn(parts.directory);
     const { for: forMs } = parts.options;
     if (forMs === undefined) return;
-    this.#lateTimer = setTimeout(() => parts.runner.stopLate(), forMs + graceMs).unref();
+    this.#cancelStop = after(forMs + graceMs, () => parts.runner.stopLate());
   }
 
   run(batch: Batch, onResults: OnResults): Promise<BatchEnd> {
@@ -117,7 +118,7 @@ export class VirtualExecutor implements Executor {
   /** Repeats an earlier run and records the messages between its servers. */
   async #record(job: Job, folder: RunFolder): Promise<RunResult | undefined> {
     // The runs of the command are over. One that is stopped would be explained by its middle.
-    clearTimeout(this.#lateTimer);
+    this.#cancelStop?.();
     const { run } = await this.#runFairly(job, folder, true);
     if (run.stopped === "closed" || run.stopped === "unsimulated") return undefined;
     const { entries = [], unreadable = [] } = run;
@@ -236,7 +237,7 @@ export class VirtualExecutor implements Executor {
   }
 
   async close(): Promise<void> {
-    clearTimeout(this.#lateTimer);
+    this.#cancelStop?.();
     const { runner, realTime } = this.#parts;
     await Promise.all([runner.close(), realTime.close()]);
   }

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { execa } from "execa";
 import type { Options } from "../../options/table.ts";
 import { checkDescriptors } from "../../runner/machine-load.ts";
+import { after } from "../../runner/timer.ts";
 import type { Ending, TimeLimits } from "../output/outcome.ts";
 import type { RunLog } from "../output/run-log.ts";
 import { hasGroups, type RunProcesses } from "./process-group.ts";
@@ -97,7 +98,7 @@ const exitReportMs = 50;
 class TimeGuard {
   timedOut = false;
   killed = false;
-  #timer: NodeJS.Timeout | undefined;
+  #cancel = () => {};
 
   constructor(
     { timeoutMs, log }: ProcessRequest,
@@ -127,13 +128,13 @@ class TimeGuard {
   #after(delayMs: number, act: () => void): void {
     // If this process was busy or stopped, the run may have ended long ago. Node reports that
     // only after the timers that are due.
-    this.#timer = setTimeout(() => {
-      this.#timer = setTimeout(act, exitReportMs);
-    }, delayMs);
+    this.#cancel = after(delayMs, () => {
+      this.#cancel = after(exitReportMs, act);
+    });
   }
 
   stop(): void {
-    clearTimeout(this.#timer);
+    this.#cancel();
   }
 }
 
