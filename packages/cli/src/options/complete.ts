@@ -76,10 +76,18 @@ function withClockOfExec(options: Options, given: ReadonlySet<OptionName>): Opti
 }
 
 function read(spec: OptionSpec<unknown, unknown>, raw: unknown, label: string): unknown {
+  const wrong = (what: string) => new UserError(`${label} must be ${spec.expected}, got ${what}`);
+  if ([raw].flat().some(isNested)) throw wrong("an object, or a list within a list");
   const text = String(raw === true ? (spec.bare ?? raw) : raw);
+  // No path or argument can contain one.
+  if (text.includes("\0")) throw wrong("text with a NUL character");
   const parsed = spec.parse(text);
-  if (parsed === undefined) throw new UserError(`${label} must be ${spec.expected}, got '${text}'`);
+  if (parsed === undefined) throw wrong(`'${text}'`);
   return parsed;
+}
+
+function isNested(value: unknown): boolean {
+  return typeof value === "object" && value !== null && !(value instanceof URL);
 }
 
 /** Throws UserError for options that exclude each other, or that need another option. */

@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { UserError } from "../terminal/exit-codes.ts";
@@ -11,6 +11,8 @@ const usualNames = ["raft-stress.config.json", "raft-stress.config.mjs", "raft-s
 
 /** These options select the configuration file, so the file cannot contain them. */
 const notInAFile: readonly OptionName[] = ["config", "profile"];
+
+const maxJsonBytes = 1024 ** 2;
 
 type Section = Readonly<Record<string, unknown>>;
 
@@ -57,6 +59,9 @@ async function read(path: string, shown: string): Promise<unknown> {
   if (!existsSync(path)) throw new UserError(`configuration file '${shown}' does not exist`);
   const isCode = /\.[cm]?[jt]s$/i.test(path);
   if (isCode) checkCode(path, "--config");
+  // After a `stat` of a pipe without `bigint`, Node 20 finds no modules behind links.
+  else if (statSync(path, { bigint: true }).size > maxJsonBytes)
+    throw new UserError(`configuration file '${shown}' has more than 1 MB: give another file`);
   try {
     if (!isCode) return parseJson(readText(path));
     const module: unknown = await import(pathToFileURL(path).href);

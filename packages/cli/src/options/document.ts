@@ -28,6 +28,9 @@ current directory. It contains options by their long names, with \`"NAME": false
 Comments and trailing commas are allowed. Configurations, logs, histories and \`runs.json\` are also
 read in UTF-16, with the line breaks of Windows, and pasted into a quotation or a code block.
 
+A configuration in JSON can have 1 MB. A value is a text, a number, \`true\`, \`false\` or a list of
+these. A pattern that selects tests has 2 s to match.
+
 Durations need a unit: \`500ms\`, \`90s\`, \`2m\`, \`8h\`, \`1h30m\`.
 
 Logs are named \`OUTPUT/TEST_N.log\`, where N is the number of runs that the command had finished

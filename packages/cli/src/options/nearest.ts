@@ -12,13 +12,16 @@ function distance(from: string, to: string): number {
   return row[to.length]!;
 }
 
+/** Only the beginning of a longer name is compared, because the time grows with its length. */
+const longestName = 200;
+
 /** Returns up to three names within `maxEdits` letters of `name`, the nearest ones first. */
 export function nearest(
   name: string,
   names: readonly string[],
   maxEdits = Number.POSITIVE_INFINITY,
 ): readonly string[] {
-  const wanted = name.toLowerCase();
+  const wanted = name.slice(0, longestName).toLowerCase();
   return names
     .map((candidate) => {
       const lower = candidate.toLowerCase();

@@ -1,3 +1,4 @@
+import { runInNewContext } from "node:vm";
 import type { ClusterSizes, CoverageCounter, OptionalMethod } from "@raft-stress/harness";
 import { nearest } from "../options/nearest.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
@@ -141,11 +142,29 @@ function unambiguous(what: string, word: string, tests: readonly TestInfo[]): re
   );
 }
 
-/** Tries a glob first, then a regular expression. Throws UserError if the pattern is neither. */
+/** Real milliseconds for a pattern. One such as `^(\w+)+x$` would take hours. */
+const patternLimitMs = 2000;
+
+/** Throws UserError if the pattern is invalid or too slow. */
 function byPattern(pattern: string, tests: readonly TestInfo[]): readonly TestInfo[] {
+  const match = () => matchPattern(pattern, tests);
+  try {
+    // Only the time limit of a script can stop a regular expression.
+    return runInNewContext("match()", { match }, { timeout: patternLimitMs });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
+    throw new UserError(
+      `the pattern '${pattern}' takes more than ${patternLimitMs / 1000} s to match: write it ` +
+        "with fewer repetitions, and none inside another",
+    );
+  }
+}
+
+/** Tries a glob first, then a regular expression. Throws UserError if the pattern is neither. */
+function matchPattern(pattern: string, tests: readonly TestInfo[]): readonly TestInfo[] {
   // `*` and `?` are the only special characters of a glob.
-  const isGlob = /^[\w*?]+$/.test(pattern) && /[*?]/.test(pattern);
-  const glob = `^${pattern.replaceAll("*", ".*").replaceAll("?", ".")}$`;
+  const isGlob = /^[\p{L}\w*?]+$/u.test(pattern) && /[*?]/.test(pattern);
+  const glob = `^${pattern.replaceAll(/\*+/g, ".*").replaceAll("?", ".")}$`;
   const matching = (source: string, flags = "") => {
     const tried = new RegExp(source, flags);
     return tests.filter(({ name, alias }) => tried.test(name) || tried.test(alias));
@@ -168,7 +187,7 @@ function noTest(word: string, tests: readonly TestInfo[]): UserError {
   // The labs of two years can have tests with the same name.
   const names = [...new Set(tests.flatMap((test) => [test.name, test.alias]))];
   const bare = word.replace(/^\w+:/, "");
-  const similar = nearest(bare, names, bare.length / 4);
+  const similar = nearest(bare, names, Math.min(bare.length / 4, 20));
   const hint =
     similar.length > 0
       ? `nearest: ${similar.join(", ")}`

@@ -107,12 +107,33 @@ export function parseLogHeader(text: string): LogHeader | undefined {
     adversarial: ["adversarial", "checked"].includes(fields.get("mode") ?? ""),
     raft: fields.get("implementation") ?? "built-in",
     kv: fields.get("service"),
-    ...(external !== undefined && { external: JSON.parse(external) as ExternalOrigin }),
+    ...(external !== undefined && { external: parseExternal(external) }),
     directory: fields.get("directory") ?? ".",
     outcome: fields.get("outcome") ?? "unknown",
     cause: fields.get("cause"),
     traceHash: traceHash === absent ? undefined : traceHash,
   };
+}
+
+/** The type of each field of `ExternalOrigin`. */
+const externalTypes = {
+  exec: "string",
+  shell: "boolean",
+  go: "string",
+  tags: "string",
+  race: "boolean",
+  timeoutMs: "number",
+};
+
+/** Throws SyntaxError if the text is not what `formatLogHeader` writes. */
+function parseExternal(text: string): ExternalOrigin {
+  const fields = JSON.parse(text) as Readonly<Record<string, unknown>>;
+  for (const [name, type] of Object.entries(externalTypes)) {
+    const value = fields[name];
+    if (value !== undefined && (typeof value !== type || `${value}`.includes("\0")))
+      throw new SyntaxError(`${name} must be a ${type}`);
+  }
+  return fields;
 }
 
 /**
@@ -126,7 +147,8 @@ export function findLog(saved: string): string | undefined {
   if (!found) return undefined;
   const quote = found[1]!;
   const log = text.slice(found.index);
-  const fence = /(`{3,}|~{3,}).*\n$/.exec(text.slice(0, found.index))?.[1];
+  const lineBefore = text.slice(text.lastIndexOf("\n", found.index - 2) + 1, found.index);
+  const fence = /`{3,}|~{3,}/.exec(lineBefore)?.[0];
   if (quote === "" && fence === undefined) return log;
   const lines = log.split("\n").map((line) => {
     // Editors remove spaces at the end of a line.
@@ -142,7 +164,9 @@ function headerFields(text: string): ReadonlyMap<string, string> | undefined {
   const log = findLog(text);
   if (log === undefined) return undefined;
   const end = log.search(/\n[\t ]*\n/);
-  const [, ...rest] = log.slice(0, end === -1 ? undefined : end).split("\n");
+  const header = log.slice(0, end === -1 ? undefined : end);
+  // No path or argument can contain a NUL. A cause can.
+  const [, ...rest] = header.replaceAll("\0", "\\u0000").split("\n");
   return new Map(
     rest.map((line) => {
       const colon = line.indexOf(": ");

@@ -21,10 +21,13 @@ export function readText(file: string, mostBytes?: number): string {
 
 /** Matches the marks of a quotation and of a code block at the start of a line. */
 const marks = /^[> \t]*(?:(?:```|~~~).*)?/gm;
-/** Matches a string, or a comment. */
-const comment = /("(?:\\.|[^"\\\n])*")|\/\/.*|\/\*[\s\S]*?\*\//g;
+/**
+ * Matches a string, or a comment. One without an end matches, too: otherwise the search would start
+ * again at each quote in it.
+ */
+const comment = /("(?:\\.|[^"\\\n])*"?|\/\*(?![\s\S]*?\*\/)[\s\S]*)|\/\/.*|\/\*[\s\S]*?\*\//g;
 /** Matches a string, or a comma before the end of an object or a list. */
-const trailingComma = /("(?:\\.|[^"\\\n])*")|,(?=\s*[\]}])/g;
+const trailingComma = /("(?:\\.|[^"\\\n])*"?)|,(?=\s*[\]}])/g;
 
 /**
  * Parses JSON as people write and paste it: with comments, trailing commas, and in a quotation or
