@@ -5,7 +5,7 @@ import type { BuildFailure, BuildOptions, Message, Metafile } from "esbuild";
 import { builtFile } from "../bundles.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import type { BundledRaft } from "./load.ts";
-import { placesOfModules } from "./module-place.ts";
+import { loaderFor, placesOfModules } from "./module-place.ts";
 import { isStateless } from "./stateless.ts";
 
 /**
@@ -55,6 +55,7 @@ function optionsFor(file: string) {
     // Relative, because esbuild treats a * in a directory's name as a pattern.
     entryPoints: [`./${basename(file)}`],
     absWorkingDir: dirname(file),
+    loader: loaderFor(file),
     bundle: true,
     write: false,
     outfile: resolve(dirname(file), "raft-under-test.cjs"),

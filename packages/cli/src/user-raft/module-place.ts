@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { builtinModules } from "node:module";
 import { basename, dirname, extname } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { Plugin, PluginBuild } from "esbuild";
+import type { Loader, Plugin, PluginBuild } from "esbuild";
 import { encodingOf } from "../terminal/text-file.ts";
 
 /**
@@ -12,7 +12,7 @@ import { encodingOf } from "../terminal/text-file.ts";
 export const placesOfModules: Plugin = {
   name: "places-of-modules",
   setup(build) {
-    build.onLoad({ filter: /\.[cm]?[jt]sx?$/, namespace: "file" }, async ({ path }) => {
+    build.onLoad({ filter: /\.[cm]?[jt]sx?$/i, namespace: "file" }, async ({ path }) => {
       const bytes = await readFile(path);
       if (encodingOf(bytes) !== "utf-8")
         return { errors: [{ text: `'${basename(path)}' is in UTF-16: save it in UTF-8` }] };
@@ -23,6 +23,13 @@ export const placesOfModules: Plugin = {
   },
 };
 
+/** Tells esbuild the language of a file such as `RAFT.TS`. It knows only small letters. */
+export function loaderFor(file: string): Record<string, Loader> {
+  const extension = extname(file);
+  if (extension === extension.toLowerCase()) return {};
+  return { [extension]: extension.toLowerCase().replace(/^\.[cm]?/, "") as Loader };
+}
+
 async function withOwnPlace(file: string, text: string, build: PluginBuild): Promise<string> {
   const url = JSON.stringify(pathToFileURL(file).href);
   const [name, directory] = [JSON.stringify(file), JSON.stringify(dirname(file))];
@@ -32,6 +39,7 @@ async function withOwnPlace(file: string, text: string, build: PluginBuild): Pro
   const { outputFiles } = await build.esbuild.build({
     entryPoints: [`./${basename(file)}`],
     absWorkingDir: dirname(file),
+    loader: loaderFor(file),
     write: false,
     outfile: `${file.slice(0, -extname(file).length)}.place.js`,
     allowOverwrite: true,

@@ -27,7 +27,7 @@ export function raftFile(
       `'${given}' is a directory without an index file, and its package.json names no file; ` +
         "give the file of the implementation",
     );
-  if (!extensions.includes(extname(file)))
+  if (!extensions.includes(extname(file).toLowerCase()))
     throw notFound(
       `'${given}' is not TypeScript or JavaScript: expected a file with ${extensions.join(", ")}`,
     );
@@ -53,7 +53,9 @@ function fileOfDirectory(directory: string): string | undefined {
 function nearestTo(given: string, path: string): string {
   const directory = dirname(path);
   if (!existsSync(directory)) return "";
-  const names = readdirSync(directory).filter((name) => extensions.includes(extname(name)));
+  const names = readdirSync(directory).filter((name) =>
+    extensions.includes(extname(name).toLowerCase()),
+  );
   const wanted = basename(path);
   const shown = nearest(wanted, names, wanted.length / 2).map((name) => join(dirname(given), name));
   if (shown.length === 0) return "";

@@ -65,3 +65,9 @@ describe("a user's service", () => {
     );
   });
 });
+
+it("loads a file whose name is in capitals", async () => {
+  const cwd = project({ "RAFT.TS": `${passes}export const own: string = import.meta.url;\n` });
+  const { stdout } = await start(["TestBasicAgree2B", "--raft", "RAFT.TS", "-n", "1"], { cwd });
+  expect(stdout).toMatch(/\n1 passed, 0 failed$/);
+});
