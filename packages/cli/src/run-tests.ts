@@ -50,7 +50,8 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     const closed = backend.executor.close();
     const night = isInterrupted ? undefined : await recordNight(command);
     const report = await writeReport(command, explained);
-    await reporting.finish(reason, { explained, report, night, unreachedCode });
+    const { packageDirectory } = suite;
+    await reporting.finish(reason, { explained, report, night, unreachedCode, packageDirectory });
     await closed;
     const failed = session.tests.filter((_, i) => tally.tests[i]!.failed > 0);
     finished?.({

@@ -34,6 +34,8 @@ export interface ClosingOptions {
   readonly next?: Suggestion | undefined;
   /** The path of the report, if one was written. */
   readonly report?: string | undefined;
+  /** The directory of the tested Go package. */
+  readonly packageDirectory?: string | undefined;
   /** Only with --coverage. */
   readonly unreachedCode?: readonly UnreachedCode[] | undefined;
 }

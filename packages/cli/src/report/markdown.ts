@@ -6,26 +6,55 @@ import { counted } from "../terminal/text.ts";
 import { causeBlock } from "./cause-block.ts";
 import type { ClosingOptions } from "./closing.ts";
 
-/** Formats the results as Markdown: counts, changes since earlier nights, causes and table. */
-export function markdownSummary(tally: Tally, options: ClosingOptions): string {
+/** Bytes for the sentence about what is left out. */
+const noteBytes = 200;
+
+/**
+ * Formats the results as Markdown: counts, changes since earlier nights, causes and table. Parts
+ * that do not fit into `maxBytes` are left out, the last causes first, and a sentence says so.
+ */
+export function markdownSummary(
+  tally: Tally,
+  options: ClosingOptions,
+  maxBytes = Number.POSITIVE_INFINITY,
+): string {
   const { passed, failed, skipped, tests } = tally;
   const result =
     failed === 0
       ? `${counted(passed, "run")} passed${skipped > 0 ? `, ${skipped} skipped` : ""}`
       : `${failed} of ${counted(passed + failed, "run")} failed`;
+  const title = `## raft-stress: ${result}`;
+  const head = ["| Test | Failed | Total | Rate (95%) |", "| :- | -: | -: | -: |"];
+  let freeBytes = maxBytes - Buffer.byteLength([title, ...head].join("")) - noteBytes;
+  const leftOut: string[] = [];
+  const fitting = (parts: readonly string[], noun: string) => {
+    const kept = parts.filter((part) => {
+      const bytes = Buffer.byteLength(part) + "\n\n".length;
+      if (bytes > freeBytes) return false;
+      freeBytes -= bytes;
+      return true;
+    });
+    if (kept.length < parts.length) leftOut.push(counted(parts.length - kept.length, noun));
+    return kept;
+  };
+  const rows = fitting(tests.map(row), "test");
+  const changes = options.night ? nightLines(options.night) : [];
+  const night = fitting(
+    changes.map((line) => `- ${literal(line)}`),
+    "change",
+  );
+  const causes = fitting(
+    causesOf(tally).map((cause) => causeSection(cause, options)),
+    "cause",
+  );
   return [
-    `## raft-stress: ${result}`,
-    ...(options.night
-      ? [
-          nightLines(options.night)
-            .map((line) => `- ${literal(line)}`)
-            .join("\n"),
-        ]
+    title,
+    ...(night.length > 0 ? [night.join("\n")] : []),
+    ...causes,
+    ...(leftOut.length > 0
+      ? [`Left out for lack of space: ${leftOut.join(", ")}. \`--summary FILE\` writes all.`]
       : []),
-    ...causesOf(tally).map((cause) => causeSection(cause, options)),
-    ["| Test | Failed | Total | Rate (95%) |", "| :- | -: | -: | -: |", ...tests.map(row)].join(
-      "\n",
-    ),
+    [...head, ...rows].join("\n"),
     "",
   ].join("\n\n");
 }

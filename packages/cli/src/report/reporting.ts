@@ -18,7 +18,10 @@ import { suggestion } from "./suggestion.ts";
 /** Prints and stores the results of the runs, except their logs. */
 export type Reporting = ReturnType<typeof startReporting>;
 
-type Ending = Pick<ClosingOptions, "explained" | "report" | "night" | "unreachedCode">;
+type Ending = Pick<
+  ClosingOptions,
+  "explained" | "packageDirectory" | "report" | "night" | "unreachedCode"
+>;
 
 /** With --loop, minimum number of real milliseconds between two tables. */
 const roundTableEveryMs = 5_000;

@@ -14,6 +14,8 @@ export interface Suite {
   readonly opened: OpenRequest;
   /** The name of the tested code, for the header. */
   readonly subject: string;
+  /** The directory of a Go package. */
+  readonly packageDirectory?: string;
   /** Returns the tests that the request names. Throws UserError. */
   select(): Promise<readonly TestInfo[]>;
   /** Prepares the runs. Throws UserError if the tested code cannot be used. */

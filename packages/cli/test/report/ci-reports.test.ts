@@ -7,7 +7,8 @@ import { reportToGithub } from "../../src/report/github.ts";
 import { markdownSummary } from "../../src/report/markdown.ts";
 import { checkReportFiles } from "../../src/report/report-files.ts";
 import { count, emptyTally } from "../../src/results/tally.ts";
-import { newDirectory } from "../support/command.ts";
+import { newDirectory, start } from "../support/command.ts";
+import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 import { ending, type FakeRun, finished, someTests } from "../support/tests.ts";
 
@@ -48,6 +49,46 @@ it.runIf(has("git"))("the GitHub report finds the file of a Go failure in the re
     /^::error file=examples\/go-lab\/raft\/agreement_test\.go,line=20,title=/,
   );
 });
+
+it("the job summary stays below GitHub's limit, and says what it leaves out", async () => {
+  const earlier = "x".repeat(1024 ** 2 - 4000);
+  const cwd = project({ summary: earlier });
+  const args = [
+    "--exec",
+    "echo error {test}; exit 1",
+    "--shell",
+    "-n",
+    "1",
+    ..."ghijklmnopqrstuvw",
+  ];
+  await start([...args, "--reporter", "github"], { cwd, env: { GITHUB_STEP_SUMMARY: "summary" } });
+  const added = readFileSync(join(cwd, "summary"), "utf8").slice(earlier.length);
+  expect(Buffer.byteLength(added)).toBeLessThanOrEqual(4000);
+  const leftOut = Number(/^Left out for lack of space: (\d+) causes\./m.exec(added)?.[1]);
+  expect(added.match(/^### /gm)).toHaveLength(17 - leftOut);
+  expect(added).toContain("| **w** | 1 | 1 |");
+});
+
+it.runIf(has("go"))(
+  "a Go subtest with any letters is annotated in the tested package",
+  { timeout: 300_000 },
+  async () => {
+    const source = `package p
+      import "testing"
+      func TestGröße(t *testing.T) { t.Run("fall", func(t *testing.T) { t.Fatal("wrong") }) }`;
+    const cwd = project({
+      "go.mod": "module lab\n\ngo 1.19\n",
+      "raft/test_test.go": source,
+      "kv/test_test.go": source,
+    });
+    const { stdout } = await start(
+      ["--go", "kv", "TestGröße/fall", "-n", "1", "--reporter", "github"],
+      { cwd, env: { GITHUB_WORKSPACE: cwd, GITHUB_STEP_SUMMARY: undefined }, timeoutMs: 280_000 },
+    );
+    expect(stdout).toMatch(/^::error file=kv\/test_test\.go,line=3,/m);
+    expect(stdout).toContain("│ TestGröße/fall │");
+  },
+);
 
 describe("reports on stdout", () => {
   const stdout = (values: RawOptions) =>

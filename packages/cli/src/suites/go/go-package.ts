@@ -24,7 +24,7 @@ export function findPackage(directory: string, from: string, names: readonly str
   // Names of tests and parts of the labs identify the package.
   const named = names.flatMap((name) => {
     if (/^[1-9][A-E]$/.test(name)) return [`Test\\w*${name}`];
-    return /^(?:Test|Fuzz|Example)\w*$/.test(name) ? [name] : [];
+    return /^(?:Test|Fuzz|Example)[\p{L}\w]*$/u.test(name) ? [name] : [];
   });
   const having =
     named.length === 0
@@ -132,7 +132,7 @@ function buildFlags({ race, tags }: Pick<GoBuild, "race" | "tags">): readonly st
 /** Returns the names of the tests that the sources in a directory declare. */
 export function declaredTests(directory: string): readonly string[] {
   return testFiles(directory).flatMap((file) =>
-    [...readFileSync(join(directory, file), "utf8").matchAll(/^func (Test\w+)\(/gm)].map(
+    [...readFileSync(join(directory, file), "utf8").matchAll(/^func (Test[\p{L}\w]+)\(/gmu)].map(
       ([, name]) => name!,
     ),
   );

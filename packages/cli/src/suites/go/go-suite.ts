@@ -22,7 +22,7 @@ export async function openGo(opened: OpenRequest, given: string): Promise<Suite>
   const notify = (line: string) => output.notify(`raft-stress: ${line}`);
   const select = (names: readonly string[]) => {
     // Go finds subtests only when it runs them.
-    const subtests = patterns.filter((name) => names.includes(/^(\w+)\/./.exec(name)?.[1] ?? ""));
+    const subtests = patterns.filter((name) => names.includes(/^([^/]+)\/./.exec(name)?.[1] ?? ""));
     const { tests, warnings } = selectNamed(patterns, go, [...names, ...subtests]);
     for (const warning of warnings) notify(warning);
     return tests;
@@ -58,14 +58,14 @@ export async function openGo(opened: OpenRequest, given: string): Promise<Suite>
     if (!("why" in virtual)) {
       printFindings(virtual.findings);
       if (virtual.startsPrograms) warnOfStaleProgram();
-      return virtual;
+      return { ...virtual, packageDirectory: directory };
     }
     why = virtual.why;
   }
   const suite = await openReal(printFindings);
   if (why !== undefined) notify(`the runs use real time: ${why}`);
   warnOfStaleProgram();
-  return suite;
+  return { ...suite, packageDirectory: directory };
 }
 
 /**
