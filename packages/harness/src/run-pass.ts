@@ -98,8 +98,11 @@ export async function runPass(
   const servers = clusterSize(test.servers, seed);
   const setup = { servers, snapshots, initialVoters, writesTakeTime };
   const thorough = settings.checks === "race" || writesTakeTime;
+  const { skippedInvariants } = settings;
   const monitor =
-    settings.checks === "off" ? undefined : new Monitor(simulation, { ...setup, thorough, diskAt });
+    settings.checks === "off"
+      ? undefined
+      : new Monitor(simulation, { ...setup, thorough, diskAt, skippedInvariants });
   observer?.attach?.((server) => monitor?.inspect(server));
   const service = test.service?.of(kv);
   const cluster = new Cluster(simulation, makeRaft, { ...setup, monitor, service });

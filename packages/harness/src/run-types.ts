@@ -29,6 +29,8 @@ export interface RunSettings {
    * that is drawn from the run seed (virtual clock only). `off`: no checks, to measure their cost.
    */
   readonly checks?: "off" | "on" | "race";
+  /** The names of invariants whose violations are ignored. */
+  readonly skippedInvariants?: readonly string[] | undefined;
   /**
    * The Raft under test uses no promises and no timers of Node, so the event loop does not wait for
    * any after an event. Only for the built-in Raft. With a Raft that does use them, promises run

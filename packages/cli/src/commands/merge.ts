@@ -43,6 +43,7 @@ export async function run(directories: readonly string[], options: Options): Pro
     goal: goalOf(options),
     shards: distinct.length,
     night,
+    skippedInvariants: plan.skippedInvariants,
     replayCommand: (test: string, runSeed: string) =>
       withTest(start!, wordFor(test, plan.tests), end!.replace(replaySeed, runSeed)),
   } as const;

@@ -18,7 +18,8 @@ const usage = "give the log of a run (replay FILE), or a run seed and a test (re
  * Options given on the command line. They override the options in the log, which override those
  * from the environment and the configuration file.
  */
-type GivenOptions = DebugOptions & Partial<Readonly<Record<"raft" | "kv" | "timeout", unknown>>>;
+type GivenOptions = DebugOptions &
+  Partial<Readonly<Record<"raft" | "kv" | "timeout" | "skipInvariants", unknown>>>;
 
 /** Repeats the run of a log, or the run with a seed of a test. Returns the exit status. */
 export async function run(
@@ -89,7 +90,9 @@ async function logRequest(
 ): Promise<SessionRequest> {
   const { external, directory, clock, seed } = header;
   const here = process.cwd();
-  const repeated = { ...options, clock, seed, iter: 1, loop: false };
+  const skipInvariants =
+    given.skipInvariants === undefined ? header.skippedInvariants : options.skipInvariants;
+  const repeated = { ...options, clock, seed, skipInvariants, iter: 1, loop: false };
   if (external) {
     const { exec, shell = false, go, tags, race = false, timeoutMs } = external;
     const note =

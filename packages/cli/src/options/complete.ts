@@ -82,7 +82,7 @@ function read(spec: OptionSpec<unknown, unknown>, raw: unknown, label: string): 
   // No path or argument can contain one.
   if (text.includes("\0")) throw wrong("text with a NUL character");
   const parsed = spec.parse(text);
-  if (parsed === undefined) throw wrong(`'${text}'`);
+  if (parsed === undefined) throw wrong(`'${text}'${spec.hint ? `; ${spec.hint(text)}` : ""}`);
   return parsed;
 }
 
@@ -102,6 +102,8 @@ function checkCombination(options: Options, given: ReadonlySet<OptionName>): voi
       exec !== undefined && go !== undefined,
     "--race does not apply to --exec: turn on the race detector in the command itself":
       exec !== undefined && options.race,
+    "--skip-invariants does not apply to --exec: its runs are not checked for invariants":
+      exec !== undefined && options.skipInvariants !== undefined,
     "--shell needs --exec": options.shell && exec === undefined,
     "--tags needs --go": options.tags !== undefined && go === undefined,
     [`--resume ${resume} writes to that directory, got --output ${output}: give one of them`]:

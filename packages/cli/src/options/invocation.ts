@@ -96,13 +96,16 @@ function optionWords(options: Partial<Options>, ...names: readonly OptionName[])
  * with `{iter}` is repeated from its log, because a seed does not contain the run's number.
  */
 export function externalReplayFor(
-  options: Pick<Options, "exec" | "shell" | "go" | "race" | "tags" | "clock" | "timeout">,
+  options: Pick<
+    Options,
+    "exec" | "shell" | "go" | "race" | "tags" | "clock" | "timeout" | "skipInvariants"
+  >,
 ): (test: string, seed: string, log?: string) => string {
   const start = startedAs();
   const { exec } = options;
   const what =
     exec === undefined
-      ? optionWords(options, "go", "clock", "race", "tags")
+      ? optionWords(options, "go", "clock", "race", "tags", "skipInvariants")
       : optionWords(options, "exec", "shell");
   const limit = optionWords(options, "timeout");
   return (test, seed, log) => {
@@ -119,16 +122,24 @@ export function testCommandFor(option: "kv" | "raft", file: string, test: string
 /** Returns the command line that runs the built-in tests with these options. */
 export function runCommand(
   patterns: readonly string[],
-  options: Pick<Options, "iter" | "workers" | "raft" | "kv" | "race">,
+  options: Pick<Options, "iter" | "workers" | "raft" | "kv" | "race" | "skipInvariants">,
 ): string {
-  const words = optionWords(options, "iter", "workers", "race", "raft", "kv");
+  const words = optionWords(options, "iter", "workers", "race", "raft", "kv", "skipInvariants");
   return `${[startedAs(), ...patterns.map(shellWord)].join(" ")}${words}`;
 }
 
 /** Returns a function that builds the command line to repeat one run of a built-in test. */
 export function replayCommandFor(options: Options): (test: string, seed: string) => string {
   const start = startedAs();
-  const words = optionWords(options, "raft", "kv", "clock", "race", "checkDeterminism");
+  const words = optionWords(
+    options,
+    "raft",
+    "kv",
+    "clock",
+    "race",
+    "checkDeterminism",
+    "skipInvariants",
+  );
   return (test, seed) => `${start} ${test} --seed ${seed} -n 1${words}`;
 }
 

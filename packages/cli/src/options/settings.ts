@@ -20,6 +20,7 @@ export function runSettings(options: Options, raftLog: string | undefined): RunS
     archive: options.archive,
     checkDeterminism: options.checkDeterminism,
     measureCpu: options.timing,
+    ...(options.skipInvariants && { skippedInvariants: options.skipInvariants }),
     ...(isAdversarial(options) && { checks: "race" }),
   };
 }

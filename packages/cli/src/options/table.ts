@@ -1,6 +1,7 @@
 import { constants } from "node:os";
 import { parseSeed } from "@raft-stress/harness/seed";
 import { parseDuration } from "./durations.ts";
+import { invariantsHint, parseInvariants } from "./invariant-names.ts";
 import { parseShard, type Shard } from "./shard.ts";
 
 /** The claim that a failure rate is below `rate` with `confidence`, both in (0, 1). */
@@ -30,6 +31,8 @@ export interface OptionSpec<T, D = undefined> {
   readonly expected: string;
   /** Returns undefined for an invalid value. */
   parse(text: string): T | undefined;
+  /** Returns advice on an invalid value. */
+  hint?(text: string): string;
 }
 
 type Rest<T, D> = Omit<Partial<OptionSpec<T, D>>, "expected" | "parse" | "sentence">;
@@ -204,6 +207,15 @@ const implementation = {
       "packets and late timers. With --go: Go's race detector, and more and longer delays.",
     { letter: "r", oppositeLetter: "R" },
   ),
+  skipInvariants: value<readonly string[]>({
+    argument: "LIST",
+    expected: "names of invariants, separated by commas",
+    parse: parseInvariants,
+    hint: invariantsHint,
+    sentence:
+      "Do not check these invariants, such as election-quorum,commit-rule. A run then goes on " +
+      "after their violation, and shows whether the test fails, too.",
+  }),
   timeout: duration(
     "Real-time limit for one run. For built-in tests on Linux, time spent waiting for a " +
       "processor does not count. A run that exceeds the limit is stopped and counts as failed.",

@@ -17,6 +17,7 @@ export interface LogHeader {
   readonly clock: ClockKind;
   /** Whether the run is of a built-in test with --race. */
   readonly adversarial: boolean;
+  readonly skippedInvariants: readonly string[] | undefined;
   readonly directory: string;
   readonly outcome: string;
   /** Undefined for a run that passed. */
@@ -46,6 +47,7 @@ export function formatLogHeader(
     external: origin.external && JSON.stringify(origin.external),
     clock: settings.clock,
     mode: settings.checks === "race" ? "adversarial" : undefined,
+    "skipped invariants": settings.skippedInvariants?.join(", "),
     schedule: result.schedule,
     "trace level": origin.external ? undefined : settings.traceLevel,
     versions:
@@ -105,6 +107,7 @@ export function parseLogHeader(text: string): LogHeader | undefined {
     clock: fields.get("clock") === "real" ? "real" : "virtual",
     // Earlier versions named the mode "checked".
     adversarial: ["adversarial", "checked"].includes(fields.get("mode") ?? ""),
+    skippedInvariants: fields.get("skipped invariants")?.split(", "),
     raft: fields.get("implementation") ?? "built-in",
     kv: fields.get("service"),
     ...(external !== undefined && { external: parseExternal(external) }),

@@ -52,6 +52,7 @@ interface ShardedPlan extends Pick<Session, "commit" | "subject" | "testedAs" | 
   readonly iterations: number;
   /** The command line that repeats a run, with placeholders `replayTest` and `replaySeed`. */
   readonly replay: string;
+  readonly skippedInvariants?: readonly string[] | undefined;
 }
 
 export const replayTest = "__test__";
@@ -239,7 +240,9 @@ function shardedPlan({ session, goal, backend }: Command, shard: Shard): Sharded
   const { subject, testedAs, commit, tests } = session;
   const replay = backend.replayCommand(replayTest, replaySeed);
   const { iterations } = goal;
-  return { shard, version: ownVersion(), subject, testedAs, commit, tests, iterations, replay };
+  const { skippedInvariants } = session.settings;
+  const tested = { subject, testedAs, commit, tests, skippedInvariants };
+  return { shard, version: ownVersion(), ...tested, iterations, replay };
 }
 
 /** Returns the name of the subject in a record of runs. It includes the shard. */

@@ -26,6 +26,8 @@ export interface ClosingOptions {
   readonly reason: EndReason;
   readonly wallSeconds: number;
   readonly goal: Goal;
+  /** The names in --skip-invariants. */
+  readonly skippedInvariants?: readonly string[] | undefined;
   readonly isReplay?: boolean;
   readonly stats?: boolean;
   /** Number of merged shards. Their speed is not known. */
@@ -52,10 +54,10 @@ export interface Suggestion {
  * `, N skipped` if a test skipped itself.
  */
 export function closing(tally: Tally, options: ClosingOptions, paint: Paints): readonly string[] {
-  const { goal, width, stats } = options;
+  const { goal, width, stats, skippedInvariants } = options;
   const wrapped = (line: string) => wrap(line, width);
   const blocks = causeLines(tally, options, paint);
-  const numbers = stats ? statsLines(tally).flatMap(wrapped) : [];
+  const numbers = stats ? statsLines(tally, skippedInvariants).flatMap(wrapped) : [];
   const unreached = unreachedLines(options.unreachedCode, width);
   const skipped = tally.skipped > 0 ? `, ${tally.skipped} skipped` : "";
   const count = `${tally.passed} passed, ${tally.failed} failed${skipped}`;
@@ -67,7 +69,8 @@ export function closing(tally: Tally, options: ClosingOptions, paint: Paints): r
     ...(blocks.length + numbers.length + unreached.length > 0 ? [""] : []),
     ...(goal.evidence ? evidenceLine(tally, goal.evidence) : proofLine(tally)).flatMap(wrapped),
     ...skippedLine(tally).flatMap(wrapped),
-    ...invariantsLine(tally).flatMap(wrapped),
+    ...invariantsLine(tally, skippedInvariants).flatMap(wrapped),
+    ...reservations(options).flatMap(wrapped),
     ...nightPart(options, paint),
     ...wrapped(speedLine(tally, options)),
     ...(options.isReplay ? [] : adviceLines(tally, options)),
@@ -140,8 +143,8 @@ function evidenceLine(tally: Tally, evidence: Evidence): readonly string[] {
   ];
 }
 
-function invariantsLine(tally: Tally): readonly string[] {
-  const use = invariantUse(tally);
+function invariantsLine(tally: Tally, skipped?: readonly string[]): readonly string[] {
+  const use = invariantUse(tally, skipped);
   if (!use || use.checked.length === 0) return [];
   const { checked, notVisible, missing } = use;
   const excused = tally.tests.reduce((sum, test) => sum + test.excused, 0);
@@ -159,6 +162,13 @@ function invariantsLine(tally: Tally): readonly string[] {
         : []),
     ].join("; "),
   ];
+}
+
+/** Returns sentences on what the numbers of passed runs do not show. */
+export function reservations({ skippedInvariants }: ClosingOptions): readonly string[] {
+  return skippedInvariants
+    ? [`Turned off by --skip-invariants: ${skippedInvariants.join(", ")}`]
+    : [];
 }
 
 function speedLine(tally: Tally, { clock, wallSeconds, reason, shards }: ClosingOptions): string {

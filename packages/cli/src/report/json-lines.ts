@@ -72,7 +72,12 @@ function failureFields(failure: RunFailure | undefined): object {
 }
 
 /** Returns the line for the end of a command. */
-export function summaryLine(tally: Tally, reason: EndReason, wallSeconds: number): string {
+export function summaryLine(
+  tally: Tally,
+  reason: EndReason,
+  wallSeconds: number,
+  skippedInvariants?: readonly string[],
+): string {
   const checks = checkCountsOf(tally);
   return jsonLine({
     v,
@@ -87,7 +92,8 @@ export function summaryLine(tally: Tally, reason: EndReason, wallSeconds: number
       tally.tests.reduce((sum, { seconds }) => sum + seconds.sum, 0),
       3,
     ),
-    ...(checks.length > 0 && checksAndLooks(checks)),
+    ...(checks.length > 0 && checksAndLooks(checks, skippedInvariants)),
+    skippedInvariants,
     tests: tally.tests.map(({ test, failed, total, skipped, seconds, coverage }) => ({
       test: test.name,
       failed,
@@ -101,9 +107,10 @@ export function summaryLine(tally: Tally, reason: EndReason, wallSeconds: number
 }
 
 /** `looks` is the former name of `checks`. */
-function checksAndLooks(counts: readonly number[]): object {
+function checksAndLooks(counts: readonly number[], skipped: readonly string[] = []): object {
   const names = invariantKeys.map((key) => invariants[key].name);
   const checks = named(names, counts);
+  for (const name of skipped) checks[name] = 0;
   return { checks, looks: checks };
 }
 

@@ -4,7 +4,7 @@ import { type Cause, causesOf, type Tally, type TestTally } from "../results/tal
 import { plainText } from "../terminal/plain-text.ts";
 import { counted } from "../terminal/text.ts";
 import { causeBlock } from "./cause-block.ts";
-import type { ClosingOptions } from "./closing.ts";
+import { type ClosingOptions, reservations } from "./closing.ts";
 
 /** Bytes for the sentence about what is left out. */
 const noteBytes = 200;
@@ -37,6 +37,7 @@ export function markdownSummary(
     if (kept.length < parts.length) leftOut.push(counted(parts.length - kept.length, noun));
     return kept;
   };
+  const notes = fitting(reservations(options).map(literal), "note");
   const rows = fitting(tests.map(row), "test");
   const changes = options.night ? nightLines(options.night) : [];
   const night = fitting(
@@ -49,6 +50,7 @@ export function markdownSummary(
   );
   return [
     title,
+    ...notes,
     ...(night.length > 0 ? [night.join("\n")] : []),
     ...causes,
     ...(leftOut.length > 0

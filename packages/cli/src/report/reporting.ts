@@ -79,6 +79,7 @@ export function startReporting(
         reason,
         wallSeconds: runsEndedMs / 1000,
         goal,
+        skippedInvariants: options.skipInvariants,
         isReplay: comment !== undefined,
         next: reason === "done" ? suggestion(session) : undefined,
         replayCommand: backend.replayCommand,
@@ -101,7 +102,9 @@ export async function printResults(
   const { clock, stats } = options;
   const width = textWidth(output.columns);
   const ending = { ...results, clock, stats, width };
-  files.json?.write(summaryLine(tally, ending.reason, ending.wallSeconds));
+  files.json?.write(
+    summaryLine(tally, ending.reason, ending.wallSeconds, ending.skippedInvariants),
+  );
   await writeReports(tally, ending, { options, output }, files);
   if (firstLine !== undefined) output.print(wrap(firstLine, width).join("\n"));
   output.print(await tableText(tally, ending.goal, { options, output }));

@@ -18,10 +18,10 @@ import { grouped } from "../terminal/text.ts";
 const leastRuns = 100;
 
 /** Returns the lines of --stats: outliers, checks of each invariant, and counts of events. */
-export function statsLines(tally: Tally): readonly string[] {
+export function statsLines(tally: Tally, skipped?: readonly string[]): readonly string[] {
   return [
     ...outlierLines(tally),
-    ...invariantLines(tally),
+    ...invariantLines(tally, skipped),
     ...coverageLines(tally),
     ...tally.tests.flatMap((test) => unreached(test) ?? []),
   ];
@@ -37,16 +37,18 @@ const sources = [
 ] as const;
 
 /**
- * Divides the invariants by whether the runs were checked against them. Returns undefined if no
- * invariants were checked.
+ * Divides the invariants by whether the runs were checked against them, except the `skipped` ones.
+ * Returns undefined if no invariants were checked.
  */
-export function invariantUse(tally: Tally) {
+export function invariantUse(tally: Tally, skipped: readonly string[] = []) {
   const checks = checkCountsOf(tally);
   if (checks.length === 0) return undefined;
-  const all = invariantKeys.map((key, i) => ({
-    invariant: invariants[key] as Invariant,
-    checks: checks[i]!,
-  }));
+  const all = invariantKeys
+    .map((key, i) => ({
+      invariant: invariants[key] as Invariant,
+      checks: checks[i]!,
+    }))
+    .filter(({ invariant }) => !skipped.includes(invariant.name));
   const idle = all.filter((each) => each.checks === 0).map(({ invariant }) => invariant);
   // A Raft in Go has no inspect().
   const canInspect = tally.tests.some(({ test }) => test.suite !== "go");
@@ -75,8 +77,8 @@ function isMet(needs: Invariant["needs"], visible: readonly { readonly name: str
   );
 }
 
-function invariantLines(tally: Tally): readonly string[] {
-  const use = invariantUse(tally);
+function invariantLines(tally: Tally, skipped?: readonly string[]): readonly string[] {
+  const use = invariantUse(tally, skipped);
   if (!use) return [];
   const { checked, notExercised, notVisible, missing } = use;
   const counts = checked.map(({ invariant, checks }) => `${invariant.name} ${grouped(checks)}`);

@@ -13,8 +13,9 @@ export class RunChecks {
   readonly reports: RaftReports;
   violation: FoundViolation | undefined;
 
-  constructor(isRecorded: boolean) {
+  constructor(isRecorded: boolean, skippedInvariants: readonly string[] = []) {
     this.reports = new RaftReports(({ details, message }) => {
+      if (skippedInvariants.includes(details.property)) return;
       const sentence = message.slice(`${details.property}: `.length);
       const isLate = details.evidence.every(({ event }) => event < this.reports.events);
       this.violation ??= { ...details, sentence, isLate };

@@ -10,6 +10,7 @@ export interface ProgramTask extends Omit<ProgramRequest, "write" | "report"> {
   readonly outputFile: string;
   /** Whether to return the trace of the servers. */
   readonly isRecorded: boolean;
+  readonly skippedInvariants: readonly string[] | undefined;
 }
 
 export type ProgramTaskEnd = Omit<GoRun, "schedule" | "stopped" | "output">;
@@ -21,7 +22,7 @@ export default async function runProgram(task: ProgramTask): Promise<ProgramTask
     readonly wasmExec: string;
   };
   const beganMs = performance.now();
-  const checks = new RunChecks(isRecorded);
+  const checks = new RunChecks(isRecorded, task.skippedInvariants);
   const output = openSync(outputFile, "a");
   try {
     const program = new GoProgram(module, wasmExec, {

@@ -65,7 +65,8 @@ export async function openVirtual(
           "Go 1.23 or newer on Linux for x86-64",
       );
     const timeoutMs = options.timeout ?? (tests.isLab ? labTimeoutMs : runTimeoutMs(options));
-    const runner = new GoRunner({ tests, directory, workers, timeoutMs, tags });
+    const { skippedInvariants } = opened.settings;
+    const runner = new GoRunner({ tests, directory, workers, timeoutMs, tags, skippedInvariants });
     const names = await runner.list();
     if (names.length === 0) {
       await runner.close();

@@ -46,6 +46,8 @@ export class Checks extends RunFacts implements Record<InvariantKey, Check> {
   private hasSaved = false;
   /** The first violation about persisted state before any call of save(). */
   private deferred: Violation | undefined = undefined;
+  /** The names of invariants whose violations are ignored. Others need what their checks record. */
+  skippedInvariants: readonly string[] | undefined = undefined;
   /** Whether servers have sent requests that cannot be read. */
   hasOtherRequests = false;
   /**
@@ -93,6 +95,7 @@ export class Checks extends RunFacts implements Record<InvariantKey, Check> {
 
   override report(violation: Violation): void {
     const { invariant, sentence, evidence, server, compares } = violation;
+    if (this.skippedInvariants?.includes(invariant.name)) return;
     if (compares !== undefined && !this.numbering.areComparable(compares)) {
       this.coverage.note("uncomparedIndices");
       return;

@@ -23,6 +23,8 @@ export interface MonitorOptions extends BeyondLab {
   readonly thorough: boolean;
   /** Numbers of the events after which the server's disk is read, for the report of a violation. */
   readonly diskAt: readonly number[];
+  /** The names of invariants whose violations are ignored. */
+  readonly skippedInvariants?: readonly string[] | undefined;
 }
 
 /**
@@ -54,6 +56,7 @@ export class Monitor implements ClusterObserver, EventEndObserver {
     this.messages = new MessageMonitor(this.checks, this.diskSamples);
     this.states = new StateMonitor(this.checks, thorough, () => this.cluster?.hasFaults() ?? false);
     this.checks.initialVoters = initialVoters;
+    this.checks.skippedInvariants = options.skippedInvariants;
     this.checks.writesTakeTime = options.writesTakeTime ?? false;
   }
 
