@@ -120,8 +120,8 @@ export function explainViolation(failure: Failure, history: History): Draft | un
   });
   const steps: readonly Step[] = evidence.map(({ disk: _, ...seen }) => seen);
   const isAboutLogs = explain === committed || explain === thrown || kind === "logMatching";
-  // An earlier mistake of the same kind is a hint for these, but not their cause.
-  const isOwn = kind === "commitBeforeApply" || kind === "writeAhead";
+  // An earlier mistake of the same kind is a hint for this, but not its cause.
+  const isOwn = kind === "commitBeforeApply";
   const implied = (history.implied?.mistakes ?? []).filter(({ isSymptom, server }) =>
     kind === "stableStorage" ? !isSymptom && server === subject : isAboutLogs || isOwn,
   );
