@@ -54,7 +54,7 @@ export class NativeRunner extends BaseRunner {
       folder: this.folder,
       outputFile: job.outputFile,
       isRecorded: job.isRecorded ?? false,
-      skippedInvariants: this.options.skippedInvariants,
+      skippedInvariants: job.skippedInvariants ?? this.options.skippedInvariants,
       switchesAt: this.#switchesAt,
       isRace: tests.hasRaceDetector,
     };

@@ -51,7 +51,7 @@ export class WasmRunner extends BaseRunner {
       limitMs: this.timeoutMs,
       outputFile,
       isRecorded,
-      skippedInvariants: this.options.skippedInvariants,
+      skippedInvariants: job.skippedInvariants ?? this.options.skippedInvariants,
     };
     const abort = new AbortController();
     const beganMs = performance.now();

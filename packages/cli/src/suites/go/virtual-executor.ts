@@ -3,6 +3,7 @@ import { basename, join } from "node:path";
 import type { GoJob, GoRun, GoRunner } from "@raft-stress/go";
 import type { Job } from "@raft-stress/harness";
 import { explanationLines } from "@raft-stress/harness/explain";
+import { invariants } from "@raft-stress/harness/results";
 import type { Options } from "../../options/table.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import {
@@ -119,14 +120,18 @@ export class VirtualExecutor implements Executor {
   async #record(job: Job, folder: RunFolder): Promise<RunResult | undefined> {
     // The runs of the command are over. One that is stopped would be explained by its middle.
     this.#cancelStop?.();
-    const { run } = await this.#runFairly(job, folder, true);
+    const { run } = await this.#runFairly(job, folder, { isRecorded: true });
     if (run.stopped === "closed" || run.stopped === "unsimulated") return undefined;
     const { entries = [], unreadable = [] } = run;
     const result = this.#judge(job, run, folder);
     const servers = 1 + entries.reduce((highest, { server }) => Math.max(highest, server), -1);
     const explained = explainGo(result, entries, unreadable.length === 0);
     const { failure } = explained;
-    const isOpen = failure !== undefined && !failure.explanation && failure.kind !== "violation";
+    if (failure?.kind === "violation") {
+      const notes = [await this.#ownVerdict(job, folder)];
+      return { ...explained, failure: { ...failure, notes }, entries, servers };
+    }
+    const isOpen = failure !== undefined && !failure.explanation;
     // A test may have passed for years, since an idle machine has none of the schedule's delays.
     if (!isOpen || run.schedule.name === "plain" || run.stopped !== undefined)
       return { ...explained, entries, servers };
@@ -134,18 +139,35 @@ export class VirtualExecutor implements Executor {
     return { ...(plain.exitCode === 0 ? explainDelays(result) : result), entries, servers };
   }
 
+  /** Says how a run ends if its violation does not stop it: a grader sees only that. */
+  async #ownVerdict(job: Job, folder: RunFolder): Promise<string> {
+    rmSync(folder.output, { force: true });
+    const skippedInvariants = Object.values(invariants).map(({ name }) => name);
+    const { run } = await this.#runFairly(job, folder, { skippedInvariants });
+    if (run.stopped === "closed" || run.stopped === "unsimulated")
+      return "it is not known whether the test itself fails in this run";
+    const { failure } = this.#judge(job, run, folder);
+    return failure === undefined
+      ? "the test itself passes in this run: go test does not check this invariant"
+      : `the test itself fails in this run, too: ${failure.reason.split("\n")[0]}`;
+  }
+
   /**
    * The simulated machine is slow, which ends busy tests sooner. If a test has missed a deadline
    * and may have done so for that reason, its run on a fast machine counts.
    */
-  async #runFairly(job: Job, folder: RunFolder, isRecorded = false) {
+  async #runFairly(
+    job: Job,
+    folder: RunFolder,
+    how: Pick<GoJob, "isRecorded" | "skippedInvariants"> = {},
+  ) {
     const outputFile = folder.output;
-    const run = await this.#runOnce(job, { outputFile, isRecorded });
+    const run = await this.#runOnce(job, { outputFile, ...how });
     if (!wasOverloaded(run) || !missedDeadline(this.#judge(job, run, folder)))
       return { run, isFast: false };
     rmSync(outputFile, { force: true });
     return {
-      run: await this.#runOnce(job, { outputFile, isRecorded, isFast: true }),
+      run: await this.#runOnce(job, { outputFile, ...how, isFast: true }),
       isFast: true,
     };
   }
