@@ -2,6 +2,8 @@
 export { CannotCompile, NeedsRealTime, NeedsRealTime as NeedsPrograms } from "./build/go-tool.ts";
 export type { CompiledTests, CompileRequest } from "./build/target.ts";
 export { isTesterFile } from "./build/tester-files.ts";
+export type { Gap } from "./checks/calls.ts";
+export { gapLine, gapsInHooks } from "./checks/gaps.ts";
 export { compileTests } from "./compile.ts";
 export { GoRunner } from "./go-runner.ts";
 export type { GoJob, GoRun, GoRunnerOptions } from "./run/runner.ts";

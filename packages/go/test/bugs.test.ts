@@ -108,7 +108,8 @@ describe.skipIf(!hasGo)("a Go lab with a mistake", { timeout: compileMs }, () =>
     expect(violation?.evidence.map(({ text }) => text)).toEqual([
       expect.stringMatching(/^S\d requested votes in term \d+$/),
       expect.stringMatching(/^S\d crashed$/),
-      expect.stringMatching(/^S\d restarted in term 1$/),
+      expect.stringMatching(/^S\d restarted$/),
+      expect.stringMatching(/^S\d is in term 1$/),
     ]);
   });
 

@@ -1,5 +1,13 @@
-import type { InvariantViolation } from "@raft-stress/harness/invariants";
+import { readFileSync } from "node:fs";
+import {
+  extentInGo,
+  type InvariantViolation,
+  invariantKeys,
+  invariants,
+} from "@raft-stress/harness/invariants";
 import { expect, it } from "vitest";
+import { missingNetworkHooks } from "../src/build/hooks.ts";
+import { gapLine, gapsInHooks } from "../src/checks/gaps.ts";
 import { RaftReports } from "../src/checks/raft-reports.ts";
 
 /** A report of the instrumented code: a text, or the numbers of a message. */
@@ -51,7 +59,8 @@ function findings(reports: readonly Report[]) {
   for (const [event, report] of reports.entries()) {
     checks.take(report instanceof Int32Array ? report : JSON.stringify(report), event);
   }
-  return { found, unreadable: [...checks.unreadable] };
+  expect(checks.fault).toBeUndefined();
+  return { found, unreadable: [...checks.unreadable], gaps: checks.gaps().map(gapLine) };
 }
 
 const election = [
@@ -64,7 +73,11 @@ it.each([
   ["by number", String],
   ["by any names", (server: number) => ["node-x", "node-y", "node-z2"][server]!],
 ])("finds violations in messages, with servers named %s", (_, nameOf) => {
-  expect(findings([...cluster(nameOf), ...election])).toEqual({ found: [], unreadable: [] });
+  expect(findings([...cluster(nameOf), ...election])).toEqual({
+    found: [],
+    unreadable: [],
+    gaps: [],
+  });
   const twice = [
     ...cluster(nameOf),
     ...election,
@@ -171,13 +184,20 @@ it("counts what a new instance answers to a request from before its start", () =
 it("ignores messages whose fields have other names, and reports their method", () => {
   const other = Int32Array.of(1, 1, endOf(0, 1), 1, 0, missing, 0, 0, missing, 0);
   const reports = [...cluster(), other, appends({ id: 2, from: 0, to: 1, term: 1 }, [1])];
-  expect(findings(reports)).toEqual({ found: [], unreadable: ["RequestVote"] });
+  expect(findings(reports)).toEqual({
+    found: [],
+    unreadable: ["RequestVote"],
+    gaps: [
+      "RequestVote has no field Term; not checked: One Vote per Term, Election Quorum; " +
+        "checked in part: Stale Requests Refused, Write-Ahead Rule, Stable Storage",
+    ],
+  });
 });
 
 it("reports the methods of Raft that are not in the paper, but not those of other services", () => {
   const others = [
-    ["other", "Raft.PreVote"],
-    ["other", "KVServer.Get"],
+    ["other", "Raft.PreVote", endOf(0, 1)],
+    ["other", "KVServer.Get", 77],
   ];
   expect(findings([...cluster(), ...others]).unreadable).toEqual(["PreVote"]);
 });
@@ -190,14 +210,18 @@ it("finds a server that restarts in a lower term than it had", () => {
     ["stop", "1"],
     ...starts(1, String, 100),
   ];
-  const lost = "Stable Storage: S1 restarted in term 1: before its crash it had requested votes";
+  const lost =
+    "Stable Storage: S1 is in term 1 after a restart; before its crash it had requested votes";
   const seesState = [
     ["getState", 1, 401],
     ["state", 1, 1, false],
   ];
   const answersRequest = [appends({ id: 5, from: 0, to: 1, term: 1 }, [1]), ...answers(5, 1, true)];
   for (const next of [seesState, answersRequest])
-    expect(findings([...restarted, ...next]).found).toEqual([`${lost} in term 3`]);
+    expect(findings([...restarted, ...next]).found[0]).toBe(`${lost} in term 3`);
+  expect(findings([...restarted, answersRequest[0]!, ...answers(5, 0, true)]).found[0]).toMatch(
+    /^Stable Storage: S1 accepted a request of term 1 after a restart; /,
+  );
   const before = [
     ["getState", 1, 301],
     ["stop", "1"],
@@ -234,7 +258,98 @@ it("does not judge servers whose messages cannot be told apart", () => {
   const sharedEnds = [...cluster(), ["stop", "1"], ...starts(1)];
   const alone = appends({ id: 1, from: 0, to: 1, term: 1 }, [1]);
   for (const start of [peersDiffer, sharedEnds])
-    expect(findings([...start, alone]).found).toEqual([]);
+    expect(findings([...start, appends({ id: 9, from: 1, to: 0, term: 1 }, [2]), alone])).toEqual({
+      found: [],
+      unreadable: [],
+      gaps: [expect.stringMatching(/^no invariant is checked: /)],
+    });
+});
+
+it("takes no term from a reply that has a lower one than its request", () => {
+  const restarted = [
+    ...[...cluster(), requestsVote({ id: 7, from: 1, to: 2, term: 1 }), ["stop", "1"]],
+    ...[...starts(1, String, 100), requestsVote({ id: 1, from: 0, to: 1, term: 2 })],
+  ];
+  for (const unset of [0, -1, 1, missing])
+    expect(findings([...restarted, ...answers(1, unset, true)]).found).toEqual([]);
+});
+
+it("does not judge what a server does after Kill, although it is in the network", () => {
+  const forgets = [
+    ["getState", 1, 301],
+    ["state", 1, -1, false],
+  ];
+  const votesAgain = [requestsVote({ id: 3, from: 2, to: 1, term: 1 }), ...answers(3, 1, true)];
+  const applies = (channel: number, command: string) => ["received", channel, 1, command, false];
+  for (const next of [forgets, votesAgain, [applies(201, "junk"), applies(200, "x")]]) {
+    const before = [...cluster(), ...election, ...answers(2, 1, true)];
+    expect(findings([...before, ...next]).found).toHaveLength(1);
+    expect(findings([...before, ["kill", 301], ...next]).found).toEqual([]);
+  }
+});
+
+it("takes a constructor that another one calls for the same start", () => {
+  const [make, made, service] = starts(2).slice(-3);
+  const nested = [...cluster().slice(0, -2), make!, made!, made!, service!, ...election];
+  const twice = [requestsVote({ id: 3, from: 2, to: 1, term: 1 }), ...answers(3, 1, true)];
+  expect(findings([...nested, ...twice])).toMatchObject({
+    found: [expect.stringMatching(/^One Vote/)],
+    gaps: [],
+  });
+});
+
+/** Replaces one number of a message. */
+const changed = (report: Report, at: number, to: number) => (report as Int32Array).with(at, to);
+const heartbeat = appends({ id: 8, from: 0, to: 2, term: 1 }, []);
+const commitChecks = "not checked: Commit Rule, Durable Quorum";
+
+it.each([
+  [[changed(heartbeat, 7, missing)], "AppendEntries has no field PrevLogTerm; not checked: Log M"],
+  [[changed(heartbeat, 9, -2)], "of AppendEntries have no field Term; not checked: Log Matching"],
+  [[changed(heartbeat, 8, missing)], `AppendEntries has no field LeaderCommit; ${commitChecks}`],
+  [[changed(appends({ id: 8, from: 0, to: 2, term: 1 }, [1]), 6, -1)], "numbers entries from 0"],
+  [
+    [heartbeat, Int32Array.of(2, 8, 0), Int32Array.of(3, 8, 1, missing, missing)],
+    `the reply of AppendEntries has no bool Success; ${commitChecks}; checked in part: Stale`,
+  ],
+  [[["other", "Node.Push", endOf(0, 1)]], `Push is no RPC of the paper; ${commitChecks}, Commit B`],
+])("accuses no leader of a commit after a gap, and names it: %#", (reports, line) => {
+  const commits = appends({ id: 3, from: 0, to: 2, term: 1 }, [1], 1);
+  expect(findings([...cluster(), ...election, ...reports, commits])).toMatchObject({
+    found: [],
+    gaps: [expect.stringContaining(line)],
+  });
+});
+
+it("still checks commits after a pre-vote", () => {
+  const flagged = changed(requestsVote({ id: 8, from: 2, to: 1, term: 1 }), 4, 1);
+  const commits = appends({ id: 3, from: 0, to: 2, term: 1 }, [1], 1);
+  for (const preVote of [[flagged, ...answers(8, 1, true)], [["other", "Raft.PreVote", 1]]])
+    expect(findings([...cluster(), ...election, ...preVote, commits])).toMatchObject({
+      found: [expect.stringMatching(/^Durable Quorum/)],
+      gaps: [],
+    });
+});
+
+it.each([
+  ["make", "no invariant is checked: no function has the parameters of Make: "],
+  ["Service.dispatch", "no invariant is checked: labrpc differs from the course's in Service.disp"],
+  ["receive", "chan ApplyMsg; not checked: State Machine Safety, Commit Before Apply"],
+  ["getState", "(int, bool); not checked: Monotone Term; checked in part: Election Safety"],
+])("names what is not checked without the hook %s", (hook, line) => {
+  const all = [...missingNetworkHooks([]), "make", "receive", "getState", "save"];
+  expect(gapsInHooks(all)).toEqual([]);
+  expect(gapsInHooks(all.filter((name) => name !== hook)).map(gapLine)).toEqual([
+    expect.stringContaining(line),
+  ]);
+});
+
+it("documents the invariants that the catalogue lists for Go", () => {
+  const page = readFileSync(new URL("../../../docs/go.md", import.meta.url), "utf8");
+  const [, table = ""] = /\| invariants \| what they read \|\n.*?\n(.*?)\n\n/s.exec(page) ?? [];
+  const documented = table.split("\n").flatMap((row) => row.split("|")[1]!.trim().split(", "));
+  const listed = invariantKeys.filter((key) => extentInGo(key) === "all");
+  expect(documented.sort()).toEqual(listed.map((key) => invariants[key].name).sort());
 });
 
 it("leaves out the checks after an error of their own", () => {

@@ -6,6 +6,9 @@
 export { evidenceLines } from "./failure.ts";
 // The names of a6089d0.
 export {
+  extentInGo,
+  type GoInput,
+  goInputs,
   type Invariant,
   type Invariant as Property,
   invariantKeys,

@@ -1,6 +1,7 @@
 import {
   coverageCounters,
   coverageKeys,
+  extentInGo,
   type Invariant,
   invariantKeys,
   invariants,
@@ -50,22 +51,29 @@ export function invariantUse(tally: Tally, skipped: readonly string[] = []) {
     }))
     .filter(({ invariant }) => !skipped.includes(invariant.name));
   const idle = all.filter((each) => each.checks === 0).map(({ invariant }) => invariant);
-  // A Raft in Go has no inspect().
-  const canInspect = tally.tests.some(({ test }) => test.suite !== "go");
-  const possible = sources.filter(({ name }) => canInspect || name !== "inspect");
+  const checked = all.filter((each) => each.checks > 0);
+  if (tally.tests.every(({ test }) => test.suite === "go")) {
+    // The warnings of the suite name what a lab does not show.
+    const never = invariantKeys.filter((key) => extentInGo(key) === "none");
+    const notInGo: readonly Invariant[] = never.map((key) => invariants[key]);
+    const notExercised = idle.filter((invariant) => !notInGo.includes(invariant));
+    return { checked, notExercised, notVisible: [], missing: [], notInGo };
+  }
   // If nothing was sent, nothing has happened that would show what the Raft exposes.
   const hasSent = tally.tests.some(({ rpcs }) => rpcs.max > 0);
-  const visible = possible.filter(
+  const visible = sources.filter(
     ({ checkedBy }) => checks[invariantKeys.indexOf(checkedBy)]! > 0 || !hasSent,
   );
   return {
-    checked: all.filter((each) => each.checks > 0),
+    checked,
     /** Invariants on events that did not occur. */
     notExercised: idle.filter(({ needs }) => isMet(needs, visible)),
     /** Invariants on messages or state that this Raft does not expose. */
-    notVisible: idle.filter(({ needs }) => !isMet(needs, visible) && isMet(needs, possible)),
+    notVisible: idle.filter(({ needs }) => !isMet(needs, visible) && isMet(needs, sources)),
     /** What this Raft does not expose. */
-    missing: possible.filter((source) => !visible.includes(source)).map(({ text }) => text),
+    missing: sources.filter((source) => !visible.includes(source)).map(({ text }) => text),
+    /** With Go tests: the invariants that no run can check. */
+    notInGo: undefined,
   };
 }
 
@@ -80,11 +88,13 @@ function isMet(needs: Invariant["needs"], visible: readonly { readonly name: str
 function invariantLines(tally: Tally, skipped?: readonly string[]): readonly string[] {
   const use = invariantUse(tally, skipped);
   if (!use) return [];
-  const { checked, notExercised, notVisible, missing } = use;
+  const { checked, notExercised, notVisible, missing, notInGo } = use;
+  const idle = notInGo ? "Not exercised, or not shown by this lab" : "Not exercised";
   const counts = checked.map(({ invariant, checks }) => `${invariant.name} ${grouped(checks)}`);
   return [
     `Checks of each invariant: ${counts.join(", ")}`,
-    ...(notExercised.length > 0 ? [`Not exercised: ${namesOf(notExercised)}`] : []),
+    ...(notExercised.length > 0 ? [`${idle}: ${namesOf(notExercised)}`] : []),
+    ...(notInGo ? [`Not checked in Go: ${namesOf(notInGo)}`] : []),
     ...(notVisible.length > 0
       ? [`Not checked, because they need ${missing.join(" and ")}: ${namesOf(notVisible)}`]
       : []),

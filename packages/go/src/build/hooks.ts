@@ -39,6 +39,17 @@ export interface ChangedFile {
   readonly hooks: readonly Hook[];
 }
 
+/** The checks would draw false conclusions from some of these hooks without the others. */
+const networkHooks = [
+  ...["ClientEnd.Call", "reqMsg", "Service.dispatch", "MakeService", "MakeNetwork"],
+  ...["Network.MakeEnd", "Network.Connect", "Network.DeleteServer"],
+];
+
+/** Returns the hooks that package labrpc must have and that are not among `names`. */
+export function missingNetworkHooks(names: readonly string[]): readonly string[] {
+  return networkHooks.filter((name) => !names.includes(name));
+}
+
 const sourceFolder = fileURLToPath(new URL("../../hooks", import.meta.url));
 
 /** Returns the sources of the program. */

@@ -1,7 +1,14 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { GoSettings } from "./go-tool.ts";
-import { type Folder, type Helper, helpers, hookSources, placeHooks } from "./hooks.ts";
+import {
+  type Folder,
+  type Helper,
+  helpers,
+  hookSources,
+  missingNetworkHooks,
+  placeHooks,
+} from "./hooks.ts";
 import type { GoPackage } from "./packages.ts";
 import { isTesterFile } from "./tester-files.ts";
 
@@ -26,7 +33,10 @@ export function instrument(packages: readonly GoPackage[], isRace = false): Inst
   return {
     identity: [hookSources(), folders, ...texts],
     async apply(settings) {
-      const files = await placeHooks(folders, settings);
+      const found = await placeHooks(folders, settings);
+      const names = found.flatMap(({ hooks }) => hooks.map(({ name }) => name));
+      const hasNetwork = missingNetworkHooks(names).length === 0;
+      const files = found.filter(({ hooks }) => hasNetwork || hooks[0]!.helper !== "network");
       const overlay: Overlay = new Map(files.map(({ path, text }) => [path, text]));
       for (const { path, package: name, hooks } of files)
         for (const helper of new Set(hooks.map((hook) => hook.helper))) {
@@ -34,7 +44,6 @@ export function instrument(packages: readonly GoPackage[], isRace = false): Inst
           const text = texts.get(helper)!.replace(/^package PACKAGE$/m, `package ${name}`);
           overlay.set(join(dirname(path), file), text);
         }
-      const names = files.flatMap(({ hooks }) => hooks.map(({ name }) => name));
       return { overlay, hooks: [...new Set(names)].sort() };
     },
   };

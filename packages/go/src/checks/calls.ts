@@ -1,4 +1,5 @@
 import {
+  type GoInput,
   type InvariantViolation,
   type PaperCall,
   type RpcKind,
@@ -6,6 +7,19 @@ import {
 } from "@raft-stress/harness/invariants";
 
 export type ViolationReport = (violation: InvariantViolation) => void;
+
+/** Inputs of the checks that a lab does not show. */
+export interface Gap {
+  readonly inputs: readonly GoInput[];
+  /** For example `AppendEntries has no field PrevLogTerm`. */
+  readonly reason: string;
+}
+
+export const methodNames: Readonly<Record<RpcKind, string>> = {
+  [rpcKinds.requestVote]: "RequestVote",
+  [rpcKinds.appendEntries]: "AppendEntries",
+  [rpcKinds.installSnapshot]: "InstallSnapshot",
+};
 
 /** A request, as the instrumented code reports it. Indices have the values of the message. */
 export interface Request {
@@ -15,12 +29,13 @@ export interface Request {
   /** Terms of the entries; undefined if they are unreadable. */
   readonly terms: Int32Array | undefined;
   readonly commit: number | undefined;
-  /** Whether a flag is set that is not in the paper, such as that of a pre-vote. */
+  /** Whether it is a RequestVote with a flag that is not in the paper, such as a pre-vote. */
   readonly isOther: boolean;
 }
 
 /** A reply. Fields are undefined if the message does not have them. */
 export interface Reply {
+  /** Also undefined if it is lower than that of the request: then it tells nothing. */
   readonly term: number | undefined;
   /** `voteGranted` or `success`. */
   readonly isGranted: boolean | undefined;

@@ -2,6 +2,8 @@ import {
   type CheckedRun,
   Checks,
   evidence,
+  extentInGo,
+  type GoInput,
   InvariantViolation,
   invariantKeys,
   invariants,
@@ -38,28 +40,7 @@ const sentTexts: Readonly<Record<RpcKind, string>> = {
   [rpcKinds.installSnapshot]: "sent InstallSnapshot of",
 };
 
-/**
- * Invariants that are not checked. They assume atomic events, but the goroutines of a Go Raft
- * interleave, or the delays of the simulated network.
- */
-const unchecked: ReadonlySet<string> = new Set(
-  [
-    invariants.eventStorm,
-    invariants.startContract,
-    invariants.proposedCommands,
-    invariants.entryOrigin,
-  ].map(({ name }) => name),
-);
-
-/** Invariants whose checks must know every request that a server has received. */
-const needAllRequests: ReadonlySet<string> = new Set(
-  [
-    invariants.durableQuorum,
-    invariants.commitRule,
-    invariants.commitBeforeApply,
-    invariants.writeAhead,
-  ].map(({ name }) => name),
-);
+const keysByName = new Map(invariantKeys.map((key) => [invariants[key].name, key]));
 
 /** Persisted state is not readable in Go runs. */
 const noDisks = { voted() {}, acknowledged() {} };
@@ -81,12 +62,13 @@ export class ClusterChecks implements CheckedRun {
   readonly #starts: Moment[] = [];
   /** For each pending call of GetState, the latest known term of the server before it. */
   readonly #termAtCall = new Map<number, number>();
+  /** For each server whose method Kill was called since its last start, the event of that. */
+  readonly #killEvents: (number | undefined)[] = [];
+  /** The inputs that have turned out to be missing. */
+  readonly #missing: GoInput[] = [];
+  /** The number of terms that were compared with one from before a crash. */
+  #termsAfterCrashes = 0;
   readonly servers: number;
-  /**
-   * Whether a request has arrived that a server sent after it was killed. The tester of 2025
-   * connects killed servers again, and their goroutines may still run.
-   */
-  hasHeardKilled = false;
 
   constructor(servers: number, report: ViolationReport) {
     this.servers = servers;
@@ -96,31 +78,47 @@ export class ClusterChecks implements CheckedRun {
     this.#commits = new LeaderCommits(servers, (violation) => this.fail(violation));
   }
 
-  /** Called by the checks for each violation. */
+  /** Called by all checks for each violation. */
   fail(thrown: unknown): void {
     if (!(thrown instanceof InvariantViolation)) throw thrown;
-    const { property } = thrown.details;
-    if (unchecked.has(property) || (this.hasHeardKilled && needAllRequests.has(property))) return;
-    this.#report(thrown);
+    const { property, evidence } = thrown.details;
+    if (extentInGo(keysByName.get(property)!, this.#missing) === "none") return;
+    // Neither the paper nor the course says what a server does after Kill.
+    const isAfterKill = evidence.some(
+      ({ server = -1, event }) => event > (this.#killEvents[server] ?? Infinity),
+    );
+    if (!isAfterKill) this.#report(thrown);
+  }
+
+  /** From now on, the checks that need one of these inputs are left out. */
+  lacks(inputs: readonly GoInput[]): void {
+    for (const input of inputs) if (!this.#missing.includes(input)) this.#missing.push(input);
+    if (inputs.includes("allRequests"))
+      this.#checks.hasOtherRequests = this.#checks.hasOtherEntries = true;
   }
 
   /** Returns how often each invariant was checked, in the order of `invariantKeys`. */
   checkCounts(): readonly number[] {
-    const { quorumsChecked, termsChecked } = this.#commits;
     const own: Readonly<Record<string, number>> = {
-      [invariants.durableQuorum.name]: quorumsChecked,
-      [invariants.commitRule.name]: termsChecked,
+      durableQuorum: this.#commits.quorumsChecked,
+      commitRule: this.#commits.termsChecked,
+      stableStorage: this.#termsAfterCrashes,
     };
     const counts = this.#checks.checkCounts();
-    return invariantKeys.map((key, i) => {
-      const { name } = invariants[key];
-      return unchecked.has(name) ? 0 : (own[name] ?? counts[i]!);
-    });
+    return invariantKeys.map((key, i) =>
+      extentInGo(key, this.#missing) === "none" ? 0 : (own[key] ?? counts[i]!),
+    );
   }
 
   booted(server: number): void {
     this.#checks.records[server]!.begin({} as never);
     this.#starts[server] = this.#now();
+    this.#killEvents[server] = undefined;
+  }
+
+  /** The test calls Kill, perhaps while the server is still in the network. */
+  toldToStop(server: number): void {
+    this.#killEvents[server] ??= this.events;
   }
 
   crashed(server: number): void {
@@ -132,11 +130,6 @@ export class ClusterChecks implements CheckedRun {
     return { event: this.events, atUs: this.nowUs };
   }
 
-  /** Called if the servers send requests that are unreadable. */
-  hasOtherRequests(): void {
-    this.#checks.hasOtherRequests = true;
-  }
-
   saved(server: number): void {
     this.#checks.records[server]!.saves++;
     this.#checks.saved();
@@ -146,15 +139,16 @@ export class ClusterChecks implements CheckedRun {
     return this.#checks.records[server]!.saves > 0;
   }
 
+  /** Returns undefined if the request does not fit the earlier ones in its numbers of entries. */
   sent(route: Route, request: Request): SentCall | undefined {
     const { from, kind } = route;
-    // Pre-votes have the term of an election that may not take place.
-    if (!request.isOther && !this.#sentTerm(from, request.term, sentTexts[kind])) return undefined;
+    this.#sentTerm(from, request.term, sentTexts[kind]);
+    // A request that was not seen may have replaced the entry that the server has acknowledged.
+    if (this.#checks.hasOtherRequests) this.#checks.records[from]!.durable.at = undefined;
     const paper = this.#messages.requestSent(from, kind, fieldsOf(kind, request));
     if (paper === undefined) return undefined;
     const call = { ...route, paper, request };
-    if (kind !== rpcKinds.requestVote && !this.#checks.hasOtherRequests)
-      this.#commits.sent(call, this.events, this.nowUs);
+    if (kind !== rpcKinds.requestVote) this.#commits.sent(call, this.events, this.nowUs);
     return call;
   }
 
@@ -174,14 +168,16 @@ export class ClusterChecks implements CheckedRun {
   answered(call: SentCall, { term, isGranted, matchIndex }: Reply): void {
     // A handler may still run after its server has crashed.
     if (this.#checks.records[call.to]!.boots !== call.boots) return;
-    // The term of a refusal may be unset.
-    const isCurrent = isGranted === true && term !== undefined;
-    if (isCurrent && !this.#sentTerm(call.to, term, "answered a request of")) return;
+    if (isGranted) {
+      const accepted = `accepted a request of term ${call.request.term}`;
+      if (term !== undefined) this.#sentTerm(call.to, term, "sent a reply of");
+      else this.#compareWithLastLife(call.to, call.request.term, accepted);
+    }
     const fields = { term, voteGranted: isGranted, success: isGranted, matchIndex };
     this.#messages.replySent(call.to, call.paper, fields);
-    if (call.kind === rpcKinds.requestVote) return;
-    if (isGranted === undefined && call.kind === rpcKinds.appendEntries) this.hasOtherRequests();
-    else if (isGranted !== false) this.#commits.acknowledged(call);
+    // InstallSnapshot has no Success in the paper, and labs that add one may not set it.
+    if (call.kind === rpcKinds.installSnapshot || (call.kind !== rpcKinds.requestVote && isGranted))
+      this.#commits.acknowledged(call);
   }
 
   /** Called when GetState begins. The term may increase before it returns. */
@@ -192,43 +188,43 @@ export class ClusterChecks implements CheckedRun {
   getStateReturned(call: number, server: number, term: number, leads: boolean): void {
     const former = this.#termAtCall.get(call) ?? 0;
     this.#termAtCall.delete(call);
-    if (this.#hasLostTerm(server, term)) return;
+    if (!this.#compareWithLastLife(server, term, `is in term ${term}`)) return;
     this.#checks.monotoneTerm.compare(server, former, term, "GetState");
     if (leads) this.#checks.leads(server, term, "returned isLeader from GetState()");
   }
 
-  /** The server sent a message of its current term. Returns false if that term is a violation. */
-  #sentTerm(server: number, term: number, text: string): boolean {
-    if (this.#hasLostTerm(server, term)) return false;
-    if (term > (this.#latest[server]?.term ?? 0)) {
-      const { boots } = this.#checks.records[server]!;
-      this.#latest[server] = { ...this.#now(), term, text: `${text} term ${term}`, boots };
-    }
-    return true;
+  /** The server sent a message of its current term. */
+  #sentTerm(server: number, term: number, text: string): void {
+    this.#compareWithLastLife(server, term, `is in term ${term}`);
+    if (term <= (this.#latest[server]?.term ?? 0)) return;
+    const { boots } = this.#checks.records[server]!;
+    this.#latest[server] = { ...this.#now(), term, text: `${text} term ${term}`, boots };
   }
 
-  /** Reports a term that is lower than that of a message from before the last crash. */
-  #hasLostTerm(server: number, term: number): boolean {
+  /**
+   * Returns false, after a report, if a term is lower than that of a message from before the last
+   * crash. `shown`: how the server shows the term.
+   */
+  #compareWithLastLife(server: number, term: number, shown: string): boolean {
     const sent = this.#latest[server];
-    const { boots } = this.#checks.records[server]!;
-    if (sent === undefined || sent.boots === boots || term >= sent.term) return false;
+    if (sent === undefined || sent.boots === this.#checks.records[server]!.boots) return true;
+    this.#termsAfterCrashes++;
+    if (term >= sent.term) return true;
     const { name, source } = invariants.stableStorage;
-    const restarted = `S${server} restarted in term ${term}`;
     const events = [
       evidence(sent, server, `S${server} ${sent.text}`),
       evidence(this.#crashes[server]!, server, `S${server} crashed`),
-      evidence(this.#starts[server]!, server, restarted),
+      evidence(this.#starts[server]!, server, `S${server} restarted`),
+      evidence(this.#now(), server, `S${server} ${shown}`),
     ];
-    const sentence = `${restarted}: before its crash it had ${sent.text}`;
-    this.#report(
-      new InvariantViolation(name, source, sentence, server, events, { kind: "stableStorage" }),
-    );
-    return true;
+    const sentence = `S${server} ${shown} after a restart; before its crash it had ${sent.text}`;
+    const symptom = { kind: "stableStorage" } as const;
+    this.fail(new InvariantViolation(name, source, sentence, server, events, symptom));
+    return false;
   }
 
   applied(server: number, index: number, command: string): void {
-    const { stateMachineSafety, commitBeforeApply, hasOtherRequests } = this.#checks;
-    stateMachineSafety.applies(server, index, command);
-    if (!hasOtherRequests) commitBeforeApply.applied(server, index, command);
+    this.#checks.stateMachineSafety.applies(server, index, command);
+    this.#checks.commitBeforeApply.applied(server, index, command);
   }
 }

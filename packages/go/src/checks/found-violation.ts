@@ -28,6 +28,7 @@ export class RunChecks {
       violation: this.violation,
       checkCounts: this.reports.checkCounts(),
       unreadable: [...this.reports.unreadable],
+      gaps: this.reports.gaps(),
       fault: this.reports.fault,
       entries: this.reports.entries(virtualMs),
     };

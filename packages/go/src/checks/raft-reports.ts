@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import type { TraceEntry } from "@raft-stress/harness/explain";
-import type { RpcKind } from "@raft-stress/harness/invariants";
-import type { SentCall, ViolationReport } from "./calls.ts";
+import { type GoInput, goInputs, type RpcKind, rpcKinds } from "@raft-stress/harness/invariants";
+import { type Gap, methodNames, type SentCall, type ViolationReport } from "./calls.ts";
 import { ClusterChecks } from "./cluster-checks.ts";
-import { methodNames, Recording } from "./recording.ts";
+import { readReply, readRequest } from "./messages.ts";
+import { Recording } from "./recording.ts";
 
 /** The reports that the instrumented code sends as JSON. Frequent ones are sent as numbers. */
 type TextReport =
@@ -12,7 +13,7 @@ type TextReport =
   | readonly ["connect", end: number, server: string]
   | readonly ["enable", end: number, isEnabled: boolean]
   | readonly ["stop", server: string]
-  | readonly ["other", method: string]
+  | readonly ["other", method: string, end: number]
   | readonly ["empty"]
   | readonly ["make", server: number, persister: number, channel: number, ...ends: number[]]
   | readonly ["made", persister: number, server: number]
@@ -20,7 +21,7 @@ type TextReport =
   | readonly ["save", persister: number]
   | readonly ["getState", call: number, server: number]
   | readonly ["state", call: number, term: number, leads: boolean]
-  | readonly ["received", channel: number, index: number, command: string | null]
+  | readonly ["received", channel: number, index: number, command: string | null, isOther: boolean]
   | readonly ["snapshot", channel: number, index: number];
 
 /**
@@ -36,8 +37,8 @@ interface Cluster {
    * service of the running instance has a higher number.
    */
   readonly started: Map<number, number>;
-  /** Whether instances share ends, so that their messages cannot be told apart. */
-  hasSharedEnds: boolean;
+  /** The reasons of the gaps that its checks know of. */
+  readonly gaps: Set<string>;
 }
 
 /** A server from its start until it is killed. */
@@ -47,8 +48,6 @@ interface Instance {
   /** The calls of constructors that have not returned. One may call another. */
   constructors: number;
   isKilled: boolean;
-  /** Whether its method Kill was called, which a test may do while it is in the network. */
-  wasToldToStop?: boolean;
 }
 
 /** A `ClientEnd` of package labrpc, through which a server calls another one. */
@@ -69,14 +68,23 @@ interface Call extends SentCall {
 
 /** The stages of a call, as network.go numbers them. */
 const stages = { sent: 1, arrived: 2, answered: 3, returned: 4 } as const;
-/** Stands for a field that a message does not have. */
-const missing = -(2 ** 31);
-const orUndefined = (number: number) => (number === missing ? undefined : number);
+
+/** The tester of 2025 connects killed servers again, and their goroutines may still run. */
+const heardKilled: Gap = {
+  inputs: ["allRequests", "saves"],
+  reason: "in some runs, the tester delivers requests of killed servers",
+};
+const notInPaper = "is no RPC of the paper";
+const otherCommands: Gap = {
+  inputs: ["commands"],
+  reason: "commands can be compared only if they are of type int or string",
+};
+const sharedEnds: Gap = { inputs: goInputs, reason: "a server starts with the ends of another" };
 
 /**
  * Checks the invariants of Raft on the reports of an instrumented Go lab. Methods and fields are
  * recognised by their names in Figure 2 of the paper and by the variants that network.go lists.
- * Others are ignored.
+ * Others leave a gap.
  */
 export class RaftReports {
   readonly #report: ViolationReport;
@@ -100,7 +108,10 @@ export class RaftReports {
   #nowMs = 0;
   #reports = 0;
   #services = 0;
-  #hasOtherRequests = false;
+  readonly #gaps = new Map<string, Gap>();
+  readonly #otherMethods = new Map<string, Gap | undefined>();
+  /** The inputs whose requests have not been sent. A lab may have other names for them. */
+  readonly #unsent = new Set<GoInput>(["votes", "appends"]);
   /** Methods that are not in the paper, or whose messages lack the fields of the paper. */
   readonly unreadable = new Set<string>();
   /** The error of a check, after which nothing was checked; undefined if there was none. */
@@ -137,6 +148,13 @@ export class RaftReports {
     const counts = this.#clusters.map(({ checks }) => checks.checkCounts());
     const [first = [], ...rest] = counts;
     return rest.reduce((sums, each) => sums.map((sum, i) => sum + each[i]!), first);
+  }
+
+  /** Returns why invariants were left out. */
+  gaps(): readonly Gap[] {
+    return [...this.#gaps.values()].map((gap) =>
+      gap.reason.endsWith(notInPaper) ? { ...gap, inputs: [...gap.inputs, ...this.#unsent] } : gap,
+    );
   }
 
   /** Handles a report. Each is a separate event, because goroutines can switch between reports. */
@@ -176,9 +194,7 @@ export class RaftReports {
         this.#kill(report[1]);
         return;
       case "other":
-        // Requests to other services do not concern Raft.
-        if (!report[1].startsWith("Raft.")) return;
-        this.#cannotRead(report[1].slice("Raft.".length));
+        this.#sentOther(report[1].split(".").at(-1)!, report[2]);
         return;
       case "empty":
         this.#isEmpty = true;
@@ -200,7 +216,8 @@ export class RaftReports {
       }
       case "kill": {
         const instance = this.#byAddress.get(report[1]);
-        if (instance !== undefined) instance.wasToldToStop = true;
+        if (instance !== undefined && !instance.isKilled)
+          this.#now(instance.cluster).checks.toldToStop(instance.server);
         return;
       }
       case "save": {
@@ -220,7 +237,7 @@ export class RaftReports {
         const [, call, term, leads] = report;
         const instance = this.#stateCalls.get(call);
         this.#stateCalls.delete(call);
-        if (instance !== undefined && !instance.isKilled && !instance.wasToldToStop)
+        if (instance !== undefined && !instance.isKilled)
           this.#now(instance.cluster).checks.getStateReturned(call, instance.server, term, leads);
         return;
       }
@@ -233,6 +250,7 @@ export class RaftReports {
         const { checks, recording } = this.#now(instance.cluster);
         recording?.applied(server, { index, isSnapshot: kind === "snapshot", isKilled }, command);
         if (command !== null && !isKilled) checks.applied(server, index, command);
+        if (report[4]) this.#lacks(instance.cluster, otherCommands);
       }
     }
   }
@@ -250,7 +268,7 @@ export class RaftReports {
     if (call === undefined) {
       const cluster = this.#callsOfKilled.get(id);
       if (cluster !== undefined && stage === stages.arrived) {
-        cluster.checks.hasHeardKilled = true;
+        this.#lacks(cluster, heardKilled);
         this.#now(cluster).recording?.missed("a request of a killed server arrives");
       }
       this.#callsOfKilled.delete(id);
@@ -267,11 +285,8 @@ export class RaftReports {
       const service = numbers[2] || Infinity;
       if (service > (call.cluster.started.get(call.to) ?? 0)) checks.arrived(call);
     } else {
-      const reply = {
-        term: orUndefined(numbers[2]!),
-        isGranted: numbers[3] === missing ? undefined : numbers[3] === 1,
-        matchIndex: orUndefined(numbers[4]!),
-      };
+      const { reply, gap } = readReply(call, numbers);
+      if (gap !== undefined) this.#cannotRead(call.cluster, methodNames[call.kind], gap);
       recording?.answered(id, reply);
       if (!checks.isHandledByRunning(call)) recording?.missed("a killed server answers");
       checks.answered(call, reply);
@@ -286,24 +301,38 @@ export class RaftReports {
     if (from?.isKilled) this.#callsOfKilled.set(id, from.cluster);
     if (from === undefined || to === undefined || from.isKilled) return;
     const kind = numbers[3] as RpcKind;
-    const request = {
-      isOther: numbers[4] !== 0,
-      term: numbers[5]!,
-      index: numbers[6]!,
-      logTerm: numbers[7]!,
-      commit: orUndefined(numbers[8]!),
-      terms: numbers[9]! < 0 ? undefined : numbers.subarray(10),
-    };
-    const { term, index, logTerm } = request;
-    if (term === missing || index === missing || logTerm === missing) {
-      this.#cannotRead(methodNames[kind]);
-      return;
-    }
+    const { cluster } = from;
+    const { request, gap } = readRequest(kind, numbers);
+    // Explanations do without LeaderCommit.
+    if (gap?.inputs.includes("leaderCommit")) this.#lacks(cluster, gap);
+    else if (gap !== undefined) this.#cannotRead(cluster, methodNames[kind], gap);
+    if (request === undefined) return;
+    if (this.#unsent.size > 0)
+      this.#unsent.delete(kind === rpcKinds.requestVote ? "votes" : "appends");
     const route = { from: from.server, to, kind };
-    const { checks, recording } = this.#now(from.cluster);
+    const { checks, recording } = this.#now(cluster);
     recording?.sent(id, { ...route, request });
+    // Pre-votes have the term of an election that may not take place.
+    if (request.isOther) return;
     const sent = checks.sent(route, request);
-    if (sent !== undefined) this.#calls.set(id, { ...sent, cluster: from.cluster });
+    if (sent !== undefined) this.#calls.set(id, { ...sent, cluster });
+    else {
+      const reason = "AppendEntries numbers entries from 0, but earlier requests from 1";
+      this.#cannotRead(cluster, methodNames[kind], { inputs: ["entries", "allRequests"], reason });
+    }
+  }
+
+  /**
+   * A method that is not in the paper is called for the first time, in any cluster. Calls of
+   * clients do not concern Raft.
+   */
+  #sentOther(method: string, end: number): void {
+    if (this.#ends[end]?.from === undefined) return;
+    const inputs = [/vote|elect/i.test(method) ? "votes" : "allRequests"] as const;
+    // A pre-vote changes nothing.
+    const gap = /prevote/i.test(method) ? undefined : { inputs, reason: `${method} ${notInPaper}` };
+    this.#otherMethods.set(method, gap);
+    for (const cluster of this.#clusters) this.#cannotRead(cluster, method, gap);
   }
 
   #endOf(number: number): End {
@@ -329,7 +358,13 @@ export class RaftReports {
     const ends = numbers.map((number) => this.#endOf(number));
     const names = ends.flatMap(({ name }) => name ?? []);
     const own = names[server];
-    if (own === undefined || names.length < ends.length) return;
+    if (own === undefined || names.length < ends.length) {
+      // Without the hooks in labrpc, which is reported once for all runs, ends have no numbers.
+      const reason = "a server starts before it has a connected end for each server";
+      if (numbers.some((number) => number !== 0))
+        this.#gaps.set(reason, { inputs: goInputs, reason });
+      return;
+    }
     this.#kill(own);
     const known = this.#clusters.findLast((each) => isDeepStrictEqual(each.names, names));
     // The tests of shards delete a group of servers, and make another one with the same names.
@@ -337,7 +372,7 @@ export class RaftReports {
     const cluster = known === undefined || isReplaced ? this.#newCluster(names) : known;
     this.#latest = cluster;
     cluster.started.set(server, this.#services);
-    cluster.hasSharedEnds ||= ends.some(({ from }) => from !== undefined);
+    if (ends.some(({ from }) => from !== undefined)) this.#lacks(cluster, sharedEnds);
     const { checks, recording } = this.#now(cluster);
     checks.booted(server);
     recording?.started(server);
@@ -365,15 +400,19 @@ export class RaftReports {
       names,
       checks: new ClusterChecks(names.length, (violation) => {
         // Servers whose lists of peers differ are seen as clusters of one server each.
-        if (cluster.hasSharedEnds || cluster.started.size <= names.length / 2) return;
+        if (cluster.started.size <= names.length / 2) {
+          const reason = "fewer than a majority of the servers start with the same list of peers";
+          this.#gaps.set(reason, { inputs: goInputs, reason });
+          return;
+        }
         this.#failed ??= cluster;
         this.#report(violation);
       }),
       recording: this.#isRecorded ? new Recording() : undefined,
       started: new Map(),
-      hasSharedEnds: false,
+      gaps: new Set(),
     };
-    if (this.#hasOtherRequests) cluster.checks.hasOtherRequests();
+    for (const [method, gap] of this.#otherMethods) this.#cannotRead(cluster, method, gap);
     this.#clusters.push(cluster);
     return cluster;
   }
@@ -386,12 +425,17 @@ export class RaftReports {
     return cluster;
   }
 
-  #cannotRead(method: string): void {
+  #lacks(cluster: Cluster, gap: Gap): void {
+    if (cluster.gaps.has(gap.reason)) return;
+    cluster.gaps.add(gap.reason);
+    cluster.checks.lacks(gap.inputs);
+    this.#gaps.set(gap.reason, gap);
+  }
+
+  #cannotRead(cluster: Cluster, method: string, gap?: Gap): void {
+    if (gap !== undefined && cluster.gaps.has(gap.reason)) return;
+    if (gap !== undefined) this.#lacks(cluster, gap);
     this.unreadable.add(method);
-    this.#hasOtherRequests = true;
-    for (const cluster of this.#clusters) {
-      cluster.checks.hasOtherRequests();
-      this.#now(cluster).recording?.missed(`${method} is not readable`);
-    }
+    this.#now(cluster).recording?.missed(`${method} is not readable`);
   }
 }

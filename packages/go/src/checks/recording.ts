@@ -1,12 +1,6 @@
 import { Trace, type TraceEntry, testerEntry, tracePacket } from "@raft-stress/harness/explain";
 import { type RpcKind, rpcKinds } from "@raft-stress/harness/invariants";
-import { fieldsOf, type Reply, type SentCall } from "./calls.ts";
-
-export const methodNames: Readonly<Record<RpcKind, string>> = {
-  [rpcKinds.requestVote]: "RequestVote",
-  [rpcKinds.appendEntries]: "AppendEntries",
-  [rpcKinds.installSnapshot]: "InstallSnapshot",
-};
+import { fieldsOf, methodNames, type Reply, type SentCall } from "./calls.ts";
 
 type RecordedCall = Omit<SentCall, "paper">;
 

@@ -230,3 +230,53 @@ export const invariants = {
 export type InvariantKey = keyof typeof invariants;
 
 export const invariantKeys: readonly InvariantKey[] = Object.keys(invariants) as InvariantKey[];
+
+/**
+ * What a Go lab shows, unless it has other names than the paper and the course:
+ * - `votes`: RequestVote and whether it is granted
+ * - `appends`: AppendEntries; `entries`: the terms of its entries; `leaderCommit`: that field;
+ *   `successes`: whether it is accepted
+ * - `allRequests`: no other request changes a log or announces a commit
+ * - `saves`, `getState`: the calls of Persister.Save and of GetState
+ * - `commands`: the commands that the service receives
+ */
+export const goInputs = [
+  ...(["votes", "appends", "entries", "leaderCommit", "successes", "allRequests"] as const),
+  ...(["saves", "getState", "commands"] as const),
+] as const;
+export type GoInput = (typeof goInputs)[number];
+
+const acknowledgements = ["appends", "entries", "successes", "allRequests"] as const;
+
+/**
+ * The invariants that are checked in Go. Each list is one way to find violations, with the inputs
+ * that it needs. The others need inspect(), start(), or events that nothing interrupts.
+ */
+const checksInGo: Readonly<Partial<Record<InvariantKey, readonly (readonly GoInput[])[]>>> = {
+  electionSafety: [["appends"], ["getState"]],
+  oneVote: [["votes"]],
+  electionQuorum: [["votes"]],
+  monotoneTerm: [["getState"]],
+  staleRequests: [["votes"], ["appends", "successes"]],
+  writeAhead: [
+    ["saves", "votes"],
+    ["saves", ...acknowledgements],
+  ],
+  stableStorage: [["getState"], ["votes"], ["votes", ...acknowledgements]],
+  logMatching: [["appends", "entries"]],
+  logTerms: [["appends", "entries"]],
+  commitRule: [[...acknowledgements, "leaderCommit"]],
+  durableQuorum: [[...acknowledgements, "leaderCommit"]],
+  stateMachineSafety: [["commands"]],
+  commitBeforeApply: [["commands", "appends", "entries", "allRequests"]],
+};
+
+/** Returns how much of an invariant is checked in a Go lab that lacks some inputs. */
+export function extentInGo(
+  key: InvariantKey,
+  missing: readonly GoInput[] = [],
+): "all" | "part" | "none" {
+  const ways = checksInGo[key] ?? [];
+  const left = ways.filter((needs) => !needs.some((input) => missing.includes(input)));
+  return left.length === 0 ? "none" : left.length < ways.length ? "part" : "all";
+}

@@ -1,7 +1,7 @@
 /** The invariants, for implementations that run outside the simulation. */
 export type { ViolationDetails } from "../failure.ts";
 export { InvariantViolation } from "../failure.ts";
-export { invariantKeys, invariants } from "./catalogue.ts";
+export { extentInGo, type GoInput, goInputs, invariantKeys, invariants } from "./catalogue.ts";
 export { type PaperCall, type RpcKind, rpcKinds } from "./facts/figure2.ts";
 export type { CheckedRun } from "./facts/run-facts.ts";
 export { Checks } from "./monitor/checks.ts";

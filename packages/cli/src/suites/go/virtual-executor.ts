@@ -1,6 +1,6 @@
 import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import type { GoJob, GoRun, GoRunner } from "@raft-stress/go";
+import type { Gap, GoJob, GoRun, GoRunner } from "@raft-stress/go";
 import type { Job } from "@raft-stress/harness";
 import { explanationLines } from "@raft-stress/harness/explain";
 import { invariants } from "@raft-stress/harness/results";
@@ -52,8 +52,8 @@ export class VirtualExecutor implements Executor {
   /** By test, the virtual time of its longest run that has passed. */
   readonly #longestMs = new Map<string, number>();
   readonly #cancelStop: (() => void) | undefined;
-  /** RPC methods that are not checked, because their fields are not named as in the paper. */
-  readonly uncheckedMethods = new Set<string>();
+  /** Why invariants were left out, by reason. */
+  readonly gaps = new Map<string, Gap>();
   /** The first error of the checks themselves, with its stack. */
   fault: string | undefined;
 
@@ -184,7 +184,10 @@ export class VirtualExecutor implements Executor {
     const output = () =>
       (existsSync(folder.output) ? readFileSync(folder.output, "utf8") : "") +
       run.output.toString();
-    for (const method of run.unreadable ?? []) this.uncheckedMethods.add(method);
+    // A run that ends early lacks more inputs.
+    for (const gap of run.gaps ?? [])
+      if (gap.inputs.length < (this.gaps.get(gap.reason)?.inputs.length ?? Infinity))
+        this.gaps.set(gap.reason, gap);
     this.fault ??= run.fault;
     const { timeoutMs } = this.#parts.runner;
     const verdict = judgeVirtualRun(job.test, run, output, timeoutMs, this.#isLog);

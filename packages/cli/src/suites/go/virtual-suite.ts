@@ -5,6 +5,8 @@ import {
   type CompiledTests,
   compileTests,
   GoRunner,
+  gapLine,
+  gapsInHooks,
   NeedsRealTime,
 } from "@raft-stress/go";
 import { externalReplayFor } from "../../options/invocation.ts";
@@ -64,6 +66,7 @@ export async function openVirtual(
         "data races are not detected: that needs a C compiler, and either --clock real or " +
           "Go 1.23 or newer on Linux for x86-64",
       );
+    for (const gap of gapsInHooks(tests.hooks)) notify(gapLine(gap));
     const timeoutMs = options.timeout ?? (tests.isLab ? labTimeoutMs : runTimeoutMs(options));
     const { skippedInvariants } = opened.settings;
     const runner = new GoRunner({ tests, directory, workers, timeoutMs, tags, skippedInvariants });
@@ -132,10 +135,7 @@ function backend(
         ...(undetected === ""
           ? []
           : [`without the race detector, with which a run takes over 20 s: ${undetected}`]),
-        ...[...executor.uncheckedMethods].map(
-          (method) =>
-            `${method} is not checked: the paper has no RPC with this name and these fields`,
-        ),
+        ...[...executor.gaps.values()].map(gapLine),
         ...(error === undefined
           ? []
           : [`a fault of raft-stress: invariants were left out in some runs: ${error} ${place}`]),

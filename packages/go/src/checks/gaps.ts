@@ -1,0 +1,43 @@
+import {
+  extentInGo,
+  type GoInput,
+  goInputs,
+  invariantKeys,
+  invariants,
+} from "@raft-stress/harness/results";
+import { missingNetworkHooks } from "../build/hooks.ts";
+import type { Gap } from "./calls.ts";
+
+/** The hooks in a lab's servers, what they provide, and what a lab lacks that has none. */
+const serverHooks: readonly (Gap & { readonly hook: string })[] = [
+  { hook: "getState", inputs: ["getState"], reason: "there is no method GetState() (int, bool)" },
+  { hook: "save", inputs: ["saves"], reason: "Persister has no method Save" },
+  { hook: "receive", inputs: ["commands"], reason: "nothing receives from a chan ApplyMsg" },
+];
+
+/** Returns what cannot be checked in compiled tests that have these hooks. */
+export function gapsInHooks(hooks: readonly string[]): readonly Gap[] {
+  // Some labs have a network, but no Raft.
+  if (!["make", "getState", "receive"].some((hook) => hooks.includes(hook))) return [];
+  const lacks = missingNetworkHooks(hooks).join(", ");
+  if (lacks !== "")
+    return [{ inputs: goInputs, reason: `labrpc differs from the course's in ${lacks}` }];
+  if (hooks.includes("make")) return serverHooks.filter(({ hook }) => !hooks.includes(hook));
+  const parameters = "[]*labrpc.ClientEnd, int, *Persister and chan ApplyMsg";
+  return [{ inputs: goInputs, reason: `no function has the parameters of Make: ${parameters}` }];
+}
+
+/** Returns a line that names the invariants that a gap concerns, and its reason. */
+export function gapLine({ inputs, reason }: Gap): string {
+  const [none, part] = [namesWith("none", inputs), namesWith("part", inputs)];
+  if (namesWith("all", inputs) + part === "") return `no invariant is checked: ${reason}`;
+  const lists = [none && `not checked: ${none}`, part && `checked in part: ${part}`];
+  return `${reason}; ${lists.filter((list) => list !== "").join("; ")}`;
+}
+
+function namesWith(extent: ReturnType<typeof extentInGo>, missing: readonly GoInput[]): string {
+  return invariantKeys
+    .filter((key) => extentInGo(key) === "all" && extentInGo(key, missing) === extent)
+    .map((key) => invariants[key].name)
+    .join(", ");
+}
