@@ -6,6 +6,7 @@ import {
   invariants,
 } from "@raft-stress/harness/invariants";
 import { expect, it } from "vitest";
+import { History } from "../../harness/src/explain/history.ts";
 import { missingNetworkHooks } from "../src/build/hooks.ts";
 import { gapLine, gapsInHooks } from "../src/checks/gaps.ts";
 import { RaftReports } from "../src/checks/raft-reports.ts";
@@ -319,6 +320,19 @@ it.each([
     found: [],
     gaps: [expect.stringContaining(line)],
   });
+});
+
+it("explains nothing by a request whose acceptance is unknown", () => {
+  const mistakesIf = (success: number) => {
+    const checks = new RaftReports(() => {}, true);
+    const unknownEntry = changed(changed(heartbeat, 6, 4), 7, 1);
+    const answer = [Int32Array.of(2, 8, 0), Int32Array.of(3, 8, 1, success, missing)];
+    for (const report of [...cluster(), ...election, unknownEntry, ...answer])
+      checks.take(report instanceof Int32Array ? report : JSON.stringify(report), 0);
+    return new History(checks.entries(0)).implied?.mistakes.map(({ text }) => text) ?? [];
+  };
+  expect(mistakesIf(1)).toEqual([expect.stringContaining("had never received that entry")]);
+  expect(mistakesIf(missing)).toEqual([]);
 });
 
 it("still checks commits after a pre-vote", () => {

@@ -111,13 +111,13 @@ describe.skipIf(!has("go"))("a Go lab in another style", { timeout: compileMs },
     expect(text).toMatch(/note: the test itself fails in this run, too: .*commit index=1 /);
   });
 
-  it("says nothing about requests whose acceptance is unknown", async () => {
+  it("is checked for its votes if it is unknown whether AppendEntries is accepted", async () => {
     const withCodes = labWith([
       ["Success bool", "Code int"],
       ["reply.Success = true", "reply.Code = 1"],
       ["if reply.Success {", "if reply.Code == 1 {"],
     ]);
-    const { text } = await withCodes("unsaved-vote", "TestFigure8Unreliable2C", "-n", "3");
+    const { text } = await withCodes("unsaved-vote", "TestManyElections2A", "-n", "20", "-x");
     expect(text).toContain("AppendEntries has no bool Success; not checked: Commit Rule, Durable");
     expect(text).toMatch(/after a crash it could vote again in that term\. (?!S\d [a-z])/);
   });

@@ -189,9 +189,10 @@ const emptyState: StateDetail = {
 };
 
 /** Whether the trace shows what a call does to the log of its receiver. */
-function hasReadableLog({ kind, method, sent }: TracedCall): boolean {
+function hasReadableLog({ kind, method, sent, answer }: TracedCall): boolean {
   if (kind === rpcKinds.installSnapshot) return numberOf(sent, "lastIncludedIndex") !== undefined;
   if (kind !== rpcKinds.appendEntries) return /vote|timeout/i.test(method);
+  if (answer !== undefined && typeof fieldOf(answer, "success") !== "boolean") return false;
   const hasTerms = !fieldOf(sent, "entries") || sent.detail.entryTerms !== undefined;
   return hasTerms && numberOf(sent, "prevLogIndex") !== undefined;
 }
