@@ -97,28 +97,3 @@ func (f *File) edited() string {
 	}
 	return text.String() + f.Text[done:] + f.appendix
 }
-
-// lastName returns c for the expressions c, a.b.c, *c, (c) and c[T], and otherwise "".
-func lastName(expression ast.Expr) string {
-	switch e := expression.(type) {
-	case *ast.Ident:
-		return e.Name
-	case *ast.SelectorExpr:
-		return e.Sel.Name
-	case *ast.StarExpr:
-		return lastName(e.X)
-	case *ast.ParenExpr:
-		return lastName(e.X)
-	case *ast.IndexExpr:
-		return lastName(e.X)
-	}
-	return ""
-}
-
-// fullName returns the name of a function, or Type.Name for a method.
-func fullName(function *ast.FuncDecl) string {
-	if function.Recv.NumFields() == 0 {
-		return function.Name.Name
-	}
-	return lastName(function.Recv.List[0].Type) + "." + function.Name.Name
-}

@@ -131,22 +131,36 @@ func placeHandler(f *File, function *ast.FuncDecl, isForwarded bool) {
 			request = field.Names[0].Name
 		}
 	}
+	if request == "" {
+		return
+	}
 	ast.Inspect(function, func(node ast.Node) bool {
-		call := callIn(node)
-		if request == "" || call == nil || lastName(call.Fun) != "Call" || len(call.Args) != 1 {
-			return true
-		}
-		method, isMethod := call.Fun.(*ast.SelectorExpr)
-		if list, ok := call.Args[0].(*ast.CompositeLit); ok && isMethod && len(list.Elts) == 3 {
-			f.placed("Service.dispatch", call)
-			if isForwarded {
-				f.insert(call.Pos(), "%[1]s.raftStressId |= raftStressTagOf(%[1]s.args); ", request)
+		for _, statement := range statementsIn(node) {
+			method, values := reflectedCall(callIn(statement))
+			if len(values) != 3 {
+				continue
 			}
-			f.insert(call.Pos(), "raftStressArrived(%s.raftStressId, %s); ",
-				request, types.ExprString(list.Elts[0]))
-			f.insert(call.End(), "; raftStressAnswered(%s.raftStressId, %s, %s)",
-				request, types.ExprString(method.X), types.ExprString(list.Elts[2]))
+			f.placed("Service.dispatch", statement)
+			if isForwarded {
+				f.insert(statement.Pos(), "%[1]s.raftStressId |= raftStressTagOf(%[1]s.args); ", request)
+			}
+			f.insert(statement.Pos(), "raftStressArrived(%s.raftStressId, %s); ",
+				request, types.ExprString(values[0]))
+			f.insert(statement.End(), "; raftStressAnswered(%s.raftStressId, %s, %s)",
+				request, types.ExprString(method), types.ExprString(values[2]))
 		}
 		return true
 	})
+}
+
+// reflectedCall returns the parts of method.Call([]reflect.Value{values...}), and otherwise nil.
+func reflectedCall(call *ast.CallExpr) (method ast.Expr, values []ast.Expr) {
+	if call == nil || lastName(call.Fun) != "Call" || len(call.Args) != 1 {
+		return nil, nil
+	}
+	selector, isSelector := call.Fun.(*ast.SelectorExpr)
+	if list, ok := call.Args[0].(*ast.CompositeLit); ok && isSelector {
+		return selector.X, list.Elts
+	}
+	return nil, nil
 }

@@ -47,34 +47,14 @@ func placeStarts(p *Package) {
 
 // placeLocks lets a schedule delay the statements x.Lock() and x.RLock().
 func placeLocks(f *File, node ast.Node) {
-	var statements []ast.Stmt
-	switch n := node.(type) {
-	case *ast.BlockStmt:
-		statements = n.List
-	case *ast.CaseClause:
-		statements = n.Body
-	case *ast.CommClause:
-		statements = n.Body
-	case *ast.LabeledStmt:
-		statements = []ast.Stmt{n.Stmt}
-	}
-	for _, statement := range statements {
+	for _, statement := range statementsIn(node) {
 		call := callIn(statement)
 		if call == nil || len(call.Args) > 0 || f.IsTester {
 			continue
 		}
 		if name := lastName(call.Fun); name == "Lock" || name == "RLock" {
 			f.placed("lock", call)
-			f.insert(call.Pos(), "raftStressLock(); ")
+			f.insert(statement.Pos(), "raftStressLock(); ")
 		}
 	}
-}
-
-// callIn returns the call that a statement consists of, or nil.
-func callIn(statement ast.Node) *ast.CallExpr {
-	if s, ok := statement.(*ast.ExprStmt); ok {
-		call, _ := s.X.(*ast.CallExpr)
-		return call
-	}
-	return nil
 }

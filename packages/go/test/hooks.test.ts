@@ -107,7 +107,8 @@ describe.skipIf(!hasGo)("hooks", () => {
       func (e *ClientEnd) Call(method string,
         args, reply any) bool { e.callf(method, Marshall(args)); send(reqMsg{}) }
       func (e *ClientEnd) Forward() { send(reqMsg{args: nil}, ClientEnd{"a"}) }
-      func (s *Service) dispatch(r reqMsg) { m.Func.Call([]reflect.Value{s.v, args.Elem(), out}) }`;
+      func (s *Service) dispatch(r reqMsg) {
+        results := m.Func.Call([]reflect.Value{s.v, args.Elem(), out}) }`;
     const own = { ...folder("labrpc", code, ["network"]), importPath: "other/labrpc" };
     const { text } = await placed(own);
     for (const part of [
@@ -117,7 +118,7 @@ describe.skipIf(!hasGo)("hooks", () => {
       "r.raftStressId |= raftStressTagOf(r.args); raftStressArrived(",
       "send(reqMsg{raftStressId: raftStressId, })",
       'send(reqMsg{args: nil}, ClientEnd{0, "a"})',
-      "raftStressArrived(r.raftStressId, s.v); m.Func.Call(",
+      "raftStressArrived(r.raftStressId, s.v); results := m.Func.Call(",
       "out}); raftStressAnswered(r.raftStressId, m.Func, out)",
     ])
       expect(text).toContain(part);

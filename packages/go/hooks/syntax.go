@@ -1,0 +1,56 @@
+// Questions about syntax trees.
+
+package main
+
+import "go/ast"
+
+// statementsIn returns the statements directly in a node. Others can be inserted between them.
+func statementsIn(node ast.Node) []ast.Stmt {
+	switch n := node.(type) {
+	case *ast.BlockStmt:
+		return n.List
+	case *ast.CaseClause:
+		return n.Body
+	case *ast.CommClause:
+		return n.Body
+	case *ast.LabeledStmt:
+		return []ast.Stmt{n.Stmt}
+	}
+	return nil
+}
+
+// callIn returns the call that a statement consists of or whose results it assigns, or nil.
+func callIn(statement ast.Stmt) (call *ast.CallExpr) {
+	switch s := statement.(type) {
+	case *ast.ExprStmt:
+		call, _ = s.X.(*ast.CallExpr)
+	case *ast.AssignStmt:
+		call, _ = s.Rhs[0].(*ast.CallExpr)
+	}
+	return call
+}
+
+// lastName returns c for the expressions c, a.b.c, *c, (c) and c[T], and otherwise "".
+func lastName(expression ast.Expr) string {
+	switch e := expression.(type) {
+	case *ast.Ident:
+		return e.Name
+	case *ast.SelectorExpr:
+		return e.Sel.Name
+	case *ast.StarExpr:
+		return lastName(e.X)
+	case *ast.ParenExpr:
+		return lastName(e.X)
+	case *ast.IndexExpr:
+		return lastName(e.X)
+	}
+	return ""
+}
+
+// fullName returns the name of a function, or Type.Name for a method.
+func fullName(function *ast.FuncDecl) string {
+	if function.Recv.NumFields() == 0 {
+		return function.Name.Name
+	}
+	return lastName(function.Recv.List[0].Type) + "." + function.Name.Name
+}
