@@ -275,6 +275,14 @@ it("takes no term from a reply that has a lower one than its request", () => {
     expect(findings([...restarted, ...answers(1, unset, true)]).found).toEqual([]);
 });
 
+it("does not assume the term of a server that has sent nothing", () => {
+  const state = [
+    ["getState", 1, 301],
+    ["state", 1, -1, false],
+  ];
+  expect(findings([...cluster(), ...state]).found).toEqual([]);
+});
+
 it("does not judge what a server does after Kill, although it is in the network", () => {
   const forgets = [
     ["getState", 1, 301],

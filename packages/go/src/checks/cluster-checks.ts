@@ -189,7 +189,8 @@ export class ClusterChecks implements CheckedRun {
     const former = this.#termAtCall.get(call) ?? 0;
     this.#termAtCall.delete(call);
     if (!this.#compareWithLastLife(server, term, `is in term ${term}`)) return;
-    this.#checks.monotoneTerm.compare(server, former, term, "GetState");
+    // Before its first message, nothing is known of its term. In some labs it begins at -1.
+    if (former > 0) this.#checks.monotoneTerm.compare(server, former, term, "GetState");
     if (leads) this.#checks.leads(server, term, "returned isLeader from GetState()");
   }
 
