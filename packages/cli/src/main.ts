@@ -41,7 +41,7 @@ Exit status:
   2    wrong usage
   3    the implementation or command cannot be started
   4    no test matched
-  5    --until or --require was not reached
+  5    a test has no finished run, or --until or --require was not reached
   6    --history: a new cause, or a higher failure rate
   74   a result could not be written, or not all runs could be made
   130  interrupted`;

@@ -59,7 +59,7 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
       seed: session.seed,
       sources: suite.sources?.() ?? [],
     });
-    return interruption.exitCode ?? exitCode(tally, goal, night);
+    return interruption.exitCode ?? exitCode(tally, goal, night, session.ranges);
   } finally {
     await suite.close();
     interruption.ignore();

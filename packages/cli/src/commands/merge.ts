@@ -8,7 +8,7 @@ import { readShard, replaySeed, replayTest, type ShardRecord } from "../records/
 import { checkReportFiles, openReportFiles } from "../report/report-files.ts";
 import { printResults } from "../report/reporting.ts";
 import { mergeTallies, type Tally } from "../results/tally.ts";
-import { exitCode, goalOf } from "../session/goal.ts";
+import { exitCode, goalOf, unfinishedTests } from "../session/goal.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
 import { namesOf } from "../terminal/text.ts";
@@ -43,6 +43,7 @@ export async function run(directories: readonly string[], options: Options): Pro
     goal: goalOf(options),
     shards: distinct.length,
     night,
+    unfinished: unfinishedTests(tally),
     skippedInvariants: plan.skippedInvariants,
     replayCommand: (test: string, runSeed: string) =>
       withTest(start!, wordFor(test, plan.tests), end!.replace(replaySeed, runSeed)),
@@ -50,7 +51,9 @@ export async function run(directories: readonly string[], options: Options): Pro
   const what = plan.subject === "built-in" ? "built-in Raft" : plan.subject;
   const heading = `${namesOf(plan.tests)} × ${plan.iterations} · ${what} · seed ${seed}`;
   const files = openReportFiles(options, output.printReport);
-  await printResults(tally, ending, { options, output }, files, heading);
+  const isReal = subject.startsWith("--exec ") || subject.includes(", real clock");
+  const clock = isReal ? "real" : "virtual";
+  await printResults(tally, ending, { options: { ...options, clock }, output }, files, heading);
   for (const problem of problems) output.notify(`raft-stress: merge: ${problem}`);
   const status = exitCode(tally, goalOf(options), night);
   return status === exitCodes.passed && problems.length > 0 ? exitCodes.noEvidence : status;

@@ -292,7 +292,7 @@ const stop = {
   ),
   require: evidence(
     "Exit with status 5 unless the runs show a failure rate below P with confidence C for every " +
-      "test.",
+      "test that does not skip itself.",
   ),
 } as const;
 

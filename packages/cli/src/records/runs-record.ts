@@ -143,12 +143,13 @@ function restoreTest(test: TestInfo, record: TestRecord | undefined): TestTally 
   const tally = emptyTestTally(test);
   if (record === undefined) return tally;
   tally.histogram.include(record.histogram.buckets);
-  const { total, failed, skipped = 0, excused, largest, causes } = record;
+  const { total, failed, skipped = 0, passedFast = 0, excused, largest, causes } = record;
   return {
     ...tally,
     total,
     failed,
     skipped,
+    passedFast,
     excused,
     ...momentsOf((name) => Object.assign(new Moments(), record.moments[name])),
     largest: { ...largest },
@@ -252,7 +253,7 @@ export function recordName(testedAs: string, shard: Shard | undefined): string {
 
 function testRecord(test: TestTally, { next, missing }: RunsBefore): TestRecord {
   const { total, failed, skipped, excused, histogram, largest, causes } = test;
-  const { checkCounts, coverage } = test;
+  const { passedFast, checkCounts, coverage } = test;
   return {
     name: test.test.name,
     next,
@@ -260,6 +261,7 @@ function testRecord(test: TestTally, { next, missing }: RunsBefore): TestRecord 
     total,
     failed,
     ...(skipped > 0 && { skipped }),
+    ...(passedFast > 0 && { passedFast }),
     excused,
     moments: momentsOf((name) => test[name]),
     histogram: { buckets: [...histogram.buckets] },

@@ -7,14 +7,15 @@ import type { Evidence } from "../options/table.ts";
 import type { EndReason } from "../results/run-result.ts";
 import { cleanBound, confidence, formatPercent, runsNeeded } from "../results/statistics.ts";
 import { causesOf, type Tally } from "../results/tally.ts";
-import { type Goal, isShown } from "../session/goal.ts";
+import { type Goal, isShown, isSkipped, testsShortOf } from "../session/goal.ts";
 import type { Paints } from "../terminal/output.ts";
 import { counted, grouped, wrap } from "../terminal/text.ts";
 import { causeBlock, heading } from "./cause-block.ts";
+import { type Gaps, reservations } from "./reservations.ts";
 import { invariantUse, statsLines, unreachedEvents } from "./stats-lines.ts";
 
 /** The end of a command, for all kinds of reports. */
-export interface ClosingOptions {
+export interface ClosingOptions extends Gaps {
   /** Number of columns. Commands and paths are not wrapped, so that they can be copied. */
   readonly width: number;
   /** Returns the command line that repeats one run. `log`: the path of its log, if it was saved. */
@@ -26,8 +27,6 @@ export interface ClosingOptions {
   readonly reason: EndReason;
   readonly wallSeconds: number;
   readonly goal: Goal;
-  /** The names in --skip-invariants. */
-  readonly skippedInvariants?: readonly string[] | undefined;
   readonly isReplay?: boolean;
   readonly stats?: boolean;
   /** Number of merged shards. Their speed is not known. */
@@ -50,7 +49,7 @@ export interface Suggestion {
 
 /**
  * Returns the lines below the table: a block for each cause of failures, the statistics of --stats,
- * and a summary of at most five lines. The last line is always `N passed, N failed`, and
+ * and a summary. The last line is always `N passed, N failed`, and
  * `, N skipped` if a test skipped itself.
  */
 export function closing(tally: Tally, options: ClosingOptions, paint: Paints): readonly string[] {
@@ -59,6 +58,9 @@ export function closing(tally: Tally, options: ClosingOptions, paint: Paints): r
   const blocks = causeLines(tally, options, paint);
   const numbers = stats ? statsLines(tally, skippedInvariants).flatMap(wrapped) : [];
   const unreached = unreachedLines(options.unreachedCode, width);
+  // A real machine has schedules that the simulation does not make, and at other rates.
+  const scope = options.clock === "virtual" ? " on simulated schedules" : "";
+  const proof = goal.evidence ? evidenceLine(tally, goal.evidence, scope) : proofLine(tally, scope);
   const skipped = tally.skipped > 0 ? `, ${tally.skipped} skipped` : "";
   const count = `${tally.passed} passed, ${tally.failed} failed${skipped}`;
   return [
@@ -67,10 +69,10 @@ export function closing(tally: Tally, options: ClosingOptions, paint: Paints): r
     ...(numbers.length > 0 ? ["", ...numbers] : []),
     ...(unreached.length > 0 ? ["", ...unreached] : []),
     ...(blocks.length + numbers.length + unreached.length > 0 ? [""] : []),
-    ...(goal.evidence ? evidenceLine(tally, goal.evidence) : proofLine(tally)).flatMap(wrapped),
+    ...proof.flatMap(wrapped),
     ...skippedLine(tally).flatMap(wrapped),
     ...invariantsLine(tally, skippedInvariants).flatMap(wrapped),
-    ...reservations(options).flatMap(wrapped),
+    ...reservations(tally, options).flatMap(wrapped),
     ...nightPart(options, paint),
     ...wrapped(speedLine(tally, options)),
     ...(options.isReplay ? [] : adviceLines(tally, options)),
@@ -107,40 +109,41 @@ function causeLines(tally: Tally, options: ClosingOptions, paint: Paints): reado
  * Returns the upper bound of the failure rate of the tests without a failure. The test with the
  * fewest runs determines it. There is none for a single run, which shows little.
  */
-function proofLine({ tests, failed }: Tally): readonly string[] {
+function proofLine({ tests }: Tally, scope: string): readonly string[] {
   const clean = tests.filter((test) => test.failed === 0 && test.total > 0);
   const totals = clean.map(({ total }) => total);
   const least = Math.min(...totals);
   if (clean.length === 0 || least === 1) return [];
-  const subject =
-    clean.length === 1
-      ? clean[0]!.test.name
-      : `${failed > 0 ? "The other" : "All"} ${clean.length} tests`;
+  const others = clean.length < tests.length ? "The other" : "All";
+  const subject = clean.length === 1 ? clean[0]!.test.name : `${others} ${clean.length} tests`;
   const runs = `${least}${totals.some((total) => total > least) ? " or more" : ""} runs`;
   const bound = formatPercent(cleanBound(least));
-  const claim = `failure rate below ${bound} (${confidence * 100}% confidence)`;
+  const claim = `failure rate below ${bound} (${confidence * 100}% confidence)${scope}`;
   return [`${subject} passed ${runs}${clean.length === 1 ? "" : " each"}: ${claim}`];
 }
 
 /** Returns the names of tests that were skipped in all runs: nothing is known of them. */
 function skippedLine({ tests }: Tally): readonly string[] {
-  const skipped = tests.filter((test) => test.skipped > 0 && test.total === 0);
-  const names = skipped.map(({ test }) => test.name);
+  const names = tests.filter(isSkipped).map(({ test }) => test.name);
   return names.length === 0 ? [] : [`Skipped by the test itself: ${names.join(", ")}`];
 }
 
 /** Returns whether the claim of --until or --require was shown. */
-function evidenceLine(tally: Tally, evidence: Evidence): readonly string[] {
+function evidenceLine(tally: Tally, evidence: Evidence, scope: string): readonly string[] {
   if (isShown(tally, evidence)) {
     const [rate, confidence] = evidence.text.split("@");
-    return [`Shown: the failure rate of every test is below ${rate} (${confidence} confidence)`];
+    const which = tally.tests.some(isSkipped) ? "every test that ran" : "every test";
+    return [
+      `Shown: the failure rate of ${which} is below ${rate} (${confidence} confidence)${scope}`,
+    ];
   }
   const needed = runsNeeded(evidence.rate, evidence.confidence);
-  const short = tally.tests.filter(({ failed, total }) => failed > 0 || total < needed);
-  return [
-    `Not shown: ${evidence.text} needs ${needed} clean runs of each test; ${short.length} of ` +
-      `${tally.tests.length} tests do not have them`,
-  ];
+  const short = testsShortOf(tally, evidence).length;
+  const why =
+    short === 0
+      ? "all tests were skipped"
+      : `${short} of ${tally.tests.length} tests do not have them`;
+  return [`Not shown: ${evidence.text} needs ${needed} clean runs of each test; ${why}`];
 }
 
 function invariantsLine(tally: Tally, skipped?: readonly string[]): readonly string[] {
@@ -162,13 +165,6 @@ function invariantsLine(tally: Tally, skipped?: readonly string[]): readonly str
         : []),
     ].join("; "),
   ];
-}
-
-/** Returns sentences on what the numbers of passed runs do not show. */
-export function reservations({ skippedInvariants }: ClosingOptions): readonly string[] {
-  return skippedInvariants
-    ? [`Turned off by --skip-invariants: ${skippedInvariants.join(", ")}`]
-    : [];
 }
 
 function speedLine(tally: Tally, { clock, wallSeconds, reason, shards }: ClosingOptions): string {

@@ -45,6 +45,7 @@ export function runLine({ result, log }: RunFinished): string {
     ...failureFields(failure),
     schedule: result.schedule,
     excused: result.excused,
+    onFastMachine: result.onFastMachine,
     log,
     seconds: rounded(result.seconds, 6),
     realMs: rounded(result.realMs, 3),

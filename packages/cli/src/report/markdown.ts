@@ -4,7 +4,8 @@ import { type Cause, causesOf, type Tally, type TestTally } from "../results/tal
 import { plainText } from "../terminal/plain-text.ts";
 import { counted } from "../terminal/text.ts";
 import { causeBlock } from "./cause-block.ts";
-import { type ClosingOptions, reservations } from "./closing.ts";
+import type { ClosingOptions } from "./closing.ts";
+import { reservations } from "./reservations.ts";
 
 /** Bytes for the sentence about what is left out. */
 const noteBytes = 200;
@@ -37,7 +38,7 @@ export function markdownSummary(
     if (kept.length < parts.length) leftOut.push(counted(parts.length - kept.length, noun));
     return kept;
   };
-  const notes = fitting(reservations(options).map(literal), "note");
+  const notes = fitting(reservations(tally, options).map(literal), "note");
   const rows = fitting(tests.map(row), "test");
   const changes = options.night ? nightLines(options.night) : [];
   const night = fitting(

@@ -4,7 +4,7 @@ import { isAdversarial, isExternal } from "../options/table.ts";
 import type { RunsRecord } from "../records/runs-record.ts";
 import type { EndReason, RunFinished } from "../results/run-result.ts";
 import { count, type Tally } from "../results/tally.ts";
-import type { Goal } from "../session/goal.ts";
+import { type Goal, unfinishedTests } from "../session/goal.ts";
 import type { OpenRequest, Session } from "../session/session.ts";
 import type { Command } from "../suites/suite.ts";
 import { createPaints } from "../terminal/output.ts";
@@ -79,6 +79,8 @@ export function startReporting(
         reason,
         wallSeconds: runsEndedMs / 1000,
         goal,
+        unfinished: unfinishedTests(tally, session.ranges),
+        stoppedRuns: backend.executor.stoppedRuns,
         skippedInvariants: options.skipInvariants,
         isReplay: comment !== undefined,
         next: reason === "done" ? suggestion(session) : undefined,

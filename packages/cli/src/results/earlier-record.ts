@@ -9,6 +9,7 @@ export interface TestRecord
     Pick<TestTally, "excused" | "failed" | "largest" | "total"> {
   readonly name: string;
   readonly skipped?: number;
+  readonly passedFast?: number;
   readonly moments: Readonly<Record<string, MomentsState>>;
   readonly histogram: { readonly buckets: Buckets };
   readonly causes: readonly CauseCount[];

@@ -52,6 +52,8 @@ export interface RunResult
   readonly failure?: RunFailure;
   /** Whether the test skipped itself. Its outcome is `pass`. */
   readonly isSkipped?: boolean;
+  /** Whether a Go test missed a deadline, and this is its repetition on a faster machine. */
+  readonly onFastMachine?: boolean;
   /** The user's code that was executed so far in this run's batch; only for --coverage. */
   readonly reachedCode?: readonly ReachedCode[];
   /** The log of an external run. The files are deleted after the result has been reported. */

@@ -52,6 +52,8 @@ export interface TestTally extends Readonly<Record<(typeof momentNames)[number],
   skipped: number;
   /** Passing runs with a failure of progress or speed that is excused by an unfair schedule. */
   excused: number;
+  /** Runs that passed only when they were repeated on a faster simulated machine. */
+  passedFast: number;
   /** The distribution of the test's own time. */
   readonly histogram: TimeHistogram;
   readonly largest: { [N in WatchedNumber]?: LargestRun };
@@ -84,6 +86,7 @@ export function emptyTestTally(test: TestInfo): TestTally {
     failed: 0,
     skipped: 0,
     excused: 0,
+    passedFast: 0,
     ...momentsOf(() => new Moments()),
     histogram: new TimeHistogram(),
     largest: {},
@@ -158,6 +161,7 @@ function countRun(test: TestTally, result: RunResult, log: string | undefined): 
   if (result.coverage !== undefined) add(test.coverage, result.coverage);
   for (const name of labCounts) if (result[name] !== undefined) test[name].add(result[name]);
   if (outcome === "pass") {
+    if (result.onFastMachine) test.passedFast++;
     const { iteration, seed } = job;
     for (const name of watchedNumbers)
       keepLargest(test, name, { value: result[name] ?? 0, iteration, seed, log });
@@ -218,6 +222,7 @@ function merge(test: TestTally, more: TestTally): void {
   test.failed += more.failed;
   test.skipped += more.skipped;
   test.excused += more.excused;
+  test.passedFast += more.passedFast;
   for (const name of momentNames) test[name].include(more[name]);
   test.histogram.include(more.histogram.buckets);
   for (const name of watchedNumbers) keepLargest(test, name, more.largest[name]);

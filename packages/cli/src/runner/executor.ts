@@ -87,6 +87,8 @@ export interface Executor {
    */
   run(batch: Batch, onResults: OnResults): Promise<BatchEnd>;
   currentRuns(): readonly CurrentRun[];
+  /** Says how far the runs got that the end of --for has stopped, by test: `after 3.0 s`. */
+  readonly stoppedRuns?: ReadonlyMap<string, string>;
   /** Resolves when all runs, threads and processes have been stopped. */
   close(): Promise<void>;
 }

@@ -1,5 +1,6 @@
 import type { NightReport } from "../history/changes.ts";
 import { runTimeoutMs } from "../options/settings.ts";
+import type { Range } from "../options/shard.ts";
 import type { Evidence, Options } from "../options/table.ts";
 import { runsNeeded } from "../results/statistics.ts";
 import type { Tally, TestTally } from "../results/tally.ts";
@@ -28,10 +29,29 @@ export function goalOf(options: Options): Goal {
   };
 }
 
-/** Reports whether the runs of every test show the claim. */
-export function isShown({ tests }: Tally, { rate, confidence }: Evidence): boolean {
+/** Reports whether a test skipped itself in all its runs. No claim is about such a test. */
+export function isSkipped({ skipped, total }: TestTally): boolean {
+  return skipped > 0 && total === 0;
+}
+
+/** Returns the tests whose runs do not show the claim. */
+export function testsShortOf({ tests }: Tally, { rate, confidence }: Evidence) {
   const needed = runsNeeded(rate, confidence);
-  return tests.every(({ failed, total }) => failed === 0 && total >= needed);
+  return tests.filter((test) => !isSkipped(test) && (test.failed > 0 || test.total < needed));
+}
+
+/** Reports whether the runs of every test show the claim. Skipped tests alone show nothing. */
+export function isShown(tally: Tally, evidence: Evidence): boolean {
+  return tally.passed > 0 && testsShortOf(tally, evidence).length === 0;
+}
+
+/** Returns the names of the tests that should have a finished run, and have none. */
+export function unfinishedTests({ tests }: Tally, ranges?: readonly Range[]): readonly string[] {
+  // A shard may have no runs of a test.
+  const isPlanned = (i: number) => ranges === undefined || ranges[i]!.start < ranges[i]!.end;
+  return tests
+    .filter(({ total, skipped }, i) => total + skipped === 0 && isPlanned(i))
+    .map(({ test }) => test.name);
 }
 
 /** Reports whether a test was stopped by its failures, so that its failure rate is biased. */
@@ -42,9 +62,15 @@ export function stoppedByFailures(
   return maxFailures !== undefined && failed >= maxFailures;
 }
 
-/** Returns the exit status of a command that made all its runs. */
-export function exitCode(tally: Tally, { evidence }: Goal, night?: NightReport): number {
+/** Returns the exit status of a command that was not interrupted. `ranges`: those of a shard. */
+export function exitCode(
+  tally: Tally,
+  { evidence }: Goal,
+  night?: NightReport,
+  ranges?: readonly Range[],
+): number {
   if (night && night.changes.length > 0) return exitCodes.changed;
   if (tally.failed > 0) return exitCodes.failed;
+  if (unfinishedTests(tally, ranges).length > 0) return exitCodes.noEvidence;
   return evidence && !isShown(tally, evidence) ? exitCodes.noEvidence : exitCodes.passed;
 }

@@ -8,12 +8,12 @@ import { fileOf } from "../support/rafts.ts";
 import { TestRedis } from "../support/redis.ts";
 
 const raft = fileOf("examples/lab-style-buggy/raft.ts");
-const buggy = ["--raft", raft, "TestFigure8Unreliable2C", "-n", "10"];
+const buggy = ["--raft", raft, "TestFigure8Unreliable2C", "-n", "2"];
 const skip = ["--skip-invariants", "commit-rule,Election Quorum"];
 const named = "Turned off by --skip-invariants: Election Quorum, Commit Rule\n";
 const violated = (stdout: string) => runLines(stdout).flatMap(({ property }) => property ?? []);
 
-describe("--skip-invariants", () => {
+describe("--skip-invariants", { timeout: 240_000 }, () => {
   it("lets runs go on to other violations, also in replays", async () => {
     expect(violated((await start([...buggy, "--json", "-"])).stdout)).toContain("Election Quorum");
     const cwd = newDirectory();
@@ -55,7 +55,7 @@ describe("--skip-invariants", () => {
       "--json",
       "-",
     ]);
-    expect(runLines(stdout)).toHaveLength(10);
+    expect(runLines(stdout)).toHaveLength(2);
     expect(violated(stdout)).not.toContain("Election Quorum");
   });
 

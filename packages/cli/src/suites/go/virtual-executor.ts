@@ -24,7 +24,13 @@ import { checkSpace, filesOf, type RunFolder, type Scratch } from "../process/ru
 import { explainDelays, explainGo } from "./explain-go.ts";
 import { logCallsIn } from "./log-calls.ts";
 import type { RealTimeTests } from "./real-time-tests.ts";
-import { isUnfinished, judgeVirtualRun, missedDeadline, wasOverloaded } from "./virtual-outcome.ts";
+import {
+  howFar,
+  isUnfinished,
+  judgeVirtualRun,
+  missedDeadline,
+  wasOverloaded,
+} from "./virtual-outcome.ts";
 
 interface VirtualExecutorParts {
   readonly runner: GoRunner;
@@ -54,6 +60,7 @@ export class VirtualExecutor implements Executor {
   readonly #cancelStop: (() => void) | undefined;
   /** Why invariants were left out, by reason. */
   readonly gaps = new Map<string, Gap>();
+  readonly stoppedRuns = new Map<string, string>();
   /** The first error of the checks themselves, with its stack. */
   fault: string | undefined;
 
@@ -106,10 +113,17 @@ export class VirtualExecutor implements Executor {
     const { run, isFast } = await this.#runFairly(job, folder);
     if (run.stopped === "unsimulated") return needsRealTime;
     const longestMs = this.#longestMs.get(job.test) ?? 0;
-    if (run.stopped === "closed" || isUnfinished(job.test, run, longestMs)) return undefined;
+    if (run.stopped === "closed") return undefined;
+    if (isUnfinished(job.test, run, longestMs)) {
+      this.stoppedRuns.set(
+        job.test,
+        howFar(job.test, run, performance.now() - this.#active.get(job)!),
+      );
+      return undefined;
+    }
     if (run.exitCode !== 0) checkSpace(folder);
     else this.#longestMs.set(job.test, Math.max(longestMs, run.virtualMs ?? 0));
-    const result = this.#judge(job, run, folder);
+    const result = { ...this.#judge(job, run, folder), ...(isFast && { onFastMachine: true }) };
     const isRepeated = checkDeterminism || result.outcome !== "pass";
     const checked = isRepeated ? await this.#repeat(job, run, result, folder, isFast) : result;
     const isKept = checked !== undefined && (checked.outcome !== "pass" || archive);

@@ -70,6 +70,13 @@ export function isUnfinished(test: string, { stopped, output }: GoRun, longestMs
   return stopped === "late" && minutesWaited(test, output.toString()) * 60_000 <= 2 * longestMs;
 }
 
+/** Says how far a stopped run got: `after 3.0 s, at 41.2 s of virtual time`, and where. */
+export function howFar(test: string, { virtualMs, output }: GoRun, realMs: number): string {
+  const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
+  const virtual = virtualMs === undefined ? "" : `, at ${seconds(virtualMs)} of virtual time`;
+  return `after ${seconds(realMs)}${virtual}${whereTestIs(output.toString(), test)}`;
+}
+
 /** Reports whether a run failed by itself, and its goroutines worked for most of its time. */
 export function wasOverloaded({ exitCode, stopped, virtualMs = 0, idleMs }: GoRun): boolean {
   return exitCode !== 0 && stopped === undefined && idleMs !== undefined && idleMs < virtualMs / 2;

@@ -1,0 +1,70 @@
+// Tests that a command claims only what its finished runs show.
+import { describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
+import { newDirectory, runLines, start } from "../support/command.ts";
+import { project } from "../support/project.ts";
+
+it.runIf(has("coreutils"))("a test that --for leaves no time for is named", async () => {
+  const args = ["--exec", "sleep 1.1", "A", "B", "C", "--for", "1s", "--summary", "-"];
+  const { stdout, stderr, exitCode } = await start(args);
+  for (const text of [stdout, stderr])
+    expect(text).toMatch(/No finished run when the command ended: (A, )?B, C\b/);
+  expect(exitCode).toBe(5);
+});
+
+it("a shard needs no run of a test that belongs to others", async () => {
+  const cwd = newDirectory();
+  const shard = await start(["2A", "-n", "1", "--shard", "1/3", "-o", "first"], { cwd });
+  expect(shard.stdout).not.toContain("No finished run");
+  expect(shard.exitCode).toBe(0);
+  const merged = await start(["merge", "first"], { cwd });
+  expect(merged.stdout).toMatch(/No finished run when the command ended: \w+2A, \w+2A\n/);
+  expect(merged.exitCode).toBe(5);
+});
+
+describe.runIf(has("go"))("a Go test", { timeout: 300_000 }, () => {
+  const cwd = project({
+    "go.mod": "module example.org/work\n\ngo 1.19\n",
+    "work_test.go": `package work
+      import ("testing"; "time")
+      func TestPasses(t *testing.T) {}
+      func TestSkips(t *testing.T) { t.Skip() }
+      func TestEndless(t *testing.T) { for { time.Sleep(time.Microsecond) } }
+      func TestBusy(t *testing.T) {
+        start := time.Now()
+        for i := 0; i < 100000; i++ { time.Now() }
+        if took := time.Since(start); took > 100*time.Millisecond { t.Fatal("too slow", took) }
+      }`,
+  });
+  const run = (...args: string[]) => start(["--go", ".", ...args], { cwd, timeoutMs: 280_000 });
+
+  it("without a finished run is named with how far it got", async () => {
+    const { stdout, exitCode } = await run("TestPasses", "TestEndless", "-p", "2", "--for", "1s");
+    expect(stdout).toMatch(
+      /\nTestEndless has no finished run: --for stopped it after [\d.]+ s, at [\d.]+ s of virtual/,
+    );
+    expect(stdout).toContain("work_test.go:5");
+    expect(exitCode).toBe(5);
+  });
+
+  it("that skips itself does not fail --until, and shows nothing", async () => {
+    const both = await run("TestPasses", "TestSkips", "--until", "50%@90%");
+    expect(both.stdout).toContain(
+      "Shown: the failure rate of every test that ran is below 50% (90% confidence) on simulated " +
+        "schedules\nSkipped by the test itself: TestSkips\n",
+    );
+    expect(both.exitCode).toBe(0);
+    const alone = await run("TestSkips", "--require", "50%@90%");
+    expect(alone.stdout).toContain("; all tests were skipped\n");
+    expect(alone.exitCode).toBe(5);
+  });
+
+  it("that passes only on the faster machine is counted, also after --resume", async () => {
+    const { stdout } = await run("TestBusy", "-n", "1", "-o", "busy", "--json", "-");
+    expect(runLines(stdout)).toMatchObject([{ outcome: "pass", onFastMachine: true }]);
+    expect((await run("TestBusy", "-n", "2", "--resume", "busy")).stdout).toContain(
+      "2 runs missed a deadline, and passed only when repeated on a faster simulated machine: " +
+        "TestBusy 2/2\n",
+    );
+  });
+});
