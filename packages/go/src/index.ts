@@ -1,5 +1,10 @@
 // NeedsPrograms is the name in b704044.
-export { CannotCompile, NeedsRealTime, NeedsRealTime as NeedsPrograms } from "./build/go-tool.ts";
+export {
+  CannotCompile,
+  NeedsRealTime,
+  NeedsRealTime as NeedsPrograms,
+  whyNotCompiled,
+} from "./build/go-tool.ts";
 export type { CompiledTests, CompileRequest } from "./build/target.ts";
 export { isTesterFile } from "./build/tester-files.ts";
 export type { Gap } from "./checks/calls.ts";

@@ -239,7 +239,7 @@ const external = {
   ),
   before: text(
     "CMD",
-    "Run this shell command once before the tests, for instance 'make raft1' to build the " +
+    "Run this shell command once before the tests, for instance 'npm run build' to build the " +
       "programs that they start.",
   ),
   tags: text("LIST", "With --go: build tags, separated by commas."),

@@ -1,6 +1,9 @@
-import { join } from "node:path";
+import { readFileSync, symlinkSync } from "node:fs";
+import { join, resolve } from "node:path";
 import { execa } from "execa";
 import { goEnvironment } from "../arguments.ts";
+import { cacheFolder, hashOf } from "./cache.ts";
+import { type Flags, parseGoFlags } from "./flags.ts";
 
 /** The tests do not compile for the virtual clock. The message is the reason. */
 export class CannotCompile extends Error {}
@@ -14,6 +17,17 @@ export class NotSupported extends CannotCompile {
     super(message);
     this.isExpected = isExpected;
   }
+}
+
+/** The user's sources compile, but not with the hooks that raft-stress has put into them. */
+export class HooksDoNotCompile extends CannotCompile {}
+
+/** Returns a clause with the first error of the compiler, and whose fault it is. */
+export function whyNotCompiled(error: CannotCompile): string {
+  const [line] = error.message.split("\n").filter((text) => text !== "" && !text.startsWith("#"));
+  return error instanceof HooksDoNotCompile
+    ? `by a fault of raft-stress, the sources do not compile with its hooks: ${line}`
+    : `for the virtual clock it does not compile: ${line}`;
 }
 
 /** The tests cannot run on the virtual clock. The message is the reason. */
@@ -63,23 +77,49 @@ export interface GoSettings {
   readonly moduleCache: string;
   /** Go turns this off without a C compiler. */
   readonly hasCgo: boolean;
-  /** All settings that affect a compilation. */
-  readonly all: string;
+  /** The flags in GOFLAGS. */
+  readonly flags: Flags;
+  /** The variables that were given. */
+  readonly variables: Readonly<Record<string, string>>;
+  /** Differs if anything differs that affects a build, besides sources and flags. */
+  readonly identity: string;
 }
 
-/** Returns the settings of the Go tool for a package. */
-export async function goSettings(directory: string): Promise<GoSettings> {
-  const names = ["GOROOT", "GOVERSION", "GOMODCACHE", "GOFLAGS", "GOWORK", "CGO_ENABLED"];
-  const { exitCode, stdout, all } = await go(directory, ["env", ...names]);
+/** Returns the settings of the Go tool for a package, with additional variables. */
+export async function goSettings(
+  directory: string,
+  variables: Readonly<Record<string, string>> = {},
+): Promise<GoSettings> {
+  const { exitCode, stdout, all } = await go(directory, ["env", "-json"], variables);
   if (exitCode !== 0) throw new CannotCompile(all);
-  const [goRoot = "", version = "", moduleCache = ""] = stdout.split("\n");
-  const minorVersion = Number(/^go1\.(\d+)/.exec(version)?.[1]);
+  // GOGCCFLAGS has the name of a temporary folder.
+  const { GOGCCFLAGS: _, ...env } = JSON.parse(stdout) as Record<string, string>;
+  const { GOROOT = "", GOVERSION = "", GOMODCACHE = "", GOFLAGS = "", GOMOD, GOWORK } = env;
+  const flags = parseGoFlags(GOFLAGS);
+  const files = [GOMOD, GOWORK, flags.get("modfile")].filter((file) => /\.\w+$/.test(file ?? ""));
   return {
-    goRoot,
-    version,
-    minorVersion,
-    moduleCache,
-    hasCgo: stdout.endsWith("\n1"),
-    all: stdout,
+    goRoot: GOROOT,
+    version: GOVERSION,
+    minorVersion: Number(/^go1\.(\d+)/.exec(GOVERSION)?.[1]),
+    moduleCache: GOMODCACHE,
+    hasCgo: env.CGO_ENABLED === "1",
+    flags,
+    variables,
+    identity: hashOf([env, files.map((file) => readFileSync(resolve(directory, file!), "utf8"))]),
   };
+}
+
+/**
+ * Returns the folder of Go, for builds with an overlay. The go tool cannot replace files in its
+ * cache of modules, where it keeps the versions that go.mod asks for, but follows a link to them.
+ */
+export function replaceableRoot({ goRoot, moduleCache, version }: GoSettings): string {
+  if (!goRoot.startsWith(join(moduleCache, "/"))) return goRoot;
+  const link = join(cacheFolder(), `${version}-${hashOf(goRoot).slice(0, 8)}`);
+  try {
+    symlinkSync(goRoot, link, "junction");
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
+  }
+  return link;
 }

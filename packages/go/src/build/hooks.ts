@@ -1,9 +1,9 @@
 // Runs the Go program in ../../hooks, which places hooks with Go's own parser.
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, utimesSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, renameSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
-import { cachedFile, cacheFolder } from "./cache.ts";
+import { cachedFile } from "./cache.ts";
 import { CannotCompile, type GoSettings, go } from "./go-tool.ts";
 
 /** The files in `runtime/` whose functions are called from the user's packages. */
@@ -72,7 +72,6 @@ export async function placeHooks(
 async function program({ goRoot, version }: GoSettings): Promise<string> {
   const file = cachedFile([version, hookSources()]) + (process.platform === "win32" ? ".exe" : "");
   if (!existsSync(file)) {
-    mkdirSync(cacheFolder, { recursive: true });
     // Other commands may compile it at the same time.
     const own = `${file}-${process.pid}-${Math.random()}`;
     await compile(goRoot, own);

@@ -1,3 +1,4 @@
+import type { GoSettings } from "./go-tool.ts";
 import type { Overlay } from "./overlay.ts";
 
 export interface CompileRequest {
@@ -17,6 +18,7 @@ export interface Target {
   readonly engine: "native" | "wasm";
   /** With WebAssembly: the source of Go's file wasm_exec.js, which connects it with JavaScript. */
   readonly wasmExec?: string;
+  readonly settings: GoSettings;
   readonly environment: Readonly<Record<string, string>>;
   readonly flags: readonly string[];
   /** The changed sources of Go's library. */

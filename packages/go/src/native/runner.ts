@@ -2,6 +2,9 @@ import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { MessageChannel, type MessagePort } from "node:worker_threads";
 import { Piscina } from "piscina";
+import { CannotCompile, whyNotCompiled } from "../build/go-tool.ts";
+import { ProgramBuilds } from "../programs/program-builds.ts";
+import { Starts } from "../programs/starts.ts";
 import { BaseRunner, type Launch } from "../run/base-runner.ts";
 import type { GoJob, GoRun, GoRunnerOptions } from "../run/runner.ts";
 import type { Order, ProgramEnd, ProgramTask } from "./program.ts";
@@ -18,11 +21,12 @@ const reservedBytes = 32 * 1024 ** 3;
 export class NativeRunner extends BaseRunner {
   readonly #threads: Piscina;
   readonly #active = new Set<MessagePort>();
-  #switchesAt = 0;
+  readonly #builds: ProgramBuilds;
   #isClosed = false;
 
   constructor(options: GoRunnerOptions) {
     super(options);
+    this.#builds = new ProgramBuilds(options);
     const threads = Math.min(Math.ceil(options.workers / runsPerThread), availableParallelism());
     this.#threads = new Piscina({
       filename: fileURLToPath(new URL("../native-worker.mjs", import.meta.url)),
@@ -55,26 +59,51 @@ export class NativeRunner extends BaseRunner {
       outputFile: job.outputFile,
       isRecorded: job.isRecorded ?? false,
       skippedInvariants: job.skippedInvariants ?? this.options.skippedInvariants,
-      switchesAt: this.#switchesAt,
       isRace: tests.hasRaceDetector,
     };
     if (this.#isClosed) return closed(schedule);
     const { port1, port2 } = new MessageChannel();
     this.#active.add(port1);
+    const starts = this.#startsOf(job);
+    let failure: unknown;
+    port1.on("message", async (question: string) => {
+      const order = await starts.answer(question).catch((error): Order => {
+        failure = error;
+        return "closed";
+      });
+      port1.postMessage(order);
+    });
     try {
       const end: ProgramEnd = await this.#threads.run(
         { ...task, port: port2 },
         { transferList: [port2] },
       );
-      this.#switchesAt ||= end.switchesAt;
-      return { ...end, output: Buffer.from(end.output), schedule };
+      if (failure !== undefined) throw failure;
+      const whyRealTime = end.whyRealTime?.replace("PROGRAM", () => `${starts.foreignName}`);
+      return { ...end, whyRealTime, output: Buffer.from(end.output), schedule };
     } catch (error) {
+      if (error instanceof CannotCompile) {
+        const whyRealTime = `starts a program, and ${whyNotCompiled(error)}`;
+        return { ...closed(schedule), stopped: "unsimulated", whyRealTime };
+      }
       if (!this.#isClosed) throw error;
       return closed(schedule);
     } finally {
       this.#active.delete(port1);
       port1.close();
     }
+  }
+
+  #startsOf({ outputFile }: GoJob): Starts {
+    const { tests, onReplace = () => {} } = this.options;
+    return new Starts({
+      builds: this.#builds,
+      path: `${outputFile}.files`,
+      plan: this.folder,
+      root: tests.root,
+      testFile: tests.file,
+      onReplace,
+    });
   }
 
   stopLate(): void {

@@ -25,8 +25,8 @@ export function takeOutput(file: string, hasFailed: boolean): Buffer {
 
 /**
  * Returns what is the same in the output of each run with a seed. Leaves out addresses, which may
- * depend on threads, the folders of sources, and what follows a fatal error of the runtime: the
- * stacks of threads.
+ * depend on threads, the folders of sources, and the stacks of threads, which follow a fatal
+ * error of the runtime.
  */
 export function repeatable(output: Uint8Array, hasFailed: boolean): Uint8Array {
   if (!hasFailed) return output;

@@ -1,11 +1,11 @@
-import { copyFileSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { copyFileSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { setFlagsFromString } from "node:v8";
 import { Piscina } from "piscina";
 import { BaseRunner, type Launch } from "../run/base-runner.ts";
 import { takeOutput } from "../run/output.ts";
-import { type FolderPlan, filesLeftIn, makeFolder } from "../run/run-folder.ts";
+import { type FolderPlan, filesLeftIn, makeFolder, removeFolder } from "../run/run-folder.ts";
 import { type GoJob, type GoRun, type GoRunnerOptions, runLimitMs } from "../run/runner.ts";
 import { ownFolder } from "./host/files.ts";
 import type {} from "./host/web-assembly.ts";
@@ -78,7 +78,7 @@ export class WasmRunner extends BaseRunner {
     } finally {
       clearTimeout(timer);
       this.#active.delete(abort);
-      rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+      removeFolder(folder);
     }
   }
 

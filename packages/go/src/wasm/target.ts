@@ -1,8 +1,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { addedFiles } from "../build/added-files.ts";
 import { type Change, changeSource, testingChanges } from "../build/changes.ts";
-import { type GoSettings, NeedsRealTime } from "../build/go-tool.ts";
-import type { CompileRequest, Target } from "../build/target.ts";
+import { buildArguments, type Flags } from "../build/flags.ts";
+import { type GoSettings, NeedsRealTime, replaceableRoot } from "../build/go-tool.ts";
+import type { Target } from "../build/target.ts";
 
 /** Changes of Go's library, by file. */
 const changes: Readonly<Record<string, readonly Change[]>> = {
@@ -23,8 +25,10 @@ const changes: Readonly<Record<string, readonly Change[]>> = {
 };
 
 /** Returns how to compile tests to WebAssembly, for JavaScript. */
-export function wasmTarget({ goRoot, minorVersion }: GoSettings, { tags }: CompileRequest): Target {
-  const library = new Map<string, string>();
+export function wasmTarget(settings: GoSettings, given: Flags): Target {
+  const { minorVersion } = settings;
+  const goRoot = replaceableRoot(settings);
+  const library = addedFiles("library", goRoot);
   for (const [file, list] of Object.entries(changes)) {
     const path = join(goRoot, "src", file);
     library.set(path, changeSource(file, readFileSync(path, "utf8"), list, minorVersion));
@@ -37,8 +41,9 @@ export function wasmTarget({ goRoot, minorVersion }: GoSettings, { tags }: Compi
   return {
     engine: "wasm",
     wasmExec: readFileSync(wasmExec, "utf8"),
-    environment: { GOOS: "js", GOARCH: "wasm" },
-    flags: tags === undefined ? [] : ["-tags", tags],
+    settings,
+    environment: { GOOS: "js", GOARCH: "wasm", GOROOT: goRoot, GOTOOLCHAIN: "local" },
+    flags: buildArguments(new Map(given).set("race", "false"), settings.flags),
     library: async () => new Map(library),
     identity: [...library],
   };

@@ -2,6 +2,7 @@ import { type Dirent, existsSync, readdirSync, readFileSync, statSync } from "no
 import { basename, join, relative, resolve } from "node:path";
 import { testNames, vetArguments } from "@raft-stress/go/arguments";
 import { CannotCompile, go } from "@raft-stress/go/go-tool";
+import { type RealTimeBuild, realTimeBuild } from "@raft-stress/go/real-time";
 import { execa } from "execa";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 
@@ -90,18 +91,25 @@ export interface GoBuild {
 const announceAfterMs = 1500;
 
 /**
- * Compiles and vets the tests of a package. Returns the findings of `go vet`. Throws UserError with
+ * Compiles and vets the tests of a package. `findings` are those of `go vet`. Throws UserError with
  * the compiler's output.
  */
-export async function compile(build: GoBuild, notify: (line: string) => void): Promise<string> {
-  const flags = buildFlags(build);
+export async function compile(
+  build: GoBuild,
+  notify: (line: string) => void,
+): Promise<Pick<RealTimeBuild, "builtPrograms"> & { readonly findings: string }> {
   const timer = setTimeout(
     () => notify(`raft-stress: compiling ${basename(build.directory)} ...`),
     announceAfterMs,
   );
   try {
-    const options = ["-vet=off", "-ldflags=-w", ...flags, "-o", build.binary];
-    const compiled = await go(build.directory, ["test", "-c", ...options, "."]);
+    const { flags, environment, builtPrograms } = await realTimeBuild(
+      build.directory,
+      build,
+      `${build.binary}.programs`,
+    );
+    const options = ["-vet=off", ...flags, "-o", build.binary];
+    const compiled = await go(build.directory, ["test", "-c", ...options, "."], environment);
     if (compiled.exitCode !== 0)
       throw new UserError(
         `--go: '${build.directory}' cannot be compiled:\n${compiled.all}`,
@@ -114,8 +122,11 @@ export async function compile(build: GoBuild, notify: (line: string) => void): P
       );
     if (compiled.all !== "") notify(compiled.all);
     // After the compilation, because vet needs the compiled packages.
-    const vetted = await go(build.directory, vetArguments(buildFlags({ ...build, race: false })));
-    return vetted.exitCode === 0 ? "" : vetted.all;
+    const vetted = await go(
+      build.directory,
+      vetArguments(build.tags === undefined ? [] : ["-tags", build.tags]),
+    );
+    return { findings: vetted.exitCode === 0 ? "" : vetted.all, builtPrograms };
   } catch (error) {
     if (error instanceof CannotCompile)
       throw unusable(`--go needs the Go tool, and ${error.message}`);
@@ -125,8 +136,9 @@ export async function compile(build: GoBuild, notify: (line: string) => void): P
   }
 }
 
-function buildFlags({ race, tags }: Pick<GoBuild, "race" | "tags">): readonly string[] {
-  return [...(race ? ["-race"] : []), ...(tags === undefined ? [] : ["-tags", tags])];
+/** Returns the line that says that the tests have not got the user's binary of a program. */
+export function builtAnew(program: string): string {
+  return `the tests got ${program} as it is built from today's sources`;
 }
 
 /** Returns the names of the tests that the sources in a directory declare. */

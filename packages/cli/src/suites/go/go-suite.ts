@@ -7,9 +7,8 @@ import { UserError } from "../../terminal/exit-codes.ts";
 import { prepareProcesses, processSuite } from "../process/process-suite.ts";
 import { Scratch } from "../process/run-folder.ts";
 import type { Suite } from "../suite.ts";
-import { compile, findPackage, listTests } from "./go-package.ts";
+import { builtAnew, compile, findPackage, listTests } from "./go-package.ts";
 import { goTarget, goTests } from "./go-target.ts";
-import { staleProgram } from "./stale-program.ts";
 
 /** Compiles the tests of `--go`. Throws UserError if that is not possible. */
 export async function openGo(opened: OpenRequest, given: string): Promise<Suite> {
@@ -31,22 +30,19 @@ export async function openGo(opened: OpenRequest, given: string): Promise<Suite>
     if (findings !== "")
       output.notify(`${findings}\nraft-stress: these are findings of go vet; the runs go on`);
   };
-  const warnOfStaleProgram = () => {
-    const stale = options.before === undefined ? staleProgram(directory) : undefined;
-    if (stale !== undefined)
-      notify(
-        `${stale.program} is older than ${stale.source}: if the tests start it, build it first, ` +
-          "for instance with --before 'make'",
-      );
-  };
   const openReal = async (print: typeof printFindings) => {
     const extension = process.platform === "win32" ? ".exe" : "";
     const binary = join(scratch.path, `${basename(directory)}.test${extension}`);
     const build = { directory, race, tags, binary };
-    print(await compile(build, options.quiet ? () => {} : output.notify));
+    const { findings, builtPrograms } = await compile(
+      build,
+      options.quiet ? () => {} : output.notify,
+    );
+    print(findings);
     const timeoutMs = runTimeoutMs(options);
     const target = goTarget({ go, directory, binary, race, tags, timeoutMs });
-    return processSuite(opened, target, scratch, async () =>
+    const warnings = () => builtPrograms().map(builtAnew);
+    return processSuite(opened, { ...target, warnings }, scratch, async () =>
       select(await listTests(directory, binary)),
     );
   };
@@ -57,14 +53,12 @@ export async function openGo(opened: OpenRequest, given: string): Promise<Suite>
     const virtual = await openVirtual(opened, tested);
     if (!("why" in virtual)) {
       printFindings(virtual.findings);
-      if (virtual.startsPrograms) warnOfStaleProgram();
       return { ...virtual, packageDirectory: directory };
     }
     why = virtual.why;
   }
   const suite = await openReal(printFindings);
   if (why !== undefined) notify(`the runs use real time: ${why}`);
-  warnOfStaleProgram();
   return { ...suite, packageDirectory: directory };
 }
 

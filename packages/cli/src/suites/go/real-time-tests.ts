@@ -10,7 +10,8 @@ import type { Backend } from "../suite.ts";
  */
 export class RealTimeTests {
   readonly #open: () => Promise<Backend>;
-  readonly #names = new Set<string>();
+  /** By test, what it does that is not simulated. */
+  readonly #reasons = new Map<string, string>();
   #opening: Promise<Backend> | undefined;
   #backend: Backend | undefined;
 
@@ -20,12 +21,15 @@ export class RealTimeTests {
   }
 
   has(test: string): boolean {
-    return this.#names.has(test);
+    return this.#reasons.has(test);
   }
 
-  /** Runs a test in real time, and remembers that it needs that. */
+  /** `reason` continues the sentence "The test ...". */
+  add(test: string, reason: string): void {
+    if (!this.has(test)) this.#reasons.set(test, reason);
+  }
+
   async run(job: Job, onResult: (result: RunResult) => void): Promise<BatchEnd> {
-    this.#names.add(job.test);
     try {
       this.#opening ??= this.#open();
       this.#backend = await this.#opening;
@@ -47,11 +51,13 @@ export class RealTimeTests {
   }
 
   warnings(): readonly string[] {
-    if (this.#names.size === 0) return [];
-    const names = [...this.#names].join(", ");
+    const all = [...this.#reasons];
+    const testsWith = (reason: string) =>
+      all.flatMap(([test, its]) => (its === reason ? [test] : []));
     return [
-      "in real time, because they start programs, use sockets or wait in the kernel in a way " +
-        `that is not simulated (docs/go.md): ${names}`,
+      ...[...new Set(this.#reasons.values())].map(
+        (reason) => `in real time, because the test ${reason}: ${testsWith(reason).join(", ")}`,
+      ),
       ...(this.#backend?.warnings?.() ?? []),
     ];
   }

@@ -111,7 +111,10 @@ export class VirtualExecutor implements Executor {
   ): Promise<RunResult | typeof needsRealTime | undefined> {
     const { checkDeterminism, archive } = this.#parts.options;
     const { run, isFast } = await this.#runFairly(job, folder);
-    if (run.stopped === "unsimulated") return needsRealTime;
+    if (run.whyRealTime !== undefined) {
+      this.#parts.realTime.add(job.test, run.whyRealTime);
+      return needsRealTime;
+    }
     const longestMs = this.#longestMs.get(job.test) ?? 0;
     if (run.stopped === "closed") return undefined;
     if (isUnfinished(job.test, run, longestMs)) {

@@ -2,6 +2,7 @@ import type { GoRun } from "@raft-stress/go";
 import { formatDuration } from "../../options/durations.ts";
 import { goDeadlock } from "../output/deadlock.ts";
 import type { IsLog } from "../output/go-failure.ts";
+import { goroutinesIn, processStacks, withoutServerStacks } from "../output/go-processes.ts";
 import { topGoFrame, whereTestIs } from "../output/go-stacks.ts";
 import {
   judgeFailure,
@@ -11,6 +12,7 @@ import {
   verdict,
 } from "../output/outcome.ts";
 import { passTailBytes } from "../output/run-log.ts";
+import { crashVerdict, inServer, stuckVerdict } from "./server-outcome.ts";
 
 /** Returns the verdict for a run of a Go test on the virtual clock. */
 export function judgeVirtualRun(
@@ -23,20 +25,26 @@ export function judgeVirtualRun(
   if (run.stopped === "spinning") return spinningVerdict(output());
   if (run.stopped === "memory") {
     const sentence = "the run used more than 2 GB of memory";
-    return verdict("memory", sentence, `${sentence}${whereTestIs(output(), test)}`);
+    const reason = `${sentence}${whereTestIs(output(), test)}`;
+    return inServer(stoppedServer(output())?.server, verdict("memory", sentence, reason));
   }
   if (run.stopped === "overdue") {
     const where = whereTestIs(output(), test);
-    return verdict("spinning", `spinning: 5 minutes of processor time${where}`);
+    const sentence = `spinning: 5 minutes of processor time${where}`;
+    return stuckVerdict(output()) ?? verdict("spinning", sentence);
   }
   if (run.stopped === "late") {
     const where = `${whereTestIs(output(), test)} for ${minutesWaited(test, output())}m`;
-    return verdict("timeout", `still running at the end of --for${where}`);
+    const sentence = `still running at the end of --for${where}`;
+    return crashVerdict(output()) ?? stuckVerdict(output()) ?? verdict("timeout", sentence);
   }
-  const text = output();
-  if (run.violation !== undefined) return violationVerdict(run.violation, text);
+  const whole = output();
+  if (run.violation !== undefined) return violationVerdict(run.violation, whole);
+  const crash = run.exitCode === 0 ? undefined : crashVerdict(whole);
+  if (crash !== undefined) return crash;
+  const text = withoutServerStacks(whole);
   if (run.exitCode !== 0 && /^panic: test timed out after /m.test(text))
-    return timeoutVerdict(test, run, text, timeoutMs);
+    return stuckVerdict(whole) ?? timeoutVerdict(test, run, whole, timeoutMs);
   if (run.signal !== undefined) return judgeSignal(run.signal, text);
   return run.exitCode === 0
     ? judgeGoPass(text.slice(-passTailBytes), test)
@@ -45,11 +53,19 @@ export function judgeVirtualRun(
 
 /** A loop ran for too long. Go has printed the stack of its goroutine, unless it is WebAssembly. */
 function spinningVerdict(text: string): Verdict {
-  const running = text.split("\n\n").find((stack) => /^goroutine .*\[running/m.test(stack));
+  const stopped = stoppedServer(text);
+  const running = goroutinesIn(stopped?.text ?? text).find((stack) => /^.*\[running/.test(stack));
   const place = running && topGoFrame(running);
   const where = place === undefined ? "" : ` in ${place}`;
   const sentence = "spinning: 20 s of processor time without a switch of goroutines";
-  return verdict("spinning", `${sentence}${where}`);
+  return inServer(stopped?.server, verdict("spinning", `${sentence}${where}`));
+}
+
+/** Returns the stacks of the server that was running when the run was stopped, if one was. */
+function stoppedServer(output: string) {
+  return processStacks(output).findLast(
+    ({ kind, text }) => kind === "CRASH" && /^SIGQUIT/.test(text),
+  );
 }
 
 /**

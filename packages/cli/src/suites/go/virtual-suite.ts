@@ -8,7 +8,9 @@ import {
   gapLine,
   gapsInHooks,
   NeedsRealTime,
+  whyNotCompiled,
 } from "@raft-stress/go";
+import { shownPath } from "@raft-stress/harness/results";
 import { externalReplayFor } from "../../options/invocation.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
 import type { Options } from "../../options/table.ts";
@@ -16,6 +18,7 @@ import type { TestInfo } from "../../plan/select.ts";
 import type { OpenRequest } from "../../session/session.ts";
 import type { Scratch } from "../process/run-folder.ts";
 import type { Backend, Suite } from "../suite.ts";
+import { builtAnew } from "./go-package.ts";
 import { RealTimeTests } from "./real-time-tests.ts";
 import { VirtualExecutor } from "./virtual-executor.ts";
 
@@ -32,7 +35,7 @@ interface VirtualPackage {
 }
 
 /** `findings` is the output of `go vet`; empty if it finds nothing. */
-type VirtualSuite = Suite & Pick<CompiledTests, "findings" | "startsPrograms">;
+type VirtualSuite = Suite & Pick<CompiledTests, "findings">;
 
 /**
  * The default time limit of a lab test, in virtual milliseconds. The course's tester allows 120 s.
@@ -55,8 +58,10 @@ export async function openVirtual(
   const { directory, scratch, select, notify } = tested;
   let realTime: RealTimeTests | undefined;
   const { tags, quiet, race, workers } = options;
-  const onCompile = () =>
-    quiet ? undefined : notify(`compiling ${basename(directory)} for the virtual clock ...`);
+  const onCompile = (name = basename(directory)) =>
+    quiet ? undefined : notify(`compiling ${name} for the virtual clock ...`);
+  const replaced = new Set<string>();
+  const onReplace = (path: string) => replaced.add(shownPath(path));
   try {
     const tests = await compileTests({ directory, tags, race, onCompile });
     if (tests.whyNotNative !== undefined)
@@ -68,8 +73,16 @@ export async function openVirtual(
       );
     for (const gap of gapsInHooks(tests.hooks)) notify(gapLine(gap));
     const timeoutMs = options.timeout ?? (tests.isLab ? labTimeoutMs : runTimeoutMs(options));
-    const { skippedInvariants } = opened.settings;
-    const runner = new GoRunner({ tests, directory, workers, timeoutMs, tags, skippedInvariants });
+    const runner = new GoRunner({
+      tests,
+      directory,
+      workers,
+      timeoutMs,
+      tags,
+      onCompile,
+      onReplace,
+      skippedInvariants: opened.settings.skippedInvariants,
+    });
     const names = await runner.list();
     if (names.length === 0) {
       await runner.close();
@@ -79,7 +92,6 @@ export async function openVirtual(
       opened,
       subject: `--go ${basename(directory)}${tags === undefined ? "" : `, tags ${tags}`}`,
       findings: tests.findings,
-      startsPrograms: tests.startsPrograms,
       select: async () => select(names),
       sources: () => goFilesIn(tests.root),
       async start(...started) {
@@ -87,7 +99,7 @@ export async function openVirtual(
           const suite = await tested.openReal();
           return suite.start(...started);
         });
-        return backend(options, tested, { runner, realTime, codeHash: tests.codeHash });
+        return backend(options, tested, { runner, realTime, replaced, codeHash: tests.codeHash });
       },
       async close() {
         await Promise.all([runner.close(), realTime?.close()]);
@@ -97,21 +109,22 @@ export async function openVirtual(
   } catch (error) {
     if (error instanceof NeedsRealTime) return { why: error.message };
     if (!(error instanceof CannotCompile)) throw error;
-    const [line] = error.message.split("\n").filter((text) => text !== "" && !text.startsWith("#"));
-    return { why: `for the virtual clock it does not compile: ${line}` };
+    return { why: whyNotCompiled(error) };
   }
 }
 
 interface Runs {
   readonly runner: GoRunner;
   readonly realTime: RealTimeTests;
+  /** The user's binaries that the tests have not got, because they may be old. */
+  readonly replaced: ReadonlySet<string>;
   readonly codeHash: string;
 }
 
 function backend(
   options: Options,
   { go, directory, scratch }: VirtualPackage,
-  { runner, realTime, codeHash }: Runs,
+  { runner, realTime, replaced, codeHash }: Runs,
 ): Backend {
   const { tags, race } = options;
   const executor = new VirtualExecutor({ directory, runner, realTime, scratch, options });
@@ -132,6 +145,7 @@ function backend(
       const undetected = [...runner.undetected].join(", ");
       return [
         ...realTime.warnings(),
+        ...[...replaced].map(builtAnew),
         ...(undetected === ""
           ? []
           : [`without the race detector, with which a run takes over 20 s: ${undetected}`]),

@@ -21,9 +21,21 @@ export function whereTestIs(output: string, test: string): string {
   return `, the test ${isRunning ? "is" : `waits (${state})`} in ${place}`;
 }
 
-/** Matches functions of Go's own packages. */
-const goLibrary =
-  /^(?:runtime|testing|internal|sync|reflect|time|os|syscall)[./]|^panic\(|^created by /;
+/** The folders of Go's library. No other import path can begin with one of them. */
+const goLibrary = new Set(
+  (
+    "archive bufio bytes cmp compress container context crypto database debug embed encoding " +
+    "errors expvar flag fmt go hash html image index internal io iter log maps math mime net os " +
+    "panic path plugin reflect regexp runtime slices sort strconv strings sync syscall testing " +
+    "text time unicode unique vendor weak"
+  ).split(" "),
+);
+
+/** Reports whether a function such as `log.Panicf` or `net/http.Get` is Go's own. */
+function isGoFunction(name: string): boolean {
+  const [path] = name.split(/[([]/) as [string];
+  return goLibrary.has(path.split(path.includes("/") ? "/" : ".")[0]!);
+}
 
 /** Matches functions that the virtual clock adds to the user's packages. */
 const addedFunction = /[.*]raftStress/;
@@ -39,7 +51,8 @@ export function topGoFrame(
   for (const [, call, file, line] of text.matchAll(
     /^ *(\S.*)\((?:[^()\n]*|\.\.\.)\)\n\s+(\S+\.go):(\d+)/gm,
   )) {
-    if (goLibrary.test(call!) || addedFunction.test(call!) || isSkipped?.(file!)) continue;
+    if (isGoFunction(call!) || call!.startsWith("created by ")) continue;
+    if (addedFunction.test(call!) || isSkipped?.(file!)) continue;
     if (/\/src\/(?:runtime|testing|sync|internal)\//.test(file!)) continue;
     return `${shortName(call!)} (${file!.split("/").at(-1)}:${line})`;
   }

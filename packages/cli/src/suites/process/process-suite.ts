@@ -54,7 +54,11 @@ export function processSuite(
   };
 }
 
-function backend(options: Options, { origin, keep }: Target, executor: ExternalExecutor): Backend {
+function backend(
+  options: Options,
+  { origin, keep, warnings }: Target,
+  executor: ExternalExecutor,
+): Backend {
   let kept = false;
   return {
     executor,
@@ -77,9 +81,9 @@ function backend(options: Options, { origin, keep }: Target, executor: ExternalE
     },
     warnings() {
       const { leakingRuns } = executor;
-      if (leakingRuns === 0) return [];
       const runs = leakingRuns === 1 ? "1 run has" : `${leakingRuns} runs have`;
-      return [`${runs} left processes behind, which were ended`];
+      const leaks = leakingRuns === 0 ? [] : [`${runs} left processes behind, which were ended`];
+      return [...leaks, ...(warnings?.() ?? [])];
     },
   };
 }

@@ -31,6 +31,8 @@ export interface Target {
   judge(job: Job, ending: Ending, log: RunLog, limits: TimeLimits): Verdict;
   /** A file that the user needs to start the process later. It is copied to `keepDirectory`. */
   readonly keep?: string;
+  /** Returns lines to print after each round and at the end. */
+  warnings?(): readonly string[];
 }
 
 /** Returns a test without a part, an alias or a title. */

@@ -10,10 +10,18 @@ import (
 
 const (
 	// The path of the run's folder, the same in each run.
-	raftStressFolder = "/proc/self/fd/4"
+	raftStressFolder = "/proc/self/fd/40"
 	// The targets of links to the user's files begin with this.
 	raftStressLink = "/./"
+	// The folder of the first process, by the number that Getpid returns.
+	raftStressProcess = "/proc/4194305"
+	// Virtual nanoseconds that it takes to open a file. Programs that name files by the
+	// millisecond rely on that.
+	raftStressOpenNs = 50_000
 )
+
+//go:linkname raftStressSpend runtime.raftStressSpend
+func raftStressSpend(ns int64)
 
 //go:linkname raftStressNow runtime.nanotime
 func raftStressNow() int64
@@ -67,7 +75,7 @@ var raftStressWatches bool
 
 //go:norace
 func openat(at int, path string, flags int, mode uint32) (int, error) {
-	raftStressOpen()
+	raftStressSpend(raftStressOpenNs)
 	fd, err := raftStressOpenat(at, raftStressRealPath(path), flags, mode)
 	if err == nil && fd < len(raftStressIsOwn) {
 		raftStressIsOwn[fd] = flags&(O_WRONLY|O_RDWR) != 0 &&
@@ -81,6 +89,11 @@ func openat(at int, path string, flags int, mode uint32) (int, error) {
 }
 
 func write(fd int, p []byte) (int, error) {
+	// So many bytes fit into a pipe that is writable.
+	const pipeBytes = 4096
+	if raftStressAwaitPipe(fd, raftStressWritable) {
+		p = p[:min(len(p), pipeBytes)]
+	}
 	defer raftStressTouch(fd)
 	return raftStressWrite(fd, p)
 }
@@ -100,3 +113,11 @@ func raftStressTouch(fd int) {
 		RawSyscall6(SYS_UTIMENSAT, uintptr(fd), 0, uintptr(unsafe.Pointer(&times)), 0, 0, 0)
 	}
 }
+
+// Fsync only checks the descriptor: the machine does not crash during a run.
+func Fsync(fd int) error {
+	_, err := fcntl(fd, F_GETFL, 0)
+	return err
+}
+
+func Fdatasync(fd int) error { return Fsync(fd) }

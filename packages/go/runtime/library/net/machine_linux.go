@@ -17,7 +17,9 @@ import (
 func raftStressUseSocket()
 
 //go:linkname raftStressNeedRealTime runtime.raftStressNeedRealTime
-func raftStressNeedRealTime()
+func raftStressNeedRealTime(reason string)
+
+func raftStressNeedKernel() { raftStressNeedRealTime("needs a socket of the kernel") }
 
 func raftStressYield() { runtime.Gosched() }
 
@@ -92,7 +94,7 @@ func raftStressBind(address Addr) error {
 	if !raftStressIsLocal(address) {
 		return syscall.EADDRNOTAVAIL
 	}
-	if raftStressOverlaps(address) {
+	if raftStressOverlaps(address) || raftStressOther(fakeAddr(address.(sockaddr))) >= 0 {
 		return syscall.EADDRINUSE
 	}
 	unix, ok := address.(*UnixAddr)
@@ -113,7 +115,7 @@ func raftStressFind(address Addr) error {
 	if !ok || unix.Name == "" || unix.Name[0] == '@' {
 		return nil
 	}
-	if _, ok := sockets.Load(fakeAddr(unix)); ok {
+	if _, ok := sockets.Load(fakeAddr(unix)); ok || raftStressOther(fakeAddr(unix)) >= 0 {
 		return nil
 	}
 	var stat syscall.Stat_t
@@ -196,12 +198,12 @@ func (fd *netFD) raftStressControl(control func(uintptr)) error {
 	const reusePort = 15
 	unused, err := syscall.Socket(fd.family, fd.sotype|syscall.SOCK_CLOEXEC, 0)
 	if err != nil {
-		raftStressNeedRealTime()
+		raftStressNeedKernel()
 		return err
 	}
 	control(uintptr(unused))
 	if isShared, _ := syscall.GetsockoptInt(unused, syscall.SOL_SOCKET, reusePort); isShared > 0 {
-		raftStressNeedRealTime()
+		raftStressNeedKernel()
 	}
 	return syscall.Close(unused)
 }
@@ -212,7 +214,7 @@ func raftStressPrepare(
 	control func(context.Context, string, string, syscall.RawConn) error,
 ) error {
 	if kind == syscall.SOCK_RAW {
-		raftStressNeedRealTime()
+		raftStressNeedKernel()
 	}
 	if control == nil {
 		return nil
@@ -241,6 +243,3 @@ func raftStressAllAddresses(family int) IP {
 	}
 	return IPv6zero
 }
-
-// Ports that the program does not choose are those of Linux.
-func init() { nextPortCounter.Store(32767) }

@@ -1,0 +1,39 @@
+// Reads the headings that the virtual clock prints before the stacks of a process; see
+// stacks_linux.go in packages/go/runtime/library/runtime.
+
+/** What a process has printed when it crashed, called log.Fatal, or the run ended. */
+export interface ProcessStacks {
+  readonly kind: "CRASH" | "FATAL" | "STACKS";
+  /** For example `S1 (raft1d)` or `counterd (process 2)`; undefined for the test's own process. */
+  readonly server: string | undefined;
+  /** The output of the run before the heading, and after it up to the next one. */
+  readonly before: string;
+  readonly text: string;
+}
+
+const heading = /\n--- (CRASH|FATAL|STACKS): process (\d+)(?: \((\S+)\))?: (\S*).*\n/g;
+
+export function processStacks(output: string): readonly ProcessStacks[] {
+  const found = [...output.matchAll(heading)];
+  return found.map(({ 0: line, 1: kind, 2: number, 3: name, 4: path, index }, i) => {
+    const program = path!.split("/").at(-1)!;
+    const server = name === undefined ? `${program} (process ${number})` : `${name} (${program})`;
+    return {
+      kind: kind as ProcessStacks["kind"],
+      server: number === "0" ? undefined : server,
+      before: output.slice(0, index),
+      text: output.slice(index + line.length, found[i + 1]?.index),
+    };
+  });
+}
+
+/** Returns the output without the stacks that servers print at the end of a run. */
+export function withoutServerStacks(output: string): string {
+  const first = processStacks(output).find(({ kind, server }) => kind === "STACKS" && server);
+  return first?.before ?? output;
+}
+
+/** Returns the stacks of the goroutines in a text. */
+export function goroutinesIn(text: string): readonly string[] {
+  return text.split(/\n+(?=goroutine \d+ )|\n\n/).filter((each) => each.startsWith("goroutine "));
+}

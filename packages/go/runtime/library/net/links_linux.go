@@ -1,0 +1,291 @@
+// Sockets between the processes of a run. Each process keeps its own sockets in memory. The other
+// end of a connection to another process is a stand-in that sends mail; see mail_linux.go in
+// package runtime. With the kernel's sockets, parallel runs would share their ports, and the run
+// would not know which process to wake.
+
+package net
+
+import (
+	"internal/bytealg"
+	"internal/stringslite"
+	"net/netip"
+	"os"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"unsafe"
+)
+
+//go:linkname raftStressPost runtime.raftStressPost
+func raftStressPost(process, kind, link int32, content []byte)
+
+//go:linkname raftStressReadMail runtime.raftStressReadMail
+func raftStressReadMail(bytes []byte)
+
+//go:linkname raftStressStartReceiver runtime.raftStressStartReceiver
+func raftStressStartReceiver(deliver func())
+
+//go:linkname raftStressOwner runtime.raftStressOwner
+func raftStressOwner(address string) int32
+
+//go:linkname raftStressPublish runtime.raftStressPublish
+func raftStressPublish(address string, isBound bool)
+
+//go:linkname raftStressCount runtime.raftStressCount
+func raftStressCount(counter int) int32
+
+// The kinds of mail.
+const (
+	raftStressEnded = iota
+	raftStressConnect
+	raftStressBytes
+	raftStressShutdown
+	raftStressClose
+	raftStressPacket
+	// The reader has taken another raftStressStepBytes.
+	raftStressRead
+)
+
+// A writer waits while the reader lacks defaultBuffer bytes, which it confirms in these steps.
+const raftStressStepBytes = 1 << 18
+
+// The shared counters of package net.
+const raftStressPorts, raftStressLinkNumbers = 0, 1
+
+// raftStressLink is one end of a connection between two processes.
+type raftStressLink struct {
+	process, number int32
+	fd              *netFD
+	// Whether this end has stopped writing, the other one is closed, and a write has noticed that.
+	isShut, isClosed, isReset atomic.Bool
+	// The bytes that were written and not confirmed, and those that were read and not confirmed.
+	unread, read atomic.Int64
+	// Has a value when a writer that waits should check again.
+	changed chan struct{}
+}
+
+var (
+	raftStressLinksLock sync.Mutex
+	raftStressLinks     []*raftStressLink
+)
+
+func init() { raftStressStartReceiver(raftStressDeliver) }
+
+// raftStressNextPort returns one of the ports that Linux chooses for sockets.
+func raftStressNextPort() int32 { return 32768 + (raftStressCount(raftStressPorts)-1)%32768 }
+
+// raftStressOther returns the other process that has a socket at an address, or on all addresses.
+func raftStressOther(at fakeSockAddr) int32 {
+	owner := raftStressOwner(at.address)
+	if owner >= 0 || at.family == syscall.AF_UNIX {
+		return owner
+	}
+	network, port := at.address[:3], at.address[bytealg.LastIndexByteString(at.address, ':'):]
+	if owner = raftStressOwner(network + "[::]" + port); owner < 0 {
+		owner = raftStressOwner(network + "0.0.0.0" + port)
+	}
+	return owner
+}
+
+// raftStressEnvelope returns two addresses as the beginning of mail.
+func raftStressEnvelope(to, from Addr) []byte {
+	return []byte(to.Network() + "\x00" + to.String() + "\x00" + from.String() + "\x00")
+}
+
+func raftStressOpenEnvelope(content []byte) (to, from sockaddr, rest []byte) {
+	network, text, _ := stringslite.Cut(string(content), "\x00")
+	next := func() sockaddr {
+		var address string
+		address, text, _ = stringslite.Cut(text, "\x00")
+		switch parsed, _ := netip.ParseAddrPort(address); network {
+		case "tcp":
+			return TCPAddrFromAddrPort(parsed)
+		case "udp":
+			return UDPAddrFromAddrPort(parsed)
+		}
+		return &UnixAddr{Name: address, Net: network}
+	}
+	to, from = next(), next()
+	return to, from, content[len(content)-len(text):]
+}
+
+// raftStressJoin gives a socket a stand-in as its peer. Its queue has no limit, because the
+// goroutine that takes the mail must not wait. The writer waits instead.
+func raftStressJoin(fd *netFD, process, number int32) {
+	link := &raftStressLink{process: process, number: number, fd: fd, changed: make(chan struct{}, 1)}
+	fd.queue, fd.isConnected = newPacketQueue(1<<40), true
+	fd.peer = &netFD{fakeNetFD: &fakeNetFD{queue: newPacketQueue(1)}}
+	fd.peer.queue.link = link
+	raftStressLinksLock.Lock()
+	defer raftStressLinksLock.Unlock()
+	raftStressLinks = append(raftStressLinks, link)
+}
+
+// raftStressDialOther connects to a listener of another process, if there is one.
+func raftStressDialOther(fd *netFD, at fakeSockAddr) bool {
+	owner := raftStressOther(at)
+	if owner < 0 {
+		return false
+	}
+	number := raftStressCount(raftStressLinkNumbers)
+	raftStressJoin(fd, owner, number)
+	raftStressPost(owner, raftStressConnect, number, raftStressEnvelope(fd.raddr, fd.laddr))
+	return true
+}
+
+// raftStressSendOther sends a packet to a socket of another process, if there is one.
+func raftStressSendOther(fd *netFD, to Addr, p []byte) bool {
+	owner := raftStressOther(fakeAddr(to.(sockaddr)))
+	if owner >= 0 {
+		envelope := raftStressEnvelope(to, raftStressSender(fd.laddr.(sockaddr)))
+		raftStressPost(owner, raftStressPacket, 0, append(envelope, p...))
+	}
+	return owner >= 0
+}
+
+func (link *raftStressLink) write(deadline *deadlineTimer, p []byte) (written int, err error) {
+	for {
+		select {
+		case <-deadline.expired:
+			return written, os.ErrDeadlineExceeded
+		default:
+		}
+		if link.isShut.Load() {
+			return written, ErrClosed
+		}
+		// With TCP, only the second write to a closed connection fails.
+		if link.isClosed.Load() && (link.isReset.Swap(true) || link.fd.family == syscall.AF_UNIX) {
+			return written, os.NewSyscallError("write", syscall.EPIPE)
+		}
+		if room := min(defaultBuffer-int(link.unread.Load()), len(p)-written); room > 0 {
+			link.unread.Add(int64(room))
+			raftStressPost(link.process, raftStressBytes, link.number, p[written:written+room])
+			written += room
+		}
+		if written == len(p) {
+			return written, nil
+		}
+		select {
+		case <-deadline.expired:
+		case <-link.changed:
+			// Another writer may wait, too.
+			defer link.notify()
+		}
+	}
+}
+
+func (link *raftStressLink) notify() {
+	select {
+	case link.changed <- struct{}{}:
+	default:
+	}
+}
+
+// raftStressConfirm is called when bytes were read from a socket.
+func (ffd *fakeNetFD) raftStressConfirm(count int) {
+	if ffd.peer == nil || ffd.peer.queue.link == nil {
+		return
+	}
+	link := ffd.peer.queue.link
+	for link.read.Add(int64(count)); link.read.Load() >= raftStressStepBytes; {
+		link.read.Add(-raftStressStepBytes)
+		raftStressPost(link.process, raftStressRead, link.number, nil)
+	}
+}
+
+func (link *raftStressLink) shut() error {
+	link.isShut.Store(true)
+	link.notify()
+	kind := int32(raftStressShutdown)
+	if link.fd.isClosed.Load() {
+		kind = raftStressClose
+		raftStressLinksOf(link.process, link.number, true)
+	}
+	raftStressPost(link.process, kind, link.number, nil)
+	return nil
+}
+
+// raftStressLinksOf returns the link with a number, or with 0 all to a process.
+func raftStressLinksOf(process, number int32, remove bool) (found []*raftStressLink) {
+	raftStressLinksLock.Lock()
+	defer raftStressLinksLock.Unlock()
+	kept := raftStressLinks[:0]
+	for _, each := range raftStressLinks {
+		matches := each.process == process && (number == 0 || each.number == number)
+		if matches {
+			found = append(found, each)
+		}
+		if !matches || !remove {
+			kept = append(kept, each)
+		}
+	}
+	clear(raftStressLinks[len(kept):])
+	raftStressLinks = kept
+	return found
+}
+
+// raftStressDeliver passes the mail of other processes to the sockets.
+func raftStressDeliver() {
+	never, buffer := newDeadlineTimer(noDeadline), []byte(nil)
+	for {
+		var head struct{ kind, from, link, length int32 }
+		raftStressReadMail(unsafe.Slice((*byte)(unsafe.Pointer(&head)), 16))
+		if cap(buffer) < int(head.length) || cap(buffer) > 1<<17 {
+			buffer = make([]byte, head.length)
+		}
+		content := buffer[:head.length]
+		raftStressReadMail(content)
+		switch head.kind {
+		case raftStressConnect:
+			if !raftStressAccept(head.from, head.link, content) {
+				raftStressPost(head.from, raftStressClose, head.link, nil)
+			}
+		case raftStressPacket:
+			to, from, packet := raftStressOpenEnvelope(content)
+			if fd, ok := raftStressSocket(fakeAddr(to)); ok && fd.(*netFD).queue != nil {
+				fd.(*netFD).queue.send(never, packet, from, false)
+			}
+		default:
+			isOver := head.kind == raftStressClose || head.kind == raftStressEnded
+			for _, link := range raftStressLinksOf(head.from, head.link, isOver) {
+				switch head.kind {
+				case raftStressBytes:
+					link.fd.queue.write(never, content, link.fd.raddr.(sockaddr))
+				case raftStressRead:
+					link.unread.Add(-raftStressStepBytes)
+					link.notify()
+				default:
+					link.isClosed.Store(isOver)
+					link.fd.queue.closeWrite()
+					link.notify()
+				}
+			}
+		}
+	}
+}
+
+// raftStressAccept adds a connection to those that wait at a listener.
+func raftStressAccept(process, number int32, envelope []byte) bool {
+	to, from, _ := raftStressOpenEnvelope(envelope)
+	found, ok := raftStressSocket(fakeAddr(to))
+	if !ok || found.(*netFD).incoming == nil {
+		return false
+	}
+	listener := found.(*netFD)
+	var waiting []*netFD
+	select {
+	case ok = <-listener.incomingEmpty:
+	case waiting, ok = <-listener.incoming:
+	case waiting, ok = <-listener.incomingFull:
+	}
+	if !ok {
+		return false
+	}
+	fd := &netFD{
+		family: listener.family, sotype: listener.sotype, net: listener.net, laddr: to, raddr: from,
+	}
+	fd.fakeNetFD = newFakeNetFD(fd)
+	raftStressJoin(fd, process, number)
+	listener.incoming <- append(waiting, fd)
+	return true
+}

@@ -1,0 +1,109 @@
+// The virtual clock: how much time passes for what a program does.
+
+package runtime
+
+import "unsafe"
+
+const (
+	// Virtual nanoseconds that a read of the clock and a switch to a goroutine take. Without them,
+	// loops that never sleep would do endless work in no time.
+	raftStressReadNs   = 5000
+	raftStressSwitchNs = 5000
+	// The first reads after all goroutines have waited take as long as on a real machine.
+	raftStressQuickReads  = 10_000
+	raftStressQuickReadNs = 50
+	// A goroutine that reads the clock for longer than this lets others run, as Go's threads do.
+	raftStressSliceNs = 10e6
+	// A goroutine that has allocated so many bytes has computed for about this time.
+	raftStressWorkBytes = 1 << 20
+	raftStressWorkNs    = 5e6
+)
+
+var raftStressClock struct {
+	// The time of the latest switch to a goroutine.
+	switched int64
+	// The goroutine that runs, or the last one.
+	running *g
+	// Reads of the clock since the latest wait.
+	reads uint64
+}
+
+// raftStressReadClock is called when the program looks at the clock.
+func raftStressReadClock() {
+	clock := &raftStressClock
+	if clock.reads++; clock.reads <= raftStressQuickReads {
+		faketime += raftStressQuickReadNs
+	} else {
+		raftStressSpend(raftStressReadNs)
+	}
+	if faketime-clock.switched > raftStressSliceNs {
+		clock.switched = faketime
+		if gp := getg(); gp == gp.m.curg && gp.m.locks == 0 && gp.m.preemptoff == "" {
+			Gosched()
+		}
+	}
+}
+
+// raftStressNano reads the monotonic clock for the program.
+//
+//go:linkname raftStressNano
+func raftStressNano() int64 {
+	raftStressReadClock()
+	return nanotime()
+}
+
+// raftStressSpend lets the time pass that some work takes at the usual speed.
+//
+//go:linkname raftStressSpend
+func raftStressSpend(ns int64) { faketime += ns / int64(raftStress.speed) }
+
+// raftStressSwitch is called when a goroutine continues.
+func raftStressSwitch(gp *g) {
+	clock := &raftStressClock
+	// Otherwise timers would end, and the program would run beside the collector.
+	if !raftStressGarbage.isCollected {
+		raftStressSpend(raftStressSwitchNs)
+	}
+	raftStressShare()
+	clock.switched = faketime
+	raftStressSignal()
+	// Its type depends on the version of Go.
+	left := (*int64)(unsafe.Pointer(&getg().m.p.ptr().mcache.nextSample))
+	if clock.running != nil {
+		clock.running.raftStressWork = raftStressWorkBytes - *left
+	}
+	clock.running = gp
+	*left = raftStressWorkBytes - gp.raftStressWork
+}
+
+// raftStressCompute lets time pass when a goroutine has allocated raftStressWorkBytes. Others run
+// when it next calls a function.
+func raftStressCompute(mp *m) {
+	if gp := mp.curg; gp == getg() && !raftStressGarbage.isCollected {
+		raftStressSpend(raftStressWorkNs)
+		gp.preempt = true
+		gp.stackguard0 = stackPreempt
+	}
+}
+
+// raftStressAdvance sets the clock to the next timer of all processes.
+func raftStressAdvance(when int64) {
+	shared := raftStressShared
+	shared.lastWait = 0
+	if tick := int64(raftStress.tick); tick > 1 {
+		when = (when + tick - 1) / tick * tick
+	}
+	if when > faketime {
+		shared.lastWait = when - faketime
+		shared.waited += shared.lastWait
+		faketime = when
+	}
+	shared.waits++
+	shared.hash = (shared.hash ^ uint64(faketime)) * 0x9e3779b97f4a7c15
+	shared.hash ^= shared.hash >> 29
+}
+
+// raftStressPause lets others run while a goroutine waits for something outside the program.
+//
+//go:linkname raftStressPause
+func raftStressPause() { timeSleep(1e6) }

@@ -1,0 +1,6 @@
+//go:build !race
+
+package runtime
+
+func raftStressHide(*g) {}
+func raftStressShow(*g) {}

@@ -1,0 +1,179 @@
+// Reports to the host, the command raft-stress. src/native/reports.ts reads them.
+
+package runtime
+
+import "unsafe"
+
+// The kinds of reports.
+const (
+	raftStressText = 1 + iota
+	raftStressNumbers
+	raftStressEnd
+	raftStressQuestion
+	raftStressRealTime
+)
+
+// raftStressReportBuffer keeps the reports of all processes until there are enough for a write.
+type raftStressReportBuffer struct {
+	used  uintptr
+	bytes [1 << 16]byte
+}
+
+// raftStressHooks contains the addresses of variables of instrumented code.
+var raftStressHooks struct {
+	// Those that make it panic.
+	violated      [64]uint64
+	violatedCount int
+	// That of the reports that are numbers: their count, then the numbers.
+	numbers uint64
+}
+
+// raftStressSend sends a report to the host: its kind, its length in bytes, the time since the
+// start, and the content, up to a multiple of 4 bytes.
+//
+//go:nowritebarrierrec
+func raftStressSend(kind int32, content unsafe.Pointer, length uintptr) {
+	const headBytes = 16
+	b := &raftStressShared.buffer
+	if raftStress.hasHost == 0 {
+		return
+	}
+	padded := (length + 3) &^ 3
+	if b.used+headBytes+padded > uintptr(len(b.bytes)) {
+		raftStressFlush()
+	}
+	head := unsafe.Pointer(&b.bytes[b.used])
+	*(*[2]int32)(head) = [2]int32{kind, int32(length)}
+	*(*int64)(add(head, 8)) = faketime - raftStress.start
+	b.used += headBytes
+	if b.used+padded > uintptr(len(b.bytes)) {
+		raftStressFlush()
+		raftStressWrite(content, length)
+		var zeros int32
+		raftStressWrite(unsafe.Pointer(&zeros), padded-length)
+		return
+	}
+	memmove(unsafe.Pointer(&b.bytes[b.used]), content, length)
+	// What the buffer held before must not get into the hash of the reports.
+	memclrNoHeapPointers(add(head, headBytes+length), padded-length)
+	b.used += padded
+}
+
+//go:nowritebarrierrec
+func raftStressSendText(kind int32, text string) {
+	raftStressSend(kind, unsafe.Pointer(unsafe.StringData(text)), uintptr(len(text)))
+}
+
+//go:nowritebarrierrec
+func raftStressFlush() {
+	b := &raftStressShared.buffer
+	raftStressWrite(unsafe.Pointer(&b.bytes), b.used)
+	b.used = 0
+}
+
+//go:nowritebarrierrec
+func raftStressWrite(p unsafe.Pointer, n uintptr) {
+	for n > 0 {
+		done := write1(raftStressHostFile, p, int32(n))
+		if done == -_EINTR {
+			continue
+		}
+		if done <= 0 {
+			// The host has ended.
+			raftStress.hasHost = 0
+			return
+		}
+		p, n = add(p, uintptr(done)), n-uintptr(done)
+	}
+}
+
+// raftStressAsk sends a question to the host and returns the answer; zeros without a host. No
+// goroutine runs meanwhile, and no time passes.
+//
+//go:linkname raftStressAsk
+func raftStressAsk(question string) (answer [2]int32) {
+	raftStressSendText(raftStressQuestion, question)
+	raftStressFlush()
+	for raftStress.hasHost != 0 &&
+		read(raftStressHostFile, noescape(unsafe.Pointer(&answer)), 8) == -_EINTR {
+	}
+	return answer
+}
+
+// raftStressExit is called before a process ends or prints stacks.
+//
+//go:nowritebarrierrec
+func raftStressExit() {
+	if raftStressSelf.slot != 0 {
+		raftStressLeave()
+		return
+	}
+	shared := raftStressShared
+	usedNs := shared.endedNs
+	for _, pid := range shared.pids[:shared.usedSlots] {
+		if pid != 0 {
+			usedNs += raftStressProcessorNs(pid)
+		}
+	}
+	end := [...]uint64{
+		shared.waits, shared.hash, uint64(shared.lastWait), usedNs, uint64(shared.waited),
+		uint64(shared.foreign), uint64(shared.started),
+	}
+	raftStressSend(raftStressEnd, unsafe.Pointer(&end), unsafe.Sizeof(end))
+	raftStressFlush()
+}
+
+// raftStressNeedRealTime ends a run that does what is not simulated. The host then runs the test in
+// real time, and prints the reason, which continues the sentence "The test ...".
+//
+//go:linkname raftStressNeedRealTime
+func raftStressNeedRealTime(reason string) {
+	if raftStress.hasHost != 0 {
+		raftStressSendText(raftStressRealTime, reason)
+		raftStressFlush()
+		exit(0)
+	}
+}
+
+// raftStressPrint handles what is printed to stderr. Instrumented code prints messages for the
+// host, whose first byte is below 7.
+//
+//go:nowritebarrierrec
+func raftStressPrint(p unsafe.Pointer, n int32) bool {
+	if n == 0 || *(*byte)(p) == 0 || *(*byte)(p) > 6 {
+		raftStressTurn.hasCalled = true
+		raftStressCopyCrash(p, n)
+		return false
+	}
+	shared, hooks := raftStressShared, &raftStressHooks
+	text, length := add(p, 1), n-1
+	switch *(*byte)(p) {
+	case 1:
+		if shared.reports++; shared.reports == raftStress.panicAt {
+			shared.isViolated = true
+			for _, address := range hooks.violated[:hooks.violatedCount] {
+				*(*int32)(unsafe.Pointer(uintptr(address))) = 1
+			}
+		}
+		if length > 0 {
+			raftStressSend(raftStressText, text, uintptr(length))
+		} else if hooks.numbers != 0 {
+			numbers := unsafe.Pointer(uintptr(hooks.numbers))
+			raftStressSend(raftStressNumbers, add(numbers, 4), 4*uintptr(*(*int32)(numbers)))
+		}
+	case 2:
+		faketime += int64(raftStressNumber(text, length) * raftStress.byteNs / raftStress.speed)
+	case 3:
+		if hooks.violatedCount < len(hooks.violated) {
+			hooks.violated[hooks.violatedCount] = raftStressNumber(text, length)
+			hooks.violatedCount++
+		}
+	case 4:
+		hooks.numbers = raftStressNumber(text, length)
+	case 5:
+		raftStressHide(getg())
+	case 6:
+		raftStressShow(getg())
+	}
+	return true
+}

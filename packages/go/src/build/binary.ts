@@ -1,0 +1,84 @@
+import { existsSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { vetArguments } from "../arguments.ts";
+import { cachedFile, findingsFile, hooksFile, newWorkFolder, removeOldFiles } from "./cache.ts";
+import { CannotCompile, go, HooksDoNotCompile, NotSupported } from "./go-tool.ts";
+import { instrument, type Overlay, writeOverlay } from "./overlay.ts";
+import type { GoPackage } from "./packages.ts";
+import type { Target } from "./target.ts";
+
+/** A test binary or a program, to be built for the virtual clock. */
+export interface Binary {
+  readonly target: Target;
+  /** The working directory of the go tool. */
+  readonly directory: string;
+  /** The package or the files of a program; undefined for the tests in `directory`. */
+  readonly program?: readonly string[];
+  /** All packages that it needs. */
+  readonly packages: readonly GoPackage[];
+  /** Called before the compiler runs, if the binary is not in the cache. */
+  readonly onCompile?: (() => void) | undefined;
+}
+
+/** Returns the path of a binary in the cache, and builds it if necessary. Throws CannotCompile. */
+export async function cachedBinary(binary: Binary): Promise<string> {
+  const { target, program, packages } = binary;
+  const instrumentation = instrument(packages, target.flags.includes("-race"));
+  const file = cachedFile([
+    target,
+    program,
+    packages.map((each) => [each.directory, ...each.sources, ...each.otherHashes]),
+    instrumentation.identity,
+  ]);
+  if (!existsSync(findingsFile(file))) {
+    binary.onCompile?.();
+    const folder = newWorkFolder();
+    try {
+      const { overlay, hooks } = await instrumentation.apply(target.settings);
+      const findings = await compile(binary, overlay, folder);
+      renameSync(join(folder, output), file);
+      writeFileSync(hooksFile(file), hooks.join("\n"));
+      writeFileSync(findingsFile(file), findings);
+      removeOldFiles();
+    } finally {
+      rmSync(folder, { recursive: true, force: true });
+    }
+  }
+  const now = new Date();
+  utimesSync(file, now, now);
+  return file;
+}
+
+const output = "binary";
+
+/** Compiles into `folder`. Returns the findings of `go vet`, which only checks tests. */
+async function compile(binary: Binary, hooks: Overlay, folder: string): Promise<string> {
+  const { target, directory, program } = binary;
+  const library = await target.library();
+  const file = join(folder, output);
+  const build = (overlay: Overlay) => {
+    const flags = ["-overlay", writeOverlay(overlay, folder), ...target.flags, "-o", file];
+    const args = program ? ["build", ...flags, ...program] : ["test", "-c", "-vet=off", ...flags];
+    return go(directory, args, target.environment);
+  };
+  const { exitCode, all } = await build(new Map([...hooks, ...library]));
+  if (exitCode !== 0 && /^# (?:runtime|syscall|net|sync)$|^link: .*raftStress/m.test(all))
+    throw new NotSupported(all);
+  if (exitCode !== 0) {
+    const isOurFault = hooks.size > 0 && (await build(library)).exitCode === 0;
+    throw isOurFault ? new HooksDoNotCompile(all) : new CannotCompile(all);
+  }
+  if (!existsSync(file)) throw new CannotCompile("it has no test files");
+  return program ? "" : vet(binary, writeOverlay(library, join(folder, "vet")));
+}
+
+/** Vet checks the original sources. It runs after the compiler, whose packages it needs. */
+async function vet({ target, directory }: Binary, overlayFile: string): Promise<string> {
+  const flags = target.flags.filter((flag) => flag !== "-race");
+  const run = (more: readonly string[]) =>
+    go(directory, vetArguments([...more, ...flags]), target.environment);
+  let vetted = await run(["-overlay", overlayFile]);
+  // The vet of Go 1.23 does not find the files that an overlay adds.
+  if (/^vet: open .*\/zz_/m.test(vetted.all)) vetted = await run([]);
+  return vetted.exitCode === 0 ? "" : vetted.all;
+}

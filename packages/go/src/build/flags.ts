@@ -1,0 +1,55 @@
+// Flags of `go build`. On the command line, a flag replaces the same one in GOFLAGS, so the values
+// that raft-stress needs are added to the user's.
+
+/** The flags of `go build` that take a value, which may be the next argument. */
+const withValue = new Set(
+  (
+    "C o p asmflags buildmode compiler covermode coverpkg exec gccgoflags gcflags installsuffix " +
+    "ldflags mod modfile overlay pgo pkgdir tags toolexec"
+  ).split(" "),
+);
+
+/** Flags by name, without the dash. One without a value has "true". */
+export type Flags = ReadonlyMap<string, string>;
+
+/** Separates the flags of `go build` or `go run` from the arguments after them. */
+export function parseFlags(args: readonly string[]): { flags: Flags; rest: readonly string[] } {
+  const flags = new Map<string, string>();
+  let at = 0;
+  for (; args[at]?.startsWith("-"); at++) {
+    const [, name = "", value] = /^--?([^=]*)(?:=(.*))?$/s.exec(args[at]!)!;
+    flags.set(name, value ?? (withValue.has(name) ? (args[++at] ?? "") : "true"));
+  }
+  return { flags, rest: args.slice(at) };
+}
+
+/** Returns the flags in the value of GOFLAGS. As in Go, quotes may enclose a whole flag. */
+export function parseGoFlags(text: string): Flags {
+  const words = [...text.matchAll(/"([^"]*)"|'([^']*)'|(\S+)/g)];
+  return parseFlags(words.map(([, double, single, plain]) => double ?? single ?? plain!)).flags;
+}
+
+/**
+ * Returns the arguments for a build with the given flags, and with additional tags. `defaults` are
+ * those of GOFLAGS. The linker leaves out debug information, which halves its time.
+ */
+export function buildArguments(
+  given: Flags,
+  defaults: Flags,
+  tags: readonly string[] = [],
+): readonly string[] {
+  const flags = new Map(given);
+  const current = (name: string) => given.get(name) ?? defaults.get(name) ?? "";
+  const allTags = [...tags, ...current("tags").split(/[, ]/)].filter((tag) => tag !== "");
+  if (allTags.length > 0) flags.set("tags", allTags.join(","));
+  flags.set("ldflags", `${current("ldflags")} -w`.trim());
+  return [...flags].map(([name, value]) => (value === "true" ? `-${name}` : `-${name}=${value}`));
+}
+
+/** Returns the flags for the options `--tags` and `--race`. */
+export function flagsOf(options: { tags: string | undefined; race?: boolean }): Flags {
+  const flags = new Map<string, string>();
+  if (options.race) flags.set("race", "true");
+  if (options.tags !== undefined) flags.set("tags", options.tags);
+  return flags;
+}

@@ -1,0 +1,104 @@
+// Finds the sources of the programs that tests start.
+import { type Dirent, readdirSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { moduleFile } from "../arguments.ts";
+import { type Flags, parseFlags } from "../build/flags.ts";
+import { go } from "../build/go-tool.ts";
+
+/** What `go build` needs for a program. */
+export interface ProgramSource {
+  /** A package, or the files of one. */
+  readonly program: readonly string[];
+  readonly flags: Flags;
+}
+
+/**
+ * Returns the programs below a folder, by the names that `go build` gives them. These are folders,
+ * or single files if a folder has several functions `main`, as in the labs. Sources of package main
+ * without that function are plugins, such as `wc.so`.
+ */
+export function programsBelow(folder: string): ReadonlyMap<string, ProgramSource> {
+  const entries = entriesOf(folder);
+  const files = entries
+    .filter((entry) => entry.isFile() && /(?<!_test)\.go$/.test(entry.name))
+    .map(({ name }) => ({ path: join(folder, name), text: textOf(join(folder, name)) }))
+    .filter(({ text }) => /^package main\b/m.test(text));
+  const mains = files.filter(({ text }) => /^func main\(/m.test(text)).map(({ path }) => path);
+  const plugins = mains.length > 0 ? [] : files.map(({ path }) => path);
+  const named = (path: string, suffix: string, ...flags: string[]) =>
+    [basename(path, ".go") + suffix, { program: [path], flags: parseFlags(flags).flags }] as const;
+  return new Map([
+    ...entries.flatMap((entry) =>
+      entry.isDirectory() ? [...programsBelow(join(folder, entry.name))] : [],
+    ),
+    ...mains.map((path) => named(path, "")),
+    ...(mains.length === 1 ? [named(folder, "")] : []),
+    ...(plugins.length > 0 ? [folder, ...plugins] : []).map((path) =>
+      named(path, ".so", "-buildmode=plugin"),
+    ),
+  ]);
+}
+
+/** Returns the paths of all Go sources below a folder. */
+export function sourcesBelow(folder: string): readonly string[] {
+  return entriesOf(folder).flatMap((entry) => {
+    const path = join(folder, entry.name);
+    if (entry.isDirectory()) return sourcesBelow(path);
+    return entry.isFile() && path.endsWith(".go") ? [path] : [];
+  });
+}
+
+/** Leaves out what the go tool ignores, and folders that cannot be read, such as a database's. */
+function entriesOf(folder: string): readonly Dirent[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true }).filter(
+      ({ name }) => !/^[._]|^(?:vendor|node_modules)$/.test(name),
+    );
+  } catch {
+    return [];
+  }
+}
+
+export function textOf(path: string): string {
+  try {
+    return readFileSync(path, "utf8");
+  } catch {
+    return "";
+  }
+}
+
+/** What the go tool has recorded in a binary. */
+export interface BinaryInfo {
+  /** Its package and flags, if it was built from a package in the working copy of the module. */
+  readonly source: ProgramSource | undefined;
+  /** Whether it was built from single files, which are not recorded. */
+  readonly isOfFiles: boolean;
+  /** Whether raft-stress has built it for the virtual clock. */
+  readonly isSimulated: boolean;
+}
+
+/** Returns the Go binaries at a path or below it, by path. `root` is the folder of the module. */
+export async function binariesAt(
+  path: string,
+  root: string,
+): Promise<ReadonlyMap<string, BinaryInfo>> {
+  const { stdout } = await go(root, ["version", "-m", path]);
+  const module = /^module\s+"?([^\s"]+)/m.exec(textOf(moduleFile(root) ?? ""))?.[1];
+  const found = [...stdout.matchAll(/^(\S.*): \S.*((?:\n\t.*)*)/gm)];
+  return new Map(found.map(([, file, lines]) => [file!, parseInfo(lines!, module)]));
+}
+
+function parseInfo(lines: string, module: string | undefined): BinaryInfo {
+  const program = /^\tpath\t(.*)/m.exec(lines)?.[1] ?? "";
+  // A release that was downloaded has a checksum. Tests of upgrades start it because it is old.
+  const [, name, checksum] = /^\tmod\t(\S+)\t\S+\t?(\S*)/m.exec(lines) ?? [];
+  const settings = [...lines.matchAll(/^\tbuild\t-(tags|ldflags)=(.*)/gm)];
+  const unquoted = (value: string) => value.replace(/^"(.*)"$/, "$1").replace(/\\(["\\])/g, "$1");
+  const flags = new Map(settings.map(([, flag, value]) => [flag!, unquoted(value!)]));
+  const isOwn = name !== undefined && name === module && !checksum && !program.endsWith(".test");
+  return {
+    source: isOwn ? { program: [program], flags } : undefined,
+    isOfFiles: program === "command-line-arguments",
+    isSimulated: /\bfaketime\b/.test(flags.get("tags") ?? ""),
+  };
+}

@@ -1,0 +1,75 @@
+import { statSync } from "node:fs";
+import { basename } from "node:path";
+import { cachedBinary } from "../build/binary.ts";
+import { flagsOf } from "../build/flags.ts";
+import { goSettings } from "../build/go-tool.ts";
+import { packagesOf } from "../build/packages.ts";
+import { nativeTarget } from "../native/target.ts";
+import type { GoRunnerOptions } from "../run/runner.ts";
+import {
+  type BinaryInfo,
+  binariesAt,
+  type ProgramSource,
+  programsBelow,
+} from "./module-programs.ts";
+
+/** A program to build, as a test gives it to `go build`. */
+export interface ProgramBuild extends ProgramSource {
+  /** The working directory of the go tool. */
+  readonly directory: string;
+  /** The variables of the go tool that the test has set, such as CGO_ENABLED. */
+  readonly variables: Readonly<Record<string, string>>;
+}
+
+/** Builds the programs that the tests of one command start, each once and when it is needed. */
+export class ProgramBuilds {
+  readonly #options: GoRunnerOptions;
+  readonly #files = new Map<string, Promise<string>>();
+  readonly #infos = new Map<string, Promise<BinaryInfo | undefined>>();
+  #byName: ReadonlyMap<string, ProgramSource> | undefined;
+
+  constructor(options: GoRunnerOptions) {
+    this.#options = options;
+  }
+
+  /** Returns the program of the module that `go build` gives this name. */
+  named(name: string): ProgramSource | undefined {
+    this.#byName ??= programsBelow(this.#options.tests.root);
+    return this.#byName.get(name);
+  }
+
+  /** Returns what is recorded in a file; undefined if it is no Go binary. */
+  infoOf(path: string): Promise<BinaryInfo | undefined> {
+    const { ino, mtimeMs } = statSync(path);
+    return once(this.#infos, `${path} ${ino} ${mtimeMs}`, async () => {
+      const [info] = (await binariesAt(path, this.#options.tests.root)).values();
+      return info;
+    });
+  }
+
+  /** Returns the binary for the virtual clock, in the cache. Throws CannotCompile. */
+  fileOf(build: ProgramBuild): Promise<string> {
+    const key = JSON.stringify({ ...build, flags: [...build.flags] });
+    return once(this.#files, key, () => this.#build(build));
+  }
+
+  async #build({ directory, program, flags, variables }: ProgramBuild): Promise<string> {
+    const { tests, tags, onCompile } = this.#options;
+    // The race detector watches all processes of a run, or none.
+    const given = new Map([...flagsOf({ tags }), ...flags]);
+    given.set("race", String(tests.hasRaceDetector));
+    const target = nativeTarget(await goSettings(directory, variables), given);
+    return cachedBinary({
+      target,
+      directory,
+      program,
+      packages: await packagesOf(directory, target, program),
+      onCompile: () => onCompile?.(basename(program[0]!, ".go")),
+    });
+  }
+}
+
+function once<T>(known: Map<string, T>, key: string, make: () => T): T {
+  if (!known.has(key)) known.set(key, make());
+  return known.get(key)!;
+}

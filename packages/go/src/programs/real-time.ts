@@ -1,0 +1,82 @@
+// In real time, too, tests get the programs of their module from today's sources.
+import { mkdirSync, readdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { goEnvironment, moduleFile } from "../arguments.ts";
+import { addedFiles } from "../build/added-files.ts";
+import { type Change, changeSource } from "../build/changes.ts";
+import { buildArguments, type Flags, flagsOf } from "../build/flags.ts";
+import { goSettings, replaceableRoot } from "../build/go-tool.ts";
+import { writeOverlay } from "../build/overlay.ts";
+import { binariesAt, programsBelow } from "./module-programs.ts";
+
+/** The functions are in runtime/real-time. */
+const changes: Readonly<Record<string, readonly Change[]>> = {
+  "os/exec/exec.go": [
+    {
+      from: "func (c *Cmd) Start() error {\n",
+      to: "$&\tif err := c.raftStressRefresh(); err != nil {\n\t\treturn err\n\t}\n",
+    },
+  ],
+  "plugin/plugin.go": [{ from: "return open(path)", to: "return raftStressOpen(path)" }],
+};
+
+/** How to build tests that run in real time. */
+export interface RealTimeBuild {
+  readonly flags: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+  /** Returns the names of the programs that the tests have built so far. */
+  builtPrograms(): readonly string[];
+}
+
+/**
+ * Returns how to build the tests in `directory` so that they build a program of their module into
+ * `folder` when they first start it, and start that one. `folder` does not exist yet.
+ */
+export async function realTimeBuild(
+  directory: string,
+  options: Parameters<typeof flagsOf>[0],
+  folder: string,
+): Promise<RealTimeBuild> {
+  const settings = await goSettings(directory);
+  const given = flagsOf(options);
+  const argumentsOf = (flags: Flags) => buildArguments(flags, settings.flags);
+  const root = dirname(moduleFile(directory) ?? directory);
+  const programs = new Map(programsBelow(root));
+  if (programs.size === 0)
+    return { flags: argumentsOf(given), environment: {}, builtPrograms: () => [] };
+  for (const [path, { source }] of await binariesAt(root, root))
+    if (source !== undefined) programs.set(basename(path, ".exe"), source);
+
+  const goRoot = replaceableRoot(settings);
+  const environment = { GOROOT: goRoot, GOTOOLCHAIN: "local" };
+  const overlay = addedFiles("real-time", goRoot);
+  for (const [file, list] of Object.entries(changes)) {
+    const path = join(goRoot, "src", file);
+    overlay.set(path, changeSource(file, readFileSync(path, "utf8"), list, settings.minorVersion));
+  }
+  const overlayFlag = `-overlay=${writeOverlay(overlay, join(folder, "overlay"))}`;
+  const flagsWith = (flags: Flags) => {
+    const all = new Map([...given, ...flags]);
+    const own = all.get("ldflags") ?? settings.flags.get("ldflags") ?? "";
+    all.set("ldflags", `${own} -X 'os/exec.raftStressFolder=${folder}'`.trim());
+    return [overlayFlag, ...argumentsOf(all)];
+  };
+  const variables = Object.entries({ ...process.env, ...environment, ...goEnvironment(directory) })
+    .filter(([name]) => /^(?:C?GO|CC$|PATH$|HOME$|XDG_CACHE_HOME$|LOCALAPPDATA$)/i.test(name))
+    .map(([name, value]) => `${name}=${value}`);
+  mkdirSync(join(folder, "built"));
+  for (const [name, { program, flags }] of programs) {
+    const recipe = join(folder, `${name}.recipe`);
+    const args = [...flagsWith(flags), ...program];
+    const parts = [root, join(goRoot, "bin", "go"), variables.join("\0"), args.join("\0")];
+    writeFileSync(recipe, parts.join("\x01"), { mode: 0o600 });
+    // A binary that is newer than the command was built for it, by --before or by the test.
+    const started = new Date(performance.timeOrigin);
+    utimesSync(recipe, started, started);
+  }
+  return {
+    flags: flagsWith(new Map()),
+    environment,
+    builtPrograms: () => readdirSync(join(folder, "built")).filter((name) => name[0] !== "."),
+  };
+}
