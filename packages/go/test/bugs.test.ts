@@ -50,9 +50,9 @@ describe.skipIf(!hasGo)("a Go lab with a mistake", { timeout: compileMs }, () =>
     const job = { test: "TestFailAgree2B", seed: "5eed000000000001", isHarsh: false };
     const run = await runner.run({ ...job, outputFile: join(scratch, "output"), isRecorded: true });
     const failure = { cause: "", reason: "", aspect: "progress", atMs: 0, event: 0 } as const;
-    expect(explain(failure, run.entries!)?.sentence).toMatch(
-      /^S\d refuses the AppendEntries of S\d, the leader: .* S\d does not retry at a lower index; /,
-    );
+    const { sentence, facts } = explain(failure, run.entries!)!;
+    expect(sentence).toMatch(/^S\d refuses the AppendEntries of S\d, the leader: \d+ times in /);
+    expect(facts[0]).toMatch(/: S\d does not retry at a lower index$/);
   });
 
   it("is explained by the votes that a leader has received", async () => {
@@ -72,7 +72,7 @@ describe.skipIf(!hasGo)("a Go lab with a mistake", { timeout: compileMs }, () =>
       const { event, atMs } = entries!.at(-1)!;
       const failure = { ...violation, reason: violation.sentence, event, atMs };
       expect(explain(failure, entries!)?.facts).toContainEqual(
-        expect.stringMatching(/^S\d, in term \d+, received the vote of S\d for term \d+\.$/),
+        expect.stringMatching(/^S\d, in term \d+, received the vote of S\d for term \d+$/),
       );
       return;
     }
@@ -86,7 +86,7 @@ describe.skipIf(!hasGo)("a Go lab with a mistake", { timeout: compileMs }, () =>
     const { violation, entries } = await runner.run({ ...job, outputFile, isRecorded: true });
     const { event, atMs } = entries!.at(-1)!;
     const failure = { ...violation!, reason: violation!.sentence, event, atMs };
-    expect(explain(failure, entries!)?.sentence).toMatch(
+    expect(explain(failure, entries!)?.facts[0]).toMatch(
       /S\d voted in term \d+ for S\d, whose log ends .*, although it had acknowledged entry 2 /,
     );
   });

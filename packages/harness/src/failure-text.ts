@@ -47,13 +47,13 @@ export function describeFailure(
 function describeViolation(
   { details }: InvariantViolation,
   monitor: Monitor | undefined,
-): Pick<Failure, "property" | "source" | "evidence"> {
-  const { property, source } = details;
+): Pick<Failure, "property" | "source" | "evidence" | "statements"> {
+  const { property, source, statements } = details;
   const evidence = details.evidence.map((seen) => {
     const disk = seen.disk ?? monitor?.diskAt(seen.event);
     return disk === undefined ? seen : { ...seen, disk };
   });
-  return { property, source, evidence };
+  return { property, source, evidence, ...(statements && { statements }) };
 }
 
 function failureLines(failure: Failure): string[] {

@@ -1,4 +1,5 @@
 import { inspect } from "node:util";
+import type { Action } from "./action.ts";
 import { machineName } from "./sim/sim-event.ts";
 import type { Symptom } from "./symptom.ts";
 
@@ -69,6 +70,7 @@ export interface Evidence {
   readonly server?: number;
   /** What happened in the event, e.g. `S1 granted its vote to S2 in term 7`. */
   readonly text: string;
+  readonly action?: Action;
   /** The server's persisted state at the end of the event, if it was recorded. */
   readonly disk?: string;
 }
@@ -84,6 +86,8 @@ export interface ViolationDetails extends Details {
   /** Section or figure of the extended Raft paper. */
   readonly source: string;
   readonly evidence: readonly Evidence[];
+  /** The facts of the message one by one, the main one first, if it has several. */
+  readonly statements?: readonly string[];
 }
 
 /** An invariant of Raft is violated. Thrown in the event that violates it. */
@@ -91,18 +95,28 @@ export class InvariantViolation extends Error {
   override readonly name = "InvariantViolation";
   readonly details: ViolationDetails;
 
-  /** `sentence` describes what happened, with all values. */
+  /** `sentence` describes what happened, with all values: one fact, or that and further ones. */
   constructor(
     property: string,
     source: string,
-    sentence: string,
+    sentence: string | readonly string[],
     server: number,
     evidence: readonly Evidence[],
     symptom?: Symptom,
   ) {
-    super(`${property}: ${sentence}`);
+    const [main, ...further] = [sentence].flat();
+    super(`${property}: ${main}${further.length === 0 ? "" : `: ${further.join("; ")}`}`);
+    const statements = further.length > 0 && { statements: [sentence].flat() };
     const cause = `${property} is violated`;
-    this.details = { cause, property, source, evidence, server, ...(symptom && { symptom }) };
+    this.details = {
+      cause,
+      property,
+      source,
+      evidence,
+      server,
+      ...(symptom && { symptom }),
+      ...statements,
+    };
     // The stack would only show the code of the check.
     delete this.stack;
   }

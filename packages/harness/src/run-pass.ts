@@ -53,6 +53,8 @@ export interface PassOptions {
   readonly replays?: boolean;
   /** A step to leave out, for an experiment. */
   readonly without?: Omission;
+  /** Whether the run goes on whatever the invariants and the test would report. */
+  readonly isUnchecked?: boolean;
   /** Default: that of the settings. */
   readonly stopAtEvent?: number;
 }
@@ -93,6 +95,7 @@ export async function runPass(
     adversary: schedule === undefined ? undefined : new Adversary(seed, schedule),
     synchronous: synchronousRaft && test.service === undefined,
     synchronousRaft,
+    ignoresTestFailures: options.isUnchecked === true,
   });
   const { snapshots, initialVoters, writesTakeTime = false } = test;
   const servers = clusterSize(test.servers, seed);
@@ -100,12 +103,13 @@ export async function runPass(
   const thorough = settings.checks === "race" || writesTakeTime;
   const { skippedInvariants } = settings;
   const monitor =
-    settings.checks === "off"
+    settings.checks === "off" || options.isUnchecked
       ? undefined
       : new Monitor(simulation, { ...setup, thorough, diskAt, skippedInvariants });
-  observer?.attach?.((server) => monitor?.inspect(server));
+
   const service = test.service?.of(kv);
   const cluster = new Cluster(simulation, makeRaft, { ...setup, monitor, service });
+  observer?.attach?.((server) => cluster.raft(server)?.inspect?.());
   const lab = new Lab(simulation, cluster, test);
   const script = runScript(lab, test, kv);
   let notes: readonly string[] = [];

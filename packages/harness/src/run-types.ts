@@ -91,6 +91,8 @@ export interface Failure {
   readonly source?: string;
   /** The events that contradict each other, oldest first. */
   readonly evidence?: readonly Evidence[];
+  /** The facts of `reason` one by one, the main one first, if it has several. */
+  readonly statements?: readonly string[];
   /** The events that led to the failure, if they were found. */
   readonly explanation?: Explanation;
 }

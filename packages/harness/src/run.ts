@@ -150,7 +150,8 @@ async function conclude(
     };
   if (settings.confirmFailures === false) return { outcome, failure, log: undefined };
   if (settings.record) {
-    const repeat: Repeat = (options) => pass("none", options);
+    const repeat: Repeat = ({ isRecorded, ...options }) =>
+      pass(isRecorded ? "trace" : "none", options);
     const explanation = await explainRun(failure, simulation.trace.entries, repeat);
     const explained = withExplanation(failure, simulation, explanation);
     return { outcome, failure: explained, log: logText(simulation.trace, settings.traceLevel) };

@@ -118,9 +118,13 @@ export function shownPath(path: string): string {
   return shown === ".." || shown.startsWith(`..${sep}`) || isAbsolute(shown) ? path : shown;
 }
 
-/** Reports whether a stack may contain user code. If scripts are registered, only they do. */
-export function mayContainUserCode(stack: string): boolean {
-  return scripts.size === 0 || isInScript(stack);
+/** Reports whether any code of the user is loaded. It is all in registered scripts. */
+export function hasUserScripts(): boolean {
+  return scripts.size > 0;
+}
+
+export function isUserScript(name: string): boolean {
+  return scripts.has(name);
 }
 
 function isInScript(stack: string): boolean {

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { basename } from "node:path";
+import { basename, dirname, join } from "node:path";
 import type { Explanation } from "@raft-stress/harness";
 import type { Investigation } from "../explain/investigate.ts";
 import type { RunFailure } from "../results/run-result.ts";
@@ -94,7 +94,7 @@ function frequency({ count, tests }: Cause, maxFailures: number | undefined): st
 }
 
 /** Numbers of facts and steps of an explanation that are printed. The log contains all of them. */
-const maxFacts = 3;
+const maxFacts = 5;
 const maxSteps = 8;
 
 /** Returns the explanation of the shortest run; if it has none, the reason and the evidence. */
@@ -105,6 +105,9 @@ function details(cause: string, failure: RunFailure): readonly string[] {
     : [
         ...(explanation.sentence === cause ? [] : [`  ${explanation.sentence}`]),
         ...explanation.facts.slice(0, maxFacts).map((fact) => `  - ${fact}`),
+        ...(explanation.facts.length > maxFacts
+          ? [`  - and ${explanation.facts.length - maxFacts} more in the log`]
+          : []),
       ];
 }
 
@@ -127,7 +130,7 @@ function stepLines({ steps }: Explanation, width: number): readonly string[] {
   const margins = shown.map(({ event, atMs }) => `    #${event}  ${seconds(atMs)}  `);
   const margin = Math.max(0, ...margins.map(({ length }) => length));
   const lines = shown.flatMap(({ text, place, isCause }, i) => {
-    const where = place === undefined ? "" : ` (${basename(place)})`;
+    const where = place === undefined ? "" : ` (${shortPlace(place, shown)})`;
     const sentence = `${text}${where}${isCause ? "  <- cause" : ""}`;
     if (diagram === undefined) return wrap(`${margins[i]}${sentence}`, width, "    ");
     const room = width - margin - diagram.head.length - 2;
@@ -138,6 +141,16 @@ function stepLines({ steps }: Explanation, width: number): readonly string[] {
     );
   });
   return diagram === undefined ? lines : [`${" ".repeat(margin)}${diagram.head}`, ...lines];
+}
+
+/** Returns `raft.ts:12`, with its folder if the steps are in several files of that name. */
+function shortPlace(place: string, steps: Explanation["steps"]): string {
+  const nameOf = (path: string) => basename(path).replace(/:\d+$/, "");
+  const isAmbiguous = steps.some(
+    ({ place: other }) =>
+      other && nameOf(other) === nameOf(place) && dirname(other) !== dirname(place),
+  );
+  return isAmbiguous ? join(basename(dirname(place)), basename(place)) : basename(place);
 }
 
 function reasonLines(cause: string, failure: RunFailure): readonly string[] {

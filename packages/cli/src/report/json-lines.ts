@@ -68,8 +68,22 @@ export function runLine({ result, log }: RunFinished): string {
 
 function failureFields(failure: RunFailure | undefined): object {
   if (failure === undefined) return {};
-  const { stack: _, aspect: _aspect, symptom: _symptom, atMs, ...shown } = failure;
-  return { ...shown, atMs: atMs && rounded(atMs, 3) };
+  const { atMs, evidence, explanation } = failure;
+  // What only serves to find the explanation is not part of the format.
+  const internal = {
+    stack: undefined,
+    aspect: undefined,
+    symptom: undefined,
+    statements: undefined,
+  };
+  const plain = (step: object) => ({ ...step, action: undefined });
+  return {
+    ...failure,
+    ...internal,
+    evidence: evidence?.map(plain),
+    explanation: explanation && { ...explanation, steps: explanation.steps.map(plain) },
+    atMs: atMs && rounded(atMs, 3),
+  };
 }
 
 /** Returns the line for the end of a command. */

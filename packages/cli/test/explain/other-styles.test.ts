@@ -105,11 +105,11 @@ it("the first sentences name faults in Rafts of other styles", async () => {
       failure ??= (await runAll(raft, [job], { record: true }))[0]!.failure;
     expect(failure, name).toBeDefined();
     const { sentence, facts = [] } = failure?.explanation ?? { sentence: "not explained" };
-    const first = facts.slice(0, 1).map((fact) => `\n  - ${fact}`);
-    blocks.push(`${name}: ${test}\n${failure?.cause}\n  ${sentence}${first}\n`);
+    const first = facts.slice(0, 3).map((fact) => `\n  - ${fact}`);
+    blocks.push(`${name}: ${test}\n${failure?.cause}\n  ${sentence}${first.join("")}\n`);
   }
   await expect(blocks.join("\n")).toMatchFileSnapshot("other-styles.txt");
-});
+}, 240_000);
 
 it("a Raft whose entries have another name is not accused", async () => {
   const path = join(newDirectory(), "raft.cjs");

@@ -22,15 +22,18 @@ function recorded() {
   return trace.entries;
 }
 
-function sentenceFor(
+function explanationFor(
   failure: RunFailure,
   outcome: RunResult["outcome"] = "fail",
   isComplete = true,
 ) {
   const job = { test: "TestBasicAgree2B", iteration: 0, seed: "0000000000000001" };
   const result = { job, outcome, seconds: 10, realMs: 10, failure };
-  return explainGo(result, recorded(), isComplete).failure?.explanation?.sentence;
+  return explainGo(result, recorded(), isComplete).failure?.explanation;
 }
+
+const sentenceFor = (...given: Parameters<typeof explanationFor>) =>
+  explanationFor(...given)?.sentence;
 
 const silent = "S1, the leader, has sent S2 no AppendEntries for 9.9 s";
 
@@ -57,9 +60,10 @@ it("does not explain a lack of progress by messages of which some are unreadable
 
 it("explains too many RPCs by the busiest link", () => {
   const reason = "test_test.go:12: too many RPCs (99) for 3 entries";
-  expect(sentenceFor({ cause: reason, reason, kind: "failed" })).toBe(
-    `${reason}. S1 sent S0 100 AppendEntries in 9.9 s, 100 of them without entries.`,
-  );
+  expect(explanationFor({ cause: reason, reason, kind: "failed" })).toMatchObject({
+    sentence: `${reason}.`,
+    facts: ["S1 sent S0 100 AppendEntries in 9.9 s, 100 of them without entries"],
+  });
 });
 
 it("does not explain other failures", () => {

@@ -1,11 +1,12 @@
 import type { Omission } from "../sim/seed.ts";
 import type { Suspect } from "./draft.ts";
 import type { History } from "./history.ts";
-import { isPacket, type TracedCall } from "./packets.ts";
+import { packetText } from "./occasion.ts";
+import type { PacketEntry, TracedCall } from "./packets.ts";
 
 interface NamedOmission {
   readonly without: Omission;
-  /** `this reply`. */
+  /** `S2's vote of term 1 (#141)`. */
   readonly text: string;
 }
 
@@ -15,18 +16,15 @@ interface NamedOmission {
  */
 export function omissionOf(history: History, suspect: Suspect): NamedOmission | undefined {
   const { server, event, request } = suspect;
+  const named = (packet: PacketEntry) => `${packetText(history, packet)} (#${packet.event})`;
   if (request !== undefined)
-    return { without: requestStep(history, request), text: "this request" };
-  const packet = history.packetOf({ server, event });
+    return { without: requestStep(history, request), text: named(request.sent) };
+  const packet = history.handledIn({ server, event });
   if (packet?.detail.kind === "reply")
-    return { without: { reply: packet.detail.call }, text: "this reply" };
-  const answer = history
-    .entriesOf(event)
-    .filter(isPacket)
-    .find(({ server: by, detail }) => by === server && detail.kind === "answer");
-  const handled = packet ?? answer;
-  const call = handled && history.callOf(handled);
-  if (call !== undefined) return { without: requestStep(history, call), text: "this request" };
+    return { without: { reply: packet.detail.call }, text: named(packet) };
+  const call = packet && history.callOf(packet);
+  if (call !== undefined)
+    return { without: requestStep(history, call), text: named(call.arrival ?? call.sent) };
   const own = history.changesOf(server).find(({ entry }) => entry.event === event);
   const isStart = history.entriesOf(event).some(({ detail }) => detail?.kind === "start");
   if (own?.hasRestarted ?? isStart) {
@@ -36,14 +34,20 @@ export function omissionOf(history: History, suspect: Suspect): NamedOmission | 
         entry.detail?.kind === "crash" &&
         entry.detail.servers.includes(server),
     );
-    return { without: { kind: `x${server}`, number: crashes.length }, text: "this restart" };
+    return {
+      without: { kind: `x${server}`, number: crashes.length },
+      text: `this restart of S${server}`,
+    };
   }
   const command = history
     .entriesOf(event)
     .map(({ detail }) => detail)
     .find((detail) => detail?.kind === "command" && detail.server === server);
   return command?.kind === "command"
-    ? { without: { kind: `c${server}`, number: command.number }, text: "this command" }
+    ? {
+        without: { kind: `c${server}`, number: command.number },
+        text: `this call of start() on S${server}`,
+      }
     : undefined;
 }
 

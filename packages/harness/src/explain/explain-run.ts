@@ -1,17 +1,26 @@
 import type { Failure } from "../run-types.ts";
 import type { RunObserver } from "../sim/run-observer.ts";
 import type { Omission } from "../sim/seed.ts";
+import type { Simulation } from "../sim/simulation.ts";
 import type { TraceEntry } from "../sim/trace.ts";
 import { type Experiment, explainByExperiments } from "./explain.ts";
 import type { Explanation } from "./explanation.ts";
-import { PlaceFinder } from "./places.ts";
+import { History } from "./history.ts";
+import { isPacket } from "./packets.ts";
+import { withPlaces } from "./places.ts";
+import { mayComeLate } from "./violations/late.ts";
 
 /** Repeats the run, with these changes. */
 export type Repeat = (options: {
   readonly observer?: RunObserver;
   readonly without?: Omission;
   readonly stopAtEvent?: number;
-}) => Promise<{ readonly failure: Failure | undefined }>;
+  readonly isUnchecked?: boolean;
+  readonly isRecorded?: boolean;
+}) => Promise<{
+  readonly failure: Failure | undefined;
+  readonly simulation: Pick<Simulation, "trace">;
+}>;
 
 /**
  * Events of all experiments about one failure. They take about a second with a user's Raft: as long
@@ -34,10 +43,26 @@ export async function explainRun(
     eventsLeft -= other?.event ?? stopAtEvent;
     return other?.cause === failure.cause && other.atMs <= failure.atMs;
   };
-  const explanation = await explainByExperiments(failure, entries, experiment);
-  const last = explanation?.steps.at(-1);
-  if (explanation === undefined || last === undefined) return explanation;
-  const observer = new PlaceFinder(explanation, entries);
-  await repeat({ observer, stopAtEvent: last.event + 1 });
-  return observer.placed(explanation);
+  const sequel = mayComeLate(failure) ? await sequelOf(failure, entries, repeat) : undefined;
+  const explanation = await explainByExperiments(failure, entries, experiment, sequel);
+  if (explanation === undefined) return undefined;
+  const steps = await withPlaces(explanation.steps, new History(entries), (observer, lastEvent) =>
+    repeat({ observer, stopAtEvent: lastEvent + 1, isUnchecked: true }),
+  );
+  return { ...explanation, steps };
+}
+
+/** Events after a failure in which something that it has missed may still happen. */
+const sequelEvents = 500;
+
+/** Returns the trace of the same run if it goes on after the failure. */
+async function sequelOf({ event }: Failure, entries: readonly TraceEntry[], repeat: Repeat) {
+  const options = { stopAtEvent: event + sequelEvents, isUnchecked: true, isRecorded: true };
+  const longer = (await repeat(options)).simulation.trace.entries;
+  // If inspect() has effects, the run without its calls is another one.
+  const last = entries.findLast(isPacket);
+  const isSame = longer.some(
+    ({ event, atMs, text }) => event === last?.event && atMs === last.atMs && text === last.text,
+  );
+  return isSame ? longer : undefined;
 }

@@ -1,13 +1,13 @@
 import type { Failure } from "../run-types.ts";
 import type { Omission } from "../sim/seed.ts";
 import type { TraceEntry } from "../sim/trace.ts";
-import type { Draft, Suspect } from "./draft.ts";
+import { type Draft, type Fact, type Suspect, stepsIn, textOf } from "./draft.ts";
 import { omissionOf } from "./experiments.ts";
 import type { Explanation, Step } from "./explanation.ts";
 import { History } from "./history.ts";
 import { explainStandstill } from "./liveness/explain-standstill.ts";
 import { requestText } from "./occasion.ts";
-import { seconds } from "./texts.ts";
+import { seconds, stepAt } from "./texts.ts";
 import { explainViolation } from "./violations/explain-violation.ts";
 
 /**
@@ -19,25 +19,27 @@ export type Experiment = (without: Omission) => Promise<boolean | undefined>;
 /**
  * Derives from a trace at level `trace` why the run failed. Returns undefined if the trace shows no
  * more than the failure itself. A step is called the cause only if an experiment proves it.
+ * `sequel`: the trace of the same run if it goes on after the failure.
  */
 export async function explainByExperiments(
   failure: Failure,
   entries: readonly TraceEntry[],
   experiment: Experiment,
+  sequel?: readonly TraceEntry[],
 ): Promise<Explanation | undefined> {
   if (failure.aspect === "progress") return explain(failure, entries);
   const history = new History(entries);
-  const draft = explainViolation(failure, history);
+  const draft = explainViolation(failure, history, sequel && new History(sequel));
   if (draft === undefined) return undefined;
   for (const suspect of draft.suspects.slice(0, maxExperiments)) {
     const omission = omissionOf(history, suspect);
     if (omission === undefined) continue;
     const stillFails = await experiment(omission.without);
-    if (stillFails === undefined)
-      return withSenders(withoutCause(draft, [suspect.seen ?? suspect.text]), history);
-    if (!stillFails) return withSenders(withCause(draft, suspect, omission.text, history), history);
+    if (stillFails === undefined) return withSenders(withoutCause(draft, suspect), history);
+    const proof = proofText(failure, omission.text);
+    if (!stillFails) return withSenders(withCause(draft, suspect, proof, history), history);
   }
-  return withSenders(withoutCause(draft, draft.circumstances), history);
+  return withSenders(withoutCause(draft, undefined), history);
 }
 
 const maxExperiments = 12;
@@ -51,57 +53,91 @@ export function explain(failure: Failure, entries: readonly TraceEntry[]): Expla
   }
   const draft = explainViolation(failure, history);
   if (draft === undefined) return undefined;
-  const [likeliest] = draft.suspects;
-  const seen = likeliest === undefined ? draft.circumstances : [likeliest.seen ?? likeliest.text];
-  return withSenders(withoutCause(draft, seen), history);
+  return withSenders(withoutCause(draft, draft.suspects[0]), history);
 }
 
-function withoutCause(draft: Draft, circumstances: readonly string[]): Explanation {
-  const { violation, facts, steps } = draft;
+/** `untried`: the likeliest suspect that no experiment has cleared. */
+function withoutCause(draft: Draft, untried: Suspect | undefined): Explanation {
+  const { violation, remarks, circumstances, facts, steps } = draft;
+  const seen: readonly Fact[] = untried ? [{ ...untried, text: untried.seen ?? untried.text }] : [];
+  const found = [...seen, ...circumstances];
   return {
-    // The message of an exception may end with a full stop.
-    sentence: [violation, ...circumstances].map((text) => text.replace(/\.?$/, ".")).join(" "),
-    facts,
-    steps: inOrder(steps),
+    sentence: withFullStop(violation),
+    facts: [...new Set([...remarks, ...found.map(textOf), ...facts])],
+    steps: inOrder([...stepsIn(found), ...steps]),
   };
 }
 
-/** `without`: names the step that was left out. */
-function withCause(draft: Draft, cause: Suspect, without: string, history: History): Explanation {
-  const { violation, effect, facts, steps } = draft;
+/** The message of an exception may end with one. */
+function withFullStop(text: string): string {
+  return text.replace(/\.?$/, ".");
+}
+
+/** States no more than the experiment has shown: the replay may fail later, or in another way. */
+function proofText({ property, stack, atMs }: Failure, without: string): string {
+  const other = stack === undefined ? "fail in this way" : "throw this error";
+  const fail = property === undefined ? other : `violate ${property}`;
+  return `a replay without ${without} does not ${fail} by ${seconds(atMs)}`;
+}
+
+/** Longer sentences are not read. */
+const maxWords = 25;
+
+function withCause(draft: Draft, cause: Suspect, proof: string, history: History): Explanation {
+  const { violation, remarks, facts, steps } = draft;
   const name = `S${cause.server} `;
-  const named = new Set(violation.match(/\bS\d+\b/g));
-  const clause =
-    named.size === 1 && violation.startsWith(name) && cause.text.startsWith(name)
-      ? cause.text.replace(name, "it ")
-      : cause.text;
+  const isOnlyName =
+    violation.startsWith(name) && !/\bS\d/.test(violation.replaceAll(name.trim(), ""));
+  const clause = isOnlyName ? cause.text.replace(name, "it ") : cause.text;
+  const both = `${violation}, because ${clause}.`;
+  const isShort = both.split(" ").length <= maxWords;
   return {
-    sentence: `${violation}, because ${clause}.`,
-    facts: [`in the same run without ${without}, ${effect}`, ...facts],
-    steps: inOrder([...steps, ...causeSteps(history, cause)]),
+    sentence: isShort ? both : withFullStop(violation),
+    facts: [
+      ...remarks,
+      ...(isShort ? [] : [`this happened because ${cause.text}`]),
+      proof,
+      ...facts,
+    ],
+    steps: inOrder([...causeSteps(history, cause), ...steps]),
   };
 }
 
-function causeSteps(history: History, { event, atMs, server, text }: Suspect): readonly Step[] {
-  const step: Step = { event, atMs, server, text, isCause: true };
-  const packet = history.packetOf({ event, server });
+function causeSteps(history: History, cause: Suspect): readonly Step[] {
+  const step: Step = { ...cause, isCause: true };
+  const packet = history.packetOf(cause);
   const sent = packet && history.callOf(packet)?.sent;
-  if (sent === undefined || sent.event === event) return [step];
-  const what = requestText(sent);
-  const request = { event: sent.event, atMs: sent.atMs, server: sent.server };
-  return [{ ...request, text: `S${sent.server} sent ${what} to S${sent.detail.peer}` }, step];
+  if (sent === undefined || sent.event === cause.event) return [step];
+  return [stepAt(sent, `sent ${requestText(sent)} to S${sent.detail.peer}`), step];
 }
 
 const maxSteps = 12;
 
 /** Sorts steps by event, the cause first in its event, and keeps the last ones and the cause. */
 function inOrder(steps: readonly Step[]): readonly Step[] {
-  const sorted = steps.toSorted(
-    (a, b) => a.event - b.event || Number(b.isCause ?? false) - Number(a.isCause ?? false),
-  );
+  const isFirst = (step: Step) =>
+    steps.find(({ event, text }) => event === step.event && text === step.text) === step;
+  const sorted = steps
+    .filter(isFirst)
+    .map(plain)
+    .toSorted(
+      (a, b) => a.event - b.event || Number(b.isCause ?? false) - Number(a.isCause ?? false),
+    );
   return sorted.length <= maxSteps
     ? sorted
     : sorted.filter((step, position) => step.isCause || position >= sorted.length - maxSteps + 1);
+}
+
+/** Leaves out what else a suspect contains, such as its call. */
+function plain({ event, atMs, server, text, action, isCause }: Step): Step {
+  return {
+    event,
+    atMs,
+    ...(server !== undefined && { server }),
+    text,
+    ...(action && { action }),
+    ...(isCause && { isCause }),
+  };
 }
 
 /** Adds to each step the sender of the message that arrived in its event. */

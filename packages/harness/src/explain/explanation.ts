@@ -1,6 +1,8 @@
+import type { Action } from "../action.ts";
+
 /** Why a run failed, derived from its trace. Plain data. */
 export interface Explanation {
-  /** What went wrong and why, in one sentence. */
+  /** What went wrong: one fact of at most about 25 words, with its cause if there is room. */
   readonly sentence: string;
   /** The observations behind the sentence, one sentence each, the most important first. */
   readonly facts: readonly string[];
@@ -17,7 +19,8 @@ export interface Step {
   /** The sender of the message that arrived in this event. */
   readonly from?: number;
   readonly text: string;
-  /** The line of the user's source that was running, e.g. `raft.ts:238`, if known. */
+  readonly action?: Action;
+  /** The line of the user's statement that made the step, e.g. `raft.ts:238`, if known. */
   readonly place?: string;
   /** Whether the server's state became wrong in this event. */
   readonly isCause?: boolean;

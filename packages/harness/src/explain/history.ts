@@ -4,6 +4,7 @@ import { ImpliedLogs } from "./implied-logs.ts";
 import { type Log, termOf } from "./log.ts";
 import {
   fieldOf,
+  isPacket,
   isReceived,
   numberOf,
   type PacketEntry,
@@ -53,7 +54,11 @@ export class History {
 
   /** The call of a packet; undefined if the trace has dropped its request. */
   callOf(packet: PacketEntry): TracedCall | undefined {
-    return this.#byNumber.get(packet.detail.call);
+    return this.callByNumber(packet.detail.call);
+  }
+
+  callByNumber(number: number): TracedCall | undefined {
+    return this.#byNumber.get(number);
   }
 
   entriesOf(event: number): readonly TraceEntry[] {
@@ -77,6 +82,15 @@ export class History {
   packetOf({ event, server }: Pick<TraceEntry, "event" | "server">): PacketEntry | undefined {
     return this.entriesOf(event).find(
       (entry): entry is PacketEntry => entry.server === server && isReceived(entry),
+    );
+  }
+
+  /** The same, or else the reply with which a slow handler ended in the event. */
+  handledIn({ event, server }: Pick<TraceEntry, "event" | "server">): PacketEntry | undefined {
+    const isAnswer = (entry: PacketEntry) =>
+      entry.server === server && entry.detail.kind === "answer";
+    return (
+      this.packetOf({ event, server }) ?? this.entriesOf(event).filter(isPacket).find(isAnswer)
     );
   }
 

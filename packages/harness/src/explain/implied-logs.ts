@@ -1,3 +1,4 @@
+import { answers } from "../action.ts";
 import { rpcKinds } from "../invariants/facts/figure2.ts";
 import type { TraceEntry } from "../sim/trace.ts";
 import type { Suspect } from "./draft.ts";
@@ -216,7 +217,7 @@ export class ImpliedLogs {
       own.isSure &&= termIn(own.log, end.lastIndex) === end.lastTerm;
     else if (!isReceived) {
       const text = `accepted ${this.#requestText(call)}, although it had never received that entry`;
-      this.#mistakes.push(stepAt(arrival, text));
+      this.#mistakes.push(stepAt(arrival, text, answers));
     } else if (fieldOf(sent, "done") !== false) this.#extend(own, call, "acknowledged");
     own.matched[term] = Math.max(own.matched[term] ?? 0, end.lastIndex);
     const leaderCommit = this.#history.indexIn(call, "leaderCommit") ?? Infinity;

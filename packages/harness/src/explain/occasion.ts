@@ -42,11 +42,10 @@ export function occasionOf(history: History, server: number, event: number): Occ
   );
   if (accepts) return { kind: "command", text: "accepted a command in start()" };
   const applied = own.find(({ detail }) => detail?.kind === "apply")?.detail;
-  const isTrimmed = change !== undefined && change.after.firstIndex > change.before.firstIndex;
-  if (applied?.kind === "apply")
-    return isTrimmed
-      ? { kind: "snapshot", text: "discarded the entries of its service's snapshot" }
-      : { kind: "apply", text: `applied index ${applied.index}` };
+  const taken = own.find(({ detail }) => detail?.kind === "snapshot")?.detail;
+  if (taken?.kind === "snapshot")
+    return { kind: "snapshot", text: `handled its service's call of snapshot(${taken.index})` };
+  if (applied?.kind === "apply") return { kind: "apply", text: `applied index ${applied.index}` };
   if (change?.before.role === "leader" && change.after.role === "leader") {
     const [first, last] = [change.before.lastIndex + 1, change.after.lastIndex];
     if (first <= last) return { kind: "append", text: `appended ${entriesText(first, last)}` };
@@ -67,7 +66,7 @@ export function whenText(history: History, server: number, event: number): strin
 export function packetText(history: History, packet: PacketEntry): string {
   const { kind, peer } = packet.detail;
   const method = methodOf(packet);
-  const sender = `S${kind === "request" ? packet.server : peer}'s`;
+  const sender = `S${kind === "request" || kind === "answer" ? packet.server : peer}'s`;
   if (kind !== "reply") return `${sender} ${requestText(packet)}`;
   const call = history.callOf(packet);
   const term = numberOf(call?.sent, "term");

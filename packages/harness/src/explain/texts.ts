@@ -1,3 +1,4 @@
+import { type Action, answers } from "../action.ts";
 import type { TraceEntry } from "../sim/trace.ts";
 
 /** `4.2 s`, `40 ms`. */
@@ -31,7 +32,16 @@ export function logEnd(index: number, term: number): string {
   return index === 0 ? "is empty" : `ends at index ${index} of term ${term}`;
 }
 
-/** Makes a step or a suspect. `text` is the predicate of a sentence about the entry's server. */
-export function stepAt({ event, atMs, server }: TraceEntry, text: string) {
-  return { event, atMs, server, text: `S${server} ${text}` };
+/**
+ * Makes a step or a suspect. `text` is the predicate of a sentence about the entry's server. The
+ * action is by default that of the entry, if it records that a message was sent.
+ */
+export function stepAt(entry: TraceEntry, text: string, action = sendingIn(entry)) {
+  const { event, atMs, server } = entry;
+  return { event, atMs, server, text: `S${server} ${text}`, ...(action && { action }) };
+}
+
+function sendingIn({ detail }: TraceEntry): Action | undefined {
+  if (detail?.kind === "request") return { kind: "send", call: detail.call };
+  return detail?.kind === "answer" ? answers : undefined;
 }

@@ -1,3 +1,4 @@
+import { answers, handles } from "../action.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
 import type { PaperCall } from "./facts/figure2.ts";
@@ -22,15 +23,19 @@ export class AcknowledgedEntries extends Check {
     const has = follower.textAt(index);
     this.violated(
       server,
-      `S${server} acknowledged ${entry} to S${leader}, the leader of term ${leaderTerm}, but did ` +
-        `not keep it: ${has}`,
+      [
+        `S${server} acknowledged ${entry} to S${leader}, the leader of term ${leaderTerm}, but ` +
+          "did not keep it",
+        has,
+      ],
       [
         evidence(
           acknowledged,
           server,
           `S${server} acknowledged ${entry} to S${leader} in term ${leaderTerm}`,
+          answers,
         ),
-        this.now(server, `S${server} changed its log: ${has}`),
+        this.now(server, `S${server} changed its log: ${has}`, handles("log")),
       ],
       { compares: "messages with inspect()" },
     );
@@ -41,7 +46,7 @@ export class AcknowledgedEntries extends Check {
     const { server } = follower;
     const what = `S${server} acknowledged entry ${index} of term ${lastTerm} to S${leader}`;
     const has = follower.textAt(index);
-    this.violated(server, `${what}, but ${has}`, [this.now(server, `${what}; ${has}`)], {
+    this.violated(server, `${what}, but ${has}`, [this.now(server, `${what}; ${has}`, answers)], {
       compares: "messages with inspect()",
     });
   }

@@ -66,9 +66,14 @@ export class ApplyOrder extends Check {
     const last = latest.index;
     const what = isSnapshot ? `a snapshot up to index ${index}` : `index ${index}`;
     const expected = isSnapshot ? `${last} or above` : `${last + 1}`;
-    this.violated(server, `S${server} applied ${what} after index ${last}, expected ${expected}`, [
-      evidence(latest, server, `S${server} had applied everything up to index ${last}`),
-      this.now(server, `S${server} applied ${what}`),
-    ]);
+    this.violated(
+      server,
+      `S${server} applied ${what} after index ${last}, expected ${expected}`,
+      [
+        evidence(latest, server, `S${server} had applied everything up to index ${last}`),
+        this.now(server, `S${server} applied ${what}`),
+      ],
+      { index: last + 1 },
+    );
   }
 }

@@ -1,3 +1,4 @@
+import { answers, sends } from "../action.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
 import type { PaperCall } from "./facts/figure2.ts";
@@ -28,8 +29,8 @@ export class CandidatesYield extends Check {
       `S${server} is still a candidate in term ${term} after AppendEntries from S${from}, the ` +
         "leader of that term",
       [
-        evidence(call, from, `S${from} sent AppendEntries in term ${term}`),
-        this.now(server, `S${server} replied in term ${term} and is still a candidate`),
+        evidence(call, from, `S${from} sent AppendEntries in term ${term}`, sends("AppendEntries")),
+        this.now(server, `S${server} replied in term ${term} and is still a candidate`, answers),
       ],
     );
   }

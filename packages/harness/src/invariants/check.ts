@@ -1,3 +1,4 @@
+import type { Action } from "../action.ts";
 import type { Evidence } from "../failure.ts";
 
 import type { Invariant } from "./catalogue.ts";
@@ -16,19 +17,18 @@ export abstract class Check {
   }
 
   /** Evidence of the current event. */
-  protected now(server: number, text: string): Evidence {
-    return evidence(this.facts.now, server, text);
+  protected now(server: number, text: string, action?: Action): Evidence {
+    return evidence(this.facts.now, server, text, action);
   }
 
   /**
-   * Reports a violation by `server`. `sentence`: what happened, with servers, terms and indices.
-   * `events`: the events that contradict each other, oldest first. `compares`: the two sources of
-   * indices that were compared, if they may number entries differently. `values`: those of the
-   * sentence that its explanation needs.
+   * Reports a violation by `server`. `sentence`: what happened, with servers, terms and indices. It
+   * is one fact of at most about 25 words, or a list of that and further facts. `events`: the
+   * events that contradict each other, oldest first.
    */
   protected violated(
     server: number,
-    sentence: string,
+    sentence: string | readonly string[],
     events: readonly Evidence[],
     { compares, ...values }: About = {},
   ): void {

@@ -19,9 +19,11 @@ export class CommitBeforeApply extends Check {
   /** At the end of the event, no server's commitIndex has reached `index`. */
   uncommitted({ server, commitIndex }: ServerRecord, index: number, command: unknown): void {
     const what = `S${server} applied ${showCommand(command)} at index ${index}`;
-    this.violated(server, `${what} before it was committed: its commitIndex is ${commitIndex}`, [
-      this.now(server, `${what}; its commitIndex is ${commitIndex}`),
-    ]);
+    this.violated(
+      server,
+      [`${what} before it was committed`, `its commitIndex is ${commitIndex}`],
+      [this.now(server, `${what}; its commitIndex is ${commitIndex}`)],
+    );
   }
 
   /** `server`, which has no inspect(), applied a command. All RPCs of the cluster are readable. */
@@ -39,8 +41,10 @@ export class CommitBeforeApply extends Check {
     );
     const what = `S${server} applied ${showCommand(command)} at index ${index}`;
     const who = holders === 0 ? names : `only ${names}`;
-    this.violated(server, `${what} before it was committed: ${who} can have that entry`, [
-      this.now(server, `${what}; entries up to that index had reached ${names}`),
-    ]);
+    this.violated(
+      server,
+      [`${what} before it was committed`, `${who} can have that entry`],
+      [this.now(server, `${what}; entries up to that index had reached ${names}`)],
+    );
   }
 }

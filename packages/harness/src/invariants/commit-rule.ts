@@ -1,3 +1,4 @@
+import { sets } from "../action.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
 import { votersOf } from "./facts/members.ts";
@@ -29,9 +30,17 @@ export class CommitRule extends Check {
     const leader = `S${server}, leader of term ${currentTerm}`;
     this.violated(
       server,
-      `${leader}, committed entry ${index} of term ${term} without an entry of its own term: a ` +
-        "later leader may overwrite it",
-      [this.now(server, `${leader}, raised commitIndex to ${index}, an entry of term ${term}`)],
+      [
+        `${leader}, committed entry ${index} of term ${term} without an entry of its own term`,
+        "a later leader may overwrite it",
+      ],
+      [
+        this.now(
+          server,
+          `${leader}, raised commitIndex to ${index}, an entry of term ${term}`,
+          sets("commitIndex"),
+        ),
+      ],
       { compares: "messages with inspect()", index },
     );
   }

@@ -1,3 +1,4 @@
+import { handles, sets } from "../action.ts";
 import { serverNames } from "../sim/sim-event.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
@@ -30,6 +31,7 @@ export class DurableQuorum extends Check {
           server,
           `S${server} raised commitIndex to ${index}; the entry is persisted on ` +
             serverNames(holders),
+          sets("commitIndex"),
         ),
       ],
       { index },
@@ -52,6 +54,7 @@ export class DurableQuorum extends Check {
           server,
           `S${server} saved, or restarted with, a log without it; the entry is persisted on ` +
             serverNames(holders),
+          handles("log"),
         ),
       ],
       { index },

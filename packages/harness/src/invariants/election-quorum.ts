@@ -1,6 +1,7 @@
+import { answers, sends, sets } from "../action.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
-import type { LeadershipSign } from "./election-safety.ts";
+import { type LeadershipSign, leadershipActions } from "./election-safety.ts";
 import type { RunFacts } from "./facts/run-facts.ts";
 import type { OneVote } from "./one-vote.ts";
 import { evidence } from "./violation.ts";
@@ -42,6 +43,7 @@ export class ElectionQuorum extends Check {
           this.oneVote.find(server, term)!,
           server,
           `S${server} granted its vote to S${leader} in term ${term}`,
+          answers,
         ),
       )
       .sort((a, b) => a.event - b.event);
@@ -56,9 +58,18 @@ export class ElectionQuorum extends Check {
         `(${names})` +
         (isLeader ? "" : ", when getState() returned isLeader false"),
       [
-        evidence(request, leader, `S${leader} requested votes in term ${term}`),
+        evidence(
+          request,
+          leader,
+          `S${leader} requested votes in term ${term}`,
+          sends("RequestVote"),
+        ),
         ...grants,
-        this.now(leader, `S${leader} ${acted} term ${term}`),
+        this.now(
+          leader,
+          `S${leader} ${acted} term ${term}`,
+          isLeader ? sets("role") : leadershipActions[sign],
+        ),
       ],
       { term },
     );

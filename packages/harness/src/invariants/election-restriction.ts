@@ -1,3 +1,4 @@
+import { answers, sends } from "../action.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
 import type { PaperCall } from "./facts/figure2.ts";
@@ -26,16 +27,20 @@ export class ElectionRestriction extends Check {
     const voterEnd = `entry ${log.index} of term ${log.term}`;
     this.violated(
       voter,
-      `S${voter} granted its vote in term ${term} to S${candidate}, whose log is less ` +
-        `up-to-date: it ends with ${candidateEnd}, the voter's with ${voterEnd}`,
+      [
+        `S${voter} granted its vote in term ${term} to S${candidate}, whose log is less ` +
+          "up-to-date",
+        `that log ends with ${candidateEnd}, the voter's with ${voterEnd}`,
+      ],
       [
         evidence(
           call,
           candidate,
           `S${candidate} requested votes in term ${term} with lastLogIndex ${index}, lastLogTerm ` +
             logTerm,
+          sends("RequestVote"),
         ),
-        this.now(voter, `S${voter} granted its vote; its log ended with ${voterEnd}`),
+        this.now(voter, `S${voter} granted its vote; its log ended with ${voterEnd}`, answers),
       ],
       { compares: "messages with inspect()" },
     );
@@ -54,7 +59,7 @@ export class ElectionRestriction extends Check {
     this.violated(
       server,
       `${what}, but its log ends with entry ${lastIndex} of term ${lastTerm}`,
-      [this.now(server, what)],
+      [this.now(server, what, sends("RequestVote"))],
       { compares: "messages with inspect()" },
     );
   }

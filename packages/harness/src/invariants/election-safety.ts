@@ -1,3 +1,4 @@
+import { type Action, sends, sets } from "../action.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
 import type { RunFacts } from "./facts/run-facts.ts";
@@ -12,6 +13,12 @@ export type LeadershipSign =
   | "returned isLeader from getState()"
   | "returned isLeader from GetState()"
   | "became leader";
+
+export const leadershipActions: Readonly<Partial<Record<LeadershipSign, Action>>> = {
+  "sent AppendEntries": sends("AppendEntries"),
+  "sent InstallSnapshot": sends("InstallSnapshot"),
+  "became leader": sets("role"),
+};
 
 interface Leader extends Moment {
   readonly server: number;
@@ -62,8 +69,13 @@ export class ElectionSafety extends Check {
         server,
         sentence,
         [
-          evidence(known, known.server, `S${known.server} ${known.sign} in term ${term}`),
-          this.now(server, `S${server} ${sign} in term ${term}`),
+          evidence(
+            known,
+            known.server,
+            `S${known.server} ${known.sign} in term ${term}`,
+            leadershipActions[known.sign],
+          ),
+          this.now(server, `S${server} ${sign} in term ${term}`, leadershipActions[sign]),
         ],
         { term },
       );
@@ -76,7 +88,7 @@ export class ElectionSafety extends Check {
    * as a former leader whose heartbeat timer still runs. Undefined if it is none. With inspect(),
    * the explanation of the failure compares the roles.
    */
-  private impostor(server: number, term: number, sign: LeadershipSign): string | undefined {
+  private impostor(server: number, term: number, sign: LeadershipSign): string[] | undefined {
     const { hasInspect } = this.facts.records[server]!;
     if (hasInspect || !this.oneVote.hasCandidate(term) || this.oneVote.of(server, term) === server)
       return undefined;
@@ -84,10 +96,10 @@ export class ElectionSafety extends Check {
       ([earlier, leader]) =>
         leader.server === server && this.oneVote.of(server, earlier) === server,
     );
-    return (
-      `S${server} ${sign} in term ${term}, in which it was never a candidate` +
-      (led === undefined ? "" : `; it had led term ${led[0]}`)
-    );
+    return [
+      `S${server} ${sign} in term ${term}, in which it was never a candidate`,
+      ...(led === undefined ? [] : [`it had led term ${led[0]}`]),
+    ];
   }
 
   /** Returns the first leader of a term; undefined if none is known. */

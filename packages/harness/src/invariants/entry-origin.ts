@@ -1,6 +1,6 @@
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
-import { type EntryRecord, sightingText } from "./facts/entry-record.ts";
+import { type EntryRecord, sightingAction, sightingText } from "./facts/entry-record.ts";
 
 /**
  * Only the leader of a term may create entries of that term.
@@ -25,7 +25,7 @@ export class EntryOrigin extends Check {
     this.violated(
       server,
       `S${server} has ${entry}, but ${fault}`,
-      [this.now(server, sightingText(server, sign, entry))],
+      [this.now(server, sightingText(server, sign, entry), sightingAction(sign))],
       { index, term },
     );
   }

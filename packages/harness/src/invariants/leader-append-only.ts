@@ -1,3 +1,4 @@
+import { handles } from "../action.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
 
@@ -17,6 +18,6 @@ export class LeaderAppendOnly extends Check {
     this.checked++;
     if (change === undefined) return;
     const what = `S${server}, leader of term ${term}, ${change}`;
-    this.violated(server, what, [this.now(server, what)]);
+    this.violated(server, what, [this.now(server, what, handles("log"))]);
   }
 }

@@ -1,3 +1,4 @@
+import { sets } from "../action.ts";
 import type { Evidence } from "../failure.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
@@ -72,9 +73,14 @@ export class LeaderCompleteness extends Check {
       found === 0 ? `its log ended at ${lastIndex}` : `its entry ${index} was of term ${found}`;
     this.violated(
       server,
-      `S${server} led term ${term} without ${this.textOf(index)}: ${has}`,
+      [`S${server} led term ${term} without ${this.textOf(index)}`, has],
       [
-        evidence(election, server, `S${server} became leader in term ${term}; ${has}`),
+        evidence(
+          election,
+          server,
+          `S${server} became leader in term ${term}; ${has}`,
+          sets("role"),
+        ),
         this.commitOf(index),
       ],
       { compares: "messages with inspect()", index },
@@ -89,8 +95,8 @@ export class LeaderCompleteness extends Check {
     const has = leader.textAt(index);
     this.violated(
       server,
-      `${leads} without ${this.textOf(index)}: ${has}`,
-      [this.commitOf(index), this.now(server, `${leads}; ${has}`)],
+      [`${leads} without ${this.textOf(index)}`, has],
+      [this.commitOf(index), this.now(server, `${leads}; ${has}`, sets("role"))],
       { index },
     );
   }

@@ -1,7 +1,12 @@
 import { sameCommand, showCommand } from "../cluster/service-log.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
-import { type EntryRecord, type EntrySign, sightingText } from "./facts/entry-record.ts";
+import {
+  type EntryRecord,
+  type EntrySign,
+  sightingAction,
+  sightingText,
+} from "./facts/entry-record.ts";
 import type { RunFacts } from "./facts/run-facts.ts";
 import { evidence } from "./violation.ts";
 
@@ -124,8 +129,13 @@ export class LogMatching extends Check {
       server,
       `entry ${entry.index} of term ${entry.term} has two commands, ${known} and ${other}`,
       [
-        evidence(former, former.server, sightingText(former.server, former.sign, known)),
-        this.now(server, sightingText(server, sign, other)),
+        evidence(
+          former,
+          former.server,
+          sightingText(former.server, former.sign, known),
+          sightingAction(former.sign),
+        ),
+        this.now(server, sightingText(server, sign, other), sightingAction(sign)),
       ],
       { compares: "service with log", index: entry.index, hasTwoCommands: true },
     );
@@ -173,8 +183,13 @@ export class LogMatching extends Check {
           former,
           former.server,
           `${sightingText(former.server, former.sign, entry)}, after ${theirs}`,
+          sightingAction(former.sign),
         ),
-        this.now(server, `${sightingText(server, sign, entry)}, after ${ours}`),
+        this.now(
+          server,
+          `${sightingText(server, sign, entry)}, after ${ours}`,
+          sightingAction(sign),
+        ),
       ],
       {
         compares: former.sign === sign ? undefined : "messages with inspect()",

@@ -1,3 +1,4 @@
+import { handles, sends } from "../action.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
 
@@ -28,6 +29,11 @@ export class LogTerms extends Check {
     const limitText = isSent ? `in a request of term ${limit}` : `but is in term ${limit}`;
     const sentence =
       term < prevTerm ? `${what} after an entry of term ${prevTerm}` : `${what}, ${limitText}`;
-    this.violated(server, sentence, [this.now(server, sentence)], { index });
+    this.violated(
+      server,
+      sentence,
+      [this.now(server, sentence, isSent ? sends("AppendEntries") : handles("log"))],
+      { index },
+    );
   }
 }

@@ -1,3 +1,4 @@
+import { handles } from "../action.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
 import type { ServerRecord } from "./facts/server-record.ts";
@@ -22,7 +23,7 @@ export class LogTruncation extends Check {
     const { server, currentTerm } = record;
     const what = `S${server} ${change} in term ${currentTerm}`;
     this.violated(server, `${what}, but no leader of that term had sent it a request`, [
-      this.now(server, what),
+      this.now(server, what, handles("log")),
     ]);
   }
 }

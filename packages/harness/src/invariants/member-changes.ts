@@ -1,3 +1,4 @@
+import { handles } from "../action.ts";
 import type { Servers } from "../sim/sim-event.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
@@ -13,20 +14,30 @@ export class MemberChanges extends Check {
     this.checked++;
     const { server, currentTerm, commitIndex } = leader;
     const what = `S${server} changed the members from ${old.text} to ${later.text}`;
-    const violated = (why: string) =>
-      this.violated(server, `${what} ${why}`, [old.seen, this.now(server, what)]);
-    const open = `the change to ${old.text} at index ${old.index}`;
+    const violated = (how: string, ...why: string[]) =>
+      this.violated(
+        server,
+        [`${what} ${how}`, ...why],
+        [old.seen, this.now(server, what, handles("log"))],
+      );
     if (commitIndex < old.index)
-      violated(`before ${open} was committed: its commitIndex is ${commitIndex}`);
+      violated(
+        "before the previous change was committed",
+        `that change is at index ${old.index}, and its commitIndex is ${commitIndex}`,
+      );
     // The other rules hold without joint consensus. Of several new entries, one may have used it.
     const [from, to, ...joint] = [...old.members.voterSets, ...later.members.voterSets];
     if (joint.length > 0 || leader.lastIndex > old.lastIndex + 1) return;
     if (setText(from!) === setText(to!)) return;
     if (!overlap(from!, to!))
-      violated("in one step: a majority of each can decide without the other");
+      violated("in one step", "a majority of each can decide without the other");
     const own = `an entry of its own term ${currentTerm}`;
     if ((leader.termAt(Math.min(commitIndex, old.lastIndex)) ?? currentTerm) !== currentTerm)
-      violated(`before it had committed ${own}: another leader's change may be in force`);
+      violated(
+        "too early",
+        `it had not committed ${own}`,
+        "another leader's change may be in force",
+      );
   }
 }
 

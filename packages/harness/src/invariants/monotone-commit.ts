@@ -1,4 +1,5 @@
 import type { RaftView } from "@raft-stress/raft/api";
+import { type StatePart, sets } from "../action.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
 import type { ServerRecord } from "./facts/server-record.ts";
@@ -17,18 +18,18 @@ export class MonotoneCommit extends Check {
     this.checked++;
     const { commitIndex, lastApplied, lastIndex, firstIndex } = view;
     if (commitIndex < record.commitIndex)
-      this.wrong(record, `commitIndex decreased from ${record.commitIndex} to ${commitIndex}`);
+      this.wrong(record, "commitIndex", `decreased from ${record.commitIndex} to ${commitIndex}`);
     else if (lastApplied < record.lastApplied)
-      this.wrong(record, `lastApplied decreased from ${record.lastApplied} to ${lastApplied}`);
+      this.wrong(record, "lastApplied", `decreased from ${record.lastApplied} to ${lastApplied}`);
     else if (commitIndex > lastIndex)
-      this.wrong(record, `commitIndex is ${commitIndex}, but its log ends at ${lastIndex}`);
+      this.wrong(record, "commitIndex", `is ${commitIndex}, but its log ends at ${lastIndex}`);
     // After a restart from a snapshot, commitIndex may be lower than the snapshot's last index.
     else if (lastApplied > commitIndex && lastApplied >= firstIndex)
-      this.wrong(record, `lastApplied is ${lastApplied}, but its commitIndex is ${commitIndex}`);
+      this.wrong(record, "lastApplied", `is ${lastApplied}, but its commitIndex is ${commitIndex}`);
   }
 
-  private wrong({ server }: ServerRecord, what: string): void {
-    const sentence = `S${server}'s ${what}`;
-    this.violated(server, sentence, [this.now(server, sentence)]);
+  private wrong({ server }: ServerRecord, part: StatePart, what: string): void {
+    const sentence = `S${server}'s ${part} ${what}`;
+    this.violated(server, sentence, [this.now(server, sentence, sets(part))]);
   }
 }

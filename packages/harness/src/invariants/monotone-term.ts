@@ -1,3 +1,4 @@
+import { sets } from "../action.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
 import { evidence } from "./violation.ts";
@@ -29,7 +30,11 @@ export class MonotoneTerm extends Check {
       return;
     }
     this.violated(server, `S${server}'s term decreased from ${former} to ${term}`, [
-      this.now(server, `S${server} is in term ${term} (${source}); it was in term ${former}`),
+      this.now(
+        server,
+        `S${server} is in term ${term} (${source}); it was in term ${former}`,
+        sets("currentTerm"),
+      ),
     ]);
   }
 }

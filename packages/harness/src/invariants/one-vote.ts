@@ -1,3 +1,4 @@
+import { type Action, answers, sends, sets } from "../action.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
 import type { RunFacts } from "./facts/run-facts.ts";
@@ -38,8 +39,13 @@ export class OneVote extends Check {
         server,
         `S${server} voted for S${former.candidate} and for S${candidate} in term ${term}`,
         [
-          evidence(former, server, voteText(server, term, former.candidate)),
-          this.now(server, voteText(server, term, candidate)),
+          evidence(
+            former,
+            server,
+            voteText(server, term, former.candidate),
+            voteAction(server, former.candidate),
+          ),
+          this.now(server, voteText(server, term, candidate), voteAction(server, candidate)),
         ],
         { term, votes: [former.candidate, candidate] },
       );
@@ -57,8 +63,10 @@ export class OneVote extends Check {
         this.now(
           server,
           `S${server} voted for S${candidate}; its votedFor was S${former} in the same term`,
+          sets("votedFor"),
         ),
       ],
+      { term },
     );
   }
 
@@ -83,6 +91,10 @@ export class OneVote extends Check {
   find(server: number, term: number): Vote | undefined {
     return this.votes[server]!.get(term);
   }
+}
+
+export function voteAction(server: number, candidate: number): Action {
+  return server === candidate ? sends("RequestVote") : answers;
 }
 
 function voteText(server: number, term: number, candidate: number): string {

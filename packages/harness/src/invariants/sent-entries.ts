@@ -1,3 +1,4 @@
+import { sends } from "../action.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
 import type { PaperCall } from "./facts/figure2.ts";
@@ -23,7 +24,7 @@ export class SentEntries extends Check {
     this.violated(
       server,
       `S${server}, leader of term ${call.term}, ${what}, but ${has}`,
-      [this.now(server, `S${server} ${what}; ${has}`)],
+      [this.now(server, `S${server} ${what}; ${has}`, sends("AppendEntries"))],
       { compares: "messages with inspect()", index: last },
     );
   }
@@ -36,7 +37,7 @@ export class SentEntries extends Check {
     this.violated(
       from,
       `S${from}, leader of term ${term}, ${what}, but the lowest prevLogIndex is 0`,
-      [this.now(from, `S${from} ${what}`)],
+      [this.now(from, `S${from} ${what}`, sends("AppendEntries"))],
     );
   }
 }

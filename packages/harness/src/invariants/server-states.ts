@@ -1,3 +1,4 @@
+import { sets } from "../action.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
 import type { ServerRecord } from "./facts/server-record.ts";
@@ -25,6 +26,7 @@ export class ServerStates extends Check {
           server,
           `S${server} is a candidate in term ${term}; it was the leader of term ${currentTerm} ` +
             "until this event",
+          sets("role"),
         ),
       ],
     );

@@ -1,4 +1,5 @@
 import { Buffer } from "node:buffer";
+import { handles, sends } from "../action.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
 import type { PaperCall } from "./facts/figure2.ts";
@@ -87,7 +88,7 @@ export class SnapshotConsistency extends Check {
     const what =
       `S${leader} sent InstallSnapshot with lastIncludedIndex ${index}, lastIncludedTerm ` +
       logTerm;
-    const seen = this.now(leader, what);
+    const seen = this.now(leader, what, sends("InstallSnapshot"));
     if (term === undefined)
       this.violated(
         leader,
@@ -113,7 +114,10 @@ export class SnapshotConsistency extends Check {
     const what =
       `S${server} has a snapshot up to entry ${index} of term ${term}, but the committed entry ` +
       `there is of term ${known}`;
-    this.violated(server, what, [committed.evidenceOf(index), this.now(server, what)]);
+    this.violated(server, what, [
+      committed.evidenceOf(index),
+      this.now(server, what, handles("log")),
+    ]);
   }
 
   /**
@@ -154,12 +158,18 @@ export class SnapshotConsistency extends Check {
         : `a snapshot that ends at index ${diskSnapshotIndex}`;
     const lost =
       lostSnapshotIndex < baseIndex
-        ? ""
-        : `: it replaced its persisted snapshot up to index ${lostSnapshotIndex}`;
+        ? []
+        : [`it replaced its persisted snapshot up to index ${lostSnapshotIndex}`];
     this.violated(
       server,
-      `S${server} persisted a log that begins after index ${baseIndex}, but ${has}${lost}`,
-      [this.now(server, `S${server} persisted its log from index ${baseIndex + 1} on, and ${has}`)],
+      [`S${server} persisted a log that begins after index ${baseIndex}, but ${has}`, ...lost],
+      [
+        this.now(
+          server,
+          `S${server} persisted its log from index ${baseIndex + 1} on, and ${has}`,
+          handles("log"),
+        ),
+      ],
       { compares: record.hasServiceIndex ? undefined : "service with log" },
     );
   }
@@ -175,7 +185,7 @@ export class SnapshotConsistency extends Check {
     const has = snapshotIndex === 0 ? "no snapshot" : `a snapshot up to index ${snapshotIndex}`;
     this.violated(
       server,
-      `${what}: a crash between the two saves would lose entries`,
+      [what, "a crash between the two saves would lose entries"],
       [this.now(server, `${what}; until the next save it had ${has}`)],
       { compares: "service with log" },
     );

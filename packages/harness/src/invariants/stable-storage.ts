@@ -1,12 +1,13 @@
 import type { RaftView } from "@raft-stress/raft/api";
+import { answers, sends } from "../action.ts";
 import type { Evidence } from "../failure.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
 import { voteText } from "./facts/disk.ts";
 import type { PaperCall } from "./facts/figure2.ts";
 import { type ServerRecord, votedForOf } from "./facts/server-record.ts";
-import type { Vote } from "./one-vote.ts";
-import { evidence } from "./violation.ts";
+import { type Vote, voteAction } from "./one-vote.ts";
+import { type About, evidence } from "./violation.ts";
 
 /**
  * A restarted server must not have lost its term, its vote or an entry that it acknowledged.
@@ -56,7 +57,13 @@ export class StableStorage extends Check {
         server,
         `in term ${currentTerm} with ${voteText(votedFor)}`,
         `it had ${voted} in that term`,
-        evidence(vote, server, `S${server} ${voted} in term ${currentTerm}`),
+        evidence(
+          vote,
+          server,
+          `S${server} ${voted} in term ${currentTerm}`,
+          voteAction(server, vote.candidate),
+        ),
+        { term: currentTerm, votes: [vote.candidate] },
       );
     } else if (view.lastIndex < record.acknowledgedSnapshot) this.snapshotLost(record, view);
     // If the server crashed right after a save, inspect() may not have shown what it saved, such as
@@ -85,8 +92,8 @@ export class StableStorage extends Check {
       server,
       `S${server} ${request} after a restart, but before its crash it had acknowledged ${entry}`,
       [
-        evidence(durable.at!, server, `S${server} acknowledged ${entry}`),
-        this.now(server, `S${server}, restarted, ${request}`),
+        evidence(durable.at!, server, `S${server} acknowledged ${entry}`, answers),
+        this.now(server, `S${server}, restarted, ${request}`, sends("RequestVote")),
       ],
     );
   }
@@ -100,7 +107,7 @@ export class StableStorage extends Check {
       server,
       `without ${snapshot}`,
       `it had acknowledged InstallSnapshot, but its log ends at ${lastIndex}`,
-      evidence(acknowledgedSnapshotAt, server, `S${server} acknowledged ${snapshot}`),
+      evidence(acknowledgedSnapshotAt, server, `S${server} acknowledged ${snapshot}`, answers),
     );
   }
 
@@ -123,6 +130,7 @@ export class StableStorage extends Check {
           record.acknowledgedAt,
           server,
           `S${server} acknowledged its log up to entry ${acknowledgedIndex}`,
+          answers,
         ),
       );
       return;
@@ -130,8 +138,8 @@ export class StableStorage extends Check {
   }
 
   /** `state`: how the server restarted. `fault`: what contradicts that. `sent`: the message. */
-  private lost(server: number, state: string, fault: string, sent: Evidence): void {
+  private lost(server: number, state: string, fault: string, sent: Evidence, about?: About): void {
     const what = `S${server} restarted ${state}`;
-    this.violated(server, `${what}: ${fault}`, [sent, this.now(server, what)]);
+    this.violated(server, `${what}: ${fault}`, [sent, this.now(server, what)], about);
   }
 }

@@ -1,3 +1,4 @@
+import { answers, handles, sends } from "../action.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
 import { type PaperCall, rpcKinds } from "./facts/figure2.ts";
@@ -27,8 +28,8 @@ export class StaleRequests extends Check {
         : `accepted AppendEntries of term ${term} from S${from}`);
     const method = isVote ? "RequestVote" : "AppendEntries";
     this.violated(server, what, [
-      evidence(call, from, `S${from} sent ${method} in term ${term}`),
-      this.now(server, what),
+      evidence(call, from, `S${from} sent ${method} in term ${term}`, sends(method)),
+      this.now(server, what, answers),
     ]);
   }
 
@@ -41,7 +42,7 @@ export class StaleRequests extends Check {
     this.violated(
       server,
       `${what}, which no leader has sent since S${leader} in term ${sentTerm}`,
-      [this.now(server, what)],
+      [this.now(server, what, handles("log"))],
       { compares: "messages with inspect()" },
     );
   }

@@ -1,4 +1,5 @@
 import type { RaftView } from "@raft-stress/raft/api";
+import { handles } from "../action.ts";
 import { sameCommand, showCommand } from "../cluster/service-log.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
@@ -51,6 +52,7 @@ export class StartContract extends Check {
           accepted,
           leader,
           `start() on S${leader} returned index ${index} in term ${term} for ${proposed}`,
+          handles("log"),
         ),
         this.now(
           server,
@@ -68,7 +70,7 @@ export class StartContract extends Check {
       role === "leader"
         ? `start() on S${server} returned term ${term}, but S${server} leads term ${currentTerm}`
         : `S${server}, a ${role} of term ${currentTerm}, accepted a command in start()`;
-    this.violated(server, what, [this.now(server, what)]);
+    this.violated(server, what, [this.now(server, what, handles("log"))]);
   }
 
   private reused(server: number, index: number, term: number, highest: number): void {
@@ -82,6 +84,7 @@ export class StartContract extends Check {
               former.server,
               `start() on S${former.server} returned index ${index} in term ${term} for ` +
                 showCommand(former.command),
+              handles("log"),
             ),
           ];
     this.violated(
@@ -89,7 +92,11 @@ export class StartContract extends Check {
       `start() on S${server} returned index ${index} in term ${term} after index ${highest}`,
       [
         ...firstUse,
-        this.now(server, `start() on S${server} returned index ${index} in term ${term}`),
+        this.now(
+          server,
+          `start() on S${server} returned index ${index} in term ${term}`,
+          handles("log"),
+        ),
       ],
     );
   }

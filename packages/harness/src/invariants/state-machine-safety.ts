@@ -1,3 +1,4 @@
+import { sets } from "../action.ts";
 import { sameCommand, showCommand } from "../cluster/service-log.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
@@ -47,8 +48,13 @@ export class StateMachineSafety extends Check {
     if (term === committed.termAt(index)) return;
     const former = committed.evidenceOf(index);
     const ours = `S${server} committed entry ${index} of term ${term}`;
-    this.violated(server, `${former.text}, but ${ours}`, [former, this.now(server, ours)], {
-      index,
-    });
+    this.violated(
+      server,
+      `${former.text}, but ${ours}`,
+      [former, this.now(server, ours, sets("commitIndex"))],
+      {
+        index,
+      },
+    );
   }
 }

@@ -1,3 +1,4 @@
+import type { Action } from "../action.ts";
 import type { Evidence } from "../failure.ts";
 import type { Symptom, SymptomValues } from "../symptom.ts";
 import { type Invariant, invariantKeys, invariants } from "./catalogue.ts";
@@ -7,6 +8,7 @@ export type Comparison = "service with log" | "messages with inspect()";
 
 /** What a check knows of a violation beside its sentence. */
 export interface About extends SymptomValues {
+  /** The sources of indices that were compared, if they may number entries differently. */
   readonly compares?: Comparison | undefined;
 }
 
@@ -14,7 +16,7 @@ export interface About extends SymptomValues {
 export interface Violation {
   readonly invariant: Invariant;
   readonly server: number;
-  readonly sentence: string;
+  readonly sentence: string | readonly string[];
   readonly evidence: readonly Evidence[];
   readonly compares: Comparison | undefined;
   readonly values: SymptomValues;
@@ -33,8 +35,8 @@ export interface Moment {
   readonly atUs: number;
 }
 
-export function evidence(moment: Moment, server: number, text: string): Evidence {
-  return { event: moment.event, atMs: moment.atUs / 1000, text, server };
+export function evidence(moment: Moment, server: number, text: string, action?: Action): Evidence {
+  return { event: moment.event, atMs: moment.atUs / 1000, text, server, ...(action && { action }) };
 }
 
 /** Returns `entry 3` or `entries 3 to 7`. */

@@ -1,3 +1,4 @@
+import { type StatePart, sets } from "../action.ts";
 import { type Servers, serverNames } from "../sim/sim-event.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
@@ -19,7 +20,7 @@ export class VoterMajority extends Check {
       voter === server ||
       sent.of(voter, term) === server ||
       (shown?.term === term && shown.candidate === server);
-    this.compare(server, `leads term ${term} with the votes of`, hasVoted, used);
+    this.compare(server, `leads term ${term} with the votes of`, hasVoted, used, "role");
   }
 
   /** The leader raised its commitIndex. */
@@ -32,10 +33,16 @@ export class VoterMajority extends Check {
     const holds = (other: ServerRecord) =>
       other.holds(index, term) || other.holdsOnDisk(index, term);
     const what = `committed entry ${index} in term ${currentTerm} with the copies of`;
-    this.compare(server, what, holds, used);
+    this.compare(server, what, holds, used, "commitIndex");
   }
 
-  private compare(leader: number, what: string, counts: Predicate, used: UsedInEvent): void {
+  private compare(
+    leader: number,
+    what: string,
+    counts: Predicate,
+    used: UsedInEvent,
+    part: StatePart,
+  ): void {
     const counted = this.facts.records.filter(counts).map(({ server }) => server);
     this.checked++;
     if (used.some(({ members }) => isQuorum(members, counted))) return;
@@ -44,19 +51,18 @@ export class VoterMajority extends Check {
     const { members, previous, seen } = joint ?? used[1];
     const voters = members.voterSets.find(isMinority)!;
     const decision = `S${leader} ${what} ${serverNames(counted)}`;
-    let sentence = `${decision}, no majority of the voters ${setText(voters)}`;
+    const sentence = [`${decision}, no majority of the voters ${setText(voters)}`];
     const others = counted.filter((server) => !voters.includes(server));
-    if (joint !== undefined) sentence += ": a joint configuration needs a majority of each set";
-    else if (2 * counted.length > voters.length) sentence += nonVoters(others, members.learners);
+    if (joint !== undefined) sentence.push("a joint configuration needs a majority of each set");
+    else if (2 * counted.length > voters.length) sentence.push(nonVoters(others, members.learners));
     if (previous !== undefined && isQuorum(previous, counted))
-      sentence += `; they are a majority of the earlier members ${membersText(previous)}`;
-    this.violated(leader, sentence, [seen, this.now(leader, decision)]);
+      sentence.push(`they are a majority of the earlier members ${membersText(previous)}`);
+    this.violated(leader, sentence, [seen, this.now(leader, decision, sets(part))]);
   }
 }
 
 function nonVoters(servers: Servers, learners: Servers): string {
-  if (servers.length > 1)
-    return `: ${serverNames(servers)}, which are not among them, do not count`;
+  if (servers.length > 1) return `${serverNames(servers)}, which are not among them, do not count`;
   const what = learners.includes(servers[0]!) ? "a learner" : "not a voter";
-  return `: S${servers[0]}, which is ${what}, does not count`;
+  return `S${servers[0]}, which is ${what}, does not count`;
 }

@@ -1,3 +1,4 @@
+import { answers, sends } from "../action.ts";
 import type { DiskContents } from "../cluster/disk-reader.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
@@ -74,11 +75,22 @@ export class WriteAhead extends Check {
     if (requests.term !== term || requests.saves[candidate] !== saves) return;
     this.violated(
       voter,
-      `S${voter} granted its vote to S${candidate} in term ${term} before it persisted the vote: ` +
-        "after a crash it could vote again in that term",
       [
-        evidence(call, candidate, `S${candidate} requested votes in term ${term}`),
-        this.now(voter, `S${voter} replied without a call of save() since the request arrived`),
+        `S${voter} granted its vote to S${candidate} in term ${term} before it persisted the vote`,
+        "after a crash it could vote again in that term",
+      ],
+      [
+        evidence(
+          call,
+          candidate,
+          `S${candidate} requested votes in term ${term}`,
+          sends("RequestVote"),
+        ),
+        this.now(
+          voter,
+          `S${voter} replied without a call of save() since the request arrived`,
+          answers,
+        ),
       ],
     );
   }
@@ -135,15 +147,22 @@ export class WriteAhead extends Check {
         isHeartbeat
           ? `S${leader} sent a heartbeat with prevLogIndex ${index} in term ${call.term}`
           : `S${leader} sent entries up to index ${index} in term ${call.term}`,
+        sends("AppendEntries"),
       ),
-      this.now(server, `S${server} replied without a call of save() since the entry arrived`),
+      this.now(
+        server,
+        `S${server} replied without a call of save() since the entry arrived`,
+        answers,
+      ),
     ];
     return () =>
       this.violated(
         server,
-        `S${server} acknowledged entry ${index} of term ${term} to S${leader}, in its reply to ` +
-          `${isHeartbeat ? "a heartbeat" : "AppendEntries"}, before it persisted the entry: ` +
+        [
+          `S${server} acknowledged entry ${index} of term ${term} to S${leader}, in its reply to ` +
+            `${isHeartbeat ? "a heartbeat" : "AppendEntries"}, before it persisted the entry`,
           "after a crash the entry would be lost",
+        ],
         events,
       );
   }
@@ -170,8 +189,10 @@ export class WriteAhead extends Check {
     if (disk !== undefined && disk.currentTerm >= term) return;
     this.violated(
       server,
-      `S${server} sent ${message} of term ${term} before it persisted that term: after a crash ` +
-        "it would be in an older term",
+      [
+        `S${server} sent ${message} of term ${term} before it persisted that term`,
+        "after a crash it would be in an older term",
+      ],
       [
         this.now(
           server,
@@ -209,7 +230,7 @@ export class WriteAhead extends Check {
     const what = `S${server} acknowledged entry ${index} of term ${term}`;
     this.violatedOnDisk(
       server,
-      `${what}, but did not persist it: it persisted ${diskText(disk)}`,
+      [`${what}, but did not persist it`, `it persisted ${diskText(disk)}`],
       what,
       disk,
       { compares: "messages with inspect()" },
@@ -226,7 +247,7 @@ export class WriteAhead extends Check {
       "acknowledged";
     this.violatedOnDisk(
       server,
-      `${what}: a crash before its next save would lose the entry`,
+      [what, "a crash before its next save would lose the entry"],
       what,
       disk,
     );
@@ -234,7 +255,7 @@ export class WriteAhead extends Check {
 
   private violatedOnDisk(
     server: number,
-    sentence: string,
+    sentence: string | readonly string[],
     text: string,
     disk: DiskContents,
     about?: About,

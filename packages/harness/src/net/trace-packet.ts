@@ -60,8 +60,16 @@ function fieldsOf(value: unknown): Fields {
   return Object.fromEntries(
     Object.entries(value).flatMap(([name, field]) => {
       const shown = fieldOf(field);
-      return shown === undefined ? [] : [[name, shown]];
+      return shown === undefined ? numbersIn(name, field) : [[name, shown]];
     }),
+  );
+}
+
+/** Returns the numbers of a nested object, such as `conflict.index`. */
+function numbersIn(name: string, value: unknown): (readonly [string, Fields[string]])[] {
+  if (typeof value !== "object" || value === null) return [];
+  return Object.entries(value).flatMap(([inner, field]) =>
+    typeof field === "number" ? [[`${name}.${inner}`, field] as const] : [],
   );
 }
 

@@ -5,6 +5,7 @@ import {
   isOfClass,
   isRunError,
   type RunError,
+  TestFailure,
 } from "../failure.ts";
 import { callbackEvent, Invocation } from "./callback.ts";
 import { drain } from "./drain.ts";
@@ -52,6 +53,8 @@ export interface SimulationOptions {
   readonly synchronous?: boolean;
   /** Whether Raft uses no promises, although a service above it may. */
   readonly synchronousRaft?: boolean;
+  /** Whether the servers run on after a failure of the test, to show what they do next. */
+  readonly ignoresTestFailures?: boolean;
 }
 
 /** Called after each event of a server, promises included, and before the next event. */
@@ -290,6 +293,7 @@ export class Simulation {
   /** Ends the run with an error. Later errors are ignored, because the first may cause them. */
   fail(thrown: unknown): void {
     if (this.stopped || this.isFromCrashedServer(thrown)) return;
+    if (this.options.ignoresTestFailures && isOfClass(thrown, TestFailure)) return;
     this.error = isRunError(thrown) || isHarnessFault(thrown) ? thrown : HarnessFault.of(thrown);
     this.stop();
   }

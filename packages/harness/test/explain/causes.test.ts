@@ -8,6 +8,7 @@ import { atOnce, importRaft, jobOf, writeRaft } from "../../../../mutants/index.
 import { explainByExperiments } from "../../src/explain/explain.ts";
 import { History } from "../../src/explain/history.ts";
 import * as harness from "../../src/index.ts";
+import { expectShort } from "../support/sentences.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "raft-causes-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -72,11 +73,12 @@ it("the first sentences name the faults", async () => {
     const { fault, failure } = await failureOf(name, test);
     const { sentence, facts, steps } = failure.explanation!;
     const cause = steps.find(({ isCause }) => isCause);
+    expectShort(sentence);
     expect(steps.length).toBeLessThanOrEqual(12);
     expect(steps).toEqual(steps.toSorted((a, b) => a.event - b.event));
     blocks.push(
       `${name}: ${fault.fault}\n${failure.cause}\n  ${sentence}`,
-      ...facts.slice(0, 1).map((fact) => `  - ${fact}`),
+      ...facts.slice(0, 3).map((fact) => `  - ${fact}`),
       ...(cause === undefined ? [] : [`  ${cause.text}  <- cause`]),
       "",
     );
@@ -98,7 +100,9 @@ it("without inspect(), the messages show the faults", async () => {
     ["never-stops-probing", "TestFailAgree2B"],
   ] as const) {
     const { fault, failure } = await failureOf(name, test, withoutInspect);
-    blocks.push(`${name}: ${fault.fault}\n${failure.cause}\n  ${failure.explanation?.sentence}\n`);
+    const { sentence, facts } = failure.explanation!;
+    const first = facts.slice(0, 3).map((fact) => `\n  - ${fact}`);
+    blocks.push(`${name}: ${fault.fault}\n${failure.cause}\n  ${sentence}${first.join("")}\n`);
   }
   await expect(blocks.join("\n")).toMatchFileSnapshot("without-inspect.txt");
 });
@@ -124,6 +128,6 @@ it.each([
     return stillFails;
   });
   expect(tried.length).toBeGreaterThan(0);
-  expect(explanation!.sentence).not.toContain("because");
+  expect([explanation!.sentence, ...explanation!.facts].join()).not.toContain("because");
   expect(explanation!.steps.some(({ isCause }) => isCause)).toBe(false);
 });

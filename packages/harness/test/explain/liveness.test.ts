@@ -58,13 +58,11 @@ async function explanationOf(test: string, raft: MakeRaft, seed = 1): Promise<Ex
 describe("explains that a cluster has no leader", () => {
   it("because all election timers expire at the same time", async () => {
     const raft = faulty((env) => ({ ...env, random: { next: () => 0.5, int: (low) => low } }));
-    const { sentence, steps } = await explanationOf("TestInitialElection2A", raft);
+    const { sentence, facts, steps } = await explanationOf("TestInitialElection2A", raft);
     expect(sentence).toMatch(
-      new RegExp(
-        /^servers started elections within 5 ms of each other in (\d+) of \1 terms, /.source +
-          /most recently S0, S1 and S2 in term \d+$/.source,
-      ),
+      /^servers started elections within 5 ms of each other in (\d+) of \1 terms$/,
     );
+    expect(facts[0]).toMatch(/^the last ones were S0, S1 and S2 in term \d+$/);
     expect(steps.filter(({ text }) => text.includes("starts an election"))).toHaveLength(3);
   });
 
@@ -85,10 +83,7 @@ describe("explains that a cluster has no leader", () => {
         name === "RequestVote" ? (args) => withTerm(handler(args) as Message, -1) : handler,
     );
     const { sentence, facts } = await explanationOf("TestInitialElection2A", raft);
-    expect(sentence).toMatch(
-      /^S\d received the votes of .*, but did not become leader: the replies that /,
-    );
-    expect(sentence).toMatch(/: the replies that grant the votes have a different term$/);
+    expect(sentence).toMatch(/^S\d received the votes of .*, but did not become leader$/);
     expect(facts[0]).toMatch(/^S\d granted its vote for term \d+ in a reply with term \d+$/);
   });
 
@@ -100,7 +95,7 @@ describe("explains that a cluster has no leader", () => {
     );
     const { sentence } = await explanationOf("TestInitialElection2A", raft);
     expect(sentence).toMatch(
-      /^S\d was not elected in term \d+: no vote from S\d, although it had not voted in term \d+/,
+      /^S\d was not elected in term \d+: no vote from S\d, although it had not voted in that term$/,
     );
   });
 
@@ -109,10 +104,12 @@ describe("explains that a cluster has no leader", () => {
       ...env,
       clock: { ...env.clock, setTimeout: () => ({}), now: () => env.clock.now() },
     }));
-    const { sentence } = await explanationOf("TestInitialElection2A", raft);
-    expect(sentence).toBe(
-      "S0 could win an election, but has started none for 5.0 s; neither have S1 and S2",
-    );
+    const { sentence, facts } = await explanationOf("TestInitialElection2A", raft);
+    expect([sentence, ...facts]).toEqual([
+      "S0 could win an election, but has started none for 5.0 s",
+      "S1 could win too, but has started none for 5.0 s",
+      "S2 could win too, but has started none for 5.0 s",
+    ]);
   });
 
   it("because servers wait for each other", async () => {
@@ -158,8 +155,9 @@ describe("explains that followers do not catch up", () => {
     );
     const { sentence, facts } = await explanationOf("TestBasicAgree2B", raft, 3);
     expect(sentence).toMatch(
-      /^S2 refuses the AppendEntries of S\d, the leader: \d+ times in .* prevLogIndex \d+/,
+      /^S2 refuses the AppendEntries of S\d, the leader: \d+ times in \S+ s$/,
     );
+    expect(facts[0]).toMatch(/prevLogIndex \d+/);
     expect(facts.join("\n")).toMatch(/S2 answered AppendEntries\(\d+\) \{"term":1,"success":false/);
   });
 
@@ -171,10 +169,11 @@ describe("explains that followers do not catch up", () => {
         else request(method, args, onReply);
       }),
     );
-    const { sentence } = await explanationOf("TestBasicAgree2B", raft, 2);
+    const { sentence, facts } = await explanationOf("TestBasicAgree2B", raft, 2);
     expect(sentence).toMatch(
-      /^S\d, the leader, sends S1 only heartbeats, although the log of S1 is empty/,
+      /^S\d, the leader, sends S1 only heartbeats, although S1 lacks entries$/,
     );
+    expect(facts[0]).toMatch(/^the log of S1 is empty/);
   });
 
   it("because the leader sends no snapshot", async () => {
@@ -184,20 +183,20 @@ describe("explains that followers do not catch up", () => {
         else request(method, args, onReply);
       }),
     );
-    const { sentence } = await explanationOf("TestSnapshotInstall2D", raft);
+    const { sentence, facts } = await explanationOf("TestSnapshotInstall2D", raft);
     expect(sentence).toMatch(
-      /^S\d needs a snapshot from S(\d), the leader, but S\1 has sent it none for .*; the log of /,
+      /^S\d needs a snapshot from S(\d), the leader, but S\1 has sent it none for /,
     );
+    expect(facts[0]).toMatch(/^the log of /);
   });
 
   it("because a follower answers InstallSnapshot without installing the snapshot", async () => {
     const raft = faulty(same, (_, name, handler) =>
       name === "InstallSnapshot" ? (args) => ({ term: (args as Message).term }) : handler,
     );
-    const { sentence } = await explanationOf("TestSnapshotInstall2D", raft);
-    expect(sentence).toMatch(
-      /, but has not installed the one up to index \d+ that it received .* ago, although it /,
-    );
+    const { sentence, facts } = await explanationOf("TestSnapshotInstall2D", raft);
+    expect(sentence).toMatch(/, but has not installed the one up to index \d+$/);
+    expect(facts[0]).toMatch(/^S\d received it .* ago, and answered the request$/);
   });
 
   it("because a follower installs none of many snapshots", async () => {
@@ -211,8 +210,9 @@ describe("explains that followers do not catch up", () => {
       (_, name, handler) =>
         name === "InstallSnapshot" ? (args) => ({ term: (args as Message).term }) : handler,
     );
-    const { sentence } = await explanationOf("TestSnapshotInstall2D", raft);
-    expect(sentence).toMatch(/, but has installed none, although S\d sent it \d+ in /);
+    const { sentence, facts } = await explanationOf("TestSnapshotInstall2D", raft);
+    expect(sentence).toMatch(/, but has installed none$/);
+    expect(facts[0]).toMatch(/^S\d sent it \d+ in /);
   });
 
   it("because nothing is delivered to the services", async () => {
@@ -232,6 +232,7 @@ it("explains too many bytes by the messages between two servers", async () => {
   const { failure } = await run("TestRPCBytes2B", raft);
   expect(failure?.cause).toBe("too many RPC bytes");
   expect(failure?.explanation?.sentence).toMatch(
-    /^expected at most 200000 bytes, got \d+ bytes\. S1 sent S0 \d+ AppendEntries in \d+ ms, /,
+    /^expected at most 200000 bytes, got \d+ bytes\.$/,
   );
+  expect(failure?.explanation?.facts[0]).toMatch(/^S1 sent S0 \d+ AppendEntries in \d+ ms, /);
 });

@@ -458,7 +458,7 @@ const examples: Record<InvariantKey, Example> = {
     },
     sentence:
       "S0 changed the members from [S0 S1 S2] and [S0 S1] to [S0 S1 S2] and [S0 S1 S2] before " +
-      "the change to [S0 S1 S2] and [S0 S1] at index 1 was committed: its commitIndex is 0",
+      "the previous change was committed: that change is at index 1, and its commitIndex is 0",
     evidence: [
       "#10 S0: S0 began to use the members [S0 S1 S2] and [S0 S1]",
       "#11 S0: S0 changed the members from [S0 S1 S2] and [S0 S1] to [S0 S1 S2] and [S0 S1 S2]",
@@ -471,7 +471,7 @@ const examples: Record<InvariantKey, Example> = {
       useMembers(world, [1], [0, 1]);
     },
     sentence:
-      "S1 uses the members [S0 S1] with a log that ends with entry 0 of term 0; with the same " +
+      "S1 uses the members [S0 S1] with a log that ends with entry 0 of term 0: with the same " +
       "log, S0 used [S0 S1 S2]",
     evidence: [
       "#4 S0: S0 began to use the members [S0 S1 S2]",
@@ -615,8 +615,8 @@ it("Election Restriction: a vote for a candidate whose log is shorter by one ent
     world.reply(1, call, { term: 2, voteGranted: true });
   });
   expect(world.found).toBe(
-    "Election Restriction: S1 granted its vote in term 2 to S2, whose log is less up-to-date: it " +
-      "ends with entry 1 of term 1, the voter's with entry 2 of term 1",
+    "Election Restriction: S1 granted its vote in term 2 to S2, whose log is less up-to-date: " +
+      "that log ends with entry 1 of term 1, the voter's with entry 2 of term 1",
   );
 });
 

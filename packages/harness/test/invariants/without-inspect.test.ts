@@ -37,7 +37,7 @@ it("a former leader that still sends heartbeats is not called a second leader", 
   const cluster = wins(wins(world(), 0, 1), 2, 2);
   cluster.event(0, () => sendEntries(cluster, 0, 2));
   expect(cluster.found).toBe(
-    "Election Safety: S0 sent AppendEntries in term 2, in which it was never a candidate; it had " +
+    "Election Safety: S0 sent AppendEntries in term 2, in which it was never a candidate: it had " +
       "led term 1",
   );
 });

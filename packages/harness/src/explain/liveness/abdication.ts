@@ -1,5 +1,6 @@
+import { sets } from "../../action.ts";
 import { serverNames } from "../../sim/sim-event.ts";
-import { whenText } from "../occasion.ts";
+import { occasionOf } from "../occasion.ts";
 import { seconds, stepAt } from "../texts.ts";
 import type { Finding, Standstill } from "./standstill.ts";
 
@@ -33,17 +34,20 @@ export function explainAbdication(standstill: Standstill): Finding | undefined {
   );
   const heard = [...new Set(answers)].toSorted((a, b) => a - b);
   const count = standstill.members.count([server, ...heard]);
+  const occasion = occasionOf(history, server, event);
   return {
     sentence:
-      `S${server}, the leader of term ${term}, stepped down at ${seconds(atMs)}` +
-      `${whenText(history, server, event)}, although it knew of no later term` +
-      (heard.length === 0
-        ? ""
-        : `; ${serverNames(heard)} had answered it in the last 200 ms, with itself ${count}`),
-    facts:
-      abdications.length < 2
+      `S${server}, the leader of term ${term}, stepped down at ${seconds(atMs)}, although it ` +
+      "knew of no later term",
+    facts: [
+      ...(occasion === undefined ? [] : [`this happened when S${server} ${occasion.text}`]),
+      ...(heard.length === 0
         ? []
-        : [`leaders stepped down in their own term ${abdications.length} times`],
-    steps: [stepAt(last.entry, `stepped down in term ${term}`)],
+        : [`${serverNames(heard)} had answered it in the last 200 ms, with itself ${count}`]),
+      ...(abdications.length < 2
+        ? []
+        : [`leaders stepped down in their own term ${abdications.length} times`]),
+    ],
+    steps: [stepAt(last.entry, `stepped down in term ${term}`, sets("role"))],
   };
 }

@@ -2,9 +2,11 @@ import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { entriesText } from "../../invariants/violation.ts";
 import { serverNames } from "../../sim/sim-event.ts";
 import type { StateDetail, TraceEntry } from "../../sim/trace.ts";
+import { nextIndexOrigin } from "../next-index.ts";
 import { fieldOf, numberOf, type TracedCall } from "../packets.ts";
 import { duration, entriesOnlyUpTo, stepAt } from "../texts.ts";
-import { acknowledgedText } from "../violations/commits.ts";
+import { acknowledgedFacts } from "../violations/commits.ts";
+import { restartedWith } from "../violations/restarts.ts";
 import { type Exchange, exchangesOf, stateFacts } from "./replication.ts";
 import { type Finding, type Leadership, type Standstill, usualDelayMs } from "./standstill.ts";
 
@@ -27,10 +29,9 @@ export function explainCommit(leadership: Leadership, standstill: Standstill): F
         entry.event >= leadership.since.event &&
         isSettled(entry, standstill),
     )?.detail;
-    const sentence =
-      accepted?.kind === "command" && isBehind(exchanges, accepted.index, standstill);
     return (
-      explainByMessages(leadership, exchanges, standstill) ?? (sentence ? { sentence } : undefined)
+      explainByMessages(leadership, exchanges, standstill) ??
+      (accepted?.kind === "command" ? isBehind(exchanges, accepted.index, standstill) : undefined)
     );
   }
   if (settled === undefined) return undefined;
@@ -40,7 +41,7 @@ export function explainCommit(leadership: Leadership, standstill: Standstill): F
     commitsLess(exchanges, leader, settled) ??
     doesNotDeliver(standstill);
   if (found === undefined) return undefined;
-  return { sentence: found, facts: stateFacts(standstill) };
+  return { ...found, facts: [...(found.facts ?? []), ...stateFacts(standstill)] };
 }
 
 /** The same without inspect(): derives what is committed from messages and deliveries. */
@@ -73,9 +74,10 @@ function explainByMessages(
   if (leaderCommit < index && isOwn) {
     const holders = accepted.filter((_, i) => matched[i]! >= index).map(({ follower }) => follower);
     const sentence =
-      `S${leader}, the leader, does not commit index ${index}: ${serverNames(holders)} ` +
-      `acknowledged it, but S${leader} still sends leaderCommit ${leaderCommit}`;
-    return { sentence, steps: [stepAt(latest.sent, `sends S${latest.to} AppendEntries`)] };
+      `S${leader}, the leader, does not commit index ${index}, although ` +
+      `${serverNames(holders)} acknowledged it`;
+    const facts = [`S${leader} still sends leaderCommit ${leaderCommit}`];
+    return { sentence, facts, steps: [stepAt(latest.sent, `sends S${latest.to} AppendEntries`)] };
   }
   if (delivered.every((last) => last === 0)) return undefined;
   const leaderCommits = sent.filter((call) => isSettled(call.sent, standstill)).map(leaderCommitOf);
@@ -143,7 +145,7 @@ function isBehind(
   exchanges: readonly Exchange[],
   lastIndex: number,
   standstill: Standstill,
-): string | undefined {
+): Finding | undefined {
   const lastIndexOf = ({ follower }: Exchange) =>
     standstill.history.logAfter(follower, Infinity)?.lastIndex ?? lastIndex;
   const last = exchanges.toSorted((a, b) => lastIndexOf(a) - lastIndexOf(b))[0];
@@ -151,12 +153,17 @@ function isBehind(
   const { leader, follower, other, appends } = last;
   const missing = entriesText(lastIndexOf(last) + 1, lastIndex);
   const entries = appends.reduce((sum, { sent }) => sum + (numberOf(sent, "entries") ?? 0), 0);
-  return (
-    `S${follower} ${other ? "lacks" : "has not acknowledged"} ${missing}, which S${leader}, the ` +
-    `leader, has had for at least ${duration(usualDelayMs)}; in the last ` +
-    `${duration(standstill.endMs - standstill.startMs)}, S${leader} sent it ${entries} entries ` +
-    `in ${appends.length} AppendEntries`
-  );
+  const latest = appends.at(-1);
+  return {
+    sentence:
+      `S${follower} ${other ? "lacks" : "has not acknowledged"} ${missing}, which ` +
+      `S${leader}, the leader, has had for at least ${duration(usualDelayMs)}`,
+    facts: [
+      `in the last ${duration(standstill.endMs - standstill.startMs)}, S${leader} sent ` +
+        `S${follower} ${entries} entries in ${appends.length} AppendEntries`,
+      ...(latest === undefined ? [] : nextIndexOrigin(standstill.history, latest)),
+    ],
+  };
 }
 
 function doesNotCommit(
@@ -164,36 +171,40 @@ function doesNotCommit(
   own: StateDetail,
   settled: StateDetail,
   standstill: Standstill,
-): string | undefined {
+): Finding | undefined {
   // A leader commits only entries of its own term by counting replicas (§5.4.2).
   if (own.commitIndex >= settled.lastIndex || own.lastTerm !== own.currentTerm) return undefined;
   const holders = standstill.available.filter(
     (server) => (standstill.states[server]?.lastIndex ?? 0) >= own.lastIndex,
   );
-  return !standstill.members.isQuorum(holders)
-    ? undefined
-    : `S${leader}, the leader, has committed ${entriesOnlyUpTo(own.commitIndex)}, although ` +
-        acknowledgedText(standstill.history, leader, own.lastIndex, Infinity);
+  if (!standstill.members.isQuorum(holders)) return undefined;
+  return {
+    sentence:
+      `S${leader}, the leader, has committed ${entriesOnlyUpTo(own.commitIndex)}, although a ` +
+      `majority has index ${own.lastIndex}`,
+    facts: acknowledgedFacts(standstill.history, leader, own.lastIndex, Infinity).slice(0, 1),
+  };
 }
 
 function commitsLess(
   exchanges: readonly Exchange[],
   leader: number,
   own: StateDetail,
-): string | undefined {
+): Finding | undefined {
   const behind = exchanges.find(({ other }) => other && other.commitIndex < own.commitIndex);
   const last = behind?.appends.findLast(({ arrival }) => arrival !== undefined);
   if (behind === undefined || last === undefined) return undefined;
   const leaderCommit = numberOf(last.sent, "leaderCommit");
   const what = `the last AppendEntries that reached S${behind.follower}`;
-  const sent = leaderCommit === undefined ? "" : `; ${what} had leaderCommit ${leaderCommit}`;
-  return (
-    `S${behind.follower} has committed ${entriesOnlyUpTo(behind.other!.commitIndex)}, although ` +
-    `S${leader}, the leader, has committed index ${own.commitIndex}${sent}`
-  );
+  return {
+    sentence:
+      `S${behind.follower} has committed ${entriesOnlyUpTo(behind.other!.commitIndex)}, although ` +
+      `S${leader}, the leader, has committed index ${own.commitIndex}`,
+    facts: leaderCommit === undefined ? [] : [`${what} had leaderCommit ${leaderCommit}`],
+  };
 }
 
-function doesNotDeliver(standstill: Standstill): string | undefined {
+function doesNotDeliver(standstill: Standstill): Finding | undefined {
   for (const server of standstill.available) {
     const state = standstill.states[server];
     if (state === undefined) continue;
@@ -203,10 +214,12 @@ function doesNotDeliver(standstill: Standstill): string | undefined {
     };
     const delivered = Math.max(standstill.delivered[server]!, compacted);
     if (delivered < committed)
-      return (
-        `S${server} has committed index ${committed} but has delivered ` +
-        `${entriesOnlyUpTo(delivered)} to its service`
-      );
+      return {
+        sentence:
+          `S${server} has committed index ${committed} but has delivered ` +
+          `${entriesOnlyUpTo(delivered)} to its service`,
+        facts: restartedWith(standstill.history, server, Infinity),
+      };
   }
   return undefined;
 }

@@ -1,9 +1,10 @@
+import { sets } from "../../action.ts";
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import type { TraceEntry } from "../../sim/trace.ts";
 import { fieldOf, numberOf, voteTermOf } from "../packets.ts";
 import { duration, stepAt, times } from "../texts.ts";
 import { campaignsOf } from "./elections.ts";
-import type { Finding, Leadership, Standstill } from "./standstill.ts";
+import { type Finding, type Leadership, leadsStep, type Standstill } from "./standstill.ts";
 
 /** Explains a lack of progress by elections that replaced available leaders. */
 export function explainDeposed(standstill: Standstill): Finding | undefined {
@@ -28,6 +29,7 @@ export function explainDeposed(standstill: Standstill): Finding | undefined {
   if (packet?.detail.kind === "arrival" && packet.detail.peer === former.server)
     if (standstill.history.callOf(packet)?.kind === undefined) return undefined;
   const heard = lastHeard(candidate, former, stands, standstill);
+  const started = `S${candidate} started an election in term ${term}`;
   const after =
     heard === undefined
       ? ""
@@ -35,12 +37,11 @@ export function explainDeposed(standstill: Standstill): Finding | undefined {
   const silent = recent.filter((leadership) => isSilent(leadership, standstill));
   const leader = `S${former.server}, the leader of term ${former.term},`;
   return {
-    sentence:
-      `S${candidate} started an election in term ${term}${after}` +
-      (silent.includes(former)
-        ? `: ${leader} had sent no AppendEntries`
-        : `, although ${leader} was available`),
+    sentence: silent.includes(former)
+      ? `${leader} sent no AppendEntries`
+      : `${started}, although ${leader} was available`,
     facts: [
+      ...(heard || silent.includes(former) ? [`${started}${after}`] : []),
       ...(silent.length < 2
         ? []
         : [`${silent.length} of the last ${recent.length} leaders sent none`]),
@@ -54,9 +55,9 @@ export function explainDeposed(standstill: Standstill): Finding | undefined {
     ],
     steps: [
       ...(heard === undefined ? [] : [stepAt(heard.entry, `last ${heard.did}`)]),
-      stepAt(former.since, `leads term ${former.term}`),
+      leadsStep(former),
       stepAt(stands, `starts an election in term ${term}`),
-      ...(successor === undefined ? [] : [stepAt(successor.since, `leads term ${successor.term}`)]),
+      ...(successor === undefined ? [] : [leadsStep(successor)]),
     ],
   };
 }
@@ -73,7 +74,7 @@ export function explainRemovedCandidate({ calls, members, history }: Standstill)
   const { from, to, answer } = adopted.at(-1)!;
   const removed = `S${from}, which is no longer a voter, requested votes`;
   const sentence = `${removed}, and S${to}, the leader, stepped down instead of ignoring it (§6)`;
-  return { sentence, steps: [stepAt(answer!, "steps down")] };
+  return { sentence, steps: [stepAt(answer!, "steps down", sets("role"))] };
 }
 
 /** Whether a leader never sent AppendEntries of its term. */

@@ -69,10 +69,16 @@ export interface Refusal {
   readonly isLegal: boolean;
   /** A clause about the server: `which had already voted for S2`, `although ...`. */
   readonly text: string;
+  /** The facts behind it. */
+  readonly details: readonly string[];
 }
 
-const legal = (text: string): Refusal => ({ isLegal: true, text });
-const although = (text: string): Refusal => ({ isLegal: false, text: `although ${text}` });
+const legal = (text: string, ...details: string[]): Refusal => ({ isLegal: true, text, details });
+const although = (text: string, ...details: string[]): Refusal => ({
+  isLegal: false,
+  text: `although ${text}`,
+  details,
+});
 
 export function refusalReason(call: TracedCall, standstill: Standstill): Refusal {
   const { sent, to, from, answer } = call;
@@ -89,32 +95,29 @@ export function refusalReason(call: TracedCall, standstill: Standstill): Refusal
   if (vote === from) return although(`it had already voted for S${from} in term ${term}`);
   const own = standstill.history.logAfter(to, answer.event - 1);
   if (own === undefined)
-    return although(`it had not voted in term ${term}, as far as the messages show`);
+    return although(`it had not voted in that term, as far as the messages show`);
   const [lastIndex, lastTerm] = [
     standstill.history.indexIn(call, "lastLogIndex")!,
     numberOf(sent, "lastLogTerm")!,
   ];
-  const ownEnd = `its log (${remarkOn(own.lastIndex, own.lastTerm)})`;
-  const comparison = `more up-to-date than that of S${from} (${remarkOn(lastIndex, lastTerm)})`;
-  if (isAhead(own, { lastIndex, lastTerm }))
-    return legal(`whose log (${remarkOn(own.lastIndex, own.lastTerm)}) is ${comparison}`);
-  const older =
-    state?.votedFor === undefined
-      ? ""
-      : ` (in term ${state.currentTerm}, votedFor was S${state.votedFor})`;
-  const areEqual = own.lastIndex === lastIndex && own.lastTerm === lastTerm;
   const bothEnd = lastIndex === 0 ? "are empty" : `end at index ${lastIndex} of term ${lastTerm}`;
-  const logs = areEqual ? `both logs ${bothEnd}` : `${ownEnd} is not ${comparison}`;
+  const logs =
+    own.lastIndex === lastIndex && own.lastTerm === lastTerm
+      ? `both logs ${bothEnd}`
+      : `the log of S${to} ${logEnd(own.lastIndex, own.lastTerm)}, and that of S${from} ` +
+        logEnd(lastIndex, lastTerm);
+  if (isAhead(own, { lastIndex, lastTerm })) return legal("whose log is more up-to-date", logs);
   // §6: its own members must not matter, since it may lack the entry that changes them.
   const { all, text } = standstill.history.votersOf(to, answer.event);
-  const members = all.includes(from) && all.includes(to) ? "" : `; S${to} uses ${text}`;
   const source = state === undefined ? ", as far as the messages show" : "";
-  return although(`it had not voted in term ${term}${older} and ${logs}${members}${source}`);
-}
-
-/** Describes a log in parentheses: `empty`, `ends at index 7 of term 3`. */
-function remarkOn(lastIndex: number, lastTerm: number): string {
-  return lastIndex === 0 ? "empty" : logEnd(lastIndex, lastTerm);
+  return although(
+    `it had not voted in that term${source}`,
+    logs,
+    ...(state?.votedFor === undefined
+      ? []
+      : [`in term ${state.currentTerm}, S${to} had voted for S${state.votedFor}`]),
+    ...(all.includes(from) && all.includes(to) ? [] : [`S${to} uses ${text}`]),
+  );
 }
 
 function unansweredReason({ to, arrival }: TracedCall, { available }: Standstill): string {

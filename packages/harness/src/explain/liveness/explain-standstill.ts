@@ -1,4 +1,5 @@
 import type { SymptomKind } from "../../symptom.ts";
+import { stepsIn, textOf } from "../draft.ts";
 import type { Explanation } from "../explanation.ts";
 import type { History } from "../history.ts";
 import { numberOf } from "../packets.ts";
@@ -26,14 +27,20 @@ export function explainStandstill(
   const found = findingOf(standstill);
   if (found === undefined) return undefined;
   const { sentence, idle, facts = [], steps = [] } = found;
-  const inOrder = steps.toSorted((a, b) => a.event - b.event);
+  const told = stepsIn(facts);
+  const others = steps.filter(({ event }) => !told.some((step) => step.event === event));
+  const inOrder = [...others, ...told].toSorted((a, b) => a.event - b.event);
   const writes = standstill.running.flatMap((server) => openWrite(history, server, Infinity));
   const rejected = writes.filter(({ isRejected }) => isRejected);
   // The rejected write of the server that the sentence is about may be why it has stopped.
   const own = rejected.find(({ server }) => server === idle);
   return {
-    sentence: own === undefined ? sentence : `${own.text}; ${sentence}`,
-    facts: [...rejected.filter((write) => write !== own).map(({ text }) => text), ...facts],
+    sentence: own?.text ?? sentence,
+    facts: [
+      ...(own ? [sentence] : []),
+      ...facts.map(textOf),
+      ...rejected.filter((write) => write !== own).map(({ text }) => text),
+    ],
     steps: inOrder.slice(0, maxSteps),
   };
 }

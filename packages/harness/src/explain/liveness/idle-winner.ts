@@ -1,4 +1,5 @@
-import { serverNames } from "../../sim/sim-event.ts";
+import { sets } from "../../action.ts";
+
 import type { History } from "../history.ts";
 import { isAhead } from "../log.ts";
 import { occasionOf } from "../occasion.ts";
@@ -31,22 +32,19 @@ export function idleWinner(standstill: Standstill): Finding | undefined {
   if (members.isQuorum([server]) && states[server]?.role === "candidate")
     return { sentence: `S${server} is the only voter, but has not become leader ${since?.text}` };
   const duringAll = `for ${duration(quietMs(server))}`;
-  const neither =
-    others.length === 0
-      ? ""
-      : `; neither ${others.length === 1 ? "has" : "have"} ${serverNames(others)}`;
+
   return {
-    sentence:
-      `S${server} could win an election, but has started none ${since?.text ?? duringAll}` +
-      (voters.includes(server)
-        ? refusableRequests(standstill, server)
-        : "; it is removed by an entry that no voter has yet") +
-      neither,
+    sentence: `S${server} could win an election, but has started none ${since?.text ?? duringAll}`,
     idle: server,
-    facts: others.flatMap((other) => {
-      const text = idleSince(history, other)?.text;
-      return text === undefined ? [] : [`S${other} has started none ${text}`];
-    }),
+    facts: [
+      ...(voters.includes(server)
+        ? refusableRequests(standstill, server)
+        : [`S${server} is removed by an entry that no voter has yet`]),
+      ...others.map((other) => {
+        const text = idleSince(history, other)?.text ?? `for ${duration(quietMs(other))}`;
+        return `S${other} could win too, but has started none ${text}`;
+      }),
+    ],
     steps: since === undefined ? [] : [since.step],
   };
 }
@@ -81,7 +79,7 @@ function idleSince(history: History, server: number) {
   if (after.role === "candidate")
     return {
       text: `since it became a candidate in term ${after.currentTerm} ${atSeconds}`,
-      step: stepAt(entry, `became a candidate in term ${after.currentTerm}`),
+      step: stepAt(entry, `became a candidate in term ${after.currentTerm}`, sets("role")),
     };
   const did = hasRestarted
     ? "restarted"
@@ -91,7 +89,11 @@ function idleSince(history: History, server: number) {
   const occasion = hasRestarted ? undefined : occasionOf(history, server, entry.event);
   return {
     text: `since it ${did} ${atSeconds}`,
-    step: stepAt(entry, occasion === undefined ? did : `${did} when it ${occasion.text}`),
+    step: stepAt(
+      entry,
+      occasion === undefined ? did : `${did} when it ${occasion.text}`,
+      sets("role"),
+    ),
   };
 }
 
@@ -99,7 +101,7 @@ function idleSince(history: History, server: number) {
  * Counts the requests that a server received and should have refused, also those that arrived late
  * or twice. A server that restarts its election timer at each of them starts no election.
  */
-function refusableRequests({ history, startMs }: Standstill, server: number): string {
+function refusableRequests({ history, startMs }: Standstill, server: number): readonly string[] {
   const counts = new Map<string, number>();
   let total = 0;
   let answered = 0;
@@ -117,7 +119,7 @@ function refusableRequests({ history, startMs }: Standstill, server: number): st
     counts.set(method, (counts.get(method) ?? 0) + 1);
     total++;
   }
-  if (total < 5) return "";
+  if (total < 5) return [];
   const methods = [...counts].map(([method, count]) => `${count} ${method}`).join(", ");
-  return `, while it received ${methods} that were old or that it refused`;
+  return [`meanwhile S${server} received ${methods} that were old or that it refused`];
 }

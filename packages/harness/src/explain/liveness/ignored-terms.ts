@@ -33,8 +33,8 @@ export function explainIgnoredTerms(standstill: Standstill): Finding | undefined
     return {
       sentence:
         `S${server} has stayed in term ${term}, although it received ` +
-        `${higher.length} messages of higher terms, the last one S${peer}'s ${what} with term ` +
-        `${termShownBy(history, last)}`,
+        `${higher.length} messages of higher terms`,
+      facts: [`the last one was S${peer}'s ${what} with term ${termShownBy(history, last)}`],
       steps: [stepAt(last, `receives S${peer}'s ${what} and stays in its term`)],
     };
   }

@@ -1,7 +1,7 @@
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { serverNames } from "../../sim/sim-event.ts";
 import { duration, stepAt } from "../texts.ts";
-import type { Finding, Standstill } from "./standstill.ts";
+import { type Finding, leadsStep, type Standstill } from "./standstill.ts";
 
 /** With fewer refused requests, the next election may succeed. */
 const fewRequests = 3;
@@ -38,12 +38,11 @@ export function explainLoneLeader(standstill: Standstill): Finding | undefined {
     sentence:
       `S${server} still leads term ${term}, although of ${members.text} only ` +
       `${serverNames(followers)} ${have} answered it for ` +
-      `${duration(endMs - Math.max(startMs, since.atMs))}; S${last.to} refuses its vote ` +
-      "to the others",
-    facts: [`S${last.to} refused ${refused.length} requests, the last one of S${last.from}`],
-    steps: [
-      stepAt(since, `leads term ${term}`),
-      stepAt(last.answer!, `refuses its vote to S${last.from}`),
+      `${duration(endMs - Math.max(startMs, since.atMs))}`,
+    facts: [
+      `S${last.to} refuses its vote to the others`,
+      `S${last.to} refused ${refused.length} requests, the last one of S${last.from}`,
     ],
+    steps: [leadsStep(leader), stepAt(last.answer!, `refuses its vote to S${last.from}`)],
   };
 }

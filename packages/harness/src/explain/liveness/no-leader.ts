@@ -1,3 +1,4 @@
+import { sets } from "../../action.ts";
 import { serverNames } from "../../sim/sim-event.ts";
 import type { TraceEntry } from "../../sim/trace.ts";
 import type { Step } from "../explanation.ts";
@@ -24,15 +25,18 @@ export function explainNoLeader(standstill: Standstill): Finding | undefined {
   const last = campaigns.at(-1);
   const idle = idleWinner(standstill);
   if (last === undefined) return idle ?? noCandidate(standstill);
-  const found = idle ?? {
-    ...(wonWithoutLeading(campaigns, standstill) ??
-      sameTermAgain(campaigns) ??
-      simultaneous(campaigns) ??
-      missingRequests(last, standstill) ??
-      refused(campaigns, standstill)),
-    steps: stepsOf(campaigns, standstill),
+  const found =
+    idle ??
+    wonWithoutLeading(campaigns, standstill) ??
+    sameTermAgain(campaigns) ??
+    simultaneous(campaigns) ??
+    missingRequests(last, standstill) ??
+    refused(campaigns, standstill);
+  return {
+    ...(idle === undefined && { steps: stepsOf(campaigns, standstill) }),
+    ...found,
+    facts: [...(found.facts ?? []), ...lastCampaigns(campaigns, standstill)],
   };
-  return { ...found, facts: [...(found.facts ?? []), ...lastCampaigns(campaigns, standstill)] };
 }
 
 /** Explains the last election that was lost, such as one after a transfer of leadership. */
@@ -62,12 +66,16 @@ function noCandidate(standstill: Standstill): Finding | undefined {
   return {
     sentence:
       `${serverNames(voters)} had no leader for ${duration(endMs - startMs)}, and none of ` +
-      "them started an election" +
-      (last === undefined
-        ? ""
-        : `; ${refused.length} of ${preVotes.length} pre-votes were refused, the last one of ` +
-          `S${last.from} by S${last.to}`),
-    facts: voters.map((server) => `S${server} sent ${requestsOf(server, standstill)}`),
+      "them started an election",
+    facts: [
+      ...(last === undefined
+        ? []
+        : [
+            `${refused.length} of ${preVotes.length} pre-votes were refused, the last one of ` +
+              `S${last.from} by S${last.to}`,
+          ]),
+      ...voters.map((server) => `S${server} sent ${requestsOf(server, standstill)}`),
+    ],
   };
 }
 
@@ -107,7 +115,7 @@ function wonWithoutLeading(
   return otherTerm === undefined
     ? { sentence }
     : {
-        sentence: `${sentence}: the replies that grant the votes have a different term`,
+        sentence,
         facts: [
           `S${otherTerm.voter} granted its vote for term ${term} in a reply with term ` +
             `${otherTerm.replyTerm}`,
@@ -153,11 +161,13 @@ function gaveUpIn({ candidate, term }: Campaign, standstill: Standstill): Findin
         after.currentTerm === term,
     );
   const occasion = change && occasionOf(history, candidate, change.entry.event);
-  if (occasion === undefined) return undefined;
+  if (change === undefined || occasion === undefined) return undefined;
   return {
     sentence:
-      `S${candidate}, a candidate in term ${term}, became a follower in the same term when it ` +
-      `${occasion.text}, although no server led that term`,
+      `S${candidate}, a candidate in term ${term}, became a follower in the same term, although ` +
+      "no server led that term",
+    facts: [stepAt(change.entry, `became a follower when it ${occasion.text}`, sets("role"))],
+    steps: [],
   };
 }
 
@@ -205,8 +215,8 @@ function simultaneous(campaigns: readonly Campaign[]): Finding | undefined {
   return {
     sentence:
       `servers started elections within ${simultaneousMs} ms of each other in ` +
-      `${together.length} of ${terms.length} terms, most recently ${serverNames(rivals)} in ` +
-      `term ${last[0]!.term}`,
+      `${together.length} of ${terms.length} terms`,
+    facts: [`the last ones were ${serverNames(rivals)} in term ${last[0]!.term}`],
   };
 }
 
@@ -234,8 +244,8 @@ function refused(campaigns: readonly Campaign[], standstill: Standstill): Findin
     refusalsOf(campaign)
       .filter(({ to }) => standstill.voters.includes(to))
       .map((call) => {
-        const { isLegal, text } = refusalReason(call, standstill);
-        return { ...campaign, isLegal, text: `no vote from S${call.to}, ${text}` };
+        const { isLegal, text, details } = refusalReason(call, standstill);
+        return { ...campaign, isLegal, details, text: `no vote from S${call.to}, ${text}` };
       }),
   );
   // A refusal that Raft's rules do not explain is the cause, whichever candidate it concerns.
@@ -243,10 +253,12 @@ function refused(campaigns: readonly Campaign[], standstill: Standstill): Findin
     refusals[0] ?? {
       candidate,
       term,
+      details: [],
       text: `it received the votes of ${standstill.members.count(votes)}`,
     };
   return {
     sentence: `S${refusal.candidate} was not elected in term ${refusal.term}: ${refusal.text}`,
+    facts: refusal.details,
   };
 }
 

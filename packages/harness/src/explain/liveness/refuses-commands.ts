@@ -1,5 +1,5 @@
-import { duration, seconds, stepAt } from "../texts.ts";
-import type { Finding, Leadership, Standstill } from "./standstill.ts";
+import { duration, seconds } from "../texts.ts";
+import { type Finding, type Leadership, leadsStep, type Standstill } from "./standstill.ts";
 
 /** Time in which the tests propose several commands to each leader. */
 const usualPauseMs = 3000;
@@ -11,7 +11,7 @@ export function explainRefusedProposals(leader: Leadership, end: Standstill): Fi
   return {
     sentence,
     idle: leader.server,
-    steps: [stepAt(leader.since, `leads term ${leader.term}`)],
+    steps: [leadsStep(leader)],
   };
 }
 

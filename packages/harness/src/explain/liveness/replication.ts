@@ -3,6 +3,7 @@ import type { StateDetail } from "../../sim/trace.ts";
 import type { Step } from "../explanation.ts";
 import type { History } from "../history.ts";
 import { termIn } from "../log.ts";
+import { nextIndexOrigin } from "../next-index.ts";
 import { fieldOf, numberOf, type PacketEntry, type TracedCall } from "../packets.ts";
 import { duration, logEnd, seconds, stepAt, times } from "../texts.ts";
 import type { Finding, Leadership, Standstill } from "./standstill.ts";
@@ -39,7 +40,7 @@ export function explainReplication(
     for (const exchange of exchanges) {
       const found = explain(exchange, standstill, leadership);
       if (found !== undefined)
-        return { ...found, facts: [...(found.facts ?? []), ...stateFacts(standstill)].slice(0, 8) };
+        return { ...found, facts: [...(found.facts ?? []), ...stateFacts(standstill)] };
     }
   }
   return undefined;
@@ -96,43 +97,49 @@ function refuses(exchange: Exchange, { history }: Standstill): Finding | undefin
   return {
     sentence:
       `S${follower} refuses the AppendEntries of S${leader}, the leader: ` +
-      `${times(refusals.length)} in ${duration(overMs)}, ${placeOf(indices, leader, isStuck)}` +
-      whyRefused(last, history),
-    facts: [...termAhead(last, follower), ...snapshotFact(exchange, history), ...messagesOf(last)],
+      `${times(refusals.length)} in ${duration(overMs)}`,
+    facts: [
+      placeOf(indices, leader, isStuck),
+      ...[whyRefused(last, history) ?? []].flat(),
+      ...nextIndexOrigin(history, last),
+      ...termAhead(last, follower),
+      ...snapshotFact(exchange, history),
+      ...messagesOf(last),
+    ],
     steps: refusalSteps(refusals, follower),
   };
 }
 
 /** Compares the last refused request with both logs. */
-function whyRefused(call: TracedCall, history: History): string {
+function whyRefused(call: TracedCall, history: History): string | undefined {
   const { from, to, sent, answer } = call;
   const own = history.stateBefore(to, answer!.event);
   const leader = history.stateAfter(from, sent.event);
   const index = history.indexIn(call, "prevLogIndex");
   const term = numberOf(sent, "prevLogTerm");
-  if (index === undefined) return "";
-  if ((numberOf(answer, "term") ?? 0) > (numberOf(sent, "term") ?? 0)) return "";
+  if (index === undefined) return undefined;
+  if ((numberOf(answer, "term") ?? 0) > (numberOf(sent, "term") ?? 0)) return undefined;
   if (own === undefined) {
     const mistake = history.implied?.mistakes.find(({ server }) => server === to);
     const log = history.logAfter(to, answer!.event);
-    if (mistake !== undefined) return `; ${mistake.seen ?? mistake.text}`;
+    if (mistake !== undefined) return mistake.seen ?? mistake.text;
     return log && index > log.lastIndex
-      ? `; as far as the messages show, the log of S${to} ${logEnd(log.lastIndex, log.lastTerm)}`
-      : "";
+      ? `as far as the messages show, the log of S${to} ${logEnd(log.lastIndex, log.lastTerm)}`
+      : undefined;
   }
   const sentTerm = leader === undefined ? term : termIn(leader, index);
   if (term !== sentTerm && sentTerm !== undefined && term !== undefined && term > 0)
     return index === 0
-      ? `; S${from} sends prevLogTerm ${term}, although no entry precedes index 1`
-      : `; S${from} sends prevLogTerm ${term}, but its own entry there is of term ${sentTerm}`;
-  if (index > own.lastIndex) return `; the log of S${to} ${logEnd(own.lastIndex, own.lastTerm)}`;
+      ? `S${from} sends prevLogTerm ${term}, although no entry precedes index 1`
+      : `S${from} sends prevLogTerm ${term}, but its own entry there is of term ${sentTerm}`;
+  if (index > own.lastIndex) return `the log of S${to} ${logEnd(own.lastIndex, own.lastTerm)}`;
   const ownTerm = termIn(own, index);
   if (index === own.firstIndex - 1 && ownTerm !== term)
-    return `; S${to} has a snapshot up to that index, with term ${ownTerm} instead of ${term}`;
-  if (index < own.firstIndex) return `; S${to} has a snapshot up to index ${own.firstIndex - 1}`;
+    return `S${to} has a snapshot up to that index, with term ${ownTerm} instead of ${term}`;
+  if (index < own.firstIndex) return `S${to} has a snapshot up to index ${own.firstIndex - 1}`;
   return ownTerm === term
-    ? `, although its log has the same entry there, of term ${term}`
-    : `; its own entry there is of term ${ownTerm}, that of S${from} of term ${term}`;
+    ? `the log of S${to} has the same entry at index ${index}, of term ${term}`
+    : `entry ${index} of S${to} is of term ${ownTerm}, and that of S${from} of term ${term}`;
 }
 
 /** A leader sends a snapshot again and again, although the follower has installed it. */
@@ -149,10 +156,12 @@ function sameSnapshotAgain(
   if (last === undefined || index === undefined || same.length < manyRefusals) return undefined;
   if (other ? other.firstIndex <= index : fieldOf(last.sent, "done") === false) return undefined;
   return {
-    sentence:
-      `S${leader}, the leader, sends S${follower} the same snapshot again after each answer: ` +
-      `${times(same.length)} in ${duration(last.sent.atMs - same[0]!.sent.atMs)}, up to index ` +
-      `${index}${other ? `, although S${follower} has installed it` : ""}`,
+    sentence: `S${leader}, the leader, sends S${follower} the same snapshot after each answer`,
+    facts: [
+      `S${leader} sent it ${times(same.length)} in ` +
+        `${duration(last.sent.atMs - same[0]!.sent.atMs)}, up to index ${index}`,
+      ...(other ? [`S${follower} has installed it`] : []),
+    ],
     steps: [
       stepAt(last.sent, `sends S${follower} the same snapshot again`),
       stepAt(last.answer!, "answers InstallSnapshot"),
@@ -201,15 +210,17 @@ function lacksSnapshot(exchange: Exchange, standstill: Standstill): Finding | un
   if (!isWaiting && snapshots.length < manyRefusals) return undefined;
   const index = latest && standstill.history.indexIn(latest, "lastIncludedIndex");
   const isInstalled = index !== undefined && other.firstIndex > index;
-  const what = isInstalled
+  const [what, ...details] = isInstalled
     ? installedText(exchange, index, standstill, isWaiting)
     : missingText(exchange, index, standstill, isWaiting);
   return {
     sentence:
       `S${follower} needs a ${isInstalled ? "newer " : ""}snapshot from S${leader}, the leader, ` +
-      `but ${what}; the log of S${follower} ${logEnd(other.lastIndex, other.lastTerm)}, and that ` +
-      `of S${leader} begins at index ${own.firstIndex}`,
+      `but ${what}`,
     facts: [
+      ...details,
+      `the log of S${follower} ${logEnd(other.lastIndex, other.lastTerm)}, and that of ` +
+        `S${leader} begins at index ${own.firstIndex}`,
       ...(isWaiting ? unansweredSnapshot(exchange) : []),
       `S${leader} sent ${messageOf(last.sent)}`,
     ],
@@ -229,39 +240,43 @@ function installedText(
   index: number,
   { endMs }: Standstill,
   isWaiting: boolean,
-): string {
+): readonly string[] {
   const { sent } = snapshots.at(-1)!;
+  const installed = `S${follower} has installed the one up to index ${index}`;
   if (!isWaiting)
-    return (
-      `S${leader} sends the same one, up to index ${index}, again after each answer: ` +
-      `${times(snapshots.length)} in ${duration(sent.atMs - snapshots[0]!.sent.atMs)}`
-    );
-  return (
-    `S${leader} has sent it none since the one up to index ${index}, ` +
-    `${duration(endMs - sent.atMs)} ago, which S${follower} has installed; it now sends ` +
-    `AppendEntries with prevLogIndex ${numberOf(appends.at(-1)?.sent, "prevLogIndex")}`
-  );
+    return [
+      `S${leader} sends the same one again after each answer`,
+      installed,
+      `S${leader} sent ${snapshots.length} in ${duration(sent.atMs - snapshots[0]!.sent.atMs)}`,
+    ];
+  return [
+    `S${leader} has sent it none for ${duration(endMs - sent.atMs)}`,
+    installed,
+    `S${leader} now sends prevLogIndex ${numberOf(appends.at(-1)?.sent, "prevLogIndex")}`,
+  ];
 }
 
 /** The follower has not installed the latest snapshot, if there is one. */
 function missingText(
-  { leader, snapshots }: Exchange,
+  { leader, follower, snapshots }: Exchange,
   index: number | undefined,
   { startMs, endMs }: Standstill,
   isWaiting: boolean,
-): string {
+): readonly string[] {
   const latest = snapshots.at(-1);
   const sentMs = latest?.sent.atMs ?? startMs;
   if (!isWaiting)
-    return (
-      `has installed none, although S${leader} sent it ${snapshots.length} in ` +
-      duration(sentMs - snapshots[0]!.sent.atMs)
-    );
+    return [
+      "has installed none",
+      `S${leader} sent it ${snapshots.length} in ${duration(sentMs - snapshots[0]!.sent.atMs)}`,
+    ];
   const ago = duration(endMs - sentMs);
   return latest?.answer !== undefined && latest.reply !== undefined
-    ? `has not installed the one up to index ${index} that it received ${ago} ago, although it ` +
-        "answered the request"
-    : `S${leader} has sent it none for ${ago}`;
+    ? [
+        `has not installed the one up to index ${index}`,
+        `S${follower} received it ${ago} ago, and answered the request`,
+      ]
+    : [`S${leader} has sent it none for ${ago}`];
 }
 
 /** Describes the prevLogIndex of refused requests, above all that of the last ones. */
@@ -270,23 +285,18 @@ function placeOf(indices: readonly number[], leader: number, isStuck: boolean): 
   const same = indices.length - 1 - indices.findLastIndex((index) => index !== last);
   if (same === indices.length)
     return last === 0 || !isStuck
-      ? `each time at prevLogIndex ${last}`
-      : `each time at prevLogIndex ${last}, and S${leader} does not retry at a lower index`;
+      ? `each of them had prevLogIndex ${last}`
+      : `each of them had prevLogIndex ${last}: S${leader} does not retry at a lower index`;
   const values = indices.filter((index, i) => index !== indices[i - 1]);
   const steps = values.slice(1).map((index, i) => values[i]! - index);
   if (steps.every((step) => step === 1) && steps.length >= manyRefusals)
-    return (
-      `from prevLogIndex ${first} down to ${last}: S${leader} lowers it by only 1 after each ` +
-      "refusal"
-    );
+    return `S${leader} lowers prevLogIndex by only 1 after each refusal, from ${first} to ${last}`;
   if (same >= manyRefusals && isStuck)
-    return (
-      `the last ${same} times at prevLogIndex ${last}, and S${leader} does not retry at a lower ` +
-      "index"
-    );
-  if (steps.every((step) => step > 0)) return `from prevLogIndex ${first} down to ${last}`;
+    return `the last ${same} had prevLogIndex ${last}: S${leader} does not retry at a lower index`;
+  if (steps.every((step) => step > 0))
+    return `S${leader} lowered prevLogIndex from ${first} to ${last}`;
   const recent = [...new Set(indices.slice(-10))].toSorted((a, b) => a - b);
-  return `last at prevLogIndex ${recent.slice(0, 4).join(", ")} again and again`;
+  return `the last ones had prevLogIndex ${recent.slice(0, 4).join(", ")} again and again`;
 }
 
 /** Returns the text of a packet without its direction: `AppendEntries(57) {...}`. */
@@ -354,8 +364,12 @@ function getsHeartbeatsOnly(exchange: Exchange, { history }: Standstill): Findin
       : `the log of S${follower} ${logEnd(other.lastIndex, other.lastTerm)} and that of ` +
         `S${leader} ${logEnd(own.lastIndex, own.lastTerm)}`;
   return {
-    sentence: `S${leader}, the leader, sends S${follower} only heartbeats, although ${logs}`,
+    sentence:
+      `S${leader}, the leader, sends S${follower} only heartbeats, although S${follower} ` +
+      (exchange.own ? "lacks entries" : "has not acknowledged all entries"),
     facts: [
+      logs,
+      ...nextIndexOrigin(history, last),
       ...(isAccepted && index !== undefined
         ? [
             `S${follower} accepts them at prevLogIndex ${index}, but S${leader} does not send ` +

@@ -1,10 +1,13 @@
+import { sets } from "../../action.ts";
 import { rpcKindOf, rpcKinds } from "../../invariants/facts/figure2.ts";
 import { type StateDetail, type TraceEntry, testerEntry } from "../../sim/trace.ts";
 import type { SymptomKind } from "../../symptom.ts";
-import type { Explanation } from "../explanation.ts";
+import type { Fact } from "../draft.ts";
+import type { Step } from "../explanation.ts";
 import type { History } from "../history.ts";
 import { isAhead } from "../log.ts";
 import { isPacket, numberOf, type TracedCall } from "../packets.ts";
+import { stepAt } from "../texts.ts";
 import type { Voters } from "../voters.ts";
 
 /** Most tests wait at most 10 s for progress. */
@@ -19,8 +22,11 @@ const longestCallMs = 8000;
 export const usualDelayMs = 1000;
 
 /** What an explanation consists of; only the sentence is necessary. Steps may be in any order. */
-export interface Finding extends Partial<Explanation> {
+export interface Finding {
+  /** One fact of at most about 25 words. */
   readonly sentence: string;
+  readonly facts?: readonly Fact[];
+  readonly steps?: readonly Step[];
   /** The server that does not act, if the finding is about one. */
   readonly idle?: number;
 }
@@ -55,6 +61,10 @@ export interface Leadership {
   readonly term: number;
   /** The first trace entry that shows the server as leader of the term. */
   readonly since: TraceEntry;
+}
+
+export function leadsStep({ since, term }: Leadership): Step {
+  return stepAt(since, `leads term ${term}`, sets("role"));
 }
 
 export function readStandstill(history: History, kind: SymptomKind | undefined): Standstill {

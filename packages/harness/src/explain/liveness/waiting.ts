@@ -14,17 +14,22 @@ export function explainWaiting(standstill: Standstill): Finding | undefined {
   if (oldest === undefined) return undefined;
   const cycle = findCycle(unanswered);
   const { to } = oldest;
+  const blocker = cycle
+    ? ""
+    : ownCallText(oldest, standstill) || lastActionText(oldest, standstill);
   const sentence =
     cycle === undefined
       ? `S${to} has not answered ${oldest.method} of S${oldest.from} for ` +
-        waited(oldest, standstill) +
-        (ownCallText(oldest, standstill) || lastActionText(oldest, standstill))
+        waited(oldest, standstill)
       : `${serverNames(cycle)} wait for each other: each has sent a request that ` +
         `${cycle.length === 2 ? "the other" : "another of them"} has not answered`;
   return {
     sentence,
     idle: to,
-    facts: unanswered.slice(0, 4).map((call) => factOf(call, standstill)),
+    facts: [
+      ...(blocker === "" ? [] : [blocker]),
+      ...unanswered.slice(0, 4).map((call) => factOf(call, standstill)),
+    ],
     steps: stepsOf(unanswered, standstill),
   };
 }
@@ -105,7 +110,7 @@ function ownCallText(unanswered: TracedCall, standstill: Standstill): string {
   const own = ownCall(unanswered, standstill);
   if (own === undefined) return "";
   const state = standstill.available.includes(own.to) ? "" : ", which is unavailable";
-  return `; S${own.from} itself received no reply to its ${own.method} to S${own.to}${state}`;
+  return `S${own.from} itself received no reply to its ${own.method} to S${own.to}${state}`;
 }
 
 /** States since when the server has sent nothing, if that is before it received the request. */
@@ -114,8 +119,8 @@ function lastActionText({ to, arrival }: TracedCall, standstill: Standstill): st
   if (last === undefined || last.event >= arrival!.event) return "";
   const at = seconds(last.atMs);
   return last.detail?.kind === "snapshot"
-    ? `; S${to} has sent nothing since its service called snapshot(${last.detail.index}) at ${at}`
-    : `; S${to} has sent nothing since ${at}`;
+    ? `S${to} has sent nothing since its service called snapshot(${last.detail.index}) at ${at}`
+    : `S${to} has sent nothing since ${at}`;
 }
 
 function stepsOf(unanswered: readonly TracedCall[], standstill: Standstill): Step[] {

@@ -1,7 +1,15 @@
+import { handles, sets } from "../../action.ts";
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { serverNames } from "../../sim/sim-event.ts";
-import type { Findings } from "../draft.ts";
+import type { Fact, Findings, Suspect } from "../draft.ts";
 import type { History, StateChange } from "../history.ts";
+import {
+  callsTo,
+  endOf,
+  formerAcknowledgement,
+  isAcknowledged,
+  termOfCall,
+} from "../next-index.ts";
 import { contentsText, packetText, whenText } from "../occasion.ts";
 import { fieldOf, numberOf, type PacketEntry, type TracedCall } from "../packets.ts";
 import { stepAt } from "../texts.ts";
@@ -20,6 +28,12 @@ export function commitOf(
         entry.event <= event && before.commitIndex < index && after.commitIndex >= index,
     );
   if (change === undefined) return undefined;
+  if (change.hasRestarted) {
+    const { entry, before, after } = change;
+    const had = `although it had committed only index ${before.commitIndex} before its crash`;
+    const restart = stepAt(entry, `restarted with commitIndex ${after.commitIndex}, ${had}`);
+    return { suspects: [restart], circumstances: [restart] };
+  }
   const packet = history.packetOf(change.entry);
   const call = packet && history.callOf(packet);
   if (packet?.detail.kind === "arrival" && call !== undefined)
@@ -38,7 +52,8 @@ function byFollower(
   const { server, event } = entry;
   const request = packetText(history, packet);
   const committed = `raised its commitIndex to ${after.commitIndex}`;
-  const mistake = (text: string) => ({ suspects: [stepAt(entry, text)], circumstances: [] });
+  const found = (suspect: Suspect) => ({ suspects: [suspect], circumstances: [suspect] });
+  const mistake = (text: string) => found(stepAt(entry, text, handles("commitIndex")));
   if (call.answer?.event === event && fieldOf(call.answer, "success") === false)
     return mistake(`${committed} although it refused ${request}`);
   const last = history.lastIndexOf(call);
@@ -50,7 +65,7 @@ function byFollower(
     const text =
       `sent leaderCommit ${leaderCommit}, although its own commitIndex was ` +
       `${sender.commitIndex}`;
-    return { suspects: [{ ...stepAt(call.sent, text), request: call }], circumstances: [] };
+    return found({ ...stepAt(call.sent, text), request: call });
   }
   return { suspects: [], circumstances: [`S${server} committed it when it handled ${request}`] };
 }
@@ -72,7 +87,7 @@ function byLeader(
       ? whenText(history, server, event)
       : ` when it received ${packetText(history, packet)}${contents}`;
   const committed = `S${server} committed it${when}`;
-  const circumstances = [`${committed}: ${acknowledgedText(history, server, index, event)}`];
+  const circumstances = [committed, ...acknowledgedFacts(history, server, index, event)];
   const term = numberOf(call?.sent, "term");
   if (packet === undefined || call === undefined || call.kind === rpcKinds.requestVote)
     return { suspects: [], circumstances };
@@ -83,66 +98,92 @@ function byLeader(
   const request = isOld ? ` to a request of term ${term} in term ${after.currentTerm}` : "";
   const text = `counted ${what}${request}${isRefusal ? " as an acknowledgement" : ""}`;
   const seen = `S${server} received ${packetText(history, packet)} in term ${after.currentTerm}`;
-  return { suspects: [{ ...stepAt(entry, text), seen }], circumstances };
+  return { suspects: [{ ...stepAt(entry, text, handles("commitIndex")), seen }], circumstances };
 }
 
-interface Acknowledged {
-  readonly index: number;
-  /** Whether the server answered InstallSnapshot, and no later AppendEntries. */
-  readonly isSnapshot: boolean;
-}
-
-/** Describes which servers had acknowledged an index to the leader. */
-export function acknowledgedText(
+/** States which servers had acknowledged an index, and what else the leader may have counted. */
+export function acknowledgedFacts(
   history: History,
   leader: number,
   index: number,
   event: number,
-): string {
+): readonly Fact[] {
   // The leader counts before it appends an entry with other members.
   const voters = history.votersOf(leader, event - 1);
+  if (voters.isQuorum([leader])) return [`S${leader} is the only voter`];
   const highest = [...acknowledgements(history, leader, event)];
-  const holders = highest.filter(([, last]) => last.index >= index).map(([server]) => server);
-  const count = `with S${leader} itself ${voters.count([leader, ...holders])}`;
-  if (voters.isQuorum([leader])) return "it is the only voter";
-  if (voters.isQuorum([leader, ...holders]))
-    return `${serverNames(holders)} had acknowledged index ${index}, ${count}`;
-  const lower = highest
-    .filter(([, last]) => last.index > 0 && last.index < index)
-    .map(([server, last]) => {
-      const what = last.isSnapshot ? "the snapshot up to index" : "index";
-      return `S${server} had acknowledged only ${what} ${last.index}`;
+  const others = highest.filter(([, last]) => last >= index).map(([server]) => server);
+  const holders = [leader, ...others];
+  const who = `${serverNames(others)} had acknowledged index ${index}`;
+  const count = `together with S${leader}, that is ${voters.count(holders)}`;
+  if (voters.isQuorum(holders)) return [`${who}: ${count}`];
+  const few =
+    others.length === 0
+      ? `no follower had acknowledged index ${index}`
+      : `only ${who}: ${count}, but a majority is ${voters.majority}`;
+  const missing = voters.all.filter((voter) => !holders.includes(voter));
+  for (const mistaken of [ofEarlierTerm, overtaken]) {
+    const found = missing.flatMap((follower) => {
+      const step = mistaken(history, callsTo(history, leader, follower, event), index, event);
+      return step === undefined ? [] : [{ follower, step }];
     });
-  const who =
-    holders.length === 0
-      ? `no other server had acknowledged index ${index}`
-      : `only ${serverNames(holders)} had acknowledged index ${index}, ${count}; ` +
-        `a majority is ${voters.majority}`;
-  return [who, ...lower, ...formerAcknowledgements(history, leader, index, event, holders)].join(
-    "; ",
-  );
+    if (voters.isQuorum([...holders, ...found.map(({ follower }) => follower)]))
+      return [few, ...found.slice(0, 2).map(({ step }) => step)];
+  }
+  return [few, withoutReply(history, leader, index, event, holders.length)];
 }
 
 /** A leader that is elected again may have kept the matchIndex of its earlier term. */
-function formerAcknowledgements(
+function ofEarlierTerm(
+  history: History,
+  calls: readonly TracedCall[],
+  index: number,
+  event: number,
+) {
+  const call = calls.findLast(
+    (each) => isAcknowledged(each, event) && endOf(history, each) >= index,
+  );
+  return call && formerAcknowledgement(history, call);
+}
+
+/** A leader may take its own last index for what a reply to a shorter request acknowledges. */
+function overtaken(history: History, calls: readonly TracedCall[], index: number, event: number) {
+  const ownEnd = ({ from, reply }: TracedCall) =>
+    history.stateAfter(from, reply!.event)?.lastIndex ?? 0;
+  const call = calls.findLast(
+    (each) =>
+      isAcknowledged(each, event) &&
+      termOfCall(each) === history.stateAfter(each.from, event)?.currentTerm &&
+      ownEnd(each) >= index,
+  );
+  if (call === undefined) return undefined;
+  const what = call.kind === rpcKinds.installSnapshot ? "the snapshot up to index" : "index";
+  const reply = `S${call.to}'s acknowledgement of ${what} ${endOf(history, call)}`;
+  return stepAt(call.reply!, `received ${reply} when its own log already ended at ${ownEnd(call)}`);
+}
+
+/** No reply makes up for the missing servers: then the first matchIndex or the counting is left. */
+function withoutReply(
   history: History,
   leader: number,
   index: number,
   event: number,
-  holders: readonly number[],
-): readonly string[] {
-  const end = history
+  holders: number,
+): Fact {
+  const election = history
     .changesOf(leader)
     .findLast(
-      ({ entry, before, after, hasRestarted }) =>
-        entry.event < event &&
-        (hasRestarted || (before.role === "leader" && after.role !== "leader")),
+      ({ entry, before, after }) =>
+        entry.event <= event && after.role === "leader" && before.role !== "leader",
     );
-  if (end === undefined || end.hasRestarted) return [];
-  const when = `when S${leader} led term ${end.before.currentTerm}`;
-  return [...acknowledgements(history, leader, end.entry.event - 1)]
-    .filter(([server, last]) => last.index >= index && !holders.includes(server))
-    .map(([server, last]) => `S${server} had acknowledged index ${last.index} ${when}`);
+  if (election !== undefined && election.after.lastIndex >= index)
+    return stepAt(
+      election.entry,
+      `became leader with a log that ended at index ${election.after.lastIndex}`,
+      sets("role"),
+    );
+  const servers = holders === 1 ? "one copy" : `${holders} copies`;
+  return `${servers} sufficed for S${leader}: no old or late acknowledgements make up a majority`;
 }
 
 /** Returns the highest index that each follower had acknowledged to the leader in its term. */
@@ -150,20 +191,12 @@ export function acknowledgements(
   history: History,
   leader: number,
   event: number,
-): ReadonlyMap<number, Acknowledged> {
+): ReadonlyMap<number, number> {
   const term = history.stateAfter(leader, event)?.currentTerm;
-  const highest = new Map<number, Acknowledged>();
+  const highest = new Map<number, number>();
   for (const call of history.calls) {
-    const { from, to, kind, sent, reply } = call;
-    if (from !== leader || reply === undefined || reply.event > event) continue;
-    if (numberOf(sent, "term") !== term || (numberOf(reply, "term") ?? term) !== term) continue;
-    const isSnapshot = kind === rpcKinds.installSnapshot;
-    if (!isSnapshot && fieldOf(reply, "success") !== true) continue;
-    const index = isSnapshot
-      ? history.indexIn(call, "lastIncludedIndex")
-      : history.lastIndexOf(call);
-    if (index !== undefined && index > (highest.get(to)?.index ?? -1))
-      highest.set(to, { index, isSnapshot });
+    if (call.from !== leader || termOfCall(call) !== term || !isAcknowledged(call, event)) continue;
+    highest.set(call.to, Math.max(highest.get(call.to) ?? 0, endOf(history, call)));
   }
   return highest;
 }

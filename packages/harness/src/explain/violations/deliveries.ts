@@ -1,11 +1,14 @@
 import type { Failure } from "../../run-types.ts";
+import type { TraceEntry } from "../../sim/trace.ts";
 import type { Findings } from "../draft.ts";
 import type { History } from "../history.ts";
 import { whenText } from "../occasion.ts";
+import { lateDelivery } from "./late.ts";
+import { restartedWith } from "./restarts.ts";
 
 interface Delivery {
-  /** The event in which the server called env.apply(). */
-  readonly event: number;
+  /** Where the server called env.apply(). */
+  readonly entry: TraceEntry;
   readonly index: number;
   readonly isSnapshot: boolean;
 }
@@ -13,31 +16,35 @@ interface Delivery {
 /** Explains a message that a service received out of order by the calls of env.apply(). */
 export function deliveries(its: {
   readonly history: History;
+  readonly sequel: History | undefined;
   readonly failure: Failure;
   readonly servers: readonly number[];
 }): Partial<Findings> {
-  const { history, failure, servers } = its;
+  const { history, sequel, failure, servers } = its;
   const [server] = servers;
   if (server === undefined) return {};
   const bootEvent = history.bootOf(server, failure.event);
   const read = (kind: "deliver" | "apply"): Delivery[] =>
-    history.entries.flatMap(({ server: by, event, detail }) =>
-      by === server && event >= bootEvent && event <= failure.event && detail?.kind === kind
-        ? [{ event, index: detail.index, isSnapshot: detail.isSnapshot }]
-        : [],
-    );
+    history.entries.flatMap((entry) => {
+      const { server: by, event, detail } = entry;
+      return by === server && event >= bootEvent && event <= failure.event && detail?.kind === kind
+        ? [{ entry, index: detail.index, isSnapshot: detail.isSnapshot }]
+        : [];
+    });
   const calls = read("deliver");
   // Each message is applied in the order of the calls. The last one may have no entry.
   const applied = read("apply");
-  const isRecorded = applied.at(-1)?.event === failure.event;
+  const isRecorded = applied.at(-1)?.entry.event === failure.event;
   const at = applied.length - (isRecorded ? 1 : 0);
   const [before, call] = [calls[at - 1], calls[at]];
   if (call === undefined) return {};
-  const when = whenText(history, server, call.event);
+  const when = whenText(history, server, call.entry.event);
   const first = before === undefined ? "first" : `after ${nameOf(before)}`;
   return {
     circumstances: [
       `S${server} passed ${nameOf(call)} to env.apply() ${first}${when}`,
+      ...lateDelivery(sequel ?? history, call.entry, failure.symptom?.index ?? call.index - 1),
+      ...restartedWith(history, server, failure.event),
       ...missingSnapshot(history, server, before, call),
     ],
   };
@@ -50,10 +57,19 @@ function missingSnapshot(
   before: Delivery | undefined,
   call: Delivery,
 ): readonly string[] {
-  const state = history.stateAfter(server, call.event);
-  const snapshotIndex = (state?.firstIndex ?? 1) - 1;
-  if (call.isSnapshot || snapshotIndex <= (before?.index ?? 0)) return [];
-  return [`It has a snapshot up to index ${snapshotIndex}, but did not pass it to env.apply()`];
+  const { event } = call.entry;
+  const baseAfter = (at: number) => (history.stateAfter(server, at)?.firstIndex ?? 1) - 1;
+  const index = baseAfter(event);
+  // The service reads the snapshot of a restart itself.
+  const restart = history
+    .changesOf(server)
+    .findLast(({ entry, hasRestarted }) => hasRestarted && entry.event <= event);
+  if (
+    call.isSnapshot ||
+    index <= Math.max(before?.index ?? 0, baseAfter(restart?.entry.event ?? 0))
+  )
+    return [];
+  return [`S${server} has a snapshot up to index ${index}, but had not passed it to env.apply()`];
 }
 
 function nameOf({ index, isSnapshot }: Delivery): string {

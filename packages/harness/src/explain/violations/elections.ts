@@ -1,3 +1,4 @@
+import { handles, sets } from "../../action.ts";
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { serverNames } from "../../sim/sim-event.ts";
 import type { TraceEntry } from "../../sim/trace.ts";
@@ -17,7 +18,7 @@ export interface Election {
   readonly refusals: readonly number[];
   readonly suspects: readonly Suspect[];
   /** Facts about an election without enough votes. */
-  readonly circumstance: string | undefined;
+  readonly circumstances: readonly string[];
 }
 
 /** A reply to a RequestVote that reached the candidate. */
@@ -64,27 +65,40 @@ export function electionOf(
     votes,
     refusals: [...new Set(refusals.map(({ voter }) => voter))],
     suspects: [],
-    circumstance: undefined,
+    circumstances: [],
   };
   if (change?.before.role === "leader" && change.before.currentTerm < term) {
     const { before, entry } = change;
     const packet = history.packetOf(entry);
     const on = packet === undefined ? "" : ` when it handled ${packetText(history, packet)}`;
     const text = `went from term ${before.currentTerm} to ${term} and remained leader`;
-    return { ...found, suspects: [stepAt(entry, `${text}${on}`)] };
+    return { ...found, suspects: [stepAt(entry, `${text}${on}`, sets("currentTerm"))] };
   }
   const voters = history.votersOf(server, entry.event - 1);
   if (voters.isQuorum(votes)) return found;
+  // Earlier replies are not suspected if its own vote, which does not count, explains it.
+  const isVoter = voters.all.includes(server);
   return {
     ...found,
     suspects: replies.toReversed().flatMap((reply, i) => {
       const earlier = replies.slice(0, replies.length - 1 - i);
       const counted = wronglyCounted(reply, earlier, term, voters);
-      if (counted === undefined) return [];
+      if (counted === undefined || (!isVoter && reply.packet.event < entry.event)) return [];
       const seen = `S${server} received ${packetText(history, reply.packet)}`;
-      return [{ ...stepAt(reply.packet, `counted ${counted}`), seen }];
+      return [{ ...stepAt(reply.packet, `counted ${counted}`, handles("role")), seen }];
     }),
-    circumstance: quorumText(history, entry, votes),
+    circumstances: [
+      ...(isVoter
+        ? []
+        : [`S${server} is not among ${voters.text}, so its own vote does not count`]),
+      ...[electedText(history, entry) ?? []].flat(),
+      ...(isVoter
+        ? [
+            `S${server} had received the votes of ${voters.count(votes)}, but ` +
+              `a majority is ${voters.majority}`,
+          ]
+        : []),
+    ],
   };
 }
 
@@ -97,7 +111,7 @@ export function earlierVotes(history: History, { server, term, suspects }: Elect
     .filter(({ packet }) => packet.event > (candidacy?.sent.event ?? Infinity))
     .map(
       (vote) =>
-        `S${server}, in term ${term}, received the vote of S${vote.voter} for term ${vote.term}.`,
+        `S${server}, in term ${term}, received the vote of S${vote.voter} for term ${vote.term}`,
     );
 }
 
@@ -135,22 +149,18 @@ function wronglyCounted(
 }
 
 /** Describes the event of an election with too few votes. */
-function quorumText(
+function electedText(
   history: History,
   entry: Pick<TraceEntry, "server" | "event">,
-  votes: readonly number[],
 ): string | undefined {
   const name = `S${entry.server}`;
   const packet = history.packetOf(entry);
-  const needed = `; a majority is ${history.votersOf(entry.server, entry.event - 1).majority}`;
+
   const requests = history
     .entriesOf(entry.event)
     .some((sent) => isPacket(sent) && history.callOf(sent)?.kind === rpcKinds.requestVote);
   if (packet !== undefined)
-    return (
-      `${name} became leader when it received ${packetText(history, packet)}, with the votes of ` +
-      `${serverNames(votes)}${needed}`
-    );
+    return `${name} became leader when it received ${packetText(history, packet)}`;
   if (!requests)
     return history.changesOf(entry.server).length === 0
       ? undefined
@@ -165,12 +175,37 @@ function quorumText(
   const which = earlier === 0 ? "the election" : `its election number ${earlier + 1}`;
   return (
     `${name} became leader when it started ${which}, before any reply to it` +
-    `${earlier === 0 ? "" : ", but not when it started the first one"}${needed}`
+    `${earlier === 0 ? "" : ", but not when it started the first one"}`
   );
 }
 
 /** Describes who voted for a leader, and who refused. */
 export function votesText({ server, term, votes, refusals }: Election): string {
   const others = refusals.length === 0 ? "" : `, and refusals from ${serverNames(refusals)}`;
-  return `S${server} became leader of term ${term} with votes from ${serverNames(votes)}${others}.`;
+  return `S${server} became leader of term ${term} with votes from ${serverNames(votes)}${others}`;
+}
+
+/**
+ * Explains entries of a term whose leader was never seen: a candidate may win, append an entry and
+ * step down within one event.
+ */
+export function briefLeadership(history: History, server: number, event: number, term: number) {
+  const change = history.changesOf(server).find(({ entry }) => entry.event === event);
+  if (change === undefined || change.hasRestarted) return undefined;
+  const { entry, before, after } = change;
+  if (after.role !== "follower" || after.currentTerm !== term || after.votedFor !== server)
+    return undefined;
+  const packet = history.packetOf(entry);
+  const isVote = before.role === "candidate" && fieldOf(packet, "voteGranted") === true;
+  if (!isVote && (packet !== undefined || before.currentTerm === term)) return undefined;
+  const when = packet ? `received ${packetText(history, packet)}` : "started an election";
+  return {
+    violation:
+      `S${server} appended an entry of term ${term} when it ${when}, but was a follower ` +
+      "after that event",
+    circumstances: [
+      `only a leader appends entries: S${server} may have won and stepped down in this one event`,
+      stepAt(entry, `became a follower in term ${term}`, sets("role")),
+    ],
+  };
 }

@@ -4,11 +4,13 @@ import type { Failure } from "../../run-types.ts";
 import type { StateDetail } from "../../sim/trace.ts";
 import type { Findings, Suspect } from "../draft.ts";
 import type { History } from "../history.ts";
+import { indicesBeyondLog } from "../next-index.ts";
 import { contentsText, occasionOf, packetText, whenText } from "../occasion.ts";
 import { methodOf, numberOf } from "../packets.ts";
 import { seconds, stepAt } from "../texts.ts";
 import { acknowledgements } from "./commits.ts";
 import { mismatchOf } from "./logs.ts";
+import { restartedWith } from "./restarts.ts";
 
 /** Explains an error that a server threw by its state and by the message that it handled. */
 export function explainError({ server, event }: Failure, history: History): Findings | undefined {
@@ -40,8 +42,10 @@ export function explainError({ server, event }: Failure, history: History): Find
     circumstances: [
       ...(contradiction === undefined ? [] : [`S${server} ${contradiction}`]),
       ...(packet !== undefined && call?.kind === rpcKinds.appendEntries
-        ? [`It handled ${packetText(history, packet)}${contentsText(history, call)}`]
+        ? [`S${server} was handling ${packetText(history, packet)}${contentsText(history, call)}`]
         : []),
+      ...restartedWith(history, server, event),
+      ...indicesBeyondLog(history, server, event),
       ...behindSnapshot(history, server, event),
       ...(contradiction === undefined ? lastCompaction(history, server, event) : []),
     ],
@@ -73,12 +77,12 @@ export function behindSnapshot(history: History, server: number, event: number):
   if (role !== "leader" || firstIndex === 1) return [];
   const acknowledged = acknowledgements(history, server, event);
   const behind = Array.from({ length: history.servers }, (_, follower) => {
-    const known = acknowledged.get(follower)?.index;
+    const known = acknowledged.get(follower);
     const index = known ?? history.stateAfter(follower, event)?.lastIndex ?? Infinity;
     const has = known === undefined ? "had entries only up to" : "had acknowledged only";
     return index < firstIndex - 1 ? [`S${follower} ${has} index ${index}`] : [];
   }).flat();
-  const began = `The log of S${server} began at index ${firstIndex}, after a snapshot`;
+  const began = `the log of S${server} began at index ${firstIndex}, after a snapshot`;
   return behind.slice(0, 1).map((text) => `${began}, but ${text}`);
 }
 
@@ -92,7 +96,7 @@ function lastCompaction(history: History, server: number, event: number): readon
   const occasion = change && occasionOf(history, server, change.entry.event);
   if (change === undefined || occasion === undefined) return [];
   const { firstIndex } = change.after;
-  return [`The log of S${server} has begun at index ${firstIndex} since it ${occasion.text}`];
+  return [`the log of S${server} has begun at index ${firstIndex} since it ${occasion.text}`];
 }
 
 function loweredText(before: StateDetail | undefined, after: StateDetail): string | undefined {

@@ -1,25 +1,29 @@
 import type { Evidence } from "../../failure.ts";
 import type { Failure } from "../../run-types.ts";
 import type { SymptomKind, SymptomValues } from "../../symptom.ts";
-import type { Draft, Suspect } from "../draft.ts";
-import type { Step } from "../explanation.ts";
+import type { Draft, Fact, Suspect } from "../draft.ts";
+
 import type { History } from "../history.ts";
 import { occasionOf } from "../occasion.ts";
-import { voteTermOf } from "../packets.ts";
+
 import { openWrite } from "../writes.ts";
 import { commitOf } from "./commits.ts";
-import { missedCompaction } from "./compaction.ts";
 import { deliveries } from "./deliveries.ts";
-import { earlierVotes, electionOf, votesText } from "./elections.ts";
+import { briefLeadership, earlierVotes, electionOf, votesText } from "./elections.ts";
 import { behindSnapshot, explainError, lastSave } from "./errors.ts";
+import { formerLogEnd, lateSave, slowHandler } from "./late.ts";
 import { lossAt, originText, wrongAcceptances, wrongRequests } from "./logs.ts";
 import { staleRead } from "./reads.ts";
+import { restartedWith } from "./restarts.ts";
+import { missedCompaction, movedBack, wrongSnapshots } from "./snapshots.ts";
 import { traffic } from "./traffic.ts";
-import { restartLosses, voteChanges } from "./votes.ts";
+import { requestWithoutVote, restartLosses, voteChanges } from "./votes.ts";
 
 /** What the explanations of one invariant use. */
 interface Case {
   readonly history: History;
+  /** The same run if it goes on after the failure; undefined if it was not repeated. */
+  readonly sequel: History | undefined;
   readonly failure: Failure;
   /** The violation without the name of the invariant. */
   readonly sentence: string;
@@ -32,27 +36,23 @@ interface Case {
   readonly servers: readonly number[];
 }
 
-type Explain = (its: Case) => Partial<Omit<Draft, "steps">>;
+type Explain = (its: Case) => Partial<Draft>;
 
 const explainers: Readonly<Partial<Record<SymptomKind, Explain>>> = {
   electionSafety: election,
   electionQuorum: election,
-  oneVote: (its) => ({
-    suspects: its.servers.flatMap((server) => [
-      ...restartLosses(its.history, server, its.failure.event),
-      ...voteChanges(its.history, server, its.failure.event),
-    ]),
-    ...lateRequest(its),
-  }),
+  oneVote: (its) => ownRequest(its) ?? lostVotes(its) ?? restarts(its),
+  electionRestriction: stating(formerLogEnd),
   logMatching: logs,
-  entryOrigin: logs,
+  entryOrigin: (its) =>
+    briefLeadership(its.history, its.server, its.failure.event, its.symptom.term!) ?? logs(its),
   logTerms: logs,
   sentEntries: logs,
   acknowledgedEntries: changed,
-  leaderAppendOnly: occasion,
-  logTruncation: occasion,
-  writeAhead: lateRequest,
-  stableStorage: stating(lastSave),
+  leaderAppendOnly: deleted,
+  logTruncation: deleted,
+  writeAhead: (its) => ownRequest(its) ?? lostVotes(its) ?? unsaved(its),
+  stableStorage: (its) => ownRequest(its) ?? lostVotes(its) ?? stating(lastSave)(its),
   monotoneTerm: occasion,
   monotoneCommit: changed,
   snapshotConsistency: occasion,
@@ -82,7 +82,7 @@ const aboutDisks: readonly (SymptomKind | undefined)[] = [
 ];
 
 /** Explains a failure by facts about its server. */
-function stating(factsOf: (history: History, server: number, event: number) => readonly string[]) {
+function stating(factsOf: (history: History, server: number, event: number) => readonly Fact[]) {
   return ({ history, server, failure }: Case) => ({
     circumstances: factsOf(history, server, failure.event),
   });
@@ -97,7 +97,11 @@ function busy({ history, failure }: Case) {
  * made the state wrong. Returns undefined for failures that are neither a violation nor a known
  * cause.
  */
-export function explainViolation(failure: Failure, history: History): Draft | undefined {
+export function explainViolation(
+  failure: Failure,
+  history: History,
+  sequel?: History,
+): Draft | undefined {
   const { property, cause: title, reason, evidence = [], event, atMs, server } = failure;
   const symptom: Case["symptom"] = failure.symptom ?? {};
   const { kind } = symptom;
@@ -105,12 +109,15 @@ export function explainViolation(failure: Failure, history: History): Draft | un
     (kind && explainers[kind]) ??
     (failure.aspect === "economy" ? busy : failure.stack === undefined ? undefined : thrown);
   if (property === undefined && explain === undefined) return undefined;
-  const sentence = reason.replace(`${property ?? title}: `, "");
+  const [sentence = "", ...remarks] = failure.statements ?? [
+    reason.replace(`${property ?? title}: `, ""),
+  ];
   const latestFirst = evidence.toReversed().map((seen) => seen.server);
   const servers = [...new Set([...latestFirst, server])].filter((each) => each !== undefined);
   const subject = server ?? symptom.server ?? -1;
   const found: ReturnType<Explain> | undefined = explain?.({
     history,
+    sequel,
     failure,
     sentence,
     symptom,
@@ -118,7 +125,14 @@ export function explainViolation(failure: Failure, history: History): Draft | un
     evidence: evidence.map((seen) => ({ ...seen, server: seen.server ?? servers[0] ?? -1 })),
     servers,
   });
-  const steps: readonly Step[] = evidence.map(({ disk: _, ...seen }) => seen);
+  // These mistakes damage a server so that almost any invariant may be the first to fail.
+  const earlier =
+    failure.aspect === "economy"
+      ? []
+      : [
+          ...[movedBack(history, subject, event) ?? []].flat(),
+          ...wrongSnapshots(history, subject, event).slice(0, 1),
+        ];
   const isAboutLogs = explain === committed || explain === thrown || kind === "logMatching";
   // An earlier mistake of the same kind is a hint for this, but not its cause.
   const isOwn = kind === "commitBeforeApply";
@@ -134,18 +148,20 @@ export function explainViolation(failure: Failure, history: History): Draft | un
   };
   return {
     violation: sentence,
-    effect: "this does not happen",
+    remarks,
     facts: [],
+    steps: evidence.length === 0 ? [own] : evidence,
     ...found,
-    suspects: [...(found?.suspects ?? []), ...(isOwn ? [] : causes)],
+    suspects: [...earlier, ...(found?.suspects ?? []), ...(isOwn ? [] : causes)],
     circumstances: [
+      ...earlier,
+      ...slowHandler(history, subject, event),
       ...(found?.circumstances ?? []),
       ...(aboutDisks.includes(kind)
         ? openWrite(history, subject, event).map(({ text }) => text)
         : []),
       ...(causes.length > 0 ? causes : implied).slice(0, 1).map(({ text }) => text),
     ],
-    steps: steps.length === 0 ? [own] : steps,
   };
 }
 
@@ -173,51 +189,65 @@ function election({ history, failure, symptom, evidence }: Case): ReturnType<Exp
   // A server that is no leader may still send the messages of one.
   const last = evidence.at(-1)!;
   const isFollower = !isQuorum && history.stateAfter(last.server, last.event)?.role === "follower";
-  const [latest] = ofTerm;
+
   return {
     ...(isFollower && {
       violation: `${last.text} as a follower, although S${evidence[0]!.server} led that term`,
     }),
     suspects: ofTerm.flatMap(({ suspects }) => suspects),
     circumstances: [
-      ...ofTerm.flatMap(({ circumstance }) => circumstance ?? []),
+      ...ofTerm.flatMap(({ circumstances }) => circumstances),
       ...(notLeading.length === 0 || isFollower ? [] : [notLeading.at(-1)!]),
     ],
     facts: [
       ...(isQuorum ? [] : ofTerm.map(votesText)),
       ...ofTerm.flatMap((each) => earlierVotes(history, each)),
     ],
-    effect:
-      isQuorum && latest !== undefined
-        ? `S${latest.server} does not lead term ${term}`
-        : `term ${term} does not have two leaders`,
   };
 }
 
-/**
- * A RequestVote counts as the vote of its sender for itself. But the sender may be a follower that
- * sent it late, with the term that it had then.
- */
-function lateRequest({ history, failure, server, symptom: { votes } }: Case): ReturnType<Explain> {
-  const { event } = failure;
-  const state = history.stateAfter(server, event);
-  const sent = history.calls.find(
-    (call) => call.from === server && call.sent.event === event && voteTermOf(call) !== undefined,
-  );
-  if (sent === undefined || votes === undefined) return {};
-  if (state === undefined && votes.length > 1) {
-    const voted = `S${server} voted for S${votes[0]} in term ${voteTermOf(sent)}`;
-    return { violation: `${voted}, and then sent RequestVote of the same term` };
+/** Corrects a violation that takes a RequestVote for a vote that its sender has never cast. */
+function ownRequest({
+  history,
+  failure,
+  server,
+  symptom,
+  evidence,
+}: Case): ReturnType<Explain> | undefined {
+  const { term, votes } = symptom;
+  if (term === undefined || !votes?.includes(server)) return undefined;
+  const remarks = ["a RequestVote counts as the vote of its sender for itself"];
+  if (history.changesOf(server).length === 0 && votes[1] === server) {
+    const voted = `S${server} voted for S${votes[0]} in term ${term}`;
+    return { violation: `${voted}, and then sent RequestVote of the same term`, remarks };
   }
-  if (state?.role !== "follower") return {};
-  const { currentTerm, votedFor } = state;
-  const vote = votedFor === undefined ? "no vote" : `a vote for S${votedFor}`;
-  return {
-    violation:
-      `S${server} sent RequestVote of term ${voteTermOf(sent)} to S${sent.to}, but was a ` +
-      `follower in term ${currentTerm} with ${vote}`,
-    suspects: [],
-  };
+  const request = requestWithoutVote(history, server, failure.event, term);
+  if (request === undefined) return undefined;
+  const others = evidence.filter(({ event }) => event !== request.event);
+  return { violation: request.text, remarks, steps: [request, ...others] };
+}
+
+/** A vote that was cleared in memory is not the fault of the storage. */
+function lostVotes({
+  history,
+  failure,
+  server,
+  symptom: { term },
+}: Case): ReturnType<Explain> | undefined {
+  const changes = term === undefined ? [] : voteChanges(history, server, failure.event, term);
+  return changes.length === 0 ? undefined : { suspects: changes, circumstances: changes.slice(-1) };
+}
+
+function restarts({ history, failure, server, symptom }: Case): ReturnType<Explain> {
+  const losses = restartLosses(history, server, failure.event, symptom.term);
+  return { suspects: losses, circumstances: losses.slice(0, 1) };
+}
+
+/** A violation before the first save of a run is reported at that save, after its last evidence. */
+function unsaved({ history, sequel, server, evidence }: Case): ReturnType<Explain> {
+  // With persister.write(), the time of the save is that of the disk.
+  if (history.last("write", server) !== undefined) return { circumstances: [] };
+  return { circumstances: sequel ? lateSave(sequel, server, evidence.at(-1)!.event) : [] };
 }
 
 function logs({ history, failure: { event }, symptom, evidence, servers }: Case) {
@@ -230,11 +260,13 @@ function logs({ history, failure: { event }, symptom, evidence, servers }: Case)
     .flatMap(({ server, event }) =>
       index === undefined ? [] : (originText(history, server, index, event) ?? []),
     );
+  const damage = damages(history, servers, event);
+  const present = damage.filter((step) => step.event === event);
   return {
-    suspects: [...requests, ...damages(history, servers, event)],
+    suspects: [...requests, ...damage],
     circumstances: symptom.hasTwoCommands
       ? evidence.slice(-1).map(({ text }) => text)
-      : [...own.map(({ text }) => text), ...origins].slice(0, 1),
+      : [...own, ...present, ...origins].slice(0, 1),
   };
 }
 
@@ -244,29 +276,47 @@ function changed(its: Case): ReturnType<Explain> {
   const loss = lossAt(history, server, event);
   const acceptances = servers.flatMap((each) => wrongAcceptances(history, each, event));
   if (loss === undefined) return { suspects: acceptances, ...occasion(its) };
-  return { suspects: acceptances, circumstances: [loss.text] };
+  return { suspects: acceptances, circumstances: [loss] };
+}
+
+/** Entries that only got other indices were not deleted. */
+function deleted(its: Case): ReturnType<Explain> {
+  const moved = movedBack(its.history, its.server, its.failure.event);
+  return moved?.event === its.failure.event
+    ? {
+        violation: `the log of S${its.server} no longer has its entries at their indices`,
+        steps: [],
+      }
+    : occasion(its);
 }
 
 function thrown({ history, failure }: Case): ReturnType<Explain> {
-  return { effect: "it does not throw", ...explainError(failure, history) };
+  return explainError(failure, history) ?? {};
 }
 
 /** The occasion of a change that is itself the violation. */
 function occasion({ history, failure, symptom, server }: Case): ReturnType<Explain> {
   const what = occasionOf(history, server, failure.event);
-  if (what?.kind === "apply" && symptom.kind !== "monotoneCommit") return {};
+  const isAboutIndices = symptom.kind === "monotoneCommit" || symptom.kind === "commitBeforeApply";
+  const isTold = what !== undefined && (what.kind !== "apply" || symptom.kind === "monotoneCommit");
   return {
-    circumstances: what === undefined ? [] : [`This happened when S${server} ${what.text}`],
+    circumstances: [
+      ...(isTold ? [`this happened when S${server} ${what.text}`] : []),
+      ...(isAboutIndices ? restartedWith(history, server, failure.event) : []),
+    ],
   };
 }
 
-function committed({ history, failure, symptom, evidence, servers, server }: Case) {
+function committed(its: Case) {
+  const { history, failure, symptom, evidence, servers, server } = its;
   const { event } = failure;
   const { index } = symptom;
   if (index === undefined) return {};
   const commits = evidence
     .toReversed()
     .flatMap(({ server, event }) => commitOf(history, server, index, event) ?? []);
+  const saved = history.stateAfter(server, history.last("save", server, event)?.event ?? 0);
+  const isUnsaved = symptom.kind === "durableQuorum" && (saved?.lastIndex ?? 0) < index;
   // A leader may lack a committed entry because it was elected without a majority.
   const election =
     symptom.kind === "leaderCompleteness" ? electionOf(history, server, event) : undefined;
@@ -277,9 +327,9 @@ function committed({ history, failure, symptom, evidence, servers, server }: Cas
       ...wrongRequests(history, event),
       ...damages(history, servers, event),
     ],
-    circumstances: election?.circumstance
-      ? [election.circumstance]
-      : (commits[0]?.circumstances ?? []),
+    circumstances: election?.circumstances.length
+      ? election.circumstances
+      : [...(commits[0]?.circumstances ?? []), ...(isUnsaved ? unsaved(its).circumstances! : [])],
   };
 }
 

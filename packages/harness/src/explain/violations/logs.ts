@@ -1,3 +1,4 @@
+import { handles } from "../../action.ts";
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { entriesText } from "../../invariants/violation.ts";
 import type { StateDetail } from "../../sim/trace.ts";
@@ -54,7 +55,7 @@ export function wrongAcceptances(
     if (to !== server || kind !== rpcKinds.appendEntries || answer === undefined) return [];
     if (answer.event > event || fieldOf(answer, "success") !== true) return [];
     const text = acceptedWrongly(history, call);
-    return text === undefined ? [] : [stepAt(answer, text)];
+    return text === undefined ? [] : [stepAt(answer, text, handles("log"))];
   });
 }
 
@@ -81,7 +82,23 @@ function acceptedWrongly(history: History, call: TracedCall): string | undefined
         : "";
     return `${accepted}, but kept its own entry ${index} of term ${own}${appended}`;
   }
-  return undefined;
+  return arrival?.event === answer!.event ? keptTail(history, call, before, after) : undefined;
+}
+
+/** §5.3: with an entry that conflicts, all that follow it must be deleted. */
+function keptTail(
+  history: History,
+  call: TracedCall,
+  before: StateDetail,
+  after: StateDetail,
+): string | undefined {
+  const last = history.lastIndexOf(call)!;
+  const [former, wanted] = [termIn(before, last), history.termSent(call, last)];
+  if (former === undefined || wanted === undefined || former === wanted) return undefined;
+  if (after.lastIndex <= last || termIn(after, last + 1) !== termIn(before, last + 1))
+    return undefined;
+  const tail = entriesText(last + 1, after.lastIndex);
+  return `replaced entry ${last} by that of S${call.from}, but kept ${tail} after it`;
 }
 
 /** Compares prevLogIndex and prevLogTerm of an AppendEntries with the receiver's log. */
@@ -121,8 +138,11 @@ export function originText(
       ({ before, after, entry }) =>
         entry.event <= event && termIn(after, index) === term && termIn(before, index) !== term,
     );
-  const occasion = origin && occasionOf(history, server, origin.entry.event);
-  return occasion && `S${server} got this entry when it ${occasion.text}`;
+  if (origin === undefined) return undefined;
+  const occasion = occasionOf(history, server, origin.entry.event);
+  if (occasion !== undefined) return `S${server} got this entry when it ${occasion.text}`;
+  const { role, currentTerm } = origin.after;
+  return `S${server} got this entry as a ${role} of term ${currentTerm}, without a message`;
 }
 
 /** Finds the event's change to entries that the server already had; undefined if there is none. */
@@ -134,10 +154,16 @@ export function lossAt(history: History, server: number, event: number): Suspect
   const call = packet && history.callOf(packet);
   const isRequest = packet?.detail.kind === "arrival" && call?.kind === rpcKinds.appendEntries;
   const contents = isRequest ? contentsText(history, call) : "";
-  return stepAt(change.entry, `${loss}${whenText(history, server, event)}${contents}`);
+  return stepAt(
+    change.entry,
+    `${loss}${whenText(history, server, event)}${contents}`,
+    handles("log"),
+  );
 }
 
 function lossOf({ before, after }: StateChange): string | undefined {
+  // The same entries then have other indices.
+  if (after.firstIndex < before.firstIndex) return undefined;
   const first = Math.max(before.firstIndex, after.firstIndex);
   for (let index = first; index <= before.lastIndex; index++) {
     const [former, present] = [termIn(before, index), termIn(after, index)];

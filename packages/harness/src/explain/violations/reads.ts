@@ -12,11 +12,11 @@ export function staleRead(history: History, server: number, event: number): read
   const called = history.stateAfter(server, began);
   if (called === undefined && history.implied === undefined) return [];
   const { role = "leader", currentTerm: term } = called ?? {};
-  if (role !== "leader") return [`At the call it was a ${role} in term ${term}`];
+  if (role !== "leader") return [`at the call it was a ${role} in term ${term}`];
   if (history.stateAfter(server, event)?.role === "follower")
-    return ["When it returned the index, it had stepped down"];
+    return ["when it returned the index, it had stepped down"];
   const committed = called?.commands?.committed ?? called?.commitIndex ?? 0;
-  if (committed > index) return [`At the call it had itself committed index ${committed}`];
+  if (committed > index) return [`at the call it had itself committed index ${committed}`];
   const answered = history.calls
     .filter(({ from, kind }) => from === server && kind === rpcKinds.appendEntries)
     .filter(({ reply }) => reply !== undefined && reply.event > began && reply.event <= event);
@@ -26,14 +26,14 @@ export function staleRead(history: History, server: number, event: number): read
   const voters = history.votersOf(server, event);
   const isNew = called !== undefined && termIn(called, called.commitIndex) !== term;
   if (voters.isQuorum([server, ...heard]))
-    return isNew ? [`At the call it had not yet committed an entry of its own term ${term}`] : [];
+    return isNew ? [`at the call it had not yet committed an entry of its own term ${term}`] : [];
   const count = `with S${server} itself ${voters.count([server, ...heard])}`;
   if (heard.length > 0)
-    return [`After the call it had heard only from ${serverNames(heard.sort())}, ${count}`];
+    return [`after the call it had heard only from ${serverNames(heard.sort())}, ${count}`];
   const late = "replies to requests from before the call: they do not show that it still led";
-  if (answered.length > 0) return [`After the call it had received only ${late}`];
+  if (answered.length > 0) return [`after the call it had received only ${late}`];
   const rate = history.last("clock", server, event)?.detail.rate ?? 1;
-  const clock = `Its clock ran at ${rate} times the normal rate, which extends any lease`;
-  const none = "After the call it had heard from no server: it could not know whether it still led";
+  const clock = `its clock ran at ${rate} times the normal rate, which extends any lease`;
+  const none = "after the call it had heard from no server: it could not know whether it still led";
   return rate < 1 ? [none, clock] : [none];
 }

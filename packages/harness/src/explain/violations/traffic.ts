@@ -1,11 +1,13 @@
 import type { Failure } from "../../run-types.ts";
+import type { Fact } from "../draft.ts";
 import type { History } from "../history.ts";
 import { termIn } from "../log.ts";
+import { nextIndexOrigin } from "../next-index.ts";
 import { fieldOf, methodOf, numberOf, type TracedCall } from "../packets.ts";
 import { duration } from "../texts.ts";
 
 /** Explains too many RPCs or bytes by the messages on the busiest link. */
-export function traffic(history: History, { symptom, atMs, event }: Failure): readonly string[] {
+export function traffic(history: History, { symptom, atMs, event }: Failure): readonly Fact[] {
   const kind = symptom?.kind;
   const windowMs = kind === "eventStorm" ? 100 : kind === "tooManyIdleRpcs" ? 1000 : atMs;
   const calls = history.calls.filter(
@@ -33,6 +35,10 @@ export function traffic(history: History, { symptom, atMs, event }: Failure): re
   const lastRefused = refused.at(-1);
   const at = lastRefused && numberOf(lastRefused.sent, "prevLogIndex");
   const known = busiest.reduce((total, call) => total + knownIn(history, call), 0);
+  const latest =
+    2 * refused.length > busiest.length
+      ? lastRefused
+      : busiest.findLast((call) => knownIn(history, call) > 1);
   const entries = busiest.reduce((total, call) => total + entriesIn(call), 0);
   return [
     `S${from} sent S${to} ${busiest.length} ${method} in ${duration(spanMs)}${without}`,
@@ -42,6 +48,7 @@ export function traffic(history: History, { symptom, atMs, event }: Failure): re
     ...(known > 1
       ? [`${known} of the ${entries} entries in them were already in the log of S${to}`]
       : []),
+    ...(latest === undefined ? [] : nextIndexOrigin(history, latest)),
   ];
 }
 

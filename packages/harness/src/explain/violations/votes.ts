@@ -1,27 +1,39 @@
+import { sets } from "../../action.ts";
 import { entriesText } from "../../invariants/violation.ts";
 import type { Suspect } from "../draft.ts";
 import type { History, StateChange } from "../history.ts";
 import { whenText } from "../occasion.ts";
+import { voteTermOf } from "../packets.ts";
 import { stepAt } from "../texts.ts";
 
-/** Finds events in which a server gave up or changed its vote within a term. Latest first. */
-export function voteChanges(history: History, server: number, event: number): readonly Suspect[] {
+/** Finds events in which a server gave up or changed its vote within the term. Latest first. */
+export function voteChanges(
+  history: History,
+  server: number,
+  event: number,
+  term: number,
+): readonly Suspect[] {
   return mistakes(history, server, event, ({ entry, before, after, hasRestarted }) => {
-    const { currentTerm: term, votedFor } = before;
-    const isSameTerm = after.currentTerm === term && !hasRestarted;
+    const { votedFor } = before;
+    const isSameTerm = before.currentTerm === term && after.currentTerm === term && !hasRestarted;
     if (!isSameTerm || votedFor === undefined || after.votedFor === votedFor) return undefined;
     const what =
       after.votedFor === undefined
-        ? `cleared its vote for S${votedFor} in term ${term}`
+        ? `cleared its vote for ${votedFor === server ? "itself" : `S${votedFor}`} in term ${term}`
         : `changed its vote in term ${term} from S${votedFor} to S${after.votedFor}`;
     return `${what}${whenText(history, server, entry.event)}`;
   });
 }
 
 /** Finds restarts after which a server lacked a part of its persistent state. Latest first. */
-export function restartLosses(history: History, server: number, event: number): readonly Suspect[] {
+export function restartLosses(
+  history: History,
+  server: number,
+  event: number,
+  fromTerm = 0,
+): readonly Suspect[] {
   return mistakes(history, server, event, (change) => {
-    const lost = change.hasRestarted ? lostBy(change) : [];
+    const lost = change.hasRestarted && change.before.currentTerm >= fromTerm ? lostBy(change) : [];
     return lost.length === 0
       ? undefined
       : `did not restore ${lost.join(" and ")} when it restarted`;
@@ -39,7 +51,9 @@ function mistakes(
     .toReversed()
     .flatMap((change) => {
       const text = change.entry.event <= event ? mistakeIn(change) : undefined;
-      return text === undefined ? [] : [stepAt(change.entry, text)];
+      return text === undefined
+        ? []
+        : [stepAt(change.entry, text, change.hasRestarted ? undefined : sets("votedFor"))];
     });
 }
 
@@ -54,4 +68,31 @@ function lostBy({ before, after }: StateChange): readonly string[] {
       ? [entriesText(after.lastIndex + 1, before.lastIndex)]
       : []),
   ];
+}
+
+/**
+ * The invariants count a RequestVote as the vote of its sender for itself. Returns the request if
+ * inspect() shows that the server sent it without such a vote, for example late, as a follower.
+ */
+export function requestWithoutVote(
+  history: History,
+  server: number,
+  event: number,
+  term: number,
+): Suspect | undefined {
+  const call = history.calls.find(
+    (each) => each.from === server && each.sent.event <= event && voteTermOf(each) === term,
+  );
+  const state = call && history.stateAfter(server, call.sent.event);
+  if (call === undefined || state === undefined) return undefined;
+  const hasVoted = history
+    .changesOf(server)
+    .some(({ after }) => after.currentTerm === term && after.votedFor === server);
+  // After a crash in the event of the request, the last state is that of an earlier event.
+  if (hasVoted || state.currentTerm !== term) return undefined;
+  const vote = state.votedFor === undefined ? "no vote" : `a vote for S${state.votedFor}`;
+  return stepAt(
+    call.sent,
+    `sent RequestVote of term ${term} to S${call.to}, but was a ${state.role} with ${vote}`,
+  );
 }

@@ -1,3 +1,4 @@
+import { sets } from "../../action.ts";
 import type { Evidence } from "../../failure.ts";
 import { evidence, type Moment } from "../violation.ts";
 
@@ -33,7 +34,12 @@ export class CommittedLog {
   evidenceOf(index: number): Evidence {
     const commit = this.commitOf(index);
     const entry = `entry ${index} of term ${this.termAt(index)}`;
-    return evidence(commit, commit.server, `S${commit.server} committed ${entry}`);
+    return evidence(
+      commit,
+      commit.server,
+      `S${commit.server} committed ${entry}`,
+      sets("commitIndex"),
+    );
   }
 
   append(term: number, commit: Commit): void {

@@ -1,3 +1,4 @@
+import { type Action, handles, sends } from "../../action.ts";
 import type { Moment } from "../violation.ts";
 
 /** Where an entry was seen: in start(), in AppendEntries, or in the log that inspect() returns. */
@@ -14,6 +15,10 @@ export function sightingText(server: number, sign: EntrySign, what: string): str
   if (sign === "accepted") return `S${server} accepted ${what} in start()`;
   if (sign === "sent") return `S${server} sent ${what} in AppendEntries`;
   return `S${server} has ${what} in its log`;
+}
+
+export function sightingAction(sign: EntrySign): Action {
+  return sign === "sent" ? sends("AppendEntries") : handles("log");
 }
 
 /** An entry that at least one server has had, with its first sighting. */

@@ -68,11 +68,6 @@ export class Monitor implements ClusterObserver, EventEndObserver {
     this.simulation.eventEndObserver = this;
   }
 
-  /** Returns the present state of a server, which may be inconsistent in the middle of an event. */
-  inspect(server: number): RaftView | undefined {
-    return this.records[server]?.raft?.inspect?.();
-  }
-
   get coverage(): Coverage {
     return this.checks.coverage;
   }

@@ -50,7 +50,9 @@ export class StateMonitor {
         this.thorough || record.hasStoredEntries
           ? this.log.overwrittenWithin(record, view)
           : Number.POSITIVE_INFINITY;
-      if (!isSame || changedAt <= record.lastIndex) this.compare(record, view, changedAt);
+      const isOverwritten = changedAt <= record.lastIndex;
+      if (isSame && isOverwritten) this.checks.simulation.trace.state(record.server, view);
+      if (!isSame || isOverwritten) this.compare(record, view, changedAt);
       else this.checks.unchanged++;
     }
     if (record.saves !== record.savesAtLastEventEnd) this.log.logSaved(record);

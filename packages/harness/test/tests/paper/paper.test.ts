@@ -10,6 +10,7 @@ import {
   writeRaft,
 } from "../../../../../mutants/index.mjs";
 import * as harness from "../../../src/index.ts";
+import { expectShort } from "../../support/sentences.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "raft-members-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -37,7 +38,11 @@ it("each mutant is found, and the first sentence names the fault", async () => {
     }
     expect(failure, mutant.name).toBeDefined();
     const sentence = failure?.explanation?.sentence ?? failure?.reason;
-    blocks.push(`${mutant.name}: ${mutant.fault}\n${failure?.cause}\n  ${sentence}\n`);
+    const facts = (failure?.explanation?.facts ?? []).slice(0, 3).map((fact) => `  - ${fact}\n`);
+    if (failure?.explanation !== undefined) expectShort(failure.explanation.sentence);
+    blocks.push(
+      `${mutant.name}: ${mutant.fault}\n${failure?.cause}\n  ${sentence}\n${facts.join("")}`,
+    );
   }
   await expect(blocks.join("\n")).toMatchFileSnapshot("first-sentences.txt");
 });

@@ -1,0 +1,61 @@
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import type { Failure, Step } from "@raft-stress/harness";
+import { expect, it } from "vitest";
+import { bundle } from "../../testing/raft-thread.mjs";
+import { newDirectory } from "../support/command.ts";
+import { fileOf, jobsOf, runAll } from "../support/rafts.ts";
+import { earlier, type Fault, misblamed, misplaced } from "./faults.ts";
+
+const seeds = Array.from({ length: 40 }, (_, i) => i + 1);
+
+/** Runs the test of a fault until it fails, and explains that run. */
+async function failureOf({ test, edits, file = "examples/lab-style/raft.ts" }: Fault) {
+  const directory = newDirectory();
+  cpSync(dirname(fileOf(file)), directory, { recursive: true });
+  const path = join(directory, basename(file));
+  let code = readFileSync(path, "utf8");
+  for (const [before, after] of edits) {
+    expect(code).toContain(before);
+    code = code.replace(before, after);
+  }
+  writeFileSync(path, code);
+  const raft = await bundle(path);
+  for (const job of jobsOf(test, seeds)) {
+    const [quick] = await runAll(raft, [job], { confirmFailures: false });
+    if (quick!.failure !== undefined)
+      return (await runAll(raft, [job], { record: true }))[0]!.failure;
+  }
+  return undefined;
+}
+
+/** A step with the code at its line, so that a wrong line can be seen. */
+function stepLines({ text, place, isCause }: Step): readonly string[] {
+  const [, file, line] = /^(.*):(\d+)$/.exec(place ?? "") ?? [];
+  const code = file && readFileSync(file, "utf8").split("\n")[Number(line) - 1]!.trim();
+  return [`    ${text}${isCause ? "  <- cause" : ""}`, ...(code ? [`      | ${code}`] : [])];
+}
+
+function linesOf({ cause, reason, explanation }: Failure): readonly string[] {
+  const { sentence = reason, facts = [], steps = [] } = explanation ?? {};
+  return [
+    cause,
+    `  ${sentence}`,
+    ...facts.map((fact) => `  - ${fact}`),
+    ...steps.flatMap(stepLines),
+  ];
+}
+
+it.each(Object.entries({ misplaced, misblamed, earlier }))(
+  "explains the faults: %s",
+  async (group, faults) => {
+    const blocks: string[] = [];
+    for (const [name, fault] of Object.entries(faults)) {
+      const failure = await failureOf(fault);
+      expect.soft(failure, name).toBeDefined();
+      blocks.push([`${name}: ${fault.test}`, ...(failure ? linesOf(failure) : []), ""].join("\n"));
+    }
+    await expect(blocks.join("\n")).toMatchFileSnapshot(`${group}.txt`);
+  },
+  240_000,
+);

@@ -1,0 +1,20 @@
+export type RpcName = "RequestVote" | "AppendEntries" | "InstallSnapshot";
+
+/** A part of the state that inspect() returns. */
+export type StatePart = "role" | "currentTerm" | "votedFor" | "commitIndex" | "lastApplied" | "log";
+
+/** What a server did in a step of an explanation, as data. It selects the step's source line. */
+export type Action =
+  /** It sent the call with this number, or else its first request of this kind in the event. */
+  | { readonly kind: "send"; readonly call?: number; readonly rpc?: RpcName }
+  /** Its handler returned a reply. */
+  | { readonly kind: "answer" }
+  /** It assigned a part of its state. */
+  | { readonly kind: "set"; readonly part: StatePart }
+  /** Its handling of a message changed a part of its state, or failed to. */
+  | { readonly kind: "handle"; readonly part: StatePart };
+
+export const answers: Action = { kind: "answer" };
+export const sends = (rpc: RpcName): Action => ({ kind: "send", rpc });
+export const sets = (part: StatePart): Action => ({ kind: "set", part });
+export const handles = (part: StatePart): Action => ({ kind: "handle", part });

@@ -1,0 +1,132 @@
+import type { RaftView } from "@raft-stress/raft/api";
+import type { Action, StatePart } from "../action.ts";
+import { type RpcKind, rpcKindOf, rpcKinds } from "../invariants/facts/figure2.ts";
+import { termRuns } from "../sim/trace.ts";
+import { methodOf, type PacketEntry } from "./packets.ts";
+import type { Frame } from "./statements.ts";
+
+/** Running functions, the innermost first. */
+type Stack = readonly Frame[];
+
+/** Fields that only code about one kind of message names, unless they follow `this`. */
+const fieldsOf: Readonly<Record<RpcKind, RegExp>> = {
+  [rpcKinds.requestVote]: /(?<!this\.#?)\b(?:voteGranted|lastLogTerm)\b(?!\()/i,
+  [rpcKinds.appendEntries]: /(?<!this\.#?)\b(?:success|prevLogIndex|leaderCommit)\b(?!\()/i,
+  [rpcKinds.installSnapshot]: /(?<!this\.#?)\blastIncludedIndex\b(?!\()/i,
+};
+
+const replies = /\breturn\b|\b(?:reply|respond|resolve)\w*\(/;
+
+/** Entries at the end of a log in which a change is noticed. Each costs time at each statement. */
+const comparedEntries = 8;
+
+/** Follows the statements of one server in one event, and finds the one that made an action. */
+export class EventLines {
+  readonly #packet: PacketEntry | undefined;
+  /** The statements that each function has run, in the order in which the functions began. */
+  readonly #ran = new Map<string, Frame[]>();
+  readonly #requests: { readonly call: number; readonly method: string; readonly stack: Stack }[] =
+    [];
+  readonly #unfinished = new Set<string>();
+  readonly #changes = new Map<StatePart, Stack>();
+  #state: ReadonlyMap<StatePart, unknown> | undefined;
+  #running: Stack = [];
+
+  /** `packet`: the message that the server receives or answers in the event. */
+  constructor(packet: PacketEntry | undefined) {
+    this.#packet = packet;
+  }
+
+  /** A statement is next. What has changed in `view` is the work of the one before it. */
+  reached(stack: Stack, isReturn: boolean, view: () => RaftView | undefined): void {
+    const state = partsOf(view);
+    for (const [part, value] of state ?? []) {
+      if (this.#state === undefined || this.#state.get(part) === value) continue;
+      // A log is cut before it grows again. Of the other parts, the last value counts.
+      if (part !== "log" || !this.#changes.has(part)) this.#changes.set(part, this.#running);
+    }
+    this.#state = state ?? this.#state;
+    // After a return, the statement of the caller goes on.
+    this.#running = isReturn ? stack.slice(1) : stack;
+    const [top] = stack;
+    if (top === undefined) return;
+    if (isReturn) {
+      this.#unfinished.delete(top.owner);
+      return;
+    }
+    this.#unfinished.add(top.owner);
+    if (!this.#ran.has(top.owner)) this.#ran.set(top.owner, []);
+    this.#ran.get(top.owner)!.push(top);
+  }
+
+  /** Further statements are not reported, so that later changes get no line. */
+  lostTrack(): void {
+    this.#running = [];
+  }
+
+  sent(call: number, method: string, stack: Stack): void {
+    this.#requests.push({ call, method, stack });
+  }
+
+  /** Returns the statement that made an action; undefined if none did, or it is not known. */
+  frameOf(action: Action): Frame | undefined {
+    if (action.kind === "send") return this.#sender(action);
+    if (action.kind === "answer") return this.#answer();
+    const stack = this.#changes.get(action.part);
+    if (action.kind === "set") return stack?.[0];
+    const receiver = this.#receiver()?.[0]?.owner;
+    if (stack === undefined) return this.#answer();
+    // Without it, the call of a log's own module tells more than the code of that module.
+    const fileOf = ({ place }: Frame) => place.slice(0, place.lastIndexOf(":"));
+    return (
+      stack.find(({ owner }) => owner === receiver) ??
+      stack.find((frame) => fileOf(frame) === fileOf(stack.at(-1)!))
+    );
+  }
+
+  /** A helper that sends all kinds of requests tells less than the line that names this one. */
+  #sender({ call, rpc }: Action & { readonly kind: "send" }): Frame | undefined {
+    const request = this.#requests.find((sent) =>
+      call === undefined ? rpcKindOf(sent.method) === rpcKindOf(rpc!) : sent.call === call,
+    );
+    if (request === undefined) return undefined;
+    const name = request.method.split(".").at(-1)!.toLowerCase();
+    const names = ({ functionName, code }: Frame) =>
+      `${functionName} ${code}`.toLowerCase().includes(name);
+    return request.stack.find(names) ?? request.stack[0];
+  }
+
+  #answer(): Frame | undefined {
+    const frame = this.#receiver()?.findLast(({ code }) => replies.test(code));
+    const hasAnswered =
+      frame && !this.#unfinished.has(frame.owner) && this.#packet?.detail.kind !== "reply";
+    return hasAnswered ? frame : undefined;
+  }
+
+  /**
+   * The statements of the function that handles the message: the first one that uses its fields.
+   * Those before it only pass it on, and those after it are its helpers, or loops that it woke.
+   */
+  #receiver(): readonly Frame[] | undefined {
+    const rpc = this.#packet && rpcKindOf(methodOf(this.#packet));
+    return (
+      rpc && [...this.#ran.values()].find((ran) => ran.some(({ code }) => fieldsOf[rpc].test(code)))
+    );
+  }
+}
+
+/** Returns undefined without inspect(), and if it fails, as it may in the middle of an event. */
+function partsOf(inspect: () => RaftView | undefined): ReadonlyMap<StatePart, unknown> | undefined {
+  try {
+    const view = inspect();
+    if (view === undefined) return undefined;
+    const { role, currentTerm, votedFor, commitIndex, lastApplied, firstIndex, lastIndex } = view;
+    const first = Math.max(firstIndex, lastIndex - comparedEntries);
+    const terms = termRuns(first, lastIndex, (index) => view.termAt(index));
+    const log = `${firstIndex} ${lastIndex} ${terms}`;
+    const parts = { role, currentTerm, votedFor, commitIndex, lastApplied, log };
+    return new Map(Object.entries(parts) as [StatePart, unknown][]);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,158 @@
+import { rpcKinds } from "../invariants/facts/figure2.ts";
+import type { Step } from "./explanation.ts";
+import type { History } from "./history.ts";
+import { fieldOf, numberOf, type TracedCall } from "./packets.ts";
+import { stepAt } from "./texts.ts";
+
+/**
+ * inspect() shows neither nextIndex nor matchIndex. But each request shows nextIndex, and the
+ * messages before it show where its value can have come from.
+ */
+
+/** The calls with which a leader has replicated its log to a follower since its last boot. */
+export function callsTo(history: History, leader: number, follower: number, event: number) {
+  const boot = history.bootOf(leader, event);
+  return history.calls.filter(
+    ({ from, to, kind, sent }) =>
+      from === leader &&
+      to === follower &&
+      sent.event >= boot &&
+      sent.event <= event &&
+      (kind === rpcKinds.appendEntries || kind === rpcKinds.installSnapshot),
+  );
+}
+
+export function termOfCall({ sent }: TracedCall): number | undefined {
+  return numberOf(sent, "term");
+}
+
+/** The last index of an AppendEntries or InstallSnapshot. */
+export function endOf(history: History, call: TracedCall): number {
+  return history.lastIndexOf(call) ?? history.indexIn(call, "lastIncludedIndex") ?? 0;
+}
+
+/** Whether a reply that acknowledges the call has reached the leader by an event. */
+export function isAcknowledged(call: TracedCall, event: number): boolean {
+  const { kind, reply } = call;
+  if (reply === undefined || reply.event > event) return false;
+  if ((numberOf(reply, "term") ?? termOfCall(call)) !== termOfCall(call)) return false;
+  return kind === rpcKinds.installSnapshot || fieldOf(reply, "success") === true;
+}
+
+/** Shows where the prevLogIndex of an AppendEntries can have come from, if that is unusual. */
+export function nextIndexOrigin(history: History, call: TracedCall): readonly Step[] {
+  const { from, to, sent } = call;
+  const index = history.indexIn(call, "prevLogIndex");
+  if (index === undefined) return [];
+  const all = callsTo(history, from, to, sent.event);
+  const own = all.filter((each) => termOfCall(each) === termOfCall(call));
+  const changed = own.findLastIndex((each) => history.indexIn(each, "prevLogIndex") !== index);
+  const reply = lastReplied(own, sent.event);
+  const earlier = all.filter((each) => !own.includes(each));
+  return [
+    ...(reply === undefined ? [] : afterReply(history, reply, call, index)),
+    ...skipped(history, own.slice(0, changed + 1), own[changed + 1] ?? call, index),
+    ...ofEarlierTerm(history, earlier, own[0] ?? call, index),
+  ];
+}
+
+function lastReplied(calls: readonly TracedCall[], event: number): TracedCall | undefined {
+  return calls
+    .filter(({ reply }) => reply !== undefined && reply.event <= event)
+    .toSorted((a, b) => a.reply!.event - b.reply!.event)
+    .at(-1);
+}
+
+/** The leader did not go back after a refusal, or not forward after a success. */
+function afterReply(
+  history: History,
+  last: TracedCall,
+  next: TracedCall,
+  index: number,
+): readonly Step[] {
+  const sent = `sent S${next.to} prevLogIndex ${numberOf(next.sent, "prevLogIndex")}`;
+  const end = endOf(history, last);
+  if (isAcknowledged(last, next.sent.event))
+    return index < end
+      ? [stepAt(next.sent, `${sent} after S${next.to} had acknowledged index ${end}`)]
+      : [];
+  const hints = hintsOf(last).map(([name, value]) => `${name} ${value}`);
+  if (hints.length === 0 || index < (history.indexIn(last, "prevLogIndex") ?? 0)) return [];
+  return [stepAt(next.sent, `${sent} after a refusal with ${hints.join(" and ")}`)];
+}
+
+/** The fields of a refusal that tell the leader where to go on. They have no common names. */
+function hintsOf({ reply }: TracedCall): readonly (readonly [string, number])[] {
+  if (fieldOf(reply, "success") !== false) return [];
+  return Object.entries(reply!.detail.fields).flatMap(([name, value]) =>
+    typeof value === "number" && /index|len|next|retry|hint/i.test(name)
+      ? [[name, value] as const]
+      : [],
+  );
+}
+
+/** The leader went on after entries that it had never sent in its term. */
+function skipped(
+  history: History,
+  before: readonly TracedCall[],
+  first: TracedCall,
+  index: number,
+): readonly Step[] {
+  const end = before.reduce((last, call) => Math.max(last, endOf(history, call)), -1);
+  if (end < 0 || index <= end) return [];
+  const isOwn = history.logAfter(first.from, first.sent.event)?.lastIndex === index;
+  const sent = `sent S${first.to} prevLogIndex ${index}${isOwn ? ", its own last index," : ""}`;
+  return [stepAt(first.sent, `${sent} after it had sent it entries only up to ${end}`)];
+}
+
+/** A leader that is elected again may have kept nextIndex or matchIndex. */
+function ofEarlierTerm(
+  history: History,
+  earlier: readonly TracedCall[],
+  first: TracedCall,
+  index: number,
+): readonly Step[] {
+  const call = earlier.findLast(
+    (each) => isAcknowledged(each, first.sent.event) && endOf(history, each) === index,
+  );
+  // A new leader rightly begins at the end of its log.
+  if (
+    call === undefined ||
+    index === 0 ||
+    index === history.logAfter(first.from, first.sent.event)?.lastIndex
+  )
+    return [];
+  return [formerAcknowledgement(history, call)];
+}
+
+export function formerAcknowledgement(history: History, call: TracedCall): Step {
+  const what = `S${call.to}'s acknowledgement of index ${endOf(history, call)}`;
+  return stepAt(
+    call.reply!,
+    `had received ${what} when it led the earlier term ${termOfCall(call)}`,
+  );
+}
+
+/** Finds values beyond a leader's log that it may have taken for the nextIndex of a follower. */
+export function indicesBeyondLog(history: History, leader: number, event: number): readonly Step[] {
+  const state = history.stateAfter(leader, event);
+  if (state?.role !== "leader") return [];
+  const { currentTerm, lastIndex } = state;
+  const beyond = `beyond the end of its present log at index ${lastIndex}`;
+  const found = Array.from({ length: history.servers }, (_, follower) => {
+    const all = callsTo(history, leader, follower, event);
+    const own = all.filter((call) => termOfCall(call) === currentTerm);
+    const refused = lastReplied(own, event);
+    const [name, value] =
+      (refused && hintsOf(refused).find(([, hint]) => hint > lastIndex + 1)) ?? [];
+    if (name !== undefined)
+      return [
+        stepAt(refused!.reply!, `received S${follower}'s refusal with ${name} ${value}, ${beyond}`),
+      ];
+    const former = own.length === 0 ? all.at(-1) : undefined;
+    if (former === undefined || endOf(history, former) <= lastIndex) return [];
+    const sent = `had sent S${follower} its log up to index ${endOf(history, former)}`;
+    return [stepAt(former.sent, `${sent} in the earlier term ${termOfCall(former)}, ${beyond}`)];
+  });
+  return found.flat().slice(0, 1);
+}

@@ -1,0 +1,176 @@
+import type { Debugger, Session } from "node:inspector";
+import { createRequire } from "node:module";
+import process from "node:process";
+import { isUserScript, withScriptPositions } from "../source-positions.ts";
+
+/** A position in the user's code. */
+export interface Frame {
+  /** Identifies the function. */
+  readonly owner: string;
+  readonly functionName: string;
+  /** The line of the script, which is that of the source without types and comments. */
+  readonly code: string;
+  /** `raft.ts:238`. */
+  readonly place: string;
+}
+
+/**
+ * `isReturn`: whether the innermost function has evaluated its result, and is about to return.
+ * Returns whether to stop watching. It must not call `watch`: V8 crashes if breakpoints are removed
+ * in their own condition.
+ */
+type Listener = (isReturn: boolean) => boolean;
+
+/** The condition of a breakpoint can reach only globals. Set before any server has its own. */
+const hookName = "raft-stress.statement";
+const hook: { listener: Listener | undefined } = Reflect.get(globalThis, Symbol.for(hookName)) ?? {
+  listener: undefined,
+};
+Reflect.defineProperty(globalThis, Symbol.for(hookName), { value: hook });
+
+/** A Raft has about 500. Setting them takes longer for each one, so large packages get none. */
+const maxBreakpoints = 5000;
+/** V8 returns this many possible breakpoints at a time. */
+const locationsAtOnce = 1000;
+const maxFrames = 40;
+
+/**
+ * Calls a function before each statement of the user's scripts, as the condition of breakpoints.
+ * Unlike setters, they also see private fields and the variables of closures.
+ */
+export class Statements {
+  readonly #session: Session;
+  /** The lines of each script, by its name. They begin after those of its wrapper. */
+  readonly #lines = new Map<string, readonly string[]>();
+  readonly #locations: Debugger.BreakLocation[] = [];
+  /** By position: the source map is slow. */
+  readonly #frames = new Map<string, Frame | undefined>();
+  #isWatching = false;
+
+  /** Returns undefined if this Node has no debugger. */
+  static open(): Statements | undefined {
+    if (!process.features.inspector) return undefined;
+    // Loaded here because only explanations need it.
+    const inspector: typeof import("node:inspector") = createRequire(import.meta.url)(
+      "node:inspector",
+    );
+    return new Statements(new inspector.Session());
+  }
+
+  /** A session with its own thread answers each message at once. */
+  private constructor(session: Session) {
+    this.#session = session;
+    const scripts: Debugger.ScriptParsedEventDataType[] = [];
+    session.connect();
+    session.on("Debugger.scriptParsed", ({ params }) => scripts.push(params));
+    session.post("Debugger.enable");
+    session.on("Debugger.paused", ({ params }) => {
+      // The user's code may contain `debugger`.
+      if (params.hitBreakpoints?.length) this.watch(undefined);
+      else session.post("Debugger.resume");
+    });
+    this.#discardCompiledCode();
+    // A script replaces an earlier one of the same name.
+    const latest = new Map(scripts.map((script) => [script.url, script]));
+    for (const script of latest.values()) if (isUserScript(script.url)) this.#read(script);
+    session.post("Debugger.disable");
+  }
+
+  /**
+   * V8 searches the whole heap for each compiled function that it prepares for breakpoints, which
+   * takes most of a second. A breakpoint in a built-in function discards all compiled code at once.
+   */
+  #discardCompiledCode(): void {
+    this.#session.post("Runtime.evaluate", { expression: "Math.clz32" }, (error, found) => {
+      const objectId = error === null ? found.result.objectId : undefined;
+      this.#session.post("Debugger.setBreakpointOnFunctionCall", { objectId, condition: "false" });
+    });
+  }
+
+  #read({ url: name, scriptId, startLine }: Debugger.ScriptParsedEventDataType): void {
+    this.#session.post("Debugger.getScriptSource", { scriptId }, (error, found) => {
+      if (error === null) this.#lines.set(name, found.scriptSource.split("\n").slice(-startLine));
+    });
+    let start: Debugger.Location | undefined = { scriptId, lineNumber: 0 };
+
+    while (start !== undefined && this.#locations.length <= maxBreakpoints) {
+      let locations: Debugger.BreakLocation[] = [];
+      this.#session.post("Debugger.getPossibleBreakpoints", { start }, (error, found) => {
+        if (error === null) locations = found.locations;
+      });
+      for (const location of locations) {
+        const { lineNumber, columnNumber = 0 } = location;
+        if (placeOf(name, lineNumber + 1, columnNumber + 1)) this.#locations.push(location);
+      }
+      const last = locations[locationsAtOnce - 1];
+      start = last && { ...last, columnNumber: (last.columnNumber ?? 0) + 1 };
+    }
+  }
+
+  /** Replaces the listener. Without one, the code runs at its usual speed. */
+  watch(listener: Listener | undefined): void {
+    hook.listener = listener;
+    const isWatching = listener !== undefined && this.#locations.length <= maxBreakpoints;
+    if (isWatching === this.#isWatching) return;
+    this.#isWatching = isWatching;
+    // An enabled debugger slows down all code, also without breakpoints.
+    this.#session.post(isWatching ? "Debugger.enable" : "Debugger.disable");
+    if (!isWatching) return;
+    this.#discardCompiledCode();
+    for (const location of this.#locations) this.#setBreakpoint(location);
+  }
+
+  #setBreakpoint(location: Debugger.BreakLocation): void {
+    const isReturn = location.type === "return";
+    const condition = `globalThis[Symbol.for("${hookName}")].listener?.(${isReturn})`;
+    this.#session.post("Debugger.setBreakpoint", { location, condition });
+  }
+
+  /** Returns the user's functions that are running, the innermost first. */
+  stack(): readonly Frame[] {
+    return callSites().flatMap((site) => (site.isAsync() ? undefined : this.#frameOf(site)) ?? []);
+  }
+
+  #frameOf(site: NodeJS.CallSite): Frame | undefined {
+    const name = site.getFileName() ?? "";
+    const lines = this.#lines.get(name);
+    if (lines === undefined) return undefined;
+    const key = `${name}:${site.getPosition()}`;
+    if (!this.#frames.has(key)) {
+      const line = site.getLineNumber()!;
+      const place = placeOf(name, line, site.getColumnNumber()!);
+      const owner = `${name}:${site.getEnclosingLineNumber()}:${site.getEnclosingColumnNumber()}`;
+      const [functionName, code] = [site.getFunctionName() ?? "", lines[line - 1] ?? ""];
+      this.#frames.set(key, place === undefined ? undefined : { owner, functionName, code, place });
+    }
+    return this.#frames.get(key);
+  }
+
+  close(): void {
+    hook.listener = undefined;
+    this.#session.disconnect();
+  }
+}
+
+/** Returns `raft.ts:238`; undefined for a position in an installed package or without a source. */
+function placeOf(script: string, line: number, column: number): string | undefined {
+  const place = withScriptPositions(`${script}:${line}:${column}`).replace(/:\d+$/, "");
+  return place.startsWith(script) || place.includes("node_modules/") ? undefined : place;
+}
+
+const unformatted = (_: Error, sites: NodeJS.CallSite[]) => sites;
+
+function callSites(): readonly NodeJS.CallSite[] {
+  const { stackTraceLimit } = Error;
+  const prepare = Reflect.getOwnPropertyDescriptor(Error, "prepareStackTrace");
+  try {
+    Error.stackTraceLimit = maxFrames;
+    Error.prepareStackTrace = unformatted;
+    return new Error().stack as unknown as NodeJS.CallSite[];
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+    // The sandbox would take a new property for one of a server.
+    if (prepare === undefined) Reflect.deleteProperty(Error, "prepareStackTrace");
+    else Reflect.set(Error, "prepareStackTrace", prepare.value);
+  }
+}

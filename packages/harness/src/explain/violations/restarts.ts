@@ -1,0 +1,32 @@
+import type { Step } from "../explanation.ts";
+import type { History } from "../history.ts";
+import { stepAt } from "../texts.ts";
+
+/**
+ * States the commitIndex or lastApplied with which a server last restarted, if it does not fit its
+ * snapshot and the server has not recovered from that by an event.
+ */
+export function restartedWith(history: History, server: number, event: number): readonly Step[] {
+  const restart = history
+    .changesOf(server)
+    .findLast(({ entry, hasRestarted }) => hasRestarted && entry.event <= event);
+  if (restart === undefined) return [];
+  const { entry, before, after } = restart;
+  const base = after.firstIndex - 1;
+  const first = history.entries.find(
+    ({ event, server: by, detail }) =>
+      by === server && event >= entry.event && detail?.kind === "deliver",
+  )?.detail;
+  const next = (after.commands?.compacted ?? base) + 1;
+  const hasContinued = first?.kind === "deliver" && (first.isSnapshot || first.index === next);
+  const isCommitOdd =
+    after.commitIndex < base || after.commitIndex > Math.max(base, before.commitIndex);
+  const isCommitKept = history.stateAfter(server, event)?.commitIndex === after.commitIndex;
+  const values = [
+    ...(isCommitOdd && isCommitKept ? [`commitIndex ${after.commitIndex}`] : []),
+    ...(after.lastApplied !== base && !hasContinued ? [`lastApplied ${after.lastApplied}`] : []),
+  ];
+  if (values.length === 0) return [];
+  const snapshot = base === 0 ? "no snapshot" : `a snapshot up to index ${base}`;
+  return [stepAt(entry, `had ${values.join(" and ")} right after its restart, with ${snapshot}`)];
+}

@@ -1,0 +1,73 @@
+import { handles } from "../../action.ts";
+import { rpcKinds } from "../../invariants/facts/figure2.ts";
+import type { Suspect } from "../draft.ts";
+import type { History } from "../history.ts";
+import { termIn } from "../log.ts";
+import { whenText } from "../occasion.ts";
+import { numberOf, type TracedCall } from "../packets.ts";
+import { seconds, stepAt } from "../texts.ts";
+
+/** Finds snapshots that reached a server with another index or term than at their sender. */
+export function wrongSnapshots(
+  history: History,
+  server: number,
+  event: number,
+): readonly Suspect[] {
+  return history.calls.toReversed().flatMap((call) => {
+    const { to, kind, sent, arrival } = call;
+    if (to !== server || kind !== rpcKinds.installSnapshot || (arrival?.event ?? Infinity) > event)
+      return [];
+    const wrong = sentWrongly(history, call);
+    return wrong === undefined ? [] : [{ ...stepAt(sent, wrong), request: call }];
+  });
+}
+
+function sentWrongly(history: History, call: TracedCall): string | undefined {
+  const { from, sent } = call;
+  const own = history.stateAfter(from, sent.event);
+  const index = history.indexIn(call, "lastIncludedIndex");
+  if (own === undefined || index === undefined) return undefined;
+  const base = own.firstIndex - 1;
+  // A Raft may keep entries that its snapshot covers, and may still be sending an earlier one.
+  const taken = history.last("snapshot", from, sent.event)?.detail.index ?? 0;
+  const keepsEntries = (own.commands?.compacted ?? base) < taken;
+  const wasBase = history
+    .changesOf(from)
+    .some(({ entry, after }) => entry.event <= sent.event && after.firstIndex === index + 1);
+  if (!keepsEntries && !wasBase)
+    return `sent InstallSnapshot with lastIncludedIndex ${index}, but its own ended at ${base}`;
+  const [term, ownTerm] = [numberOf(sent, "lastIncludedTerm"), termIn(own, index)];
+  return term === undefined || (ownTerm ?? -1) < 0 || term === ownTerm
+    ? undefined
+    : `sent lastIncludedTerm ${term} for index ${index}, but its own entry is of term ${ownTerm}`;
+}
+
+/** Finds the last event since its boot in which a server returned to an older snapshot. */
+export function movedBack(history: History, server: number, event: number): Suspect | undefined {
+  const change = history
+    .changesOf(server)
+    .findLast(
+      ({ entry, before, after, hasRestarted }) =>
+        entry.event <= event && (hasRestarted || after.firstIndex < before.firstIndex),
+    );
+  if (change === undefined || change.hasRestarted) return undefined;
+  const { entry, before, after } = change;
+  const indices = `from index ${before.firstIndex} to ${after.firstIndex}`;
+  const moved = `moved the start of its log back ${indices}`;
+  return stepAt(entry, `${moved}${whenText(history, server, entry.event)}`, handles("log"));
+}
+
+/** Compares the log of a server whose persisted state is too large with its service's snapshots. */
+export function missedCompaction(
+  history: History,
+  server: number,
+  event: number,
+): readonly string[] {
+  const taken = history.last("snapshot", server, event);
+  const state = history.stateAfter(server, event);
+  if (taken === undefined || state === undefined) return [];
+  const { index } = taken.detail;
+  const begins = `its log begins at index ${state.firstIndex} and ends at index ${state.lastIndex}`;
+  const took = `took a snapshot up to index ${index} at ${seconds(taken.atMs)}`;
+  return [`the service of S${server} ${took}, and ${begins}`];
+}
