@@ -26,9 +26,10 @@ function explanationFor(
   failure: RunFailure,
   outcome: RunResult["outcome"] = "fail",
   isComplete = true,
+  seconds = 10,
 ) {
   const job = { test: "TestBasicAgree2B", iteration: 0, seed: "0000000000000001" };
-  const result = { job, outcome, seconds: 10, realMs: 10, failure };
+  const result = { job, outcome, seconds, realMs: 10, failure };
   return explainGo(result, recorded(), isComplete).failure?.explanation;
 }
 
@@ -43,6 +44,11 @@ it.each([
   "config.go:12: only 1 decided for index 3; wanted 2",
 ])("explains a cluster without progress: %s", (reason) => {
   expect(sentenceFor({ cause: reason, reason, kind: "failed" })).toBe(silent);
+});
+
+it("does not explain a timeout by a trace that has ended long before", () => {
+  const failure = { cause: "still running", reason: "still running", kind: "timeout" } as const;
+  expect(sentenceFor(failure, "timeout", true, 180)).toBe(undefined);
 });
 
 it("explains a test that does not end, except after a deadlock", () => {

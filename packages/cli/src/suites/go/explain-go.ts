@@ -32,7 +32,9 @@ export function explainGo(
   }
   if (delivery !== undefined && failure.reason.includes("out of order"))
     return { ...result, failure: { ...failure, ...outOfOrder(delivery, entries) } };
-  const hasNoProgress = isComplete && (outcome === "timeout" || noProgress.test(failure.reason));
+  // The trace ends when the test fails, which may be long before it hangs.
+  const hangs = outcome === "timeout" && last.atMs > 1000 * (result.seconds - 1);
+  const hasNoProgress = isComplete && (hangs || noProgress.test(failure.reason));
   const isWasteful = isComplete && /too many (?:or few )?RPC/.test(failure.reason);
   const aspect = hasNoProgress ? "progress" : isWasteful ? "economy" : undefined;
   if (failure.kind !== "violation" && (aspect === undefined || failure.kind === "deadlock"))
