@@ -5,7 +5,7 @@ export {
   NeedsRealTime as NeedsPrograms,
   whyNotCompiled,
 } from "./build/go-tool.ts";
-export type { CompiledTests, CompileRequest } from "./build/target.ts";
+export type { CompiledTests, CompileRequest, Simulation } from "./build/target.ts";
 export { isTesterFile } from "./build/tester-files.ts";
 export type { Gap } from "./checks/calls.ts";
 export { gapLine, gapsInHooks } from "./checks/gaps.ts";

@@ -1,5 +1,6 @@
 import { existsSync, statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
+import type { Simulation } from "@raft-stress/go";
 import { parseSeed } from "@raft-stress/harness/seed";
 import type { DebugOptions } from "../debug/debug-run.ts";
 import { openRequest } from "../open-session.ts";
@@ -19,7 +20,7 @@ const usage = "give the log of a run (replay FILE), or a run seed and a test (re
  * from the environment and the configuration file.
  */
 type GivenOptions = DebugOptions &
-  Partial<Readonly<Record<"raft" | "kv" | "timeout" | "skipInvariants", unknown>>>;
+  Partial<Readonly<Record<"raft" | "kv" | "engine" | "timeout" | "skipInvariants", unknown>>>;
 
 /** Repeats the run of a log, or the run with a seed of a test. Returns the exit status. */
 export async function run(
@@ -108,9 +109,11 @@ async function logRequest(
         go: go === undefined ? undefined : fromHere(go, directory),
         tags,
         race,
+        engine: given.engine === undefined ? (header.simulation?.engine ?? "auto") : options.engine,
         timeout: given.timeout === undefined ? timeoutMs : options.timeout,
       },
-      comment: (run) => (clock === "real" ? note : compare(header, run)),
+      comment: (run, simulation) =>
+        clock === "real" ? note : compare(header, run, differences(header, simulation)),
     };
   }
   const { catalogue } = await import("../plan/catalogue.ts");
@@ -130,8 +133,27 @@ async function logRequest(
   };
 }
 
+/** Returns why the seed of a Go log may give another run now, although the code is the same. */
+function differences({ simulation: then }: LogHeader, now?: Simulation): readonly string[] {
+  if (now === undefined) return [];
+  if (then === undefined) return ["the log is from an earlier release of raft-stress"];
+  if (then.engine !== now.engine)
+    return [`the log is from the engine ${then.engine}, this run from ${now.engine}`];
+  const [toolchain] = then.go.split(" ");
+  const advice = now.go.startsWith(`${toolchain} `) ? "" : ` (set GOTOOLCHAIN=${toolchain})`;
+  return [
+    then.go !== now.go && `the log is from ${then.go}, this run from ${now.go}${advice}`,
+    then.version !== now.version &&
+      `the log is from version ${then.version} of the simulation, this run from ${now.version}`,
+  ].filter((each) => each !== false);
+}
+
 /** Returns a sentence on how this run compares with the one in the log. */
-function compare(header: LogHeader, { result }: RunFinished): string {
+function compare(
+  header: LogHeader,
+  { result }: RunFinished,
+  differing: readonly string[] = [],
+): string {
   const facts = `trace hash ${result.traceHash}, ${result.events} events`;
   // Go tests that start programs have no trace hash.
   if (header.clock === "real" || result.traceHash === undefined)
@@ -139,13 +161,21 @@ function compare(header: LogHeader, { result }: RunFinished): string {
   if (header.outcome === "nondeterministic" && result.outcome === "nondeterministic")
     return `Nondeterministic, as in the log: ${facts}`;
   if (header.traceHash === result.traceHash) return `The same run as in the log: ${facts}`;
+  const isSameFailure = header.cause !== undefined && header.cause === result.failure?.cause;
+  if (differing.length > 0 && !isSameFailure) {
+    const caution =
+      header.cause === undefined
+        ? ""
+        : ". This does not show that its failure is fixed: run the test many times";
+    return `Not the same run as in the log: ${differing.join("; ")}${caution}`;
+  }
   if (header.cause === undefined) return `Not the same run as in the log: ${facts}`;
   if (result.outcome === "pass")
     return (
       `The failure in the log did not occur in this run: ${header.cause}. Other runs may still ` +
       "fail"
     );
-  return header.cause === result.failure?.cause
+  return isSameFailure
     ? "Not the same run as in the log, but the same failure"
     : `Not the same run as in the log, which failed with: ${header.cause}`;
 }

@@ -106,6 +106,8 @@ function checkCombination(options: Options, given: ReadonlySet<OptionName>): voi
       exec !== undefined && options.skipInvariants !== undefined,
     "--shell needs --exec": options.shell && exec === undefined,
     "--tags needs --go": options.tags !== undefined && go === undefined,
+    "--engine needs the virtual clock: with --clock real the tests are built as by go test":
+      options.engine !== "auto" && clock === "real",
     [`--resume ${resume} writes to that directory, got --output ${output}: give one of them`]:
       resume !== undefined && output !== undefined && resume !== output,
     [`--raft does not apply to ${external}`]: isExternal(options) && options.raft !== undefined,

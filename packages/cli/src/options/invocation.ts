@@ -98,14 +98,14 @@ function optionWords(options: Partial<Options>, ...names: readonly OptionName[])
 export function externalReplayFor(
   options: Pick<
     Options,
-    "exec" | "shell" | "go" | "race" | "tags" | "clock" | "timeout" | "skipInvariants"
+    "exec" | "shell" | "go" | "race" | "tags" | "engine" | "clock" | "timeout" | "skipInvariants"
   >,
 ): (test: string, seed: string, log?: string) => string {
   const start = startedAs();
   const { exec } = options;
   const what =
     exec === undefined
-      ? optionWords(options, "go", "clock", "race", "tags", "skipInvariants")
+      ? optionWords(options, "go", "clock", "engine", "race", "tags", "skipInvariants")
       : optionWords(options, "exec", "shell");
   const limit = optionWords(options, "timeout");
   return (test, seed, log) => {

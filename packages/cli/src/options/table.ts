@@ -243,6 +243,11 @@ const external = {
       "programs that they start.",
   ),
   tags: text("LIST", "With --go: build tags, separated by commas."),
+  engine: choice(
+    ["auto", "native", "wasm"],
+    "With --go: how tests run on the virtual clock. auto: as native programs on Linux, " +
+      "elsewhere as WebAssembly. A seed gives another run on each engine.",
+  ),
   timeoutSignal: value<NodeJS.Signals, "SIGQUIT">({
     argument: "SIGNAL",
     default: "SIGQUIT",

@@ -1,3 +1,4 @@
+import type { Simulation } from "@raft-stress/go";
 import type { ClockKind } from "@raft-stress/harness";
 import { ownVersion, shellWord } from "../options/invocation.ts";
 import type { LogStore } from "../results/log-store.ts";
@@ -15,6 +16,8 @@ export interface LogHeader {
   /** Undefined for a built-in test. */
   readonly external?: ExternalOrigin;
   readonly clock: ClockKind;
+  /** Of a Go test on the virtual clock; undefined in the logs of earlier releases, too. */
+  readonly simulation: Simulation | undefined;
   /** Whether the run is of a built-in test with --race. */
   readonly adversarial: boolean;
   readonly skippedInvariants: readonly string[] | undefined;
@@ -46,6 +49,9 @@ export function formatLogHeader(
     "code hash": origin.codeHash,
     external: origin.external && JSON.stringify(origin.external),
     clock: settings.clock,
+    engine: origin.simulation?.engine,
+    go: origin.simulation?.go,
+    simulation: origin.simulation?.version,
     mode: settings.checks === "race" ? "adversarial" : undefined,
     "skipped invariants": settings.skippedInvariants?.join(", "),
     schedule: result.schedule,
@@ -100,11 +106,14 @@ export function parseLogHeader(text: string): LogHeader | undefined {
   if (fields === undefined || test === undefined || seed === undefined) return undefined;
   const traceHash = fields.get("trace hash");
   const external = fields.get("external");
+  const version = fields.get("simulation");
+  const engine = fields.get("engine") === "wasm" ? "wasm" : "native";
   return {
     test,
     iteration: Number(fields.get("iteration")),
     seed,
     clock: fields.get("clock") === "real" ? "real" : "virtual",
+    simulation: version === undefined ? undefined : { engine, go: fields.get("go") ?? "", version },
     // Earlier versions named the mode "checked".
     adversarial: ["adversarial", "checked"].includes(fields.get("mode") ?? ""),
     skippedInvariants: fields.get("skipped invariants")?.split(", "),

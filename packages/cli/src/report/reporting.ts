@@ -55,7 +55,7 @@ export function startReporting(
   return {
     onRun(run: RunFinished) {
       count(tally, run);
-      comment = request.comment?.(run) ?? comment;
+      comment = request.comment?.(run, backend.origin.simulation) ?? comment;
       record.add(run);
       files.json?.write(runLine(run));
       const line = options.quiet ? undefined : failureLine(tally, run, paint.red);

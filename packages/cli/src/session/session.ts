@@ -1,3 +1,4 @@
+import type { Simulation } from "@raft-stress/go";
 import type { RunSettings } from "@raft-stress/harness";
 import type { Range } from "../options/shard.ts";
 import type { Options } from "../options/table.ts";
@@ -27,7 +28,7 @@ export interface SessionRequest {
   /** Called when all results are reported. */
   finished?(end: Finished): void;
   /** Returns the sentence that `replay` prints about its run. Undefined for other commands. */
-  comment?(run: RunFinished): string | undefined;
+  comment?(run: RunFinished, simulation?: Simulation): string | undefined;
 }
 
 /** A request with valid options. */

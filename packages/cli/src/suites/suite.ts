@@ -1,3 +1,4 @@
+import type { Simulation } from "@raft-stress/go";
 import type { UnreachedCode } from "../code-coverage/coverage.ts";
 import type { Plan } from "../plan/plan.ts";
 import type { TestInfo } from "../plan/select.ts";
@@ -69,6 +70,8 @@ export interface LogOrigin {
   /** Hash of the user's code and everything it imports; undefined for the built-in code. */
   readonly codeHash?: string | undefined;
   readonly external?: ExternalOrigin;
+  /** Only for Go tests on the virtual clock. */
+  readonly simulation?: Simulation | undefined;
 }
 
 /** The parts of a command that makes runs. */

@@ -74,6 +74,8 @@ export interface GoSettings {
   readonly version: string;
   /** For example 26. */
   readonly minorVersion: number;
+  /** For example amd64. */
+  readonly architecture: string;
   readonly moduleCache: string;
   /** Go turns this off without a C compiler. */
   readonly hasCgo: boolean;
@@ -101,6 +103,7 @@ export async function goSettings(
     goRoot: GOROOT,
     version: GOVERSION,
     minorVersion: Number(/^go1\.(\d+)/.exec(GOVERSION)?.[1]),
+    architecture: env.GOARCH ?? "",
     moduleCache: GOMODCACHE,
     hasCgo: env.CGO_ENABLED === "1",
     flags,

@@ -8,7 +8,7 @@ export interface CompileRequest {
   /** Whether to compile with the race detector, where the tests run natively. */
   readonly race?: boolean;
   /** Default: native programs, if this system and this version of Go can run them. */
-  readonly engine?: "wasm";
+  readonly engine?: Target["engine"] | undefined;
   /** Called before the compiler runs, if the tests are not in the cache. */
   onCompile?(): void;
 }
@@ -27,7 +27,16 @@ export interface Target {
   readonly identity: unknown;
 }
 
+/** If any of this differs, a seed gives another run. */
+export interface Simulation extends Pick<Target, "engine"> {
+  /** As `go version` prints it: `go1.26.8 linux/amd64`. */
+  readonly go: string;
+  /** Changes with what raft-stress puts into the tests and into Go's library. */
+  readonly version: string;
+}
+
 export interface CompiledTests extends Pick<Target, "engine" | "wasmExec"> {
+  readonly simulation: Simulation;
   /** Why a new version of Go cannot run them natively, for a message; usually undefined. */
   readonly whyNotNative: string | undefined;
   /** Path of the test binary or the WebAssembly module. */

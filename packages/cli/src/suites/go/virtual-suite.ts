@@ -63,7 +63,8 @@ export async function openVirtual(
   const replaced = new Set<string>();
   const onReplace = (path: string) => replaced.add(shownPath(path));
   try {
-    const tests = await compileTests({ directory, tags, race, onCompile });
+    const engine = options.engine === "auto" ? undefined : options.engine;
+    const tests = await compileTests({ directory, tags, race, engine, onCompile });
     if (tests.whyNotNative !== undefined)
       notify(`the tests run as WebAssembly, which is slower: ${tests.whyNotNative}`);
     if (race && !tests.hasRaceDetector)
@@ -99,7 +100,7 @@ export async function openVirtual(
           const suite = await tested.openReal();
           return suite.start(...started);
         });
-        return backend(options, tested, { runner, realTime, replaced, codeHash: tests.codeHash });
+        return backend(options, tested, { runner, realTime, replaced, tests });
       },
       async close() {
         await Promise.all([runner.close(), realTime?.close()]);
@@ -118,15 +119,18 @@ interface Runs {
   readonly realTime: RealTimeTests;
   /** The user's binaries that the tests have not got, because they may be old. */
   readonly replaced: ReadonlySet<string>;
-  readonly codeHash: string;
+  readonly tests: CompiledTests;
 }
 
 function backend(
   options: Options,
   { go, directory, scratch }: VirtualPackage,
-  { runner, realTime, replaced, codeHash }: Runs,
+  { runner, realTime, replaced, tests }: Runs,
 ): Backend {
   const { tags, race } = options;
+  const { codeHash, simulation } = tests;
+  // The command then repeats the run of a Mac on Linux, too.
+  const engine = tests.engine === "wasm" ? "wasm" : "auto";
   const executor = new VirtualExecutor({ directory, runner, realTime, scratch, options });
   return {
     executor,
@@ -135,9 +139,10 @@ function backend(
     origin: {
       raft: undefined,
       codeHash,
+      simulation,
       external: { go, tags, race, timeoutMs: options.timeout },
     },
-    replayCommand: externalReplayFor({ ...options, go }),
+    replayCommand: externalReplayFor({ ...options, go, engine }),
     saved: (...saved) => realTime.saved(...saved),
     warnings() {
       // The error, and the line that threw it.

@@ -1,0 +1,67 @@
+// Tests WebAssembly, the only virtual clock of macOS and Windows, and replays across engines.
+
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
+import { writeBuggyLab } from "../../../go/test/support/bugs.ts";
+import { logsIn, newDirectory, runLines, start } from "../support/command.ts";
+
+const path = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
+const outcomes = path("../../../go/test/fixtures/outcomes");
+/** On a new machine, the standard library is compiled first. */
+const timeoutMs = 240_000;
+
+describe.runIf(has("go"))("the engines of --go", { timeout: 2 * timeoutMs }, () => {
+  it("finds a deadlock as WebAssembly, and replays it on that engine", async () => {
+    const cwd = newDirectory();
+    const args = ["--go", outcomes, "--engine", "wasm", "TestDeadlock", "-n", "1", "-o", "logs"];
+    const { stdout } = await start(args, { cwd, timeoutMs });
+    expect(stdout).toMatch(/\ndeadlock: .* in outcomes\.TestDeadlock /);
+    expect(stdout).toMatch(/replay: .* --engine wasm /);
+    const log = join(cwd, "logs", logsIn(join(cwd, "logs"))[0]!);
+    expect(readFileSync(log, "utf8")).toMatch(
+      /\nengine: wasm\ngo: go1\.\S+ js\/wasm\nsimulation: [\da-f]{8}\n/,
+    );
+    expect((await start(["replay", log], { cwd })).stdout).toContain("The same run as in the log");
+  });
+
+  it("runs a lab as WebAssembly, and checks its invariants", async () => {
+    const lab = writeBuggyLab(newDirectory());
+    const run = async (BUG: string, ...tests: string[]) => {
+      const args = ["--go", lab, "--engine", "wasm", ...tests, "-n", "3", "--json", "-"];
+      return runLines((await start(args, { env: { BUG }, timeoutMs })).stdout);
+    };
+    const correct = await run("none", "TestReElection2A", "TestPersist12C");
+    expect(correct.map(({ outcome }) => outcome)).toEqual(Array(6).fill("pass"));
+    const faulty = await run("two-votes", "TestManyElections2A");
+    expect(faulty.map(({ property }) => property)).toContain("One Vote per Term");
+  });
+
+  it("does not take another run for a fix", async () => {
+    const cwd = newDirectory();
+    const args = ["--go", outcomes, "--engine", "wasm", "TestSleepsAnHour", "-n", "1", "-a"];
+    const { stdout } = await start([...args, "--json", "-"], { cwd, timeoutMs });
+    const failed = readFileSync(join(cwd, runLines(stdout)[0]!.log!), "utf8")
+      .replace("outcome: pass", "outcome: fail\ncause: no leader")
+      .replace(/trace hash: .*/, "trace hash: 0123456789abcdef");
+    const replay = async (text: string, ...more: string[]) => {
+      const file = join(newDirectory(), "changed.log");
+      writeFileSync(file, text);
+      const replayed = await start(["replay", file, ...more], { cwd, timeoutMs });
+      return /^.* in the log.*/m.exec(replayed.stdout)?.[0];
+    };
+    expect(await replay(failed)).toMatch(/^The failure in the log did not occur in this run/);
+    const older = failed
+      .replace(/^go: \S+/m, "go: go1.19.1")
+      .replace(/^simulation: .*/m, "simulation: 0");
+    expect(await replay(older)).toMatch(
+      /^Not the same .* go1\.19\.1 .*GOTOOLCHAIN=go1\.19\.1\); .* version 0 of .* does not show/,
+    );
+    const released = failed.replaceAll(/^(?:engine|go|simulation): .*\n/gm, "");
+    expect(await replay(released)).toMatch(/^Not the same .* earlier release .* does not show/);
+    const native = failed.replace("engine: wasm", "engine: native");
+    expect(await replay(native, "--engine", "wasm")).toMatch(/engine native, this run from wasm/);
+  });
+});

@@ -1,0 +1,29 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { hashOf } from "./build/cache.ts";
+import { hookSources } from "./build/hooks.ts";
+import type { Simulation, Target } from "./build/target.ts";
+import { libraryChanges } from "./native/library.ts";
+import { networkChanges } from "./native/network.ts";
+
+/**
+ * Increase this when a change of run/ or wasm/ gives a seed another run. Changes of the Go sources
+ * of this package and of Go's library are noticed without it.
+ */
+const revision = 1;
+
+/** Returns what decides the run of a seed, besides the user's code and options. */
+export function simulationOf({ engine, settings }: Target): Simulation {
+  const folder = fileURLToPath(new URL("../runtime", import.meta.url));
+  const texts = readdirSync(folder, { encoding: "utf8", recursive: true })
+    .filter((name) => name.endsWith(".go"))
+    .map((name) => readFileSync(join(folder, name), "utf8"));
+  // Without the names of files, which depend on the machine.
+  const changes = [Object.values(libraryChanges), Object.values(networkChanges)];
+  return {
+    engine,
+    go: `${settings.version} ${engine === "wasm" ? "js/wasm" : `linux/${settings.architecture}`}`,
+    version: hashOf([revision, texts.toSorted(), hookSources(), changes]).slice(0, 8),
+  };
+}
