@@ -137,6 +137,22 @@ export const earlier: Readonly<Record<string, Fault>> = {
     test: "TestUnreliableChurn2C",
     edits: [[recordsMatch, "this.recordMatch(peer, this.log.lastIndex)"]],
   },
+  "a leader takes its own last index for matchIndex after a snapshot": {
+    test: "TestSnapshotInstallUnreliable2D",
+    edits: [["recordMatch(peer, args.lastIncludedIndex)", "recordMatch(peer, this.log.lastIndex)"]],
+  },
+
+  "a candidate reads the end of its log before it waits for its timeout": {
+    test: "TestFigure82C",
+    edits: [
+      ["const { lastIndex, lastTerm } = this.log;", "const { lastIndex, lastTerm } = this.end;"],
+      [
+        "await sleep(waitMs);",
+        `this.end = { lastIndex: this.log.lastIndex, lastTerm: this.log.lastTerm };
+        await sleep(waitMs);`,
+      ],
+    ],
+  },
   "a leader does not advance nextIndex": {
     test: "TestRPCBytes2B",
     edits: [

@@ -46,12 +46,12 @@ export function nextIndexOrigin(history: History, call: TracedCall): readonly St
   if (index === undefined) return [];
   const all = callsTo(history, from, to, sent.event);
   const own = all.filter((each) => termOfCall(each) === termOfCall(call));
-  const changed = own.findLastIndex((each) => history.indexIn(each, "prevLogIndex") !== index);
+
   const reply = lastReplied(own, sent.event);
   const earlier = all.filter((each) => !own.includes(each));
   return [
     ...(reply === undefined ? [] : afterReply(history, reply, call, index)),
-    ...skipped(history, own.slice(0, changed + 1), own[changed + 1] ?? call, index),
+    ...ofOwnLog(history, own, sent.event, index),
     ...ofEarlierTerm(history, earlier, own[0] ?? call, index),
   ];
 }
@@ -91,18 +91,29 @@ function hintsOf({ reply }: TracedCall): readonly (readonly [string, number])[] 
   );
 }
 
-/** The leader went on after entries that it had never sent in its term. */
-function skipped(
+/** A leader may take its own last index for what a reply to a shorter request acknowledges. */
+function ofOwnLog(
   history: History,
-  before: readonly TracedCall[],
-  first: TracedCall,
+  calls: readonly TracedCall[],
+  event: number,
   index: number,
 ): readonly Step[] {
-  const end = before.reduce((last, call) => Math.max(last, endOf(history, call)), -1);
-  if (end < 0 || index <= end) return [];
-  const isOwn = history.logAfter(first.from, first.sent.event)?.lastIndex === index;
-  const sent = `sent S${first.to} prevLogIndex ${index}${isOwn ? ", its own last index," : ""}`;
-  return [stepAt(first.sent, `${sent} after it had sent it entries only up to ${end}`)];
+  const acknowledged = calls.filter((call) => isAcknowledged(call, event));
+  if (acknowledged.some((call) => endOf(history, call) >= index)) return [];
+  const call = acknowledged.find((each) => ownEndAtReply(history, each) === index);
+  return call === undefined ? [] : [shortAcknowledgement(history, call)];
+}
+
+/** The leader's last index when the reply to a call arrived; 0 if it is not known. */
+export function ownEndAtReply(history: History, { from, reply }: TracedCall): number {
+  return history.stateAfter(from, reply!.event)?.lastIndex ?? 0;
+}
+
+export function shortAcknowledgement(history: History, call: TracedCall): Step {
+  const what = call.kind === rpcKinds.installSnapshot ? "the snapshot up to index" : "index";
+  const reply = `S${call.to}'s acknowledgement of ${what} ${endOf(history, call)}`;
+  const ownEnd = ownEndAtReply(history, call);
+  return stepAt(call.reply!, `received ${reply} when its own log already ended at ${ownEnd}`);
 }
 
 /** A leader that is elected again may have kept nextIndex or matchIndex. */

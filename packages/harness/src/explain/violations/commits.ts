@@ -8,6 +8,8 @@ import {
   endOf,
   formerAcknowledgement,
   isAcknowledged,
+  ownEndAtReply,
+  shortAcknowledgement,
   termOfCall,
 } from "../next-index.ts";
 import { contentsText, packetText, whenText } from "../occasion.ts";
@@ -148,18 +150,13 @@ function ofEarlierTerm(
 
 /** A leader may take its own last index for what a reply to a shorter request acknowledges. */
 function overtaken(history: History, calls: readonly TracedCall[], index: number, event: number) {
-  const ownEnd = ({ from, reply }: TracedCall) =>
-    history.stateAfter(from, reply!.event)?.lastIndex ?? 0;
   const call = calls.findLast(
     (each) =>
       isAcknowledged(each, event) &&
       termOfCall(each) === history.stateAfter(each.from, event)?.currentTerm &&
-      ownEnd(each) >= index,
+      ownEndAtReply(history, each) >= index,
   );
-  if (call === undefined) return undefined;
-  const what = call.kind === rpcKinds.installSnapshot ? "the snapshot up to index" : "index";
-  const reply = `S${call.to}'s acknowledgement of ${what} ${endOf(history, call)}`;
-  return stepAt(call.reply!, `received ${reply} when its own log already ended at ${ownEnd(call)}`);
+  return call && shortAcknowledgement(history, call);
 }
 
 /** No reply makes up for the missing servers: then the first matchIndex or the counting is left. */

@@ -105,9 +105,7 @@ export function formerLogEnd(history: History, server: number, event: number): r
     return [];
 
   const when = whenText(history, server, change.entry.event);
-  return [
-    stepAt(change.entry, `had that end of its log until it changed the log${when}`, handles("log")),
-  ];
+  return [stepAt(change.entry, `had such a log earlier, but changed it${when}`, handles("log"))];
 }
 
 function hasNewEnd({ before, after }: StateChange): boolean {
