@@ -26,8 +26,6 @@ type Folder struct {
 type Source struct {
 	Path string
 	Text string
-	// Whether it is a test or comes with the course. Schedules do not delay its goroutines.
-	IsTester bool
 }
 
 // Package consists of the files of a folder that have one package clause.

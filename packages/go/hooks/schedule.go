@@ -5,12 +5,12 @@ package main
 import (
 	"go/ast"
 	"go/token"
+	"regexp"
 )
 
 func placeSchedule(p *Package) {
-	placeStarts(p)
 	p.nodes(placeLoop)
-	p.nodes(placeLocks)
+	p.nodes(placeAtomic)
 }
 
 // placeLoop makes loops yield from time to time, because a run has one processor and no preemption.
@@ -27,34 +27,23 @@ func placeLoop(f *File, node ast.Node) {
 	}
 }
 
-// placeStarts lets a schedule delay the functions that the package starts as goroutines.
-func placeStarts(p *Package) {
-	started := map[string]bool{}
-	p.nodes(func(f *File, node ast.Node) {
-		if n, ok := node.(*ast.GoStmt); ok {
-			started[lastName(n.Call.Fun)] = true
-			if literal, ok := n.Call.Fun.(*ast.FuncLit); ok && !f.IsTester {
-				f.begin("start", literal.Body, "raftStressStart()")
-			}
-		}
-	})
-	p.functions(func(f *File, function *ast.FuncDecl) {
-		if started[function.Name.Name] && !f.IsTester {
-			f.begin("start", function.Body, "raftStressStart()")
-		}
-	})
-}
+var atomicFunction = regexp.MustCompile(
+	`^(Add|And|CompareAndSwap|Load|Or|Store|Swap)(Int32|Int64|Uint32|Uint64|Uintptr|Pointer)$`)
 
-// placeLocks lets a schedule delay the statements x.Lock() and x.RLock().
-func placeLocks(f *File, node ast.Node) {
-	for _, statement := range statementsIn(node) {
-		call := callIn(statement)
-		if call == nil || len(call.Args) > 0 || f.IsTester {
-			continue
-		}
-		if name := lastName(call.Fun); name == "Lock" || name == "RLock" {
-			f.placed("lock", call)
-			f.insert(statement.Pos(), "raftStressLock(); ")
+// placeAtomic replaces a function of sync/atomic by its twin, before which the goroutine may yield.
+// All other operations that synchronize have their points in Go's library; see src/build/orders.ts.
+func placeAtomic(f *File, node ast.Node) {
+	n, ok := node.(*ast.SelectorExpr)
+	if !ok || !atomicFunction.MatchString(n.Sel.Name) {
+		return
+	}
+	name, ok := n.X.(*ast.Ident)
+	for _, each := range f.tree.Imports {
+		isNamed := ok && name.Obj == nil &&
+			(each.Name == nil && name.Name == "atomic" || each.Name != nil && each.Name.Name == name.Name)
+		if isNamed && each.Path.Value == `"sync/atomic"` {
+			f.placed("atomic", n)
+			f.insert(n.Sel.Pos(), "RaftStress")
 		}
 	}
 }

@@ -6,9 +6,9 @@ import { type Folder, type Helper, placeHooks } from "../src/build/hooks.ts";
 const hasGo = spawnSync("go", ["version"]).status === 0;
 const compileMs = 240_000;
 
-function folder(name: string, text: string, helpers: readonly Helper[], isTester = false): Folder {
+function folder(name: string, text: string, helpers: readonly Helper[]): Folder {
   const directory = `/src/${name}`;
-  const sources = [{ path: `${directory}/any.go`, text: `package ${name}; ${text}`, isTester }];
+  const sources = [{ path: `${directory}/any.go`, text: `package ${name}; ${text}` }];
   return { name, importPath: `lab/${name}`, directory, sources, helpers };
 }
 
@@ -41,20 +41,22 @@ describe.skipIf(!hasGo)("hooks", () => {
     ["for has([]int{1},\n2) {}", "loop:2", "2) { raftStressLoop();}"],
     ["again: if busy() {\ngoto again }", "loop:2", "raftStressLoop(); goto again"],
     ["goto end; end: for range list {}", "", ""],
-    ["r.peers[f(1)].mu.\nRLock()", "lock:1", "raftStressLock(); r.peers"],
-    ["switch { case a: mu.Lock() }", "lock:1", "a: raftStressLock(); mu.Lock()"],
-    ['defer mu.Lock(); file.Lock(1); print("a.Lock()") /* a.Lock() */', "", ""],
-    ["go func(\na struct{},\n) {}(b)", "start:3", ") { raftStressStart();}(b)"],
-    ["go r.f()", "start:1", "func f() { raftStressStart(); go r.f()"],
     ["for {", "", ""],
   ])("of schedules in %j", async (code, hooks, text) => {
     const found = await placed(folder("raft", `func f() { ${code} }`, ["schedule"]));
     expect(found).toEqual({ hooks, text: expect.stringContaining(text) });
   });
 
-  it("do not delay the tester", async () => {
-    const code = "func f() { go f(); go func() {}(); for { mu.Lock() } }";
-    expect((await placed(folder("raft", code, ["schedule"], true))).hooks).toBe("loop:1");
+  it.each([
+    ['"sync/atomic"', "atomic.\nAddInt32(p, 1)", "atomic.\nRaftStressAddInt32(p, 1)"],
+    ['a "sync/atomic"', "g(a.LoadPointer)", "g(a.RaftStressLoadPointer)"],
+    ['"sync/atomic"', "var n atomic.Int32; atomic := other(); atomic.AddInt32(p, 1)", ""],
+    ['"example.org/atomic"', "atomic.AddInt32(p, 1)", ""],
+  ])("of atomic functions with import %s in %j", async (path, code, text) => {
+    const found = await placed(
+      folder("raft", `import ${path}; func f() { ${code} }`, ["schedule"]),
+    );
+    expect(found).toEqual({ hooks: text && "atomic:1", text: expect.stringContaining(text) });
   });
 
   const makes = "defer raftStressMake(p, me, d, c, &raftStress)();";

@@ -66,6 +66,27 @@ describe.skipIf(!hasGo)("a Go test on the virtual clock", { timeout: 240_000 }, 
     expect(result.exitCode).toBe(status);
   });
 
+  // The ends of seeds that have each order with each kind of delay.
+  const seeds = Array.from({ length: 32 }, (_, end) => end.toString(16).padStart(16, "5eed0"));
+
+  it("lets a goroutine be overtaken at each operation that synchronizes", async () => {
+    const tests = (await runner.list()).filter((name) => name.startsWith("TestOrder"));
+    expect(tests).toHaveLength(9);
+    for (const test of tests) {
+      let failed: string | undefined;
+      for (const each of seeds)
+        failed ??= (await run(test, each)).exitCode === 1 ? each : undefined;
+      expect(failed, test).toBeDefined();
+      expect((await run(test, failed)).output.toString(), test).toContain("overtaken");
+      expect((await run(test, seeds[0])).exitCode, `${test} in turn`).toBe(0);
+    }
+  });
+
+  it("lets none be overtaken while it prints", async () => {
+    const runs = await Promise.all(seeds.map((each) => run("TestPrintsInOneStep", each)));
+    expect(runs.filter(({ exitCode }) => exitCode !== 0)).toEqual([]);
+  });
+
   it("starts each run with the same files, and returns the files that it leaves", async () => {
     for (let i = 0; i < 2; i++) {
       const { output, written } = await run("TestFiles");

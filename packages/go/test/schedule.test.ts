@@ -20,6 +20,15 @@ it.each(["TestBackup2B", "TestJoinLeaveBasic5A", "TestProgressState", "TestCount
   (test) => expect(schedulesOf(test).size).toBe(4),
 );
 
+it("every order occurs with every kind of delay", () => {
+  const seeds = Array.from({ length: 256 }, (_, seed) => seed.toString(16).padStart(2, "0"));
+  const pairs = (isLab: boolean) =>
+    seeds
+      .map((seed) => scheduleOf("TestA", seed, false, isLab))
+      .map(({ name, order }) => `${name} ${order?.name}`);
+  expect([new Set(pairs(true)).size, new Set(pairs(false)).size]).toEqual([5 * 3, 4 * 3]);
+});
+
 it("a test that the binary lists twice is one test", () => {
   expect(testNames("TestA\nTestB\nPASS\nTestA\nTestB\n")).toEqual(["TestA", "TestB"]);
 });

@@ -56,12 +56,29 @@ describe.runIf(process.platform === "linux" && has("go"))(
     });
 
     it("are named with their place when they crash or are stuck", async () => {
-      const names = ["TestPanic", "TestFatal", "TestLoop", "TestHang", "TestMemory"];
+      const names = [
+        "TestPanic",
+        "TestFatal",
+        "TestDeadlock",
+        "TestLoop",
+        "TestHang",
+        "TestMemory",
+      ];
       const cwd = newDirectory();
       const { stdout } = await run([...names, "-n", "1", "-T", "5s", "--json", "-"], { cwd });
       const runs = runLines(stdout);
-      const general = (text = "") => text.replace(/:\d+\)/g, ")").replace(/func\d+/g, "func");
-      expect(runs.map(({ test, reason }) => `${test}: ${general(reason)}`)).toMatchInlineSnapshot();
+      const general = (text = "") => text.replace(/(?::|func)\d+/g, "");
+      const [own, first] = ["processes.init. (roles_test.go)", "in go.test (process 1)"];
+      expect(Object.fromEntries(runs.map(({ test, reason }) => [test, general(reason)]))).toEqual({
+        TestDeadlock:
+          "deadlock: processes.(*server).handle (roles_test.go) waits (chan send) with the lock " +
+          `that it took at roles_test.go, ${first}`,
+        TestFatal: `unexpected index 10 in ${own}, ${first}`,
+        TestHang: expect.stringMatching(/^still running after 5s .* in processes\.TestHang /),
+        TestLoop: `busy loop in ${own}, ${first}`,
+        TestMemory: expect.stringMatching(/^the run used more than 2 GB of memory/),
+        TestPanic: `panic: assignment to entry in nil map in ${own}, ${first}`,
+      });
       const log = readFileSync(
         join(cwd, runs.find(({ test }) => test === "TestHang")!.log!),
         "utf8",
@@ -106,7 +123,7 @@ describe.runIf(process.platform === "linux" && has("go"))(
       const runLab = (BUG: string, ...args: string[]) =>
         start(["--go", lab, "-p", "2", ...args], { env: { BUG }, timeoutMs });
       const correct = await runLab("none", "-n", "2", "--check-determinism");
-      expect(correct.stdout).toMatch(/\n12 invariants checked .*\n.*\n6 passed, 0 failed$/);
+      expect(correct.stdout).toMatch(/\n13 invariants checked .*\n.*\n6 passed, 0 failed$/);
       const { stdout } = await runLab("two-votes", "3A", "-n", "100", "-x");
       expect(stdout).toMatch(/\nOne Vote per Term is violated[\s\S]*\n {2}at: +election\.go:\d+ /);
     });

@@ -18,7 +18,6 @@ export interface Folder {
   readonly sources: readonly {
     readonly path: string;
     readonly text: string;
-    readonly isTester: boolean;
   }[];
   readonly helpers: readonly Helper[];
 }

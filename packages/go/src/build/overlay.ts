@@ -10,7 +10,6 @@ import {
   placeHooks,
 } from "./hooks.ts";
 import type { GoPackage } from "./packages.ts";
-import { isTesterFile } from "./tester-files.ts";
 
 /** Sources by path that replace or add files for the Go tool. The user's files do not change. */
 export type Overlay = Map<string, string>;
@@ -29,7 +28,7 @@ export interface Instrumentation {
 export function instrument(packages: readonly GoPackage[], isRace = false): Instrumentation {
   const isLab = packages.some(({ name }) => name === "labrpc");
   const folders = packages.filter(({ isOwn }) => isOwn).map((own) => folderOf(own, isLab, isRace));
-  const texts = new Map(helpers.map((helper) => [helper, helperText(helper, isLab, isRace)]));
+  const texts = new Map(helpers.map((helper) => [helper, helperText(helper, isRace)]));
   return {
     identity: [hookSources(), folders, ...texts],
     async apply(settings) {
@@ -51,10 +50,7 @@ export function instrument(packages: readonly GoPackage[], isRace = false): Inst
 
 function folderOf(own: GoPackage, isLab: boolean, isRace: boolean): Folder {
   const { name, importPath, directory } = own;
-  const sources = [...own.sources].map(([file, text]) => {
-    const path = join(directory, file);
-    return { path, text, isTester: isLab ? isTesterFile(path) : file.endsWith("_test.go") };
-  });
+  const sources = [...own.sources].map(([file, text]) => ({ path: join(directory, file), text }));
   return { name, importPath, directory, sources, helpers: helpersFor(name, isLab, isRace) };
 }
 
@@ -65,21 +61,8 @@ function helpersFor(name: string, isLab: boolean, isRace: boolean): readonly Hel
   return isLab ? ["server", "schedule"] : ["schedule"];
 }
 
-/**
- * The constants of runtime/schedule.go. The timeouts of the labs are hundreds of milliseconds;
- * other packages have some of a few.
- */
-const delays = {
-  lab: { unitNs: 1_000_000, share: 0, loopUnits: 1 },
-  other: { unitNs: 30_000, share: 4, loopUnits: 10 },
-};
-
-function helperText(helper: Helper, isLab: boolean, isRace: boolean): string {
-  const { unitNs, share, loopUnits } = isLab ? delays.lab : delays.other;
-  const text = readFileSync(new URL(`../../runtime/${helper}.go`, import.meta.url), "utf8")
-    .replace("UNIT_NS", String(unitNs))
-    .replace("LOOP_UNITS", String(loopUnits))
-    .replace("SHARE", String(share));
+function helperText(helper: Helper, isRace: boolean): string {
+  const text = readFileSync(new URL(`../../runtime/${helper}.go`, import.meta.url), "utf8");
   return isRace && helper !== "schedule" ? hiddenFromDetector(text) : text;
 }
 

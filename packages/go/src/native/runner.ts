@@ -3,11 +3,11 @@ import { fileURLToPath } from "node:url";
 import { MessageChannel, type MessagePort } from "node:worker_threads";
 import { Piscina } from "piscina";
 import { CannotCompile, whyNotCompiled } from "../build/go-tool.ts";
-import { ProgramBuilds } from "../programs/program-builds.ts";
-import { Starts } from "../programs/starts.ts";
 import { BaseRunner, type Launch } from "../run/base-runner.ts";
 import type { GoJob, GoRun, GoRunnerOptions } from "../run/runner.ts";
 import type { Order, ProgramEnd, ProgramTask } from "./program.ts";
+import { ProgramBuilds } from "./program-builds.ts";
+import { Starts } from "./starts.ts";
 
 /** Runs whose reports are read by one thread. Most of the work is in their own processes. */
 const runsPerThread = 4;

@@ -1,6 +1,7 @@
 import { addedFiles } from "../build/added-files.ts";
 import { buildArguments, type Flags } from "../build/flags.ts";
 import { type GoSettings, NotSupported, replaceableRoot } from "../build/go-tool.ts";
+import { orderChanges } from "../build/orders.ts";
 import type { Target } from "../build/target.ts";
 import { changedLibrary, libraryChanges } from "./library.ts";
 import { networkChanges, networkInMemory } from "./network.ts";
@@ -34,6 +35,6 @@ export function nativeTarget(settings: GoSettings, given: Flags): Target {
     environment,
     flags: buildArguments(flags, settings.flags, ["faketime", "osusergo"]),
     library,
-    identity: [libraryChanges, networkChanges, ...addedFiles("library", "")],
+    identity: [orderChanges, libraryChanges, networkChanges, ...addedFiles("library", "")],
   };
 }

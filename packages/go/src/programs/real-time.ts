@@ -1,16 +1,16 @@
 // In real time, too, tests get the programs of their module from today's sources.
-import { mkdirSync, readdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, utimesSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { goEnvironment, moduleFile } from "../arguments.ts";
 import { addedFiles } from "../build/added-files.ts";
-import { type Change, changeSource } from "../build/changes.ts";
+import { type Changes, changedSources } from "../build/changes.ts";
 import { buildArguments, type Flags, flagsOf } from "../build/flags.ts";
 import { goSettings, replaceableRoot } from "../build/go-tool.ts";
 import { writeOverlay } from "../build/overlay.ts";
 import { binariesAt, programsBelow } from "./module-programs.ts";
 
 /** The functions are in runtime/real-time. */
-const changes: Readonly<Record<string, readonly Change[]>> = {
+const changes: Changes = {
   "os/exec/exec.go": [
     {
       from: "func (c *Cmd) Start() error {\n",
@@ -49,11 +49,10 @@ export async function realTimeBuild(
 
   const goRoot = replaceableRoot(settings);
   const environment = { GOROOT: goRoot, GOTOOLCHAIN: "local" };
-  const overlay = addedFiles("real-time", goRoot);
-  for (const [file, list] of Object.entries(changes)) {
-    const path = join(goRoot, "src", file);
-    overlay.set(path, changeSource(file, readFileSync(path, "utf8"), list, settings.minorVersion));
-  }
+  const overlay = new Map([
+    ...addedFiles("real-time", goRoot),
+    ...changedSources(goRoot, settings.minorVersion, changes),
+  ]);
   const overlayFlag = `-overlay=${writeOverlay(overlay, join(folder, "overlay"))}`;
   const flagsWith = (flags: Flags) => {
     const all = new Map([...given, ...flags]);

@@ -52,7 +52,7 @@ export abstract class BaseRunner {
   #launch(args: readonly string[], job: GoJob): Promise<GoRun> {
     const { test, seed, isHarsh } = job;
     const { variables, isLab, startMs } = this.options.tests;
-    const schedule = job.isPlain ? plain : scheduleOf(test, seed, isHarsh);
+    const schedule = job.isPlain ? plain : scheduleOf(test, seed, isHarsh, isLab);
     const given = variables.flatMap((name) => {
       const value = process.env[name];
       return value === undefined ? [] : [[name, value] as const];

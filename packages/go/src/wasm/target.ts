@@ -1,13 +1,14 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { addedFiles } from "../build/added-files.ts";
-import { type Change, changeSource, testingChanges } from "../build/changes.ts";
+import { type Changes, changedSources, testingChanges } from "../build/changes.ts";
 import { buildArguments, type Flags } from "../build/flags.ts";
 import { type GoSettings, NeedsRealTime, replaceableRoot } from "../build/go-tool.ts";
+import { atomicTypes, orderChanges } from "../build/orders.ts";
 import type { Target } from "../build/target.ts";
 
 /** Changes of Go's library, by file. */
-const changes: Readonly<Record<string, readonly Change[]>> = {
+const changes: Changes = {
   // Output goes to the host immediately. Without this, a goroutine that prints waits for an event
   // while others run, so a line of debug output would change the run. The first byte is
   // `marks.output` of the host.
@@ -28,11 +29,11 @@ const changes: Readonly<Record<string, readonly Change[]>> = {
 export function wasmTarget(settings: GoSettings, given: Flags): Target {
   const { minorVersion } = settings;
   const goRoot = replaceableRoot(settings);
-  const library = addedFiles("library", goRoot);
-  for (const [file, list] of Object.entries(changes)) {
-    const path = join(goRoot, "src", file);
-    library.set(path, changeSource(file, readFileSync(path, "utf8"), list, minorVersion));
-  }
+  const library = new Map([
+    ...addedFiles("library", goRoot),
+    ...changedSources(goRoot, minorVersion, orderChanges, changes),
+    atomicTypes(goRoot),
+  ]);
   // In misc before Go 1.24.
   const wasmExec = ["lib", "misc"]
     .map((folder) => join(goRoot, folder, "wasm", "wasm_exec.js"))

@@ -60,6 +60,7 @@ function wasteIn(reason: string): { readonly symptom?: Symptom } {
 
 const delayed: Readonly<Record<string, string>> = {
   locks: "before locks",
+  points: "at operations that synchronize",
   starts: "at the start of goroutines",
 };
 

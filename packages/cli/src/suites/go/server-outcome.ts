@@ -1,10 +1,13 @@
 // Verdicts for runs in which a server, a process that the test has started, is at fault.
 import { type Cause, causeOf } from "../output/cause.ts";
-import { serverDeadlock } from "../output/deadlock.ts";
 import { goPanic, labFatal } from "../output/go-failure.ts";
 import { goroutinesIn, type ProcessStacks, processStacks } from "../output/go-processes.ts";
 import { topGoFrame } from "../output/go-stacks.ts";
+import { lockDeadlock, parseGoroutines } from "../output/go-waits.ts";
 import { type Verdict, verdict } from "../output/outcome.ts";
+
+/** A server that has waited for a lock for so many virtual milliseconds is in a deadlock. */
+const deadlockMs = 4000;
 
 /** The same fault has the same cause in any server, so only the reason has the name. */
 export function inServer(server: string | undefined, found: Verdict): Verdict {
@@ -48,7 +51,7 @@ export function stuckVerdict(output: string): Verdict | undefined {
     if (busy) return inServer(server, verdict("spinning", `busy loop in ${topGoFrame(busy)}`));
   }
   for (const { server, text } of servers) {
-    const deadlock = serverDeadlock(text);
+    const deadlock = lockDeadlock(parseGoroutines(text), deadlockMs);
     if (deadlock !== undefined) return inServer(server, verdict("deadlock", deadlock));
   }
   return undefined;

@@ -1,5 +1,4 @@
 import { readFileSync } from "node:fs";
-import { goroutinesIn } from "./go-processes.ts";
 
 /** Matches a method with the address of its receiver: `raft.(*Raft).Start(0x6a01c0, ...)`. */
 const method = /^(\S*\(\*\w+\)\.\w+)\((0x[0-9a-f]+)[^\n]*\n\s+(\S+\.go:\d+)/gm;
@@ -20,41 +19,16 @@ interface Frame {
  * Returns undefined if there is no such deadlock.
  */
 export function goDeadlock(output: string, test: string): string | undefined {
-  const stacks = goroutinesIn(output);
+  const stacks = output.split("\n\n").filter((stack) => stack.startsWith("goroutine "));
   const own = stacks.find((stack) => stack.includes(`.${test}(`));
-  if (own === undefined || !waitsLong(own)) return undefined;
-  return describe(stacks, own, (place) => `deadlock: the test waits for a lock in ${place}`);
-}
-
-/** Does the same for the stacks of a server, and the lock that most of its goroutines wait for. */
-export function serverDeadlock(output: string): string | undefined {
-  const stacks = goroutinesIn(output);
-  const byReceiver = new Map<string | undefined, string[]>();
-  for (const stack of stacks.filter(waitsLong)) {
-    const receiver = framesOf(stack)[0]?.receiver;
-    if (receiver === undefined) continue;
-    if (!byReceiver.has(receiver)) byReceiver.set(receiver, []);
-    byReceiver.get(receiver)!.push(stack);
-  }
-  const [waiting] = [...byReceiver.values()].toSorted((a, b) => b.length - a.length);
-  // The first one may wait for a lock that it has itself.
-  const own = waiting?.at(-1);
-  return own && describe(stacks, own, (place) => `deadlock: ${place} waits for a lock`);
-}
-
-function waitsLong(stack: string): boolean {
-  return inMutex.test(stack) && /^.*, \d+ minutes/.test(stack);
-}
-
-/** `own` is the stack that waits, and `begin` makes the sentence about its place. */
-function describe(stacks: readonly string[], own: string, begin: (place: string) => string) {
+  if (own === undefined || !inMutex.test(own) || !/^.*, \d+ minutes/.test(own)) return undefined;
   const [blocked] = framesOf(own);
   if (blocked === undefined) return undefined;
   const others = stacks.flatMap((stack) => {
     const frames = framesOf(stack).filter(({ receiver }) => receiver === blocked.receiver);
     return stack === own || frames.length === 0 ? [] : [{ stack, frames }];
   });
-  const sentence = begin(show(blocked));
+  const sentence = `deadlock: the test waits for a lock in ${show(blocked)}`;
   const mutex = lockCall.exec(linesUpTo(blocked)?.at(-1) ?? "")?.[1];
   const takesLock = (frame: Frame) => takes(frame, mutex);
   const waiting = others.find(({ stack, frames }) => inWait.test(stack) && frames.some(takesLock));

@@ -122,13 +122,22 @@ func raftStressPass(due int64) bool {
 }
 
 // raftStressNext returns the process that is due first, and when. In a deadlock it returns the
-// first process, which reports it.
+// first process, which reports it. The schedule may choose among those that are due now.
 func raftStressNext() (slot uint32, when int64) {
 	shared := raftStressShared
 	when = maxWhen
+	due := uint64(0)
 	for i := range shared.processes[:shared.usedSlots] {
 		each := &shared.processes[i]
-		if each.state == raftStressAlive && !each.isSuspended && each.due < when {
+		if each.state != raftStressAlive || each.isSuspended {
+			continue
+		}
+		isChosen := each.due < when
+		if each.due <= faketime && raftStressSchedule.order == raftStressAtRandom {
+			due++
+			isChosen = raftStressDraw()%due == 0
+		}
+		if isChosen {
 			slot, when = uint32(i), each.due
 		}
 	}
@@ -139,7 +148,6 @@ func raftStressNext() (slot uint32, when int64) {
 func raftStressShare() {
 	shared := raftStressShared
 	shared.now = faketime
-	shared.switches++
 	isLong := faketime-raftStressTurn.start > raftStressTurnNs
 	if shared.started != 0 && isLong && !raftStressGarbage.isCollected {
 		raftStressPass(faketime)

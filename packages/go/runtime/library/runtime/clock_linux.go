@@ -60,9 +60,11 @@ func raftStressSpend(ns int64) { faketime += ns / int64(raftStress.speed) }
 // raftStressSwitch is called when a goroutine continues.
 func raftStressSwitch(gp *g) {
 	clock := &raftStressClock
-	// Otherwise timers would end, and the program would run beside the collector.
-	if !raftStressGarbage.isCollected {
+	// With time for a yield, short timeouts would expire only because of the schedule. With time for
+	// the collector, timers would end, and the program would run beside it.
+	if !gp.raftStress.hasYielded && !raftStressGarbage.isCollected {
 		raftStressSpend(raftStressSwitchNs)
+		raftStressShared.switches++
 	}
 	raftStressShare()
 	clock.switched = faketime
@@ -70,10 +72,10 @@ func raftStressSwitch(gp *g) {
 	// Its type depends on the version of Go.
 	left := (*int64)(unsafe.Pointer(&getg().m.p.ptr().mcache.nextSample))
 	if clock.running != nil {
-		clock.running.raftStressWork = raftStressWorkBytes - *left
+		clock.running.raftStress.workBytes = raftStressWorkBytes - *left
 	}
 	clock.running = gp
-	*left = raftStressWorkBytes - gp.raftStressWork
+	*left = raftStressWorkBytes - gp.raftStress.workBytes
 }
 
 // raftStressCompute lets time pass when a goroutine has allocated raftStressWorkBytes. Others run

@@ -26,7 +26,7 @@ const raftStressSlots = 256
 type raftStressSharedMemory struct {
 	// src/native/shared-memory.ts knows the places of the fields up to pids.
 
-	// How often a goroutine has continued.
+	// How often a goroutine has continued after a wait.
 	switches uint64
 	// Processor time of the processes that have ended.
 	endedNs uint64

@@ -13,6 +13,8 @@ var raftStressLog struct {
 	name string
 	// Whether the process has crashed, and whether what it prints must then be copied to the log.
 	hasCrashed, isCopied bool
+	// Whether it prints its stacks for another process.
+	isPrinting bool
 }
 
 //go:linkname raftStressSetName
@@ -121,7 +123,9 @@ func raftStressPrintOwnStacks() {
 	if mainStarted {
 		raftStressHeading("STACKS")
 		raftStressCopy(raftStressLogFile, 2)
+		raftStressLog.isPrinting = true
 		tracebackothers(getg())
+		raftStressLog.isPrinting = false
 	}
 	atomic.Store(&shared.hasPrinted, 1)
 	raftStressWakeOn(&shared.hasPrinted)

@@ -4,14 +4,14 @@ import { cachedBinary } from "../build/binary.ts";
 import { flagsOf } from "../build/flags.ts";
 import { goSettings } from "../build/go-tool.ts";
 import { packagesOf } from "../build/packages.ts";
-import { nativeTarget } from "../native/target.ts";
-import type { GoRunnerOptions } from "../run/runner.ts";
 import {
   type BinaryInfo,
   binariesAt,
   type ProgramSource,
   programsBelow,
-} from "./module-programs.ts";
+} from "../programs/module-programs.ts";
+import type { GoRunnerOptions } from "../run/runner.ts";
+import { nativeTarget } from "./target.ts";
 
 /** A program to build, as a test gives it to `go build`. */
 export interface ProgramBuild extends ProgramSource {

@@ -2,9 +2,9 @@ import { existsSync, realpathSync, rmSync, statSync, symlinkSync } from "node:fs
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { parseFlags } from "../build/flags.ts";
 import { CannotCompile } from "../build/go-tool.ts";
-import { ownFolder } from "../native/descriptors.ts";
+import type { ProgramSource } from "../programs/module-programs.ts";
 import type { FolderPlan } from "../run/run-folder.ts";
-import type { ProgramSource } from "./module-programs.ts";
+import { ownFolder } from "./descriptors.ts";
 import type { ProgramBuilds } from "./program-builds.ts";
 
 /** What a process is to start; see runtime/library/syscall/exec_linux.go. */

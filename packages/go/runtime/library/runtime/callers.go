@@ -1,0 +1,98 @@
+// Finds out whose code has reached a point; see orders.go.
+
+package runtime
+
+// raftStressCode is a kind of code.
+type raftStressCode uint8
+
+const (
+	// Packages that synchronize for their caller, such as sync. The caller decides.
+	raftStressInnerCode raftStressCode = iota
+	// Code that is never overtaken.
+	raftStressQuietCode
+	// The tester of a lab. It yields, but is not delayed: that would slow down the network.
+	raftStressTesterCode
+	// All other code: the user's packages and tests, dependencies, net/http.
+	raftStressUserCode
+)
+
+var raftStressInnerPackages = [...]string{
+	"runtime.", "sync.", "sync/atomic.", "internal/sync.", "context.",
+}
+
+// These lock only their own data. Without points in them, a run stays the same if the user adds
+// output to it.
+var raftStressQuietPackages = [...]string{
+	"fmt.", "log.", "log/", "testing.", "os.", "os/", "syscall.", "internal/", "reflect.", "time.",
+	"encoding/", "math/", "crypto/", "hash/", "regexp.", "strings.", "unique.", "runtime/", "net.",
+}
+
+// The files of a lab's tester, separated by commas; see src/build/tester-files.ts.
+var raftStressTesterFiles string
+
+// The kinds of the return addresses that were seen last.
+var raftStressCodes [1 << 12]struct {
+	pc   uintptr
+	code raftStressCode
+}
+
+// raftStressCaller returns the kind of code that has called into the runtime, and the return
+// address.
+func raftStressCaller() (raftStressCode, uintptr) {
+	var pcs [8]uintptr
+	for _, pc := range pcs[:raftStressCallers(pcs[:])] {
+		known := &raftStressCodes[(pc^pc>>12)%uintptr(len(raftStressCodes))]
+		if known.pc != pc {
+			known.pc, known.code = pc, raftStressCodeAt(pc)
+		}
+		if known.code != raftStressInnerCode {
+			return known.code, pc
+		}
+	}
+	return raftStressQuietCode, 0
+}
+
+func raftStressCodeAt(pc uintptr) raftStressCode {
+	function := findfunc(pc - 1)
+	if !function.valid() {
+		return raftStressQuietCode
+	}
+	name := funcname(function)
+	for _, prefix := range &raftStressInnerPackages {
+		if raftStressHasPrefix(name, prefix) {
+			return raftStressInnerCode
+		}
+	}
+	for _, prefix := range &raftStressQuietPackages {
+		if raftStressHasPrefix(name, prefix) {
+			return raftStressQuietCode
+		}
+	}
+	file, _ := funcline1(function, function.entry(), false)
+	folder := file
+	for folder != "" && folder[len(folder)-1] != '/' {
+		folder = folder[:len(folder)-1]
+	}
+	// A switch in a hook would come between an event and its report.
+	if raftStressHasPrefix(file[len(folder):], "zz_raft_stress") {
+		return raftStressQuietCode
+	}
+	for list, from, to := raftStressTesterFiles, 0, 0; to < len(list); to++ {
+		if list[to] != ',' {
+			continue
+		}
+		if end := list[from:to]; raftStressHasSuffix(file, end) || raftStressHasSuffix(folder, end) {
+			return raftStressTesterCode
+		}
+		from = to + 1
+	}
+	return raftStressUserCode
+}
+
+func raftStressHasPrefix(text, prefix string) bool {
+	return len(text) >= len(prefix) && text[:len(prefix)] == prefix
+}
+
+func raftStressHasSuffix(text, suffix string) bool {
+	return len(text) >= len(suffix) && text[len(text)-len(suffix):] == suffix
+}

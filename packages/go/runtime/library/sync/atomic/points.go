@@ -1,0 +1,6 @@
+package atomic
+
+import _ "unsafe"
+
+//go:linkname raftStressPoint runtime.raftStressPoint
+func raftStressPoint()
