@@ -343,6 +343,16 @@ it("explains nothing by a request whose acceptance is unknown", () => {
   expect(mistakesIf(missing)).toEqual([]);
 });
 
+it("accepts the number of committed entries as LeaderCommit if indices begin at 0", () => {
+  const checks = new RaftReports(() => expect.unreachable(), true);
+  const [asks, ...granted] = election.slice(0, -1);
+  const first = [changed(asks!, 6, -1), ...granted, changed(heartbeat, 6, -1)];
+  for (const report of [...cluster(), ...first])
+    checks.take(report instanceof Int32Array ? report : JSON.stringify(report), 0);
+  expect(checks.fault).toBeUndefined();
+  expect(new History(checks.entries(0)).implied?.mistakes).toEqual([]);
+});
+
 it("still checks commits after a pre-vote", () => {
   const flagged = changed(requestsVote({ id: 8, from: 2, to: 1, term: 1 }), 4, 1);
   const commits = appends({ id: 3, from: 0, to: 2, term: 1 }, [1], 1);

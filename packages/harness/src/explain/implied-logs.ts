@@ -183,7 +183,8 @@ export class ImpliedLogs {
     own.received[term] = Infinity;
     if (end.lastTerm === term) this.#extend(own, call, "sent");
     const leaderCommit = this.#history.indexIn(call, "leaderCommit") ?? 0;
-    if (leaderCommit <= own.committed) return;
+    // If the first entry has index 0, leaderCommit may be the number of committed entries.
+    if (leaderCommit - this.#history.indexShift <= own.committed) return;
     const text = `sent leaderCommit ${leaderCommit}${this.#uncommitted(own, leaderCommit)}`;
     this.#mistakes.push({ ...stepAt(call.sent, text), request: call });
     own.committed = leaderCommit;
