@@ -1,6 +1,7 @@
 // The program: parses the command line and loads the command that it names.
 import { Command, Option, type OptionValues } from "commander";
 import type { RawOptions } from "./options/complete.ts";
+import { translateGoTestFlags } from "./options/go-test-flags.ts";
 import { ownVersion } from "./options/invocation.ts";
 import {
   argumentText,
@@ -33,6 +34,7 @@ Examples:
   raft-stress 2C -l --for 8h                   as many runs as fit into 8 hours
   raft-stress --raft my-raft.ts 2A             your own Raft
   raft-stress --go src/raft 2B -n 50 -p 2 -r   a Go lab, with more and longer delays
+  raft-stress --go ./... -short -count=50      all packages of a module, with flags of go test
   raft-stress --exec './flaky.sh {seed}' -p 4  any command that passes with exit status 0
 
 Exit status:
@@ -157,25 +159,7 @@ function only(values: RawOptions, ...names: readonly OptionName[]): RawOptions {
   return Object.fromEntries(names.map((name) => [name, values[name]]));
 }
 
-/** Flags of `go test`, and what to use instead. */
-const goTestFlags: Readonly<Record<string, string>> = {
-  "-run": "the name or part alone: --go DIR 2A",
-  "-race": "--clock real -r",
-  "-timeout": "-T 30s",
-  "-count": "-n 10",
-  "-args": "environment variables, which the tests inherit",
-};
-
-/** Throws UserError for flags of `go test`: Commander would parse `-run` as -r -u -n. */
-function rejectGoTestFlags(words: readonly string[]): void {
-  const ours = words.includes("--") ? words.slice(0, words.indexOf("--")) : words;
-  for (const [flag, instead] of Object.entries(goTestFlags))
-    if (ours.some((word) => word.split("=")[0] === flag))
-      throw new UserError(`${flag} is a flag of go test: use ${instead}`);
-}
-
 async function main(): Promise<number> {
-  rejectGoTestFlags(process.argv.slice(2));
   let status: number = exitCodes.passed;
   const program: Command = buildProgram(async (load, command) => {
     // In the environment or a file, the URL is for these commands and does not disturb others.
@@ -185,7 +169,7 @@ async function main(): Promise<number> {
     const action = await load();
     status = await action.run(command.args, options, command.optsWithGlobals());
   });
-  await program.parseAsync();
+  await program.parseAsync(translateGoTestFlags(process.argv.slice(2)), { from: "user" });
   return status;
 }
 

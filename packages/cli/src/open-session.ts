@@ -42,6 +42,7 @@ export async function openSession(
     subject,
     ...(isAdversarial(options) ? [adversarial] : []),
     ...(isChosenClock ? ["real clock"] : []),
+    ...(options.testArgs ? [options.testArgs] : []),
     ...(options.skipInvariants ? [`without ${options.skipInvariants.join(" and ")}`] : []),
   ].join(", ");
   const ranges = shard && rangesOf(shard, tests.length, goalOf(options).iterations);

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { hashOf } from "./build/cache.ts";
 import { hookSources } from "./build/hooks.ts";
+import { orderChanges } from "./build/orders.ts";
 import type { Simulation, Target } from "./build/target.ts";
 import { libraryChanges } from "./native/library.ts";
 import { networkChanges } from "./native/network.ts";
@@ -20,7 +21,7 @@ export function simulationOf({ engine, settings }: Target): Simulation {
     .filter((name) => name.endsWith(".go"))
     .map((name) => readFileSync(join(folder, name), "utf8"));
   // Without the names of files, which depend on the machine.
-  const changes = [Object.values(libraryChanges), Object.values(networkChanges)];
+  const changes = [orderChanges, libraryChanges, networkChanges].map(Object.values);
   return {
     engine,
     go: `${settings.version} ${engine === "wasm" ? "js/wasm" : `linux/${settings.architecture}`}`,

@@ -18,10 +18,7 @@ const headings: Readonly<Record<string, string>> = {
 export async function run(patterns: readonly string[], options: Options): Promise<number> {
   const output = createOutput(options);
   if (options.go !== undefined) {
-    const { declaredTests, findPackage } = await import("../suites/go/go-package.ts");
-    const { goTests } = await import("../suites/go/go-target.ts");
-    const found = goTests(declaredTests(findPackage(options.go, process.cwd(), patterns)));
-    for (const { name } of selectTests(patterns, found).tests) output.print(name);
+    for (const { name } of await declaredGoTests(options.go, patterns, options)) output.print(name);
     return exitCodes.passed;
   }
   const { tests: named, warnings } =
@@ -44,6 +41,20 @@ export async function run(patterns: readonly string[], options: Options): Promis
   if (leftOut.length > 0) output.print("");
   for (const sentence of leftOut) output.print(sentence);
   return exitCodes.passed;
+}
+
+/** Reads the tests from the sources, which is quicker than to compile them. */
+async function declaredGoTests(go: string, words: readonly string[], options: Options) {
+  const { declaredTests } = await import("@raft-stress/go/arguments");
+  const { findPackages } = await import("../suites/go/go-packages.ts");
+  const { selectGoTests } = await import("../suites/go/go-select.ts");
+  const request = { patterns: words, options, directory: process.cwd() };
+  const { packages, patterns } = await findPackages(go, request);
+  const names = packages.map((each) => {
+    const tests = declaredTests(each.directory).filter((name) => name.startsWith("Test"));
+    return [each.prefix, tests] as const;
+  });
+  return selectGoTests(patterns, options.testArgs, new Map(names)).tests;
 }
 
 /** Returns the tests that the Raft of --raft can run, and why it cannot run the others. */

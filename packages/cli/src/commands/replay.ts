@@ -95,7 +95,7 @@ async function logRequest(
     given.skipInvariants === undefined ? header.skippedInvariants : options.skipInvariants;
   const repeated = { ...options, clock, seed, skipInvariants, iter: 1, loop: false };
   if (external) {
-    const { exec, shell = false, go, tags, race = false, timeoutMs } = external;
+    const { exec, shell = false, go, tags, testArgs, race = false, timeoutMs } = external;
     const note =
       "An external command may behave differently each time; the log contains its command line";
     return {
@@ -108,6 +108,7 @@ async function logRequest(
         shell,
         go: go === undefined ? undefined : fromHere(go, directory),
         tags,
+        testArgs,
         race,
         engine: given.engine === undefined ? (header.simulation?.engine ?? "auto") : options.engine,
         timeout: given.timeout === undefined ? timeoutMs : options.timeout,

@@ -106,6 +106,11 @@ function checkCombination(options: Options, given: ReadonlySet<OptionName>): voi
       exec !== undefined && options.skipInvariants !== undefined,
     "--shell needs --exec": options.shell && exec === undefined,
     "--tags needs --go": options.tags !== undefined && go === undefined,
+    "--test-args, and flags of go test such as -run and -short, need --go":
+      options.testArgs !== undefined && go === undefined,
+    "--coverprofile needs --go": options.coverprofile !== undefined && go === undefined,
+    "--bail leaves out runs that --shard and --history need: give one of them":
+      options.bail && (shard !== undefined || history !== undefined),
     "--engine needs the virtual clock: with --clock real the tests are built as by go test":
       options.engine !== "auto" && clock === "real",
     [`--resume ${resume} writes to that directory, got --output ${output}: give one of them`]:

@@ -96,16 +96,13 @@ function optionWords(options: Partial<Options>, ...names: readonly OptionName[])
  * with `{iter}` is repeated from its log, because a seed does not contain the run's number.
  */
 export function externalReplayFor(
-  options: Pick<
-    Options,
-    "exec" | "shell" | "go" | "race" | "tags" | "engine" | "clock" | "timeout" | "skipInvariants"
-  >,
+  options: Partial<Options>,
 ): (test: string, seed: string, log?: string) => string {
   const start = startedAs();
   const { exec } = options;
   const what =
     exec === undefined
-      ? optionWords(options, "go", "clock", "engine", "race", "tags", "skipInvariants")
+      ? optionWords(options, "go", "clock", "engine", "race", "tags", "testArgs", "skipInvariants")
       : optionWords(options, "exec", "shell");
   const limit = optionWords(options, "timeout");
   return (test, seed, log) => {

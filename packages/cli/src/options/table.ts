@@ -42,6 +42,7 @@ function value<T, D = undefined>(spec: OptionSpec<T, D>): OptionSpec<T, D> {
 }
 
 const textExpected = {
+  ARGS: "arguments separated by spaces",
   CMD: "a command line",
   DIR: "the path of a directory",
   FILE: "the path of a file",
@@ -233,8 +234,9 @@ const external = {
   shell: toggle("With --exec: run the command in /bin/sh."),
   go: text(
     "DIR",
-    "Run the tests of the Go package in or below DIR. TEST... selects them in the same way as " +
-      "the built-in tests.",
+    "Run the tests of the Go package in or below DIR. Import paths, ./... and several packages " +
+      "work, too, as do flags of go test such as -short, -run and -args. TEST... selects tests " +
+      "in the same way as the built-in ones.",
     { bare: "." },
   ),
   before: text(
@@ -243,6 +245,10 @@ const external = {
       "programs that they start.",
   ),
   tags: text("LIST", "With --go: build tags, separated by commas."),
+  testArgs: text(
+    "ARGS",
+    "With --go: arguments of the test binary, such as '-test.short -nodes=5'.",
+  ),
   engine: choice(
     ["auto", "native", "wasm"],
     "With --go: how tests run on the virtual clock. auto: as native programs on Linux, " +
@@ -289,6 +295,7 @@ const reproduce = {
 
 const stop = {
   failFast: toggle("Stop a test after its first failure.", { letter: "x" }),
+  bail: toggle("Stop all tests after the first failure."),
   maxFailures: wholeNumber("Stop a test after N failures."),
   for: duration("Start no more runs after this time. For a whole night: -l --for 8h."),
   until: evidence(
@@ -333,8 +340,12 @@ const output = {
       "table, print how often each invariant was checked, and which events occurred.",
   ),
   coverage: toggle(
-    "List the code of --raft and --kv that no run has executed, with a test beyond the lab " +
-      "that executes it.",
+    "List the code of --raft, --kv or --go that no run has executed; for --raft and --kv with a " +
+      "test beyond the lab that executes it.",
+  ),
+  coverprofile: text(
+    "FILE",
+    "With --go: as --coverage, and write a profile for `go tool cover` that counts runs.",
   ),
   report: toggle("Do not write report.html beside the logs of failures.", { default: true }),
   explainBudget: duration(

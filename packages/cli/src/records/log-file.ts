@@ -88,7 +88,9 @@ export function logWriter(session: Session, backend: Backend, logs: LogStore): S
     const { job, log, files } = result;
     if (log === undefined && files === undefined) return undefined;
     const replay = backend.replayCommand(job.test, job.seed);
-    const header = formatLogHeader(result, session, backend.origin, replay);
+    const part = backend.partOf?.(job.test) ?? { backend, test: job.test };
+    const own = { ...result, job: { ...job, test: part.test } };
+    const header = formatLogHeader(own, session, part.backend.origin, replay);
     const text = `${header}${log ?? ""}`;
     // The name of an external test can have any characters, and any length.
     return logs.save(`${job.test.replace(/[^\w.-]/g, "_").slice(0, 200)}_${name}`, {
@@ -133,6 +135,7 @@ const externalTypes = {
   shell: "boolean",
   go: "string",
   tags: "string",
+  testArgs: "string",
   race: "boolean",
   timeoutMs: "number",
 };

@@ -17,7 +17,7 @@ interface RunnerOptions {
   readonly tests: readonly TestInfo[];
   /** The command's seed, 16 hexadecimal digits. */
   readonly seed: string;
-  readonly options: Partial<Pick<Options, "clock" | "for" | "loadLimit" | "loop">>;
+  readonly options: Partial<Pick<Options, "bail" | "clock" | "for" | "loadLimit" | "loop">>;
   /** The number of failures of a test after which no more of its runs are started. */
   readonly maxFailures: number | undefined;
   readonly timeoutMs: number;
@@ -197,11 +197,12 @@ export class Runner {
 
   #finish(run: PlannedRun, result: RunResult): void {
     if (this.#ended) return;
-    const { save, onRun } = this.#options;
+    const { save, onRun, options, tests, plan } = this.#options;
     this.#batches.recordCost(run.test, result.realMs);
     if (result.outcome !== "pass") {
       this.#failures[run.test]! += 1;
       this.#dropIfFailedEnough(run.test);
+      if (options.bail) for (const test of tests.keys()) plan.drop(test);
     }
     onRun({ result, test: run.test, log: save?.(result) });
   }

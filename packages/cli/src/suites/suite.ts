@@ -36,6 +36,8 @@ export interface Backend {
   readonly canContinue: boolean;
   /** The lines in the header of a log that identify the tested code. */
   readonly origin: LogOrigin;
+  /** With several Go packages: the backend of a test's package, and the name of the test there. */
+  partOf?(test: string): { readonly backend: Backend; readonly test: string };
   /** Returns the command line that repeats a run. */
   replayCommand(test: string, seed: string, log?: string): string;
   /** Called for each result. */
@@ -56,6 +58,7 @@ export interface ExternalOrigin {
   readonly shell?: boolean | undefined;
   readonly go?: string | undefined;
   readonly tags?: string | undefined;
+  readonly testArgs?: string | undefined;
   readonly race?: boolean | undefined;
   /** The value of --timeout, if it was given. */
   readonly timeoutMs?: number | undefined;

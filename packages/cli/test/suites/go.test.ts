@@ -171,7 +171,8 @@ describe.skipIf(!hasGo)("--go", { timeout: compileMs }, () => {
     expect(await rows("--go", "other", "TestElection2A")).toEqual(["TestElection3A"]);
     const several = await go(["--go", "-n", "1"], { cwd });
     expect(several.stderr).toBe(
-      "raft-stress: --go: '.' has several packages with tests: give --go lab or --go other",
+      "raft-stress: --go: '.' has several packages with tests: give --go lab or --go other, " +
+        "or --go ./... for all",
     );
     expect(several.exitCode).toBe(3);
     const misspelt = await go(["--go", "lab", "TestBakup2B"], { cwd });

@@ -26,6 +26,7 @@ export async function cachedBinary(binary: Binary): Promise<string> {
   const instrumentation = instrument(packages, target.flags.includes("-race"));
   const file = cachedFile([
     target,
+    [...target.settings.overlay],
     program,
     packages.map((each) => [each.directory, ...each.sources, ...each.otherHashes]),
     instrumentation.identity,
@@ -54,14 +55,14 @@ const output = "binary";
 /** Compiles into `folder`. Returns the findings of `go vet`, which only checks tests. */
 async function compile(binary: Binary, hooks: Overlay, folder: string): Promise<string> {
   const { target, directory, program } = binary;
-  const library = await target.library();
+  const library = new Map([...target.settings.overlay, ...(await target.library())]);
   const file = join(folder, output);
   const build = (overlay: Overlay) => {
     const flags = ["-overlay", writeOverlay(overlay, folder), ...target.flags, "-o", file];
     const args = program ? ["build", ...flags, ...program] : ["test", "-c", "-vet=off", ...flags];
     return go(directory, args, target.environment);
   };
-  const { exitCode, all } = await build(new Map([...hooks, ...library]));
+  const { exitCode, all } = await build(new Map([...library, ...hooks]));
   if (exitCode !== 0 && /^# (?:runtime|syscall|net|sync)$|^link: .*raftStress/m.test(all))
     throw new NotSupported(all);
   if (exitCode !== 0) {
@@ -74,7 +75,7 @@ async function compile(binary: Binary, hooks: Overlay, folder: string): Promise<
 
 /** Vet checks the original sources. It runs after the compiler, whose packages it needs. */
 async function vet({ target, directory }: Binary, overlayFile: string): Promise<string> {
-  const flags = target.flags.filter((flag) => flag !== "-race");
+  const flags = target.flags.filter((flag) => !/^-(?:race$|cover)/.test(flag));
   const run = (more: readonly string[]) =>
     go(directory, vetArguments([...more, ...flags]), target.environment);
   let vetted = await run(["-overlay", overlayFile]);

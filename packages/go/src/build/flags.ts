@@ -1,5 +1,6 @@
 // Flags of `go build`. On the command line, a flag replaces the same one in GOFLAGS, so the values
 // that raft-stress needs are added to the user's.
+import { splitFlags } from "../arguments.ts";
 
 /** The flags of `go build` that take a value, which may be the next argument. */
 const withValue = new Set(
@@ -23,10 +24,9 @@ export function parseFlags(args: readonly string[]): { flags: Flags; rest: reado
   return { flags, rest: args.slice(at) };
 }
 
-/** Returns the flags in the value of GOFLAGS. As in Go, quotes may enclose a whole flag. */
+/** Returns the flags in the value of GOFLAGS. */
 export function parseGoFlags(text: string): Flags {
-  const words = [...text.matchAll(/"([^"]*)"|'([^']*)'|(\S+)/g)];
-  return parseFlags(words.map(([, double, single, plain]) => double ?? single ?? plain!)).flags;
+  return parseFlags(splitFlags(text)).flags;
 }
 
 /**
@@ -42,6 +42,8 @@ export function buildArguments(
   const current = (name: string) => given.get(name) ?? defaults.get(name) ?? "";
   const allTags = [...tags, ...current("tags").split(/[, ]/)].filter((tag) => tag !== "");
   if (allTags.length > 0) flags.set("tags", allTags.join(","));
+  // Go's tool for coverage does not read overlays.
+  if ([...defaults.keys()].some((name) => name.startsWith("cover"))) flags.set("cover", "false");
   flags.set("ldflags", `${current("ldflags")} -w`.trim());
   return [...flags].map(([name, value]) => (value === "true" ? `-${name}` : `-${name}=${value}`));
 }

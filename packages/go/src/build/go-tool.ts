@@ -81,6 +81,8 @@ export interface GoSettings {
   readonly hasCgo: boolean;
   /** The flags in GOFLAGS. */
   readonly flags: Flags;
+  /** The sources that -overlay in GOFLAGS replaces, by path. One that it removes is empty. */
+  readonly overlay: ReadonlyMap<string, string>;
   /** The variables that were given. */
   readonly variables: Readonly<Record<string, string>>;
   /** Differs if anything differs that affects a build, besides sources and flags. */
@@ -107,9 +109,23 @@ export async function goSettings(
     moduleCache: GOMODCACHE,
     hasCgo: env.CGO_ENABLED === "1",
     flags,
+    overlay: readOverlay(directory, flags.get("overlay")),
     variables,
     identity: hashOf([env, files.map((file) => readFileSync(resolve(directory, file!), "utf8"))]),
   };
+}
+
+/** Throws CannotCompile. */
+function readOverlay(directory: string, file: string | undefined): ReadonlyMap<string, string> {
+  if (!file) return new Map();
+  const read = (path: string) => readFileSync(resolve(directory, path), "utf8");
+  try {
+    const { Replace = {} } = JSON.parse(read(file)) as { Replace?: Record<string, string> };
+    const entries = Object.entries(Replace);
+    return new Map(entries.map(([path, by]) => [resolve(directory, path), by && read(by)]));
+  } catch (error) {
+    throw new CannotCompile(`-overlay=${file} in GOFLAGS: ${(error as Error).message}`);
+  }
 }
 
 /**

@@ -82,7 +82,7 @@ export function writeOverlay(overlay: Overlay, directory: string): string {
   for (const [path, text] of overlay) {
     const file = join(directory, `${Object.keys(replace).length}-${basename(path)}`);
     writeFileSync(file, text);
-    replace[path] = file;
+    replace[path] = text && file;
   }
   const list = join(directory, "overlay.json");
   writeFileSync(list, JSON.stringify({ Replace: replace }));

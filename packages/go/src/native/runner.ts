@@ -1,16 +1,14 @@
-import { availableParallelism } from "node:os";
-import { fileURLToPath } from "node:url";
+import { once } from "node:events";
 import { MessageChannel, type MessagePort } from "node:worker_threads";
-import { Piscina } from "piscina";
 import { CannotCompile, whyNotCompiled } from "../build/go-tool.ts";
 import { BaseRunner, type Launch } from "../run/base-runner.ts";
 import type { GoJob, GoRun, GoRunnerOptions } from "../run/runner.ts";
 import type { Order, ProgramEnd, ProgramTask } from "./program.ts";
+
 import { ProgramBuilds } from "./program-builds.ts";
 import { Starts } from "./starts.ts";
+import { sharedThreads } from "./threads.ts";
 
-/** Runs whose reports are read by one thread. Most of the work is in their own processes. */
-const runsPerThread = 4;
 /**
  * Memory that a run may reserve. At the limit, Go reports "out of memory" and prints its stacks.
  * The watchdog limits what is used.
@@ -19,7 +17,7 @@ const reservedBytes = 32 * 1024 ** 3;
 
 /** Runs compiled tests as processes on a virtual clock. */
 export class NativeRunner extends BaseRunner {
-  readonly #threads: Piscina;
+  readonly #pool: ReturnType<typeof sharedThreads>;
   readonly #active = new Set<MessagePort>();
   readonly #builds: ProgramBuilds;
   #isClosed = false;
@@ -27,18 +25,7 @@ export class NativeRunner extends BaseRunner {
   constructor(options: GoRunnerOptions) {
     super(options);
     this.#builds = new ProgramBuilds(options);
-    const threads = Math.min(Math.ceil(options.workers / runsPerThread), availableParallelism());
-    this.#threads = new Piscina({
-      filename: fileURLToPath(new URL("../native-worker.mjs", import.meta.url)),
-      minThreads: 1,
-      maxThreads: threads,
-      concurrentTasksPerWorker: Math.max(runsPerThread, Math.ceil(options.workers / threads)),
-      idleTimeout: 60_000,
-      // The checks make many objects that are needed only for a moment.
-      resourceLimits: { maxYoungGenerationSizeMb: 64 },
-    });
-    // A thread that cannot start rejects its tasks, if it has any.
-    this.#threads.on("error", () => {});
+    this.#pool = sharedThreads(options.workers);
   }
 
   protected async start({ args, schedule, environment }: Launch, job: GoJob): Promise<GoRun> {
@@ -74,7 +61,7 @@ export class NativeRunner extends BaseRunner {
       port1.postMessage(order);
     });
     try {
-      const end: ProgramEnd = await this.#threads.run(
+      const end: ProgramEnd = await this.#pool.threads.run(
         { ...task, port: port2 },
         { transferList: [port2] },
       );
@@ -115,9 +102,11 @@ export class NativeRunner extends BaseRunner {
   }
 
   async close(): Promise<void> {
+    if (this.#isClosed) return;
     this.#isClosed = true;
+    const ends = [...this.#active].map((port) => once(port, "close"));
     this.#order("closed");
-    await this.#threads.close({ force: true });
+    await Promise.all([...ends, this.#pool.release()]);
   }
 }
 

@@ -50,6 +50,7 @@ export async function realTimeBuild(
   const goRoot = replaceableRoot(settings);
   const environment = { GOROOT: goRoot, GOTOOLCHAIN: "local" };
   const overlay = new Map([
+    ...settings.overlay,
     ...addedFiles("real-time", goRoot),
     ...changedSources(goRoot, settings.minorVersion, changes),
   ]);

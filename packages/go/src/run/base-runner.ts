@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { patternOf, testNames } from "../arguments.ts";
+import { runArguments, testNames } from "../arguments.ts";
 import { type FolderPlan, planFolder } from "./run-folder.ts";
 import type { GoJob, GoRun, GoRunnerOptions } from "./runner.ts";
 import { plain, type Schedule, scheduleOf, scheduleVariables } from "./schedule.ts";
@@ -35,8 +35,9 @@ export abstract class BaseRunner {
     try {
       const outputFile = join(folder, "output");
       const job = { test: "", seed: "0".repeat(16), isHarsh: false, outputFile };
-      const { output } = await this.#launch(["-test.list", ".*"], job);
-      return testNames(output.toString());
+      const { args = [], directory } = this.options;
+      const { output } = await this.#launch(["-test.list", ".*", ...args], job);
+      return testNames(output.toString(), directory);
     } finally {
       rmSync(folder, { recursive: true, force: true });
     }
@@ -45,8 +46,11 @@ export abstract class BaseRunner {
   run(job: GoJob): Promise<GoRun> {
     const limit = `-test.timeout=${this.timeoutMs}ms`;
     const parallel = `-test.parallel=${parallelTests}`;
-    const args = ["-test.run", patternOf(job.test), "-test.paniconexit0", parallel, limit];
-    return this.#launch(args, job);
+    const { args = [] } = this.options;
+    return this.#launch(
+      runArguments(job.test, ["-test.paniconexit0", parallel, limit, ...args]),
+      job,
+    );
   }
 
   #launch(args: readonly string[], job: GoJob): Promise<GoRun> {

@@ -1,5 +1,5 @@
 import { basename, resolve } from "node:path";
-import { patternOf } from "@raft-stress/go/arguments";
+import { runArguments, splitFlags } from "@raft-stress/go/arguments";
 import type { TestInfo } from "../../plan/select.ts";
 import { judgeGoPass, judgeProcess } from "../output/outcome.ts";
 import { namedTest, type Target } from "../process/target.ts";
@@ -12,6 +12,7 @@ export interface GoTargetOptions {
   readonly binary: string;
   readonly race: boolean;
   readonly tags: string | undefined;
+  readonly testArgs: string | undefined;
   readonly timeoutMs: number;
 }
 
@@ -28,6 +29,7 @@ export function goTarget({
   binary,
   race,
   tags,
+  testArgs,
   timeoutMs,
 }: GoTargetOptions): Target {
   const isLog = logCallsIn(directory);
@@ -35,18 +37,17 @@ export function goTarget({
     subject:
       `--go ${basename(directory)}${race ? " with the race detector" : ""}` +
       (tags === undefined ? "" : `, tags ${tags}`),
-    origin: { go, race, tags },
+    origin: { go, race, tags, testArgs },
     timeoutMs: timeoutMs + outsideAfterMs,
     launch: ({ test }, keepDirectory) => ({
       file: keepDirectory === undefined ? binary : resolve(keepDirectory, basename(binary)),
       // Only verbose output distinguishes skipped tests from passed ones.
-      args: [
-        "-test.run",
-        patternOf(test),
+      args: runArguments(test, [
         "-test.v",
         "-test.paniconexit0",
         `-test.timeout=${timeoutMs}ms`,
-      ],
+        ...splitFlags(testArgs ?? ""),
+      ]),
       directory,
     }),
     keep: binary,

@@ -10,6 +10,7 @@ import {
   NeedsRealTime,
   whyNotCompiled,
 } from "@raft-stress/go";
+import { splitFlags } from "@raft-stress/go/arguments";
 import { shownPath } from "@raft-stress/harness/results";
 import { externalReplayFor } from "../../options/invocation.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
@@ -18,7 +19,7 @@ import type { TestInfo } from "../../plan/select.ts";
 import type { OpenRequest } from "../../session/session.ts";
 import type { Scratch } from "../process/run-folder.ts";
 import type { Backend, Suite } from "../suite.ts";
-import { builtAnew } from "./go-package.ts";
+import { builtAnew, showingProgress } from "./go-package.ts";
 import { RealTimeTests } from "./real-time-tests.ts";
 import { VirtualExecutor } from "./virtual-executor.ts";
 
@@ -64,7 +65,8 @@ export async function openVirtual(
   const onReplace = (path: string) => replaced.add(shownPath(path));
   try {
     const engine = options.engine === "auto" ? undefined : options.engine;
-    const tests = await compileTests({ directory, tags, race, engine, onCompile });
+    const compiling = compileTests({ directory, tags, race, engine, onCompile });
+    const tests = await showingProgress(compiling, directory, quiet ? () => {} : notify);
     if (tests.whyNotNative !== undefined)
       notify(`the tests run as WebAssembly, which is slower: ${tests.whyNotNative}`);
     if (race && !tests.hasRaceDetector)
@@ -80,6 +82,7 @@ export async function openVirtual(
       workers,
       timeoutMs,
       tags,
+      args: splitFlags(options.testArgs ?? ""),
       onCompile,
       onReplace,
       skippedInvariants: opened.settings.skippedInvariants,
@@ -127,7 +130,7 @@ function backend(
   { go, directory, scratch }: VirtualPackage,
   { runner, realTime, replaced, tests }: Runs,
 ): Backend {
-  const { tags, race } = options;
+  const { tags, testArgs, race } = options;
   const { codeHash, simulation } = tests;
   // The command then repeats the run of a Mac on Linux, too.
   const engine = tests.engine === "wasm" ? "wasm" : "auto";
@@ -140,7 +143,7 @@ function backend(
       raft: undefined,
       codeHash,
       simulation,
-      external: { go, tags, race, timeoutMs: options.timeout },
+      external: { go, tags, testArgs, race, timeoutMs: options.timeout },
     },
     replayCommand: externalReplayFor({ ...options, go, engine }),
     saved: (...saved) => realTime.saved(...saved),

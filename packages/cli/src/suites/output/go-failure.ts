@@ -101,12 +101,31 @@ function messagesOf(output: string): readonly Message[] {
   return messages.filter(({ test, text }) => failed.has(test ?? "") && !ofOtherTest.test(text));
 }
 
+const exampleOutputs =
+  /^--- FAIL: (Example\S*) .*\ngot:\n([\s\S]*?)\nwant( \(unordered\))?:\n([\s\S]*?)\nFAIL$/m;
+
+/** Returns the first line in which the output of an Example differs from that in its comment. */
+function exampleFailure(output: string): Cause | undefined {
+  const [, name, printed, isUnordered, expected] = exampleOutputs.exec(output) ?? [];
+  if (name === undefined) return undefined;
+  const linesOf = (text: string) => text.trim().split("\n");
+  const [got, want] = [linesOf(printed!), linesOf(expected!)];
+  const firstOnlyIn = (own: string[], other: string[]) => {
+    const line = own.find((each, i) => (isUnordered ? !other.includes(each) : each !== other[i]));
+    return line === undefined ? "nothing more" : `\`${line}\``;
+  };
+  const sentence = `${name} printed ${firstOnlyIn(got, want)}, expected ${firstOnlyIn(want, got)}`;
+  return causeOf(sentence, undefined);
+}
+
 /**
  * Returns the first message of `t.Error` or `t.Fatal` in a failed Go test. Without `isLog`, the
  * last message is returned, unless one is known to be of a failed assertion.
  */
 export function goTestFailure(output: string, isLog?: IsLog): Cause | undefined {
   if (!/^\s*--- FAIL: /m.test(output)) return undefined;
+  const example = exampleFailure(output);
+  if (example !== undefined) return example;
   const messages = messagesOf(output);
   const found =
     messages.find(({ text }) => /^\s*Error Trace:/m.test(text)) ??

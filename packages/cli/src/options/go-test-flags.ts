@@ -1,0 +1,95 @@
+// The flags of `go test`. Commander would read `-run` as -r -u -n.
+import { joinFlags, splitFlags } from "@raft-stress/go/arguments";
+import { UserError } from "../terminal/exit-codes.ts";
+
+/** Flags that are options of raft-stress under another name. */
+const renamed: Readonly<Record<string, string>> = {
+  count: "--iter",
+  timeout: "--timeout",
+  tags: "--tags",
+  race: "--race",
+  failfast: "--bail",
+  cover: "--coverage",
+  coverprofile: "--coverprofile",
+};
+
+/** Flags that the test binary gets. */
+const passedOn = ["run", "skip", "short", "parallel", "cpu", "fullpath", "failfast"];
+
+const withoutValue = ["race", "failfast", "cover", "short", "fullpath"];
+
+/** The other flags, by what to do instead. */
+const refused: Readonly<Record<string, string>> = {
+  "use --json -, which has a line for each run": "json",
+  "use raft-stress list --go DIR": "list",
+  "leave it out: each test runs in a process of its own": "shuffle",
+  "leave it out: findings of go vet are printed, and stop no run": "vet",
+  "use -cover, which counts the runs that reach each block of a tested package":
+    "covermode coverpkg",
+  "use go test for benchmarks, fuzzing and profiles":
+    "bench benchmem benchtime fuzz fuzztime cpuprofile memprofile blockprofile mutexprofile trace",
+  "give it in GOFLAGS":
+    "asmflags buildmode buildvcs gcflags ldflags mod modfile overlay pgo toolexec trimpath",
+};
+
+/**
+ * Returns a command line with options of raft-stress in the place of flags of `go test`. Throws
+ * UserError for a flag that has none.
+ */
+export function translateGoTestFlags(words: readonly string[]): readonly string[] {
+  const own: string[] = [];
+  const args: string[] = [];
+  const rest = [...words];
+  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
+    const [, name = "", value] = /^-(?:test\.)?(\w+)(?:=(.*))?$/s.exec(word) ?? [];
+    const [, option, given] = /^--(go|test-args)(?:=(.*))?$/s.exec(word) ?? [];
+    const hasGo = own.some((each) => /^--go(?:=|$)/.test(each));
+    if (name === "args" || (word === "--" && hasGo && rest[0]?.startsWith("-")))
+      args.push(...rest.splice(0));
+    else if (word === "--") own.push(word, ...rest.splice(0));
+    else if (option === "test-args") args.push(...splitFlags(given ?? nextValue(word, rest)));
+    // Commander would keep only the last one.
+    else if (option === "go" && hasGo) own.push(`${given ?? nextValue(word, rest)}/`);
+    else if (Object.hasOwn(renamed, name) || passedOn.includes(name)) {
+      const text = value ?? (withoutValue.includes(name) ? "true" : nextValue(word, rest));
+      if (passedOn.includes(name)) args.push(argumentOf(name, text));
+      if (Object.hasOwn(renamed, name)) own.push(...optionOf(name, text));
+    } else {
+      const advice = Object.keys(refused).find((key) => refused[key]!.split(" ").includes(name));
+      if (advice !== undefined) throw new UserError(`-${name} is a flag of go test: ${advice}`);
+      own.push(word);
+    }
+  }
+  return args.length === 0 ? own : [`--test-args=${joinFlags(args)}`, ...own];
+}
+
+function nextValue(flag: string, rest: string[]): string {
+  if (rest.length === 0) throw new UserError(`${flag} needs a value`);
+  return rest.shift()!;
+}
+
+function argumentOf(name: string, value: string): string {
+  const isBare = withoutValue.includes(name) && value === "true";
+  return isBare ? `-test.${name}` : `-test.${name}=${value}`;
+}
+
+function optionOf(name: string, value: string): readonly string[] {
+  if (withoutValue.includes(name)) return /^(?:0|f|false)$/i.test(value) ? [] : [renamed[name]!];
+  if (name === "tags" && value === "") return [];
+  // For Go, 0 is no limit.
+  return [`${renamed[name]}=${name === "timeout" && /^0s?$/.test(value) ? "365d" : value}`];
+}
+
+/**
+ * Returns the arguments that the flags in GOFLAGS give a test binary, and a line for each flag that
+ * would change an option of raft-stress. The go tool reads the flags of the build itself.
+ */
+export function fromGoFlags(flags: ReadonlyMap<string, string>) {
+  const all = [...flags].map(([name, value]) => [name.replace(/^test\./, ""), value] as const);
+  return {
+    args: all.flatMap(([name, value]) => (passedOn.includes(name) ? argumentOf(name, value) : [])),
+    warnings: all
+      .filter(([name]) => Object.hasOwn(renamed, name) && name !== "tags" && name !== "race")
+      .map(([name]) => `-${name} in GOFLAGS does not apply: give it on the command line`),
+  };
+}

@@ -1,0 +1,160 @@
+// Finds the packages that a command line names.
+import { type Dirent, readdirSync, readFileSync, statSync } from "node:fs";
+import { dirname, join, relative, resolve, sep } from "node:path";
+import { CannotCompile, go } from "@raft-stress/go/go-tool";
+import type { SessionRequest } from "../../session/session.ts";
+import { unusable } from "./go-package.ts";
+
+export interface NamedPackage {
+  /** The directory as the user gave it, or would give it. */
+  readonly go: string;
+  readonly directory: string;
+  /** What stands before the names of its tests, such as `election.`; empty for a single one. */
+  readonly prefix: string;
+}
+
+/**
+ * Returns the packages that --go and the words after it name, and the words that select tests.
+ * Throws UserError.
+ */
+export async function findPackages(
+  given: string,
+  { patterns: words, directory: from, options }: SessionRequest,
+): Promise<{ readonly packages: readonly NamedPackage[]; readonly patterns: readonly string[] }> {
+  const isDirectory = (word: string) =>
+    statSync(resolve(from, word), { throwIfNoEntry: false })?.isDirectory() === true;
+  const hasSlash = (word: string) => word.includes("/") || word.includes(sep);
+  // Tests and parts begin with a capital or a digit: `--go TestBackup2B` names no package.
+  const isPackage = hasSlash(given) || /^[.a-z]/.test(given) || isDirectory(given);
+  const paths = words.filter(
+    (word) => hasSlash(word) && (isDirectory(word) || /^(?:\.\.?|[a-z][\w.-]*)\//.test(word)),
+  );
+  const patterns = [...(isPackage ? [] : [given]), ...words.filter((w) => !paths.includes(w))];
+  const named = [...(isPackage ? [given] : []), ...paths];
+  const found = new Map<string, string>();
+  for (const word of named.length === 0 ? ["."] : named) {
+    if (isDirectory(word) && !word.endsWith("...")) {
+      const directory = findPackage(word, from, patterns);
+      found.set(directory, word);
+      continue;
+    }
+    const [, folder] = /^(.*)[\\/]\.\.\.\/?$/.exec(word) ?? [];
+    // The module may be below the current directory, as that of the labs is.
+    const isBelow = folder !== undefined && isDirectory(folder);
+    const where = isBelow ? resolve(from, folder) : from;
+    const directories = await listed(isBelow ? "./..." : word, where, options.tags);
+    const isPattern = word.includes("...") || /^[\w-]+\.[\w.-]+\//.test(word);
+    if (directories.length === 0)
+      throw unusable(
+        isPattern
+          ? `--go: the go tool finds no package with tests for '${word}'`
+          : `--go: the directory '${word}' does not exist`,
+      );
+    for (const directory of directories) found.set(directory, asPath(relative(from, directory)));
+  }
+  const above = folderAbove([...found.keys()]);
+  const packages = [...found].map(([directory, go]) => {
+    const prefix = found.size === 1 ? "" : `${asPath(relative(above, directory))}.`;
+    return { go, directory, prefix };
+  });
+  return { packages, patterns };
+}
+
+/** Returns the innermost folder that all these are below. */
+function folderAbove(directories: readonly string[], folder = directories[0]!): string {
+  const above = dirname(folder);
+  const hasAll = directories.every((each) => each.startsWith(join(above, sep)));
+  return hasAll || above === folder ? above : folderAbove(directories, above);
+}
+
+function asPath(path: string): string {
+  return path.replaceAll(sep, "/") || ".";
+}
+
+/** Returns the directories with tests that the go tool finds for an import path or a pattern. */
+async function listed(pattern: string, directory: string, tags: string | undefined) {
+  const format = "{{if or .TestGoFiles .XTestGoFiles}}{{.Dir}}{{end}}";
+  const flags = ["-e", "-find", "-json=false", ...(tags === undefined ? [] : ["-tags", tags])];
+  try {
+    const { exitCode, stdout, all } = await go(directory, [
+      "list",
+      ...flags,
+      "-f",
+      format,
+      pattern,
+    ]);
+    if (exitCode !== 0 && pattern.includes("...")) throw unusable(`--go: ${all}`);
+    return stdout.split("\n").filter((line) => line !== "");
+  } catch (error) {
+    if (!(error instanceof CannotCompile)) throw error;
+    throw unusable(`--go needs the Go tool, and ${error.message}`);
+  }
+}
+
+/** The number of directory levels that are searched for tests. */
+const maxDepth = 5;
+
+/**
+ * Returns the directory of the Go package to test: `directory` if it has tests, else the only one
+ * below it that has tests, or that has tests of all these names. Throws UserError if there is none
+ * or more than one.
+ */
+function findPackage(directory: string, from: string, names: readonly string[]): string {
+  const root = resolve(from, directory);
+  if (testFiles(root).length > 0) return root;
+  const found = packagesBelow(root, maxDepth);
+  if (found.length === 0)
+    throw unusable(`--go: there are no Go tests in '${directory}' and the folders below it`);
+  // Names of tests and parts of the labs identify the package.
+  const named = names.flatMap((name) => {
+    if (/^[1-9][A-E]$/.test(name)) return [`Test\\w*${name}`];
+    return /^(?:Test|Fuzz|Example)[\p{L}\w]*$/u.test(name) ? [name] : [];
+  });
+  const having =
+    named.length === 0
+      ? found
+      : found.filter((path) => named.every((name) => declares(path, name)));
+  const candidates = having.length > 0 ? having : found;
+  if (candidates.length === 1) return candidates[0]!;
+  const choices = candidates.map((path) => `--go ${relative(from, path) || "."}`);
+  throw unusable(
+    `--go: '${directory}' has several packages with tests: give ` +
+      `${choices.slice(0, 8).join(" or ")}${choices.length > 8 ? " ..." : ""}, ` +
+      `or --go ${directory.replace(/\/$/, "")}/... for all`,
+  );
+}
+
+function testFiles(directory: string): readonly string[] {
+  return entriesOf(directory).flatMap(({ name }) => (name.endsWith("_test.go") ? [name] : []));
+}
+
+/** Returns no entries if the directory cannot be read, for example that of a database. */
+function entriesOf(directory: string): readonly Dirent[] {
+  try {
+    return readdirSync(directory, { withFileTypes: true });
+  } catch {
+    return [];
+  }
+}
+
+/** Returns the packages below a directory, without those that the go tool ignores. */
+function packagesBelow(directory: string, levels: number): readonly string[] {
+  if (levels === 0) return [];
+  const folders = entriesOf(directory).filter(
+    (entry) => entry.isDirectory() && /^[^._]/.test(entry.name),
+  );
+  return folders
+    .filter(({ name }) => !["testdata", "vendor", "node_modules"].includes(name))
+    .flatMap(({ name }) => {
+      const path = join(directory, name);
+      return [...(testFiles(path).length > 0 ? [path] : []), ...packagesBelow(path, levels - 1)];
+    });
+}
+
+/** Reports whether a package declares a function. `name` is a regular expression. */
+function declares(directory: string, name: string): boolean {
+  const pattern = new RegExp(`^func ${name}\\(`, "m");
+  return testFiles(directory).some((file) =>
+    pattern.test(readFileSync(join(directory, file), "utf8")),
+  );
+}

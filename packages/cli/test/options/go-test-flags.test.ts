@@ -1,0 +1,35 @@
+import { isSelected, runArguments } from "@raft-stress/go/arguments";
+import { expect, it } from "vitest";
+import { translateGoTestFlags } from "../../src/options/go-test-flags.ts";
+
+const translated = (line: string) => translateGoTestFlags(line.split(" ")).join(" ");
+
+it.each([
+  ["--go . -race -tags a,b -count 3 -timeout=1m", "--go . --race --tags=a,b --iter=3 --timeout=1m"],
+  ["--go . -race=false -timeout 0 -cover", "--go . --timeout=365d --coverage"],
+  ["--go . -parallel 2 -test.cpu=4", "--test-args=-test.parallel=2 -test.cpu=4 --go ."],
+  ["--go . -short -args -race -n", "--test-args=-test.short -race -n --go ."],
+  ["--go . -- -nodes=5", "--test-args=-nodes=5 --go ."],
+  ["--test-args -short --go=a --go b", "--test-args=-short --go=a b/"],
+  ["bisect A B -- go test -race", "bisect A B -- go test -race"],
+  ["2A -srn 5 -p4 -vv -t", "2A -srn 5 -p4 -vv -t"],
+])("reads %s", (given, expected) => {
+  expect(translated(given)).toBe(expected);
+});
+
+it.each([
+  ["-shuffle=on", "-shuffle is a flag of go test: leave it out"],
+  ["-json", "use --json -"],
+  ["-ldflags -s", "give it in GOFLAGS"],
+  ["-run", "-run needs a value"],
+])("answers %s", (given, advice) => {
+  expect(() => translated(given)).toThrow(advice);
+});
+
+it("selects tests and subtests as -run and -skip do", () => {
+  const args = ["-test.run=(?i)^testa/x|(B|C[/|])$/y/z|TestA", "-test.skip=AB$|A/x"];
+  const names = ["TestA", "TestB", "TestAB", "TestC", "Testb"];
+  expect(names.filter((name) => isSelected(name, args))).toEqual(["TestA", "TestB"]);
+  expect(runArguments("TestA", args)).toEqual(["-test.run", "^TestA$/x|^TestA$", args[1]]);
+  expect(runArguments("TestB", args)[1]).toBe("^TestB$/y/z");
+});

@@ -1,0 +1,105 @@
+// Tests that what works with `go test` works with --go.
+
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { describe, expect, it, vi } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
+import { showingProgress } from "../../src/suites/go/go-package.ts";
+import { type CommandOptions, newDirectory, runLines, start } from "../support/command.ts";
+
+const habits = fileURLToPath(new URL("../../../go/test/fixtures/habits", import.meta.url));
+/** On a new machine, the standard library is compiled first. */
+const timeoutMs = 240_000;
+const withGoFlags = (flags: string) => ({ GOFLAGS: `${process.env.GOFLAGS ?? ""} ${flags}` });
+
+/** Runs each test once, in the module. `results`: the reason of each test, or its outcome. */
+async function go(args: readonly string[], options: CommandOptions = {}) {
+  const own = ["-count=1", "--json", "-", "-o", newDirectory(), "--go"];
+  const end = await start([...own, ...args], { cwd: habits, timeoutMs, ...options });
+  const runs = runLines(end.stdout);
+  const results = runs.map(({ test, outcome, reason }) => [test, reason ?? outcome]);
+  return { ...end, runs, results: Object.fromEntries(results) as Record<string, string> };
+}
+
+describe.runIf(has("go"))("--go, as go test", { timeout: 2 * timeoutMs }, () => {
+  it.each(["virtual", "real"])("passes flags on, also in replays (%s clock)", async (clock) => {
+    const flags = ["-short", "-run", "Flags|Roles/^l", "-args", "-name=a b"];
+    const { results, runs, stderr } = await go([".", "--clock", clock, ...flags]);
+    const seen = "short true, name a b, version unknown";
+    expect(results).toEqual({ TestFlags: expect.stringContaining(seen), TestRoles: "pass" });
+    expect(stderr).toMatch(/replay: .* --test-args '-test\.short .* "-name=a b"' /);
+    expect((await start(["replay", runs[0]!.log!], { timeoutMs })).stdout).toContain(seen);
+  });
+
+  it("stops all tests with -failfast, and names the line of an Example that differs", async () => {
+    const { results, exitCode } = await go([".", "Example", "TestRoles", "-failfast"]);
+    expect(results).toEqual({
+      Example_members: "Example_members printed `leader: none`, expected `leader: first`",
+    });
+    expect(exitCode).toBe(1);
+  });
+
+  it("builds with GOFLAGS, and says which of them do not apply", async () => {
+    const folder = newDirectory();
+    const [source, overlay] = [join(folder, "other.go"), join(folder, "overlay.json")];
+    const original = join(habits, "habits.go");
+    writeFileSync(source, readFileSync(original, "utf8").replace("votes < 0", "votes == 1"));
+    writeFileSync(overlay, JSON.stringify({ Replace: { [original]: source } }));
+    const version = "-ldflags=-X=example.org/habits.Version=7";
+    const env = withGoFlags(`-tags=integration ${version} -overlay=${overlay} -short -cover -json`);
+    const { results, stderr } = await go([".", "^Test"], { env });
+    expect(results).toEqual({
+      TestFlags: expect.stringContaining("short true, name none, version 7"),
+      TestRoles: expect.stringContaining("panic: negative votes"),
+      TestTagged: "pass",
+    });
+    expect(stderr).toContain("-cover in GOFLAGS does not apply");
+    expect(stderr).not.toContain("real time");
+  });
+
+  it("has the tests of several packages in one table, and no words of TestMain", async () => {
+    const { results, runs, stderr, exitCode } = await go(["./...", "-skip", "Flags|Example"]);
+    expect(results).toEqual({
+      "habits.TestRoles": expect.stringContaining("it is broken"),
+      "habits/prints.TestRoles": "pass",
+    });
+    expect(stderr).toMatch(/returns is left out: .*\nskipped: there is no cluster\n/);
+    expect(stderr).not.toContain("real time");
+    expect(exitCode).toBe(1);
+    const replayed = await start(["replay", runs[0]!.log!], { timeoutMs });
+    expect(replayed.stdout).toContain("The same run as in the log");
+  });
+
+  it("tests the other packages if one does not compile, and then fails", async () => {
+    const cwd = newDirectory();
+    cpSync(habits, cwd, { recursive: true });
+    writeFileSync(join(cwd, "returns", "broken.go"), "package returns\n\nvar x int = y\n");
+    const { results, stderr, exitCode } = await go(["prints", "./returns"], { cwd });
+    expect(results).toEqual({ "prints.TestRoles": "pass" });
+    expect(stderr).toContain("undefined: y");
+    expect(exitCode).toBe(74);
+  });
+
+  it.each([
+    [["./prints", "./returns"]],
+    [["prints", "--go", "returns"]],
+    [["example.org/habits/prints", "example.org/habits/returns"]],
+  ])("finds the packages of %j", async (words) => {
+    const { stdout } = await start(["list", "--go", ...words], { cwd: habits });
+    expect(stdout).toBe("prints.TestRoles\nreturns.TestRoles");
+  });
+});
+
+it("shows that a long compilation is alive", async () => {
+  vi.useFakeTimers();
+  try {
+    const lines: string[] = [];
+    const compiling = new Promise((resolve) => setTimeout(resolve, 45_000));
+    void showingProgress(compiling, "/src/raft", (line) => lines.push(line));
+    await vi.advanceTimersByTimeAsync(100_000);
+    expect(lines).toEqual([20, 40].map((s) => `still compiling raft, for ${s} s now ...`));
+  } finally {
+    vi.useRealTimers();
+  }
+});
