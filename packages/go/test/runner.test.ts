@@ -60,6 +60,7 @@ describe.skipIf(!hasGo)("a Go test on the virtual clock", { timeout: 240_000 }, 
     ["TestComputesUntilATimerEnds", 0, /^PASS/m],
     ["TestPartsRunSideBySide", 0, /^PASS/m],
     ["TestPrintingChangesNothing", 0, /^PASS/m],
+    ["TestSyncsTakeVirtualTime", 0, /^PASS/m],
   ])("%s ends with exit status %i", async (test, status, output) => {
     const result = await run(test);
     expect(result.output.toString()).toMatch(output);

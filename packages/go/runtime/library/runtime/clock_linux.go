@@ -17,6 +17,8 @@ const (
 	// A goroutine that has allocated so many bytes has computed for about this time.
 	raftStressWorkBytes = 1 << 20
 	raftStressWorkNs    = 5e6
+	// Virtual nanoseconds until a solid-state disk has made a write durable.
+	raftStressDiskNs = 500_000
 )
 
 var raftStressClock struct {
@@ -103,6 +105,16 @@ func raftStressAdvance(when int64) {
 	shared.waits++
 	shared.hash = (shared.hash ^ uint64(faketime)) * 0x9e3779b97f4a7c15
 	shared.hash ^= shared.hash >> 29
+}
+
+// raftStressAwaitDisk lets others run while a goroutine waits for the disk. Under testing/synctest,
+// a system call takes none of the test's time.
+//
+//go:linkname raftStressAwaitDisk
+func raftStressAwaitDisk() {
+	if !raftStressIsInBubble(getg()) {
+		timeSleep(raftStressDiskNs / int64(raftStress.speed))
+	}
 }
 
 // raftStressPause lets others run while a goroutine waits for something outside the program.

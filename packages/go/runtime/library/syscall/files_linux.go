@@ -113,11 +113,3 @@ func raftStressTouch(fd int) {
 		RawSyscall6(SYS_UTIMENSAT, uintptr(fd), 0, uintptr(unsafe.Pointer(&times)), 0, 0, 0)
 	}
 }
-
-// Fsync only checks the descriptor: the machine does not crash during a run.
-func Fsync(fd int) error {
-	_, err := fcntl(fd, F_GETFL, 0)
-	return err
-}
-
-func Fdatasync(fd int) error { return Fsync(fd) }
