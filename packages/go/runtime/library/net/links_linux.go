@@ -205,6 +205,17 @@ func (link *raftStressLink) shut() error {
 	return nil
 }
 
+func raftStressLinkOf(process, number int32) *raftStressLink {
+	raftStressLinksLock.Lock()
+	defer raftStressLinksLock.Unlock()
+	for _, each := range raftStressLinks {
+		if each.process == process && each.number == number {
+			return each
+		}
+	}
+	return nil
+}
+
 // raftStressLinksOf returns the link with a number, or with 0 all to a process.
 func raftStressLinksOf(process, number int32, remove bool) (found []*raftStressLink) {
 	raftStressLinksLock.Lock()
@@ -245,20 +256,21 @@ func raftStressDeliver() {
 			if fd, ok := raftStressSocket(fakeAddr(to)); ok && fd.(*netFD).queue != nil {
 				fd.(*netFD).queue.send(never, packet, from, false)
 			}
+		case raftStressBytes:
+			if link := raftStressLinkOf(head.from, head.link); link != nil {
+				link.fd.queue.write(never, content, link.fd.raddr.(sockaddr))
+			}
+		case raftStressRead:
+			if link := raftStressLinkOf(head.from, head.link); link != nil {
+				link.unread.Add(-raftStressStepBytes)
+				link.notify()
+			}
 		default:
 			isOver := head.kind == raftStressClose || head.kind == raftStressEnded
 			for _, link := range raftStressLinksOf(head.from, head.link, isOver) {
-				switch head.kind {
-				case raftStressBytes:
-					link.fd.queue.write(never, content, link.fd.raddr.(sockaddr))
-				case raftStressRead:
-					link.unread.Add(-raftStressStepBytes)
-					link.notify()
-				default:
-					link.isClosed.Store(isOver)
-					link.fd.queue.closeWrite()
-					link.notify()
-				}
+				link.isClosed.Store(isOver)
+				link.fd.queue.closeWrite()
+				link.notify()
 			}
 		}
 	}

@@ -2,6 +2,9 @@
 
 package runtime
 
+// The number of frames in which the caller of a point is searched.
+const raftStressDepth = 8
+
 // raftStressCode is a kind of code.
 type raftStressCode uint8
 
@@ -30,26 +33,16 @@ var raftStressQuietPackages = [...]string{
 // The files of a lab's tester, separated by commas; see src/build/tester-files.ts.
 var raftStressTesterFiles string
 
-// The kinds of the return addresses that were seen last.
-var raftStressCodes [1 << 12]struct {
-	pc   uintptr
-	code raftStressCode
-}
+// The kinds of the return addresses that were seen last, in the low bits beside the address.
+var raftStressCodes [1 << 11]uint64
 
-// raftStressCaller returns the kind of code that has called into the runtime, and the return
-// address.
-func raftStressCaller() (raftStressCode, uintptr) {
-	var pcs [8]uintptr
-	for _, pc := range pcs[:raftStressCallers(pcs[:])] {
-		known := &raftStressCodes[(pc^pc>>12)%uintptr(len(raftStressCodes))]
-		if known.pc != pc {
-			known.pc, known.code = pc, raftStressCodeAt(pc)
-		}
-		if known.code != raftStressInnerCode {
-			return known.code, pc
-		}
+// raftStressCodeOf returns the kind of code at a return address.
+func raftStressCodeOf(pc uintptr) raftStressCode {
+	known := &raftStressCodes[(pc^pc>>11)%uintptr(len(raftStressCodes))]
+	if *known>>2 != uint64(pc) {
+		*known = uint64(pc)<<2 | uint64(raftStressCodeAt(pc))
 	}
-	return raftStressQuietCode, 0
+	return raftStressCode(*known & 3)
 }
 
 func raftStressCodeAt(pc uintptr) raftStressCode {

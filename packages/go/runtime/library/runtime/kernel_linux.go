@@ -98,3 +98,16 @@ func raftStressMap(file int32, size uintptr) uintptr {
 	}
 	return at
 }
+
+// raftStressStayOnProcessor keeps this thread and the processes that it starts on one processor.
+// Only one of them runs at a time, and to wake another processor takes longer than most turns. This
+// saves a sixth of the processor time of a lab.
+func raftStressStayOnProcessor() {
+	const getcpu = goarch.IsAmd64*309 + goarch.IsArm64*168
+	const setAffinity = goarch.IsAmd64*203 + goarch.IsArm64*122
+	var processor uint32
+	var set [1024]uint8
+	raftStressCall(getcpu, uintptr(unsafe.Pointer(&processor)), 0, 0, 0)
+	set[processor/8%uint32(len(set))] = 1 << (processor % 8)
+	raftStressCall(setAffinity, 0, unsafe.Sizeof(set), uintptr(unsafe.Pointer(&set)), 0)
+}

@@ -104,7 +104,8 @@ func raftStressDraw() uint64 {
 //
 //go:linkname raftStressPoint
 func raftStressPoint() {
-	if s := &raftStressSchedule; s.order != raftStressInTurn || s.delayAt == raftStressAtPoints {
+	s, pp := &raftStressSchedule, getg().m.p.ptr()
+	if s.delayAt == raftStressAtPoints || s.order != raftStressInTurn && pp != nil && !runqempty(pp) {
 		code, _ := raftStressCaller()
 		raftStressOvertake(code, false)
 	}

@@ -4,11 +4,20 @@ package runtime
 
 import "unsafe"
 
-func raftStressOwnNumber() int            { return 0 }
-func raftStressIsCollecting() bool        { return gcphase != _GCoff }
-func raftStressIsHidden(*g) bool          { return gcphase != _GCoff }
-func raftStressUse(*hchan, bool)          {}
-func raftStressCallers(pcs []uintptr) int { return callers(1, pcs) }
+func raftStressOwnNumber() int     { return 0 }
+func raftStressIsCollecting() bool { return gcphase != _GCoff }
+func raftStressIsHidden(*g) bool   { return gcphase != _GCoff }
+func raftStressUse(*hchan, bool)   {}
+
+func raftStressCaller() (raftStressCode, uintptr) {
+	var pcs [raftStressDepth]uintptr
+	for _, pc := range pcs[:callers(1, pcs[:])] {
+		if code := raftStressCodeOf(pc); code != raftStressInnerCode {
+			return code, pc
+		}
+	}
+	return raftStressQuietCode, 0
+}
 
 var raftStressTurns int64
 

@@ -45,6 +45,9 @@ func raftStressReserve(leadsGroup bool) int {
 	if shared.started == 0 && (!self.canShare || raftStressIsDead(shared.pids[0], 0)) {
 		raftStressNeedRealTime("starts programs, which needs Linux 5.3 on the virtual clock")
 	}
+	if shared.started == 0 {
+		raftStressStayOnProcessor()
+	}
 	for i := range shared.processes {
 		if shared.processes[i].state != raftStressFree {
 			continue

@@ -15,10 +15,10 @@ type raftStressHold struct {
 }
 
 // The locks that are held, by a hash of their address. One that finds its row full is left out.
-var raftStressHolds [256][8]raftStressHold
+var raftStressHolds [64][8]raftStressHold
 
 func raftStressRowOf(lock uintptr) *[8]raftStressHold {
-	return &raftStressHolds[uint64(lock)*0x9e3779b97f4a7c15>>56]
+	return &raftStressHolds[uint64(lock)*0x9e3779b97f4a7c15>>58]
 }
 
 // raftStressLocking is the point before a lock is taken. It returns the place in the caller's code.
