@@ -133,12 +133,17 @@ it.skipIf(!hasGo)(
     try {
       process.env.BUG = "two-votes";
       const job = { test: "TestManyElections2A", seed: "5eed000000000000", isHarsh: false };
-      const { violation, unreadable } = await runner.run({
-        ...job,
-        outputFile: join(scratch, "output"),
-      });
-      expect(violation?.property).toBe("One Vote per Term");
-      expect(unreadable).toEqual([]);
+      const outputFile = join(scratch, "output");
+      let found = await runner.run({ ...job, outputFile });
+      // Two servers must be candidates at the same time.
+      for (let run = 1; found.violation === undefined && run <= maxRuns; run++)
+        found = await runner.run({
+          ...job,
+          seed: run.toString(16).padStart(16, "5eed"),
+          outputFile,
+        });
+      expect(found.violation?.property).toBe("One Vote per Term");
+      expect(found.unreadable).toEqual([]);
       process.env.BUG = "invalid-votes";
       const invalid = await runner.run({ ...job, outputFile: join(scratch, "output") });
       expect(invalid.violation?.property).toBe("Election Quorum");
