@@ -136,13 +136,30 @@ it("ignores messages of a crashed server", () => {
 
 it("ignores what a killed instance answers when its successor has started", () => {
   const [request, arrival, answer, entries] = election;
-  const saved = [...cluster(), request!, arrival!, ["save", 101], answer!, entries!];
+  const saved = [
+    ...cluster(),
+    request!,
+    arrival!,
+    ["save", 101, "raft/raft.go"],
+    answer!,
+    entries!,
+  ];
   const finding = "Write-Ahead Rule: S1 acknowledged entry 1 of term 1 to S0";
   expect(findings([...saved, ...answers(2, 1, true)]).found).toEqual([
     expect.stringContaining(finding),
   ]);
   const restarts = [["stop", "1"], ...starts(1, String, 100)];
   expect(findings([...saved, ...restarts, ...answers(2, 1, true, 2)]).found).toEqual([]);
+});
+
+it.each([
+  ["raft1/raft.go", 1],
+  ["raft/persister.go", 1],
+  ["raft1/server.go", 0],
+  ["raft/config.go", 0],
+])("demands saves only if the Raft has begun to persist its state: %s", (caller, violations) => {
+  const { found } = findings([...cluster(), ...election, ["save", 102, caller]]);
+  expect(found).toEqual(Array(violations).fill(expect.stringMatching(/^Write-Ahead Rule/)));
 });
 
 it("accepts a second vote for the leader that a server already follows", () => {
@@ -235,8 +252,8 @@ it("takes servers without their saved state for a new cluster with the same name
   const [arrives, granted] = answers(1, 1, true);
   const again = (before: readonly Report[]) => [
     ...cluster(),
-    ["save", 100],
-    ...[election[0]!, arrives!, ["save", 101], granted!],
+    ["save", 100, "raft/raft.go"],
+    ...[election[0]!, arrives!, ["save", 101, "raft/raft.go"], granted!],
     ...servers.flatMap((server) => [...before, ...starts(server, String, 20)]),
     Int32Array.of(1, 3, 20 + endOf(1, 0), 1, 0, 1, 0, 0, missing, 0),
   ];

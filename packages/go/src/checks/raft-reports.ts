@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { TraceEntry } from "@raft-stress/harness/explain";
 import { type GoInput, goInputs, type RpcKind, rpcKinds } from "@raft-stress/harness/invariants";
+import { isTesterFile } from "../build/tester-files.ts";
 import { type Gap, methodNames, type SentCall, type ViolationReport } from "./calls.ts";
 import { ClusterChecks } from "./cluster-checks.ts";
 import { readReply, readRequest } from "./messages.ts";
@@ -18,7 +19,7 @@ type TextReport =
   | readonly ["make", server: number, persister: number, channel: number, ...ends: number[]]
   | readonly ["made", persister: number, server: number]
   | readonly ["kill", server: number]
-  | readonly ["save", persister: number]
+  | readonly ["save", persister: number, caller: string]
   | readonly ["getState", call: number, server: number]
   | readonly ["state", call: number, term: number, leads: boolean]
   | readonly ["received", channel: number, index: number, command: string | null, isOther: boolean]
@@ -221,7 +222,10 @@ export class RaftReports {
         return;
       }
       case "save": {
-        const instance = this.#byAddress.get(report[1]);
+        const [, persister, caller] = report;
+        // Testers save, too, also for a Raft that does not persist its state yet.
+        if (isTesterFile(caller) && !caller.endsWith("/persister.go")) return;
+        const instance = this.#byAddress.get(persister);
         if (instance !== undefined && !instance.isKilled)
           this.#now(instance.cluster).checks.saved(instance.server);
         return;
