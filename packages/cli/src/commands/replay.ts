@@ -1,6 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import type { Simulation } from "@raft-stress/go";
+import { fingerprintsOf } from "@raft-stress/go/variables";
 import { parseSeed } from "@raft-stress/harness/seed";
 import type { DebugOptions } from "../debug/debug-run.ts";
 import { openRequest } from "../open-session.ts";
@@ -114,7 +115,7 @@ async function logRequest(
         timeout: given.timeout === undefined ? timeoutMs : options.timeout,
       },
       comment: (run, simulation) =>
-        clock === "real" ? note : compare(header, run, differences(header, simulation)),
+        clock === "real" ? note : compare(header, run, differences(header, run, simulation)),
     };
   }
   const { catalogue } = await import("../plan/catalogue.ts");
@@ -135,7 +136,8 @@ async function logRequest(
 }
 
 /** Returns why the seed of a Go log may give another run now, although the code is the same. */
-function differences({ simulation: then }: LogHeader, now?: Simulation): readonly string[] {
+function differences(header: LogHeader, run: RunFinished, now?: Simulation): readonly string[] {
+  const { simulation: then } = header;
   if (now === undefined) return [];
   if (then === undefined) return ["the log is from an earlier release of raft-stress"];
   if (then.engine !== now.engine)
@@ -146,7 +148,18 @@ function differences({ simulation: then }: LogHeader, now?: Simulation): readonl
     then.go !== now.go && `the log is from ${then.go}, this run from ${now.go}${advice}`,
     then.version !== now.version &&
       `the log is from version ${then.version} of the simulation, this run from ${now.version}`,
+    ...changedVariables(header, run).map((name) =>
+      name === "*"
+        ? "the environment differs, and the test reads all of it"
+        : `the variable ${name} differs`,
+    ),
   ].filter((each) => each !== false);
+}
+
+function changedVariables({ fingerprints: then, seed }: LogHeader, { result }: RunFinished) {
+  // This run may have ended before it read them.
+  const now = { ...fingerprintsOf(Object.keys(then), seed), ...result.fingerprints };
+  return Object.keys({ ...then, ...now }).filter((name) => then[name] !== now[name]);
 }
 
 /** Returns a sentence on how this run compares with the one in the log. */
@@ -163,7 +176,9 @@ function compare(
     return `Nondeterministic, as in the log: ${facts}`;
   if (header.traceHash === result.traceHash) return `The same run as in the log: ${facts}`;
   const isSameFailure = header.cause !== undefined && header.cause === result.failure?.cause;
-  if (differing.length > 0 && !isSameFailure) {
+  if (differing.length > 0) {
+    if (isSameFailure)
+      return `Not the same run as in the log, but the same failure: ${differing.join("; ")}`;
     const caution =
       header.cause === undefined
         ? ""

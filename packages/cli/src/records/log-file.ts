@@ -18,6 +18,8 @@ export interface LogHeader {
   readonly clock: ClockKind;
   /** Of a Go test on the virtual clock; undefined in the logs of earlier releases, too. */
   readonly simulation: Simulation | undefined;
+  /** Short hashes of the variables that a Go test has read, by name. */
+  readonly fingerprints: Readonly<Record<string, string>>;
   /** Whether the run is of a built-in test with --race. */
   readonly adversarial: boolean;
   readonly skippedInvariants: readonly string[] | undefined;
@@ -52,6 +54,10 @@ export function formatLogHeader(
     engine: origin.simulation?.engine,
     go: origin.simulation?.go,
     simulation: origin.simulation?.version,
+    "hashes of variables":
+      Object.entries(result.fingerprints ?? {})
+        .map((each) => each.join("="))
+        .join(" ") || undefined,
     mode: settings.checks === "race" ? "adversarial" : undefined,
     "skipped invariants": settings.skippedInvariants?.join(", "),
     schedule: result.schedule,
@@ -116,6 +122,11 @@ export function parseLogHeader(text: string): LogHeader | undefined {
     seed,
     clock: fields.get("clock") === "real" ? "real" : "virtual",
     simulation: version === undefined ? undefined : { engine, go: fields.get("go") ?? "", version },
+    fingerprints: Object.fromEntries(
+      [...(fields.get("hashes of variables") ?? "").matchAll(/(\S+)=(\w+)/g)].map((m) =>
+        m.slice(1),
+      ),
+    ),
     // Earlier versions named the mode "checked".
     adversarial: ["adversarial", "checked"].includes(fields.get("mode") ?? ""),
     skippedInvariants: fields.get("skipped invariants")?.split(", "),

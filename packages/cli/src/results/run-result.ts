@@ -54,6 +54,8 @@ export interface RunResult
   readonly isSkipped?: boolean;
   /** Whether a Go test missed a deadline, and this is its repetition on a faster machine. */
   readonly onFastMachine?: boolean;
+  /** Short hashes of the user's variables that a Go test has read, by name. */
+  readonly fingerprints?: Readonly<Record<string, string>> | undefined;
   /** The user's code that was executed so far in this run's batch; only for --coverage. */
   readonly reachedCode?: readonly ReachedCode[];
   /** The log of an external run. The files are deleted after the result has been reported. */

@@ -1,12 +1,13 @@
 // Tests that what works with `go test` works with --go.
 
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it, vi } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { showingProgress } from "../../src/suites/go/go-package.ts";
 import { type CommandOptions, newDirectory, runLines, start } from "../support/command.ts";
+import { project } from "../support/project.ts";
 
 const habits = fileURLToPath(new URL("../../../go/test/fixtures/habits", import.meta.url));
 /** On a new machine, the standard library is compiled first. */
@@ -52,14 +53,65 @@ describe.runIf(has("go"))("--go, as go test", { timeout: 2 * timeoutMs }, () => 
     expect(results).toEqual({
       TestFlags: expect.stringContaining("short true, name none, version 7"),
       TestRoles: expect.stringContaining("panic: negative votes"),
+      TestSetting: "pass",
       TestTagged: "pass",
     });
     expect(stderr).toContain("-cover in GOFLAGS does not apply");
     expect(stderr).not.toContain("real time");
   });
 
+  it("gives tests the user's variables, and says in a replay that one differs", async () => {
+    const { runs, stderr } = await go([".", "TestSetting"], { env: { HABITS_TOKEN: "a secret" } });
+    const log = runs[0]!.log!;
+    expect(readFileSync(log, "utf8")).toMatch(/\nhashes of variables: .*HABITS_TOKEN=\w{4}\b/);
+    expect(readFileSync(log, "utf8") + stderr).not.toContain("a secret");
+    const replay = async (env: Record<string, string>) =>
+      (await start(["replay", log], { env })).stdout;
+    expect(await replay({ HABITS_TOKEN: "a secret", OTHER: "x".repeat(9999) })).toContain(
+      "The same run as in the log",
+    );
+    expect(await replay({})).toMatch(/Not the same run .*: the variable HABITS_TOKEN differs\./);
+  });
+
+  it("finds files beside the module, and names them by their real paths", async () => {
+    const cwd = project({
+      ".git/HEAD": "",
+      "fixtures/name.txt": "a name",
+      "store/go.mod": "module example.org/store\n\ngo 1.20\n",
+      "store/store_test.go": `package store
+
+import (
+	"flag"
+	"os"
+	"runtime"
+	"testing"
+)
+
+func TestReads(t *testing.T) {
+	// Ginkgo refuses this flag.
+	flag.Visit(func(f *flag.Flag) {
+		if f.Name == "test.parallel" {
+			t.Fatal(f.Name)
+		}
+	})
+	_, file, _, _ := runtime.Caller(0)
+	text, _ := os.ReadFile("../fixtures/name.txt")
+	t.Fatalf("%s in %s", text, file)
+}
+`,
+    });
+    const { runs } = await go(["store"], { cwd });
+    expect(readFileSync(runs[0]!.log!, "utf8")).toContain(
+      `a name in ${realpathSync(cwd)}/store/store_test.go`,
+    );
+  });
+
   it("has the tests of several packages in one table, and no words of TestMain", async () => {
-    const { results, runs, stderr, exitCode } = await go(["./...", "-skip", "Flags|Example"]);
+    const { results, runs, stderr, exitCode } = await go([
+      "./...",
+      "-skip",
+      "Flags|Example|Setting",
+    ]);
     expect(results).toEqual({
       "habits.TestRoles": expect.stringContaining("it is broken"),
       "habits/prints.TestRoles": "pass",

@@ -72,10 +72,15 @@ export function changedSources(
   return overlay;
 }
 
+/** For runtime/library/syscall/variables.go, with WebAssembly, too. */
+export const variableChanges = ["Getenv", "Unsetenv", "Environ"].map((name) => renamed(name));
+
 /** Changes of package testing, with WebAssembly, too. */
 export const testingChanges: readonly Change[] = [
   // Reports the failure of a test, where the recording ends: later events do not explain it.
   { from: "func (c *common) Fail() {\n", to: `$&\tprint("\\x01[\\"failed\\"]")\n` },
+  // Ginkgo refuses to start if the flag is given.
+  { from: `"test.parallel", runtime.GOMAXPROCS(0),`, to: `"test.parallel", 8,` },
   // Go prints this only with -test.v.
   {
     from: "func (c *common) SkipNow() {\n",

@@ -43,10 +43,10 @@ export interface CompiledTests extends Pick<Target, "engine" | "wasmExec"> {
   readonly file: string;
   /** Hash of all sources and settings of the compilation. */
   readonly codeHash: string;
-  /** The folder whose files the tests can read: that of the module, or else of the package. */
+  /** The folder of the module, or else of the package. */
   readonly root: string;
-  /** Environment variables that the package's own sources read. */
-  readonly variables: readonly string[];
+  /** The folder whose files the tests find by relative paths: `root`, or one above it. */
+  readonly top: string;
   /** The date at which the clock of a run starts. */
   readonly startMs: number;
   /** Whether the tests use the labs' package labrpc. */

@@ -28,13 +28,15 @@ export class NativeRunner extends BaseRunner {
     this.#pool = sharedThreads(options.workers);
   }
 
-  protected async start({ args, schedule, environment }: Launch, job: GoJob): Promise<GoRun> {
+  protected async start(
+    { args, schedule, environment, variables }: Launch,
+    job: GoJob,
+  ): Promise<GoRun> {
     const { tests } = this.options;
     const task: ProgramTask = {
       file: tests.file,
       args,
       environment: {
-        ...(process.env.PATH !== undefined && { PATH: process.env.PATH }),
         RAFT_STRESS_MEMORY: String(reservedBytes),
         RAFT_STRESS_BYTE_NS: String(schedule.perEncodedByteNs ?? 100).padStart(9, "0"),
         RAFT_STRESS_SPEED: job.isFast ? "10" : "01",
@@ -42,6 +44,7 @@ export class NativeRunner extends BaseRunner {
         GORACE: "atexit_sleep_ms=0",
         ...environment,
       },
+      variables,
       folder: this.folder,
       outputFile: job.outputFile,
       isRecorded: job.isRecorded ?? false,

@@ -5,15 +5,15 @@ import { runArguments, testNames } from "../arguments.ts";
 import { type FolderPlan, planFolder } from "./run-folder.ts";
 import type { GoJob, GoRun, GoRunnerOptions } from "./runner.ts";
 import { plain, type Schedule, scheduleOf, scheduleVariables } from "./schedule.ts";
-
-/** Number of tests with `t.Parallel` that run concurrently. */
-const parallelTests = 8;
+import { fingerprintsOf, inheriting, userVariables, type Variables } from "./variables.ts";
 
 /** How to run a test binary, with the part of its environment that both engines need. */
 export interface Launch {
   readonly args: readonly string[];
   readonly schedule: Schedule;
-  readonly environment: Readonly<Record<string, string>>;
+  readonly environment: Variables;
+  /** The user's, which it can ask for. */
+  readonly variables: Variables;
 }
 
 /** What is the same for native programs and WebAssembly. */
@@ -23,7 +23,7 @@ export abstract class BaseRunner {
 
   constructor(options: GoRunnerOptions) {
     this.options = options;
-    this.folder = planFolder(options.tests.root, options.directory);
+    this.folder = planFolder(options.tests, options.directory);
   }
 
   get timeoutMs(): number {
@@ -45,31 +45,24 @@ export abstract class BaseRunner {
 
   run(job: GoJob): Promise<GoRun> {
     const limit = `-test.timeout=${this.timeoutMs}ms`;
-    const parallel = `-test.parallel=${parallelTests}`;
     const { args = [] } = this.options;
-    return this.#launch(
-      runArguments(job.test, ["-test.paniconexit0", parallel, limit, ...args]),
-      job,
-    );
+    return this.#launch(runArguments(job.test, ["-test.paniconexit0", limit, ...args]), job);
   }
 
-  #launch(args: readonly string[], job: GoJob): Promise<GoRun> {
+  async #launch(args: readonly string[], job: GoJob): Promise<GoRun> {
     const { test, seed, isHarsh } = job;
-    const { variables, isLab, startMs } = this.options.tests;
+    const { isLab, startMs } = this.options.tests;
     const schedule = job.isPlain ? plain : scheduleOf(test, seed, isHarsh, isLab);
-    const given = variables.flatMap((name) => {
-      const value = process.env[name];
-      return value === undefined ? [] : [[name, value] as const];
-    });
+    const variables = userVariables();
     const environment = {
-      HOME: "/tmp",
       RAFT_STRESS: "1",
       RAFT_STRESS_SEED: seed,
       RAFT_STRESS_START_MS: String(startMs),
-      ...Object.fromEntries(given),
+      ...inheriting(variables),
       ...scheduleVariables(seed, schedule, isLab),
     };
-    return this.start({ args, schedule, environment }, job);
+    const run = await this.start({ args, schedule, environment, variables }, job);
+    return { ...run, fingerprints: fingerprintsOf(run.readVariables ?? [], seed, variables) };
   }
 
   protected abstract start(launch: Launch, job: GoJob): Promise<GoRun>;

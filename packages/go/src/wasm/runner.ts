@@ -37,13 +37,17 @@ export class WasmRunner extends BaseRunner {
     });
   }
 
-  protected async start({ args, schedule, environment }: Launch, job: GoJob): Promise<GoRun> {
+  protected async start(
+    { args, schedule, environment, variables }: Launch,
+    job: GoJob,
+  ): Promise<GoRun> {
     const { seed, outputFile, isRecorded = false } = job;
     const folder = `${outputFile}.files`;
     const directory = `${ownFolder}/${this.folder.directory}`;
     const task: ProgramTask = {
       args: ["go.test", ...args],
       environment: { ...environment, TMPDIR: `${ownFolder}/tmp`, PWD: directory },
+      variables,
       folder,
       directory,
       seed,

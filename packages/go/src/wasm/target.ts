@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { addedFiles } from "../build/added-files.ts";
-import { type Changes, changedSources, testingChanges } from "../build/changes.ts";
+import { type Changes, changedSources, testingChanges, variableChanges } from "../build/changes.ts";
 import { buildArguments, type Flags } from "../build/flags.ts";
 import { type GoSettings, NeedsRealTime, replaceableRoot } from "../build/go-tool.ts";
 import { atomicTypes, orderChanges } from "../build/orders.ts";
@@ -22,6 +22,7 @@ const changes: Changes = {
 `,
     },
   ],
+  "syscall/env_unix.go": variableChanges,
   "testing/testing.go": testingChanges,
 };
 

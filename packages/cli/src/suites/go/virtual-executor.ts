@@ -222,6 +222,7 @@ export class VirtualExecutor implements Executor {
       ...(run.traceHash !== undefined && { traceHash: run.traceHash }),
       ...(run.checkCounts?.length && { checkCounts: run.checkCounts }),
       schedule: run.schedule.name,
+      fingerprints: run.fingerprints,
     };
   }
 

@@ -149,7 +149,9 @@ func raftStressPrint(p unsafe.Pointer, n int32) bool {
 	text, length := add(p, 1), n-1
 	switch *(*byte)(p) {
 	case 1:
-		if shared.reports++; shared.reports == raftStress.panicAt {
+		if shared.reports++; shared.reports == raftStress.panicAt && raftStress.isDebugged != 0 {
+			raftStressBreak()
+		} else if shared.reports == raftStress.panicAt {
 			shared.isViolated = true
 			for _, address := range hooks.violated[:hooks.violatedCount] {
 				*(*int32)(unsafe.Pointer(uintptr(address))) = 1

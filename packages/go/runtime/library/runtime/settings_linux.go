@@ -14,6 +14,8 @@ var raftStress struct {
 	random m
 	// At which report the program panics.
 	panicAt uint64
+	// Whether it stops for a debugger instead: 1 or 0.
+	isDebugged uint64
 	// Virtual nanoseconds that encoding a byte takes.
 	byteNs uint64
 	// The time that all work takes is divided by this.
@@ -47,6 +49,7 @@ func raftStressStart(seed []byte) {
 		}
 		each = each[len(prefix):]
 		raftStressSet(each, "PANIC_AT=", &s.panicAt)
+		raftStressSet(each, "DEBUG=", &s.isDebugged)
 		raftStressSet(each, "BYTE_NS=", &s.byteNs)
 		raftStressSet(each, "SPEED=", &s.speed)
 		raftStressSet(each, "TICK=", &s.tick)

@@ -83,6 +83,7 @@ func raftStressShowFatal(exitCode int) {
 	if exitCode == 0 || !isFatal || raftStress.hasHost == 0 {
 		return
 	}
+	raftStressBreakAtEnd()
 	raftStressHeading("FATAL")
 	stack := make([]byte, 1<<14)
 	length := Stack(stack[:len(stack)-1], false)

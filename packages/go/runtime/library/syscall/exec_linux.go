@@ -90,6 +90,7 @@ func raftStressQuestion(path string, args []string, child *ProcAttr) string {
 }
 
 func raftStressStartInRealTime(path string, args []string, child *ProcAttr) (int, error) {
+	child.Env = raftStressWithUser(child.Env)
 	// It ends with the run, even if it leaves the group.
 	if child.Sys.Pdeathsig == 0 {
 		child.Sys.Pdeathsig = SIGKILL

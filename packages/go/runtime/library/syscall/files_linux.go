@@ -83,6 +83,7 @@ func openat(at int, path string, flags int, mode uint32) (int, error) {
 		var stat Stat_t
 		if flags&(O_CREAT|O_TRUNC) != 0 && Fstat(fd, &stat) == nil && stat.Size == 0 {
 			raftStressTouch(fd)
+			raftStressTouchParent(at, path)
 		}
 	}
 	return fd, err

@@ -1,5 +1,6 @@
 import { type Cipher, createCipheriv, createHash } from "node:crypto";
 import { compileFunction } from "node:vm";
+import type { Variables } from "../../run/variables.ts";
 import { VirtualClock } from "./clock.ts";
 import { Files } from "./files.ts";
 import type {} from "./web-assembly.ts";
@@ -8,6 +9,8 @@ import { type Machine, makeWorld } from "./world.ts";
 export interface ProgramRequest {
   readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
+  /** The user's, which it can ask for. */
+  readonly variables: Variables;
   /** The real path of `ownFolder`. */
   readonly folder: string;
   readonly directory: string;
@@ -33,6 +36,7 @@ export interface ProgramEnd {
   readonly lastWaitMs: number;
   readonly wakeUps: number;
   readonly traceHash: string;
+  readonly readVariables: readonly string[];
 }
 
 /** The first byte of what the instrumented code prints for the host. */
@@ -64,6 +68,8 @@ interface Go {
 export class GoProgram implements Machine {
   readonly clock = new VirtualClock();
   readonly startMs: number;
+  readonly variables: Variables;
+  readonly readVariables = new Set<string>();
   readonly #request: ProgramRequest;
   readonly #go: Go;
   readonly #instance: WebAssembly.Instance;
@@ -86,6 +92,7 @@ export class GoProgram implements Machine {
   constructor(module: WebAssembly.Module, wasmExec: string, request: ProgramRequest) {
     this.#request = request;
     this.startMs = Number(request.environment.RAFT_STRESS_START_MS);
+    this.variables = request.variables;
     this.#files = new Files(request.folder, request.directory);
     this.#random = createCipheriv("aes-128-ctr", request.seed, new Uint8Array(16));
     const world = makeWorld(this, this.#files, (callback) => this.#callbacks.push(callback));
@@ -122,6 +129,7 @@ export class GoProgram implements Machine {
       virtualMs: this.clock.elapsedMs,
       lastWaitMs: this.#lastWaitMs,
       wakeUps: this.#wakeUps,
+      readVariables: [...this.readVariables],
       traceHash: this.#hash.digest("hex").slice(0, 16),
     };
   }

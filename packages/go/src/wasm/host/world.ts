@@ -1,3 +1,4 @@
+import { encodeVariables, type Variables } from "../../run/variables.ts";
 import type { VirtualClock } from "./clock.ts";
 import { type Files, makeFs } from "./files.ts";
 
@@ -6,6 +7,9 @@ export interface Machine {
   readonly clock: VirtualClock;
   /** The date at which the clock starts. */
   readonly startMs: number;
+  /** The user's, and the names of those that the program has read. */
+  readonly variables: Variables;
+  readonly readVariables: Set<string>;
   /** Called before each read of the calendar or the monotonic clock. Adds its cost to the clock. */
   chargeClockRead(isCalendar: boolean): void;
   fillRandomly(bytes: Uint8Array): Uint8Array;
@@ -45,6 +49,9 @@ export function makeWorld(
     },
     setTimeout: (run: () => void, delayMs: number) => clock.start(run, delayMs),
     clearTimeout: (id: number) => clock.stop(id),
+    // For variables_js.go.
+    loadVariables: () => encodeVariables(program.variables),
+    hasRead: (name: string) => void program.readVariables.add(name),
     console: { log() {}, warn() {} },
     path: { resolve: (path: string) => files.resolve(path) },
     fs: makeFs(files, later, (bytes) => program.print(bytes)),

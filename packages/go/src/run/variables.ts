@@ -1,0 +1,45 @@
+// The user's environment variables, as runs get them; see runtime/library/syscall/variables.go.
+import { createHash } from "node:crypto";
+
+/** Short hashes of the variables that a run depends on, by name. `*` is the whole environment. */
+export type Fingerprints = Readonly<Record<string, string>>;
+
+export type Variables = Readonly<Record<string, string>>;
+
+/** Those that differ from shell to shell, that a run has of its own, and a password of ours. */
+const withheld = /^(?:_|OLDPWD|SHLVL|PWD|TMPDIR|GOGC|GORACE|RAFT_STRESS_REDIS|.*=.*)$/;
+/** The go tool and Go's runtime read these without asking. */
+const alwaysRead = ["GOFLAGS", "GODEBUG"];
+
+/** Returns the variables that a run can ask for. */
+export function userVariables(): Variables {
+  const all = Object.entries({ HOME: "/tmp", ...process.env });
+  return Object.fromEntries(all.filter(([name]) => !withheld.test(name)).toSorted());
+}
+
+/** Returns the environment that lets a run ask for them. */
+export function inheriting({ GODEBUG }: Variables): Variables {
+  return { INHERITS_FROM_RAFT_STRESS: "", ...(GODEBUG !== undefined && { GODEBUG }) };
+}
+
+/** Returns them as `raftStressUser` has them. */
+export function encodeVariables(variables: Variables): Uint8Array {
+  const entries = Object.entries(variables).map(([name, value]) => `0${name}=${value}\0`);
+  return Buffer.from(entries.join(""));
+}
+
+/**
+ * Returns the hashes of the variables that a run has read. They are too short to tell a password
+ * from most others, and differ from seed to seed.
+ */
+export function fingerprintsOf(
+  read: Iterable<string>,
+  seed: string,
+  variables = userVariables(),
+): Fingerprints {
+  const values: Variables = { ...variables, "*": JSON.stringify(variables) };
+  const hashOf = (name: string) =>
+    createHash("sha256").update(`${seed} ${name}=${values[name]}`).digest("hex").slice(0, 4);
+  const names = [...alwaysRead, ...read].filter((name) => Object.hasOwn(values, name));
+  return Object.fromEntries(names.toSorted().map((name) => [name, hashOf(name)]));
+}
