@@ -83,11 +83,12 @@ export function scheduleOf(test: string, seed: string, isHarsh: boolean, isLab =
 
 /**
  * The unit in which `maxMs` counts for goroutines, and the other settings of `raftStressSchedule`.
- * The timeouts of the labs are hundreds of milliseconds; other packages have some of a few.
+ * The timeouts of the labs are hundreds of milliseconds; other packages have some of a few. The
+ * tester fails a test after 120 s, which 40,000 calls in a row would take if their delays went on.
  */
 const scales = {
-  lab: { unitNs: 1_000_000, share: 0, loopUnits: 1 },
-  other: { unitNs: 30_000, share: 4, loopUnits: 10 },
+  lab: { unitNs: 1_000_000, share: 0, loopUnits: 1, endMs: 60_000 },
+  other: { unitNs: 30_000, share: 4, loopUnits: 10, endMs: 0 },
 };
 
 /** Returns the environment variables that pass a schedule on. They have one length for all. */
@@ -101,8 +102,8 @@ export function scheduleVariables(
     values.map((value) => String(value).padStart(9, "0")).join(",");
   const orderNumber = ["in turn", "at random", "by priority"].indexOf(order.name);
   const delayAt = ["locks", "points", "starts"].indexOf(name) + 1;
-  const { unitNs, share, loopUnits } = isLab ? scales.lab : scales.other;
-  const delays = [delayAt, rate, maxMs, unitNs, share, loopUnits];
+  const { unitNs, share, loopUnits, endMs } = isLab ? scales.lab : scales.other;
+  const delays = [delayAt, rate, maxMs, unitNs, share, loopUnits, endMs];
   const replyDelays = /replies/.test(name) ? [rate, maxMs] : [0, 0];
   return {
     RAFT_STRESS_SCHEDULE: numbers(random, orderNumber, order.rate, ...delays),

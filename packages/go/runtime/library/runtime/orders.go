@@ -51,6 +51,8 @@ var raftStressSchedule struct {
 	share uint64
 	// The units that 20,000 rounds of loops take.
 	loopUnits uint64
+	// The virtual milliseconds of a run after which there are no more delays; 0 for no limit.
+	delaysEndMs uint64
 
 	// The time until which earlier delays have used up their share.
 	usedUntil int64
@@ -75,7 +77,7 @@ func init() {
 	s := &raftStressSchedule
 	fields := [...]*uint64{
 		&s.random, &s.order, &s.orderRate, &s.delayAt, &s.delayRate, &s.maxUnits, &s.unitNs,
-		&s.share, &s.loopUnits,
+		&s.share, &s.loopUnits, &s.delaysEndMs,
 	}
 	at := 0
 	for _, c := range gogetenv("RAFT_STRESS_SCHEDULE") {
@@ -154,13 +156,19 @@ func raftStressMaySwitch(gp *g) bool {
 		mp.preemptoff == "" && mp.p != 0 && !raftStressIsHidden(gp)
 }
 
+// RaftStressMayDelay reports whether the time for delays still lasts.
+func RaftStressMayDelay() bool {
+	endMs := raftStressSchedule.delaysEndMs
+	return endMs == 0 || raftStressElapsedNs() < int64(endMs*1e6)
+}
+
 // raftStressDelay sleeps for a random time, unless delays have used up their share.
 func raftStressDelay() {
 	s, start := &raftStressSchedule, nanotime()
 	if s.usedUntil < start {
 		s.usedUntil = start
 	}
-	if s.usedUntil-start <= int64(s.share*raftStressBurstUnits*s.unitNs) {
+	if RaftStressMayDelay() && s.usedUntil-start <= int64(s.share*raftStressBurstUnits*s.unitNs) {
 		units := raftStressDraw() % (s.maxUnits + 1)
 		s.usedUntil += int64(s.share * units * s.unitNs)
 		raftStressSleep(units)

@@ -19,6 +19,10 @@ func raftStressCaller() (raftStressCode, uintptr) {
 	return raftStressQuietCode, 0
 }
 
+func raftStressElapsedNs() int64 { return nanotime() - raftStressStartNs }
+
+var raftStressStartNs = nanotime()
+
 var raftStressTurns int64
 
 func raftStressSwitch(gp *g) {

@@ -5,6 +5,7 @@ package runtime
 import "unsafe"
 
 func raftStressNow() int64         { return faketime }
+func raftStressElapsedNs() int64   { return faketime - raftStress.start }
 func raftStressIsCollecting() bool { return raftStressGarbage.isCollected }
 
 func raftStressIsHidden(gp *g) bool { return gp.raftStressHidden != 0 || raftStressIsCollecting() }
