@@ -1,6 +1,6 @@
-// Measures the tests 2A to 2C of examples/go-lab on the virtual clock, and natively in real time.
+// Measures the tests of examples/go-lab on the virtual clock, and natively in real time.
 import { execFile, spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -12,7 +12,8 @@ const outcomes = fileURLToPath(new URL("../packages/go/test/fixtures/outcomes", 
 
 /**
  * Returns processor milliseconds: of one run of each test on the virtual clock with all invariants,
- * of the same in real time, and of a test that only sleeps. Undefined without Go.
+ * of the same in real time, of both for the tests whose servers are processes, and of a test that
+ * only sleeps. Undefined without Go.
  */
 export async function measureGo() {
   if (spawnSync("go", ["version"]).status !== 0) return undefined;
@@ -20,11 +21,22 @@ export async function measureGo() {
   try {
     const lab = await onVirtualClock(directory, /2[ABC]$/, 3, scratch);
     const sleep = await onVirtualClock(outcomes, /^TestSleepsAnHour$/, 50, scratch);
-    const realMs = await inRealTime(lab.names, scratch);
-    return { virtualMs: lab.cpuMs, realMs, shortMs: sleep.cpuMs };
+    const realMs = await inRealTime(directory, lab.names, scratch);
+    const processes = await withProcesses(scratch);
+    return { virtualMs: lab.cpuMs, realMs, processes, shortMs: sleep.cpuMs };
   } finally {
     rmSync(scratch, { recursive: true });
   }
+}
+
+async function withProcesses(scratch) {
+  const virtual = await onVirtualClock(join(directory, "../processes"), /3[ABC]$/, 10, scratch);
+  // Without raft-stress, the tests need the server's binary in the lab.
+  const copy = join(scratch, "lab");
+  cpSync(join(directory, ".."), copy, { recursive: true });
+  spawnSync("go", ["build", "-o", "raftd", "./raftd"], { cwd: copy });
+  const realMs = await inRealTime(join(copy, "processes"), virtual.names, scratch);
+  return { virtualMs: virtual.cpuMs, realMs };
 }
 
 /** Returns the mean processor time of a round of tests, including that of this process. */
@@ -56,7 +68,7 @@ async function onVirtualClock(directory, pattern, rounds, scratch) {
 }
 
 /** Returns the processor time of the tests as programs of their own. They mostly wait. */
-async function inRealTime(names, scratch) {
+async function inRealTime(directory, names, scratch) {
   const binary = join(scratch, "raft.test");
   spawnSync("go", ["test", "-c", "-o", binary, "."], { cwd: directory });
   const script = `TIMEFORMAT='%U %S'; time "$0" -test.run "$1" >/dev/null`;

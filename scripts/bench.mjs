@@ -398,9 +398,11 @@ async function goLab() {
     console.log("  not measured: Go is not installed");
     return;
   }
-  const { virtualMs, realMs, shortMs } = measured;
+  const { virtualMs, realMs, processes, shortMs } = measured;
   const share = (value) => `${value.toFixed(2)} (${(virtualMs / 1000).toFixed(2)} s)`;
   goals.check("21 tests of examples/go-lab / real time", virtualMs / realMs, "less", 0.3, share);
+  const [virtual, real] = [processes.virtualMs, processes.realMs].map(Math.round);
+  console.log(`  3 tests whose servers are processes: ${virtual} ms; with go test ${real} ms`);
   goals.check("a test that only sleeps", shortMs, "less", 10, (value) => `${value.toFixed(1)} ms`);
 }
 
