@@ -63,7 +63,16 @@ function helpersFor(name: string, isLab: boolean, isRace: boolean): readonly Hel
 
 function helperText(helper: Helper, isRace: boolean): string {
   const text = readFileSync(new URL(`../../runtime/${helper}.go`, import.meta.url), "utf8");
-  return isRace && helper !== "schedule" ? hiddenFromDetector(text) : text;
+  return withOwnImports(isRace && helper !== "schedule" ? hiddenFromDetector(text) : text);
+}
+
+/** Renames the imports of a helper. The user's package may declare a `path` or `time` itself. */
+function withOwnImports(helper: string): string {
+  const imports = /^(import |\t)("(?:\w+\/)*(\w+)")$/gm;
+  const names = [...helper.matchAll(imports)].map(([, , , name]) => name);
+  return helper
+    .replace(imports, "$1raftStress_$3 $2")
+    .replace(new RegExp(`(?<![\\w.])(?:${names.join("|")})\\.[A-Z]`, "g"), "raftStress_$&");
 }
 
 /**

@@ -227,6 +227,8 @@ export function writeBuggyLab(folder: string): string {
   cpSync(lab, folder, { recursive: true });
   const raft = join(folder, "raft");
   writeFileSync(join(raft, "bugs.go"), helpers);
+  // Our helpers import packages of these names.
+  writeFileSync(join(raft, "names.go"), "package raft\n\nvar path, runtime, syscall int\n");
   writeFileSync(join(raft, "restart_test.go"), restartTest);
   for (const { file, from, to } of [...bugs.flatMap(({ changes }) => changes), ...noSaves]) {
     const path = join(raft, file);
