@@ -1,4 +1,4 @@
-import { existsSync, realpathSync, rmSync, statSync, symlinkSync } from "node:fs";
+import { mkdirSync, realpathSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { parseFlags } from "../build/flags.ts";
 import { CannotCompile } from "../build/go-tool.ts";
@@ -65,7 +65,10 @@ export class Starts {
   }
 
   #parse(text: string): Question {
-    const words = text.replaceAll(ownFolder, this.#parts.path).split("\0").slice(0, -1);
+    const words = text
+      .replaceAll(ownFolder, () => this.#parts.path)
+      .split("\0")
+      .slice(0, -1);
     const [current = "", given = "", path = "", ...rest] = words;
     const end = rest.lastIndexOf("\x01");
     const directory = resolve(current, given);
@@ -133,8 +136,11 @@ export class Starts {
   #install(file: string, path: string): void {
     const place = join(realPath(dirname(path)), basename(path));
     this.#known.set(realPath(file), file);
-    if (isBelow(realPath(this.#parts.path), place) && existsSync(dirname(place))) link(file, place);
-    else this.#known.set(realPath(place), file);
+    if (!isBelow(realPath(this.#parts.path), place)) this.#known.set(realPath(place), file);
+    else {
+      mkdirSync(dirname(place), { recursive: true });
+      link(file, place);
+    }
   }
 
   #next(file: string, answer: Answer): Answer {

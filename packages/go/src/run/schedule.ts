@@ -1,7 +1,7 @@
 import { testerEndings } from "../build/tester-files.ts";
 
 /** Which goroutine runs next; see runtime/library/runtime/orders.go. */
-export interface Order {
+interface Order {
   readonly name: "in turn" | "at random" | "by priority";
   /** At one in `rate` operations that synchronize, a goroutine yields or gets a new priority. */
   readonly rate: number;
