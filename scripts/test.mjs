@@ -37,6 +37,8 @@ if (has("git")) {
     ["import circles", process.execPath, [join(root, "scripts", "import-circles.mjs")]],
   );
 }
+if (has("git", "go"))
+  checks.push(["gofmt and go vet", process.execPath, [join(root, "scripts", "go-checks.mjs")]]);
 
 const steps = [
   [

@@ -1,0 +1,33 @@
+// @ts-check
+// Checks the Go files of the repository: their format, and with `go vet` the modules that are ours
+// to run. The additions to Go's library compile only with their overlay, which the tests build.
+import { execFileSync, spawnSync } from "node:child_process";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+
+const root = fileURLToPath(new URL("..", import.meta.url));
+/** The other fixtures have faults on purpose. */
+const vetted = ["packages/go/hooks", "packages/go/test/fixtures/processes", "examples/go-lab"];
+
+/**
+ * Runs a command, and fails the check if it fails or prints something.
+ * @param {string} command
+ * @param {readonly string[]} args
+ * @param {string} folder
+ * @param {string} advice
+ */
+function expectSilence(command, args, folder, advice) {
+  const { status, stdout, stderr } = spawnSync(command, args, {
+    cwd: join(root, folder),
+    encoding: "utf8",
+  });
+  if (status === 0 && stdout === "") return;
+  process.stderr.write(`${advice}:\n${stdout}${stderr}`);
+  process.exitCode = 1;
+}
+
+const listed = execFileSync("git", ["ls-files", "-z", "*.go"], { cwd: root, encoding: "utf8" });
+const files = listed.split("\0").filter((file) => file !== "");
+const goRoot = execFileSync("go", ["env", "GOROOT"], { encoding: "utf8" }).trim();
+expectSilence(join(goRoot, "bin", "gofmt"), ["-l", ...files], ".", "run gofmt -w on");
+for (const folder of vetted) expectSilence("go", ["vet", "./..."], folder, `go vet in ${folder}`);
