@@ -12,6 +12,8 @@ const programs = {
     packages: "chromium-headless-shell",
   },
   coreutils: { files: ["sleep"], name: "Unix commands such as sleep", packages: "coreutils" },
+  // That of Debian 12 is too old for today's Go, so .ci/run installs it with `go install`.
+  delve: { files: ["dlv"], name: "Delve", packages: "delve" },
   git: { files: ["git"], name: "Git", packages: "git" },
   go: { files: ["go"], name: "Go", packages: "golang-go" },
   openssl: { files: ["openssl"], name: "OpenSSL", packages: "openssl" },
@@ -58,10 +60,13 @@ export function advice(missing) {
   return `they need ${names}; on Debian or Ubuntu: apt-get install ${packagesOf(missing)}`;
 }
 
-/** Returns the packages of all programs that are not installed. */
-export function missingPackages() {
+/**
+ * Returns the packages of all programs that are not installed.
+ * @param {readonly Program[]} except
+ */
+export function missingPackages(except = []) {
   const all = /** @type {Program[]} */ (Object.keys(programs));
-  return packagesOf(all.filter((program) => pathOf(program) === undefined));
+  return packagesOf(all.filter((program) => !except.includes(program) && !pathOf(program)));
 }
 
 /** @param {readonly Program[]} some */

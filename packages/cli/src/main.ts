@@ -80,7 +80,10 @@ function buildProgram(
   add("replay [WORD...]", () => import("./commands/replay.ts"))
     .description("Repeat the run of a log, or the run with a seed.")
     .usage("LOG | SEED TEST")
-    .option("--break-at <EVENT>", "Stop in a debugger before this event, in your code.")
+    .option(
+      "--break-at [EVENT]",
+      "Stop in a debugger before this event, in your code. For Go, by default at the failure.",
+    )
     .option("--step", "Print the run event by event, with what changed.");
   add("report [DIR]", () => import("./commands/report.ts")).description(
     "Open the report of failed runs in DIR, by default the newest report.",
@@ -160,6 +163,8 @@ function only(values: RawOptions, ...names: readonly OptionName[]): RawOptions {
 }
 
 async function main(): Promise<number> {
+  const warn = (line: string) => process.stderr.write(`raft-stress: ${line}\n`);
+  const words = translateGoTestFlags(process.argv.slice(2), warn);
   let status: number = exitCodes.passed;
   const program: Command = buildProgram(async (load, command) => {
     // In the environment or a file, the URL is for these commands and does not disturb others.
@@ -169,7 +174,7 @@ async function main(): Promise<number> {
     const action = await load();
     status = await action.run(command.args, options, command.optsWithGlobals());
   });
-  await program.parseAsync(translateGoTestFlags(process.argv.slice(2)), { from: "user" });
+  await program.parseAsync(words, { from: "user" });
   return status;
 }
 

@@ -26,13 +26,21 @@ export class GoRunner {
   }
 
   async run(job: GoJob): Promise<GoRun> {
+    const run = await this.#run(job);
+    const blocks = this.#options.tests.coverage?.blocks;
+    return blocks ? { ...run, reachedBlocks: (run.reached ?? []).map((i) => blocks[i]!) } : run;
+  }
+
+  async #run(job: GoJob): Promise<GoRun> {
     if (!this.undetected.has(job.test)) {
       const run = await this.#usual.run(job);
       if (run.stopped !== "busy") return { ...run, wasOverdue: run.stopped === "overdue" };
       this.undetected.add(job.test);
     }
     const { directory, tags } = this.#options;
-    this.#withoutDetector ??= compileTests({ directory, tags }).then(async (tests) => {
+    const { coverage, hasDebugInformation: debug } = this.#options.tests;
+    const request = { directory, tags, debug, cover: coverage !== undefined };
+    this.#withoutDetector ??= compileTests(request).then(async (tests) => {
       const runner = new NativeRunner({ ...this.#options, tests });
       // The watchdog needs an earlier run to recognise a loop that keeps the processor.
       await runner.list();

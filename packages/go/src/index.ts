@@ -5,10 +5,10 @@ export {
   NeedsRealTime as NeedsPrograms,
   whyNotCompiled,
 } from "./build/go-tool.ts";
-export type { CompiledTests, CompileRequest, Simulation } from "./build/target.ts";
+export type { CodeBlock, CompiledTests, CompileRequest, Simulation } from "./build/target.ts";
 export { isTesterFile } from "./build/tester-files.ts";
 export type { Gap } from "./checks/calls.ts";
 export { gapLine, gapsInHooks } from "./checks/gaps.ts";
 export { compileTests } from "./compile.ts";
 export { GoRunner } from "./go-runner.ts";
-export type { GoJob, GoRun, GoRunnerOptions } from "./run/runner.ts";
+export type { BreakPoint, GoJob, GoRun, GoRunnerOptions } from "./run/runner.ts";

@@ -12,9 +12,9 @@ import { findUnreached, ReachedCharacters, type Unreached } from "./unreached.ts
  */
 const runsToReach = { first: 10, others: 2 };
 
-export interface UnreachedCode extends Unreached {
+export interface UnreachedCode extends Omit<Unreached, "at" | "isInHandler"> {
   /** A test beyond the lab that executes it. */
-  readonly reachedBy: string | undefined;
+  readonly reachedBy?: string | undefined;
 }
 
 /** Collects which code of the user the runs execute. */

@@ -3,7 +3,7 @@ import { join, relative, resolve } from "node:path";
 import type { Simulation } from "@raft-stress/go";
 import { fingerprintsOf } from "@raft-stress/go/variables";
 import { parseSeed } from "@raft-stress/harness/seed";
-import type { DebugOptions } from "../debug/debug-run.ts";
+import type { DebugOptions } from "../debug/break-at.ts";
 import { openRequest } from "../open-session.ts";
 import type { Options } from "../options/table.ts";
 import { wordFor } from "../plan/select.ts";
@@ -31,6 +31,10 @@ export async function run(
 ): Promise<number> {
   const request = await requestOf(words, options, given);
   if (given.breakAt === undefined && !given.step) return runTests(request);
+  if (request.options.go !== undefined) {
+    const { debugGo } = await import("../debug/debug-go.ts");
+    return debugGo(request, given, runTests);
+  }
   return (await import("../debug/debug-run.ts")).debugRun(await openRequest(request), given);
 }
 
@@ -96,7 +100,16 @@ async function logRequest(
     given.skipInvariants === undefined ? header.skippedInvariants : options.skipInvariants;
   const repeated = { ...options, clock, seed, skipInvariants, iter: 1, loop: false };
   if (external) {
-    const { exec, shell = false, go, tags, testArgs, race = false, timeoutMs } = external;
+    const {
+      exec,
+      shell = false,
+      go,
+      tags,
+      testArgs,
+      race = false,
+      coverage = false,
+      timeoutMs,
+    } = external;
     const note =
       "An external command may behave differently each time; the log contains its command line";
     return {
@@ -110,6 +123,7 @@ async function logRequest(
         go: go === undefined ? undefined : fromHere(go, directory),
         tags,
         testArgs,
+        coverage: coverage || options.coverage,
         race,
         engine: given.engine === undefined ? (header.simulation?.engine ?? "auto") : options.engine,
         timeout: given.timeout === undefined ? timeoutMs : options.timeout,

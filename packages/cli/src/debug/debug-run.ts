@@ -1,5 +1,4 @@
 import { spawn } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
 import { withScriptPositions } from "@raft-stress/harness/results";
 import { openSession } from "../open-session.ts";
 import { isExternal } from "../options/table.ts";
@@ -8,16 +7,10 @@ import { selectBuiltIn, subjectOf } from "../suites/built-in/built-in-suite.ts";
 import { bundle, implementationFiles } from "../suites/built-in/implementation.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import type { Output } from "../terminal/output.ts";
+import { type DebugOptions, eventOf, sourceLines } from "./break-at.ts";
 import type { DebugMessage } from "./debugged.ts";
 import { type DebuggedRun, runDebugged } from "./debugged-run.ts";
 import { printSteps } from "./step.ts";
-
-/** The options of `replay` that show a run step by step. */
-export interface DebugOptions {
-  /** The number of the event to begin at. */
-  readonly breakAt?: string;
-  readonly step?: boolean;
-}
 
 /** Repeats a run in a debugger, or prints it event by event. Returns the exit status. */
 export async function debugRun(
@@ -25,8 +18,7 @@ export async function debugRun(
   { breakAt, step }: DebugOptions,
 ): Promise<number> {
   const { options, output, settings } = opened;
-  if (breakAt !== undefined && !/^[1-9]\d{0,8}$/.test(breakAt))
-    throw new UserError(`replay: --break-at must be the number of an event, got '${breakAt}'`);
+  const event = eventOf(breakAt ?? "1");
   if (isExternal(options) || options.clock === "real")
     throw new UserError(
       "replay: --break-at and --step need a built-in test on the virtual clock; this run is of " +
@@ -47,7 +39,6 @@ export async function debugRun(
     setup: { ...bundles, settings },
     job: { test: tests[0]!.name, iteration: 0, seed },
   };
-  const event = Number(breakAt ?? 1);
   return step ? printSteps(run, event, output) : stopAt(run, event, output);
 }
 
@@ -90,22 +81,10 @@ function stoppedText(
 ): string {
   const skipped = event === wanted ? "" : ` (event ${wanted} runs none of your code)`;
   const place = withScriptPositions(frame.trim().replace(/^at (Object\.)?/, "at "));
-  return [`Stopped in event ${event}${skipped} ${place}`, ...sourceLines(place)].join("\n");
-}
-
-/** The number of source lines to show before and after the current one. */
-const linesAround = 3;
-
-/** Returns the source lines around a position, because Node's debugger shows only compiled code. */
-function sourceLines(place: string): readonly string[] {
-  const [, file, line] = /([^\s()]+):(\d+):\d+/.exec(place) ?? [];
-  if (file === undefined || !existsSync(file)) return [];
-  const lines = readFileSync(file, "utf8").split("\n");
-  const first = Math.max(0, Number(line) - 1 - linesAround);
-  return lines.slice(first, Number(line) + linesAround).map((text, i) => {
-    const number = first + i + 1;
-    return `${number === Number(line) ? ">" : " "} ${String(number).padStart(4)}  ${text}`;
-  });
+  // Node's debugger shows only compiled code.
+  const [, file = "", line] = /([^\s()]+):(\d+):\d+/.exec(place) ?? [];
+  const lines = sourceLines(file, Number(line));
+  return [`Stopped in event ${event}${skipped} ${place}`, ...lines].join("\n");
 }
 
 function endText(

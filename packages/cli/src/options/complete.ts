@@ -64,6 +64,7 @@ export function completeOptions(sources: readonly OptionSource[]) {
       ? read(optionTable[name], source.values[name], source.label(name))
       : optionTable[name].default;
   }
+  if (given.has("coverprofile")) options.coverage = true;
   const complete = withClockOfExec(options as unknown as Options, given);
   checkCombination(complete, given);
   return { options: complete, given };

@@ -14,18 +14,22 @@ const renamed: Readonly<Record<string, string>> = {
 };
 
 /** Flags that the test binary gets. */
-const passedOn = ["run", "skip", "short", "parallel", "cpu", "fullpath", "failfast"];
+const passedOn = ["run", "skip", "short", "parallel", "cpu", "fullpath"];
 
 const withoutValue = ["race", "failfast", "cover", "short", "fullpath"];
+
+/** Flags that are common in the commands of CI, and why they change nothing here. */
+const withoutEffect: Readonly<Record<string, string>> = {
+  shuffle: "each test runs in a process of its own",
+  vet: "findings of go vet are printed, and stop no run",
+  covermode: "a profile counts the runs that reach each block",
+  coverpkg: "the tests of a package cover only that package",
+};
 
 /** The other flags, by what to do instead. */
 const refused: Readonly<Record<string, string>> = {
   "use --json -, which has a line for each run": "json",
   "use raft-stress list --go DIR": "list",
-  "leave it out: each test runs in a process of its own": "shuffle",
-  "leave it out: findings of go vet are printed, and stop no run": "vet",
-  "use -cover, which counts the runs that reach each block of a tested package":
-    "covermode coverpkg",
   "use go test for benchmarks, fuzzing and profiles":
     "bench benchmem benchtime fuzz fuzztime cpuprofile memprofile blockprofile mutexprofile trace",
   "give it in GOFLAGS":
@@ -36,7 +40,10 @@ const refused: Readonly<Record<string, string>> = {
  * Returns a command line with options of raft-stress in the place of flags of `go test`. Throws
  * UserError for a flag that has none.
  */
-export function translateGoTestFlags(words: readonly string[]): readonly string[] {
+export function translateGoTestFlags(
+  words: readonly string[],
+  warn: (line: string) => void,
+): readonly string[] {
   const own: string[] = [];
   const args: string[] = [];
   const rest = [...words];
@@ -53,7 +60,10 @@ export function translateGoTestFlags(words: readonly string[]): readonly string[
     else if (Object.hasOwn(renamed, name) || passedOn.includes(name)) {
       const text = value ?? (withoutValue.includes(name) ? "true" : nextValue(word, rest));
       if (passedOn.includes(name)) args.push(argumentOf(name, text));
-      if (Object.hasOwn(renamed, name)) own.push(...optionOf(name, text));
+      else own.push(...optionOf(name, text));
+    } else if (Object.hasOwn(withoutEffect, name)) {
+      if (value === undefined) nextValue(word, rest);
+      warn(`-${name} has no effect: ${withoutEffect[name]}`);
     } else {
       const advice = Object.keys(refused).find((key) => refused[key]!.split(" ").includes(name));
       if (advice !== undefined) throw new UserError(`-${name} is a flag of go test: ${advice}`);

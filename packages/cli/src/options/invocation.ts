@@ -102,7 +102,17 @@ export function externalReplayFor(
   const { exec } = options;
   const what =
     exec === undefined
-      ? optionWords(options, "go", "clock", "engine", "race", "tags", "testArgs", "skipInvariants")
+      ? optionWords(
+          options,
+          "go",
+          "clock",
+          "engine",
+          "race",
+          "tags",
+          "testArgs",
+          "coverage",
+          "skipInvariants",
+        )
       : optionWords(options, "exec", "shell");
   const limit = optionWords(options, "timeout");
   return (test, seed, log) => {

@@ -148,6 +148,7 @@ const externalTypes = {
   tags: "string",
   testArgs: "string",
   race: "boolean",
+  coverage: "boolean",
   timeoutMs: "number",
 };
 

@@ -1,3 +1,4 @@
+import type { CodeBlock } from "@raft-stress/go";
 import type { Failure, IterationResult } from "@raft-stress/harness";
 import type { LogContent } from "./log-store.ts";
 
@@ -58,6 +59,8 @@ export interface RunResult
   readonly fingerprints?: Readonly<Record<string, string>> | undefined;
   /** The user's code that was executed so far in this run's batch; only for --coverage. */
   readonly reachedCode?: readonly ReachedCode[];
+  /** The Go code that it has reached; only for --coverage on the virtual clock. */
+  readonly reachedBlocks?: readonly CodeBlock[] | undefined;
   /** The log of an external run. The files are deleted after the result has been reported. */
   readonly files?: Omit<LogContent, "text">;
   readonly external?: ExternalFacts;

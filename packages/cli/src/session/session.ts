@@ -23,6 +23,8 @@ export interface SessionRequest {
   readonly directory: string;
   /** For `replay` of an external test, the number of the run; otherwise 0. */
   readonly iteration?: number;
+  /** Whether Go tests keep the information for a debugger. */
+  readonly isDebugged?: boolean;
   /** The names of the tests to run first. */
   readonly first?: ReadonlySet<string>;
   /** Called when all results are reported. */

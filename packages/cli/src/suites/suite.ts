@@ -1,4 +1,4 @@
-import type { Simulation } from "@raft-stress/go";
+import type { CodeBlock, CompiledTests, GoRunner, Simulation } from "@raft-stress/go";
 import type { UnreachedCode } from "../code-coverage/coverage.ts";
 import type { Plan } from "../plan/plan.ts";
 import type { TestInfo } from "../plan/select.ts";
@@ -8,6 +8,7 @@ import type { Tally } from "../results/tally.ts";
 import type { Executor } from "../runner/executor.ts";
 import type { Goal } from "../session/goal.ts";
 import type { OpenRequest, Session } from "../session/session.ts";
+import type { Scratch } from "./process/run-folder.ts";
 
 /** The tested code with its tests: the built-in ones, a command, or those of a Go package. */
 export interface Suite {
@@ -17,6 +18,10 @@ export interface Suite {
   readonly subject: string;
   /** The directory of a Go package. */
   readonly packageDirectory?: string;
+  /** What makes the runs of one Go package on the virtual clock, for a debugger. */
+  readonly goRuns?: { runner: GoRunner; tests: CompiledTests; scratch: Scratch };
+  /** With --coverage, the Go code that runs on the virtual clock can reach. */
+  readonly codeBlocks?: readonly CodeBlock[] | undefined;
   /** Returns the tests that the request names. Throws UserError. */
   select(): Promise<readonly TestInfo[]>;
   /** Prepares the runs. Throws UserError if the tested code cannot be used. */
@@ -60,6 +65,7 @@ export interface ExternalOrigin {
   readonly tags?: string | undefined;
   readonly testArgs?: string | undefined;
   readonly race?: boolean | undefined;
+  readonly coverage?: boolean | undefined;
   /** The value of --timeout, if it was given. */
   readonly timeoutMs?: number | undefined;
 }

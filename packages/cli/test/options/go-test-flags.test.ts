@@ -2,7 +2,7 @@ import { isSelected, runArguments } from "@raft-stress/go/arguments";
 import { expect, it } from "vitest";
 import { translateGoTestFlags } from "../../src/options/go-test-flags.ts";
 
-const translated = (line: string) => translateGoTestFlags(line.split(" ")).join(" ");
+const translated = (line: string) => translateGoTestFlags(line.split(" "), () => {}).join(" ");
 
 it.each([
   ["--go . -race -tags a,b -count 3 -timeout=1m", "--go . --race --tags=a,b --iter=3 --timeout=1m"],
@@ -18,12 +18,19 @@ it.each([
 });
 
 it.each([
-  ["-shuffle=on", "-shuffle is a flag of go test: leave it out"],
+  ["-bench=.", "-bench is a flag of go test: use go test"],
   ["-json", "use --json -"],
   ["-ldflags -s", "give it in GOFLAGS"],
   ["-run", "-run needs a value"],
 ])("answers %s", (given, advice) => {
   expect(() => translated(given)).toThrow(advice);
+});
+
+it("goes on after flags that change nothing, and says so", () => {
+  const lines: string[] = [];
+  const words = ["-shuffle", "on", "-covermode=atomic", "2A"];
+  expect(translateGoTestFlags(words, (line) => lines.push(line))).toEqual(["2A"]);
+  expect(lines.join("\n")).toMatch(/^-shuffle has no effect: .*\n-covermode has no effect: /);
 });
 
 it("selects tests and subtests as -run and -skip do", () => {

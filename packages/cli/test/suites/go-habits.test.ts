@@ -3,6 +3,7 @@
 import { cpSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { execa } from "execa";
 import { describe, expect, it, vi } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { showingProgress } from "../../src/suites/go/go-package.ts";
@@ -53,6 +54,7 @@ describe.runIf(has("go"))("--go, as go test", { timeout: 2 * timeoutMs }, () => 
     expect(results).toEqual({
       TestFlags: expect.stringContaining("short true, name none, version 7"),
       TestRoles: expect.stringContaining("panic: negative votes"),
+      TestOnce: "pass",
       TestSetting: "pass",
       TestTagged: "pass",
     });
@@ -106,11 +108,33 @@ func TestReads(t *testing.T) {
     );
   });
 
+  it("lists the code that no run has reached, and writes a profile for Go", async () => {
+    const profile = join(newDirectory(), "profile");
+    const args = [".", "TestRoles", "-count=3", `-coverprofile=${profile}`];
+    const { stderr, runs } = await go(args);
+    expect(stderr).toContain(`missed branches first:
+  habits.go:11-12, in Role
+    if votes < 0 {
+  habits.go:17-21, never called
+    func Unused(`);
+    // The runs fail, and count nevertheless.
+    expect(readFileSync(profile, "utf8")).toMatch(/^example.org\/habits\/habits.go:8\.\S+ 1 3$/m);
+    const { stdout } = await execa("go", ["tool", "cover", "-func", profile], { cwd: habits });
+    expect(stdout).toMatch(/Role\s+80.0%\n.*Unused\s+0.0%/);
+    expect((await start(["replay", runs[0]!.log!])).stdout).toContain("The same run as in the log");
+  });
+
+  it("shows the message of a failure that does not repeat", async () => {
+    const env = { HABITS_MARK: join(newDirectory(), "mark") };
+    const { results } = await go([".", "TestOnce"], { env });
+    expect(results.TestOnce).toMatch(/^world_test.go:\d+: the first run; the same seed gave anoth/);
+  });
+
   it("has the tests of several packages in one table, and no words of TestMain", async () => {
     const { results, runs, stderr, exitCode } = await go([
       "./...",
       "-skip",
-      "Flags|Example|Setting",
+      "Flags|Example|Setting|Once",
     ]);
     expect(results).toEqual({
       "habits.TestRoles": expect.stringContaining("it is broken"),

@@ -10,6 +10,9 @@ const withValue = new Set(
   ).split(" "),
 );
 
+/** No flag of Go: `buildArguments` then keeps the information for a debugger. */
+const debugFlag = "debug information";
+
 /** Flags by name, without the dash. One without a value has "true". */
 export type Flags = ReadonlyMap<string, string>;
 
@@ -44,13 +47,19 @@ export function buildArguments(
   if (allTags.length > 0) flags.set("tags", allTags.join(","));
   // Go's tool for coverage does not read overlays.
   if ([...defaults.keys()].some((name) => name.startsWith("cover"))) flags.set("cover", "false");
-  flags.set("ldflags", `${current("ldflags")} -w`.trim());
+  // The binary records its flags. With another length, its variables would have other addresses.
+  flags.set("ldflags", `${current("ldflags")} -w=${flags.delete(debugFlag) ? 0 : 1}`.trim());
   return [...flags].map(([name, value]) => (value === "true" ? `-${name}` : `-${name}=${value}`));
 }
 
-/** Returns the flags for the options `--tags` and `--race`. */
-export function flagsOf(options: { tags: string | undefined; race?: boolean }): Flags {
+/** Returns the flags for the options of a compilation. */
+export function flagsOf(options: {
+  tags: string | undefined;
+  race?: boolean;
+  debug?: boolean | undefined;
+}): Flags {
   const flags = new Map<string, string>();
+  if (options.debug) flags.set(debugFlag, "true");
   if (options.race) flags.set("race", "true");
   if (options.tags !== undefined) flags.set("tags", options.tags);
   return flags;

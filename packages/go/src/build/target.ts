@@ -7,6 +7,10 @@ export interface CompileRequest {
   readonly tags: string | undefined;
   /** Whether to compile with the race detector, where the tests run natively. */
   readonly race?: boolean;
+  /** Whether runs report which blocks of the package they reach. That changes the runs. */
+  readonly cover?: boolean | undefined;
+  /** Whether to keep the information for a debugger. That does not change the runs. */
+  readonly debug?: boolean | undefined;
   /** Default: native programs, if this system and this version of Go can run them. */
   readonly engine?: Target["engine"] | undefined;
   /** Called before the compiler runs, if the tests are not in the cache. */
@@ -25,6 +29,24 @@ export interface Target {
   library(): Promise<Overlay>;
   /** Differs if these changes differ. */
   readonly identity: unknown;
+}
+
+/** Statements that are executed together. Lines and columns count from 1. */
+export interface CodeBlock {
+  readonly file: string;
+  /** The name of the file in a profile: the import path and its base name. */
+  readonly profileName: string;
+  readonly line: number;
+  readonly column: number;
+  readonly lastLine: number;
+  readonly lastColumn: number;
+  readonly statements: number;
+}
+
+/** The blocks of a package, and its sources that report them by their position in `blocks`. */
+export interface Coverage {
+  readonly blocks: readonly CodeBlock[];
+  readonly overlay: Overlay;
 }
 
 /** If any of this differs, a seed gives another run. */
@@ -55,6 +77,11 @@ export interface CompiledTests extends Pick<Target, "engine" | "wasmExec"> {
   readonly startsPrograms: boolean;
   /** Whether they report data races. */
   readonly hasRaceDetector: boolean;
+  /** Only if the request has `cover`. */
+  readonly coverage?: Coverage | undefined;
+  readonly hasDebugInformation: boolean;
+  /** The import paths of the user's packages among those that they need. */
+  readonly ownPackages: readonly string[];
   /** The names of the hooks that were placed in their sources; see hooks.ts. */
   readonly hooks: readonly string[];
   /** The output of `go vet`; empty if it finds nothing. */

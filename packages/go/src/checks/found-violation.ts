@@ -29,6 +29,7 @@ export class RunChecks {
       checkCounts: this.reports.checkCounts(),
       unreadable: [...this.reports.unreadable],
       gaps: this.reports.gaps(),
+      reached: [...this.reports.reached],
       fault: this.reports.fault,
       entries: this.reports.entries(virtualMs),
     };

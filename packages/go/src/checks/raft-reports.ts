@@ -10,6 +10,7 @@ import { Recording } from "./recording.ts";
 /** The reports that the instrumented code sends as JSON. Frequent ones are sent as numbers. */
 type TextReport =
   | readonly ["failed"]
+  | readonly ["reached", block: number]
   | readonly ["service"]
   | readonly ["connect", end: number, server: string]
   | readonly ["enable", end: number, isEnabled: boolean]
@@ -68,7 +69,7 @@ interface Call extends SentCall {
 }
 
 /** The stages of a call, as network.go numbers them. */
-const stages = { sent: 1, arrived: 2, answered: 3, returned: 4 } as const;
+export const stages = { sent: 1, arrived: 2, answered: 3, returned: 4 } as const;
 
 /** The tester of 2025 connects killed servers again, and their goroutines may still run. */
 const heardKilled: Gap = {
@@ -115,6 +116,8 @@ export class RaftReports {
   readonly #unsent = new Set<GoInput>(["votes", "appends"]);
   /** Methods that are not in the paper, or whose messages lack the fields of the paper. */
   readonly unreadable = new Set<string>();
+  /** The numbers of the blocks of code that were reached; see build/coverage.ts. */
+  readonly reached = new Set<number>();
   /** The error of a check, after which nothing was checked; undefined if there was none. */
   fault: string | undefined;
 
@@ -178,6 +181,9 @@ export class RaftReports {
         this.#failed ??= this.#latest;
         for (const cluster of this.#clusters)
           this.#now(cluster).recording?.end("the test has failed");
+        return;
+      case "reached":
+        this.reached.add(report[1]);
         return;
       case "service":
         this.#services++;

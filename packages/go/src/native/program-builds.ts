@@ -1,6 +1,7 @@
 import { statSync } from "node:fs";
 import { basename } from "node:path";
 import { cachedBinary } from "../build/binary.ts";
+import { covering } from "../build/coverage.ts";
 import { flagsOf } from "../build/flags.ts";
 import { goSettings } from "../build/go-tool.ts";
 import { packagesOf } from "../build/packages.ts";
@@ -56,9 +57,10 @@ export class ProgramBuilds {
   async #build({ directory, program, flags, variables }: ProgramBuild): Promise<string> {
     const { tests, tags, onCompile } = this.#options;
     // The race detector watches all processes of a run, or none.
-    const given = new Map([...flagsOf({ tags }), ...flags]);
+    const given = new Map([...flagsOf({ tags, debug: tests.hasDebugInformation }), ...flags]);
     given.set("race", String(tests.hasRaceDetector));
-    const target = nativeTarget(await goSettings(directory, variables), given);
+    const settings = await goSettings(directory, variables);
+    const target = covering(nativeTarget(settings, given), tests.coverage);
     return cachedBinary({
       target,
       directory,

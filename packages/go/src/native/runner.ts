@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { MessageChannel, type MessagePort } from "node:worker_threads";
 import { CannotCompile, whyNotCompiled } from "../build/go-tool.ts";
 import { BaseRunner, type Launch } from "../run/base-runner.ts";
-import type { GoJob, GoRun, GoRunnerOptions } from "../run/runner.ts";
+import type { BreakPoint, GoJob, GoRun, GoRunnerOptions } from "../run/runner.ts";
 import type { Order, ProgramEnd, ProgramTask } from "./program.ts";
 
 import { ProgramBuilds } from "./program-builds.ts";
@@ -49,6 +49,7 @@ export class NativeRunner extends BaseRunner {
       outputFile: job.outputFile,
       isRecorded: job.isRecorded ?? false,
       skippedInvariants: job.skippedInvariants ?? this.options.skippedInvariants,
+      breakAt: job.breakAt,
       isRace: tests.hasRaceDetector,
     };
     if (this.#isClosed) return closed(schedule);
@@ -56,8 +57,12 @@ export class NativeRunner extends BaseRunner {
     this.#active.add(port1);
     const starts = this.#startsOf(job);
     let failure: unknown;
-    port1.on("message", async (question: string) => {
-      const order = await starts.answer(question).catch((error): Order => {
+    port1.on("message", async (question: string | BreakPoint) => {
+      const answering: Promise<Order> =
+        typeof question === "string"
+          ? starts.answer(question)
+          : job.onBreak!(question).then(() => "attached");
+      const order = await answering.catch((error): Order => {
         failure = error;
         return "closed";
       });

@@ -10,6 +10,7 @@ import { markIncomplete } from "../../terminal/output.ts";
 import { prepareProcesses, processSuite } from "../process/process-suite.ts";
 import { Scratch } from "../process/run-folder.ts";
 import type { Suite } from "../suite.ts";
+import { withCoverage } from "./go-coverage.ts";
 import { builtAnew, compile, listTests, NoTests, showingProgress, unusable } from "./go-package.ts";
 import { findPackages, type NamedPackage } from "./go-packages.ts";
 import { selectGoTests } from "./go-select.ts";
@@ -21,6 +22,11 @@ type Select = (names: ReadonlyMap<string, readonly string[]>) => readonly TestIn
 
 /** Compiles the tests of `--go`. Throws UserError if that is not possible. */
 export async function openGo(request: OpenRequest, given: string): Promise<Suite> {
+  const suite = await openPackages(request, given);
+  return request.options.coverage ? withCoverage(suite) : suite;
+}
+
+async function openPackages(request: OpenRequest, given: string): Promise<Suite> {
   await prepareProcesses(request);
   const { packages, patterns } = await findPackages(given, request.request);
   const [first] = packages as readonly [NamedPackage];

@@ -13,6 +13,7 @@ export function joinSuites(
   return {
     ...own,
     opened: (all.find(({ opened }) => opened.options.clock === "virtual") ?? all[0]!).opened,
+    codeBlocks: all.flatMap(({ codeBlocks }) => codeBlocks ?? []),
     sources: () => [...new Set(all.flatMap((suite) => suite.sources?.() ?? []))],
     async start(...started) {
       const backends = new Map<string, Backend>();

@@ -223,6 +223,7 @@ export class VirtualExecutor implements Executor {
       ...(run.checkCounts?.length && { checkCounts: run.checkCounts }),
       schedule: run.schedule.name,
       fingerprints: run.fingerprints,
+      reachedBlocks: run.reachedBlocks,
     };
   }
 
@@ -249,9 +250,12 @@ export class VirtualExecutor implements Executor {
     const { entries = [], unreadable = [] } = again;
     if (again.traceHash === first.traceHash)
       return explainGo(result, entries, unreadable.length === 0);
-    const cause = "the same seed gave another run";
+    const other = "the same seed gave another run";
+    const [cause, own] = [result.failure?.cause, result.failure?.reason].map((text) =>
+      text === undefined ? other : `${text}; ${other}`,
+    ) as [string, string];
     const reason =
-      `${cause}: trace hash ${first.traceHash} after ${first.wakeUps} events, then ` +
+      `${own}: trace hash ${first.traceHash} after ${first.wakeUps} events, then ` +
       `${again.traceHash} after ${again.wakeUps}`;
     return { ...result, outcome: "nondeterministic", failure: { cause, reason } };
   }

@@ -58,14 +58,15 @@ export async function openVirtual(
   const { options } = opened;
   const { directory, scratch, select, notify } = tested;
   let realTime: RealTimeTests | undefined;
-  const { tags, quiet, race, workers } = options;
+  const { tags, quiet, race, workers, coverage: cover } = options;
+  const debug = opened.request.isDebugged;
   const onCompile = (name = basename(directory)) =>
     quiet ? undefined : notify(`compiling ${name} for the virtual clock ...`);
   const replaced = new Set<string>();
   const onReplace = (path: string) => replaced.add(shownPath(path));
   try {
     const engine = options.engine === "auto" ? undefined : options.engine;
-    const compiling = compileTests({ directory, tags, race, engine, onCompile });
+    const compiling = compileTests({ directory, tags, race, engine, cover, debug, onCompile });
     const tests = await showingProgress(compiling, directory, quiet ? () => {} : notify);
     if (tests.whyNotNative !== undefined)
       notify(`the tests run as WebAssembly, which is slower: ${tests.whyNotNative}`);
@@ -96,6 +97,8 @@ export async function openVirtual(
       opened,
       subject: `--go ${basename(directory)}${tags === undefined ? "" : `, tags ${tags}`}`,
       findings: tests.findings,
+      goRuns: { runner, tests, scratch },
+      codeBlocks: tests.coverage?.blocks,
       select: async () => select(names),
       sources: () => goFilesIn(tests.root),
       async start(...started) {
@@ -131,6 +134,7 @@ function backend(
   { runner, realTime, replaced, tests }: Runs,
 ): Backend {
   const { tags, testArgs, race } = options;
+  const coverage = options.coverage || undefined;
   const { codeHash, simulation } = tests;
   // The command then repeats the run of a Mac on Linux, too.
   const engine = tests.engine === "wasm" ? "wasm" : "auto";
@@ -143,7 +147,7 @@ function backend(
       raft: undefined,
       codeHash,
       simulation,
-      external: { go, tags, testArgs, race, timeoutMs: options.timeout },
+      external: { go, tags, testArgs, race, coverage, timeoutMs: options.timeout },
     },
     replayCommand: externalReplayFor({ ...options, go, engine }),
     saved: (...saved) => realTime.saved(...saved),

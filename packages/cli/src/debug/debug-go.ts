@@ -1,0 +1,178 @@
+// `replay --break-at` for a Go test: repeats its run, and stops it in Delve.
+import { realpathSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { type BreakPoint, type CompiledTests, type GoJob, isTesterFile } from "@raft-stress/go";
+import { shownPath } from "@raft-stress/harness/results";
+import { execa } from "execa";
+import { openRequest } from "../open-session.ts";
+import type { RunResult } from "../results/run-result.ts";
+import type { SessionRequest } from "../session/session.ts";
+import { openGo } from "../suites/go/go-suite.ts";
+import type { Suite } from "../suites/suite.ts";
+import { exitCodes, UserError } from "../terminal/exit-codes.ts";
+import { untilInterrupted } from "../terminal/interrupt.ts";
+import { type DebugOptions, eventOf, sourceLines } from "./break-at.ts";
+import { Delve, type Frame } from "./delve.ts";
+
+const needsNative =
+  "replay: --break-at needs one Go test that runs as a native program on the virtual clock, " +
+  "which only Linux can do; for other runs use dlv test";
+
+/** `replay` makes and reports the run as usual. Returns its exit status. Throws UserError. */
+export async function debugGo(
+  request: SessionRequest,
+  { breakAt = true, step }: DebugOptions,
+  replay: (request: SessionRequest) => Promise<number>,
+): Promise<number> {
+  if (step) throw new UserError("replay: --step needs a built-in test; for Go, use --break-at");
+  const event = breakAt === true ? undefined : eventOf(breakAt);
+  const { clock, engine, go } = request.options;
+  if (clock === "real" || engine === "wasm") throw new UserError(needsNative);
+  if ((await execa("dlv", ["version"], { reject: false })).failed)
+    throw new UserError(
+      "replay: --break-at needs Delve, and there is no 'dlv' on the PATH: " +
+        "go install github.com/go-delve/delve/cmd/dlv@latest",
+      exitCodes.notLoaded,
+    );
+  const results: RunResult[] = [];
+  const status = await replay({
+    ...request,
+    comment(run, ...rest) {
+      results.push(run.result);
+      return request.comment?.(run, ...rest);
+    },
+  });
+  if (status >= exitCodes.interrupted) return status;
+  const [result] = results;
+  if (result === undefined || results.length > 1 || result.external)
+    throw new UserError(needsNative);
+  if (event === undefined && result.failure === undefined)
+    throw new UserError("replay: this run passes, so --break-at needs the number of an event");
+  const options = { ...request.options, before: undefined };
+  const suite = await openGo(await openRequest({ ...request, options, isDebugged: true }), go!);
+  try {
+    return await untilInterrupted(async (cancelSignal) => {
+      cancelSignal.addEventListener("abort", () => void suite.goRuns?.runner.close());
+      await stopInDelve(suite, result, event, cancelSignal);
+      cancelSignal.throwIfAborted();
+      return status;
+    });
+  } finally {
+    await suite.close();
+  }
+}
+
+async function stopInDelve(
+  { goRuns, opened }: Suite,
+  { job, failure, onFastMachine = false, traceHash }: RunResult,
+  event: number | undefined,
+  cancelSignal: AbortSignal,
+): Promise<void> {
+  if (goRuns?.tests.engine !== "native") throw new UserError(needsNative);
+  const { runner, tests, scratch } = goRuns;
+  const { notify } = opened.output;
+  const run = (more: Partial<GoJob>) => {
+    const outputFile = scratch.newFolder().output;
+    const isHarsh = opened.options.race;
+    return runner.run({ ...job, isHarsh, isFast: onFastMachine, outputFile, ...more });
+  };
+  if (traceHash === undefined || (await run({})).traceHash !== traceHash)
+    notify("raft-stress: this run does not repeat exactly, so Delve may get another one");
+  let delve: Delve | undefined;
+  let onAttached: (point: BreakPoint) => void;
+  const attached = new Promise<BreakPoint>((resolve) => {
+    onAttached = resolve;
+  });
+  const isReported = ["violation", "failed", "race"].includes(failure?.kind ?? "");
+  const ended = run({
+    breakAt: event ?? (isReported ? "failure" : "end"),
+    async onBreak(point) {
+      delve = await Delve.attach(point.pid);
+      onAttached(point);
+    },
+  });
+  cancelSignal.addEventListener("abort", () => void delve?.close());
+  try {
+    const point = await Promise.race([attached, ended.then(() => undefined)]);
+    if (point === undefined)
+      throw new UserError(
+        event === undefined
+          ? "replay: this failure has no place to stop at: give --break-at an earlier event"
+          : `replay: the run has ended before event ${event}`,
+      );
+    const stop = await findUsersCode(delve!, point, tests);
+    notify(stoppedText(point, stop));
+    const hasClient = process.stdin.isTTY && process.stdout.isTTY;
+    notify(attachText(delve!.address, stop.number, hasClient));
+    if (hasClient) await runClient(delve!.address, stop.number, scratch.path);
+    else await ended.then(({ stopped }) => stopped ?? notify("The run has ended."));
+  } finally {
+    await delve?.close();
+  }
+}
+
+interface Stop {
+  readonly goroutine: number;
+  /** The innermost frame of the user's, and its position in the stack. */
+  readonly frame: Frame | undefined;
+  readonly number: number;
+}
+
+/** Lets the process run into its breakpoint, and selects a goroutine in the user's code. */
+async function findUsersCode(delve: Delve, point: BreakPoint, tests: CompiledTests): Promise<Stop> {
+  const current = await delve.continue();
+  if (point.isBeforeHandler) {
+    const own = tests.ownPackages.filter((path) => !isTesterFile(`${path}/file.go`));
+    const names = own.map((path) => basename(path).replaceAll(".", "%2e")).join("|");
+    await delve.continueInto(`(^|/)(${names})\\.\\(\\*\\w+\\)\\.[A-Z]\\w*$`, current);
+  }
+  const root = join(realpathSync(tests.root), "/");
+  const isOwn = ({ file }: Frame) => file.startsWith(root) && !file.includes("zz_raft_stress");
+  const isUsers = (frame: Frame) => isOwn(frame) && !(tests.isLab && isTesterFile(frame.file));
+  const isTest = (frame: Frame) => isOwn(frame) && frame.file.endsWith("_test.go");
+  // At a time limit, the goroutine that stops is a timer's, and the oldest other one is the test's.
+  for (const goroutine of [current, ...(await delve.goroutines()).filter((id) => id > 1)]) {
+    const stack = await delve.stack(goroutine);
+    const frame = stack.find(isUsers) ?? stack.find(isTest) ?? stack.find(isOwn);
+    if (frame === undefined) continue;
+    if (goroutine !== current) await delve.select(goroutine);
+    return { goroutine, frame, number: stack.indexOf(frame) };
+  }
+  return { goroutine: current, frame: undefined, number: 0 };
+}
+
+function stoppedText({ event, virtualMs, isServer }: BreakPoint, stop: Stop): string {
+  const { frame, goroutine, number } = stop;
+  const when = `${event > 0 ? `event ${event}, ` : ""}${(virtualMs / 1000).toFixed(3)} s`;
+  const name = frame?.function?.name.split("/").at(-1);
+  const place = frame ? ` in ${name} (${shownPath(frame.file)}:${frame.line})` : "";
+  return [
+    `\nStopped at ${when}${place}: goroutine ${goroutine}, frame ${number}`,
+    ...(frame ? sourceLines(frame.file, frame.line) : []),
+    "Virtual time stands still while the run is stopped.",
+    ...(isServer ? ["Delve sees only this server's process. The others wait for it."] : []),
+  ].join("\n");
+}
+
+function attachText(address: string, frame: number, hasClient: boolean): string {
+  const port = address.split(":")[1];
+  const launch =
+    '{"name": "raft-stress", "type": "go", "request": "attach", "mode": "remote", ' +
+    `"port": ${port}, "stopOnEntry": true}`;
+  const then = frame === 0 ? "" : `, then: frame ${frame}`;
+  return [
+    `Delve listens on ${address}${hasClient ? "" : ", until the run ends or you press Ctrl-C"}.`,
+    ...(hasClient ? [] : [`  terminal: dlv connect ${address}${then}`]),
+    `  VS Code:  ${launch}`,
+    `  GoLand:   Run, Edit Configurations, Go Remote, port ${port}`,
+  ].join("\n");
+}
+
+/** Gives the terminal to Delve's client, until the user quits it. */
+async function runClient(address: string, frame: number, folder: string): Promise<void> {
+  const commands = join(folder, "delve-commands");
+  writeFileSync(commands, `frame ${frame}\n`);
+  // Ctrl-C is for the client.
+  process.removeAllListeners("SIGINT").on("SIGINT", () => {});
+  await execa("dlv", ["connect", address, "--init", commands], { stdio: "inherit", reject: false });
+}

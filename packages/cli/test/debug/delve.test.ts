@@ -1,0 +1,52 @@
+// Tests `replay --break-at` for Go, with the real Delve.
+
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { execa } from "execa";
+import { describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
+import { writeBuggyLab } from "../../../go/test/support/bugs.ts";
+import { newDirectory, printed, runLines, start } from "../support/command.ts";
+
+const outcomes = fileURLToPath(new URL("../../../go/test/fixtures/outcomes", import.meta.url));
+/** On a new machine, the standard library is compiled first. */
+const timeoutMs = 240_000;
+
+/** Stops a replay, gives Delve's client some commands, and returns what both have printed. */
+async function debug(args: readonly string[], commands: readonly string[], env = {}) {
+  const replay = start(["replay", ...args], { env, timeoutMs });
+  const [, address] = await printed(replay, /dlv connect ([\d.:]+)[,\n]/);
+  const file = join(newDirectory(), "commands");
+  // The run continues to its end without the client.
+  writeFileSync(file, [...commands, "exit -c", ""].join("\n"));
+  const connect = ["connect", address!, "--init", file, "--allow-non-terminal-interactive"];
+  const client = await execa("dlv", connect, { stdin: "ignore", all: true, reject: false });
+  return { ...(await replay), client: client.all };
+}
+
+const canDebug = process.platform === "linux" && has("go", "delve");
+
+describe.runIf(canDebug)("replay --break-at for Go", { timeout: 2 * timeoutMs }, () => {
+  it("stops in the handler that votes twice, in the same run, with its variables", async () => {
+    const env = { BUG: "two-votes" };
+    const lab = writeBuggyLab(newDirectory());
+    const args = ["--go", lab, "TestManyElections2A", "-x", "--json", "-", "-o", newDirectory()];
+    const { stdout } = await start(args, { env, timeoutMs });
+    const { log, reason } = runLines(stdout).find(({ property }) => property)!;
+    const [, voter, first, second] = /S(\d) voted for S(\d) and for S(\d)/.exec(reason!)!;
+    const commands = ["rf.me", "rf.votedFor", "args.CandidateId"].map((name) => `print ${name}`);
+    const end = await debug([log!, "--break-at"], commands, env);
+    expect(end.stdout).toContain("The same run as in the log");
+    expect(end.stderr).not.toContain("does not repeat");
+    expect(end.stderr).toMatch(/Stopped at event \d+, .* in raft\.\(\*Raft\)\.RequestVote /);
+    expect(end.client.match(/^-?\d+$/gm)).toEqual([voter, first, second]);
+    expect(end.exitCode).toBe(1);
+  });
+
+  it.each(["TestFails", "TestDeadlock"])("stops in the frame of %s", async (test) => {
+    const { stderr, client } = await debug(["1", test, "--go", outcomes, "--break-at"], ["stack"]);
+    expect(stderr).toMatch(new RegExp(`Stopped at .* in outcomes\\.${test} \\(.*_test\\.go:\\d+`));
+    expect(client).toContain(`outcomes.${test}`);
+  });
+});
