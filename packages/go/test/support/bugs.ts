@@ -230,6 +230,8 @@ export function writeBuggyLab(folder: string): string {
   // Our helpers import packages of these names.
   writeFileSync(join(raft, "names.go"), "package raft\n\nvar path, runtime, syscall int\n");
   writeFileSync(join(raft, "restart_test.go"), restartTest);
+  // As in the tester of 2026. No import of the hooks may have this name.
+  writeFileSync(join(raft, "names.go"), "package raft\n\nfunc path() {}\n");
   for (const { file, from, to } of [...bugs.flatMap(({ changes }) => changes), ...noSaves]) {
     const path = join(raft, file);
     const source = readFileSync(path, "utf8");
