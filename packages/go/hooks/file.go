@@ -26,6 +26,8 @@ type File struct {
 	hooks []Hook
 	// Declarations that follow the last line.
 	appendix string
+	// The results of names, which several placers may ask for.
+	named map[*ast.FieldList][]string
 }
 
 // An edit replaces some bytes at an offset.
@@ -61,6 +63,11 @@ func (f *File) names(list *ast.FieldList) (names []string) {
 	if list == nil {
 		return nil
 	}
+	if known, ok := f.named[list]; ok {
+		return known
+	} else if f.named == nil {
+		f.named = map[*ast.FieldList][]string{}
+	}
 	if !list.Opening.IsValid() {
 		// A single result.
 		f.insert(list.Pos(), "(")
@@ -80,6 +87,7 @@ func (f *File) names(list *ast.FieldList) (names []string) {
 			names = append(names, name)
 		}
 	}
+	f.named[list] = names
 	return names
 }
 

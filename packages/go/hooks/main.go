@@ -21,6 +21,7 @@ type placer struct {
 var placers = map[string]placer{
 	"codec":    {place: placeCodec},
 	"network":  {place: placeNetwork},
+	"notes":    {place: placeNotes, needsTypes: true},
 	"schedule": {place: placeSchedule},
 	"server":   {place: placeServer, needsTypes: true},
 }

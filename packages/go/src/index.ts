@@ -11,4 +11,12 @@ export type { Gap } from "./checks/calls.ts";
 export { gapLine, gapsInHooks } from "./checks/gaps.ts";
 export { compileTests } from "./compile.ts";
 export { GoRunner } from "./go-runner.ts";
+export {
+  type Frame,
+  type Note,
+  parseNotes,
+  type ServerLabel,
+  type Struct,
+  type Value,
+} from "./notes/notes.ts";
 export type { BreakPoint, GoJob, GoRun, GoRunnerOptions } from "./run/runner.ts";

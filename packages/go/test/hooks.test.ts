@@ -37,6 +37,26 @@ describe.skipIf(!hasGo)("hooks", () => {
   }
 
   it.each([
+    ["r.n++", '"r.n", nil, &r.n'],
+    ["r.n, r.next[0] = 1, 2", '"r.n", nil, &r.n'],
+    ["r.next[r.n] = 1", '"r.next", r.n, &r.next[r.n]'],
+    ["r.log.base = 1", '"r.log.base", nil, &r.log.base'],
+    // These cannot be evaluated again, or have no address.
+    ["r.next[f()] = 1", ""],
+    ["r.next[r.n], r.n = 1, 9", '"r.n", nil, &r.n'],
+    ["r.log.base, r.log = 1, nil", ""],
+    ["r.votes[r.n] = 1", ""],
+    ["if r.n = 1; true {}", ""],
+  ])("notes the assignment %s", async (statement, values) => {
+    const code = `type L struct{ base int }; func f() int
+      type R struct{ n int; next []int; votes map[int]int; log *L }
+      func (r *R) GetState(); func (r *R) Start() { ${statement} }`;
+    const { text } = await placed(folder("raft", code, ["notes"]));
+    const noted = [...text.matchAll(/raftStressNote\("set", (.*?)\)/g)].map(([, each]) => each);
+    expect(noted.join()).toBe(values);
+  });
+
+  it.each([
     ['for get() != "{" { // for {\n}', "loop:1", '"{" { raftStressLoop(); // for {'],
     ["for has([]int{1},\n2) {}", "loop:2", "2) { raftStressLoop();}"],
     ["again: if busy() {\ngoto again }", "loop:2", "raftStressLoop(); goto again"],

@@ -77,10 +77,12 @@ export const variableChanges = ["Getenv", "Unsetenv", "Environ"].map((name) => r
 
 /** Changes of package testing, with WebAssembly, too. */
 export const testingChanges: readonly Change[] = [
-  // Reports the failure of a test, where the recording ends: later events do not explain it.
-  { from: "func (c *common) Fail() {\n", to: `$&\tprint("\\x01[\\"failed\\"]")\n` },
   // Ginkgo refuses to start if the flag is given.
   { from: `"test.parallel", runtime.GOMAXPROCS(0),`, to: `"test.parallel", 8,` },
+  // The functions are in runtime/library/testing.
+  { from: "func (c *common) Fail() {\n", to: "$&\traftStressFail(c)\n" },
+  { from: "func (c *common) FailNow() {\n", to: "$&\traftStressFailNow(c)\n" },
+  { from: '\t\tdebug.SetTraceback("all")\n', to: "$&\t\traftStressShowFailure()\n" },
   // Go prints this only with -test.v.
   {
     from: "func (c *common) SkipNow() {\n",

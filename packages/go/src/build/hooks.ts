@@ -7,7 +7,7 @@ import { cachedFile } from "./cache.ts";
 import { CannotCompile, type GoSettings, go } from "./go-tool.ts";
 
 /** The files in `runtime/` whose functions are called from the user's packages. */
-export const helpers = ["codec", "network", "schedule", "server"] as const;
+export const helpers = ["codec", "network", "notes", "schedule", "server"] as const;
 export type Helper = (typeof helpers)[number];
 
 /** A package with its external tests, and the helpers whose hooks it gets. */

@@ -57,13 +57,14 @@ function folderOf(own: GoPackage, isLab: boolean, isRace: boolean): Folder {
 function helpersFor(name: string, isLab: boolean, isRace: boolean): readonly Helper[] {
   // The codec's lock would hide data races.
   if (name === "labgob") return isRace ? [] : ["codec"];
-  if (name === "labrpc") return ["network"];
-  return isLab ? ["server", "schedule"] : ["schedule"];
+  if (name === "labrpc") return ["network", "notes"];
+  return isLab ? ["server", "schedule", "notes"] : ["schedule"];
 }
 
 function helperText(helper: Helper, isRace: boolean): string {
   const text = readFileSync(new URL(`../../runtime/${helper}.go`, import.meta.url), "utf8");
-  return withOwnImports(isRace && helper !== "schedule" ? hiddenFromDetector(text) : text);
+  const isHidden = isRace && helper !== "schedule" && helper !== "notes";
+  return withOwnImports(isHidden ? hiddenFromDetector(text) : text);
 }
 
 /** Renames the imports of a helper. The user's package may declare a `path` or `time` itself. */

@@ -26,15 +26,17 @@ export function takeOutput(file: string, hasFailed: boolean): Buffer {
 /**
  * Returns what is the same in the output of each run with a seed. Leaves out addresses, which may
  * depend on threads, the folders of sources, and the stacks of threads, which follow a fatal
- * error of the runtime.
+ * error of the runtime. `isEnd`: whether the beginning has stayed in the file.
  */
-export function repeatable(output: Uint8Array, hasFailed: boolean): Uint8Array {
+export function repeatable(output: Uint8Array, hasFailed: boolean, isEnd = false): Uint8Array {
   if (!hasFailed) return output;
   const text = Buffer.from(output).toString("latin1");
   const error = /^fatal error: .*$/m.exec(text);
   const upToError = error === null ? text : text.slice(0, error.index + error[0].length);
   const varying = /\b0x[\da-f]+\b|\t\/[^\t\n]*\/(?=[^/\n]+\.(?:go|s):\d)/g;
-  return Buffer.from(upToError.replace(varying, ""), "latin1");
+  const same = upToError.replace(varying, "");
+  // Where the end of a long output begins depends on the lengths of the addresses in it.
+  return Buffer.from(isEnd ? same.slice(-restBytes / 8) : same, "latin1");
 }
 
 /**

@@ -71,6 +71,9 @@ type raftStressGoroutine struct {
 	lock uintptr
 	// The bytes that it has allocated since time last passed for that.
 	workBytes int64
+	// The labels of the server that it works for and of the last one that it has made; see
+	// servers_linux.go.
+	server, made int32
 }
 
 func init() {
@@ -216,6 +219,9 @@ func raftStressStartLate() {
 // raftStressCreated is called when a go statement has made a goroutine for a function.
 func raftStressCreated(gp *g, fn *funcval) {
 	gp.raftStress = raftStressGoroutine{}
+	if parent := getg().m.curg; parent != nil {
+		gp.raftStress.server = parent.raftStress.server
+	}
 	if gp.startpc != fn.fn {
 		gp.raftStress.entry = fn
 	}

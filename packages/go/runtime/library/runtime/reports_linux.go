@@ -11,6 +11,8 @@ const (
 	raftStressEnd
 	raftStressQuestion
 	raftStressRealTime
+	raftStressNoteText
+	raftStressStackText
 )
 
 // raftStressReportBuffer keeps the reports of all processes until there are enough for a write.
@@ -140,6 +142,10 @@ func raftStressNeedRealTime(reason string) {
 //
 //go:nowritebarrierrec
 func raftStressPrint(p unsafe.Pointer, n int32) bool {
+	if raftStressLog.isPrinting && raftStressShared.sendsStacks {
+		raftStressSend(raftStressStackText, p, uintptr(n))
+		return true
+	}
 	if n == 0 || *(*byte)(p) == 0 || *(*byte)(p) > 6 {
 		raftStressTurn.hasCalled = true
 		raftStressCopyCrash(p, n)

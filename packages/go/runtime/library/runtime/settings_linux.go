@@ -39,7 +39,7 @@ func raftStressStart(seed []byte) {
 	for i := range seed {
 		seed[i] = byte(i + 1)
 	}
-	var memory, startMs, slot, endsAtOnce uint64
+	var memory, startMs, slot, endsAtOnce, notes uint64
 	s.speed = 1
 	for i := argc + 1; argv_index(argv, i) != nil; i++ {
 		const prefix = "RAFT_STRESS_"
@@ -56,6 +56,7 @@ func raftStressStart(seed []byte) {
 		raftStressSet(each, "MEMORY=", &memory)
 		raftStressSet(each, "START_MS=", &startMs)
 		raftStressTake(each, "HOST=", &s.hasHost)
+		raftStressTake(each, "NOTES=", &notes)
 		raftStressTake(each, "SLOT=", &slot)
 		raftStressTake(each, "ENDS=", &endsAtOnce)
 		if raftStressHasPrefix(each, "SEED=") {
@@ -68,6 +69,9 @@ func raftStressStart(seed []byte) {
 	faketime = max(faketime, int64(startMs)*1e6)
 	s.start = faketime
 	raftStressJoin(uint32(slot))
+	if notes != 0 {
+		raftStressShared.hasNotes = true
+	}
 	if endsAtOnce != 0 {
 		raftStressLeave()
 		exit(0)

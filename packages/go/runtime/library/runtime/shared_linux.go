@@ -46,6 +46,8 @@ type raftStressSharedMemory struct {
 	// The number of reports, and whether one has shown a violation, so that the run ends.
 	reports    uint64
 	isViolated bool
+	// Whether notes are written, and whether stacks go to the host instead of the log.
+	hasNotes, sendsStacks bool
 	// Whether a process has used a socket.
 	hasSockets bool
 	// The numbers of programs that were started on the virtual clock, and of others.

@@ -25,7 +25,11 @@ func raftStressSetName(name string) { raftStressLog.name = name }
 //go:nowritebarrierrec
 func raftStressHeading(kind string) {
 	write := func(text string) {
-		write1(raftStressLogFile, unsafe.Pointer(unsafe.StringData(text)), int32(len(text)))
+		if raftStressShared.sendsStacks {
+			raftStressSendText(raftStressStackText, text)
+		} else {
+			write1(raftStressLogFile, unsafe.Pointer(unsafe.StringData(text)), int32(len(text)))
+		}
 	}
 	var room [20]byte
 	digits := itoa(room[:], uint64(raftStressSelf.number))
@@ -116,6 +120,24 @@ func raftStressAfterStacks() {
 	}
 }
 
+// RaftStressSendStacks sends the stacks of all processes to the host when the test of a lab fails.
+// The run goes on, and its log stays as the test writes it.
+func RaftStressSendStacks() {
+	if raftStressTesterFiles == "" || raftStressSelf.slot != 0 {
+		return
+	}
+	gp := getg()
+	systemstack(func() {
+		raftStressShared.sendsStacks = true
+		raftStressHeading("STACKS")
+		raftStressLog.isPrinting = true
+		tracebackothers(gp)
+		raftStressLog.isPrinting = false
+		raftStressAfterStacks()
+		raftStressShared.sendsStacks = false
+	})
+}
+
 // raftStressPrintOwnStacks prints the stacks of a process whose goroutines do not run.
 func raftStressPrintOwnStacks() {
 	shared := raftStressShared
@@ -123,7 +145,9 @@ func raftStressPrintOwnStacks() {
 	// A process that has never had the baton has no goroutines.
 	if mainStarted {
 		raftStressHeading("STACKS")
-		raftStressCopy(raftStressLogFile, 2)
+		if !shared.sendsStacks {
+			raftStressCopy(raftStressLogFile, 2)
+		}
 		raftStressLog.isPrinting = true
 		tracebackothers(getg())
 		raftStressLog.isPrinting = false

@@ -1,5 +1,6 @@
 // Records whom goroutines wait for, and prints that below their stacks:
 //
+//	server: ["raft",0,1,false]
 //	waited: 4900 ms
 //	lock: taken by goroutine 9 at /src/raft/raft.go:27
 //	channel: last used by goroutine 12
@@ -73,6 +74,9 @@ func raftStressUse(c *hchan, isSend bool) {
 // get from runtime.Stack stay as they are, because some parse them.
 func raftStressShowWait(gp *g) {
 	isOurs := panicking.Load() != 0 || raftStressLog.isPrinting
+	if isOurs {
+		raftStressShowServer(gp)
+	}
 	if !isOurs || readgstatus(gp)&^_Gscan != _Gwaiting {
 		return
 	}

@@ -1,0 +1,11 @@
+// WebAssembly writes no notes, and does not know the servers of goroutines.
+
+package runtime
+
+func RaftStressNote(string, bool, []any)                   {}
+func RaftStressConstruct(string, int, int, any, any) int32 { return 0 }
+func RaftStressOwn(any)                                    {}
+func RaftStressEnter(any) int32                            { return 0 }
+func RaftStressLeave(int32)                                {}
+func RaftStressKill(any)                                   {}
+func RaftStressSendStacks()                                {}

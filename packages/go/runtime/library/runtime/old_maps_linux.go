@@ -1,0 +1,11 @@
+//go:build !go1.24
+
+package runtime
+
+import (
+	"internal/abi"
+	"unsafe"
+)
+
+// raftStressPutMap leaves a map out, because Go 1.23 may allocate when it iterates over one.
+func raftStressPutMap(*abi.Type, unsafe.Pointer, int) { raftStressPut("null") }
