@@ -1,5 +1,6 @@
-import type { PacketDetail, StateDetail, TraceEntry } from "@raft-stress/harness";
+import type { PacketDetail, TraceEntry } from "@raft-stress/harness";
 import type { CauseReport, ReportData, RunData } from "../data.ts";
+import { ImpliedState, type ShownState } from "./implied-state.ts";
 
 /** Kinds of messages. Each has its own colour. */
 export const messageKinds = ["vote", "heartbeat", "entries", "snapshot", "other"] as const;
@@ -8,6 +9,8 @@ export interface RunModel {
   readonly entries: readonly TraceEntry[];
   readonly servers: number;
   readonly endMs: number;
+  /** Whether the states of the servers are only those that their messages show. */
+  readonly isImplied: boolean;
   readonly messages: readonly Message[];
   /** For each server, its states in order. Each is valid until the time of the next one. */
   readonly lanes: readonly (readonly LaneState[])[];
@@ -31,7 +34,7 @@ export interface LaneState {
   readonly isUp: boolean;
   readonly isConnected: boolean;
   readonly isPaused: boolean;
-  readonly shown: StateDetail | undefined;
+  readonly shown: ShownState | undefined;
 }
 
 /** A run whose entries are still compressed. */
@@ -52,12 +55,14 @@ export async function loadRun({ packed, servers }: PackedRun): Promise<RunModel>
 }
 
 function modelOf(entries: readonly TraceEntry[], servers: number): RunModel {
+  const isImplied = !entries.some(({ detail }) => detail?.kind === "state");
   return {
     entries,
+    isImplied,
     servers,
     endMs: entries.at(-1)?.atMs ?? 0,
     messages: messagesOf(entries),
-    lanes: Array.from({ length: servers }, (_, server) => statesOf(entries, server)),
+    lanes: Array.from({ length: servers }, (_, server) => statesOf(entries, server, isImplied)),
   };
 }
 
@@ -71,7 +76,8 @@ const changes: Readonly<Record<string, Partial<LaneState>>> = {
   resume: { isPaused: false },
 };
 
-function statesOf(entries: readonly TraceEntry[], server: number): LaneState[] {
+function statesOf(entries: readonly TraceEntry[], server: number, isImplied: boolean): LaneState[] {
+  const implied = isImplied ? new ImpliedState(server) : undefined;
   const states: LaneState[] = [];
   let state: Omit<LaneState, "entry" | "atMs"> = {
     isUp: false,
@@ -81,7 +87,11 @@ function statesOf(entries: readonly TraceEntry[], server: number): LaneState[] {
   };
   for (const [entry, { atMs, detail, server: owner }] of entries.entries()) {
     if (detail?.kind === "state" && owner === server) state = { ...state, shown: detail };
-    else if (detail && "servers" in detail && detail.servers.includes(server))
+    else if (implied && detail && "call" in detail && owner === server) {
+      const shown = implied.after(state.shown, detail);
+      if (JSON.stringify(shown) === JSON.stringify(state.shown)) continue;
+      state = { ...state, shown };
+    } else if (detail && "servers" in detail && detail.servers.includes(server))
       state = { ...state, ...changes[detail.kind] };
     else continue;
     states.push({ ...state, entry, atMs });

@@ -1,4 +1,4 @@
-import type { StateDetail } from "@raft-stress/harness";
+import type { ShownState } from "./implied-state.ts";
 import type { LaneState, RunModel } from "./run-model.ts";
 
 interface TableProps {
@@ -8,12 +8,15 @@ interface TableProps {
 }
 
 /** Shows the state of every server after an event. */
-export function ServerTable({ model: { entries, lanes }, selected }: TableProps) {
+export function ServerTable({ model: { entries, lanes, isImplied }, selected }: TableProps) {
   const event = entries.at(selected ?? -1)?.event ?? 0;
   const end = entries.findLastIndex((entry) => entry.event <= event);
   return (
     <table>
-      <caption>Servers after event #{event}</caption>
+      <caption>
+        Servers after event #{event}
+        {isImplied && ", as their last messages show them"}
+      </caption>
       <thead>
         <tr>
           <th />
@@ -45,7 +48,9 @@ export function ServerTable({ model: { entries, lanes }, selected }: TableProps)
 }
 
 /** Formats a log as `5..30 t4`: entries 5 to 30, the last one of term 4. */
-function logText({ firstIndex, lastIndex, lastTerm }: StateDetail): string {
+function logText({ firstIndex, lastIndex, lastTerm }: ShownState): string {
+  if (lastIndex === undefined) return "";
+  if (firstIndex === undefined) return `..${lastIndex} t${lastTerm}`;
   return lastIndex < firstIndex ? "empty" : `${firstIndex}..${lastIndex} t${lastTerm}`;
 }
 
