@@ -275,9 +275,9 @@ func TestSleepsTooBriefly(t *testing.T) {
 func TestAlwaysFails(t *testing.T) { t.Fatal("never ready") }
 `,
     });
-    const { stdout } = await start(["--go", ".", "-n", "16"], { cwd, timeoutMs: compileMs });
-    expect(stdout).toMatch(/not ready\n.*\n {2}- the same seed passes without the delays at/);
-    expect(stdout.match(/the same seed passes/g)).toHaveLength(1);
+    const { stdout } = await start(["--go", ".", "-n", "40"], { cwd, timeoutMs: compileMs });
+    expect(stdout).toMatch(/not ready\n.*\n {2}note: +all \d+ runs .* had delays at the start/);
+    expect(stdout.match(/had delays/g)).toHaveLength(1);
   });
 
   it("selects subtests by name, always prints findings of go vet, and ends loops", async () => {

@@ -5,13 +5,7 @@ import {
   type TraceEntry,
 } from "@raft-stress/harness/explain";
 import type { RunResult } from "../../results/run-result.ts";
-
-/** Messages of the labs' tester when a cluster makes no progress. */
-const noProgress = new RegExp(
-  /expected one leader, got none|failed to reach agreement/.source +
-    /|only \d+ decided for index|term changed too often/.source,
-  "i",
-);
+import { noProgress } from "./explain/explain-notes.ts";
 
 /**
  * Adds an explanation to a failure if the messages between the servers show its cause. The logs of
@@ -56,21 +50,6 @@ export function explainGo(
 function wasteIn(reason: string): { readonly symptom?: Symptom } {
   if (reason.includes("bytes")) return { symptom: { kind: "tooManyBytes" } };
   return reason.includes("idleness") ? { symptom: { kind: "tooManyIdleRpcs" } } : {};
-}
-
-const delayed: Readonly<Record<string, string>> = {
-  locks: "before locks",
-  points: "at operations that synchronize",
-  starts: "at the start of goroutines",
-};
-
-/** Explains a failed run whose seed passes without the delays of its schedule. */
-export function explainDelays(result: RunResult): RunResult {
-  const failure = result.failure!;
-  const where = delayed[result.schedule!] ?? "of replies";
-  const fact = `the same seed passes without the delays ${where}`;
-  const explanation = { sentence: failure.reason, facts: [fact], steps: [] };
-  return { ...result, failure: { ...failure, explanation } };
 }
 
 type Delivery = TraceEntry & { readonly detail: { readonly kind: "apply" } };
@@ -147,5 +126,7 @@ function outOfOrder(delivery: Delivery, entries: readonly TraceEntry[]) {
     ...(request === undefined ? [] : [stepOf(request, server, `S${server} receives ${snapshot}`)]),
   ];
   const sentence = `S${server} delivered ${messageOf(delivery)} ${after}${without}`;
-  return { explanation: { sentence, facts: [], steps: steps.sort((a, b) => a.event - b.event) } };
+  const symptom = { kind: "appliedOutOfOrder", server, index: detail.index } as const;
+  steps.sort((a, b) => a.event - b.event);
+  return { symptom, explanation: { sentence, facts: [], steps } };
 }

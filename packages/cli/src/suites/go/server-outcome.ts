@@ -1,6 +1,6 @@
 // Verdicts for runs in which a server, a process that the test has started, is at fault.
 import { type Cause, causeOf } from "../output/cause.ts";
-import { goPanic, labFatal } from "../output/go-failure.ts";
+import { goPanic, hasFailed } from "../output/go-failure.ts";
 import { goroutinesIn, type ProcessStacks, processStacks } from "../output/go-processes.ts";
 import { topGoFrame } from "../output/go-stacks.ts";
 import { lockDeadlock, parseGoroutines } from "../output/go-waits.ts";
@@ -24,7 +24,7 @@ export function crashVerdict(output: string): Verdict | undefined {
   for (const crash of processStacks(output)) {
     const found = crash.kind === "STACKS" ? undefined : causeOfCrash(crash);
     if (found === undefined) continue;
-    if (labFatal(crash.before) || /^\s*--- FAIL: |^WARNING: DATA RACE/m.test(crash.before)) break;
+    if (hasFailed(crash.before)) break;
     const kind = crash.kind === "FATAL" ? "failed" : "panic";
     return inServer(crash.server, verdict(kind, found.cause, found.reason));
   }

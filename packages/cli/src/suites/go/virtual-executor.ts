@@ -21,7 +21,9 @@ import type { IsLog } from "../output/go-failure.ts";
 import { parseLabLine } from "../output/lab-line.ts";
 import { RunLog } from "../output/run-log.ts";
 import { checkSpace, filesOf, type RunFolder, type Scratch } from "../process/run-folder.ts";
-import { explainDelays, explainGo } from "./explain-go.ts";
+import { Delays } from "./delays.ts";
+import { explainNotes } from "./explain/explain-notes.ts";
+import { explainGo } from "./explain-go.ts";
 import { logCallsIn } from "./log-calls.ts";
 import type { RealTimeTests } from "./real-time-tests.ts";
 import {
@@ -41,8 +43,10 @@ interface VirtualExecutorParts {
   readonly options: Options;
 }
 
-/** A failed run that took longer than this, in processor milliseconds, is not repeated. */
+/** Few failed runs that took longer than this are repeated, in processor milliseconds. */
 const longRunMs = 5000;
+/** None is repeated that took longer than this. */
+const longestRunMs = 30_000;
 /** Stands for the result of a run that was stopped because its test needs real time. */
 const needsRealTime = "needs real time";
 /** Real milliseconds that a run may take after the time of --for. */
@@ -57,6 +61,9 @@ export class VirtualExecutor implements Executor {
   readonly #active = new Map<Job, number>();
   /** By test, the virtual time of its longest run that has passed. */
   readonly #longestMs = new Map<string, number>();
+  /** By cause, the events of the shortest of its long runs that was repeated. */
+  readonly #repeatedEvents = new Map<string, number>();
+  readonly #delays = new Delays();
   readonly #cancelStop: (() => void) | undefined;
   /** Why invariants were left out, by reason. */
   readonly gaps = new Map<string, Gap>();
@@ -127,6 +134,7 @@ export class VirtualExecutor implements Executor {
     if (run.exitCode !== 0) checkSpace(folder);
     else this.#longestMs.set(job.test, Math.max(longestMs, run.virtualMs ?? 0));
     const result = { ...this.#judge(job, run, folder), ...(isFast && { onFastMachine: true }) };
+    this.#delays.add(result);
     const isRepeated = checkDeterminism || result.outcome !== "pass";
     const checked = isRepeated ? await this.#repeat(job, run, result, folder, isFast) : result;
     const isKept = checked !== undefined && (checked.outcome !== "pass" || archive);
@@ -139,21 +147,21 @@ export class VirtualExecutor implements Executor {
     this.#cancelStop?.();
     const { run } = await this.#runFairly(job, folder, { isRecorded: true });
     if (run.stopped === "closed" || run.stopped === "unsimulated") return undefined;
-    const { entries = [], unreadable = [] } = run;
-    const result = this.#judge(job, run, folder);
+    const { entries = [] } = run;
     const servers = 1 + entries.reduce((highest, { server }) => Math.max(highest, server), -1);
-    const explained = explainGo(result, entries, unreadable.length === 0);
-    const { failure } = explained;
-    if (failure?.kind === "violation") {
-      const notes = [await this.#ownVerdict(job, folder)];
-      return { ...explained, failure: { ...failure, notes }, entries, servers };
-    }
-    const isOpen = failure !== undefined && !failure.explanation;
-    // A test may have passed for years, since an idle machine has none of the schedule's delays.
-    if (!isOpen || run.schedule.name === "plain" || run.stopped !== undefined)
-      return { ...explained, entries, servers };
-    const plain = await this.#runOnce(job, { outputFile: folder.output, isPlain: true });
-    return { ...(plain.exitCode === 0 ? explainDelays(result) : result), entries, servers };
+    const result = explained(this.#judge(job, run, folder), run, outputOf(run, folder));
+    const { failure } = result;
+    if (failure === undefined) return { ...result, entries, servers };
+    const notes =
+      failure.kind === "violation"
+        ? [await this.#ownVerdict(job, folder)]
+        : this.#delays.remarks(result);
+    return {
+      ...result,
+      failure: { ...failure, ...(notes.length > 0 && { notes }) },
+      entries,
+      servers,
+    };
   }
 
   /** Says how a run ends if its violation does not stop it: a grader sees only that. */
@@ -198,9 +206,7 @@ export class VirtualExecutor implements Executor {
   }
 
   #judge(job: Job, run: GoRun, folder: RunFolder): RunResult {
-    const output = () =>
-      (existsSync(folder.output) ? readFileSync(folder.output, "utf8") : "") +
-      run.output.toString();
+    const output = () => outputOf(run, folder);
     // A run that ends early lacks more inputs.
     for (const gap of run.gaps ?? [])
       if (gap.inputs.length < (this.gaps.get(gap.reason)?.inputs.length ?? Infinity))
@@ -239,25 +245,32 @@ export class VirtualExecutor implements Executor {
   ): Promise<RunResult | undefined> {
     // A run that was stopped in real time cannot be compared, and memory depends on threads.
     const isStopped = first.stopped !== undefined || result.failure?.kind === "memory";
-    if (first.traceHash === undefined || isStopped) return result;
-    if (first.cpuMs > longRunMs && !this.#parts.options.checkDeterminism) return result;
+    const explainedBy = (run: GoRun) => explained(result, run, outputOf(first, folder));
+    if (first.traceHash === undefined || isStopped || !this.#isWorthRepeating(first, result))
+      return explainedBy(first);
     const outputFile = `${folder.output}-again`;
     const again = await this.#runOnce(job, { outputFile, isRecorded: true, isFast });
     rmSync(outputFile, { force: true });
     if (again.stopped === "closed") return undefined;
     // The end of --for, a limit or a signal has stopped this run, but not the first one.
-    if (again.stopped !== undefined || again.signal !== undefined) return result;
-    const { entries = [], unreadable = [] } = again;
-    if (again.traceHash === first.traceHash)
-      return explainGo(result, entries, unreadable.length === 0);
-    const other = "the same seed gave another run";
-    const [cause, own] = [result.failure?.cause, result.failure?.reason].map((text) =>
-      text === undefined ? other : `${text}; ${other}`,
-    ) as [string, string];
+    if (again.stopped !== undefined || again.signal !== undefined) return explainedBy(first);
+    if (again.traceHash === first.traceHash) return explainedBy(again);
+    const cause = "the same seed gave another run";
     const reason =
-      `${own}: trace hash ${first.traceHash} after ${first.wakeUps} events, then ` +
+      `${cause}: trace hash ${first.traceHash} after ${first.wakeUps} events, then ` +
       `${again.traceHash} after ${again.wakeUps}`;
-    return { ...result, outcome: "nondeterministic", failure: { cause, reason } };
+    const own = explainedBy(first).failure;
+    const failure = own === undefined ? { cause, reason } : { ...own, notes: [reason] };
+    return { ...result, outcome: "nondeterministic", failure };
+  }
+
+  /** Of the long runs with one cause, only the shortest is shown. */
+  #isWorthRepeating({ cpuMs }: GoRun, { failure, events = 0 }: RunResult): boolean {
+    if (cpuMs <= longRunMs || this.#parts.options.checkDeterminism) return true;
+    const shortest = this.#repeatedEvents.get(failure!.cause) ?? Infinity;
+    if (cpuMs > longestRunMs || events >= shortest) return false;
+    this.#repeatedEvents.set(failure!.cause, events);
+    return true;
   }
 
   /** Returns the files to save for a run. */
@@ -288,4 +301,13 @@ export class VirtualExecutor implements Executor {
     const { runner, realTime } = this.#parts;
     await Promise.all([runner.close(), realTime.close()]);
   }
+}
+
+function outputOf({ output }: GoRun, folder: RunFolder): string {
+  return (existsSync(folder.output) ? readFileSync(folder.output, "utf8") : "") + output.toString();
+}
+
+function explained(result: RunResult, run: GoRun, output: string): RunResult {
+  const { entries = [], unreadable = [] } = run;
+  return explainNotes(explainGo(result, entries, unreadable.length === 0), run, output);
 }

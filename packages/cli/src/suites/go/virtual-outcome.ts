@@ -1,9 +1,10 @@
 import type { GoRun } from "@raft-stress/go";
 import { formatDuration } from "../../options/durations.ts";
 import { goDeadlock } from "../output/deadlock.ts";
-import type { IsLog } from "../output/go-failure.ts";
+import { hasFailed, type IsLog } from "../output/go-failure.ts";
 import { goroutinesIn, processStacks, withoutServerStacks } from "../output/go-processes.ts";
 import { topGoFrame, whereTestIs } from "../output/go-stacks.ts";
+import { lockDeadlock, parseGoroutines } from "../output/go-waits.ts";
 import {
   judgeFailure,
   judgeGoPass,
@@ -43,8 +44,11 @@ export function judgeVirtualRun(
   const crash = run.exitCode === 0 ? undefined : crashVerdict(whole);
   if (crash !== undefined) return crash;
   const text = withoutServerStacks(whole);
-  if (run.exitCode !== 0 && /^panic: test timed out after /m.test(text))
-    return stuckVerdict(whole) ?? timeoutVerdict(test, run, whole, timeoutMs);
+  const timedOutAt = run.exitCode === 0 ? -1 : text.search(/^panic: test timed out after /m);
+  // A test that has failed often waits in vain afterwards.
+  if (timedOutAt !== -1 && hasFailed(text.slice(0, timedOutAt)))
+    return judgeFailure(run.exitCode, text.slice(0, timedOutAt), { test, timeoutMs, isLog });
+  if (timedOutAt !== -1) return stuckVerdict(whole) ?? timeoutVerdict(test, run, whole, timeoutMs);
   if (run.signal !== undefined) return judgeSignal(run.signal, text);
   return run.exitCode === 0
     ? judgeGoPass(text.slice(-passTailBytes), test)
@@ -138,7 +142,12 @@ function violationVerdict(finding: NonNullable<GoRun["violation"]>, text: string
 /** Finds out why a test reached its time limit, from the stacks that Go prints then. */
 function timeoutVerdict(test: string, run: GoRun, text: string, timeoutMs: number): Verdict {
   const where = whereTestIs(text, test);
-  const deadlock = goDeadlock(text, test);
+  const all = parseGoroutines(withoutServerStacks(text));
+  const own = all.find(({ frames }) => frames.some(({ name }) => name.endsWith(`.${test}`)));
+  // WebAssembly does not record who has a lock.
+  const guessed = goDeadlock(text, test);
+  const isKnown = guessed !== undefined && own !== undefined && own.holders.length > 0;
+  const deadlock = isKnown ? lockDeadlock([own, ...all], 60_000) : guessed;
   if (deadlock !== undefined) return verdict("deadlock", deadlock);
   // All goroutines waited for more than a second until the limit, and none of them in a sleep.
   const isDeadlock = (run.lastWaitMs ?? 0) > 1000 && !/^goroutine \d+.* \[sleep\b/m.test(text);

@@ -1,6 +1,7 @@
 import { type Cause, causeOf, lastErrorLine, normalised } from "./cause.ts";
 import { shortAssertion } from "./go-assertions.ts";
 import { topGoFrame } from "./go-stacks.ts";
+import { differenceText, wrongValueIn } from "./wrong-value.ts";
 
 /**
  * Returns `panic: MESSAGE` or `fatal error: MESSAGE` of a Go program, with the innermost function
@@ -50,7 +51,16 @@ export function goRace(output: string): Cause | undefined {
  */
 export function labFatal(output: string): Cause | undefined {
   const found = /^(Fatal: .*)(?:\n[ \t]+(?:\S*\/)?(\S+\.go:\d+))+$/m.exec(output);
-  return found ? causeOf(found[1]!, found[2]) : undefined;
+  if (found) return causeOf(found[1]!, found[2]);
+  // See runtime/library/testing in packages/go.
+  const place = /^raft-stress: .* after FailNow at (?:.*\/)?(\S+)$/m.exec(output)?.[1];
+  const message = place && /^Fatal: .*/m.exec(output)?.[0];
+  return message ? causeOf(message, place) : undefined;
+}
+
+/** Reports whether a Go test has failed by itself in this output. */
+export function hasFailed(output: string): boolean {
+  return labFatal(output) !== undefined || /^\s*--- FAIL: |^WARNING: DATA RACE/m.test(output);
 }
 
 /**
@@ -137,7 +147,8 @@ export function goTestFailure(output: string, isLog?: IsLog): Cause | undefined 
     return causeOf(lastErrorLine(output) ?? "the test failed without a message", undefined);
   const { place, test, text } = found;
   const suffix = test?.includes("/") ? ` in ${test}` : "";
-  const { reason } = causeOf(shortAssertion(text), undefined);
+  const wrong = wrongValueIn(text);
+  const { reason } = causeOf(wrong ? differenceText(wrong) : shortAssertion(text), undefined);
   return {
     cause: `${place}: ${normalised(reason)}${suffix}`,
     reason: `${place}: ${reason}${suffix}`,

@@ -4,6 +4,7 @@
 /** What a process has printed when it crashed, called log.Fatal, or the run ended. */
 export interface ProcessStacks {
   readonly kind: "CRASH" | "FATAL" | "STACKS";
+  readonly process: number;
   /** For example `S1 (raft1d)` or `counterd (process 2)`; undefined for the test's own process. */
   readonly server: string | undefined;
   /** The output of the run before the heading, and after it up to the next one. */
@@ -20,6 +21,7 @@ export function processStacks(output: string): readonly ProcessStacks[] {
     const server = name === undefined ? `${program} (process ${number})` : `${name} (${program})`;
     return {
       kind: kind as ProcessStacks["kind"],
+      process: Number(number),
       server: number === "0" ? undefined : server,
       before: output.slice(0, index),
       text: output.slice(index + line.length, found[i + 1]?.index),

@@ -40,21 +40,26 @@ function isGoFunction(name: string): boolean {
 /** Matches functions that the virtual clock adds to the user's packages. */
 const addedFunction = /[.*]raftStress/;
 
-/**
- * Returns the innermost function that is not Go's own: `kv.(*Server).apply (server.go:120)`. A
- * stack has two lines for each function: `FUNCTION(ARGUMENTS)` and `FILE:LINE`.
- */
+export function isAddedOrGo(name: string): boolean {
+  return isGoFunction(name) || addedFunction.test(name);
+}
+
+/** Returns the calls in a stack. It has two lines for each: `FUNCTION(ARGUMENTS)`, `FILE:LINE`. */
+export function* framesIn(text: string) {
+  const calls = /^ *(?!created by )(\S.*)\((?:[^()\n]*|\.\.\.)\)\n\s+(\S+\.go):(\d+)/gm;
+  for (const [, name, file, line] of text.matchAll(calls))
+    yield { name: name!, file: file!, line: Number(line) };
+}
+
+/** Returns the innermost function that is not Go's own: `kv.(*Server).apply (server.go:120)`. */
 export function topGoFrame(
   text: string,
   isSkipped?: (file: string) => boolean,
 ): string | undefined {
-  for (const [, call, file, line] of text.matchAll(
-    /^ *(\S.*)\((?:[^()\n]*|\.\.\.)\)\n\s+(\S+\.go):(\d+)/gm,
-  )) {
-    if (isGoFunction(call!) || call!.startsWith("created by ")) continue;
-    if (addedFunction.test(call!) || isSkipped?.(file!)) continue;
-    if (/\/src\/(?:runtime|testing|sync|internal)\//.test(file!)) continue;
-    return `${shortName(call!)} (${file!.split("/").at(-1)}:${line})`;
+  for (const { name, file, line } of framesIn(text)) {
+    if (isAddedOrGo(name) || isSkipped?.(file)) continue;
+    if (/\/src\/(?:runtime|testing|sync|internal)\//.test(file)) continue;
+    return `${shortName(name)} (${file.split("/").at(-1)}:${line})`;
   }
   return undefined;
 }

@@ -1,7 +1,8 @@
 // Reads whom goroutines wait for. The virtual clock prints that below their stacks; see
 // waits_linux.go in packages/go/runtime/library/runtime.
+import type { Frame, ServerLabel } from "@raft-stress/go";
 import { goroutinesIn } from "./go-processes.ts";
-import { topGoFrame } from "./go-stacks.ts";
+import { framesIn, topGoFrame } from "./go-stacks.ts";
 
 export interface Goroutine {
   readonly id: number;
@@ -9,7 +10,14 @@ export interface Goroutine {
   readonly state: string;
   /** Its innermost function that is not Go's own. */
   readonly place: string | undefined;
+  readonly frames: readonly Frame[];
+  /** The function that has started it. */
+  readonly creator: string;
+  /** The server of a lab that it works for. */
+  readonly server: ServerLabel | undefined;
   readonly waitedMs: number;
+  /** The goroutine that has last used the other end of the channel that it waits for. */
+  readonly partner: number | undefined;
   /**
    * The goroutines that have the lock that it waits for, each with the line at which it took it.
    */
@@ -22,6 +30,12 @@ export function parseGoroutines(text: string): readonly Goroutine[] {
     id: Number(/\d+/.exec(stack)![0]),
     state: /\[([^\],]+)/.exec(stack)?.[1] ?? "",
     place: topGoFrame(stack),
+    frames: [...framesIn(stack)],
+    creator: /^created by (\S+)/m.exec(stack)?.[1] ?? "",
+    server:
+      JSON.parse(/^server: (\["\w+",-?\d+,-?\d+,(?:true|false)\])$/m.exec(stack)?.[1] ?? "null") ??
+      undefined,
+    partner: Number(/^channel: last used by goroutine (\d+)$/m.exec(stack)?.[1]) || undefined,
     waitedMs: Number(/^waited: (\d+) ms$/m.exec(stack)?.[1] ?? 0),
     holders: [...stack.matchAll(/^lock: taken by goroutine (\d+) at .*?([^/]+:\d+)$/gm)].map(
       ([, id, line]) => ({ id: Number(id), line: line! }),
@@ -59,6 +73,6 @@ export function lockDeadlock(all: readonly Goroutine[], leastMs: number): string
 }
 
 /** A writer that waits for readers is among the holders itself. */
-function holderOf({ id, holders }: Goroutine) {
+export function holderOf({ id, holders }: Goroutine) {
   return holders.find((holder) => holder.id !== id) ?? holders[0]!;
 }

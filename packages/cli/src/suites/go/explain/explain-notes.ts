@@ -1,0 +1,97 @@
+// Adds to the explanation of a failed run what its notes and its stacks show.
+import { type GoRun, isTesterFile, parseNotes } from "@raft-stress/go";
+import type { RunFailure, RunResult } from "../../../results/run-result.ts";
+import { goPanicAt, hasFailed } from "../../output/go-failure.ts";
+import { processStacks } from "../../output/go-processes.ts";
+import { type Goroutine, parseGoroutines } from "../../output/go-waits.ts";
+import { differenceText, wrongValueIn } from "../../output/wrong-value.ts";
+import { beforeCrash, erasedSnapshot, nextIndexBetween, stateBehind } from "./assignments.ts";
+import { contradictionIn } from "./history.ts";
+import { wrongValueStory } from "./operation.ts";
+import { endlessRetries } from "./retries.ts";
+import { whereTimeGoes } from "./slowness.ts";
+import { type Findings, Story } from "./story.ts";
+import { whoIsStuck } from "./stuck.ts";
+
+/** Messages of the labs' testers when a cluster makes no progress. */
+export const noProgress = new RegExp(
+  /expected one leader, got none|failed to reach agreement/.source +
+    /|only \d+ decided for index|term changed too often/.source,
+  "i",
+);
+/** The same for a service. */
+const noAnswer =
+  /(?:did ?n.t|never) (?:complete|finish|return)|took longer|timed? ?out|completions/i;
+
+/** `run` may lack notes. `output` is all that it has printed. */
+export function explainNotes(result: RunResult, run: GoRun, output: string): RunResult {
+  const { failure } = result;
+  if (failure === undefined || failure.kind === "race") return result;
+  const processes = goroutinesOf(run.stacks ?? output);
+  const labels = processes.flat().flatMap(({ server }) => (server ? [server] : []));
+  const story = new Story(parseNotes(run.notes ?? ""), labels);
+  const found = findingsFor(failure, story, { run, output, processes });
+  const erased = erasedSnapshot(story, failure.symptom?.server ?? failure.server);
+  return { ...result, failure: [erased, ...found].reduceRight(adding, failure) };
+}
+
+interface Evidence {
+  readonly run: GoRun;
+  readonly output: string;
+  readonly processes: readonly (readonly Goroutine[])[];
+}
+
+function findingsFor(failure: RunFailure, story: Story, evidence: Evidence): readonly Findings[] {
+  const { kind, reason, symptom, server, explanation } = failure;
+  const { run, output, processes } = evidence;
+  if (symptom !== undefined) return [stateBehind(story, symptom, server)];
+  if (
+    kind === "timeout" ||
+    kind === "deadlock" ||
+    noProgress.test(reason) ||
+    noAnswer.test(reason)
+  ) {
+    const servers = explanation?.steps.flatMap(({ server }) => server ?? []) ?? [];
+    return [whoIsStuck(story, processes), endlessRetries(story), nextIndexBetween(story, servers)];
+  }
+  const crash = crashIn(output, kind === "panic");
+  if (crash !== undefined) return [beforeCrash(story, ...crash)];
+  if (/not linearizable/.test(reason)) return [contradictionIn(story)];
+  if (/too slow|an operation takes/i.test(reason)) return [whereTimeGoes(story, run.entries ?? [])];
+  const wrong = wrongValueIn(output);
+  return wrong && reason.includes(differenceText(wrong)) ? [wrongValueStory(story, wrong)] : [];
+}
+
+/** Returns the goroutines of each process whose stacks are in a text. */
+function goroutinesOf(text: string): readonly (readonly Goroutine[])[] {
+  const all = processStacks(text).filter(({ kind }) => kind === "STACKS");
+  return [all[0]?.before ?? text, ...all.map((each) => each.text)].map(parseGoroutines);
+}
+
+/** Returns the process and the goroutine that has panicked or called log.Fatal. */
+function crashIn(output: string, hasPanicked: boolean): readonly [number, Goroutine] | undefined {
+  const crash = processStacks(output).find(
+    ({ kind, before }) => kind !== "STACKS" && !hasFailed(before),
+  );
+  const text = crash?.text ?? (hasPanicked ? output.slice(goPanicAt(output)) : "");
+  const [goroutine] = parseGoroutines(text);
+  return goroutine && [crash?.process ?? 0, goroutine];
+}
+
+function adding(
+  failure: RunFailure,
+  { sentence, facts = [], steps = [], place }: Findings,
+): RunFailure {
+  if (sentence === undefined && facts.length + steps.length === 0) return failure;
+  const { place: reported, ...rest } = failure;
+  const { reason, statements: [first, ...others] = [reason], evidence = [] } = failure;
+  const known = failure.explanation ?? { sentence: first!, facts: others, steps: evidence };
+  // A violation is found where a message is sent or received, which may be in the tester.
+  const kept = place ?? (reported && !isTesterFile(reported.split(":")[0]!) ? reported : undefined);
+  const explanation = {
+    sentence: sentence ?? known.sentence,
+    facts: [...facts, ...known.facts],
+    steps: [...known.steps, ...steps].toSorted((a, b) => a.event - b.event || a.atMs - b.atMs),
+  };
+  return { ...rest, ...(kept && { place: kept }), explanation };
+}

@@ -1,0 +1,101 @@
+// Finds the operations that contradict each other in a history that a lab's tester has rejected.
+import type { Struct, Value } from "@raft-stress/go";
+import {
+  explainViolation,
+  findViolations,
+  type Model,
+  type Operation,
+  type StringStoreInput,
+  stringStore,
+  type VersionedStoreError,
+  type VersionedStoreInput,
+  versionedStore,
+} from "@raft-stress/harness/linearizability";
+import { lifeOf } from "./operation.ts";
+import type { Findings, Story } from "./story.ts";
+import { isStruct } from "./values.ts";
+
+export function contradictionIn(story: Story): Findings {
+  const history = story.all("history").at(-1)?.values[0];
+  if (!Array.isArray(history) || !history.every(isOfKeys)) return {};
+  const operations = history.map(operationOf);
+  return "Version" in (operations[0]?.input ?? {})
+    ? explain(story, versionedStore, operations.map(withVersions))
+    : explain(story, stringStore, operations.map(withStrings));
+}
+
+/** Reports whether a value is an operation of the course's model of a key/value store. */
+function isOfKeys(value: Value): value is Struct {
+  if (!isStruct(value) || !isStruct(value.Input) || !isStruct(value.Output)) return false;
+  return typeof value.Input.Key === "string" && typeof value.Input.Op === "number";
+}
+
+const dayNs = 86_400n * 10n ** 9n;
+
+/** Testers count from the start of the test or from 1970. Runs begin at midnight. */
+function msOf(time: Value | undefined): number {
+  return Number(BigInt((isStruct(time) ? time["#int"] : time) as string) % dayNs) / 1e6;
+}
+
+function operationOf({ ClientId, Input, Output, Call, Return }: Struct): Operation<Struct, Struct> {
+  const [input, output] = [Input as Struct, Output as Struct];
+  return {
+    client: Number(ClientId ?? 0),
+    input,
+    output,
+    callMs: msOf(Call),
+    returnMs: msOf(Return),
+  };
+}
+
+function withStrings(operation: Operation<Struct, Struct>): Operation<StringStoreInput, string> {
+  const { Op, Key, Value } = operation.input;
+  const type = Op === 0 ? "get" : Op === 1 ? "put" : "append";
+  const input = { type, key: String(Key), value: String(Value) } as const;
+  return { ...operation, input, output: String(operation.output!.Value) };
+}
+
+function withVersions(operation: Operation<Struct, Struct>) {
+  const { Op, Key, Value, Version } = operation.input;
+  const type = Op === 0 ? "get" : "put";
+  const input: VersionedStoreInput = {
+    type,
+    key: String(Key),
+    value: String(Value),
+    version: Number(Version),
+  };
+  const { Err, Value: value, Version: version } = operation.output!;
+  const output = {
+    error: Err as VersionedStoreError,
+    value: String(value),
+    version: Number(version),
+  };
+  return { ...operation, input, output };
+}
+
+function explain<State, Input extends StringStoreInput | VersionedStoreInput, Output>(
+  story: Story,
+  model: Model<State, Input, Output>,
+  operations: readonly Operation<Input, Output>[],
+): Findings {
+  const [part] = findViolations(model, operations);
+  if (part === undefined) return {};
+  const { sentence, operations: few } = explainViolation(model, part);
+  const time = (ms: number) => (ms / 1000).toFixed(3);
+  const facts = few.map(
+    ({ client, text, callMs, returnMs }) =>
+      `client ${client}, from ${time(callMs)} to ${time(returnMs)} s: ${text}`,
+  );
+  const write = few
+    .map(
+      ({ callMs, client }) =>
+        part.find((each) => each.callMs === callMs && each.client === client)!.input,
+    )
+    .findLast(({ type }) => type !== "get");
+  // The life of a value that was written more than once would mix several operations.
+  const value = write && "value" in write ? write.value : "";
+  const isUnique =
+    part.filter(({ input }) => "value" in input && input.value === value).length === 1;
+  const life = value !== "" && isUnique ? lifeOf(story, value, write!.key) : {};
+  return { sentence: `${sentence}.`, facts, steps: life.steps ?? [] };
+}

@@ -1,0 +1,113 @@
+// Summarises the requests to a service that are repeated until the end of a run.
+import type { Note } from "@raft-stress/go";
+import { counted } from "../../../terminal/text.ts";
+import {
+  type Findings,
+  indexOf,
+  isOfRaft,
+  listed,
+  placeOf,
+  requestText,
+  type Story,
+  seconds,
+} from "./story.ts";
+import { isRefusal, keyOf, shown } from "./values.ts";
+
+/** Fewer calls, or calls for a shorter time, also occur during an election. */
+const leastCalls = 10;
+const leastMs = 3000;
+const mostMethods = 2;
+
+/** The calls with the same arguments since the last one that has succeeded. */
+interface Repeated {
+  readonly first: Note<"call">;
+  last: Note<"call">;
+  readonly replies: string[];
+}
+
+const requestKey = ({ values: [method, args] }: Note<"call" | "handle">) =>
+  `${method.split(".").at(-1)} ${keyOf(args)}`;
+
+export function endlessRetries(story: Story): Findings {
+  const endMs = story.notes.at(-1)?.atMs ?? 0;
+  const byMethod = new Map<string, Repeated[]>();
+  for (const each of repeatedCalls(story)) {
+    const { first, last, replies } = each;
+    if (replies.length < leastCalls || last.atMs - first.atMs < leastMs) continue;
+    if (last.atMs < endMs - leastMs) continue;
+    byMethod.set(first.values[0], [...(byMethod.get(first.values[0]) ?? []), each]);
+  }
+  // A clerk that waits for a server that waits is the less telling one.
+  const groups = [...byMethod.values()].toSorted(
+    ([a], [b]) => Number(a!.first.server === null) - Number(b!.first.server === null),
+  );
+  return { facts: groups.slice(0, mostMethods).flatMap((same) => describe(story, same)) };
+}
+
+function repeatedCalls(story: Story): Iterable<Repeated> {
+  const repeated = new Map<string, Repeated>();
+  const pending = new Map<string, string>();
+  for (const note of story.notes) {
+    if (note.kind === "call" && !isOfRaft(note)) {
+      const key = `${note.server} ${requestKey(note)}`;
+      if (!repeated.has(key)) repeated.set(key, { first: note, last: note, replies: [] });
+      repeated.get(key)!.last = note;
+      pending.set(note.goroutine, key);
+    } else if (note.kind === "return" && pending.has(note.goroutine)) {
+      const key = pending.get(note.goroutine)!;
+      const [, hasReply, reply] = note.values;
+      pending.delete(note.goroutine);
+      if (hasReply && !isRefusal(reply)) repeated.delete(key);
+      else repeated.get(key)?.replies.push(hasReply ? shown(reply) : "no reply");
+    }
+  }
+  return repeated.values();
+}
+
+function describe(story: Story, all: readonly Repeated[]): readonly string[] {
+  const { first, last, replies } = all[0]!;
+  const counts = new Map<string, number>();
+  for (const reply of replies) counts.set(reply, (counts.get(reply) ?? 0) + 1);
+  const results = [...counts].toSorted((a, b) => b[1] - a[1]);
+  const others = all.length > 1 ? ` (and ${counted(all.length - 1, "other request")} like it)` : "";
+  return [
+    `${story.name(first.server)} has repeated ${requestText(first)} for ` +
+      `${seconds(last.atMs - first.atMs)}${others} at ${placeOf(first)}: ` +
+      listed(results.map(([reply, count]) => `${count} times ${reply}`)),
+    ...atTheLeader(story, first),
+  ];
+}
+
+/** Says what became of the commands that a request has made. */
+function atTheLeader(story: Story, first: Note<"call">): readonly string[] {
+  const key = requestKey(first);
+  const own = story
+    .handlings()
+    .filter(({ request }) => request.atMs >= first.atMs && requestKey(request) === key);
+  const started = own.filter(({ start }) => start !== undefined);
+  const { start, answer, applied } =
+    started.findLast((each) => each.answer) ?? started.at(-1) ?? {};
+  if (start === undefined) return [];
+  const name = story.name(start.server);
+  const times = started.filter(
+    (each) =>
+      each.applied && keyOf(each.applied.values[0].Command) === keyOf(each.start!.values[0]),
+  ).length;
+  const top = story
+    .all("apply", start.server)
+    .map(indexOf)
+    .findLast((each) => each !== undefined);
+  const index = start.values[1];
+  const fate =
+    applied === undefined
+      ? `has not received that index (its last is ${top ?? "none"})`
+      : `received that index ${Math.max(0, Math.round(applied.atMs - start.atMs))} ms later`;
+  const reply = answer
+    ? `answered ${shown(answer.values[1])} after ${Math.round(answer.atMs - start.atMs)} ms`
+    : "has not answered";
+  return [
+    `Start has accepted this request ${counted(started.length, "time")} (${placeOf(start)}), and ` +
+      `Raft has delivered it to that server ${counted(times, "time")}. ` +
+      `With index ${index}, ${name} ${fate}, and ${reply}`,
+  ];
+}

@@ -1,0 +1,61 @@
+// Says where the time of a service's operations goes.
+import type { TraceEntry } from "@raft-stress/harness/explain";
+import { type Findings, type Handling, placeOf, type Story } from "./story.ts";
+
+const leastOperations = 10;
+
+const phases = [
+  "from the arrival of the request to the return of Start",
+  "from Start to the first AppendEntries with the entry",
+  "from that AppendEntries until the leader's service receives the command",
+  "from there until the handler returns",
+  "from there until the next request arrives at the leader",
+];
+
+export function whereTimeGoes(story: Story, entries: readonly TraceEntry[]): Findings {
+  const done = story.handlings().filter(({ start, applied, answer }) => start && applied && answer);
+  const sends = entries.flatMap(({ server, atMs, detail }) => {
+    if (detail?.kind !== "request" || !(Number(detail.fields.entries) > 0)) return [];
+    return [
+      { server, atMs, last: Number(detail.fields.prevLogIndex) + Number(detail.fields.entries) },
+    ];
+  });
+  const sentMs = ({ request, start }: Handling) =>
+    sends.find(
+      ({ server, atMs, last }) =>
+        server === start!.server?.[2] && atMs >= request.atMs && last >= start!.values[1],
+    )?.atMs;
+  const rows = done.slice(0, -1).flatMap((each, i) => {
+    const { request, start, applied, answer } = each;
+    const times = [
+      request.atMs,
+      start!.atMs,
+      sentMs(each),
+      applied!.atMs,
+      answer!.atMs,
+      done[i + 1]!.request.atMs,
+    ];
+    if (times.includes(undefined) || times[5]! < times[4]!) return [];
+    // A goroutine may send the entry before Start has returned.
+    const ordered = times.map((_, at) => Math.min(...(times.slice(at) as number[])));
+    return [phases.map((_, at) => ordered[at + 1]! - ordered[at]!)];
+  });
+  // The phases add up only if one operation follows another.
+  if (rows.length < Math.max(leastOperations, done.length / 2)) return {};
+  const means = phases.map((text, at) => ({
+    text,
+    ms: rows.reduce((sum, row) => sum + row[at]!, 0) / rows.length,
+  }));
+  const totalMs = means.reduce((sum, { ms }) => sum + ms, 0);
+  const [most, ...others] = means
+    .toSorted((a, b) => b.ms - a.ms)
+    .filter(({ ms }) => ms >= totalMs / 20)
+    .map(({ ms, text }) => `${ms.toFixed(1)} ms ${text}`);
+  return {
+    facts: [
+      `an operation takes ${totalMs.toFixed(1)} ms on average: ${most}`,
+      ...others,
+      `the service calls Start at ${placeOf(done[0]!.start!)}`,
+    ],
+  };
+}

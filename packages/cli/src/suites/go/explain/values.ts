@@ -1,0 +1,46 @@
+import type { Struct, Value } from "@raft-stress/go";
+
+const longestText = 24;
+const mostFields = 8;
+
+export const isStruct = (value: Value | undefined): value is Struct =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
+
+/** Formats a value much as Go's `%+v` does, but without empty texts and the contents of lists. */
+export function shown(value: Value | undefined, longest = longestText): string {
+  if (typeof value === "string")
+    return JSON.stringify(value.length > longest ? `${value.slice(0, longest)}...` : value);
+  if (!isStruct(value)) return Array.isArray(value) ? `[${value.length}]` : String(value ?? "nil");
+  if ("#int" in value) return String(value["#int"]);
+  if ("#length" in value) return `[${value["#length"]}]`;
+  if ("#map" in value) return `map${shown(value["#map"])}`;
+  const fields = Object.entries(value)
+    .filter(([, each]) => each !== null && each !== "")
+    .map(([name, each]) => `${name}:${shown(each, longest)}`);
+  const isCut = fields.length > mostFields && longest === longestText;
+  return `{${(isCut ? [...fields.slice(0, mostFields), "..."] : fields).join(" ")}}`;
+}
+
+/** Returns a text that is the same for equal values. Of maps and lists only the lengths count. */
+export const keyOf = (value: Value | undefined): string => shown(value, Infinity);
+
+/** Returns all texts in a value. */
+export function textsIn(value: Value | undefined): readonly string[] {
+  if (typeof value === "string") return [value];
+  if (typeof value !== "object" || value === null || "#int" in value) return [];
+  return Object.values(value).flatMap(textsIn);
+}
+
+/** Reports whether the reply of a service has an error, by the conventions of the labs. */
+export function isRefusal(reply: Value): boolean {
+  return (
+    isStruct(reply) &&
+    Object.entries(reply).some(([name, value]) =>
+      /wrongleader/i.test(name)
+        ? value === true
+        : /^(?:err|status)/i.test(name) &&
+          typeof value === "string" &&
+          !/^(?:ok|success|ErrNoKey|)$/i.test(value),
+    )
+  );
+}

@@ -1,0 +1,59 @@
+// Reads the messages with which the labs' testers reject the value of a key.
+
+/** How a value differs from the right one. */
+export type Difference = "twice" | "missing" | "order" | "other";
+
+export interface WrongValue {
+  readonly difference: Difference;
+  readonly received: string;
+  /** A tester names either the right value or the part that is wrong. */
+  readonly expected?: string;
+  readonly part?: string;
+}
+
+const texts: Readonly<Record<Difference, string>> = {
+  twice: "a value in which a part occurs twice",
+  missing: "a value in which a part is missing",
+  order: "a value whose parts are out of order",
+  other: "a wrong value",
+};
+
+export const differenceText = ({ difference }: WrongValue): string =>
+  `Get returned ${texts[difference]}`;
+
+const both =
+  /\b[Gg]et\b.*(?:expected|wanted):\n[ \t]*(.*)\n[ \t]*(?:received:|, got)(?:\n {8,16}(.*))?/;
+const element = /(missing|duplicate|wrong order for) element (.+) in Append result ?(.*)/;
+
+export function wrongValueIn(message: string): WrongValue | undefined {
+  const [, expected, received = ""] = both.exec(message) ?? [];
+  if (expected !== undefined)
+    return { difference: differenceOf(expected, received), expected, received };
+  const [, word, part, value] = element.exec(message) ?? [];
+  if (part === undefined) return undefined;
+  const difference = word === "missing" ? word : word === "duplicate" ? "twice" : "order";
+  return { difference, part, received: value! };
+}
+
+export const occurrences = (text: string, part: string): number => text.split(part).length - 1;
+
+function differenceOf(expected: string, received: string): Difference {
+  if (isWithin(received, expected)) return "missing";
+  const sorted = (text: string) => [...text].sort().join("");
+  if (sorted(expected) === sorted(received)) return "order";
+  if (!isWithin(expected, received)) return "other";
+  // The shortest values that the testers append have 5 characters.
+  let at = 0;
+  while (expected[at] === received[at]) at++;
+  const starts = Array.from({ length: 40 }, (_, i) => Math.max(0, at - 20 + i));
+  const isRepeated = (part: string) =>
+    occurrences(expected, part) === 1 && occurrences(received, part) > 1;
+  return starts.some((start) => isRepeated(received.slice(start, start + 5))) ? "twice" : "other";
+}
+
+/** Reports whether leaving out characters of `long` can give `short`. */
+function isWithin(short: string, long: string): boolean {
+  let found = 0;
+  for (let i = 0; i < long.length; i++) if (long[i] === short[found]) found++;
+  return found === short.length;
+}

@@ -1,0 +1,23 @@
+import { expect, it } from "vitest";
+import { wrongValueIn } from "../../src/suites/output/wrong-value.ts";
+
+it.each([
+  ["KGoQ2pLKx9", "KGoQ2KGoQ2pLKx9", "twice"],
+  ["x 0 1 yx 0 2 y", "x 0 1 yx 0 2 yx 0 2 y", "twice"],
+  ["KGoQ2pLKx9", "pLKx9", "missing"],
+  ["KGoQ2pLKx9", "", "missing"],
+  ["KGoQ2pLKx9", "pLKx9KGoQ2", "order"],
+  ["KGoQ2pLKx9", "KGoQ2pLKx9abcde", "other"],
+])("compares %s with %s", (expected, received, difference) => {
+  const lines = ["Get(0): expected:", expected, "received:", received].filter((line) => line);
+  const message = `${lines.join("\n        ")}\nFAIL\n`;
+  expect(wrongValueIn(message)).toEqual({ difference, expected, received });
+});
+
+it("takes the part that a tester names", () => {
+  expect(wrongValueIn("3 missing element x 3 1 y in Append result x 3 0 y")).toEqual({
+    difference: "missing",
+    part: "x 3 1 y",
+    received: "x 3 0 y",
+  });
+});
