@@ -20,6 +20,7 @@ const programs = {
   ps: { files: ["ps"], name: "ps", packages: "procps" },
   redis: { files: ["redis-server"], name: "Redis", packages: "redis-server" },
   script: { files: ["script"], name: "script", packages: "bsdutils" },
+  setpriv: { files: ["setpriv"], name: "setpriv", packages: "util-linux" },
   tmux: { files: ["tmux"], name: "tmux", packages: "tmux" },
 };
 

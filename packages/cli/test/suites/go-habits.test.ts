@@ -1,13 +1,29 @@
 // Tests that what works with `go test` works with --go.
 
-import { cpSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  cpSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { describe, expect, it, vi } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { showingProgress } from "../../src/suites/go/go-package.ts";
-import { type CommandOptions, newDirectory, runLines, start } from "../support/command.ts";
+import {
+  bin,
+  type CommandOptions,
+  environment,
+  newDirectory,
+  runLines,
+  start,
+} from "../support/command.ts";
 import { project } from "../support/project.ts";
 
 const habits = fileURLToPath(new URL("../../../go/test/fixtures/habits", import.meta.url));
@@ -128,6 +144,59 @@ func TestReads(t *testing.T) {
     const env = { HABITS_MARK: join(newDirectory(), "mark") };
     const { results } = await go([".", "TestOnce"], { env });
     expect(results.TestOnce).toMatch(/^world_test.go:\d+: the first run; the same seed gave anoth/);
+  });
+
+  const isRoot = process.getuid?.() === 0;
+  const canBeUser = process.platform === "linux" && (!isRoot || has("setpriv"));
+
+  it.runIf(canBeUser)("works without the rights of root, and with a read-only cache", async () => {
+    const cwd = project({
+      "go.mod": "module example.org/modes\n\ngo 1.20\n",
+      "modes_test.go": `package modes
+
+import (
+	"os"
+	"os/exec"
+	"testing"
+)
+
+var _ = exec.Command
+
+func TestReadOnly(t *testing.T) {
+	folder, _ := os.MkdirTemp("", "")
+	os.WriteFile(folder+"/file", nil, 0o444)
+	os.Chmod(folder, 0o555)
+}
+
+func TestUnreadable(t *testing.T) {
+	os.WriteFile(os.TempDir()+"/file", nil, 0)
+	_, err := os.ReadFile(os.TempDir() + "/file")
+	t.Fatal(err)
+}
+`,
+    });
+    mkdirSync(join(cwd, "database"), { mode: 0 });
+    const [TMPDIR, XDG_CACHE_HOME] = [newDirectory(), newDirectory()];
+    chmodSync(XDG_CACHE_HOME, 0o500);
+    // What interrupted compilations have left long ago.
+    const cache = join(TMPDIR, `raft-stress-go-${process.getuid!()}`);
+    for (let i = 0; i < 40; i++) {
+      mkdirSync(join(cache, `work-${i}`), { recursive: true });
+      utimesSync(join(cache, `work-${i}`), 0, 0);
+    }
+    const { stdout: GOCACHE } = await execa("go", ["env", "GOCACHE"]);
+    const asUser = isRoot ? ["setpriv", "--bounding-set=-dac_override,-dac_read_search"] : [];
+    const [file, ...args] = [...asUser, process.execPath, bin, "--go", "-n", "1", "--json", "-"];
+    const env = { ...environment, TMPDIR, XDG_CACHE_HOME, GOCACHE };
+    const { stdout, exitCode } = await execa(file!, args, { cwd, env, reject: false });
+    chmodSync(join(cwd, "database"), 0o700);
+    expect(runLines(stdout).map(({ outcome, reason }) => reason ?? outcome)).toEqual([
+      "pass",
+      expect.stringContaining("permission denied"),
+    ]);
+    expect(exitCode).toBe(1);
+    expect(readdirSync(TMPDIR).filter((name) => /^raft-stress-\w{6}$/.test(name))).toEqual([]);
+    expect(readdirSync(cache).filter((name) => name.startsWith("work-")).length).toBeLessThan(30);
   });
 
   it("has the tests of several packages in one table, and no words of TestMain", async () => {
