@@ -16,6 +16,7 @@ import { execa } from "execa";
 import { describe, expect, it, vi } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { showingProgress } from "../../src/suites/go/go-package.ts";
+import { anyCause } from "../../src/suites/output/causes.ts";
 import {
   bin,
   type CommandOptions,
@@ -234,6 +235,24 @@ func TestUnreadable(t *testing.T) {
     const { stdout } = await start(["list", "--go", ...words], { cwd: habits });
     expect(stdout).toBe("prints.TestRoles\nreturns.TestRoles");
   });
+});
+
+it("finds the message of a Ginkgo suite", () => {
+  const output = `• [FAILED] [0.000 seconds]
+a leader [It] is elected
+  [FAILED] in [It] - /src/election_test.go:14 @ 01/01/27 00:00:00
+
+  [FAILED] Expected
+      <int>: 2
+  to equal
+      <int>: 1
+  In [It] at: /src/election_test.go:14 @ 01/01/27 00:00:00
+FAIL! -- 1 Passed | 1 Failed | 0 Pending | 0 Skipped
+--- FAIL: TestElection (0.00s)
+`;
+  expect(anyCause(output)?.reason).toBe(
+    "Expected <int>: 2 to equal <int>: 1 in election_test.go:14",
+  );
 });
 
 it("shows that a long compilation is alive", async () => {

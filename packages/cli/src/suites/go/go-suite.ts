@@ -80,7 +80,7 @@ async function openSeveral(
     const { prefix } = each;
     if (!wanted.some(({ name }) => name.startsWith(prefix))) continue;
     try {
-      const suite = await openPackage(opened, each, goTests, `${each.go}: `);
+      const suite = await openPackage(opened, each, goTests);
       suites.set(prefix, suite);
       names.set(
         prefix,
@@ -88,7 +88,7 @@ async function openSeveral(
       );
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
-      opened.output.notify(`raft-stress: ${each.go} is left out: ${error.message}`);
+      opened.output.notify(`raft-stress: ${prefix.slice(0, -1)} is left out: ${error.message}`);
       if (!(error instanceof NoTests)) markIncomplete();
     }
   }
@@ -99,16 +99,15 @@ async function openSeveral(
   return joinSuites(suites, { subject, select: async () => select(names) });
 }
 
-/** `label` begins the lines that are printed about the package. */
 async function openPackage(
   opened: OpenRequest,
-  { go, directory }: NamedPackage,
+  { go, directory, prefix }: NamedPackage,
   select: (names: readonly string[]) => readonly TestInfo[],
-  label = "",
 ): Promise<Suite> {
   const scratch = new Scratch();
   const { options, output } = opened;
   const { race, tags, testArgs, quiet } = options;
+  const label = prefix.replace(/\.$/, ": ");
   const notify = (line: string) => output.notify(`raft-stress: ${label}${line}`);
   const printFindings = (findings: string) => {
     if (findings !== "")

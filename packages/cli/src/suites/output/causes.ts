@@ -1,6 +1,13 @@
 import { plainText } from "../../terminal/plain-text.ts";
 import { type Cause, causeOf, lastErrorLine } from "./cause.ts";
-import { goPanic, goRace, goTestFailure, type IsLog, labFatal } from "./go-failure.ts";
+import {
+  ginkgoFailure,
+  goPanic,
+  goRace,
+  goTestFailure,
+  type IsLog,
+  labFatal,
+} from "./go-failure.ts";
 
 /** Parsers for the output of common languages. The first cause found is used. */
 const parsers: readonly ((output: string, isLog?: IsLog) => Cause | undefined)[] = [
@@ -11,6 +18,7 @@ const parsers: readonly ((output: string, isLog?: IsLog) => Cause | undefined)[]
   pytestError,
   pythonTraceback,
   labFatal,
+  ginkgoFailure,
   goTestFailure,
   stackWithAt,
 ];

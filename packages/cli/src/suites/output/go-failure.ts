@@ -63,6 +63,16 @@ export function hasFailed(output: string): boolean {
   return labFatal(output) !== undefined || /^\s*--- FAIL: |^WARNING: DATA RACE/m.test(output);
 }
 
+/** Parses the first `[FAILED] MESSAGE` of Ginkgo, and the position below it. */
+export function ginkgoFailure(output: string): Cause | undefined {
+  const at = output.search(/^ {2}\[(?:FAILED|PANICKED|TIMEDOUT)\] (?!in \[)/m);
+  const rest = at === -1 ? "" : output.slice(at);
+  const found = /^ {2}In \[[^\]]*\] at: (?:.*\/)?([^/]+\.go:\d+)/m.exec(rest);
+  if (!found) return undefined;
+  const message = rest.slice(rest.indexOf("] ") + 2, found.index).replaceAll(/\s+/g, " ");
+  return causeOf(message.trim(), found[1]);
+}
+
 /**
  * Reports whether a position in a test, such as `lab_test.go:17`, calls `t.Log`. Undefined if its
  * source is not known.
