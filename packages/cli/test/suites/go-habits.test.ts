@@ -143,8 +143,9 @@ func TestReads(t *testing.T) {
 
   it("shows the message of a failure that does not repeat", async () => {
     const env = { HABITS_MARK: join(newDirectory(), "mark") };
-    const { results } = await go([".", "TestOnce"], { env });
-    expect(results.TestOnce).toMatch(/^world_test.go:\d+: the first run; the same seed gave anoth/);
+    const { runs, stderr } = await go([".", "TestOnce"], { env });
+    expect(runs[0]!.outcome).toBe("nondeterministic");
+    expect(stderr).toMatch(/\nworld_test.go:\d+: the first run\n[\s\S]*the same seed gave another/);
   });
 
   const isRoot = process.getuid?.() === 0;
