@@ -1,7 +1,7 @@
 // Reads the messages with which the labs' testers reject the value of a key.
 
 /** How a value differs from the right one. */
-export type Difference = "twice" | "missing" | "order" | "other";
+type Difference = "twice" | "missing" | "order" | "other";
 
 export interface WrongValue {
   readonly difference: Difference;

@@ -1,11 +1,13 @@
 // Shows the statements that made the state of a Raft. They are facts: none is called the cause.
 import type { Frame, Note, ServerLabel } from "@raft-stress/go";
 import type { Symptom } from "@raft-stress/harness/explain";
+import { isAddedOrGo } from "../../output/go-stacks.ts";
 import type { Goroutine } from "../../output/go-waits.ts";
 import {
   type Findings,
   frameText,
   indexOf,
+  isOfRaft,
   isSame,
   ownFrames,
   placeOf,
@@ -148,7 +150,9 @@ export function nextIndexBetween(story: Story, servers: readonly number[]): Find
   if (pair.length !== 2) return {};
   const notes = pair.flatMap((me, i) => {
     const server = story.numbered(me);
-    const own = server ? story.all("set", server) : [];
+    const method = server && story.all("call", server).findLast(isOfRaft)?.values[0];
+    // What a candidate had set as a leader says nothing about its election.
+    const own = server && method && !/vote/i.test(method) ? story.all("set", server) : [];
     return own.filter((note) => fields.next.test(nameOf(note)) && note.values[1] === pair[1 - i]);
   });
   const last = notes.toSorted((a, b) => a.event - b.event).at(-1);
@@ -158,26 +162,34 @@ export function nextIndexBetween(story: Story, servers: readonly number[]): Find
 const mostFields = 4;
 
 /** Says what a goroutine that has crashed was doing, and who set the fields in its statements. */
-export function beforeCrash(story: Story, process: number, { id, frames }: Goroutine): Findings {
-  const last = story.notes.findLast(({ goroutine }) => goroutine === `${process}.${id}`);
-  const server = last?.server;
-  if (!server) return {};
-  const own: readonly Frame[] = ownFrames(frames).slice(0, 3);
+export function beforeCrash(story: Story, process: number, crashed: Goroutine): Findings {
+  const own = ownFrames(crashed.frames).slice(0, 3);
+  const last = story.notes.findLast(({ goroutine }) => goroutine === `${process}.${crashed.id}`);
+  if (last === undefined && crashed.server === undefined) return {};
+  // A goroutine of the tester works for a server only until the call returns.
+  const isCurrent = ownFrames(last?.callers.flat() ?? []).some(({ name }) =>
+    crashed.frames.some((frame) => frame.name === name),
+  );
+  const server = crashed.server ?? (isCurrent || last?.kind === "handle" ? last?.server : null);
+  // The cause names the innermost function, which may be that of a logger.
+  const innermost = crashed.frames.find(({ name }) => !isAddedOrGo(name));
+  const callers = own.filter((frame) => frame !== innermost).map(frameText);
+  const facts = callers.length === 0 ? [] : [`called from ${callers.join(", from ")}`];
+  if (!server) return { facts };
   // The line before a call of panic has its condition.
-  const linesBefore = (frame: Frame) => (/^(?:log\.|panic\()/.test(sourceOf(frame)) ? 1 : 0);
+  const linesBefore = (frame: Frame) =>
+    /^(?!if ).*(?:panic|fatal)/i.test(sourceOf(frame)) ? 1 : 0;
   const source = own.map((frame) => sourceOf(frame, linesBefore(frame))).join("\n");
   const changes = changesOf(story, server).filter((note) =>
     new RegExp(`\\.${nameOf(note)}\\b`).test(source),
   );
   const latest = new Map(changes.map((note) => [nameOf(note), note]));
-  const command = last.kind === "apply" ? `after it had received ${shown(last.values[0])}` : "";
-  const occasion = command || story.occasion(last);
-  const callers = own.slice(1).map(frameText).join(", from ");
+  const occasion =
+    last?.kind === "apply"
+      ? `after it had received ${shown(last.values[0])}`
+      : last && story.occasion(last);
   return {
-    facts: [
-      ...(occasion === "" ? [] : [`${story.name(server)} failed ${occasion}`]),
-      ...(callers === "" ? [] : [`called from ${callers}`]),
-    ],
+    facts: [...(occasion ? [`${story.name(server)} failed ${occasion}`] : []), ...facts],
     steps: stepsOf(story, [...latest.values()].slice(0, mostFields)),
   };
 }

@@ -59,7 +59,9 @@ function findingsFor(failure: RunFailure, story: Story, evidence: Evidence): rea
   if (/not linearizable/.test(reason)) return [contradictionIn(story)];
   if (/too slow|an operation takes/i.test(reason)) return [whereTimeGoes(story, run.entries ?? [])];
   const wrong = wrongValueIn(output);
-  return wrong && reason.includes(differenceText(wrong)) ? [wrongValueStory(story, wrong)] : [];
+  if (wrong && reason.includes(differenceText(wrong))) return [wrongValueStory(story, wrong)];
+  // Testers have many words for something that has not happened.
+  return [whoIsStuck(story, processes)];
 }
 
 /** Returns the goroutines of each process whose stacks are in a text. */

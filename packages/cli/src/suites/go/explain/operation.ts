@@ -15,7 +15,7 @@ import {
   type Story,
   snapshotIndexOf,
 } from "./story.ts";
-import { keyOf, shown, textsIn } from "./values.ts";
+import { hasField, keyOf, shown, textsIn } from "./values.ts";
 
 export function wrongValueStory(story: Story, wrong: WrongValue): Findings {
   const { expected = "", received, difference } = wrong;
@@ -71,11 +71,14 @@ function wrongPart(story: Story, { expected = "", received, difference }: WrongV
 
 /** `key`: a text that the request must have, too. */
 export function lifeOf(story: Story, text: string, key = text): Findings {
-  const has = (value: Value | undefined) =>
-    [text, key].every((each) => textsIn(value).includes(each));
+  const has = (value: Value | undefined) => [text, key].every((each) => hasField(value, each));
   const sent = story.all("call", null).find(({ values }) => has(values[1]));
   if (sent === undefined) return {};
-  const handlings = story.handlings().filter(({ request }) => has(request.values[1]));
+  const handlings = story
+    .handlings()
+    .filter(
+      ({ request }) => sent.values[0].endsWith(`.${request.values[0]}`) && has(request.values[1]),
+    );
   const accepted = handlings.filter(({ start }) => start !== undefined);
   // A command that moves a shard may have the same text.
   const commands = new Set(accepted.map(({ start }) => keyOf(start!.values[0])));
@@ -89,6 +92,7 @@ export function lifeOf(story: Story, text: string, key = text): Findings {
   );
   const shownApplies = firsts.length > 2 ? [firsts[0]!, firsts.at(-1)!] : firsts;
   const last = handlings.findLast(({ answer }) => answer !== undefined);
+  const moves = firsts.length > 0 ? carriers(story, text, firsts) : [];
   const steps = [
     story.step(sent, `sent ${requestText(sent)}`),
     ...shownApplies.map((note, i) => {
@@ -100,7 +104,9 @@ export function lifeOf(story: Story, text: string, key = text): Findings {
       );
     }),
     ...(last ? answerSteps(story, last) : []),
-    ...(firsts.length > 0 ? [...restores(story, firsts), ...carriers(story, text, firsts)] : []),
+    ...moves,
+    // A restart does not concern a value that has left its group.
+    ...(firsts.length > 0 && moves.length === 0 ? restores(story, firsts) : []),
   ];
   return { facts: story.all("apply").length === 0 ? [] : [logFact(firsts)], steps };
 }

@@ -166,11 +166,12 @@ export function ownFrames(frames: readonly Frame[]): readonly Frame[] {
       file.endsWith(".go") &&
       !isAddedOrGo(name) &&
       !isTesterFile(file) &&
+      !/\/(?:pkg\/mod|vendor)\//.test(file) &&
       !/\.(?:defer|go)wrap/.test(name),
   );
 }
 
-export const lineOf = ({ file, line }: Frame): string => `${basename(file)}:${line}`;
+const lineOf = ({ file, line }: Frame): string => `${basename(file)}:${line}`;
 
 /** Returns `raft.go:12 (raft.(*Raft).ticker)`. */
 export const frameText = (frame: Frame): string => `${lineOf(frame)} (${basename(frame.name)})`;

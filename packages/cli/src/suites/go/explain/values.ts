@@ -31,6 +31,13 @@ export function textsIn(value: Value | undefined): readonly string[] {
   return Object.values(value).flatMap(textsIn);
 }
 
+/** Reports whether a text is a field of a value, and not only in one of its lists or maps. */
+export function hasField(value: Value | undefined, text: string): boolean {
+  return (
+    value === text || (isStruct(value) && Object.values(value).some((each) => hasField(each, text)))
+  );
+}
+
 /** Reports whether the reply of a service has an error, by the conventions of the labs. */
 export function isRefusal(reply: Value): boolean {
   return (
