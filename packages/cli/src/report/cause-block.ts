@@ -156,8 +156,10 @@ function shortPlace(place: string, steps: Explanation["steps"]): string {
 function reasonLines(cause: string, failure: RunFailure): readonly string[] {
   const { property, evidence = [], timeline = [] } = failure;
   const reason = property === undefined ? failure.reason : withoutPrefix(failure.reason, property);
+  // The reason may only add the name of a server.
+  const news = reason.startsWith(`${cause}, in `) ? reason.slice(cause.length + 2) : reason;
   return [
-    ...(reason.endsWith(cause) ? [] : reason.split("\n").map((line) => `  ${line}`)),
+    ...(reason.endsWith(cause) ? [] : news.split("\n").map((line) => `  ${line}`)),
     ...evidence.map(({ event, atMs, text }) => `    #${event}  ${seconds(atMs)}  ${text}`),
     ...timeline.map((line) => `    ${line}`),
   ];

@@ -8,8 +8,9 @@ export type Variables = Readonly<Record<string, string>>;
 
 /** Those that differ from shell to shell, that a run has of its own, and a password of ours. */
 const withheld = /^(?:_|OLDPWD|SHLVL|PWD|TMPDIR|GOGC|GORACE|RAFT_STRESS_REDIS|.*=.*)$/;
-/** The go tool and Go's runtime read these without asking. */
-const alwaysRead = ["GOFLAGS", "GODEBUG"];
+/** Go's runtime and the go tool read these without asking. */
+const ofRuntime = ["GODEBUG", "GOTRACEBACK"];
+const alwaysRead = ["GOFLAGS", ...ofRuntime];
 
 /** Returns the variables that a run can ask for. */
 export function userVariables(): Variables {
@@ -18,8 +19,9 @@ export function userVariables(): Variables {
 }
 
 /** Returns the environment that lets a run ask for them. */
-export function inheriting({ GODEBUG }: Variables): Variables {
-  return { INHERITS_FROM_RAFT_STRESS: "", ...(GODEBUG !== undefined && { GODEBUG }) };
+export function inheriting(variables: Variables): Variables {
+  const direct = Object.entries(variables).filter(([name]) => ofRuntime.includes(name));
+  return { INHERITS_FROM_RAFT_STRESS: "", ...Object.fromEntries(direct) };
 }
 
 /** Returns them as `raftStressUser` has them. */
