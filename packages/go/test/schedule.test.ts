@@ -26,7 +26,7 @@ it("every order occurs with every kind of delay", () => {
     seeds
       .map((seed) => scheduleOf("TestA", seed, false, isLab))
       .map(({ name, order }) => `${name} ${order?.name}`);
-  expect([new Set(pairs(true)).size, new Set(pairs(false)).size]).toEqual([5 * 3, 4 * 3]);
+  expect([new Set(pairs(true)).size, new Set(pairs(false)).size]).toEqual([4 * 3, 4 * 3]);
 });
 
 it("a test that the binary lists twice is one test", () => {

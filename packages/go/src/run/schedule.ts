@@ -47,13 +47,13 @@ const harsh: readonly Schedule[] = [
   { name: "held replies", rate: 8, maxMs: 2000 },
 ];
 
+/**
+ * Only outside the labs. Their testers take a command that a killed server sends a moment later for
+ * one of its successor, so a delay before that send would fail correct code.
+ */
 const points: Schedule = { name: "points", rate: 12, maxMs: 3 };
-
-/** Half of the seeds have these instead. */
-type Variants = Partial<Record<Schedule["name"], Schedule>>;
-const labVariants: Variants = { locks: points };
 /** A goroutine that starts 5 ms late, as on a busy machine, misses all that a short test does. */
-const otherVariants: Variants = { starts: { name: "starts", rate: 4, maxMs: 160 } };
+const lateStarts: Schedule = { name: "starts", rate: 4, maxMs: 160 };
 
 const inTurn: Order = { name: "in turn", rate: 1 };
 const orders: readonly Order[] = [
@@ -76,9 +76,10 @@ export function scheduleOf(test: string, seed: string, isHarsh: boolean, isLab =
   const order = orders[(bits >> 2) % orders.length]!;
   if (timedTests.test(test)) return { ...fastMachine, order };
   const delays = (isHarsh ? harsh : gentle)[bits % 4]!;
-  const variant = bits >= 128 ? (isLab ? labVariants : otherVariants)[delays.name] : undefined;
+  if (isLab) return { ...delays, order };
   // Only labs have replies that can be delayed.
-  return { ...(variant ?? (!isLab && /replies/.test(delays.name) ? points : delays)), order };
+  if (/replies/.test(delays.name)) return { ...points, order };
+  return { ...(delays.name === "starts" && bits >= 128 ? lateStarts : delays), order };
 }
 
 /**
