@@ -91,6 +91,7 @@ describe("a log", () => {
       adversarial: false,
       cause: "the cause",
       directory: "/somewhere",
+      fingerprints: {},
       outcome: "fail",
       traceHash: "0123456789abcdef",
     });
