@@ -187,5 +187,9 @@ function end(error: unknown): void {
 
 watchForClosedPipe(() => process.exit(exitCodes.brokenPipe));
 process.on("uncaughtException", end);
+// Node would exit with status 0 if the command waited for something that can no longer happen.
+process.once("beforeExit", () => {
+  if (process.exitCode === undefined) end(new Error("the command has stopped before its end"));
+});
 // A signal that ends the command may have ended a program that it needs first.
 main().then(exit, (error: unknown) => setTimeout(end, 10, error));

@@ -114,7 +114,8 @@ export class NativeRunner extends BaseRunner {
     this.#isClosed = true;
     const ends = [...this.#active].map((port) => once(port, "close"));
     this.#order("closed");
-    await Promise.all([...ends, this.#pool.release()]);
+    this.#pool.release();
+    await Promise.all(ends);
   }
 }
 

@@ -9,16 +9,18 @@ const runsPerThread = 4;
 const pools = new Map<number, { readonly threads: Piscina; users: number }>();
 
 /** Returns the threads that start runs and read their reports. Call `release` once, at the end. */
-export function sharedThreads(workers: number): { threads: Piscina; release(): Promise<void> } {
+export function sharedThreads(workers: number): { threads: Piscina; release(): void } {
   const pool = pools.get(workers) ?? { threads: startThreads(workers), users: 0 };
   pools.set(workers, pool);
   pool.users++;
   return {
     threads: pool.threads,
-    async release() {
+    release() {
       if (--pool.users > 0) return;
       pools.delete(workers);
-      await pool.threads.close({ force: true });
+      // This rejects the tasks that have not begun. It is not awaited, because it waits in vain for
+      // a thread that could not start, with a timer that lets Node exit meanwhile.
+      pool.threads.close({ force: true }).catch(() => {});
     },
   };
 }
