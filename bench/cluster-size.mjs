@@ -1,9 +1,9 @@
 // Measures an election and 100 agreements with 3 to 15 servers. For use in a worker.
 import { Cluster } from "../packages/harness/dist/cluster/cluster.js";
+import { Lab } from "../packages/harness/dist/scenarios/lab/lab.js";
 import { defaultLimits } from "../packages/harness/dist/sim/limits.js";
 import { runVirtual } from "../packages/harness/dist/sim/run-loop.js";
 import { Simulation } from "../packages/harness/dist/sim/simulation.js";
-import { Lab } from "../packages/harness/dist/tests/lab/lab.js";
 import { cpuSeconds, median } from "./measure.mjs";
 
 const agreements = 100;

@@ -18,7 +18,6 @@ function newSimulation() {
     traceLevel: "none",
     limits: { ...defaultLimits, maxVirtualMs: 1e9 },
     stopAtEvent: undefined,
-    journal: undefined,
     progress: undefined,
     realElapsedUs: undefined,
   });

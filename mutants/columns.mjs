@@ -2,13 +2,12 @@
 /** @typedef {import("./index.mjs").Harness} Harness */
 
 /**
- * The ways to test a mutant, from the weakest to the strongest. Older harnesses lack the last one.
+ * The ways to test a mutant, from the weakest to the strongest.
  * @param {Pick<Harness, "labTests" | "beyondTests">} harness
  * @returns {readonly Column[]}
  */
 export function columnsOf({ labTests, beyondTests }) {
-  /** @type {Column[]} */
-  const columns = [
+  return [
     {
       name: "lab",
       title: "lab tests",
@@ -21,14 +20,11 @@ export function columnsOf({ labTests, beyondTests }) {
       tests: labTests.map(({ name }) => name),
       settings: { checks: "on" },
     },
-  ];
-  if (beyondTests !== undefined) {
-    columns.push({
+    {
       name: "suite",
       title: "tests beyond the lab with invariants",
       tests: beyondTests.map(({ name }) => name),
       settings: { checks: "on" },
-    });
-  }
-  return columns;
+    },
+  ];
 }

@@ -103,7 +103,7 @@ export type RunJob = (job: Job) => Promise<Result>;
 /** The exports of packages/harness that are needed, either compiled or from source. */
 export interface Harness {
   readonly labTests: readonly { readonly name: string }[];
-  readonly beyondTests?: readonly { readonly name: string }[];
+  readonly beyondTests: readonly { readonly name: string }[];
   runSeed(seed: Seed, test: string, iteration: number): Seed;
   formatSeed(seed: Seed): string;
   runIteration(job: Job, makeRaft: MakeRaft, settings: Settings): Promise<Result>;
@@ -175,7 +175,7 @@ export interface Row {
   readonly columns: Measured;
 }
 
-/** The results of the last measurement, from docs/mutants.tsv. */
+/** The results of the last measurement, from mutants/results.tsv. */
 export interface Recorded {
   /** Undefined for a mutant that was not caught, or is new. */
   leastRuns(style: string, mutant: string): LeastRuns | undefined;

@@ -13,7 +13,7 @@ import {
 /** @typedef {import("./index.mjs").PageInput} PageInput */
 
 /**
- * Returns the text of docs/mutants.md.
+ * Returns the text of mutants/results.md.
  * @param {PageInput} input
  */
 export function page(input) {
@@ -64,8 +64,8 @@ ${ways.join(", ")}.
 The tests run in turn until a run fails, for at most ${budgetCpuSeconds} seconds of processor time.
 This is repeated with ${seeds.length} seeds.
 
-\`pnpm mutants --write\` generates this page and mutants.tsv. Without \`--write\`, the command
-compares the results with mutants.tsv. It fails if a mutant is no longer caught, or if a correct
+\`pnpm mutants --write\` generates this page and results.tsv. Without \`--write\`, the command
+compares the results with results.tsv. It fails if a mutant is no longer caught, or if a correct
 Raft fails.
 To debug a mutant, save it with \`pnpm mutants --keep DIR NAME\`, and run
 \`./raft-stress --raft DIR/STYLE/NAME TEST --seed SEED -n RUN\`.

@@ -2,8 +2,8 @@
 /** @typedef {import("./index.mjs").Recorded} Recorded */
 
 /**
- * The columns of docs/mutants.tsv. It contains the last results, with a line for each style, mutant
- * and column, and the next measurement is compared with it.
+ * The columns of mutants/results.tsv. It contains the last results, with a line for each style,
+ * mutant and column, and the next measurement is compared with it.
  */
 const heading = [
   "style",
@@ -42,7 +42,7 @@ export function writeRecord(rows) {
 }
 
 /**
- * Reads the numbers of runs from docs/mutants.tsv. Invalid lines are ignored.
+ * Reads the numbers of runs from mutants/results.tsv. Invalid lines are ignored.
  * @param {string} text
  * @returns {Recorded}
  */

@@ -80,7 +80,7 @@ await Promise.all([
     entryPoints: {
       "cli/dist/child": `${dist}workers/child.js`,
       "cli/dist/debugged": `${dist}debug/debugged.js`,
-      "cli/dist/session": `${dist}child-session/main.js`,
+      "cli/dist/session": `${dist}session/child.js`,
       "cli/dist/worker": `${dist}workers/worker.js`,
       "go/dist/native-worker": `${packages}go/dist/native/worker.js`,
       "go/dist/wasm-worker": `${packages}go/dist/wasm/worker.js`,
@@ -135,8 +135,7 @@ function keepCode(name, compiled) {
 
 // A command ends its process, so this is the last thing that happens here. Its output is of no use.
 process.stdout.write = () => true;
-// With --for, the command does not set the flags of `tuneForFewRuns`.
-process.argv = [process.execPath, "raft-stress", "TestBasicAgree2B", "-n1", "-q", "--for=1m"];
+process.argv = [process.execPath, "raft-stress", "TestBasicAgree2B", "-n1", "-q"];
 const command = runBundle("command", undefined);
 process.on("exit", () => {
   // V8 takes compiled code only with the flags that it had; worker threads change this one.

@@ -7,10 +7,10 @@ import {
 } from "./failure.ts";
 import type { Monitor } from "./invariants/monitor/monitor.ts";
 import type { Failure } from "./run-types.ts";
+import type { Lab } from "./scenarios/lab/lab.ts";
 import type { Simulation } from "./sim/simulation.ts";
 import type { Trace, TraceLevel } from "./sim/trace.ts";
 import { firstPlace, withScriptPositions, withSourcePositions } from "./source-positions.ts";
-import type { Lab } from "./tests/lab/lab.ts";
 
 export function recordFailure({ trace }: Simulation, failure: Failure): void {
   if (failure.server === undefined) trace.test(failure.reason);

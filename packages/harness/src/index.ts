@@ -12,6 +12,11 @@ export type {
 } from "./run-types.ts";
 export { type Ambient, installAmbient } from "./sandbox/install.ts";
 export { installForRealClock } from "./sandbox/install-real.ts";
+export { beyondTests } from "./scenarios/beyond/index.ts";
+export { type KvTest, kvTests } from "./scenarios/kv/index.ts";
+export { labTests } from "./scenarios/lab/index.ts";
+export type { ClusterSizes, LabTest, OptionalMethod, Part } from "./scenarios/lab/lab-test.ts";
+export { paperTests } from "./scenarios/paper/index.ts";
 // Act is the name in a6089d0.
 export type { Effect, Effect as Act } from "./sim/journal.ts";
 export type { BeforeEvent } from "./sim/run-observer.ts";
@@ -27,8 +32,3 @@ export type {
   TraceEntry,
   TraceLevel,
 } from "./sim/trace.ts";
-export { beyondTests } from "./tests/beyond/index.ts";
-export { type KvTest, kvTests } from "./tests/kv/index.ts";
-export { labTests } from "./tests/lab/index.ts";
-export type { ClusterSizes, LabTest, OptionalMethod, Part } from "./tests/lab/lab-test.ts";
-export { paperTests } from "./tests/paper/index.ts";

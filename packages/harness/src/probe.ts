@@ -3,12 +3,12 @@ import { Cluster } from "./cluster/cluster.ts";
 import { checkFirstState, checkRaft, ShapeError } from "./cluster/shape.ts";
 import { HarnessFault, ImplementationError, isOfClass, StuckError } from "./failure.ts";
 import type { ClockKind } from "./run-types.ts";
+import { type OptionalMethod, optionalMethods } from "./scenarios/lab/lab-test.ts";
 import { defaultLimits } from "./sim/limits.ts";
 import { runReal, runVirtual, startStopwatchUs } from "./sim/run-loop.ts";
 import { type BeforeEvent, EventReporter } from "./sim/run-observer.ts";
 import { sandbox } from "./sim/sandbox.ts";
 import { Simulation } from "./sim/simulation.ts";
-import { type OptionalMethod, optionalMethods } from "./tests/lab/lab-test.ts";
 
 /** The result of booting one server. */
 export type ProbeEnd =

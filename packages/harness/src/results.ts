@@ -21,6 +21,7 @@ export {
   coverageCounters,
   coverageKeys,
 } from "./invariants/facts/coverage.ts";
+export { serversOf } from "./scenarios/lab/lab-test.ts";
 export { formatSeed, parseSeed, runSeed } from "./sim/seed.ts";
 export { machineName } from "./sim/sim-event.ts";
 export {
@@ -29,4 +30,3 @@ export {
   withScriptPositions,
   withSourcePositions,
 } from "./source-positions.ts";
-export { serversOf } from "./tests/lab/lab-test.ts";

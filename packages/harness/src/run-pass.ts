@@ -16,6 +16,9 @@ import { describeFailure, recordFailure } from "./failure-text.ts";
 import { Monitor } from "./invariants/monitor/monitor.ts";
 import { unansweredCalls } from "./net/unanswered.ts";
 import type { Failure, Outcome, RunSettings } from "./run-types.ts";
+import { layerNotes } from "./scenarios/kv/layers.ts";
+import { Lab, type LabCounts } from "./scenarios/lab/lab.ts";
+import { clusterSize, type LabTest } from "./scenarios/lab/lab-test.ts";
 import { defaultLimits } from "./sim/limits.ts";
 import { progressCells } from "./sim/progress.ts";
 import { runReal, runVirtual, startStopwatchUs } from "./sim/run-loop.ts";
@@ -23,9 +26,6 @@ import type { RunObserver } from "./sim/run-observer.ts";
 import { sandbox } from "./sim/sandbox.ts";
 import type { Omission, Seed } from "./sim/seed.ts";
 import { Simulation } from "./sim/simulation.ts";
-import { layerNotes } from "./tests/kv/layers.ts";
-import { Lab, type LabCounts } from "./tests/lab/lab.ts";
-import { clusterSize, type LabTest } from "./tests/lab/lab-test.ts";
 
 /** The result of executing a run once. A run is executed again to confirm or explain a failure. */
 export interface Pass {

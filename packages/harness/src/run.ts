@@ -10,16 +10,16 @@ import { HarnessFault } from "./failure.ts";
 import { logText } from "./failure-text.ts";
 import { type Pass, type PassOptions, runPass } from "./run-pass.ts";
 import type { Failure, IterationResult, Outcome, RunSettings } from "./run-types.ts";
+import { beyondTests } from "./scenarios/beyond/index.ts";
+import { kvTests } from "./scenarios/kv/index.ts";
+import { labTests } from "./scenarios/lab/index.ts";
+import { clusterSize, type LabTest } from "./scenarios/lab/lab-test.ts";
+import { paperTests } from "./scenarios/paper/index.ts";
 import { Comparison, describeDifference, describeOtherRuns, Journal } from "./sim/journal.ts";
 import { EventReporter } from "./sim/run-observer.ts";
 import { type Job, simulationSeed } from "./sim/seed.ts";
 import type { Simulation } from "./sim/simulation.ts";
 import type { TraceLevel } from "./sim/trace.ts";
-import { beyondTests } from "./tests/beyond/index.ts";
-import { kvTests } from "./tests/kv/index.ts";
-import { labTests } from "./tests/lab/index.ts";
-import { clusterSize, type LabTest } from "./tests/lab/lab-test.ts";
-import { paperTests } from "./tests/paper/index.ts";
 
 /** The implementation that the tests of the key/value service run. */
 export interface ServiceImplementation extends KvModule {

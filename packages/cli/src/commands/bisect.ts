@@ -1,12 +1,12 @@
 import { type CommitPlan, commitConfidence, commitPlan } from "../bisect/commit-plan.ts";
 import { Repository } from "../bisect/repository.ts";
 import { WorkTree } from "../bisect/work-tree.ts";
-import { type ChildSessionRequest, measure, type Results } from "../child-session/measure.ts";
-import { randomSeed } from "../open-session.ts";
 import { quoted } from "../options/invocation.ts";
 import type { Options } from "../options/table.ts";
 import type { Counts } from "../results/significance.ts";
 import { formatRate } from "../results/statistics.ts";
+import { type ChildSessionRequest, measure, type Results } from "../session/measure.ts";
+import { randomSeed } from "../session/open-session.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { untilInterrupted } from "../terminal/interrupt.ts";
 import { createOutput } from "../terminal/output.ts";

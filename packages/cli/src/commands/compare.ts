@@ -1,16 +1,16 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import type { Options } from "../options/table.ts";
+import { readCounts } from "../results/runs-record.ts";
+import { type Counts, chanceOfDifference, chanceOfRise } from "../results/significance.ts";
+import { formatPercent } from "../results/statistics.ts";
 import {
   type ChildSessionRequest,
   measure,
   type Results,
   type TestRuns,
-} from "../child-session/measure.ts";
-import { randomSeed } from "../open-session.ts";
-import type { Options } from "../options/table.ts";
-import { readCounts } from "../records/runs-record.ts";
-import { type Counts, chanceOfDifference, chanceOfRise } from "../results/significance.ts";
-import { formatPercent } from "../results/statistics.ts";
+} from "../session/measure.ts";
+import { randomSeed } from "../session/open-session.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { untilInterrupted } from "../terminal/interrupt.ts";
 import { createOutput } from "../terminal/output.ts";

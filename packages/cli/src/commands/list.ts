@@ -64,7 +64,7 @@ async function possibleFor(
   options: Options,
 ): Promise<PossibleTests> {
   if (options.raft === undefined) return { tests, leftOut: [] };
-  const { openRequest } = await import("../open-session.ts");
+  const { openRequest } = await import("../session/open-session.ts");
   const { implementationFiles, startPool } = await import("../suites/built-in/implementation.ts");
   const { possibleTests } = await import("../suites/built-in/implementation.ts");
   const opened = await openRequest({ patterns, options, directory: process.cwd() });

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { execa } from "execa";
 import type { Options } from "../options/table.ts";
-import { findLog, parseTrace, type TraceLine } from "../records/log-file.ts";
+import { findLog, parseTrace, type TraceLine } from "../results/log-file.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { createOutput, createPaints, harmless, type Paints } from "../terminal/output.ts";
 import { readText } from "../terminal/text-file.ts";

@@ -4,13 +4,13 @@ import type { Simulation } from "@raft-stress/go";
 import { fingerprintsOf } from "@raft-stress/go/variables";
 import { parseSeed } from "@raft-stress/harness/seed";
 import type { DebugOptions } from "../debug/break-at.ts";
-import { openRequest } from "../open-session.ts";
 import type { Options } from "../options/table.ts";
 import { wordFor } from "../plan/select.ts";
-import { type LogHeader, parseLogHeader } from "../records/log-file.ts";
+import { type LogHeader, parseLogHeader } from "../results/log-file.ts";
 import type { RunFinished } from "../results/run-result.ts";
-import { runTests } from "../run-tests.ts";
-import type { SessionRequest } from "../session/session.ts";
+import { openRequest } from "../session/open-session.ts";
+import { runTests } from "../session/run-tests.ts";
+import type { SessionRequest } from "../suites/request.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { readText } from "../terminal/text-file.ts";
 

@@ -2,8 +2,8 @@ import { statSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Options } from "../options/table.ts";
-import { runTests } from "../run-tests.ts";
-import type { Finished, SessionRequest } from "../session/session.ts";
+import { runTests } from "../session/run-tests.ts";
+import type { Finished, SessionRequest } from "../suites/request.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { untilInterrupted } from "../terminal/interrupt.ts";
 

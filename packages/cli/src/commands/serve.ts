@@ -3,11 +3,11 @@ import { isExternal, type Options } from "../options/table.ts";
 import { connectOrStart, hidePassword } from "../remote/broker.ts";
 import { ownBuild } from "../remote/protocol.ts";
 import { RemoteExecutor } from "../remote/remote-executor.ts";
-import { runTests } from "../run-tests.ts";
 import type { Executor } from "../runner/executor.ts";
-import { goalOf } from "../session/goal.ts";
-import type { Session } from "../session/session.ts";
+import { goalOf } from "../runner/goal.ts";
+import { runTests } from "../session/run-tests.ts";
 import { coverageError, openBuiltIn } from "../suites/built-in/built-in-suite.ts";
+import type { Session } from "../suites/request.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import type { WorkerSetup } from "../workers/task.ts";
 

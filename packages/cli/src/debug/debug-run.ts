@@ -1,10 +1,10 @@
 import { spawn } from "node:child_process";
 import { withScriptPositions } from "@raft-stress/harness/results";
-import { openSession } from "../open-session.ts";
 import { isExternal } from "../options/table.ts";
-import type { OpenRequest } from "../session/session.ts";
+import { openSession } from "../session/open-session.ts";
 import { selectBuiltIn, subjectOf } from "../suites/built-in/built-in-suite.ts";
 import { bundle, implementationFiles } from "../suites/built-in/implementation.ts";
+import type { OpenRequest } from "../suites/request.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import type { Output } from "../terminal/output.ts";
 import { type DebugOptions, eventOf, sourceLines } from "./break-at.ts";

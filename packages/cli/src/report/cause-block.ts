@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { Explanation } from "@raft-stress/harness";
-import type { Investigation } from "../explain/investigate.ts";
+import type { Investigation } from "../reduce/investigate.ts";
 import type { RunFailure } from "../results/run-result.ts";
 import {
   cleanRunsToShowFix,
@@ -10,8 +10,8 @@ import {
   wilsonInterval,
 } from "../results/statistics.ts";
 import type { Cause, FailedRun } from "../results/tally.ts";
+import { stoppedByFailures } from "../runner/goal.ts";
 import { processors } from "../runner/machine-load.ts";
-import { stoppedByFailures } from "../session/goal.ts";
 import { counted, wrap } from "../terminal/text.ts";
 import type { ClosingOptions } from "./closing.ts";
 import { spaceTimeDiagram } from "./space-time-diagram.ts";

@@ -1,13 +1,13 @@
 import type { ClockKind } from "@raft-stress/harness";
 import { shownPath } from "@raft-stress/harness/results";
 import type { UnreachedCode } from "../code-coverage/coverage.ts";
-import type { Investigations } from "../explain/investigate.ts";
 import { type NightReport, nightLines } from "../history/changes.ts";
 import type { Evidence } from "../options/table.ts";
+import type { Investigations } from "../reduce/investigate.ts";
 import type { EndReason } from "../results/run-result.ts";
 import { cleanBound, confidence, formatPercent, runsNeeded } from "../results/statistics.ts";
 import { causesOf, type Tally } from "../results/tally.ts";
-import { type Goal, isShown, isSkipped, testsShortOf } from "../session/goal.ts";
+import { type Goal, isShown, isSkipped, testsShortOf } from "../runner/goal.ts";
 import type { Paints } from "../terminal/output.ts";
 import { counted, grouped, wrap } from "../terminal/text.ts";
 import { causeBlock, heading } from "./cause-block.ts";

@@ -2,8 +2,8 @@ import { coverageKeys, invariantKeys, invariants } from "@raft-stress/harness/re
 import { ownVersion } from "../options/invocation.ts";
 import type { EndReason, RunFailure, RunFinished } from "../results/run-result.ts";
 import { checkCountsOf, named, type Tally } from "../results/tally.ts";
-import type { Goal } from "../session/goal.ts";
-import type { Session } from "../session/session.ts";
+import type { Goal } from "../runner/goal.ts";
+import type { Session } from "../suites/request.ts";
 import { jsonLine } from "../terminal/plain-text.ts";
 
 /** The version of the format. Within a version, fields can be added but not renamed. */

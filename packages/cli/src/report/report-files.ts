@@ -13,7 +13,7 @@ import {
 import { dirname, resolve } from "node:path";
 import type { Options } from "../options/table.ts";
 import type { Tally } from "../results/tally.ts";
-import type { OpenRequest } from "../session/session.ts";
+import type { OpenRequest } from "../suites/request.ts";
 import { UserError, whyNotWritten } from "../terminal/exit-codes.ts";
 import { isGithubActions, markUnwritten } from "../terminal/output.ts";
 import type { ClosingOptions } from "./closing.ts";

@@ -1,11 +1,10 @@
 import { formatDuration } from "../options/durations.ts";
 import { showShard } from "../options/shard.ts";
 import { isAdversarial, isExternal } from "../options/table.ts";
-import type { RunsRecord } from "../records/runs-record.ts";
 import type { EndReason, RunFinished } from "../results/run-result.ts";
 import { count, type Tally } from "../results/tally.ts";
-import { type Goal, unfinishedTests } from "../session/goal.ts";
-import type { OpenRequest, Session } from "../session/session.ts";
+import { type Goal, unfinishedTests } from "../runner/goal.ts";
+import type { OpenRequest, Session } from "../suites/request.ts";
 import type { Command } from "../suites/suite.ts";
 import { createPaints } from "../terminal/output.ts";
 import { namesOf, textWidth, wrap } from "../terminal/text.ts";
@@ -13,6 +12,7 @@ import type { ClosingOptions } from "./closing.ts";
 import { runLine, startLine, summaryLine } from "./json-lines.ts";
 import { failureLine, startProgress } from "./progress.ts";
 import { type ReportFiles, writeReports } from "./report-files.ts";
+import type { RunRecorder } from "./run-recorder.ts";
 import { suggestion } from "./suggestion.ts";
 
 /** Prints and stores the results of the runs, except their logs. */
@@ -30,7 +30,7 @@ const roundTableEveryMs = 5_000;
 export function startReporting(
   { session, goal, tally, plan, backend }: Command,
   files: ReportFiles,
-  record: RunsRecord,
+  record: RunRecorder,
 ) {
   const { options, output, request } = session;
   const paint = createPaints(output.colour.print);

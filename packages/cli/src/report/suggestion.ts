@@ -2,7 +2,7 @@ import { runCommand } from "../options/invocation.ts";
 import { isExternal } from "../options/table.ts";
 import { catalogue } from "../plan/catalogue.ts";
 import type { TestInfo } from "../plan/select.ts";
-import type { Session } from "../session/session.ts";
+import type { Session } from "../suites/request.ts";
 import type { Suggestion } from "./closing.ts";
 
 /** Returns the pattern that selects the tests beyond the lab that a test belongs to. */

@@ -3,7 +3,7 @@ import Table from "cli-table3";
 import { isExternal, type Options } from "../options/table.ts";
 import { formatRate, type Moments } from "../results/statistics.ts";
 import { type LabCount, labCounts, type Tally, type TestTally } from "../results/tally.ts";
-import { stoppedByFailures } from "../session/goal.ts";
+import { stoppedByFailures } from "../runner/goal.ts";
 import type { Paints } from "../terminal/output.ts";
 import { wrap } from "../terminal/text.ts";
 

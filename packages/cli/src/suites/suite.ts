@@ -1,14 +1,15 @@
-import type { CodeBlock, CompiledTests, GoRunner, Simulation } from "@raft-stress/go";
+import type { CodeBlock, CompiledTests, GoRunner } from "@raft-stress/go";
 import type { UnreachedCode } from "../code-coverage/coverage.ts";
 import type { Plan } from "../plan/plan.ts";
 import type { TestInfo } from "../plan/select.ts";
+import type { LogOrigin } from "../results/log-file.ts";
 import type { LogStore } from "../results/log-store.ts";
 import type { RunResult, SaveLog } from "../results/run-result.ts";
 import type { Tally } from "../results/tally.ts";
 import type { Executor } from "../runner/executor.ts";
-import type { Goal } from "../session/goal.ts";
-import type { OpenRequest, Session } from "../session/session.ts";
+import type { Goal } from "../runner/goal.ts";
 import type { Scratch } from "./process/run-folder.ts";
+import type { OpenRequest, Session } from "./request.ts";
 
 /** The tested code with its tests: the built-in ones, a command, or those of a Go package. */
 export interface Suite {
@@ -55,32 +56,6 @@ export interface Backend {
   unreachedCode?(): Promise<readonly UnreachedCode[]>;
   /** Returns warnings to print after each round and at the end. */
   warnings?(): readonly string[];
-}
-
-/** The options of an external command, for its replay. */
-export interface ExternalOrigin {
-  readonly exec?: string | undefined;
-  readonly shell?: boolean | undefined;
-  readonly go?: string | undefined;
-  readonly tags?: string | undefined;
-  readonly testArgs?: string | undefined;
-  readonly race?: boolean | undefined;
-  readonly coverage?: boolean | undefined;
-  /** The value of --timeout, if it was given. */
-  readonly timeoutMs?: number | undefined;
-}
-
-/** The tested code, in the header of a log. */
-export interface LogOrigin {
-  /** `built-in` or a path relative to `directory`; undefined for an external command. */
-  readonly raft: string | undefined;
-  /** The file of the key/value service, if it is not the built-in one. */
-  readonly kv?: string | undefined;
-  /** Hash of the user's code and everything it imports; undefined for the built-in code. */
-  readonly codeHash?: string | undefined;
-  readonly external?: ExternalOrigin;
-  /** Only for Go tests on the virtual clock. */
-  readonly simulation?: Simulation | undefined;
 }
 
 /** The parts of a command that makes runs. */

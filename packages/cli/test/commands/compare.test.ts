@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import type { TestRuns } from "../../src/child-session/measure.ts";
 import { chanceOf } from "../../src/commands/compare.ts";
+import type { TestRuns } from "../../src/session/measure.ts";
 
 const paired = (total: number, failed: readonly number[]): TestRuns => ({
   total,

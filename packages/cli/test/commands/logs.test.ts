@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { columns } from "../../src/commands/logs.ts";
-import { parseTrace } from "../../src/records/log-file.ts";
+import { parseTrace } from "../../src/results/log-file.ts";
 import { createPaints } from "../../src/terminal/output.ts";
 
 const log = `raft-stress log, format 1

@@ -7,7 +7,7 @@ import { testLines, totalLine } from "../../src/report/panel-lines.ts";
 import { failureLine, heartbeatLine } from "../../src/report/progress.ts";
 import { renderTable } from "../../src/report/table.ts";
 import { count, emptyTally, type Tally } from "../../src/results/tally.ts";
-import { goalOf } from "../../src/session/goal.ts";
+import { goalOf } from "../../src/runner/goal.ts";
 import { createPaints } from "../../src/terminal/output.ts";
 import { type FakeRun, finished, someTests } from "../support/tests.ts";
 

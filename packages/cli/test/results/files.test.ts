@@ -12,7 +12,7 @@ import { describe, expect, it } from "vitest";
 import { completeOptions } from "../../src/options/complete.ts";
 import { shellWord } from "../../src/options/invocation.ts";
 import { runSettings } from "../../src/options/settings.ts";
-import { formatLogHeader, parseLogHeader } from "../../src/records/log-file.ts";
+import { formatLogHeader, parseLogHeader } from "../../src/results/log-file.ts";
 import { checkWritable, directoryNameFor, LogStore } from "../../src/results/log-store.ts";
 import type { RunResult } from "../../src/results/run-result.ts";
 import { finished } from "../support/tests.ts";
@@ -63,7 +63,7 @@ describe("a log", () => {
   const { options } = completeOptions([]);
   const session = {
     settings: runSettings(options, undefined),
-    request: { options, patterns: [], directory: "/somewhere" },
+    directory: "/somewhere",
   };
   const { result } = finished({ outcome: "fail", iteration: 31 });
   const formatLog = (run: RunResult, replay: string, checks?: "race") => {

@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { FinishedIterations } from "../../src/records/runs-record.ts";
+import { FinishedIterations } from "../../src/report/run-recorder.ts";
 import {
   type CommandOptions,
   fixtures,

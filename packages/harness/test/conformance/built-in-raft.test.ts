@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { makeRaft } from "../../../raft/src/index.ts";
 import type { IterationResult } from "../../src/run-types.ts";
-import { labTests } from "../../src/tests/lab/index.ts";
+import { labTests } from "../../src/scenarios/lab/index.ts";
 import { identity, run } from "../support/runs.ts";
 
 const seeds = [11, 12, 13, 14, 15];

@@ -1,8 +1,8 @@
 import type { MakeRaft } from "@raft-stress/raft/api";
 import { describe, expect, it } from "vitest";
 import { makeRaft } from "../../../raft/src/index.ts";
-import { beyondTests } from "../../src/tests/beyond/index.ts";
-import { labTests } from "../../src/tests/lab/index.ts";
+import { beyondTests } from "../../src/scenarios/beyond/index.ts";
+import { labTests } from "../../src/scenarios/lab/index.ts";
 import { run } from "../support/runs.ts";
 
 describe("the `synchronous` setting", () => {

@@ -16,7 +16,8 @@ import * as harness from "../../src/index.ts";
 
 /**
  * One-line faults of the built-in Raft, each with the tests that must catch it: by these, the tests
- * test themselves. docs/mutants.md shows how soon all of them are caught, with checks and without.
+ * test themselves. mutants/results.md shows how soon all of them are caught, with checks and
+ * without.
  */
 
 /**

@@ -14,10 +14,10 @@ import {
 import * as harness from "../../src/index.ts";
 
 /**
- * One-line faults of the key/value service. docs/service-mutants.md has a run that catches each.
+ * One-line faults of the key/value service. mutants/service/results.md has a run that catches each.
  */
 
-const page = new URL("../../../../docs/service-mutants.md", import.meta.url);
+const page = new URL("../../../../mutants/service/results.md", import.meta.url);
 const caught = readPage(readFileSync(page, "utf8"));
 const directory = mkdtempSync(join(tmpdir(), "service-mutants-"));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -1,7 +1,7 @@
 import type { MakeRaft } from "@raft-stress/raft/api";
 import { Cluster } from "../../src/cluster/cluster.ts";
-import { Lab } from "../../src/tests/lab/lab.ts";
-import { clusterSize, type LabTest } from "../../src/tests/lab/lab-test.ts";
+import { Lab } from "../../src/scenarios/lab/lab.ts";
+import { clusterSize, type LabTest } from "../../src/scenarios/lab/lab-test.ts";
 import { newSimulation, runScript, type WorldOptions } from "./world.ts";
 
 export interface LabOptions extends WorldOptions {

@@ -3,15 +3,15 @@ import { formatDuration } from "../../options/durations.ts";
 import type { Options } from "../../options/table.ts";
 import type { TestInfo } from "../../plan/select.ts";
 import type { Executor } from "../../runner/executor.ts";
+import { goalOf } from "../../runner/goal.ts";
 import { codePosition } from "../../runner/lost-run.ts";
 import { checkDescriptors, processors } from "../../runner/machine-load.ts";
-import { goalOf } from "../../session/goal.ts";
-import type { OpenRequest } from "../../session/session.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { harmless } from "../../terminal/output.ts";
 import { raftFile } from "../../user-raft/raft-file.ts";
 import { loadLimitMs } from "../../workers/run-watch.ts";
 import type { WorkerSetup } from "../../workers/task.ts";
+import type { OpenRequest } from "../request.ts";
 
 /** Paths of the files under test; undefined for the built-in implementation. */
 interface ImplementationFiles {

@@ -2,13 +2,13 @@ import { accessSync, constants, statSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { quoted } from "../../options/invocation.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
-import type { OpenRequest } from "../../session/session.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { judgePass, judgeProcess } from "../output/outcome.ts";
 import { prepareProcesses, processSuite } from "../process/process-suite.ts";
 import { Scratch } from "../process/run-folder.ts";
 import { type ExternalJob, type Launch, namedTest, type Target } from "../process/target.ts";
 import { findOnPath } from "../process/timing.ts";
+import type { OpenRequest } from "../request.ts";
 import type { Suite } from "../suite.ts";
 import { fillIn, type Placeholders, splitWords } from "./command-line.ts";
 

@@ -2,7 +2,7 @@
 import { type Dirent, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { CannotCompile, go } from "@raft-stress/go/go-tool";
-import type { SessionRequest } from "../../session/session.ts";
+import type { SessionRequest } from "../request.ts";
 import { unusable } from "./go-package.ts";
 
 export interface NamedPackage {

@@ -1,8 +1,8 @@
 import type { Job } from "@raft-stress/harness";
 import type { TestInfo } from "../../plan/select.ts";
+import type { ExternalOrigin } from "../../results/log-file.ts";
 import type { Ending, TimeLimits, Verdict } from "../output/outcome.ts";
 import type { RunLog } from "../output/run-log.ts";
-import type { ExternalOrigin } from "../suite.ts";
 
 export interface ExternalJob extends Job {
   /** From 0 to one less than the number of parallel runs. No two current runs share it. */

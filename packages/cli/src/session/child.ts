@@ -1,9 +1,9 @@
 // The main module of the process that `measure` starts.
 import { text } from "node:stream/consumers";
-import { runTests } from "../run-tests.ts";
 import { explain } from "../terminal/error-text.ts";
 import { exit } from "../terminal/output.ts";
 import type { ChildSessionRequest } from "./measure.ts";
+import { runTests } from "./run-tests.ts";
 
 const { patterns, options } = JSON.parse(await text(process.stdin)) as ChildSessionRequest;
 runTests({ patterns, options, directory: process.cwd() }).then(exit, (error: unknown) => {

@@ -1,15 +1,15 @@
 import { formatSeed, parseSeed } from "@raft-stress/harness/seed";
-import { runSettings } from "./options/settings.ts";
-import { type Range, rangesOf } from "./options/shard.ts";
-import { isAdversarial } from "./options/table.ts";
-import { showSizes, type TestInfo } from "./plan/select.ts";
-import { checkReportFiles } from "./report/report-files.ts";
-import type { EarlierRuns } from "./results/earlier-record.ts";
-import { checkWritable } from "./results/log-store.ts";
-import { goalOf } from "./session/goal.ts";
-import type { OpenRequest, Session, SessionRequest } from "./session/session.ts";
-import { exitCodes, UserError } from "./terminal/exit-codes.ts";
-import { createOutput } from "./terminal/output.ts";
+import { runSettings } from "../options/settings.ts";
+import { type Range, rangesOf } from "../options/shard.ts";
+import { isAdversarial } from "../options/table.ts";
+import { showSizes, type TestInfo } from "../plan/select.ts";
+import { checkReportFiles } from "../report/report-files.ts";
+import type { EarlierRuns } from "../results/earlier-record.ts";
+import { checkWritable } from "../results/log-store.ts";
+import { goalOf } from "../runner/goal.ts";
+import type { OpenRequest, Session, SessionRequest } from "../suites/request.ts";
+import { exitCodes, UserError } from "../terminal/exit-codes.ts";
+import { createOutput } from "../terminal/output.ts";
 
 const adversarial = "adversarial scheduling";
 
@@ -21,7 +21,7 @@ export async function openRequest(request: SessionRequest): Promise<OpenRequest>
   const directory = options.output ?? options.resume;
   if (directory !== undefined) checkWritable(directory);
   if (options.history !== undefined)
-    (await import("./history/file.ts")).checkHistory(options.history);
+    (await import("../history/file.ts")).checkHistory(options.history);
   // Worker threads and processes inherit the environment.
   if (options.verbose > 0) process.env.VERBOSE = String(options.verbose);
   return { request, options, output, settings };
@@ -34,7 +34,7 @@ export async function openSession(
   subject: string,
 ): Promise<Session> {
   const { options, request } = opened;
-  const { readEarlierRuns, recordName } = await import("./records/runs-record.ts");
+  const { readEarlierRuns, recordName } = await import("../results/runs-record.ts");
   const { shard } = options;
   // --exec always uses the real clock.
   const isChosenClock = options.clock === "real" && options.exec === undefined;
@@ -66,7 +66,7 @@ export async function openSession(
     commit:
       options.history === undefined && shard === undefined
         ? undefined
-        : await (await import("./history/file.ts")).testedCommit(options, request.directory),
+        : await (await import("../history/file.ts")).testedCommit(options, request.directory),
     before: ranges ? startAt(ranges, earlier) : earlier,
     ranges,
     seed: given ?? earlier.seed ?? randomSeed(),

@@ -1,21 +1,21 @@
-import type { Investigations } from "./explain/investigate.ts";
-import type { NightReport } from "./history/changes.ts";
+import type { NightReport } from "../history/changes.ts";
+import { Plan } from "../plan/plan.ts";
+import type { Investigations } from "../reduce/investigate.ts";
+import { logWriter } from "../report/log-writer.ts";
+import { openReportFiles } from "../report/report-files.ts";
+import { type Reporting, startReporting } from "../report/reporting.ts";
+import { RunRecorder } from "../report/run-recorder.ts";
+import { directoryNameFor, LogStore } from "../results/log-store.ts";
+import type { EndReason } from "../results/run-result.ts";
+import { exitCode, goalOf } from "../runner/goal.ts";
+import { Runner } from "../runner/runner.ts";
+import { interruptedRuns, watchSlowRuns } from "../runner/slow-runs.ts";
+import type { OpenRequest, Session, SessionRequest } from "../suites/request.ts";
+import type { Command, Suite } from "../suites/suite.ts";
+import { UserError } from "../terminal/exit-codes.ts";
+import { type Interruption, watchForInterrupts } from "../terminal/interrupt.ts";
+import { markIncomplete } from "../terminal/output.ts";
 import { dryRun, openRequest, openSession } from "./open-session.ts";
-import { Plan } from "./plan/plan.ts";
-import { logWriter } from "./records/log-file.ts";
-import { RunsRecord } from "./records/runs-record.ts";
-import { openReportFiles } from "./report/report-files.ts";
-import { type Reporting, startReporting } from "./report/reporting.ts";
-import { directoryNameFor, LogStore } from "./results/log-store.ts";
-import type { EndReason } from "./results/run-result.ts";
-import { Runner } from "./runner/runner.ts";
-import { interruptedRuns, watchSlowRuns } from "./runner/slow-runs.ts";
-import { exitCode, goalOf } from "./session/goal.ts";
-import type { OpenRequest, Session, SessionRequest } from "./session/session.ts";
-import type { Command, Suite } from "./suites/suite.ts";
-import { UserError } from "./terminal/exit-codes.ts";
-import { type Interruption, watchForInterrupts } from "./terminal/interrupt.ts";
-import { markIncomplete } from "./terminal/output.ts";
 
 /**
  * Runs the tests of a request and reports the results, stage by stage. Returns the exit status.
@@ -36,7 +36,7 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     const command = await startCommand(session, suite);
     // Not earlier: a command that is refused the directory must not empty the files of its owner.
     const files = openReportFiles(options, session.output.printReport);
-    const record = new RunsRecord(command);
+    const record = new RunRecorder(command);
     const reporting = startReporting(command, files, record);
     const reason = await makeRuns(command, reporting, interruption);
     const cancel = new AbortController();
@@ -70,9 +70,9 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
 async function openSuite(opened: OpenRequest): Promise<Suite> {
   const { exec, go } = opened.options;
   if (exec !== undefined)
-    return (await import("./suites/exec/exec-command.ts")).openExec(opened, exec);
-  if (go !== undefined) return (await import("./suites/go/go-suite.ts")).openGo(opened, go);
-  return (await import("./suites/built-in/built-in-suite.ts")).openBuiltIn(opened);
+    return (await import("../suites/exec/exec-command.ts")).openExec(opened, exec);
+  if (go !== undefined) return (await import("../suites/go/go-suite.ts")).openGo(opened, go);
+  return (await import("../suites/built-in/built-in-suite.ts")).openBuiltIn(opened);
 }
 
 async function startCommand(session: Session, suite: Suite): Promise<Command> {
@@ -171,7 +171,7 @@ async function keepResults(
 async function recordNight({ session, tally, backend }: Command): Promise<NightReport | undefined> {
   const { options, testedAs, commit, seed } = session;
   if (options.history === undefined) return undefined;
-  const night = await import("./history/changes.ts");
+  const night = await import("../history/changes.ts");
   const { codeHash: code } = backend.origin;
   return night.recordNight(options.history, { subject: testedAs, commit, code, seed }, tally);
 }
@@ -184,7 +184,7 @@ async function explain(
 ): Promise<Investigations> {
   const { canRecord, canContinue, executor } = backend;
   if (tally.failed === 0 || !canRecord || reason === "interrupted") return new Map();
-  const { explainCauses } = await import("./explain/explain-causes.ts");
+  const { explainCauses } = await import("../reduce/explain-causes.ts");
   const isReplay = session.request.comment !== undefined;
   return explainCauses(tally, {
     executor,
@@ -200,7 +200,7 @@ async function writeReport(
   investigations: Investigations,
 ): Promise<string | undefined> {
   if (tally.failed === 0 || !session.options.report || !logs.isMade) return undefined;
-  const { writeReportFile } = await import("./explain/report-file.ts");
+  const { writeReportFile } = await import("../report/html.ts");
   return writeReportFile({
     session,
     tally,
@@ -214,8 +214,8 @@ async function writeReport(
 /** Reads the failure rates over commits from --history, for the tests that have failed. */
 async function failureRates({ options, testedAs }: Session) {
   if (options.history === undefined) return undefined;
-  const { readHistory } = await import("./history/file.ts");
-  const { ratesOf } = await import("./history/rates.ts");
+  const { readHistory } = await import("../history/file.ts");
+  const { ratesOf } = await import("../history/rates.ts");
   return ratesOf(readHistory(options.history))
     .find(({ subject }) => subject === testedAs)
     ?.tests.filter(({ commits }) => commits.some(({ failed }) => failed > 0));

@@ -2,16 +2,15 @@
 // 20. Missed goals are marked SHORT, but the command never fails, because times on a shared machine
 // vary. `--quick` omits the long measurements.
 import { cpus } from "node:os";
-import { compareChecks } from "../bench/checks.mjs";
-import { engineMicrosPerEvent } from "../bench/engine.mjs";
-import { measureGo } from "../bench/go-lab.mjs";
-import { inWorker } from "../bench/in-worker.mjs";
-import { tableTestNames } from "../bench/lab-tests.mjs";
-import { Goals, median, runCommand, runScript, shareOfWaiting } from "../bench/measure.mjs";
-import { memoryStepNs } from "../bench/memory-speed.mjs";
-import { reportFrameMs } from "../bench/report-page.mjs";
-import { add, compareWithBuiltIn, labStyleFile } from "../bench/users-raft.mjs";
 import { labTests } from "../packages/harness/dist/index.js";
+import { compareChecks } from "./checks.mjs";
+import { engineMicrosPerEvent } from "./engine.mjs";
+import { measureGo } from "./go-lab.mjs";
+import { inWorker } from "./in-worker.mjs";
+import { tableTestNames } from "./lab-tests.mjs";
+import { Goals, median, runCommand, runScript, shareOfWaiting } from "./measure.mjs";
+import { memoryStepNs } from "./memory-speed.mjs";
+import { add, compareWithBuiltIn, labStyleFile } from "./users-raft.mjs";
 
 const quick = process.argv.includes("--quick");
 /**
@@ -20,10 +19,10 @@ const quick = process.argv.includes("--quick");
  */
 const invariantsFactor = 1.3;
 const goals = new Goals();
-const labModule = new URL("../bench/lab-tests.mjs", import.meta.url).href;
-const linearizabilityModule = new URL("../bench/linearizability.mjs", import.meta.url).href;
-const keyValueModule = new URL("../bench/key-value.mjs", import.meta.url).href;
-const sizeModule = new URL("../bench/cluster-size.mjs", import.meta.url).href;
+const labModule = new URL("./lab-tests.mjs", import.meta.url).href;
+const linearizabilityModule = new URL("./linearizability.mjs", import.meta.url).href;
+const keyValueModule = new URL("./key-value.mjs", import.meta.url).href;
+const sizeModule = new URL("./cluster-size.mjs", import.meta.url).href;
 const seconds = (value) => `${value.toFixed(2)} s`;
 const times = (value) => `${Math.round(value)}x`;
 
@@ -48,18 +47,10 @@ if (!quick) {
 await clusterSizes();
 await linearizability();
 if (!quick) await goLab();
-await reportPage();
 machine();
 console.log(
   goals.missed.length === 0 ? "\nall goals met" : `\ngoals missed: ${goals.missed.join("; ")}`,
 );
-
-async function reportPage() {
-  console.log("\nThe report of a run with 50,000 events, moved and zoomed in Chromium");
-  const frameMs = await reportFrameMs();
-  if (frameMs === undefined) console.log("  not measured: there is no Chromium on the PATH");
-  else goals.check("a frame, median", frameMs, "less", 20, (value) => `${value.toFixed(1)} ms`);
-}
 
 function machine() {
   const { best, median: usual } = memoryStepNs();

@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { makeRaft } from "../../../../raft/src/index.ts";
 import { type CoverageCounter, coverageKeys } from "../../../src/invariants/facts/coverage.ts";
 import type { IterationResult } from "../../../src/run-types.ts";
-import { beyondTests } from "../../../src/tests/beyond/index.ts";
+import { beyondTests } from "../../../src/scenarios/beyond/index.ts";
 import { identity, run } from "../../support/runs.ts";
 
 const seeds = Array.from({ length: 20 }, (_, i) => i + 1);

@@ -3,12 +3,12 @@ import { join } from "node:path";
 import type { ReportData, RunData } from "@raft-stress/report";
 import type { TestRates } from "../history/rates.ts";
 import { ownVersion, shellWord } from "../options/invocation.ts";
+import type { Investigation, Investigations } from "../reduce/investigate.ts";
 import { orRemove } from "../results/log-store.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { type Cause, causesOf, type Tally } from "../results/tally.ts";
-import type { Session } from "../session/session.ts";
+import type { Session } from "../suites/request.ts";
 import { markUnwritten } from "../terminal/output.ts";
-import type { Investigation, Investigations } from "./investigate.ts";
 
 export interface ReportParts {
   readonly session: Session;

@@ -1,10 +1,11 @@
 import { existsSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { coverageKeys, invariantKeys } from "@raft-stress/harness/results";
-import { ownVersion } from "../options/invocation.ts";
 import { type Shard, showShard } from "../options/shard.ts";
 import type { RunsBefore } from "../plan/plan.ts";
 import type { TestInfo } from "../plan/select.ts";
+import { UserError } from "../terminal/exit-codes.ts";
+import { parseJson, readText } from "../terminal/text-file.ts";
 import {
   type EarlierRuns,
   readChecks,
@@ -12,19 +13,13 @@ import {
   type TestOfVersion1,
   type TestRecord,
   withShortestRuns,
-} from "../results/earlier-record.ts";
-import { orRemove } from "../results/log-store.ts";
-import type { RunFinished } from "../results/run-result.ts";
-import { Moments, type MomentsState } from "../results/statistics.ts";
-import { emptyTestTally, momentsOf, named, type TestTally, tallyOf } from "../results/tally.ts";
-import type { Session } from "../session/session.ts";
-import type { Command } from "../suites/suite.ts";
-import { UserError } from "../terminal/exit-codes.ts";
-import { markUnwritten } from "../terminal/output.ts";
-import { parseJson, readText } from "../terminal/text-file.ts";
+} from "./earlier-record.ts";
+import { orRemove } from "./log-store.ts";
+import { Moments, type MomentsState } from "./statistics.ts";
+import { emptyTestTally, momentsOf, named, type TestTally, tallyOf } from "./tally.ts";
 
 /** The file in an output directory that counts all runs. Passing runs have no logs. */
-const fileName = "runs.json";
+export const recordFileName = "runs.json";
 const version = 2;
 
 interface RunsRecordFile {
@@ -45,7 +40,11 @@ interface RecordOfVersion1 extends Pick<RunsRecordFile, "subject" | "seed"> {
 }
 
 /** The data of the whole command that `merge` needs from each shard. */
-interface ShardedPlan extends Pick<Session, "commit" | "subject" | "testedAs" | "tests"> {
+export interface ShardedPlan {
+  readonly subject: string;
+  readonly testedAs: string;
+  readonly commit: string | undefined;
+  readonly tests: readonly TestInfo[];
   readonly shard: Shard;
   readonly version: string;
   /** The number of runs of each test in all shards. */
@@ -91,14 +90,14 @@ export function readEarlierRuns(
   const record = directory === undefined ? undefined : readRecord(directory);
   if (record !== undefined && record.subject !== subject)
     throw new UserError(
-      `--resume: '${join(directory!, fileName)}' records runs of '${record.subject}', but this ` +
-        `command runs '${subject}'`,
+      `--resume: '${join(directory!, recordFileName)}' records runs of '${record.subject}', ` +
+        `but this command runs '${subject}'`,
     );
   return restored(record ?? { seed: undefined, codeHash: undefined, tests: [] }, tests);
 }
 
 function readRecord(directory: string): RunsRecordFile | undefined {
-  const file = join(directory, fileName);
+  const file = join(directory, recordFileName);
   if (!existsSync(file)) return undefined;
   try {
     const stored = parseJson(readText(file)) as RunsRecordFile | RecordOfVersion1;
@@ -160,90 +159,19 @@ function restoreTest(test: TestInfo, record: TestRecord | undefined): TestTally 
 }
 
 /**
- * The finished iterations of a test: all below `next` except the `missing` ones. These are few,
- * because only runs that were current when a command ended are missing.
+ * Replaces the file atomically, so that an interrupt leaves a complete one. Returns the error if
+ * this fails.
  */
-export class FinishedIterations {
-  #next: number;
-  #missing: Set<number>;
-
-  constructor({ next, missing }: RunsBefore = { next: 0, missing: [] }) {
-    this.#next = next;
-    this.#missing = new Set(missing);
+export function writeRecord(directory: string, record: Omit<RunsRecordFile, "v">): unknown {
+  const file = join(directory, recordFileName);
+  const text = JSON.stringify({ v: version, ...record });
+  try {
+    orRemove(`${file}.new`, () => writeFileSync(`${file}.new`, text));
+    renameSync(`${file}.new`, file);
+    return undefined;
+  } catch (error) {
+    return error;
   }
-
-  add(iteration: number): void {
-    this.#missing.delete(iteration);
-    for (; this.#next <= iteration; this.#next++)
-      if (this.#next < iteration) this.#missing.add(this.#next);
-  }
-
-  state(): RunsBefore {
-    return { next: this.#next, missing: [...this.#missing].toSorted((a, b) => a - b) };
-  }
-}
-
-/** Real milliseconds between writes. A killed command loses the runs since the last one. */
-const writeEveryMs = 1000;
-
-/** Keeps `runs.json` up to date, once there is a directory of results. */
-export class RunsRecord {
-  readonly #command: Command;
-  readonly #finished: readonly FinishedIterations[];
-  #writtenMs = Number.NEGATIVE_INFINITY;
-
-  constructor(command: Command) {
-    this.#command = command;
-    this.#finished = command.session.before.before.map((test) => new FinishedIterations(test));
-  }
-
-  /** Must be called after the run has been added to the tally. */
-  add({ test, result }: RunFinished): void {
-    this.#finished[test]!.add(result.job.iteration);
-    if (performance.now() - this.#writtenMs >= writeEveryMs) this.write();
-  }
-
-  end(): void {
-    const error = this.write();
-    if (error !== undefined) markUnwritten(join(this.#command.logs.directory, fileName), error);
-  }
-
-  /**
-   * Replaces the file atomically, so that an interrupt leaves a complete file. Returns the error if
-   * this fails: the next write may succeed.
-   */
-  write(): unknown {
-    const { session, tally, backend, logs } = this.#command;
-    if (!logs.isMade) return undefined;
-    this.#writtenMs = performance.now();
-    const { testedAs, seed, before, options } = session;
-    const tests = tally.tests.map((test, i) => testRecord(test, this.#finished[i]!.state()));
-    const record: RunsRecordFile = {
-      v: version,
-      subject: recordName(testedAs, options.shard),
-      seed,
-      codeHash: backend.origin.codeHash,
-      tests: [...tests, ...before.others],
-      ...(options.shard && { plan: shardedPlan(this.#command, options.shard) }),
-    };
-    const file = join(logs.directory, fileName);
-    try {
-      orRemove(`${file}.new`, () => writeFileSync(`${file}.new`, JSON.stringify(record)));
-      renameSync(`${file}.new`, file);
-      return undefined;
-    } catch (error) {
-      return error;
-    }
-  }
-}
-
-function shardedPlan({ session, goal, backend }: Command, shard: Shard): ShardedPlan {
-  const { subject, testedAs, commit, tests } = session;
-  const replay = backend.replayCommand(replayTest, replaySeed);
-  const { iterations } = goal;
-  const { skippedInvariants } = session.settings;
-  const tested = { subject, testedAs, commit, tests, skippedInvariants };
-  return { shard, version: ownVersion(), ...tested, iterations, replay };
 }
 
 /** Returns the name of the subject in a record of runs. It includes the shard. */
@@ -251,7 +179,7 @@ export function recordName(testedAs: string, shard: Shard | undefined): string {
   return shard ? `${testedAs}, shard ${showShard(shard)}` : testedAs;
 }
 
-function testRecord(test: TestTally, { next, missing }: RunsBefore): TestRecord {
+export function testRecord(test: TestTally, { next, missing }: RunsBefore): TestRecord {
   const { total, failed, skipped, excused, histogram, largest, causes } = test;
   const { passedFast, checkCounts, coverage } = test;
   return {

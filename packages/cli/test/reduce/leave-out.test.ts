@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { leaveOut } from "../../src/explain/leave-out.ts";
+import { leaveOut } from "../../src/reduce/leave-out.ts";
 
 function reduce(
   items: readonly number[],

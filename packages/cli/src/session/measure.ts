@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import type { Counts } from "../results/significance.ts";
-import type { SessionRequest } from "../session/session.ts";
+import type { SessionRequest } from "../suites/request.ts";
 import { type ExitCode, exitCodes } from "../terminal/exit-codes.ts";
 
 /** The session to run, as JSON. */

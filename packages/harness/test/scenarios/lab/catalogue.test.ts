@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { labTests } from "../../../src/tests/lab/index.ts";
+import { labTests } from "../../../src/scenarios/lab/index.ts";
 
 const reliable = true;
 const unreliable = false;

@@ -1,12 +1,12 @@
 // `pnpm mutants:service` checks that each one-line fault of the key/value service is caught by its
-// test. With --write it writes the failed runs to docs/service-mutants.md.
+// test. With --write it writes the failed runs to mutants/service/results.md.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { huntService, loadService, serviceMutants, writePage } from "../mutants/service/index.mjs";
-import * as harness from "../packages/harness/dist/index.js";
-import { makeServiceRaft as makeRaft } from "../packages/raft/dist/index.js";
+import * as harness from "../../packages/harness/dist/index.js";
+import { makeServiceRaft as makeRaft } from "../../packages/raft/dist/index.js";
+import { huntService, loadService, serviceMutants, writePage } from "./index.mjs";
 
 /** The maximum number of runs until a fault is found. */
 const runs = 200;
@@ -45,6 +45,6 @@ console.log(`${rows.length} of ${chosen.length} faults were caught`);
 for (const fault of faults) console.error(`service-mutants: ${fault}`);
 if (faults.length > 0) process.exitCode = 1;
 else if (values.write && positionals.length === 0) {
-  writeFileSync(new URL("../docs/service-mutants.md", import.meta.url), writePage(rows));
-  console.log("written: docs/service-mutants.md");
+  writeFileSync(new URL("./results.md", import.meta.url), writePage(rows));
+  console.log("written: mutants/service/results.md");
 }

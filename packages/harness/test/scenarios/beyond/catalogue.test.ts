@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { coverageKeys } from "../../../src/invariants/facts/coverage.ts";
-import { beyondTests } from "../../../src/tests/beyond/index.ts";
-import { labTests } from "../../../src/tests/lab/index.ts";
-import { clusterSize } from "../../../src/tests/lab/lab-test.ts";
+import { beyondTests } from "../../../src/scenarios/beyond/index.ts";
+import { labTests } from "../../../src/scenarios/lab/index.ts";
+import { clusterSize } from "../../../src/scenarios/lab/lab-test.ts";
 
 describe("the tests of part 2X", () => {
   it("have names and aliases as the lab's tests, all of them unique", () => {

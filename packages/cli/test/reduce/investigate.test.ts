@@ -1,6 +1,6 @@
 import { parseSeed } from "@raft-stress/harness/seed";
 import { expect, it } from "vitest";
-import { investigate } from "../../src/explain/investigate.ts";
+import { investigate } from "../../src/reduce/investigate.ts";
 import type { RunResult } from "../../src/results/run-result.ts";
 import type { Executor } from "../../src/runner/executor.ts";
 

@@ -4,13 +4,13 @@ import { availableParallelism, cpus, tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { columnsOf } from "../mutants/columns.mjs";
-import { goals, page } from "../mutants/page.mjs";
-import { measureAll } from "../mutants/processes.mjs";
-import { readRecord, writeRecord } from "../mutants/record.mjs";
-import { styles } from "../mutants/styles.mjs";
-import { faultsOfTheHarness, figures } from "../mutants/summary.mjs";
 import * as harness from "../packages/harness/dist/index.js";
+import { columnsOf } from "./columns.mjs";
+import { goals, page } from "./page.mjs";
+import { measureAll } from "./processes.mjs";
+import { readRecord, writeRecord } from "./record.mjs";
+import { styles } from "./styles.mjs";
+import { faultsOfTheHarness, figures } from "./summary.mjs";
 
 /**
  * A correct Raft is tested for ten times the budget in each column, because a false alarm is worse
@@ -25,10 +25,10 @@ const help = `usage: pnpm mutants [--write] [--style STYLE]... [--seeds N] [--bu
                     [--keep DIR] [NAME...]
 
 Measures how quickly the tests find one-line faults in a Raft, and compares the results with
-docs/mutants.tsv. The exit status is 1 if a correct Raft fails a run, or if a mutant is no longer
-caught.
+mutants/results.tsv. The exit status is 1 if a correct Raft fails a run, or if a mutant is no
+longer caught.
 
-  --write         write the results to docs/mutants.md and docs/mutants.tsv
+  --write         write the results to mutants/results.md and mutants/results.tsv
   --style STYLE   one of ${styles.map(({ name }) => name).join(", ")};
                   may be repeated (default: ${usualStyles.join(" and ")})
   --seeds N       number of seeds for each mutant (3)
@@ -38,8 +38,8 @@ caught.
   NAME...         test only these mutants
 `;
 
-const pageFile = fileURLToPath(new URL("../docs/mutants.md", import.meta.url));
-const recordFile = fileURLToPath(new URL("../docs/mutants.tsv", import.meta.url));
+const pageFile = fileURLToPath(new URL("./results.md", import.meta.url));
+const recordFile = fileURLToPath(new URL("./results.tsv", import.meta.url));
 
 const { write, seeds, budgetCpuSeconds, keep, names, chosen } = readArguments();
 const columns = columnsOf(harness);
@@ -210,5 +210,5 @@ function report({ canaries, unmutated, rows }) {
     }),
   );
   writeFileSync(recordFile, writeRecord(rows));
-  process.stdout.write("written: docs/mutants.md, docs/mutants.tsv\n");
+  process.stdout.write("written: mutants/results.md, mutants/results.tsv\n");
 }

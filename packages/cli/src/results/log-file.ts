@@ -1,10 +1,33 @@
 import type { Simulation } from "@raft-stress/go";
-import type { ClockKind } from "@raft-stress/harness";
+import type { ClockKind, RunSettings } from "@raft-stress/harness";
 import { ownVersion, shellWord } from "../options/invocation.ts";
-import type { LogStore } from "../results/log-store.ts";
-import type { RunResult, SaveLog } from "../results/run-result.ts";
-import type { Session } from "../session/session.ts";
-import type { Backend, ExternalOrigin, LogOrigin } from "../suites/suite.ts";
+import type { RunResult } from "./run-result.ts";
+
+/** The options of an external command, for its replay. */
+export interface ExternalOrigin {
+  readonly exec?: string | undefined;
+  readonly shell?: boolean | undefined;
+  readonly go?: string | undefined;
+  readonly tags?: string | undefined;
+  readonly testArgs?: string | undefined;
+  readonly race?: boolean | undefined;
+  readonly coverage?: boolean | undefined;
+  /** The value of --timeout, if it was given. */
+  readonly timeoutMs?: number | undefined;
+}
+
+/** The tested code, in the header of a log. */
+export interface LogOrigin {
+  /** `built-in` or a path relative to `directory`; undefined for an external command. */
+  readonly raft: string | undefined;
+  /** The file of the key/value service, if it is not the built-in one. */
+  readonly kv?: string | undefined;
+  /** Hash of the user's code and everything it imports; undefined for the built-in code. */
+  readonly codeHash?: string | undefined;
+  readonly external?: ExternalOrigin;
+  /** Only for Go tests on the virtual clock. */
+  readonly simulation?: Simulation | undefined;
+}
 
 /** The header of a log. It contains what is needed to repeat the run and to compare the two. */
 export interface LogHeader {
@@ -37,7 +60,7 @@ const absent = "none";
 /** Formats the header of a log, with the empty line after it. */
 export function formatLogHeader(
   result: RunResult,
-  { settings, request }: Pick<Session, "request" | "settings">,
+  { settings, directory }: { readonly settings: RunSettings; readonly directory: string },
   origin: LogOrigin,
   replay: string,
 ): string {
@@ -65,7 +88,7 @@ export function formatLogHeader(
     versions:
       `raft-stress ${ownVersion()}, node ${process.versions.node}, v8 ` +
       `${process.versions.v8}, ${process.platform} ${process.arch}`,
-    directory: request.directory,
+    directory,
     flags: process.argv.slice(2).map(shellWord).join(" "),
     outcome: result.outcome,
     excused: result.excused,
@@ -86,24 +109,6 @@ export function formatLogHeader(
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `${name}: ${String(value).replaceAll("\n", " ")}`);
   return [firstLine, ...lines, "", ""].join("\n");
-}
-
-/** Returns a function that saves logs in the format that `replay` reads. */
-export function logWriter(session: Session, backend: Backend, logs: LogStore): SaveLog {
-  return (result, name) => {
-    const { job, log, files } = result;
-    if (log === undefined && files === undefined) return undefined;
-    const replay = backend.replayCommand(job.test, job.seed);
-    const part = backend.partOf?.(job.test) ?? { backend, test: job.test };
-    const own = { ...result, job: { ...job, test: part.test } };
-    const header = formatLogHeader(own, session, part.backend.origin, replay);
-    const text = `${header}${log ?? ""}`;
-    // The name of an external test can have any characters, and any length.
-    return logs.save(`${job.test.replace(/[^\w.-]/g, "_").slice(0, 200)}_${name}`, {
-      text: text.endsWith("\n") ? text : `${text}\n`,
-      ...files,
-    });
-  };
 }
 
 /** Parses the header of a log. Returns undefined if the text is not a log of this program. */

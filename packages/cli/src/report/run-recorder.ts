@@ -1,0 +1,92 @@
+import { join } from "node:path";
+import { ownVersion } from "../options/invocation.ts";
+import type { Shard } from "../options/shard.ts";
+import type { RunsBefore } from "../plan/plan.ts";
+import type { RunFinished } from "../results/run-result.ts";
+import {
+  recordFileName,
+  recordName,
+  replaySeed,
+  replayTest,
+  type ShardedPlan,
+  testRecord,
+  writeRecord,
+} from "../results/runs-record.ts";
+import type { Command } from "../suites/suite.ts";
+import { markUnwritten } from "../terminal/output.ts";
+
+/**
+ * The finished iterations of a test: all below `next` except the `missing` ones. These are few,
+ * because only runs that were current when a command ended are missing.
+ */
+export class FinishedIterations {
+  #next: number;
+  #missing: Set<number>;
+
+  constructor({ next, missing }: RunsBefore = { next: 0, missing: [] }) {
+    this.#next = next;
+    this.#missing = new Set(missing);
+  }
+
+  add(iteration: number): void {
+    this.#missing.delete(iteration);
+    for (; this.#next <= iteration; this.#next++)
+      if (this.#next < iteration) this.#missing.add(this.#next);
+  }
+
+  state(): RunsBefore {
+    return { next: this.#next, missing: [...this.#missing].toSorted((a, b) => a - b) };
+  }
+}
+
+/** Real milliseconds between writes. A killed command loses the runs since the last one. */
+const writeEveryMs = 1000;
+
+/** Keeps `runs.json` up to date, once there is a directory of results. */
+export class RunRecorder {
+  readonly #command: Command;
+  readonly #finished: readonly FinishedIterations[];
+  #writtenMs = Number.NEGATIVE_INFINITY;
+
+  constructor(command: Command) {
+    this.#command = command;
+    this.#finished = command.session.before.before.map((test) => new FinishedIterations(test));
+  }
+
+  /** Must be called after the run has been added to the tally. */
+  add({ test, result }: RunFinished): void {
+    this.#finished[test]!.add(result.job.iteration);
+    if (performance.now() - this.#writtenMs >= writeEveryMs) this.write();
+  }
+
+  end(): void {
+    const error = this.write();
+    if (error !== undefined)
+      markUnwritten(join(this.#command.logs.directory, recordFileName), error);
+  }
+
+  /** Returns the error if the file cannot be written: the next write may succeed. */
+  write(): unknown {
+    const { session, tally, backend, logs } = this.#command;
+    if (!logs.isMade) return undefined;
+    this.#writtenMs = performance.now();
+    const { testedAs, seed, before, options } = session;
+    const tests = tally.tests.map((test, i) => testRecord(test, this.#finished[i]!.state()));
+    return writeRecord(logs.directory, {
+      subject: recordName(testedAs, options.shard),
+      seed,
+      codeHash: backend.origin.codeHash,
+      tests: [...tests, ...before.others],
+      ...(options.shard && { plan: shardedPlan(this.#command, options.shard) }),
+    });
+  }
+}
+
+function shardedPlan({ session, goal, backend }: Command, shard: Shard): ShardedPlan {
+  const { subject, testedAs, commit, tests } = session;
+  const replay = backend.replayCommand(replayTest, replaySeed);
+  const { iterations } = goal;
+  const { skippedInvariants } = session.settings;
+  const tested = { subject, testedAs, commit, tests, skippedInvariants };
+  return { shard, version: ownVersion(), ...tested, iterations, replay };
+}
