@@ -255,6 +255,27 @@ describe("other options and commands", () => {
       expect(stdout).toContain(flag);
   });
 
+  it("-h fits on a screen, and names only what --help has", async () => {
+    const [short, long] = await Promise.all([start(["-h"]), start(["--help"])]);
+    const lines = short.stdout.split("\n");
+    expect(lines.length).toBeLessThan(24);
+    expect(lines.filter((line) => line.length > 80)).toEqual([]);
+    for (const [, flag] of short.stdout.matchAll(/^ {2}(-\S+)/gm))
+      expect(long.stdout).toMatch(new RegExp(` ${flag}[ ,]`));
+    const names = [...long.stdout.split("Commands:")[1]!.matchAll(/^ {2}([a-z]+) /gm)];
+    expect(/^Commands: (.*)/m.exec(short.stdout)![1]!.split(" ").sort()).toEqual(
+      names.map(([, name]) => name).sort(),
+    );
+  });
+
+  it("the help of a command shows only its own options", async () => {
+    const flagsOf = async (...args: string[]) =>
+      (await start(args)).stdout.match(/(?<=^ {2}(-\w, )?)--[\w-]+/gm);
+    expect(await flagsOf("init", "--help")).toEqual(["--kv"]);
+    expect(await flagsOf("worker", "-h")).toEqual(["--redis", "--workers"]);
+    expect(await flagsOf("logs", "--help")).toEqual(["--around", "--servers", "--topics"]);
+  });
+
   it("--version prints the version of the package", async () => {
     const { version } = JSON.parse(
       readFileSync(new URL("../package.json", import.meta.url), "utf8"),

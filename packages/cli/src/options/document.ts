@@ -1,3 +1,4 @@
+import { exitStatuses } from "./help.ts";
 import {
   argumentText,
   defaultText,
@@ -45,16 +46,7 @@ before this one. An existing log is never overwritten: the new one is named \`TE
 
 | exit status | |
 | --- | --- |
-| 0 | every run passed |
-| 1 | a run failed |
-| 2 | wrong usage |
-| 3 | the implementation or command cannot be loaded, compiled or started |
-| 4 | no test matched |
-| 5 | a test has no finished run, or \`--until\` or \`--require\` was not reached |
-| 6 | \`--history\`: a new cause, or a higher failure rate |
-| 70 | a bug in raft-stress |
-| 74 | a result could not be written, or not all runs could be made |
-| 130, 143 | interrupted |
+${exitStatuses.map((cells) => `| ${cells.join(" | ")} |`).join("\n")}
 `;
 
 /** Returns the text of docs/options.md. */

@@ -218,9 +218,10 @@ const implementation = {
       "after their violation, and shows whether the test fails, too.",
   }),
   timeout: duration(
-    "Real-time limit for one run. For built-in tests on Linux, time spent waiting for a " +
-      "processor does not count. A run that exceeds the limit is stopped and counts as failed.",
-    { letter: "T", defaultText: "60s; 10m on the real clock and for external tests" },
+    "Limit for one run, after which it is stopped and counts as failed. For Go tests on the " +
+      "virtual clock it is virtual time, otherwise real time. For built-in tests on Linux, the " +
+      "wait for a processor does not count.",
+    { letter: "T", defaultText: "built-in tests 60s, Go labs 3m, others and in real time 10m" },
   ),
 } as const;
 
