@@ -9,15 +9,17 @@ import type { ClosingOptions } from "./closing.ts";
  */
 export function junitReport(tally: Tally, options: ClosingOptions): string {
   const failed = tally.tests.filter((test) => test.failed > 0).length;
-  const skipped = tally.tests.filter(isSkipped).length;
+  // Without a failure, tests that never finished are why the command fails.
+  const unfinished = failed === 0 ? (options.unfinished ?? []) : [];
+  const skipped = tally.tests.filter(isSkipped).length - unfinished.length;
   const totals =
-    `tests="${tally.tests.length}" failures="${failed}" errors="0" ` +
+    `tests="${tally.tests.length}" failures="${failed}" errors="${unfinished.length}" ` +
     `time="${options.wallSeconds.toFixed(3)}"`;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="raft-stress" ${totals}>`,
     `  <testsuite name="raft-stress" ${totals} skipped="${skipped}">`,
-    ...tally.tests.flatMap((test) => testCase(test, options)),
+    ...tally.tests.flatMap((test) => testCase(test, { ...options, unfinished })),
     "  </testsuite>",
     "</testsuites>",
   ].join("\n");
@@ -33,6 +35,8 @@ function testCase(tally: TestTally, options: ClosingOptions): readonly string[] 
   const start =
     `    <testcase classname="${attribute(suite)}" name="${attribute(test.name)}" ` +
     `time="${real.sum.toFixed(3)}"`;
+  if (options.unfinished?.includes(test.name))
+    return [`${start}><error message="no run of this test has finished"/></testcase>`];
   if (failed === 0) return [isSkipped(tally) ? `${start}><skipped/></testcase>` : `${start}/>`];
   const found = [...causes.values()].toSorted((a, b) => b.count - a.count);
   const [main] = found;

@@ -140,6 +140,12 @@ it("causes of failures", async () => {
   });
 });
 
+it("JUnit has an error for a test without a finished run", () => {
+  const xml = junitReport(tallyOf(2, [{}]), { ...ending, unfinished: [someTests[1]!.name] });
+  expect(xml).toMatch(/failures="0" errors="1" .* skipped="0"/);
+  expect(xml).toContain('<error message="no run of this test has finished"/>');
+});
+
 it("JUnit and Markdown", async () => {
   const tally = tallyOf(3, [
     { outcome: "crash", cause: "threw: <a & b>\u0007", place: "src/raft.ts:8:11 (vote)" },
