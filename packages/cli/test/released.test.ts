@@ -4,9 +4,12 @@ import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
+import { has } from "../../../scripts/programs.mjs";
 import { newDirectory, start } from "./support/command.ts";
 
 const released = fileURLToPath(new URL("released", import.meta.url));
+
+const commits = ["a6089d0", "b704044", "130dbe55"];
 
 /** The earlier runs determine the seed. */
 const env = { RAFT_STRESS_SEED: undefined };
@@ -17,7 +20,7 @@ function copyOf(commit: string): string {
   return cwd;
 }
 
-it.each(["a6089d0", "b704044"])("continues and repeats the runs of %s", async (commit) => {
+it.each(commits)("continues and repeats the runs of %s", async (commit) => {
   const cwd = copyOf(commit);
   const resumed = await start(["TestReElection2A", "-n", "5", "--resume", "built-in"], {
     cwd,
@@ -63,7 +66,24 @@ it("runs a service and shows a history of b704044", async () => {
   expect((await start(["history", "history.jsonl"], { cwd })).stdout).toContain("· 1 night ·");
 });
 
-it.each(["a6089d0", "b704044"])("exports everything that %s exported", async (commit) => {
+it.runIf(has("go"))("continues the Go runs and the history of 130dbe55", async () => {
+  const cwd = copyOf("130dbe55");
+  const args = ["--config", "config.json", "--profile", "nightly", "--history", "history.jsonl"];
+  const { stdout, exitCode } = await start([...args, "--resume", "go", "-n", "12"], { cwd, env });
+  expect(stdout).toMatch(/\n6 runs in .* after 6 earlier ones/);
+  // Old and new failures have one cause, and the history knows it.
+  expect(stdout.match(/^flaky_test.go:12: unlucky$/gm)).toHaveLength(1);
+  expect(exitCode).toBe(1);
+  expect((await start(["history", "history.jsonl"], { cwd })).stdout).toContain("TestUnlucky");
+});
+
+it.runIf(has("go"))("says that the seed of a Go log of 130dbe55 gives another run", async () => {
+  const { stdout } = await start(["replay", "go/TestUnlucky_0.log"], { cwd: copyOf("130dbe55") });
+  expect(stdout).toContain("the log is from an earlier release of raft-stress");
+  expect(stdout).not.toContain("did not occur");
+});
+
+it.each(commits)("exports everything that %s exported", async (commit) => {
   const lines = readFileSync(join(released, commit, "exports.txt"), "utf8")
     .trim()
     .split("\n");
