@@ -10,6 +10,8 @@ pmOnFail: ignore
 # No question, and so no abort without a terminal, when node_modules was made by another package manager.
 confirmModulesPurge: false
 updateNotifier: false
+# The usual scripts in node_modules/.bin need sed and dirname; links need only Node.
+preferSymlinkedExecutables: true
 # esbuild works without its install script, so nothing of any package is run while installing.
 allowBuilds:
   esbuild: false

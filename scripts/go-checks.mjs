@@ -4,6 +4,9 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { has } from "./programs.mjs";
+
+if (!has("git", "go")) process.exit();
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 /** The other fixtures have faults on purpose. */

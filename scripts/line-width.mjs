@@ -4,6 +4,9 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { has } from "./programs.mjs";
+
+if (!has("git")) process.exit();
 
 const maxColumns = 100;
 const root = fileURLToPath(new URL("..", import.meta.url));

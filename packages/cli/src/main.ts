@@ -1,9 +1,9 @@
 // The program: parses the command line and loads the command that it names.
 import { Command, Option } from "commander";
 import { type Action, type CommandSpec, commands } from "./commands/table.ts";
-import { endOfHelp, shortHelp } from "./options/help.ts";
 import type { RawOptions } from "./options/complete.ts";
 import { translateGoTestFlags } from "./options/go-test-flags.ts";
+import { endOfHelp, shortHelp } from "./options/help.ts";
 import { ownVersion } from "./options/invocation.ts";
 import {
   argumentText,
