@@ -1,0 +1,42 @@
+// Checks that the pages of the manual refer to what exists.
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { expect, it } from "vitest";
+import { fileOf } from "../support/rafts.ts";
+
+const docs = readdirSync(fileOf("docs"))
+  .filter((name) => name.endsWith(".md"))
+  .map((name) => `docs/${name}`);
+const readmes = [".", "examples", "packages/go", "packages/harness", "packages/raft"];
+const pages = [
+  ...docs,
+  ...readmes.map((folder) => `${folder}/README.md`),
+  ...["ARCHITECTURE.md", "CHANGELOG.md", "CONTRIBUTING.md"],
+];
+
+/** Returns the anchors that GitHub gives the headings of a page. */
+function anchorsOf(file: string): string[] {
+  return [...readFileSync(file, "utf8").matchAll(/^#+ (.*)/gm)].map(([, heading]) =>
+    heading!
+      .toLowerCase()
+      .replace(/[^\w -]/g, "")
+      .replaceAll(" ", "-"),
+  );
+}
+
+it.each(pages)("the links of %s lead to files and headings", (page) => {
+  const file = fileOf(page);
+  const text = readFileSync(file, "utf8").replace(/^```.*?^```/gms, "");
+  const broken = [...text.matchAll(/\]\((?!https?:)([^)#]*)(?:#([^)]*))?\)/g)].filter(
+    ([, path, anchor]) => {
+      const target = path === "" ? file : join(dirname(file), path!);
+      return !existsSync(target) || (anchor !== undefined && !anchorsOf(target).includes(anchor));
+    },
+  );
+  expect(broken.map(([link]) => link)).toEqual([]);
+});
+
+it("the README names each page", () => {
+  const readme = readFileSync(fileOf("README.md"), "utf8");
+  expect(docs.filter((page) => !readme.includes(`](${page})`))).toEqual([]);
+});
