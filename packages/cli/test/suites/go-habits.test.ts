@@ -141,6 +141,19 @@ func TestReads(t *testing.T) {
     expect((await start(["replay", runs[0]!.log!])).stdout).toContain("The same run as in the log");
   });
 
+  it("runs a package in the cache of modules on the virtual clock", async () => {
+    const GOMODCACHE = project({
+      "small@v1.0.0/go.mod": "module small\n\ngo 1.20\n",
+      "small@v1.0.0/small_test.go":
+        'package small\nimport "testing"\nfunc TestLoops(*testing.T) { for range "ab" {} }\n',
+    });
+    const { stderr, results } = await go([join(GOMODCACHE, "small@v1.0.0")], {
+      env: { GOMODCACHE },
+    });
+    expect(stderr).toContain("· virtual clock ·");
+    expect(results).toEqual({ TestLoops: "pass" });
+  });
+
   it("shows the message of a failure that does not repeat", async () => {
     const env = { HABITS_MARK: join(newDirectory(), "mark") };
     const { runs, stderr } = await go([".", "TestOnce"], { env });

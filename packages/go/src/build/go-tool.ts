@@ -99,6 +99,9 @@ export async function goSettings(
   // GOGCCFLAGS has the name of a temporary folder.
   const { GOGCCFLAGS: _, ...env } = JSON.parse(stdout) as Record<string, string>;
   const { GOROOT = "", GOVERSION = "", GOMODCACHE = "", GOFLAGS = "", GOMOD, GOWORK } = env;
+  // The go tool replaces no file in its cache of modules, unless it knows that by another path.
+  if (GOMODCACHE && directory.startsWith(join(GOMODCACHE, "/")))
+    return goSettings(directory, { ...variables, GOMODCACHE: linkTo(GOMODCACHE, "modules") });
   const flags = parseGoFlags(GOFLAGS);
   const files = [GOMOD, GOWORK, flags.get("modfile")].filter((file) => /\.\w+$/.test(file ?? ""));
   return {
@@ -133,10 +136,13 @@ function readOverlay(directory: string, file: string | undefined): ReadonlyMap<s
  * cache of modules, where it keeps the versions that go.mod asks for, but follows a link to them.
  */
 export function replaceableRoot({ goRoot, moduleCache, version }: GoSettings): string {
-  if (!goRoot.startsWith(join(moduleCache, "/"))) return goRoot;
-  const link = join(cacheFolder(), `${version}-${hashOf(goRoot).slice(0, 8)}`);
+  return goRoot.startsWith(join(moduleCache, "/")) ? linkTo(goRoot, version) : goRoot;
+}
+
+function linkTo(folder: string, name: string): string {
+  const link = join(cacheFolder(), `${name}-${hashOf(folder).slice(0, 8)}`);
   try {
-    symlinkSync(goRoot, link, "junction");
+    symlinkSync(folder, link, "junction");
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
   }
