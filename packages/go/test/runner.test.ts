@@ -35,10 +35,11 @@ describe.skipIf(!hasGo)("a Go test on the virtual clock", { timeout: 240_000 }, 
   });
 
   it("does not wait for time to pass", async () => {
-    const { exitCode, virtualMs, cpuMs } = await run("TestSleepsAnHour");
+    const { exitCode, virtualMs, cpuMs, systemMs } = await run("TestSleepsAnHour");
     expect(exitCode).toBe(0);
     expect(virtualMs).toBeGreaterThan(360_000);
     expect(cpuMs).toBeLessThan(60_000);
+    expect(systemMs).toBeLessThanOrEqual(cpuMs);
   });
 
   it.each([
@@ -118,6 +119,12 @@ describe.skipIf(!hasGo)("a Go test on the virtual clock", { timeout: 240_000 }, 
     );
     expect([second, third]).toEqual([first, first]);
     expect(other).not.toBe(first);
+  });
+
+  it("repeats a run whose goroutines are locked to threads", async () => {
+    const runs = await Promise.all(Array.from({ length: 12 }, () => run("TestLockedThreads")));
+    expect(new Set(runs.map(({ traceHash }) => traceHash)).size).toBe(1);
+    expect(runs[0]!.exitCode).toBe(0);
   });
 });
 

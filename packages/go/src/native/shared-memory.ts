@@ -2,7 +2,7 @@
 import { closeSync, openSync, readSync, writeSync } from "node:fs";
 import { sharedMemoryOf } from "./descriptors.ts";
 
-const offsets = { switches: 0, endedNs: 8, holder: 16, isStopped: 20, pids: 24 } as const;
+const offsets = { switches: 0, endedNs: 8, holder: 24, isStopped: 28, pids: 32 } as const;
 const slots = 256;
 
 export interface RunState {

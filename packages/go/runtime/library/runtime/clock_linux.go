@@ -18,7 +18,7 @@ const (
 	raftStressWorkBytes = 1 << 20
 	raftStressWorkNs    = 5e6
 	// Virtual nanoseconds until a solid-state disk has made a write durable.
-	raftStressDiskNs = 500_000
+	raftStressDiskNs = 2e6
 )
 
 var raftStressClock struct {

@@ -24,18 +24,45 @@ func raftStressIdle() bool {
 	if outside.children != 0 {
 		return raftStressFollow()
 	}
-	others := int32(0)
-	for yields := 0; yields < 10_000; yields++ {
-		// Threads that have just given the processor away must not wake up later.
-		others = raftStressOthers()
-		if outside.blocked = min(outside.blocked, others); others <= outside.blocked {
-			raftStressClock.reads = 0
-			return raftStressPass(timeSleepUntil())
-		}
-		osyield()
-	}
+	// Threads that have just given the processor away must not wake up later.
+	others := raftStressAwaitThreads(10_000)
+	isSettled := others <= outside.blocked
 	outside.blocked = others
-	return raftStressFollow()
+	if !isSettled {
+		return raftStressFollow()
+	}
+	raftStressClock.reads = 0
+	return raftStressPass(timeSleepUntil())
+}
+
+// raftStressAwaitThreads waits until the other threads are idle, and returns how many are not. It
+// gives a thread in a system call only so many yields. Any other is on its way to sleep, which on a
+// busy machine can take many milliseconds.
+func raftStressAwaitThreads(yields int) int32 {
+	const napUs, mostNaps = 100, 20_000
+	for turn := 0; ; turn++ {
+		others := raftStressOthers()
+		switch {
+		case others <= max(raftStressOutside.blocked, 0):
+			return others
+		case turn < yields:
+			osyield()
+		case others <= raftStressThreadsInCalls() || turn > yields+mostNaps:
+			return others
+		default:
+			usleep(napUs)
+		}
+	}
+}
+
+// raftStressThreadsInCalls returns the number of other threads in system calls or in C.
+func raftStressThreadsInCalls() (threads int32) {
+	for mp := allm; mp != nil; mp = mp.alllink {
+		if gp := mp.curg; mp != getg().m && gp != nil && readgstatus(gp)&^_Gscan == _Gsyscall {
+			threads++
+		}
+	}
+	return threads
 }
 
 // raftStressOthers returns the number of other threads that are not idle.
@@ -68,12 +95,7 @@ func raftStressSignal() bool {
 // raftStressThread is called before another thread gets the processor. It waits until threads that
 // have just given it away are idle: otherwise a new one would start in some runs, and its memory
 // changes the addresses of objects.
-func raftStressThread() {
-	blocked := max(raftStressOutside.blocked, 0)
-	for yields := 0; yields < 1000 && raftStressOthers() > blocked; yields++ {
-		osyield()
-	}
-}
+func raftStressThread() { raftStressAwaitThreads(1000) }
 
 // raftStressFollow lets virtual time follow real time, while a foreign program runs or a thread
 // waits in a system call.

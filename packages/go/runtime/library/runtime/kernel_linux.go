@@ -76,13 +76,23 @@ func raftStressIsDead(pid int32, seconds int64) bool {
 	return ready == 1
 }
 
-// raftStressProcessorNs returns the processor time of a process that has not been waited for.
-func raftStressProcessorNs(pid int32) uint64 {
+// raftStressUsage is processor time: all of it, and the part in the kernel.
+type raftStressUsage struct{ allNs, systemNs uint64 }
+
+// add adds the time of a process that has not been waited for.
+func (usage *raftStressUsage) add(pid int32) {
 	const clockGettime = goarch.IsAmd64*228 + goarch.IsArm64*113
-	var used [2]uint64
-	// The clock of a process, as clock_getcpuclockid(3) computes it.
-	raftStressCall(clockGettime, uintptr(^pid<<3|2), uintptr(unsafe.Pointer(&used)), 0, 0)
-	return used[0]*1e9 + used[1]
+	// The kernel measures the exact time, and samples how it divides into user and system time.
+	const sampled, sampledUser, exact = 0, 1, 2
+	var ns [3]uint64
+	for _, kind := range [...]int32{sampledUser, sampled, exact} {
+		var used [2]uint64
+		// A clock of a process, as clock_getcpuclockid(3) computes it.
+		raftStressCall(clockGettime, uintptr(^pid<<3|kind), uintptr(unsafe.Pointer(&used)), 0, 0)
+		ns[kind] = used[0]*1e9 + used[1]
+	}
+	usage.allNs += ns[exact]
+	usage.systemNs += min(ns[sampled]-ns[sampledUser], ns[exact])
 }
 
 // raftStressMap maps a file that processes share, or with -1 memory of this process.

@@ -145,7 +145,7 @@ func raftStressRemove(slot uint32) {
 	dead := &shared.processes[slot]
 	raftStressIsDead(dead.pid, 1<<30)
 	dead.state, shared.pids[slot] = raftStressEnded, 0
-	shared.endedNs += raftStressProcessorNs(dead.pid)
+	shared.ended.add(dead.pid)
 	shared.names.unbindAll(dead.number)
 	raftStressAnnounceEnd(dead)
 	raftStressRemindOthers()

@@ -111,15 +111,15 @@ func raftStressExit() {
 		return
 	}
 	shared := raftStressShared
-	usedNs := shared.endedNs
+	used := shared.ended
 	for _, pid := range shared.pids[:shared.usedSlots] {
 		if pid != 0 {
-			usedNs += raftStressProcessorNs(pid)
+			used.add(pid)
 		}
 	}
 	end := [...]uint64{
-		shared.waits, shared.hash, uint64(shared.lastWait), usedNs, uint64(shared.waited),
-		uint64(shared.foreign), uint64(shared.started),
+		shared.waits, shared.hash, uint64(shared.lastWait), used.allNs, uint64(shared.waited),
+		uint64(shared.foreign), uint64(shared.started), used.systemNs,
 	}
 	raftStressSend(raftStressEnd, unsafe.Pointer(&end), unsafe.Sizeof(end))
 	raftStressFlush()

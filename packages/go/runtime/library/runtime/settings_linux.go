@@ -121,12 +121,12 @@ func raftStressNumber(p unsafe.Pointer, n int32) (value uint64) {
 }
 
 // raftStressSource returns the thread whose random numbers to use. The program gets the same
-// numbers in each thread. The runtime, when it holds a lock, gets those of the thread: how many it
-// takes there depends on how threads compete and on what they have cached.
+// numbers in each thread. The scheduler, and the runtime when it holds a lock, get those of the
+// thread: how many they take depends on how threads compete and on what they have cached.
 //
 //go:nosplit
 func raftStressSource() *m {
-	if mp := getg().m; mp.locks != 0 || raftStressGarbage.isCollected {
+	if mp := getg().m; mp.locks != 0 || getg() == mp.g0 || raftStressGarbage.isCollected {
 		return mp
 	}
 	return &raftStress.random

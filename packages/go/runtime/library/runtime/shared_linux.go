@@ -29,7 +29,7 @@ type raftStressSharedMemory struct {
 	// How often a goroutine has continued after a wait.
 	switches uint64
 	// Processor time of the processes that have ended.
-	endedNs uint64
+	ended raftStressUsage
 	// The slot of the process that has the baton.
 	holder uint32
 	// The host sets this before it makes the holder print its stacks.
