@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { GoSettings } from "./go-tool.ts";
 import {
@@ -28,7 +28,7 @@ export interface Instrumentation {
 export function instrument(packages: readonly GoPackage[], isRace = false): Instrumentation {
   const isLab = packages.some(({ name }) => name === "labrpc");
   const folders = packages.filter(({ isOwn }) => isOwn).map((own) => folderOf(own, isLab, isRace));
-  const texts = new Map(helpers.map((helper) => [helper, helperText(helper, isRace)]));
+  const texts = new Map(helpers.map((helper) => [helper, helperFiles(helper, isRace)]));
   return {
     identity: [hookSources(), folders, ...texts],
     async apply(settings) {
@@ -38,11 +38,12 @@ export function instrument(packages: readonly GoPackage[], isRace = false): Inst
       const files = found.filter(({ hooks }) => hasNetwork || hooks[0]!.helper !== "network");
       const overlay: Overlay = new Map(files.map(({ path, text }) => [path, text]));
       for (const { path, package: name, hooks } of files)
-        for (const helper of new Set(hooks.map((hook) => hook.helper))) {
-          const file = `zz_raft_stress_${helper}${name.endsWith("_test") ? "_test" : ""}.go`;
-          const text = texts.get(helper)!.replace(/^package PACKAGE$/m, `package ${name}`);
-          overlay.set(join(dirname(path), file), text);
-        }
+        for (const helper of new Set(hooks.map((hook) => hook.helper)))
+          for (const [part, text] of texts.get(helper)!) {
+            const file = `zz_raft_stress_${part}${name.endsWith("_test") ? "_test" : ""}.go`;
+            const own = text.replace(/^package PACKAGE$/m, `package ${name}`);
+            overlay.set(join(dirname(path), file), own);
+          }
       return { overlay, hooks: [...new Set(names)].sort() };
     },
   };
@@ -61,10 +62,17 @@ function helpersFor(name: string, isLab: boolean, isRace: boolean): readonly Hel
   return isLab ? ["server", "schedule", "notes"] : ["schedule"];
 }
 
-function helperText(helper: Helper, isRace: boolean): string {
-  const text = readFileSync(new URL(`../../runtime/${helper}.go`, import.meta.url), "utf8");
+/** Returns the files of a helper, such as codec.go and codec_read.go, by name without `.go`. */
+export function helperFiles(helper: Helper, isRace = false): readonly [string, string][] {
+  const folder = new URL("../../runtime/", import.meta.url);
   const isHidden = isRace && helper !== "schedule" && helper !== "notes";
-  return withOwnImports(isHidden ? hiddenFromDetector(text) : text);
+  return readdirSync(folder)
+    .filter((name) => name.startsWith(helper))
+    .toSorted()
+    .map((name) => {
+      const text = readFileSync(new URL(name, folder), "utf8");
+      return [basename(name, ".go"), withOwnImports(isHidden ? hiddenFromDetector(text) : text)];
+    });
 }
 
 /** Renames the imports of a helper. The user's package may declare a `path` or `time` itself. */

@@ -1,4 +1,4 @@
-// Reads the numbers with which runtime/network.go reports messages.
+// Reads the numbers with which runtime/network_fields.go reports messages.
 import { type GoInput, type RpcKind, rpcKinds } from "@raft-stress/harness/invariants";
 import { type Gap, methodNames, type Reply, type Request } from "./calls.ts";
 

@@ -85,7 +85,7 @@ const sharedEnds: Gap = { inputs: goInputs, reason: "a server starts with the en
 
 /**
  * Checks the invariants of Raft on the reports of an instrumented Go lab. Methods and fields are
- * recognised by their names in Figure 2 of the paper and by the variants that network.go lists.
+ * recognised by their names in Figure 2 of the paper and by the variants in network_fields.go.
  * Others leave a gap.
  */
 export class RaftReports {

@@ -1,0 +1,241 @@
+// The encoder and the decoder that labgob gets: they divide a stream into messages.
+
+package PACKAGE
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/gob"
+	"errors"
+	"io"
+	"reflect"
+	"strconv"
+	"unsafe"
+)
+
+type raftStressEncoder struct {
+	w io.Writer
+	// Types whose descriptions were written. Most encoders have one.
+	first     *raftStressPlan
+	described []*raftStressPlan
+}
+
+func raftStressNewEncoder(w io.Writer) *raftStressEncoder { return &raftStressEncoder{w: w} }
+
+func (e *raftStressEncoder) Encode(value interface{}) error {
+	return e.EncodeValue(reflect.ValueOf(value))
+}
+
+func (e *raftStressEncoder) EncodeValue(v reflect.Value) error {
+	b, err := e.message(v)
+	if err != nil {
+		var stream bytes.Buffer
+		if err := gob.NewEncoder(&stream).EncodeValue(v); err != nil {
+			return err
+		}
+		b = raftStressSeal(append([]byte{0}, stream.Bytes()...), 0)
+	}
+	raftStressCount(len(b))
+	_, err = e.w.Write(b)
+	// Labs check how much memory a server uses after a large request.
+	if cap(b) <= 1<<18 {
+		raftStressRoom = b[:0]
+	}
+	return err
+}
+
+// message encodes a value. It fails for types that gob must encode, and for invalid ones.
+func (e *raftStressEncoder) message(v reflect.Value) (b []byte, err error) {
+	for v.Kind() == reflect.Ptr && !v.IsNil() {
+		v = v.Elem()
+	}
+	if !v.IsValid() || v.Kind() == reflect.Ptr {
+		return nil, errRaftStress
+	}
+	raftStressMutex.Lock()
+	defer raftStressMutex.Unlock()
+	defer raftStressCatch(&err)
+	p := raftStressPlanOf(v.Type())
+	if p == nil || !p.identify() {
+		return nil, errRaftStress
+	}
+	if !v.CanAddr() {
+		copied := reflect.New(v.Type()).Elem()
+		copied.Set(v)
+		v = copied
+	}
+	b, raftStressRoom = raftStressRoom, nil
+	start := 0
+	isNew := !e.hasDescribed(p)
+	if isNew {
+		b = append(b, p.descriptions...)
+		start = len(b)
+	}
+	b = raftStressUint(b, p.id)
+	if !p.isStruct {
+		b = append(b, 0)
+	}
+	b = raftStressSeal(p.encode(b, unsafe.Pointer(v.UnsafeAddr())), start)
+	if e.first == nil {
+		e.first = p
+	} else if isNew {
+		e.described = append(e.described, p)
+	}
+	return b, nil
+}
+
+// raftStressCatch sets the error if the codec has panicked, because gob must handle the value.
+func raftStressCatch(err *error) {
+	if reason := recover(); reason == errRaftStress {
+		*err = errRaftStress
+	} else if reason != nil {
+		panic(reason)
+	}
+}
+
+func (e *raftStressEncoder) hasDescribed(p *raftStressPlan) bool {
+	for _, described := range e.described {
+		if described == p {
+			return true
+		}
+	}
+	return e.first == p
+}
+
+// raftStressCount reports the number of encoded bytes to the host, which adds time to the clock.
+// The race detector must not see the sum, which goroutines share without synchronization.
+//
+//go:norace
+func raftStressCount(bytes int) {
+	if raftStressBytes += bytes; raftStressBytes >= 256 {
+		// A string that is made of a short array needs no allocation.
+		text := [20]byte{2}
+		print(string(strconv.AppendInt(text[:1], int64(raftStressBytes), 10)))
+		raftStressBytes = 0
+	}
+}
+
+type raftStressReader interface {
+	io.Reader
+	io.ByteReader
+}
+
+type raftStressDecoder struct {
+	r raftStressReader
+	// The messages that describe types, which gob needs to decode what it has encoded itself.
+	descriptions []byte
+}
+
+func raftStressNewDecoder(r io.Reader) *raftStressDecoder {
+	if reader, ok := r.(raftStressReader); ok {
+		return &raftStressDecoder{r: reader}
+	}
+	return &raftStressDecoder{r: bufio.NewReader(r)}
+}
+
+func (d *raftStressDecoder) Decode(value interface{}) error {
+	v := reflect.ValueOf(value)
+	if value != nil && v.Kind() != reflect.Ptr {
+		return errors.New("gob: attempt to decode into a non-pointer")
+	}
+	return d.DecodeValue(v)
+}
+
+func (d *raftStressDecoder) DecodeValue(v reflect.Value) error {
+	for {
+		message, err := d.next()
+		if err != nil {
+			return err
+		}
+		in := &raftStressInput{message}
+		id := in.uint()
+		if id&1 == 1 {
+			if d.descriptions == nil {
+				d.descriptions = make([]byte, 0, 2*len(message)+64)
+			}
+			d.descriptions = append(raftStressUint(d.descriptions, uint64(len(message))), message...)
+			continue
+		}
+		if id == 0 {
+			return gob.NewDecoder(bytes.NewReader(in.b)).DecodeValue(v)
+		}
+		value, err := raftStressDecode(d.descriptions, id, *in, v)
+		if err == nil {
+			return nil
+		}
+		var stream bytes.Buffer
+		if !value.IsValid() {
+			// Another encoder wrote it, or it is damaged.
+			stream.Write(d.descriptions)
+			stream.Write(append(raftStressUint(nil, uint64(len(message))), message...))
+		} else if err := gob.NewEncoder(&stream).EncodeValue(value); err != nil {
+			return err
+		}
+		return gob.NewDecoder(&stream).DecodeValue(v)
+	}
+}
+
+// next reads the content of one message.
+func (d *raftStressDecoder) next() ([]byte, error) {
+	first, err := d.r.ReadByte()
+	if err != nil {
+		return nil, err
+	}
+	length := uint64(first)
+	if first >= 128 {
+		head := make([]byte, 1-int(int8(first)))
+		head[0] = first
+		if _, err := io.ReadFull(d.r, head[1:]); err != nil {
+			return nil, err
+		}
+		length = (&raftStressInput{head}).uint()
+	}
+	if buffer, ok := d.r.(*bytes.Buffer); ok && length <= uint64(buffer.Len()) {
+		return buffer.Next(int(length)), nil
+	}
+	message := make([]byte, length)
+	_, err = io.ReadFull(d.r, message)
+	return message, err
+}
+
+// raftStressDecode decodes a value of the type with an id into a variable, through any number of
+// pointers. If the variable has another type, it fails, and returns the value for gob.
+func raftStressDecode(
+	descriptions []byte, id uint64, in raftStressInput, v reflect.Value,
+) (other reflect.Value, err error) {
+	raftStressMutex.Lock()
+	defer raftStressMutex.Unlock()
+	defer func() {
+		if reason := recover(); reason != nil {
+			// The message ends too early, or contains an unknown type.
+			other, err = reflect.Value{}, errRaftStress
+		}
+	}()
+	spelling := raftStressSpell(descriptions, id)
+	if spelling[0] != '{' {
+		in.uint()
+	}
+	if v.Kind() == reflect.Ptr && !v.IsNil() || v.CanSet() {
+		to := v.Type()
+		for to.Kind() == reflect.Ptr {
+			to = to.Elem()
+		}
+		if plan := raftStressPlanOf(to); plan != nil && plan.identify() && plan.spelling == spelling {
+			for v.Kind() == reflect.Ptr {
+				if v.IsNil() {
+					v.Set(reflect.New(v.Type().Elem()))
+				}
+				v = v.Elem()
+			}
+			plan.decode(&in, v)
+			return other, nil
+		}
+	}
+	p := raftStressSpelled[spelling]
+	if p == nil {
+		return other, errRaftStress
+	}
+	other = reflect.New(p.t)
+	p.decode(&in, other.Elem())
+	return other, errRaftStress
+}

@@ -1,0 +1,261 @@
+// Finds the fields of Figure 2 in the messages of a lab, and reads them for network.go.
+
+package PACKAGE
+
+import (
+	"reflect"
+	"strings"
+	"unsafe"
+)
+
+// Meanings of the fields of messages, from Figure 2 of the paper.
+const (
+	raftStressTerm = iota
+	raftStressCommit
+	raftStressEntries
+	raftStressYes
+	raftStressMatch
+	// Whether the reply counts, in labs whose handlers set the result before they may fail.
+	raftStressValid
+	// The index that a request names, and the term of the entry there, for each kind of request.
+	raftStressLastLogIndex
+	raftStressPrevLogIndex
+	raftStressLastIncludedIndex
+	raftStressLastLogTerm
+	raftStressPrevLogTerm
+	raftStressLastIncludedTerm
+	raftStressMeanings
+)
+
+// The names of the paper come first, then others that labs use.
+var raftStressFieldNames = [raftStressMeanings][]string{
+	raftStressTerm: {
+		"term", "currentterm", "currterm", "leaderterm", "candidateterm", "followerterm",
+	},
+	raftStressCommit:  {"leadercommit", "leadercommitindex", "commitindex", "committedindex"},
+	raftStressEntries: {"entries", "logentries", "logs", "log"},
+	raftStressYes: {
+		"votegranted", "isvotegranted", "granted", "grant", "voted", "vote", "success", "issuccess",
+	},
+	raftStressMatch:        {"matchindex"},
+	raftStressValid:        {"valid", "isvalid"},
+	raftStressLastLogIndex: {"lastlogindex", "candidatelastlogindex", "lastindex"},
+	raftStressPrevLogIndex: {"prevlogindex", "previndex"},
+	raftStressLastIncludedIndex: {
+		"lastincludedindex", "lastincludeindex", "lastincludedlogindex", "snapshotindex",
+	},
+	raftStressLastLogTerm: {"lastlogterm", "candidatelastlogterm", "lastterm"},
+	raftStressPrevLogTerm: {"prevlogterm", "prevterm"},
+	raftStressLastIncludedTerm: {
+		"lastincludedterm", "lastincludeterm", "lastincludedlogterm", "snapshotterm",
+	},
+}
+
+// raftStressUsualName spells the name of a field as raftStressFieldNames does.
+func raftStressUsualName(name string) string {
+	usual := strings.NewReplacer("_", "", "idx", "index", "prelog", "prevlog", "previous", "prev")
+	return usual.Replace(strings.ToLower(name))
+}
+
+// raftStressMissing stands for a number that a message does not have.
+const raftStressMissing = -1 << 31
+
+// raftStressShape describes which fields of a message type are those of the paper.
+type raftStressShape struct {
+	// Field number for each meaning; -1 if there is none.
+	fields [raftStressMeanings]int
+	// Numbers of the fields that mark a pre-vote, and of other boolean fields not in the paper.
+	preVotes, flags []int
+	// Whether a field that is not in the paper can contain entries.
+	hasContainer bool
+	// Size of an entry, and offset and type of its term. The size is 0 if entries have no term.
+	size, termAt uintptr
+	termType     reflect.Type
+	isPointer    bool
+}
+
+var (
+	raftStressShapes    = map[reflect.Type]*raftStressShape{}
+	raftStressLastType  reflect.Type
+	raftStressLastShape *raftStressShape
+)
+
+func raftStressShapeOf(t reflect.Type) *raftStressShape {
+	if t == raftStressLastType {
+		return raftStressLastShape
+	}
+	s := raftStressShapes[t]
+	if s == nil {
+		s = &raftStressShape{}
+		s.make(t)
+		raftStressShapes[t] = s
+	}
+	raftStressLastType, raftStressLastShape = t, s
+	return s
+}
+
+func (s *raftStressShape) make(t reflect.Type) {
+	byName := map[string]int{}
+	for i := 0; i < t.NumField(); i++ {
+		if field := t.Field(i); field.PkgPath == "" {
+			byName[raftStressUsualName(field.Name)] = i
+		}
+	}
+	for meaning, names := range raftStressFieldNames {
+		s.fields[meaning] = -1
+		for _, name := range names {
+			if i, ok := byName[name]; ok && raftStressCanMean(meaning, t.Field(i).Type.Kind()) {
+				s.fields[meaning] = i
+				delete(byName, name)
+				break
+			}
+		}
+	}
+	if field := s.fields[raftStressEntries]; field >= 0 {
+		s.makeEntries(t.Field(field).Type)
+	}
+	for i := 0; i < t.NumField(); i++ {
+		name, kind := raftStressUsualName(t.Field(i).Name), t.Field(i).Type.Kind()
+		if _, ok := byName[name]; !ok {
+			continue
+		}
+		if kind == reflect.Bool && strings.Contains(name, "pre") ||
+			raftStressIsNumber(kind) && strings.Contains(name, "prevote") {
+			s.preVotes = append(s.preVotes, i)
+		} else if kind == reflect.Bool {
+			s.flags = append(s.flags, i)
+		}
+		s.hasContainer = s.hasContainer || kind >= reflect.Array && kind != reflect.String
+	}
+}
+
+func raftStressCanMean(meaning int, kind reflect.Kind) bool {
+	switch meaning {
+	case raftStressYes, raftStressValid:
+		return kind == reflect.Bool
+	case raftStressEntries:
+		return kind == reflect.Slice
+	}
+	return raftStressIsNumber(kind)
+}
+
+func raftStressIsNumber(kind reflect.Kind) bool {
+	return kind >= reflect.Int && kind <= reflect.Uint64
+}
+
+func (s *raftStressShape) makeEntries(list reflect.Type) {
+	entry := list.Elem()
+	size := entry.Size()
+	if entry.Kind() == reflect.Ptr {
+		s.isPointer = true
+		entry = entry.Elem()
+	}
+	if entry.Kind() != reflect.Struct {
+		return
+	}
+	for i := 0; i < entry.NumField(); i++ {
+		field := entry.Field(i)
+		kind := field.Type.Kind()
+		switch strings.ToLower(field.Name) {
+		case "term", "logterm", "entryterm", "commandterm":
+			if raftStressIsNumber(kind) {
+				s.size, s.termAt, s.termType = size, field.Offset, field.Type
+			}
+		}
+	}
+}
+
+func (s *raftStressShape) number(v reflect.Value, meaning int) int32 {
+	field := s.fields[meaning]
+	if field < 0 {
+		return raftStressMissing
+	}
+	return raftStressInt32(v.Field(field))
+}
+
+func raftStressInt32(v reflect.Value) int32 {
+	switch kind := v.Kind(); {
+	case kind == reflect.Bool:
+		if v.Bool() {
+			return 1
+		}
+		return 0
+	case kind <= reflect.Int64:
+		return int32(v.Int())
+	}
+	return int32(v.Uint())
+}
+
+// sent reports a request. src/checks/messages.ts reads the numbers in this order.
+func (s *raftStressShape) sent(id, end, kind int32, v reflect.Value) {
+	n := &raftStressNumbers
+	n[1], n[2], n[3], n[4], n[5] = 1, id, end, kind, 0
+	if raftStressIsSet(v, s.preVotes) {
+		n[5] = 1
+	} else if raftStressIsSet(v, s.flags) {
+		n[5] = 2
+	}
+	n[6] = s.number(v, raftStressTerm)
+	n[7] = s.number(v, raftStressLastLogIndex+int(kind)-1)
+	n[8] = s.number(v, raftStressLastLogTerm+int(kind)-1)
+	n[9] = s.number(v, raftStressCommit)
+	count := 0
+	if kind == raftStressAppendEntries && s.fields[raftStressLastIncludedIndex] >= 0 {
+		// The entries may follow the snapshot, not prevLogIndex.
+		count = raftStressWithSnapshot
+	} else if field := s.fields[raftStressEntries]; field >= 0 {
+		count = s.entries(v.Field(field), n[11:])
+	} else if s.hasContainer {
+		count = raftStressNoEntries
+	}
+	n[10] = int32(count)
+	n[0] = 10
+	if count > 0 {
+		n[0] += int32(count)
+	}
+	print("\x01")
+}
+
+func raftStressIsSet(v reflect.Value, fields []int) bool {
+	for _, field := range fields {
+		if !v.Field(field).IsZero() {
+			return true
+		}
+	}
+	return false
+}
+
+// Why entries are unreadable. These stand for their number.
+const (
+	raftStressNoEntries = -1 - iota
+	raftStressNoTerms
+	raftStressOddEntries
+	raftStressWithSnapshot
+)
+
+// entries writes the terms of all entries, and returns their number.
+func (s *raftStressShape) entries(list reflect.Value, terms []int32) int {
+	if s.size == 0 {
+		return raftStressNoTerms
+	}
+	if list.Len() > len(terms) {
+		return raftStressOddEntries
+	}
+	at := unsafe.Pointer(list.Pointer())
+	for i := 0; i < list.Len(); i++ {
+		entry := unsafe.Pointer(uintptr(at) + uintptr(i)*s.size)
+		if s.isPointer {
+			entry = *(*unsafe.Pointer)(entry)
+		}
+		if entry == nil {
+			return raftStressOddEntries
+		}
+		term := unsafe.Pointer(uintptr(entry) + s.termAt)
+		if s.termType.Kind() == reflect.Int {
+			terms[i] = int32(*(*int)(term))
+		} else {
+			terms[i] = raftStressInt32(reflect.NewAt(s.termType, term).Elem())
+		}
+	}
+	return list.Len()
+}
