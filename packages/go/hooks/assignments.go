@@ -1,10 +1,13 @@
-// The hooks of ../runtime/notes.go after assignments to the state of Raft.
+// The hooks of ../runtime/notes.go after assignments to fields.
 
 package main
 
 import (
+	"fmt"
 	"go/ast"
 	"go/types"
+	"regexp"
+	"strconv"
 	"strings"
 )
 
@@ -58,45 +61,148 @@ func (set typeSet) add(t types.Type, in *types.Package) {
 	}
 }
 
-// noteAssignment notes the new values of the fields that a statement assigns. The note evaluates
-// their expressions again, so these must have no effects, and must not depend on each other.
-func noteAssignment(f *File, statement ast.Stmt, raft typeSet) {
-	var targets []ast.Expr
-	switch s := statement.(type) {
-	case *ast.AssignStmt:
-		targets = s.Lhs
-	case *ast.IncDecStmt:
-		targets = []ast.Expr{s.X}
+// noteAssignments notes what the statements in a node assign or delete, and what a call decodes.
+func noteAssignments(f *File, node ast.Node, raft typeSet) {
+	for _, statement := range statementsIn(node) {
+		how, targets := "set", []ast.Expr(nil)
+		switch s := statement.(type) {
+		case *ast.AssignStmt:
+			targets = s.Lhs
+		case *ast.IncDecStmt:
+			targets = []ast.Expr{s.X}
+		case *ast.ExprStmt:
+			if call := callIn(s); call != nil && isBuiltIn(f, call, "delete") && len(call.Args) == 2 {
+				how, targets = "delete", []ast.Expr{&ast.IndexExpr{X: call.Args[0], Index: call.Args[1]}}
+			}
+		}
+		for _, target := range targets {
+			if owner := ownerOf(f, target, raft); owner != "" {
+				f.placed("noteSet", statement)
+				f.insert(statement.End(), `; raftStressNote("set", %q, %q, %s)`,
+					how, owner, described(f, target, targets))
+			}
+		}
 	}
-	for _, target := range targets {
-		field, index := target, "nil"
-		if element, ok := target.(*ast.IndexExpr); ok && !isMap(f.pkg.info.TypeOf(element.X)) &&
-			rootOf(element.Index) != nil {
-			field, index = element.X, types.ExprString(element.Index)
+	if call, ok := node.(*ast.CallExpr); ok && isDecode(f, call) {
+		field := call.Args[0]
+		if address, ok := field.(*ast.UnaryExpr); ok {
+			field = address.X
 		}
-		root := rootOf(field)
-		if root == nil || root == field || !raft.has(f.pkg.info.TypeOf(root)) ||
-			!isState(f.pkg.info.TypeOf(target)) || dependsOnAnother(target, targets) {
-			continue
+		if owner := ownerOf(f, field, raft); owner != "" {
+			f.placed("noteDecode", call)
+			f.insert(call.Args[0].Pos(), "raftStressDecoded(%q, %q, ", owner, types.ExprString(field))
+			f.insert(call.Args[0].End(), ")")
 		}
-		f.placed("noteSet", statement)
-		f.insert(statement.End(), `; raftStressNote("set", %q, %s, &%s)`,
-			types.ExprString(field), index, types.ExprString(target))
 	}
 }
 
-// rootOf returns a for the expressions a and a.b.c, and otherwise nil.
-func rootOf(expression ast.Expr) *ast.Ident {
-	if selector, ok := expression.(*ast.SelectorExpr); ok {
-		return rootOf(selector.X)
+// isDecode reports whether a call is x.Decode(y), with a parameter that takes any value.
+func isDecode(f *File, call *ast.CallExpr) bool {
+	if lastName(call.Fun) != "Decode" || len(call.Args) != 1 {
+		return false
 	}
-	root, _ := expression.(*ast.Ident)
-	return root
+	signature, isKnown := f.pkg.info.TypeOf(call.Fun).(*types.Signature)
+	return isKnown && signature.Params().Len() == 1 &&
+		types.Identical(signature.Params().At(0).Type(), types.NewInterfaceType(nil, nil))
 }
 
-// isMap also reports an unknown type.
-func isMap(t types.Type) bool {
-	return t == nil || !is[*types.Slice](t.Underlying()) && !is[*types.Array](t.Underlying())
+var replyName, argsName = regexp.MustCompile(`(?i)reply|resp`), regexp.MustCompile(`(?i)args|req`)
+
+// ownerOf says whose field a target is: that of "raft", of another lasting "object", of a "reply"
+// or of a "local" value. It returns "" if the target is no field.
+func ownerOf(f *File, target ast.Expr, raft typeSet) string {
+	root, isField := rootOf(target)
+	variable, isVariable := f.pkg.info.Uses[root].(*types.Var)
+	// A local map is often a part of the state under another name.
+	if !isVariable || !isField && (root == target || !is[*types.Map](variable.Type().Underlying())) {
+		return ""
+	}
+	name := types.TypeString(variable.Type(), func(*types.Package) string { return "" })
+	switch {
+	case raft.has(variable.Type()):
+		return "raft"
+	case replyName.MatchString(name):
+		return "reply"
+	case is[*types.Pointer](variable.Type()) && !argsName.MatchString(name):
+		return "object"
+	case len(raft) > 0:
+		// These fill messages, entry by entry.
+		return ""
+	}
+	return "local"
+}
+
+// rootOf returns a for expressions such as a, *a and a.b[c].d, and otherwise nil.
+func rootOf(expression ast.Expr) (root *ast.Ident, isField bool) {
+	switch e := expression.(type) {
+	case *ast.SelectorExpr:
+		root, _ = rootOf(e.X)
+		return root, true
+	case *ast.StarExpr:
+		root, _ = rootOf(e.X)
+		return root, true
+	case *ast.IndexExpr:
+		return rootOf(e.X)
+	case *ast.ParenExpr:
+		return rootOf(e.X)
+	}
+	root, _ = expression.(*ast.Ident)
+	return root, false
+}
+
+// described returns the arguments of a note: the text of a target, its value or nil, and the values
+// of the indices that are empty in the text. The note evaluates them again, so they must have no
+// effects, and must not depend on what the statement assigns.
+func described(f *File, target ast.Expr, targets []ast.Expr) string {
+	if !isPure(f, target) || dependsOnAnother(target, targets) {
+		return fmt.Sprintf("%q, nil", types.ExprString(target))
+	}
+	value := "nil"
+	if isState(f.pkg.info.TypeOf(target)) {
+		value = types.ExprString(target)
+	}
+	text, indices := withoutIndices(target)
+	return strings.Join(append([]string{strconv.Quote(text), value}, indices...), ", ")
+}
+
+// withoutIndices returns a.b[].d and c for a.b[c].d.
+func withoutIndices(expression ast.Expr) (text string, indices []string) {
+	switch e := expression.(type) {
+	case *ast.SelectorExpr:
+		text, indices = withoutIndices(e.X)
+		return text + "." + e.Sel.Name, indices
+	case *ast.IndexExpr:
+		text, indices = withoutIndices(e.X)
+		return text + "[]", append(indices, types.ExprString(e.Index))
+	}
+	return types.ExprString(expression), nil
+}
+
+// isPure reports whether an expression has no effects, and names no list within its own index.
+func isPure(f *File, expression ast.Expr) bool {
+	switch e := expression.(type) {
+	case *ast.Ident:
+		return true
+	case *ast.BasicLit:
+		return !strings.Contains(e.Value, "\n")
+	case *ast.SelectorExpr:
+		return isPure(f, e.X)
+	case *ast.StarExpr:
+		return isPure(f, e.X)
+	case *ast.ParenExpr:
+		return isPure(f, e.X)
+	case *ast.BinaryExpr:
+		return isPure(f, e.X) && isPure(f, e.Y)
+	case *ast.IndexExpr:
+		return isPure(f, e.X) && isPure(f, e.Index) &&
+			!strings.Contains(types.ExprString(e.Index), types.ExprString(e.X))
+	}
+	return false
+}
+
+func isBuiltIn(f *File, call *ast.CallExpr, name string) bool {
+	function, _ := call.Fun.(*ast.Ident)
+	return lastName(call.Fun) == name && is[*types.Builtin](f.pkg.info.Uses[function])
 }
 
 // isState leaves out timers, channels and other values that a note cannot show.
@@ -107,7 +213,7 @@ func isState(t types.Type) bool {
 	switch t := t.Underlying().(type) {
 	case *types.Basic:
 		return t.Info()&(types.IsBoolean|types.IsInteger|types.IsString) != 0
-	case *types.Slice, *types.Struct:
+	case *types.Slice, *types.Struct, *types.Map:
 		return true
 	}
 	return false
@@ -117,7 +223,7 @@ func dependsOnAnother(target ast.Expr, targets []ast.Expr) bool {
 	text := types.ExprString(target)
 	for _, other := range targets {
 		name := types.ExprString(other)
-		for _, after := range []string{".", "[", "]"} {
+		for _, after := range []string{".", "[", "]", " ", ")"} {
 			if other != target && strings.Contains(text, name+after) {
 				return true
 			}

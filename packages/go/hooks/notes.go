@@ -10,6 +10,10 @@ import (
 	"strings"
 )
 
+// The names of functions whose statements say nothing about a failure.
+var trifle = regexp.MustCompile(
+	`(?i)print|debug|verbos|^(killed|string|min|max|d?log|info|warn|trace|error)(f|ln|int)?$`)
+
 // placeNotes labels goroutines with their servers, and notes what explains a failure.
 func placeNotes(p *Package) {
 	if p.name == "labrpc" {
@@ -24,10 +28,17 @@ func placeNotes(p *Package) {
 				noteMethod(f, function, signature, raft)
 			}
 		}
+		if f.IsTester || trifle.MatchString(function.Name.Name) {
+			return
+		}
+		ast.Inspect(function, func(node ast.Node) bool {
+			noteAssignments(f, node, raft)
+			notePath(f, node)
+			return true
+		})
 	})
 	p.nodes(func(f *File, node ast.Node) {
 		for _, statement := range statementsIn(node) {
-			noteAssignment(f, statement, raft)
 			noteHistory(f, statement)
 		}
 	})

@@ -26,6 +26,8 @@ type Folder struct {
 type Source struct {
 	Path string
 	Text string
+	// Whether it is a test, or came with the lab.
+	IsTester bool
 }
 
 // Package consists of the files of a folder that have one package clause.

@@ -1,4 +1,4 @@
-// The hooks of ../runtime/server.go at which a service receives an ApplyMsg.
+// The hooks of ../runtime/server.go at which an ApplyMsg is sent or received.
 
 package main
 
@@ -26,6 +26,11 @@ func raftStressReceiveOk#(from <-chan MESSAGE) (MESSAGE, bool) {
 
 func raftStressReceive#(from <-chan MESSAGE) MESSAGE {
 	message, _ := raftStressReceiveOk#(from)
+	return message
+}
+
+func raftStressOffer#(message MESSAGE) MESSAGE {
+	raftStressOffered(message)
 	return message
 }
 `
@@ -60,6 +65,12 @@ func placeReceives(f *File, number int) {
 		case *ast.RangeStmt:
 			if r.isApplyChannel(n.X) {
 				r.reportAfter(n.X, n.Key, n.Body.Lbrace)
+			}
+		case *ast.SendStmt:
+			if !r.IsTester && r.isApplyChannel(n.Chan) {
+				r.placed("offer", n)
+				r.insert(n.Value.Pos(), " raftStressOffer%d(", r.number)
+				r.insert(n.Value.End(), ")")
 			}
 		case *ast.UnaryExpr:
 			if n.Op == token.ARROW && r.isApplyChannel(n.X) {

@@ -15,6 +15,39 @@ func raftStressNoteWhole(kind string, values ...interface{}) {
 	runtime.RaftStressNote(kind, true, values)
 }
 
+// raftStressTest notes the result of a condition, and returns it. The statement that the
+// condition governs ends in lastLine.
+func raftStressTest(text string, lastLine int, result bool) bool {
+	if runtime.RaftStressHasNotes() {
+		kind := "false"
+		if result {
+			kind = "true"
+		}
+		runtime.RaftStressNote(kind, false, []interface{}{text, lastLine})
+	}
+	return result
+}
+
+// raftStressCompare does the same for a comparison. The bits 1, 2 and 4 of accepted say whether it
+// is true if a is less than, equal to and greater than b.
+func raftStressCompare(text string, lastLine, accepted int, a, b int64) bool {
+	result := a < b && accepted&1 != 0 || a == b && accepted&2 != 0 || a > b && accepted&4 != 0
+	if runtime.RaftStressHasNotes() {
+		kind := "false"
+		if result {
+			kind = "true"
+		}
+		runtime.RaftStressNote(kind, false, []interface{}{text, lastLine, a, b})
+	}
+	return result
+}
+
+// raftStressDecoded notes that a decoder gets the address of a field, and returns that address.
+func raftStressDecoded(owner, field string, address interface{}) interface{} {
+	raftStressNote("set", "decode", owner, field, nil)
+	return address
+}
+
 // raftStressNoteCall notes the requests of a service whole, and those of Raft without entries.
 func raftStressNoteCall(method string, args interface{}) {
 	runtime.RaftStressNote("call", !strings.HasPrefix(method, "Raft."), []interface{}{method, args})

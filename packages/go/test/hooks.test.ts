@@ -36,24 +36,51 @@ describe.skipIf(!hasGo)("hooks", () => {
     return { text, hooks: hooks.map(({ name, line }) => `${name}:${line}`).join(" ") };
   }
 
-  it.each([
-    ["r.n++", '"r.n", nil, &r.n'],
-    ["r.n, r.next[0] = 1, 2", '"r.n", nil, &r.n'],
-    ["r.next[r.n] = 1", '"r.next", r.n, &r.next[r.n]'],
-    ["r.log.base = 1", '"r.log.base", nil, &r.log.base'],
-    // These cannot be evaluated again, or have no address.
-    ["r.next[f()] = 1", ""],
-    ["r.next[r.n], r.n = 1, 9", '"r.n", nil, &r.n'],
-    ["r.log.base, r.log = 1, nil", ""],
-    ["r.votes[r.n] = 1", ""],
-    ["if r.n = 1; true {}", ""],
-  ])("notes the assignment %s", async (statement, values) => {
-    const code = `type L struct{ base int }; func f() int
+  async function noted(statement: string, methods = "func (r *R) GetState();") {
+    const code = `type L struct{ base int }; func f() int; const debug = false
       type R struct{ n int; next []int; votes map[int]int; log *L }
-      func (r *R) GetState(); func (r *R) Start() { ${statement} }`;
-    const { text } = await placed(folder("raft", code, ["notes"]));
-    const noted = [...text.matchAll(/raftStressNote\("set", (.*?)\)/g)].map(([, each]) => each);
-    expect(noted.join()).toBe(values);
+      ${methods} func (r *R) Start(reply *Reply, m map[int]int) { ${statement} }
+      type Reply struct{ ok bool }; type D struct{}; func (D) Decode(any)`;
+    return (await placed(folder("raft", code, ["notes"]))).text;
+  }
+
+  const assignmentsIn = (text: string) =>
+    [...text.matchAll(/raftStressNote\("set", (.*?)\)[; ]/g)].map(([, each]) => each).join(" and ");
+
+  it.each([
+    ["r.n++", '"set", "raft", "r.n", r.n'],
+    ["r.next[r.n] = 1", '"set", "raft", "r.next[]", r.next[r.n], r.n'],
+    ["r.log.base = 1", '"set", "raft", "r.log.base", r.log.base'],
+    ["r.votes[r.n+1] = 1", '"set", "raft", "r.votes[]", r.votes[r.n + 1], r.n + 1'],
+    ["delete(r.votes, 1)", '"delete", "raft", "r.votes[]", nil, 1'],
+    ["reply.ok = true", '"set", "reply", "reply.ok", reply.ok'],
+    // These cannot be evaluated again.
+    ["r.next[f()] = 1", '"set", "raft", "r.next[f()]", nil'],
+    ["r.next[r.next[0]] = 9", '"set", "raft", "r.next[r.next[0]]", nil'],
+    ["r.next[r.n], r.n = 1, 9", '"set", "raft", "r.next[r.n]", nil and "set", "raft", "r.n", r.n'],
+    [
+      "r.log.base, r.log = 1, nil",
+      '"set", "raft", "r.log.base", nil and "set", "raft", "r.log", nil',
+    ],
+    ["if r.n = 1; true {}", ""],
+    ["m[1] = 1", ""],
+  ])("note the assignment %s", async (statement, values) => {
+    expect(assignmentsIn(await noted(statement))).toBe(values);
+  });
+
+  it("note the fields and the local maps of a service", async () => {
+    expect(assignmentsIn(await noted("r.n = 1; m[2] = 3; m = nil", ""))).toBe(
+      '"set", "object", "r.n", r.n and "set", "local", "m[]", m[2], 2',
+    );
+  });
+
+  it.each([
+    ["if r.n <= f() {}", 'if  raftStressCompare("r.n <= f()", 3, 3, int64(r.n) , int64( f())) {}'],
+    ["for !(reply.ok) {\n}", 'for !( raftStressTest("reply.ok", 4, bool(reply.ok))) {'],
+    ["if debug && r.n > 0 { return }", 'if debug && r.n > 0 { raftStressNote("leave"); return }'],
+    ["D{}.Decode(&r.n)", 'Decode(raftStressDecoded("raft", "r.n", &r.n))'],
+  ])("note the path through %j", async (statement, text) => {
+    expect(await noted(statement)).toContain(text);
   });
 
   it.each([

@@ -81,7 +81,11 @@ function failureFields(failure: RunFailure | undefined): object {
     ...failure,
     ...internal,
     evidence: evidence?.map(plain),
-    explanation: explanation && { ...explanation, steps: explanation.steps.map(plain) },
+    explanation: explanation && {
+      ...explanation,
+      stalled: undefined,
+      steps: explanation.steps.map(plain),
+    },
     atMs: atMs && rounded(atMs, 3),
   };
 }

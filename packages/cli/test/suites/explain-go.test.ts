@@ -115,7 +115,7 @@ it("states what a server delivered before a command that is out of order", () =>
     const failure = { cause: reason, reason, kind: "failed" } as const;
     const job = { test: "TestSnapshotInstall2D", iteration: 0, seed: "0000000000000001" };
     const result = { job, outcome: "fail", seconds: 1, realMs: 1, failure } as const;
-    return explainGo(result, trace.entries, true).failure!.explanation?.sentence;
+    return explainGo(result, trace.entries, true).failure!.explanation;
   };
   deliver(3);
   deliver(4);
@@ -129,13 +129,13 @@ it("states what a server delivered before a command that is out of order", () =>
     fields,
   });
   deliver(10);
-  expect(explained(10)).toBe(
-    "S1 delivered the command with index 10 after the command with index 4, not the snapshot up " +
-      "to index 9 that it had received",
-  );
+  expect(explained(10)).toMatchObject({
+    sentence: "S1 delivered the command with index 10 right after the command with index 4",
+    facts: ["it had received the snapshot up to index 9, but not delivered it"],
+  });
   deliver(19, true);
   deliver(11);
-  expect(explained(11)).toBe(
-    "S1 delivered the command with index 11 after the snapshot up to index 19",
+  expect(explained(11)?.sentence).toBe(
+    "S1 delivered the command with index 11 right after the snapshot up to index 19",
   );
 });

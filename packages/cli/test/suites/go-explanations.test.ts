@@ -35,7 +35,7 @@ describe.runIf(has("go") && process.platform === "linux")("explanations for Go",
   beforeAll(() => writeFaultyLab(cwd));
 
   async function failures(BUG: string, command: string) {
-    const args = ["--go", ...command.split(" "), "--json", "-", "-q"];
+    const args = ["--go", ...command.split(" "), "--seed", "1", "--json", "-", "-q"];
     const { stdout } = await start(args, { cwd, env: { BUG }, timeoutMs });
     const failed = runLines(stdout).filter(({ outcome }) => outcome !== "pass");
     // The notes of the repetition must not change the run.
@@ -47,7 +47,7 @@ describe.runIf(has("go") && process.platform === "linux")("explanations for Go",
     ["printed-fatal", "kv TestPrintedFatal -n 1"],
     ["buffered-fatal", "kv TestBufferedFatal -n 1"],
     ["error-then-hang", "kv TestErrorThenHang -n 1 -T 5s"],
-    ["append-twice", "kv TestSnapshotRestarts -n 6"],
+    ["append-twice", "kv TestSnapshotRestarts -n 3"],
     ["append-lost", "kv TestLostAppend -n 2"],
     ["append-ignored", "kv TestHistory -n 1"],
     ["blocked-ticker", "raft TestInitialElection2A -n 1"],
@@ -56,6 +56,9 @@ describe.runIf(has("go") && process.platform === "linux")("explanations for Go",
     ["log-panic", "raft TestSnapshotInstall2D TestSnapshotInstallUnCrash2D -n 30 --bail"],
     ["log-fatal", "raft TestSnapshotInstall2D TestSnapshotInstallUnCrash2D -n 30 --bail"],
     ["old-term-commit", "raft TestFigure82C -n 5"],
+    ["no-back-up", "raft TestFailAgree2B -n 1"],
+    ["unsaved-vote", "raft TestManyElections2A -n 30 --bail"],
+    ["no-commit", "raft TestBasicAgree2B -n 1"],
     ["snapshot-erased", "raft TestSnapshotInit2D -n 3"],
     ["snapshot-keeps-log", "raft TestSnapshotInstall2D -n 3"],
     ["slow-start", "kv TestSpeed -n 1"],

@@ -148,7 +148,11 @@ describe("causes", () => {
     [
       "Fatal: one(104) failed\n        /a/raft1/test.go:322\n        /a/raft1/raft_test.go:100\n" +
         "--- FAIL: TestAgree3B (9.0s)\nFAIL\n",
-      "Fatal: one(#) failed in raft_test.go:100",
+      "Fatal: one(#) failed",
+    ],
+    [
+      "Fatal: 3 leaders\n        /a/raft1/raft_test.go:100\n--- FAIL: TestAgree3B (9.0s)\nFAIL\n",
+      "Fatal: # leaders in raft_test.go:100",
     ],
     [
       "--- FAIL: TestMove5A (0.0s)\n    lab_test.go:3: began\n" +

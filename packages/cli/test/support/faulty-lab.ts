@@ -10,8 +10,8 @@ type Change = readonly [file: string, from: string, to: string];
 const faults: Readonly<Record<string, Change>> = {
   "append-twice": [
     "kv/server.go",
-    "saved.Data, saved.LastSeq",
-    "saved.Data, saved.LastSeq; if BUG { kv.lastSeq = map[int64]int{} }",
+    "kv.data, kv.lastSeq = saved.Data, saved.LastSeq",
+    "kv.data = saved.Data; if !(BUG) { kv.lastSeq = saved.LastSeq }",
   ],
   "append-lost": ["kv/server.go", "if result.op != op {", "if result.op != op && !(BUG) {"],
   "append-ignored": [
@@ -45,6 +45,21 @@ const faults: Readonly<Record<string, Change>> = {
     "raft/replication.go",
     "rf.log.term(majority) == rf.currentTerm",
     "(BUG || rf.log.term(majority) == rf.currentTerm)",
+  ],
+  "no-back-up": [
+    "raft/replication.go",
+    "} else if rf.nextIndex[peer] ==",
+    "} else if !(BUG && reply.ConflictTerm == 0) && rf.nextIndex[peer] ==",
+  ],
+  "no-commit": [
+    "raft/replication.go",
+    "sort.Ints(match)",
+    "sort.Ints(match); if BUG { match = make([]int, len(match)) }",
+  ],
+  "unsaved-vote": [
+    "raft/election.go",
+    "args.CandidateId\n\trf.persist()",
+    "args.CandidateId\n\tif !(BUG) { rf.persist() }",
   ],
   "snapshot-erased": [
     "raft/raft.go",

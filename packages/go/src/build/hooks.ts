@@ -18,6 +18,8 @@ export interface Folder {
   readonly sources: readonly {
     readonly path: string;
     readonly text: string;
+    /** Whether it is a test, or came with the lab. */
+    readonly isTester?: boolean;
   }[];
   readonly helpers: readonly Helper[];
 }

@@ -10,6 +10,7 @@ import {
   placeHooks,
 } from "./hooks.ts";
 import type { GoPackage } from "./packages.ts";
+import { isTesterFile } from "./tester-files.ts";
 
 /** Sources by path that replace or add files for the Go tool. The user's files do not change. */
 export type Overlay = Map<string, string>;
@@ -51,7 +52,10 @@ export function instrument(packages: readonly GoPackage[], isRace = false): Inst
 
 function folderOf(own: GoPackage, isLab: boolean, isRace: boolean): Folder {
   const { name, importPath, directory } = own;
-  const sources = [...own.sources].map(([file, text]) => ({ path: join(directory, file), text }));
+  const sources = [...own.sources].map(([file, text]) => {
+    const path = join(directory, file);
+    return { path, text, isTester: isTesterFile(path) };
+  });
   return { name, importPath, directory, sources, helpers: helpersFor(name, isLab, isRace) };
 }
 

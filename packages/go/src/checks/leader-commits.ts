@@ -73,7 +73,7 @@ export class LeaderCommits {
       ? `, which only ${[`S${from}`, ...others].join(", ")} had acknowledged`
       : ` of term ${leader.terms[last]} without an entry of its own term`;
     const sentence = `S${from}, leader of term ${term}, committed entry ${last}${fault}`;
-    const seen = evidence({ event, atUs }, from, sentence);
+    const seen = evidence({ event, atUs }, from, `S${from} sent leaderCommit ${commit}`);
     this.#report(new InvariantViolation(name, source, sentence, from, [seen], symptom));
   }
 

@@ -19,6 +19,9 @@ export interface Frame {
 /** The package of a server's constructor, its group or 0, its number, and whether it is killed. */
 export type ServerLabel = readonly [kind: string, group: number, me: number, isKilled: boolean];
 
+/** `lastLine`: where its statement ends. A comparison of integers has their values. */
+type Condition = [text: string, lastLine: number, left?: Value, right?: Value];
+
 /** The values of each kind of note. */
 interface Values {
   /** A constructor begins. */
@@ -35,8 +38,26 @@ interface Values {
   /** A service calls `Snapshot`. */
   snapshot: [index: number];
   save: [snapshot: Struct];
-  /** A field of Raft is assigned, or an element of it. */
-  set: [field: string, index: Value, value: Value];
+  /** Raft is about to send an ApplyMsg. */
+  offer: [message: Struct];
+  /**
+   * A field is assigned, or an element of it. `indices` belong in the empty brackets of `target`.
+   * `value` is null if it is not known.
+   */
+  set: [
+    how: "set" | "delete" | "decode",
+    owner: "raft" | "object" | "reply" | "local",
+    target: string,
+    value: Value,
+    ...indices: Value[],
+  ];
+  /** A part of a condition has this result. */
+  true: Condition;
+  false: Condition;
+  /** A branch ends with return, break, continue or goto. */
+  leave: [];
+  /** The run is so long that earlier notes lack paths, and assignments outside Raft. */
+  gap: [];
   /** The tester checks these operations for linearizability. */
   history: [operations: Value];
 }
@@ -44,6 +65,8 @@ interface Values {
 export type Note<Kind extends keyof Values = keyof Values> = {
   [Each in Kind]: {
     readonly kind: Each;
+    /** Its position among all notes. */
+    readonly position: number;
     /** The number of the latest event of the trace. */
     readonly event: number;
     readonly atMs: number;
@@ -51,8 +74,8 @@ export type Note<Kind extends keyof Values = keyof Values> = {
     readonly goroutine: string;
     /** Null for clerks and the tester. */
     readonly server: ServerLabel | null;
-    /** The innermost calls, each with the functions that are inlined in it. */
-    readonly callers: readonly (readonly Frame[])[];
+    /** The last calls, the innermost first. */
+    readonly callers: readonly Frame[];
     readonly values: Readonly<Values[Each]>;
   };
 }[Kind];
@@ -64,13 +87,13 @@ export function parseNotes(text: string): readonly Note[] {
   const described: Map<number, readonly Frame[]>[] = [];
   // A process that is killed may leave half a line.
   const lines = text.split("\n").slice(0, -1);
-  return lines.map((line) => {
+  return lines.map((line, position) => {
     const at = line.indexOf("[");
     const [event, atMs] = line.slice(0, at).split(" ").map(Number);
     const [kind, process, id, server, places, ...values] = JSON.parse(line.slice(at)) as Line;
     described[process] ??= new Map();
     const known = described[process];
-    const callers = places.map((place) => {
+    const callers = places.flatMap((place) => {
       if (typeof place === "number") return known.get(place) ?? [];
       const [address, ...inlined] = place;
       const frames = inlined.map(([name, file, line]) => ({ name, file, line }));
@@ -78,6 +101,6 @@ export function parseNotes(text: string): readonly Note[] {
       return frames;
     });
     const goroutine = `${process}.${id}`;
-    return { kind, event, atMs, goroutine, server, callers, values } as unknown as Note;
+    return { kind, position, event, atMs, goroutine, server, callers, values } as unknown as Note;
   });
 }

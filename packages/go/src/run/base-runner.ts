@@ -44,7 +44,7 @@ export abstract class BaseRunner {
   }
 
   run(job: GoJob): Promise<GoRun> {
-    const limit = `-test.timeout=${this.timeoutMs}ms`;
+    const limit = `-test.timeout=${job.timeoutMs ?? this.timeoutMs}ms`;
     const { args = [] } = this.options;
     return this.#launch(runArguments(job.test, ["-test.paniconexit0", limit, ...args]), job);
   }

@@ -1,4 +1,4 @@
-import type { Action } from "../action.ts";
+import type { Action, StatePart } from "../action.ts";
 
 /** Why a run failed, derived from its trace. Plain data. */
 export interface Explanation {
@@ -8,6 +8,15 @@ export interface Explanation {
   readonly facts: readonly string[];
   /** The events that led to the failure, at most 12, oldest first. */
   readonly steps: readonly Step[];
+  readonly stalled?: Stalled;
+}
+
+/** A part of a server's state that should have changed. It selects the source lines to show. */
+export interface Stalled {
+  readonly server: number;
+  readonly part: StatePart | "nextIndex";
+  /** The follower of a `nextIndex`. */
+  readonly peer?: number;
 }
 
 export interface Step {

@@ -93,7 +93,7 @@ function late(delivery: Delivery, entries: readonly TraceEntry[]): Explanation {
   const changes = before.slice(before.findLastIndex(({ detail }) => detail?.kind === "crash"));
   const instance = `the killed instance of S${server}`;
   return {
-    sentence: `The message is from ${instance}, which delivered ${messageOf(delivery)}`,
+    sentence: `S${server} delivered ${messageOf(delivery)} after the test had killed it`,
     facts: [],
     steps: [
       ...changes.map((entry) => stepOf(entry, server, entry.text)),
@@ -112,21 +112,22 @@ function outOfOrder(delivery: Delivery, entries: readonly TraceEntry[]) {
   const deliveries = own.filter(isDelivery).filter(({ detail }) => !detail.isKilled);
   const previous = deliveries.at(-2);
   if (detail.isSnapshot || previous?.detail.index === detail.index - 1) return undefined;
-  const after = previous === undefined ? "first after its start" : `after ${messageOf(previous)}`;
   const request = own.findLast(
     ({ detail: packet }) =>
       packet?.kind === "arrival" && packet.fields.lastIncludedIndex === detail.index - 1,
   );
   const snapshot = `the snapshot up to index ${detail.index - 1}`;
-  const without = request === undefined ? "" : `, not ${snapshot} that it had received`;
+  const facts = request === undefined ? [] : [`it had received ${snapshot}, but not delivered it`];
   const steps = [
     ...deliveries
       .slice(-3)
       .map((each) => stepOf(each, server, `S${server} delivers ${messageOf(each)}`)),
     ...(request === undefined ? [] : [stepOf(request, server, `S${server} receives ${snapshot}`)]),
   ];
-  const sentence = `S${server} delivered ${messageOf(delivery)} ${after}${without}`;
+  const sentence = previous
+    ? `S${server} delivered ${messageOf(delivery)} right after ${messageOf(previous)}`
+    : `S${server} began with ${messageOf(delivery)} after its start`;
   const symptom = { kind: "appliedOutOfOrder", server, index: detail.index } as const;
   steps.sort((a, b) => a.event - b.event);
-  return { symptom, explanation: { sentence, facts: [], steps } };
+  return { symptom, explanation: { sentence, facts, steps } };
 }

@@ -25,6 +25,7 @@ import { Delays } from "./delays.ts";
 import { explainNotes } from "./explain/explain-notes.ts";
 import { explainGo } from "./explain-go.ts";
 import { logCallsIn } from "./log-calls.ts";
+import { PassedRuns } from "./passed-runs.ts";
 import type { RealTimeTests } from "./real-time-tests.ts";
 import {
   howFar,
@@ -59,8 +60,7 @@ export class VirtualExecutor implements Executor {
   readonly #parts: VirtualExecutorParts;
   readonly #isLog: IsLog;
   readonly #active = new Map<Job, number>();
-  /** By test, the virtual time of its longest run that has passed. */
-  readonly #longestMs = new Map<string, number>();
+  readonly #passed = new PassedRuns();
   /** By cause, the events of the shortest of its long runs that was repeated. */
   readonly #repeatedEvents = new Map<string, number>();
   readonly #delays = new Delays();
@@ -122,7 +122,7 @@ export class VirtualExecutor implements Executor {
       this.#parts.realTime.add(job.test, run.whyRealTime);
       return needsRealTime;
     }
-    const longestMs = this.#longestMs.get(job.test) ?? 0;
+    const longestMs = this.#passed.longestMs(job.test);
     if (run.stopped === "closed") return undefined;
     if (isUnfinished(job.test, run, longestMs)) {
       this.stoppedRuns.set(
@@ -132,7 +132,7 @@ export class VirtualExecutor implements Executor {
       return undefined;
     }
     if (run.exitCode !== 0) checkSpace(folder);
-    else this.#longestMs.set(job.test, Math.max(longestMs, run.virtualMs ?? 0));
+    else this.#passed.add(job, run);
     const result = { ...this.#judge(job, run, folder), ...(isFast && { onFastMachine: true }) };
     this.#delays.add(result);
     const isRepeated = checkDeterminism || result.outcome !== "pass";
@@ -149,7 +149,8 @@ export class VirtualExecutor implements Executor {
     if (run.stopped === "closed" || run.stopped === "unsimulated") return undefined;
     const { entries = [] } = run;
     const servers = 1 + entries.reduce((highest, { server }) => Math.max(highest, server), -1);
-    const result = explained(this.#judge(job, run, folder), run, outputOf(run, folder));
+    const judged = this.#judge(job, run, folder);
+    const result = await this.#explained(judged, run, outputOf(run, folder), folder);
     const { failure } = result;
     if (failure === undefined) return { ...result, entries, servers };
     const notes =
@@ -245,7 +246,8 @@ export class VirtualExecutor implements Executor {
   ): Promise<RunResult | undefined> {
     // A run that was stopped in real time cannot be compared, and memory depends on threads.
     const isStopped = first.stopped !== undefined || result.failure?.kind === "memory";
-    const explainedBy = (run: GoRun) => explained(result, run, outputOf(first, folder));
+    const explainedBy = (run: GoRun) =>
+      this.#explained(result, run, outputOf(first, folder), folder);
     if (first.traceHash === undefined || isStopped || !this.#isWorthRepeating(first, result))
       return explainedBy(first);
     const outputFile = `${folder.output}-again`;
@@ -259,9 +261,27 @@ export class VirtualExecutor implements Executor {
     const reason =
       `${cause}: trace hash ${first.traceHash} after ${first.wakeUps} events, then ` +
       `${again.traceHash} after ${again.wakeUps}`;
-    const own = explainedBy(first).failure;
+    const own = (await explainedBy(first)).failure;
     const failure = own === undefined ? { cause, reason } : { ...own, notes: [reason] };
     return { ...result, outcome: "nondeterministic", failure };
+  }
+
+  async #explained(result: RunResult, run: GoRun, output: string, folder: RunFolder) {
+    const { entries = [], unreadable = [], notes } = run;
+    const mayWait =
+      !!notes && ["failed", "timeout", "deadlock"].includes(result.failure?.kind ?? "");
+    const usual = mayWait ? await this.#usualStacks(result.job.test, folder) : undefined;
+    return explainNotes(explainGo(result, entries, unreadable.length === 0), run, output, usual);
+  }
+
+  #usualStacks(test: string, folder: RunFolder): Promise<string | undefined> {
+    return this.#passed.stacksOf(test, async (job, timeoutMs) => {
+      const outputFile = `${folder.output}-passed`;
+      const run = await this.#runOnce(job, { outputFile, timeoutMs });
+      const output = outputOf(run, { ...folder, output: outputFile });
+      rmSync(outputFile, { force: true });
+      return output;
+    });
   }
 
   /** Of the long runs with one cause, only the shortest is shown. */
@@ -305,9 +325,4 @@ export class VirtualExecutor implements Executor {
 
 function outputOf({ output }: GoRun, folder: RunFolder): string {
   return (existsSync(folder.output) ? readFileSync(folder.output, "utf8") : "") + output.toString();
-}
-
-function explained(result: RunResult, run: GoRun, output: string): RunResult {
-  const { entries = [], unreadable = [] } = run;
-  return explainNotes(explainGo(result, entries, unreadable.length === 0), run, output);
 }

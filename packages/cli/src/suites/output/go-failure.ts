@@ -50,8 +50,14 @@ export function goRace(output: string): Cause | undefined {
  * position is in the test.
  */
 export function labFatal(output: string): Cause | undefined {
-  const found = /^(Fatal: .*)(?:\n[ \t]+(?:\S*\/)?(\S+\.go:\d+))+$/m.exec(output);
-  if (found) return causeOf(found[1]!, found[2]);
+  const [lines, text, last] =
+    /^(Fatal: .*)(?:\n[ \t]+(?:\S*\/)?(\S+\.go:\d+))+$/m.exec(output) ?? [];
+  if (text !== undefined) {
+    // A check of the tester finds the same fault from many lines of many tests.
+    const isOfTester = !lines!.split("\n")[1]!.includes("_test.go:");
+    const cause = causeOf(text, last);
+    return isOfTester ? { ...cause, cause: causeOf(text, undefined).cause } : cause;
+  }
   // See runtime/library/testing in packages/go.
   const place = /^raft-stress: .* after FailNow at (?:.*\/)?(\S+)$/m.exec(output)?.[1];
   const message = place && /^Fatal: .*/m.exec(output)?.[0];

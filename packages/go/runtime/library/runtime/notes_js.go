@@ -3,6 +3,7 @@
 package runtime
 
 func RaftStressNote(string, bool, []any)                   {}
+func RaftStressHasNotes() bool                             { return false }
 func RaftStressConstruct(string, int, int, any, any) int32 { return 0 }
 func RaftStressOwn(any)                                    {}
 func RaftStressEnter(any) int32                            { return 0 }

@@ -20,14 +20,51 @@ func RaftStressNote(kind string, isWhole bool, values []any) {
 	}
 	note := raftStressNote{kind, isWhole, values, getfp()}
 	hidden := (*raftStressNote)(noescape(unsafe.Pointer(&note)))
-	systemstack(func() { hidden.write() })
+	systemstack(func() {
+		if !hidden.isRepeated() {
+			hidden.write()
+		}
+	})
 }
+
+// RaftStressHasNotes lets frequent hooks save the work of collecting their values.
+func RaftStressHasNotes() bool { return raftStressShared.hasNotes }
 
 type raftStressNote struct {
 	kind    string
 	isWhole bool
 	values  []any
 	frame   uintptr
+}
+
+var (
+	// By a hash of a goroutine, the number of its notes other than those of its path.
+	raftStressProgress [1 << 12]uint32
+	// The hashes of recent notes of paths.
+	raftStressPaths [1 << 14]uint64
+)
+
+// isRepeated reports whether a note of a goroutine's path says what one has said within half a
+// second, with no other kind of note since. Loops that poll or search would write millions.
+func (note *raftStressNote) isRepeated() bool {
+	gp := getg().m.curg
+	progress := &raftStressProgress[gp.goid%uint64(len(raftStressProgress))]
+	if note.kind != "true" && note.kind != "false" && note.kind != "leave" {
+		*progress++
+		return false
+	}
+	const prime = 0x9e3779b97f4a7c15
+	hash := (gp.goid<<32 | uint64(*progress)) * prime
+	hash = (hash + uint64(faketime/5e8)<<8 + uint64(note.kind[0])) * prime
+	frame := note.frame
+	for count := 0; frame > gp.stack.lo && frame < gp.stack.hi && count < 3; count++ {
+		hash = (hash + uint64(*(*uintptr)(unsafe.Pointer(frame + goarch.PtrSize)))) * prime
+		frame = *(*uintptr)(unsafe.Pointer(frame))
+	}
+	known := &raftStressPaths[hash>>50]
+	wasKnown := *known == hash
+	*known = hash
+	return wasKnown
 }
 
 func (note *raftStressNote) write() {

@@ -142,6 +142,9 @@ func raftStressPutValue(t *abi.Type, at unsafe.Pointer, isWhole bool, depth int)
 		raftStressPutList(t.Elem(), at, t.Len(), isWhole, depth)
 	case kind == abi.Map && isWhole:
 		raftStressPutMap(t, *(*unsafe.Pointer)(at), depth)
+	case kind == abi.Map:
+		// The length of a map does not depend on its type.
+		raftStressPutLength(len(*(*map[int]int)(at)))
 	default:
 		raftStressPut("null")
 	}

@@ -7,7 +7,7 @@ import { fieldOf, numberOf, type TracedCall } from "../packets.ts";
 import { duration, entriesOnlyUpTo, stepAt } from "../texts.ts";
 import { acknowledgedFacts } from "../violations/commits.ts";
 import { restartedWith } from "../violations/restarts.ts";
-import { type Exchange, exchangesOf, stateFacts } from "./replication.ts";
+import { type Exchange, exchangesOf, nextIndexOf, stateFacts } from "./replication.ts";
 import { type Finding, type Leadership, type Standstill, usualDelayMs } from "./standstill.ts";
 
 /**
@@ -77,7 +77,8 @@ function explainByMessages(
       `S${leader}, the leader, does not commit index ${index}, although ` +
       `${serverNames(holders)} acknowledged it`;
     const facts = [`S${leader} still sends leaderCommit ${leaderCommit}`];
-    return { sentence, facts, steps: [stepAt(latest.sent, `sends S${latest.to} AppendEntries`)] };
+    const steps = [stepAt(latest.sent, `sends S${latest.to} AppendEntries`)];
+    return { sentence, facts, steps, stalled: { server: leader, part: "commitIndex" } };
   }
   if (delivered.every((last) => last === 0)) return undefined;
   const leaderCommits = sent.filter((call) => isSettled(call.sent, standstill)).map(leaderCommitOf);
@@ -104,7 +105,7 @@ function explainByMessages(
   const sentence =
     `S${late.server} has applied ${entriesOnlyUpTo(delivered[late.server]!)}, although it ` +
     `${late.source} ${late.index}`;
-  return { sentence };
+  return { sentence, stalled: { server: late.server, part: "lastApplied" } };
 }
 
 /** The server answered InstallSnapshot, but delivered neither the snapshot nor later entries. */
@@ -129,6 +130,7 @@ function snapshotAnsweredBy(
       `S${server} answered InstallSnapshot of S${call!.from}, up to index ${index}, but has ` +
       "delivered neither this snapshot nor later entries to its service",
     steps: [stepAt(call!.answer!, "answered InstallSnapshot")],
+    stalled: { server, part: "lastApplied" },
   };
 }
 
@@ -163,6 +165,7 @@ function isBehind(
         `S${follower} ${entries} entries in ${appends.length} AppendEntries`,
       ...(latest === undefined ? [] : nextIndexOrigin(standstill.history, latest)),
     ],
+    stalled: nextIndexOf(last),
   };
 }
 

@@ -26,7 +26,7 @@ export function explainStandstill(
   const standstill = readStandstill(history, kind);
   const found = findingOf(standstill);
   if (found === undefined) return undefined;
-  const { sentence, idle, facts = [], steps = [] } = found;
+  const { sentence, idle, stalled, facts = [], steps = [] } = found;
   const told = stepsIn(facts);
   const others = steps.filter(({ event }) => !told.some((step) => step.event === event));
   const inOrder = [...others, ...told].toSorted((a, b) => a.event - b.event);
@@ -42,6 +42,7 @@ export function explainStandstill(
       ...rejected.filter((write) => write !== own).map(({ text }) => text),
     ],
     steps: inOrder.slice(0, maxSteps),
+    ...(stalled && { stalled }),
   };
 }
 

@@ -36,6 +36,7 @@ export function idleWinner(standstill: Standstill): Finding | undefined {
   return {
     sentence: `S${server} could win an election, but has started none ${since?.text ?? duringAll}`,
     idle: server,
+    stalled: { server, part: "currentTerm" },
     facts: [
       ...(voters.includes(server)
         ? refusableRequests(standstill, server)

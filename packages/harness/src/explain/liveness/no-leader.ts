@@ -54,7 +54,8 @@ function noCandidate(standstill: Standstill): Finding | undefined {
   if (!areKnown) {
     if (standstill.calls.some(({ sent }) => sent.atMs >= startMs)) return undefined;
     const time = duration(endMs - startMs);
-    return { sentence: `no connected server has sent a request for ${time}` };
+    const stalled = { server: voters[0]!, part: "currentTerm" } as const;
+    return { sentence: `no connected server has sent a request for ${time}`, stalled };
   }
   const preVotes = standstill.calls.filter(
     ({ method, sent, answer }) => /vote/i.test(method) && sent.atMs >= startMs && answer,
@@ -108,14 +109,16 @@ function wonWithoutLeading(
   const sentence =
     `S${candidate} received the votes of ${members.count(last.votes)} ` +
     `in ${termList(terms)}, but did not become leader`;
+  const stalled = { server: candidate, part: "role" } as const;
   const otherTerm = last.requests
     .filter(({ to }) => last.votes.includes(to))
     .map((call) => ({ voter: call.to, replyTerm: numberOf(call.answer, "term") }))
     .find(({ replyTerm }) => replyTerm !== undefined && replyTerm !== term);
   return otherTerm === undefined
-    ? { sentence }
+    ? { sentence, stalled }
     : {
         sentence,
+        stalled,
         facts: [
           `S${otherTerm.voter} granted its vote for term ${term} in a reply with term ` +
             `${otherTerm.replyTerm}`,
@@ -187,6 +190,7 @@ function sameTermAgain(campaigns: readonly Campaign[]): Finding | undefined {
     sentence:
       `${names} ${verb} requested votes in term ${term} for ${duration(spanMs(requests))} ` +
       "without starting an election in a new term",
+    stalled: { server: last.candidate, part: "currentTerm" },
   };
 }
 

@@ -1,6 +1,6 @@
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import type { StateDetail } from "../../sim/trace.ts";
-import type { Step } from "../explanation.ts";
+import type { Stalled, Step } from "../explanation.ts";
 import type { History } from "../history.ts";
 import { termIn } from "../log.ts";
 import { nextIndexOrigin } from "../next-index.ts";
@@ -40,10 +40,18 @@ export function explainReplication(
     for (const exchange of exchanges) {
       const found = explain(exchange, standstill, leadership);
       if (found !== undefined)
-        return { ...found, facts: [...(found.facts ?? []), ...stateFacts(standstill)] };
+        return {
+          stalled: nextIndexOf(exchange),
+          ...found,
+          facts: [...(found.facts ?? []), ...stateFacts(standstill)],
+        };
     }
   }
   return undefined;
+}
+
+export function nextIndexOf({ leader, follower }: Exchange): Stalled {
+  return { server: leader, part: "nextIndex", peer: follower };
 }
 
 export function exchangesOf(

@@ -3,7 +3,7 @@ import { rpcKindOf, rpcKinds } from "../../invariants/facts/figure2.ts";
 import { type StateDetail, type TraceEntry, testerEntry } from "../../sim/trace.ts";
 import type { SymptomKind } from "../../symptom.ts";
 import type { Fact } from "../draft.ts";
-import type { Step } from "../explanation.ts";
+import type { Stalled, Step } from "../explanation.ts";
 import type { History } from "../history.ts";
 import { isAhead } from "../log.ts";
 import { isPacket, numberOf, type TracedCall } from "../packets.ts";
@@ -29,6 +29,7 @@ export interface Finding {
   readonly steps?: readonly Step[];
   /** The server that does not act, if the finding is about one. */
   readonly idle?: number;
+  readonly stalled?: Stalled;
 }
 
 /** The end of a run that made no progress: the time since the last fault, at most 10 s. */

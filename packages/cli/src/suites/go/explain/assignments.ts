@@ -1,29 +1,42 @@
 // Shows the statements that made the state of a Raft. They are facts: none is called the cause.
 import type { Frame, Note, ServerLabel } from "@raft-stress/go";
-import type { Symptom } from "@raft-stress/harness/explain";
+import type { Explanation, Symptom } from "@raft-stress/harness/explain";
 import { isAddedOrGo } from "../../output/go-stacks.ts";
 import type { Goroutine } from "../../output/go-waits.ts";
+import {
+  type Assignment,
+  assignmentStep,
+  conditionsStep,
+  fieldOf,
+  frameOf,
+  governing,
+  isAtBoot,
+  isCondition,
+  isLasting,
+  lifeUntil,
+  targetOf,
+  writersOf,
+} from "./paths.ts";
 import {
   type Findings,
   frameText,
   indexOf,
-  isOfRaft,
-  isSame,
+  listed,
   ownFrames,
-  placeOf,
   type Step,
   type Story,
   snapshotIndexOf,
   sourceOf,
 } from "./story.ts";
-import { isStruct, keyOf, shown } from "./values.ts";
+import { keyOf, shown } from "./values.ts";
 
-type Assignment = Note<"set">;
+type Stalled = NonNullable<Explanation["stalled"]>;
 
 /** The names that labs give to the state of Figure 2. */
 const fields = {
   term: /^(?:cur\w*)?term$/i,
   vote: /^vote\w*for$/i,
+  role: /^(?:cur\w*|server|node|raft)?(?:role|state|status|identity)$|^isleader$/i,
   commit: /^commit\w*(?:index|idx)$/i,
   applied: /applied/i,
   next: /^next_?(?:index|idx)/i,
@@ -35,8 +48,9 @@ type Field = keyof typeof fields;
 
 const concerned: Partial<Record<Symptom["kind"], readonly Field[]>> = {
   oneVote: ["vote"],
+  electionSafety: ["role", "term"],
+  electionQuorum: ["role", "term"],
   monotoneTerm: ["term"],
-  stableStorage: ["term", "vote"],
   commitRule: ["commit"],
   durableQuorum: ["match", "commit"],
   commitBeforeApply: ["commit", "applied"],
@@ -46,38 +60,31 @@ const concerned: Partial<Record<Symptom["kind"], readonly Field[]>> = {
   appliedOutOfOrder: ["applied", "base"],
 };
 
-const nameOf = ({ values: [field] }: Assignment) => field.split(".").at(-1)!;
-
 /** Returns the assignments of a server since its last start that changed a value. */
-function changesOf(story: Story, server: ServerLabel): readonly Assignment[] {
-  const bootedAt = story.notes.findLastIndex(
-    (note) => note.kind === "boot" && isSame(note.server, server),
-  );
+function changesOf(story: Story, server: ServerLabel, position = Infinity): readonly Assignment[] {
   const values = new Map<string, string>();
-  return story.notes.slice(bootedAt + 1).filter((note): note is Assignment => {
-    if (note.kind !== "set" || !isSame(note.server, server)) return false;
-    const [key, value] = [`${nameOf(note)} ${note.values[1]}`, keyOf(note.values[2])];
-    // Of a list only the length is known.
-    const isChange = values.get(key) !== value || isStruct(note.values[2]);
-    values.set(key, value);
-    return isChange;
-  });
+  return lifeUntil(story, server, position)
+    .filter(isLasting)
+    .filter((note) => {
+      const [key, value] = [targetOf(note).replace(/^\w+/, ""), note.values[3]];
+      // Of a list only the length is known.
+      const isChange = values.get(key) !== keyOf(value) || typeof value === "object";
+      values.set(key, keyOf(value));
+      return isChange;
+    });
 }
 
+const isOf = (field: Field) => (note: Assignment) =>
+  note.values[1] === "raft" && fields[field].test(fieldOf(note));
+
 function stepsOf(story: Story, notes: readonly (Assignment | undefined)[]): readonly Step[] {
-  const sorted = notes.filter((note) => note !== undefined).toSorted((a, b) => a.event - b.event);
+  const sorted = [...new Set(notes)]
+    .filter((note) => note !== undefined)
+    .toSorted((a, b) => a.position - b.position);
   return sorted.map((note, i) => {
-    const [field, index, value] = note.values;
-    const target = `${field}${index === null ? "" : `[${shown(index)}]`}`;
-    const to =
-      isStruct(value) && "#length" in value ? `a list of ${value["#length"]}` : shown(value);
     const isTold =
       note.goroutine === sorted[i - 1]?.goroutine && note.event === sorted[i - 1]?.event;
-    return story.step(
-      note,
-      `set ${target} to ${to} ${isTold ? "" : story.occasion(note)}`.trim(),
-      true,
-    );
+    return assignmentStep(story, note, !isTold);
   });
 }
 
@@ -88,17 +95,19 @@ export function stateBehind(story: Story, symptom: Symptom, me: number | undefin
   if (moved !== undefined) return moved;
   const server = story.numbered(symptom.server ?? me);
   if (server === undefined) return {};
+  if (symptom.kind === "writeAhead") return unsaved(story, server);
+  if (symptom.kind === "stableStorage") return forgotten(story, server);
   const changes = changesOf(story, server);
-  const of = (field: Field) => changes.filter((note) => fields[field].test(nameOf(note)));
+  const of = (field: Field) => changes.filter(isOf(field));
   const isCommit = symptom.kind === "commitRule" || symptom.kind === "durableQuorum";
   const raised = of("commit").find(
-    ({ values }) => Number(values[2]) >= (symptom.index ?? Infinity),
+    ({ values }) => Number(values[3]) >= (symptom.index ?? Infinity),
   );
   const notes = (concerned[symptom.kind] ?? []).flatMap((field) => {
     if (field === "commit" && raised) return [raised];
     if (field === "applied") {
       // The server has gone on to the next index when its service receives one.
-      const at = of(field).findLastIndex(({ values }) => values[2] === symptom.index);
+      const at = of(field).findLastIndex(({ values }) => values[3] === symptom.index);
       return at === -1 ? of(field).slice(-2) : of(field).slice(Math.max(0, at - 1), at + 1);
     }
     // The last vote is the second one. What came before it has allowed it.
@@ -106,7 +115,7 @@ export function stateBehind(story: Story, symptom: Symptom, me: number | undefin
       .filter((note) => !isCommit || note.event <= (raised?.event ?? Infinity))
       .slice(field === "vote" ? -2 : -1);
   });
-  const frame = isCommit && raised ? ownFrames(raised.callers.flat())[0] : undefined;
+  const frame = isCommit && raised ? ownFrames(raised.callers)[0] : undefined;
   return { steps: stepsOf(story, notes), ...(frame && { place: frameText(frame) }) };
 }
 
@@ -122,9 +131,9 @@ function movedCommand(story: Story, index: number | undefined): Findings | undef
     if (!server || given.length === 0 || given.some((start) => start.values[1] === index)) continue;
     const changes = changesOf(story, server).filter(({ event }) => event <= applied.event);
     const base = changes.findLast(
-      (note) => fields.base.test(nameOf(note)) && /^\d/.test(shown(note.values[2])),
+      (note) => isOf("base")(note) && /^\d/.test(shown(note.values[3])),
     );
-    const log = changes.filter((note) => fields.log.test(nameOf(note)));
+    const log = changes.filter(isOf("log"));
     const cut = log.findLast(({ goroutine }) => goroutine === base?.goroutine) ?? log.at(-1);
     const installed = story
       .all("apply", server)
@@ -144,19 +153,86 @@ function movedCommand(story: Story, index: number | undefined): Findings | undef
   return undefined;
 }
 
-/** Returns the last changes of a leader's nextIndex for a follower that does not catch up. */
-export function nextIndexBetween(story: Story, servers: readonly number[]): Findings {
-  const pair = [...new Set(servers)];
-  if (pair.length !== 2) return {};
-  const notes = pair.flatMap((me, i) => {
-    const server = story.numbered(me);
-    const method = server && story.all("call", server).findLast(isOfRaft)?.values[0];
-    // What a candidate had set as a leader says nothing about its election.
-    const own = server && method && !/vote/i.test(method) ? story.all("set", server) : [];
-    return own.filter((note) => fields.next.test(nameOf(note)) && note.values[1] === pair[1 - i]);
-  });
-  const last = notes.toSorted((a, b) => a.event - b.event).at(-1);
-  return { steps: stepsOf(story, [last]) };
+const persistent = (note: Assignment) =>
+  (["term", "vote", "log"] as const).some((field) => isOf(field)(note));
+
+/** Returns the last change of each persistent field that no save has followed before a position. */
+function sinceSave(story: Story, server: ServerLabel, position = Infinity) {
+  const save = lifeUntil(story, server, position).findLast(({ kind }) => kind === "save");
+  const changes = changesOf(story, server, position).filter(
+    (note) => persistent(note) && note.position > (save?.position ?? 0) && !isAtBoot(story, note),
+  );
+  return { save, changes: [...new Map(changes.map((note) => [fieldOf(note), note])).values()] };
+}
+
+function unsaved(story: Story, server: ServerLabel): Findings {
+  const { changes } = sinceSave(story, server);
+  if (changes.length === 0) return {};
+  const names = listed(changes.map(targetOf));
+  return {
+    facts: [`${story.name(server)} has not saved since it set ${names}`],
+    steps: stepsOf(story, changes),
+  };
+}
+
+/** Says what a server had not saved at its crash, or else what it has done to its term since. */
+function forgotten(story: Story, server: ServerLabel): Findings {
+  const boot = story.all("boot", server).at(-1);
+  if (boot === undefined) return {};
+  const { save, changes } = sinceSave(story, server, boot.position);
+  const saved = save ? [story.step(save, "saved for the last time before its crash", true)] : [];
+  const since = changesOf(story, server).filter(isOf("term"));
+  const restored = since.filter((note) => isAtBoot(story, note));
+  const notes = [...changes.filter(isOf("term")), ...restored.slice(-2), since.at(-1)];
+  return { steps: [...saved, ...stepsOf(story, notes)] };
+}
+
+const stalledFields: Readonly<Record<Stalled["part"], Field>> = {
+  role: "role",
+  currentTerm: "term",
+  votedFor: "vote",
+  commitIndex: "commit",
+  lastApplied: "applied",
+  log: "log",
+  nextIndex: "next",
+};
+
+/** Returns the last change of a field that should change again, and the last decision about it. */
+export function standing(story: Story, { server: me, part, peer }: Stalled): Findings {
+  const server = story.numbered(me);
+  if (server === undefined) return {};
+  const field = stalledFields[part];
+  const changes = changesOf(story, server).filter(isOf(field));
+  if (peer !== undefined)
+    return { steps: stepsOf(story, [changes.findLast(({ values }) => values[4] === peer)]) };
+  // A follower applies only what it has committed.
+  const commit =
+    field === "applied" ? changesOf(story, server).findLast(isOf("commit")) : undefined;
+  const writers = story.all("set").filter((note) => isOf(field)(note) && !isAtBoot(story, note));
+  const functions = new Set(
+    writers.flatMap((note) =>
+      ownFrames(note.callers)
+        .slice(0, 2)
+        .map(({ name }) => name),
+    ),
+  );
+  const conditions = lifeUntil(story, server).filter(isCondition);
+  const last =
+    conditions.findLast(({ values: [text] }) =>
+      text.match(/(?<=\.)\w+/g)?.some((name) => field !== "term" && fields[field].test(name)),
+    ) ?? conditions.findLast((note) => functions.has(frameOf(note)?.name ?? ""));
+  const decided = last ? [conditionsStep(story, last)] : [];
+  return { steps: [...stepsOf(story, [commit, changes.at(-1)]), ...decided] };
+}
+
+/** Says what made a server begin the election of a request, and who had last set its timer. */
+export function campaignBehind(story: Story, request: Note<"call">): readonly Step[] {
+  const raised = changesOf(story, request.server!, request.position).findLast(isOf("term"));
+  if (raised === undefined || story.occasion(raised) !== "") return [];
+  const timers = writersOf(story, governing(story, raised)).filter(
+    (note) => !Object.values(fields).some((name) => name.test(fieldOf(note))),
+  );
+  return stepsOf(story, [timers.toSorted((a, b) => a.position - b.position).at(-1), raised]);
 }
 
 const mostFields = 4;
@@ -167,7 +243,7 @@ export function beforeCrash(story: Story, process: number, crashed: Goroutine): 
   const last = story.notes.findLast(({ goroutine }) => goroutine === `${process}.${crashed.id}`);
   if (last === undefined && crashed.server === undefined) return {};
   // A goroutine of the tester works for a server only until the call returns.
-  const isCurrent = ownFrames(last?.callers.flat() ?? []).some(({ name }) =>
+  const isCurrent = ownFrames(last?.callers ?? []).some(({ name }) =>
     crashed.frames.some((frame) => frame.name === name),
   );
   const server = crashed.server ?? (isCurrent || last?.kind === "handle" ? last?.server : null);
@@ -181,9 +257,9 @@ export function beforeCrash(story: Story, process: number, crashed: Goroutine): 
     /^(?!if ).*(?:panic|fatal)/i.test(sourceOf(frame)) ? 1 : 0;
   const source = own.map((frame) => sourceOf(frame, linesBefore(frame))).join("\n");
   const changes = changesOf(story, server).filter((note) =>
-    new RegExp(`\\.${nameOf(note)}\\b`).test(source),
+    new RegExp(`\\.${fieldOf(note)}\\b`).test(source),
   );
-  const latest = new Map(changes.map((note) => [nameOf(note), note]));
+  const latest = new Map(changes.map((note) => [fieldOf(note), note]));
   const occasion =
     last?.kind === "apply"
       ? `after it had received ${shown(last.values[0])}`
@@ -192,30 +268,4 @@ export function beforeCrash(story: Story, process: number, crashed: Goroutine): 
     facts: [...(occasion ? [`${story.name(server)} failed ${occasion}`] : []), ...facts],
     steps: stepsOf(story, [...latest.values()].slice(0, mostFields)),
   };
-}
-
-/** Finds a server that has saved an empty snapshot over another one, and has restarted then. */
-export function erasedSnapshot(story: Story, me: number | undefined): Findings {
-  const sizeOf = ({ values: [snapshot] }: Note<"save">) => snapshot["#length"];
-  const isNamed = ({ server }: Note) => Number(server?.[2] === me);
-  for (const boot of story
-    .all("boot")
-    .toReversed()
-    .sort((a, b) => isNamed(b) - isNamed(a))) {
-    // Some labs change Persister, so that it keeps its snapshot.
-    if (shown(boot.values[0]?.snapshot) !== "[0]") continue;
-    const saves = story.all("save", boot.server).filter(({ atMs }) => atMs < boot.atMs);
-    const keptAt = saves.findLastIndex((save) => sizeOf(save) !== 0);
-    const erased = keptAt === -1 ? undefined : saves[keptAt + 1];
-    if (erased === undefined) continue;
-    const size = sizeOf(saves[keptAt]!);
-    return {
-      facts: [
-        `${story.name(boot.server)} saved an empty snapshot over one of ${size} bytes ` +
-          `(${placeOf(erased)}), and restarted without one`,
-      ],
-      steps: [story.step(erased, "saved an empty snapshot", true), story.step(boot, "restarted")],
-    };
-  }
-  return {};
 }

@@ -5,12 +5,17 @@ import { goPanicAt, hasFailed } from "../../output/go-failure.ts";
 import { processStacks } from "../../output/go-processes.ts";
 import { type Goroutine, parseGoroutines } from "../../output/go-waits.ts";
 import { differenceText, wrongValueIn } from "../../output/wrong-value.ts";
-import { beforeCrash, erasedSnapshot, nextIndexBetween, stateBehind } from "./assignments.ts";
+import { beforeCrash, standing, stateBehind } from "./assignments.ts";
+import { lastChange } from "./executions.ts";
 import { contradictionIn } from "./history.ts";
+import { senders, withLines } from "./messages.ts";
 import { wrongValueStory } from "./operation.ts";
+import { wrongCountStory } from "./puts.ts";
+import { divergence } from "./replicas.ts";
 import { endlessRetries } from "./retries.ts";
 import { whereTimeGoes } from "./slowness.ts";
-import { type Findings, Story } from "./story.ts";
+import { erasedSnapshot, lastCompaction, unrestored } from "./snapshots.ts";
+import { type Findings, type Step, Story } from "./story.ts";
 import { whoIsStuck } from "./stuck.ts";
 
 /** Messages of the labs' testers when a cluster makes no progress. */
@@ -23,27 +28,53 @@ export const noProgress = new RegExp(
 const noAnswer =
   /(?:did ?n.t|never) (?:complete|finish|return)|took longer|timed? ?out|completions/i;
 
-/** `run` may lack notes. `output` is all that it has printed. */
-export function explainNotes(result: RunResult, run: GoRun, output: string): RunResult {
+/**
+ * `run` may lack notes. `output` is all that it has printed. `usualStacks` are those of a run of
+ * the same test that passes.
+ */
+export function explainNotes(
+  result: RunResult,
+  run: GoRun,
+  output: string,
+  usualStacks?: string,
+): RunResult {
   const { failure } = result;
   if (failure === undefined || failure.kind === "race") return result;
   const processes = goroutinesOf(run.stacks ?? output);
   const labels = processes.flat().flatMap(({ server }) => (server ? [server] : []));
   const story = new Story(parseNotes(run.notes ?? ""), labels);
-  const found = findingsFor(failure, story, { run, output, processes });
+  const usual = usualStacks === undefined ? undefined : goroutinesOf(usualStacks).flat();
+  const found = findingsFor(failure, story, { run, output, processes, usual });
   const erased = erasedSnapshot(story, failure.symptom?.server ?? failure.server);
-  return { ...result, failure: [erased, ...found].reduceRight(adding, failure) };
+  const { explanation, symptom } = failure;
+  const steps = withLines(story, run.entries ?? [], explanation?.steps ?? [], !symptom);
+  const facts =
+    explanation?.facts.filter((fact) => !steps.some(({ text }) => text.startsWith(fact))) ?? [];
+  const lined = explanation
+    ? { ...failure, explanation: { ...explanation, facts, steps } }
+    : failure;
+  // These damage a service so that it can fail in any way.
+  const damages = symptom ? [] : [unrestored(story), divergence(story)];
+  const all = [labgobErrors(output), erased, ...damages, ...found];
+  return { ...result, failure: all.reduceRight(adding, lined) };
+}
+
+/** The course's labgob prints these among the output of the test, where they are overlooked. */
+function labgobErrors(output: string): Findings {
+  const lines = new Set(output.match(/^labgob (?:error|warning): .*/gm));
+  return { facts: [...lines].slice(0, 2).map((line) => `the log has "${line}"`) };
 }
 
 interface Evidence {
   readonly run: GoRun;
   readonly output: string;
   readonly processes: readonly (readonly Goroutine[])[];
+  readonly usual: readonly Goroutine[] | undefined;
 }
 
 function findingsFor(failure: RunFailure, story: Story, evidence: Evidence): readonly Findings[] {
   const { kind, reason, symptom, server, explanation } = failure;
-  const { run, output, processes } = evidence;
+  const { run, output, processes, usual } = evidence;
   if (symptom !== undefined) return [stateBehind(story, symptom, server)];
   if (
     kind === "timeout" ||
@@ -51,17 +82,22 @@ function findingsFor(failure: RunFailure, story: Story, evidence: Evidence): rea
     noProgress.test(reason) ||
     noAnswer.test(reason)
   ) {
-    const servers = explanation?.steps.flatMap(({ server }) => server ?? []) ?? [];
-    return [whoIsStuck(story, processes), endlessRetries(story), nextIndexBetween(story, servers)];
+    const stuck = whoIsStuck(story, processes, usual);
+    const stalled = stuck.facts?.length ? undefined : explanation?.stalled;
+    return [stuck, endlessRetries(story), stalled ? standing(story, stalled) : {}];
   }
   const crash = crashIn(output, kind === "panic");
   if (crash !== undefined) return [beforeCrash(story, ...crash)];
   if (/not linearizable/.test(reason)) return [contradictionIn(story)];
+  if (/number of puts|puts on server/.test(reason)) return [wrongCountStory(story)];
+  if (/too many (?:or few )?RPC/.test(reason)) return [senders(story)];
+  if (/not trimmed|log size too large/i.test(reason)) return [lastCompaction(story)];
   if (/too slow|an operation takes/i.test(reason)) return [whereTimeGoes(story, run.entries ?? [])];
   const wrong = wrongValueIn(output);
   if (wrong && reason.includes(differenceText(wrong))) return [wrongValueStory(story, wrong)];
   // Testers have many words for something that has not happened.
-  return [whoIsStuck(story, processes)];
+  const stuck = whoIsStuck(story, processes, usual);
+  return stuck.facts?.length ? [stuck] : [lastChange(story)];
 }
 
 /** Returns the goroutines of each process whose stacks are in a text. */
@@ -80,6 +116,9 @@ function crashIn(output: string, hasPanicked: boolean): readonly [number, Gorout
   return goroutine && [crash?.process ?? 0, goroutine];
 }
 
+const isFirst = (step: Step, at: number, all: readonly Step[]) =>
+  all.findIndex(({ event, text }) => event === step.event && text === step.text) === at;
+
 function adding(
   failure: RunFailure,
   { sentence, facts = [], steps = [], place }: Findings,
@@ -93,7 +132,9 @@ function adding(
   const explanation = {
     sentence: sentence ?? known.sentence,
     facts: [...facts, ...known.facts],
-    steps: [...known.steps, ...steps].toSorted((a, b) => a.event - b.event || a.atMs - b.atMs),
+    steps: [...known.steps, ...steps]
+      .filter(isFirst)
+      .toSorted((a, b) => a.event - b.event || a.atMs - b.atMs),
   };
   return { ...rest, ...(kept && { place: kept }), explanation };
 }

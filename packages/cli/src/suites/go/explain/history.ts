@@ -1,5 +1,5 @@
 // Finds the operations that contradict each other in a history that a lab's tester has rejected.
-import type { Struct, Value } from "@raft-stress/go";
+import { type Struct, usualStartMs, type Value } from "@raft-stress/go";
 import {
   explainViolation,
   findViolations,
@@ -30,11 +30,11 @@ function isOfKeys(value: Value): value is Struct {
   return typeof value.Input.Key === "string" && typeof value.Input.Op === "number";
 }
 
-const dayNs = 86_400n * 10n ** 9n;
-
-/** Testers count from the start of the test or from 1970. Runs begin at midnight. */
+/** Testers count from the start of the test or from 1970. */
 function msOf(time: Value | undefined): number {
-  return Number(BigInt((isStruct(time) ? time["#int"] : time) as string) % dayNs) / 1e6;
+  const ns = BigInt((isStruct(time) ? time["#int"] : time) as string);
+  const startNs = BigInt(usualStartMs) * 10n ** 6n;
+  return Number(ns >= startNs ? ns - startNs : ns) / 1e6;
 }
 
 function operationOf({ ClientId, Input, Output, Call, Return }: Struct): Operation<Struct, Struct> {

@@ -2,6 +2,8 @@
 // commands, so nothing needs to be known about the service.
 import type { Note, Value } from "@raft-stress/go";
 import { differenceText, occurrences, type WrongValue } from "../../output/wrong-value.ts";
+import { appliedStep, memoryAt, originOf, writeOf } from "./executions.ts";
+import { assignmentStep, decisionIn, governing, withDecision } from "./paths.ts";
 import {
   type Findings,
   groupOf,
@@ -15,7 +17,8 @@ import {
   type Story,
   snapshotIndexOf,
 } from "./story.ts";
-import { hasField, keyOf, shown, textsIn } from "./values.ts";
+import { carriers } from "./transfers.ts";
+import { hasField, isRefusal, keyOf, shown, textsIn } from "./values.ts";
 
 export function wrongValueStory(story: Story, wrong: WrongValue): Findings {
   const { expected = "", received, difference } = wrong;
@@ -48,7 +51,10 @@ export function wrongValueStory(story: Story, wrong: WrongValue): Findings {
         : count === 0
           ? "is missing"
           : "should not be in the value";
-  return { ...lifeOf(story, part), sentence: `${shown(part)} ${state}.` };
+  return {
+    ...lifeOf(story, part, part, count === 0 ? read?.answer : undefined),
+    sentence: `${shown(part)} ${state}.`,
+  };
 }
 
 /** Returns the first text that a clerk has sent and that is not in the value as it should be. */
@@ -69,8 +75,8 @@ function wrongPart(story: Story, { expected = "", received, difference }: WrongV
   );
 }
 
-/** `key`: a text that the request must have, too. */
-export function lifeOf(story: Story, text: string, key = text): Findings {
+/** `key`: a text that the request must have, too. `lacking`: a later answer without the text. */
+export function lifeOf(story: Story, text: string, key = text, lacking?: Note): Findings {
   const has = (value: Value | undefined) => [text, key].every((each) => hasField(value, each));
   const sent = story.all("call", null).find(({ values }) => has(values[1]));
   if (sent === undefined) return {};
@@ -90,25 +96,50 @@ export function lifeOf(story: Story, text: string, key = text): Findings {
   const firsts = applies.filter(
     (note) => applies.find((each) => slotOf(each) === slotOf(note)) === note,
   );
-  const shownApplies = firsts.length > 2 ? [firsts[0]!, firsts.at(-1)!] : firsts;
+  // Of many, those that were executed matter.
+  const executed = firsts.flatMap(
+    (first) => applies.find((note) => slotOf(note) === slotOf(first) && writeOf(story, note)) ?? [],
+  );
+  const told = executed.length > 1 ? executed : firsts;
+  const shownApplies = told.length > 2 ? [told[0]!, told.at(-1)!] : told;
+  const memory = executed.length > 1 ? memoryAt(story, executed[0]!, executed.at(-1)!) : {};
+  const write = executed[0] && writeOf(story, executed[0]);
+  const origin =
+    write && lacking?.server ? originOf(story, lacking.server, write, lacking.position) : undefined;
   const last = handlings.findLast(({ answer }) => answer !== undefined);
-  const moves = firsts.length > 0 ? carriers(story, text, firsts) : [];
+  const moves =
+    firsts.length > 0
+      ? carriers(story, text, firsts[0]!, lacking ?? told.at(-1)!, lacking !== undefined)
+      : [];
   const steps = [
     story.step(sent, `sent ${requestText(sent)}`),
     ...shownApplies.map((note, i) => {
       const isOther = keyOf(note.values[0].Command) !== keyOf(firsts[0]!.values[0].Command);
       const what = isOther ? shown(note.values[0].Command) : "it";
-      return story.step(
-        note,
-        `received ${what} from Raft${i > 0 ? " again," : ""} at index ${indexOf(note)}`,
-      );
+      return appliedStep(story, note, `${what} from Raft${i > 0 ? " again," : ""}`);
     }),
-    ...(last ? answerSteps(story, last) : []),
+    ...(last ? [...answerSteps(story, last), ...clerkSteps(story, sent)] : []),
+    ...(memory.steps ?? []),
+    ...(origin && origin.position > write!.position ? [assignmentStep(story, origin)] : []),
     ...moves,
     // A restart does not concern a value that has left its group.
-    ...(firsts.length > 0 && moves.length === 0 ? restores(story, firsts) : []),
+    ...(firsts.length > 0 && moves.length === 0 ? restores(story, told) : []),
   ];
-  return { facts: story.all("apply").length === 0 ? [] : [logFact(firsts)], steps };
+  const facts = story.all("apply").length === 0 ? [] : [logFact(firsts), ...(memory.facts ?? [])];
+  return { facts, steps };
+}
+
+/** Says what a clerk did if the last reply to a request was a refusal. */
+function clerkSteps(story: Story, { values }: Note<"call">): readonly Step[] {
+  const call = story
+    .all("call", null)
+    .findLast((each) => keyOf(each.values[1]) === keyOf(values[1]));
+  const [reply] = story.around(call!)[1];
+  if (reply?.kind !== "return" || (reply.values[1] && !isRefusal(reply.values[2]))) return [];
+  const got = reply.values[1] ? `got ${shown(reply.values[2])}` : "got no reply";
+  const exit = story.wayFrom(reply).find(({ kind }) => kind === "leave");
+  const decision = exit && { note: exit, conditions: governing(story, exit) };
+  return [withDecision(story.step(reply, `${got} and did not send it again`), decision)];
 }
 
 function logFact(firsts: readonly Note<"apply">[]): string {
@@ -123,20 +154,22 @@ function logFact(firsts: readonly Note<"apply">[]): string {
 }
 
 /** The last answer is the one with which the clerk was content. */
-function answerSteps(story: Story, { start, applied, answer }: Handling): readonly Step[] {
+function answerSteps(story: Story, { request, start, applied, answer }: Handling): readonly Step[] {
   const reply = `answered ${shown(answer!.values[1])}`;
-  if (start === undefined) return [story.step(answer!, reply)];
+  const answered = (text: string) =>
+    withDecision(story.step(answer!, text), decisionIn(story, story.wayFrom(request)));
+  if (start === undefined) return [answered(reply)];
   const [command, index, term] = start.values;
   const began = story.step(start, `got index ${index} in term ${term} for it from Start`, true);
   if (applied === undefined || applied.atMs > answer!.atMs)
-    return [began, story.step(answer!, `${reply} before it had received index ${index} from Raft`)];
+    return [began, answered(`${reply} before it had received index ${index} from Raft`)];
   const other = applied.values[0].Command;
-  if (keyOf(other) === keyOf(command)) return [story.step(answer!, reply)];
+  if (keyOf(other) === keyOf(command)) return [answered(reply)];
   const instead = story.step(
     applied,
     `received another command at index ${index}: ${shown(other)}`,
   );
-  return [began, instead, story.step(answer!, reply)];
+  return [began, instead, answered(reply)];
 }
 
 /** Returns where a server restarted or received a snapshot after the first apply. */
@@ -158,25 +191,4 @@ function restores(story: Story, firsts: readonly Note<"apply">[]): readonly Step
   const verb = made.kind === "snapshot" ? "made" : "received";
   const text = `${verb} its last snapshot before the restart, up to index ${snapshotIndexOf(made)}`;
   return [story.step(made, text, made.kind === "snapshot"), restarted];
-}
-
-/** Returns the first messages with which servers passed the text on, as in a shard. */
-function carriers(story: Story, text: string, [first]: readonly Note<"apply">[]): readonly Step[] {
-  const carries = (value: Value) => textsIn(value).some((each) => each.includes(text));
-  const later = story.notes.filter(({ atMs }) => atMs >= first!.atMs);
-  const clerks = new Set(story.all("call", null).map(({ values }) => values[0].split(".").at(-1)));
-  const steps = new Map<string, Step>();
-  for (const note of later) {
-    if (note.kind !== "call" && note.kind !== "answer") continue;
-    const method = note.values[0].split(".").at(-1);
-    if (note.server === null || clerks.has(method) || !carries(note.values[1])) continue;
-    const how = note.kind === "call" ? "" : "the reply to ";
-    const step = story.step(
-      note,
-      `passed it on in ${how}${method} ${shown(note.values[1])}`,
-      how === "",
-    );
-    if (!steps.has(groupOf(note.server))) steps.set(groupOf(note.server), step);
-  }
-  return [...steps.values()].slice(0, 2);
 }

@@ -1,13 +1,24 @@
 // Summarises the requests to a service that are repeated until the end of a run.
 import type { Note } from "@raft-stress/go";
 import { counted } from "../../../terminal/text.ts";
+import { isAboutState } from "./executions.ts";
+import {
+  assignmentStep,
+  conditionsText,
+  decisionIn,
+  latest,
+  withDecision,
+  writersOf,
+} from "./paths.ts";
 import {
   type Findings,
+  type Handling,
   indexOf,
   isOfRaft,
   listed,
   placeOf,
   requestText,
+  type Step,
   type Story,
   seconds,
 } from "./story.ts";
@@ -41,7 +52,44 @@ export function endlessRetries(story: Story): Findings {
   const groups = [...byMethod.values()].toSorted(
     ([a], [b]) => Number(a!.first.server === null) - Number(b!.first.server === null),
   );
-  return { facts: groups.slice(0, mostMethods).flatMap((same) => describe(story, same)) };
+  const told = groups.slice(0, mostMethods);
+  return {
+    facts: told.flatMap((same) => describe(story, same)),
+    steps: told.slice(0, 1).flatMap(([repeated]) => refusalSteps(story, repeated!.first)),
+  };
+}
+
+function handlingsOf(story: Story, first: Note<"call">): readonly Handling[] {
+  const key = requestKey(first);
+  return story
+    .handlings()
+    .filter(({ request }) => request.atMs >= first.atMs && requestKey(request) === key);
+}
+
+/** Shows where a request was last refused by the server that got furthest with it. */
+function refusalSteps(story: Story, first: Note<"call">): readonly Step[] {
+  const answered = handlingsOf(story, first).filter(({ answer }) => answer !== undefined);
+  const leads = ({ request }: Handling) =>
+    story
+      .all("call", request.server)
+      .some(
+        (call) => Math.abs(call.atMs - request.atMs) < 500 && /Raft\..*Append/.test(call.values[0]),
+      );
+  const recent = answered.slice(-20);
+  const { request, answer, applied } =
+    recent.findLast(({ start }) => start) ?? recent.findLast(leads) ?? recent.at(-1) ?? {};
+  if (request === undefined || answer === undefined) return [];
+  const decision = decisionIn(story, story.wayFrom(request));
+  const refusal = `answered ${request.values[0]} with ${shown(answer.values[1])}`;
+  // A condition may call a function that compares the fields.
+  const read = latest(decision ? story.wayTo(decision.note) : []).slice(-3);
+  return [
+    ...writersOf(story, read)
+      .slice(-3)
+      .map((note) => assignmentStep(story, note)),
+    ...(applied ? applierSteps(story, applied) : []),
+    withDecision(story.step(answer, refusal), decision),
+  ];
 }
 
 function repeatedCalls(story: Story): Iterable<Repeated> {
@@ -64,6 +112,16 @@ function repeatedCalls(story: Story): Iterable<Repeated> {
   return repeated.values();
 }
 
+/** An applier ends its work for a command by telling the handler, or by finding none. */
+function applierSteps(story: Story, applied: Note<"apply">): readonly Step[] {
+  const conditions = latest(story.wayFrom(applied)).filter(isAboutState);
+  const last = conditions.at(-1);
+  if (last === undefined) return [];
+  return [
+    story.step(last, `received index ${indexOf(applied)}; ${conditionsText(conditions)}`, true),
+  ];
+}
+
 function describe(story: Story, all: readonly Repeated[]): readonly string[] {
   const { first, last, replies } = all[0]!;
   const counts = new Map<string, number>();
@@ -80,11 +138,7 @@ function describe(story: Story, all: readonly Repeated[]): readonly string[] {
 
 /** Says what became of the commands that a request has made. */
 function atTheLeader(story: Story, first: Note<"call">): readonly string[] {
-  const key = requestKey(first);
-  const own = story
-    .handlings()
-    .filter(({ request }) => request.atMs >= first.atMs && requestKey(request) === key);
-  const started = own.filter(({ start }) => start !== undefined);
+  const started = handlingsOf(story, first).filter(({ start }) => start !== undefined);
   const { start, answer, applied } =
     started.findLast((each) => each.answer) ?? started.at(-1) ?? {};
   if (start === undefined) return [];

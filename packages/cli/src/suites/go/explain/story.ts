@@ -32,6 +32,8 @@ export class Story {
   readonly notes: readonly Note[];
   readonly #hasGroups: boolean;
   readonly #byKind = new Map<string, readonly Note[]>();
+  readonly #byGoroutine = new Map<string, Note[]>();
+  #handlings: readonly Handling[] | undefined;
 
   /** `others`: servers that are known from elsewhere. */
   constructor(notes: readonly Note[], others: readonly ServerLabel[] = []) {
@@ -42,6 +44,11 @@ export class Story {
       ...others,
     ];
     this.#hasGroups = new Set(labels.map(groupOf)).size > 1;
+    for (const note of this.notes) {
+      const own = this.#byGoroutine.get(note.goroutine);
+      if (own) own.push(note);
+      else this.#byGoroutine.set(note.goroutine, [note]);
+    }
   }
 
   all<Kind extends Note["kind"]>(kind: Kind, server?: ServerLabel | null): readonly Note<Kind>[] {
@@ -50,11 +57,8 @@ export class Story {
         kind,
         this.notes.filter((note) => note.kind === kind),
       );
-    return this.#byKind
-      .get(kind)!
-      .filter(
-        (note) => server === undefined || isSame(note.server, server),
-      ) as unknown as readonly Note<Kind>[];
+    const all = this.#byKind.get(kind) as unknown as readonly Note<Kind>[];
+    return server === undefined ? all : all.filter((note) => isSame(note.server, server));
   }
 
   /** Returns `S1`, or `S1 of group 100` if the test has several. */
@@ -82,12 +86,39 @@ export class Story {
     };
   }
 
+  /** Reports whether the paths and all assignments around a note are known. */
+  hasDetails({ position }: Note): boolean {
+    return position > (this.all("gap")[0]?.position ?? -1);
+  }
+
+  /** Returns the other notes of a note's goroutine, before and after it. */
+  around(note: Note): readonly [before: readonly Note[], after: readonly Note[]] {
+    const own = this.#byGoroutine.get(note.goroutine) ?? [];
+    const at = indexIn(own, note);
+    return [own.slice(Math.max(0, at - mostNear), at), own.slice(at + 1, at + 1 + mostNear)];
+  }
+
+  /** Returns what the goroutine of a note did before it, since its last message. */
+  wayTo(note: Note): readonly Note[] {
+    const [before] = this.around(note);
+    return before.slice(before.findLastIndex(isMessage) + 1);
+  }
+
+  /** Returns what the goroutine of a note did after it, until its next message. */
+  wayFrom(note: Note): readonly Note[] {
+    const [, after] = this.around(note);
+    const end = after.findIndex(isMessage);
+    return end === -1 ? after : after.slice(0, end);
+  }
+
   /** Says which message the goroutine of a note was dealing with; empty if none. */
   occasion(note: Note): string {
-    const own = this.notes
-      .slice(0, this.notes.indexOf(note) + 1)
-      .filter(({ goroutine }) => goroutine === note.goroutine);
-    const last = own.findLast(({ kind }) => ["handle", "answer", "call", "return"].includes(kind));
+    const own = [...this.around(note)[0], note];
+    const last = own.findLast(isMessage);
+    if (last?.kind === "apply" && note.atMs - last.atMs <= 10)
+      return indexOf(last) === undefined
+        ? "for a snapshot"
+        : `for the command with index ${indexOf(last)}`;
     if (last?.kind === "handle") return `in the handler of ${requestText(last)}`;
     const call = own.findLast((each) => each.kind === "call");
     // A goroutine with a loop goes on to other work.
@@ -98,6 +129,11 @@ export class Story {
 
   /** Returns the requests to services, in order. */
   handlings(): readonly Handling[] {
+    this.#handlings ??= this.#findHandlings();
+    return this.#handlings;
+  }
+
+  #findHandlings(): readonly Handling[] {
     const all: Handling[] = [];
     const open = new Map<string, Handling>();
     const started = new Map<string, Handling[]>();
@@ -127,6 +163,23 @@ export class Story {
     }
     return all;
   }
+}
+
+/** The work for one message has fewer notes. */
+const mostNear = 500;
+
+const messageKinds = new Set(["call", "handle", "answer", "return", "apply"]);
+const isMessage = ({ kind }: Note) => messageKinds.has(kind);
+
+/** Finds a note in a list by bisection. */
+function indexIn(notes: readonly Note[], { position }: Note): number {
+  let [low, high] = [0, notes.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (notes[middle]!.position < position) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 export function groupOf([kind, group]: ServerLabel): string {
@@ -159,26 +212,33 @@ export function snapshotIndexOf(note: Note): number | undefined {
   return note.values[0].SnapshotIndex as number | undefined;
 }
 
-/** Returns the frames in the user's own code, the innermost first. */
-export function ownFrames(frames: readonly Frame[]): readonly Frame[] {
-  return frames.filter(
-    ({ name, file }) =>
-      file.endsWith(".go") &&
+/** Notes share their frames, and a long run has millions. */
+const judged = new WeakMap<Frame, boolean>();
+
+function isOwn(frame: Frame): boolean {
+  const { name, file } = frame;
+  const own =
+    judged.get(frame) ??
+    (file.endsWith(".go") &&
       !isAddedOrGo(name) &&
       !isTesterFile(file) &&
       !/\/(?:pkg\/mod|vendor)\//.test(file) &&
-      !/\.(?:defer|go)wrap/.test(name),
-  );
+      !/\.(?:defer|go)wrap/.test(name));
+  judged.set(frame, own);
+  return own;
 }
 
-const lineOf = ({ file, line }: Frame): string => `${basename(file)}:${line}`;
+/** Returns the frames in the user's own code, the innermost first. */
+export const ownFrames = (frames: readonly Frame[]): readonly Frame[] => frames.filter(isOwn);
+
+export const lineOf = ({ file, line }: Frame): string => `${basename(file)}:${line}`;
 
 /** Returns `raft.go:12 (raft.(*Raft).ticker)`. */
 export const frameText = (frame: Frame): string => `${lineOf(frame)} (${basename(frame.name)})`;
 
 /** Returns the line of a note and that of its caller: helpers have many. */
 export function placeOf(note: Note): string {
-  const frames = ownFrames(note.callers.flat());
+  const frames = ownFrames(note.callers);
   // Start notes its results when it returns.
   const first = note.kind === "start" ? 1 : 0;
   return frames

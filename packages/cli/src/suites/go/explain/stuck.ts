@@ -22,19 +22,24 @@ interface Chain {
   readonly end: string;
 }
 
-/** `processes`: the goroutines of each process. */
-export function whoIsStuck(story: Story, processes: readonly (readonly Goroutine[])[]): Findings {
+/** `processes`: the goroutines of each process. `usual`: those of a run that passes. */
+export function whoIsStuck(
+  story: Story,
+  processes: readonly (readonly Goroutine[])[],
+  usual: readonly Goroutine[] | undefined,
+): Findings {
+  const usualPlaces = usual && new Set(usual.filter(frameOf).map(placeOf));
   const chains = processes
     .flatMap((all) => {
       const byId = new Map(all.map((each) => [each.id, each]));
       return all.filter(hasWaited).map((each) => chainFrom(each, byId));
     })
-    .filter(({ links }) => links.length > 1 || isUnusual(links[0]!))
+    .filter(({ links }) => links.length > 1 || isUnusual(links[0]!, usualPlaces))
     .toSorted((a, b) => b.links.length - a.links.length);
   // Many goroutines wait for the same one. The longest chain stands for them.
   const byRoot = new Map<string, Chain[]>();
   for (const chain of chains) {
-    const root = chain.end || placeOf(chain.links.at(-1)!);
+    const root = chain.links.at(-1)!.holders.length > 0 ? chain.end : placeOf(chain.links.at(-1)!);
     byRoot.set(root, [...(byRoot.get(root) ?? []), chain]);
   }
   const facts = [...byRoot.values()].map((same) => describe(story, same));
@@ -44,24 +49,40 @@ export function whoIsStuck(story: Story, processes: readonly (readonly Goroutine
 const frameOf = ({ frames }: Goroutine) => ownFrames(frames)[0];
 const placeOf = (goroutine: Goroutine) => frameText(frameOf(goroutine)!);
 
+/** Reports whether a test has called the code in which a goroutine waits. */
+function isOfTest({ frames }: Goroutine): boolean {
+  return frames.some(({ file }) => file.endsWith("test.go"));
+}
+
 function hasWaited(goroutine: Goroutine): boolean {
   const { waitedMs, server, state, frames } = goroutine;
   const isInCall = frames.some(({ name }) => name.endsWith("(*ClientEnd).Call"));
   return (
-    waitedMs >= longMs && !server?.[3] && state !== "sleep" && !isInCall && !!frameOf(goroutine)
+    waitedMs >= longMs &&
+    (!server?.[3] || isOfTest(goroutine)) &&
+    state !== "sleep" &&
+    !isInCall &&
+    !!frameOf(goroutine)
   );
 }
 
-/**
- * Leaves out the waits that runs have which pass, too: a loop waits for work, and a goroutine that
- * was started for one RPC waits for ever to hand in a result that is no longer needed.
- */
-function isUnusual(goroutine: Goroutine): boolean {
-  const { state, holders, frames, creator, partner, server, waitedMs } = goroutine;
+/** Leaves out the waits that runs have which pass, too. */
+function isUnusual(goroutine: Goroutine, usualPlaces: ReadonlySet<string> | undefined): boolean {
+  const { holders, frames, server, waitedMs } = goroutine;
   if (holders.length > 0) return true;
-  if (server === undefined) return false;
+  if (server === undefined || server[3])
+    return isOfTest(goroutine) && !frames.some(({ name }) => name.includes("Clerk"));
   if (frames.some(({ name }) => name.endsWith("(*Service).dispatch")))
     return waitedMs >= longInHandlerMs;
+  return usualPlaces ? !usualPlaces.has(placeOf(goroutine)) : isUnusualKind(goroutine);
+}
+
+/**
+ * Guesses if no run has passed: usually a loop waits for work, and a goroutine that was started for
+ * one RPC waits for ever to hand in a result that is no longer needed.
+ */
+function isUnusualKind(goroutine: Goroutine): boolean {
+  const { state, creator, partner } = goroutine;
   if (!/\.(?:Make|New|Start\w*Server)\w*$/.test(creator)) return false;
   if (state === "chan receive")
     return (
@@ -78,9 +99,12 @@ function chainFrom(first: Goroutine, byId: ReadonlyMap<number, Goroutine>): Chai
     const id = holder?.id ?? (last.state === "chan send" ? last.partner : undefined);
     const next = id === undefined ? undefined : byId.get(id);
     if (next && hasWaited(next) && !links.includes(next)) links.push(next);
-    else return { links, end: holder ? lockText(holder.line, next, links) : "" };
+    else if (holder) return { links, end: lockText(holder.line, next, links) };
+    else return { links, end: id !== undefined && !next ? receiverHasEnded : "" };
   }
 }
+
+const receiverHasEnded = "the last receiver of that channel has ended";
 
 function lockText(
   line: string,

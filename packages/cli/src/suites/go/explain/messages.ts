@@ -1,0 +1,109 @@
+// Finds the user's lines for the steps of an explanation that was made from Raft's messages.
+import type { Note } from "@raft-stress/go";
+import type { TraceEntry } from "@raft-stress/harness/explain";
+import { campaignBehind } from "./assignments.ts";
+import {
+  assignmentText,
+  conditionsText,
+  decisionIn,
+  frameOf,
+  isLasting,
+  latest,
+  withDecision,
+} from "./paths.ts";
+import {
+  type Findings,
+  isOfRaft,
+  lineOf,
+  listed,
+  ownFrames,
+  placeOf,
+  type Step,
+  type Story,
+} from "./story.ts";
+import { shown } from "./values.ts";
+
+/** `hasReplies`: whether to add what the sender of the last answered request did with the reply. */
+export function withLines(
+  story: Story,
+  entries: readonly TraceEntry[],
+  steps: readonly Step[],
+  hasReplies: boolean,
+): readonly Step[] {
+  const entryOf = ({ event, server }: Step) =>
+    entries.findLast((entry) => entry.event === event && entry.server === server)?.detail;
+  /** Returns the note of a stage of a step's call. */
+  const noteOf = (step: Step, stage: "request" | "arrival") => {
+    const own = entryOf(step);
+    if (own === undefined || !("call" in own)) return undefined;
+    const { event, server } =
+      entries.findLast(({ detail }) => detail?.kind === stage && detail.call === own.call) ?? {};
+    return story
+      .all(stage === "request" ? "call" : "handle")
+      .find((note) => note.event === event && note.server?.[2] === server && isOfRaft(note));
+  };
+  // Of the steps that are alike, the last one stands for the others.
+  const shownSteps = steps.filter((step, i) => !steps.slice(i + 1).some(isLike(step)));
+  const lined = shownSteps.map((step) => {
+    const kind = entryOf(step)?.kind;
+    const call = kind === "request" ? noteOf(step, "request") : undefined;
+    if (call) return { ...step, place: placeOf(call) };
+    const request = kind === "answer" ? noteOf(step, "arrival") : undefined;
+    if (request) return withDecision(step, decisionIn(story, story.wayFrom(request)));
+    const offer = kind === "apply" ? offerOf(story, step) : undefined;
+    return offer ? { ...step, place: placeOf(offer) } : step;
+  });
+  const answered = steps.filter((step) => hasReplies && entryOf(step)?.kind === "answer");
+  const replies = answered.slice(-2).flatMap((step) => afterReply(story, noteOf(step, "request")));
+  // An election that nobody has answered yet has deposed a leader.
+  const campaign = steps
+    .filter((step) => hasReplies && answered.every(({ event }) => event < step.event))
+    .map((step) => noteOf(step, "request"))
+    .findLast((call) => call && /vote/i.test(call.values[0]));
+  return [
+    ...lined,
+    ...(campaign?.kind === "call" ? campaignBehind(story, campaign) : replies.slice(-1)),
+  ];
+}
+
+/** Counts the requests of Raft by the line that has sent them. */
+export function senders(story: Story): Findings {
+  const counts = new Map<string, number>();
+  for (const call of story.all("call").filter(isOfRaft)) {
+    const key = `${call.values[0].replace("Raft.", "")} from ${placeOf(call)}`;
+    counts.set(key, (counts.get(key) ?? 0) + 1);
+  }
+  const [most] = [...counts].toSorted((a, b) => b[1] - a[1]);
+  return { facts: most ? [`the servers sent ${most[1]} ${most[0]}`] : [] };
+}
+
+const isLike = (step: Step) => (other: Step) => other.text === step.text;
+
+/** Returns the statement that has sent the ApplyMsg of a step. */
+function offerOf(story: Story, { event, server }: Step): Note | undefined {
+  // The note of a message comes before its report.
+  const applied = story.all("apply").findLast((note) => note.event < event);
+  if (applied === undefined || applied.server?.[2] !== server) return undefined;
+  const indices = ({ values: [message] }: Note<"apply" | "offer">) =>
+    [message.CommandIndex, message.Index, message.SnapshotIndex].join();
+  return story
+    .all("offer", applied.server)
+    .findLast((note) => note.position < applied.position && indices(note) === indices(applied));
+}
+
+/** Says what the goroutine of a call did when the reply had arrived. */
+function afterReply(story: Story, call: Note | undefined): readonly Step[] {
+  const reply = call && story.around(call)[1][0];
+  if (reply?.kind !== "return" || !reply.values[1]) return [];
+  const way = story.wayFrom(reply);
+  const conditions = latest(way);
+  const changes = way.filter(isLasting).slice(-3);
+  const last = changes.at(-1) ?? conditions.at(-1);
+  // Another goroutine may handle the reply.
+  if (last === undefined || ownFrames(last.callers).length === 0) return [];
+  const did = changes.length > 0 ? listed(changes.map(assignmentText)) : "assigned no field";
+  const before = conditions.filter(({ position }) => position <= last.position);
+  const why = before.length === 0 ? "" : `; ${conditionsText(before)}`;
+  const step = story.step(last, `got the reply ${shown(reply.values[2])} and ${did}${why}`);
+  return [{ ...step, place: lineOf(frameOf(last)!) }];
+}

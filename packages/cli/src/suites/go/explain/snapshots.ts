@@ -1,0 +1,136 @@
+// Finds what a server loses when it continues from a snapshot.
+import type { Note } from "@raft-stress/go";
+import {
+  type Assignment,
+  conditionsStep,
+  decisionIn,
+  frameOf,
+  isCondition,
+  isLasting,
+  lifeUntil,
+  withDecision,
+} from "./paths.ts";
+import {
+  type Findings,
+  indexOf,
+  lineOf,
+  listed,
+  placeOf,
+  type Story,
+  snapshotIndexOf,
+} from "./story.ts";
+import { shown } from "./values.ts";
+
+/** Returns `kv.data` for `kv.data[].value`. */
+const outerFieldOf = ({ values }: Assignment) => /^\w+\.\w+/.exec(values[2])?.[0] ?? "";
+
+/** Names the fields that commands change, and that a service has not set from a snapshot. */
+export function unrestored(story: Story): Findings {
+  const setsFor = (note: Note) =>
+    story
+      .wayFrom(note)
+      .filter(isLasting)
+      .filter(({ values }) => values[1] === "object" && values[0] !== "delete");
+  const hasSnapshot = (boot: Note<"boot">) => /^\[[1-9]/.test(shown(boot.values[0]?.snapshot));
+  const boots = story.all("boot");
+  // The constructor gives the other fields their first values in the same lines as always.
+  const initial = new Set(
+    boots
+      .filter((boot) => !hasSnapshot(boot))
+      .flatMap(setsFor)
+      .filter(({ values }) => values[0] !== "decode")
+      .map(placeOf),
+  );
+  const restores = [
+    ...boots.filter(hasSnapshot),
+    ...story.all("apply").filter((note) => snapshotIndexOf(note) !== undefined),
+  ]
+    .filter((note) => story.hasDetails(note))
+    .map((note) => setsFor(note).filter((each) => !initial.has(placeOf(each))));
+  const fullest = restores.toSorted((a, b) => b.length - a.length)[0] ?? [];
+  const [first] = fullest;
+  if (first === undefined || (initial.size === 0 && !story.hasDetails(boots[0]!))) return {};
+  const isOwn = ({ server }: Note) => server?.[0] === first.server?.[0];
+  const restored = new Set(restores.flat().filter(isOwn).map(outerFieldOf));
+  // Tables of waiting handlers are no part of the state, and these set them.
+  const shared = new Set(
+    story
+      .handlings()
+      .flatMap(({ request }) => setsFor(request))
+      .map(outerFieldOf),
+  );
+  const root = `${first.values[2].split(".")[0]}.`;
+  const lost = new Map(
+    story
+      .all("apply")
+      .filter((note) => isOwn(note) && indexOf(note) !== undefined)
+      .flatMap(setsFor)
+      .map((note) => [outerFieldOf(note), note] as const)
+      .filter(([field]) => field.startsWith(root) && !restored.has(field) && !shared.has(field))
+      .filter(([field]) => !/appl|index|idx|snap|term|ch(?:an)?s?$/i.test(field)),
+  );
+  if (lost.size === 0) return {};
+  const changed = [...lost].map(([field, note]) => `${field} (${lineOf(frameOf(note)!)})`);
+  const own = [...restored].filter((field) => field.startsWith(root));
+  return {
+    facts: [
+      `commands change ${listed(changed)}, but from a snapshot the service sets only ` +
+        `${listed(own)} (${lineOf(frameOf(first)!)})`,
+    ],
+  };
+}
+
+/** Says when the server with the oldest snapshot made it, and what it has decided since. */
+export function lastCompaction(story: Story): Findings {
+  const madeAt = ({ server }: Note) => story.all("snapshot", server).at(-1);
+  const [boot] = story
+    .all("boot")
+    .toSorted((a, b) => (madeAt(a)?.position ?? 0) - (madeAt(b)?.position ?? 0));
+  if (!boot?.server) return {};
+  const made = madeAt(boot);
+  const sizeTest = lifeUntil(story, boot.server)
+    .filter(isCondition)
+    .findLast(({ values }) => /raftstate|size/i.test(values[0]));
+  const inRaft =
+    made &&
+    decisionIn(
+      story,
+      story
+        .wayFrom(made)
+        .filter(({ callers }) => callers.some(({ name }) => name === frameOf(made)?.name)),
+    );
+  const call = made && story.step(made, `last called Snapshot, for index ${made.values[0]}`, true);
+  return {
+    facts: made ? [] : [`the service of ${story.name(boot.server)} has never called Snapshot`],
+    steps: [
+      ...(call ? [withDecision(call, inRaft)] : []),
+      ...(sizeTest ? [conditionsStep(story, sizeTest)] : []),
+    ],
+  };
+}
+
+/** Finds a server that has saved an empty snapshot over another one, and has restarted then. */
+export function erasedSnapshot(story: Story, me: number | undefined): Findings {
+  const sizeOf = ({ values: [snapshot] }: Note<"save">) => snapshot["#length"];
+  const isNamed = ({ server }: Note) => Number(server?.[2] === me);
+  for (const boot of story
+    .all("boot")
+    .toReversed()
+    .sort((a, b) => isNamed(b) - isNamed(a))) {
+    // Some labs change Persister, so that it keeps its snapshot.
+    if (shown(boot.values[0]?.snapshot) !== "[0]") continue;
+    const saves = story.all("save", boot.server).filter(({ atMs }) => atMs < boot.atMs);
+    const keptAt = saves.findLastIndex((save) => sizeOf(save) !== 0);
+    const erased = keptAt === -1 ? undefined : saves[keptAt + 1];
+    if (erased === undefined) continue;
+    const size = sizeOf(saves[keptAt]!);
+    return {
+      facts: [
+        `${story.name(boot.server)} saved an empty snapshot over one of ${size} bytes ` +
+          `(${placeOf(erased)}), and restarted without one`,
+      ],
+      steps: [story.step(erased, "saved an empty snapshot", true), story.step(boot, "restarted")],
+    };
+  }
+  return {};
+}

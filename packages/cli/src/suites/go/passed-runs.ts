@@ -1,0 +1,37 @@
+import type { GoRun } from "@raft-stress/go";
+import type { Job } from "@raft-stress/harness";
+
+/** A run that takes more processor milliseconds is not repeated for a comparison. */
+const cheapRunMs = 5000;
+/** Near its end, a run has collected its waits, and its servers are not killed yet. */
+const stoppedAfter = 0.9;
+
+/** Keeps the longest run of each test that has passed, to compare failed runs with it. */
+export class PassedRuns {
+  readonly #longest = new Map<string, { job: Job; virtualMs: number; cpuMs: number }>();
+  readonly #stacks = new Map<string, Promise<string | undefined>>();
+
+  add(job: Job, { virtualMs = 0, cpuMs }: GoRun): void {
+    if (virtualMs > this.longestMs(job.test))
+      this.#longest.set(job.test, { job, virtualMs, cpuMs });
+  }
+
+  /** Returns virtual milliseconds; 0 if no run has passed. */
+  longestMs(test: string): number {
+    return this.#longest.get(test)?.virtualMs ?? 0;
+  }
+
+  /** Returns the stacks of all goroutines in such a run. `runUntil` returns what a run prints. */
+  async stacksOf(
+    test: string,
+    runUntil: (job: Job, timeoutMs: number) => Promise<string>,
+  ): Promise<string | undefined> {
+    const passed = this.#longest.get(test);
+    if (passed !== undefined && passed.cpuMs <= cheapRunMs && !this.#stacks.has(test)) {
+      const output = runUntil(passed.job, Math.ceil(stoppedAfter * passed.virtualMs));
+      const stacks = output.then((text) => /^panic: test timed out .*/ms.exec(text)?.[0]);
+      this.#stacks.set(test, stacks);
+    }
+    return this.#stacks.get(test);
+  }
+}
