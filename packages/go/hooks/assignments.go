@@ -78,8 +78,8 @@ func noteAssignments(f *File, node ast.Node, raft typeSet) {
 		for _, target := range targets {
 			if owner := ownerOf(f, target, raft); owner != "" {
 				f.placed("noteSet", statement)
-				f.insert(statement.End(), `; raftStressNote("set", %q, %q, %s)`,
-					how, owner, described(f, target, targets))
+				f.insert(statement.End(), `; raftStressNote%s("set", %q, %q, %s)`,
+					wholeIfShort(f.pkg.info.TypeOf(target)), how, owner, described(f, target, targets))
 			}
 		}
 	}
@@ -94,6 +94,17 @@ func noteAssignments(f *File, node ast.Node, raft typeSet) {
 			f.insert(call.Args[0].End(), ")")
 		}
 	}
+}
+
+// wholeIfShort returns "Whole" for a short array of numbers, such as the groups of the shards.
+func wholeIfShort(t types.Type) string {
+	if t != nil {
+		list, ok := t.Underlying().(*types.Array)
+		if ok && list.Len() <= 16 && is[*types.Basic](list.Elem().Underlying()) {
+			return "Whole"
+		}
+	}
+	return ""
 }
 
 // isDecode reports whether a call is x.Decode(y), with a parameter that takes any value.

@@ -4,6 +4,7 @@ package main
 
 import (
 	"go/ast"
+	"go/constant"
 	"go/token"
 	"go/types"
 	"regexp"
@@ -31,6 +32,12 @@ func notePath(f *File, node ast.Node) {
 				}
 			}
 		}
+	case *ast.ReturnStmt:
+		// Such a function stands for a condition of its caller.
+		if len(n.Results) == 1 && is[*ast.BinaryExpr](n.Results[0]) &&
+			f.pkg.info.TypeOf(n.Results[0]) == types.Typ[types.Bool] {
+			noteCondition(f, n.Results[0], nil)
+		}
 	case *ast.CaseClause, *ast.CommClause:
 		noteExit(f, statementsIn(node))
 	}
@@ -53,7 +60,10 @@ var routine = regexp.MustCompile(`(?i)^[\w.]*(killed\(\)|debug\w*)( [=!>]=? \w+)
 
 // noteCondition notes each part of a condition, so that the last note shows which one decided.
 func noteCondition(f *File, condition ast.Expr, governed ast.Node) {
-	parts, lastLine := partsOf(condition), f.pkg.positions.Position(governed.End()).Line
+	parts, lastLine := partsOf(condition), 0
+	if governed != nil {
+		lastLine = f.pkg.positions.Position(governed.End()).Line
+	}
 	if len(parts) == 1 && routine.MatchString(types.ExprString(parts[0])) {
 		return
 	}
@@ -66,7 +76,7 @@ func noteCondition(f *File, condition ast.Expr, governed ast.Node) {
 	for _, part := range parts {
 		f.placed("noteCondition", part)
 		text := types.ExprString(part)
-		if c, ok := part.(*ast.BinaryExpr); ok && isSigned(f, c.X) && isSigned(f, c.Y) {
+		if c, ok := part.(*ast.BinaryExpr); ok && fits(f, c.X, c.Op) && fits(f, c.Y, c.Op) {
 			f.insert(c.Pos(), " raftStressCompare(%q, %d, %d, int64(", text, lastLine, accepted[c.Op])
 			f.insert(c.X.End(), ")")
 			f.replace(c.OpPos, len(c.Op.String()), ", int64(")
@@ -100,11 +110,21 @@ func partsOf(condition ast.Expr) []ast.Expr {
 	return []ast.Expr{condition}
 }
 
-func isSigned(f *File, operand ast.Expr) bool {
+// fits reports whether an operand is an integer that compares in the same way as an int64.
+func fits(f *File, operand ast.Expr, operator token.Token) bool {
 	t := f.pkg.info.TypeOf(operand)
 	if t == nil {
 		return false
 	}
 	basic, ok := t.Underlying().(*types.Basic)
-	return ok && basic.Info()&(types.IsInteger|types.IsUnsigned|types.IsUntyped) == types.IsInteger
+	if !ok || basic.Info()&(types.IsInteger|types.IsUntyped) != types.IsInteger {
+		return false
+	}
+	if basic.Info()&types.IsUnsigned == 0 {
+		return true
+	}
+	// A large constant cannot be converted.
+	value := f.pkg.info.Types[operand].Value
+	return (operator == token.EQL || operator == token.NEQ) &&
+		(value == nil || constant.BitLen(constant.ToInt(value)) < 64)
 }

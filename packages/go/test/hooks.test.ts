@@ -78,6 +78,9 @@ describe.skipIf(!hasGo)("hooks", () => {
     ["if r.n <= f() {}", 'if  raftStressCompare("r.n <= f()", 3, 3, int64(r.n) , int64( f())) {}'],
     ["for !(reply.ok) {\n}", 'for !( raftStressTest("reply.ok", 4, bool(reply.ok))) {'],
     ["if debug && r.n > 0 { return }", 'if debug && r.n > 0 { raftStressNote("leave"); return }'],
+    ["_ = func() bool { return r.n > 0 }", 'return  raftStressCompare("r.n > 0", 0, 4, int64(r.n)'],
+    ["type B bool; _ = func() B { return r.n > 0 }; r.n++", "return r.n > 0 }"],
+    ["if u := uint64(1); u != 1<<63 && u > 1 {}", 'bool(u != 1<<63)) &&  raftStressTest("u > 1"'],
     ["D{}.Decode(&r.n)", 'Decode(raftStressDecoded("raft", "r.n", &r.n))'],
   ])("note the path through %j", async (statement, text) => {
     expect(await noted(statement)).toContain(text);

@@ -3,12 +3,12 @@ import { NoteCollector } from "../src/notes/collector.ts";
 import { parseNotes } from "../src/notes/notes.ts";
 
 it("drops the early details of a long run, but no place and nothing about Raft", () => {
-  const collector = new NoteCollector(2000);
+  const collector = new NoteCollector(1000);
   const add = (kind: string, places: string, values: string) =>
     collector.add(Buffer.from(`["${kind}",0,1,["kv",0,1,false],[${places}],${values}]\n`), 1);
   add("true", '[7,["f","a.go",3]]', '"first",4');
   add("set", "7", '"set","raft","rf.n",1');
-  add("set", "7", '"set","object","kv.n",1');
+  add("set", "7", '"set","local","m[]",1');
   for (let i = 0; i < 100; i++) add("false", "7", `"later",${i}`);
   const notes = parseNotes(collector.result().notes!);
   expect(notes.slice(0, 3).map(({ kind }) => kind)).toEqual(["true", "set", "gap"]);
@@ -17,4 +17,20 @@ it("drops the early details of a long run, but no place and nothing about Raft",
     callers: [{ name: "f", file: "a.go", line: 3 }],
     values: ["later", 99],
   });
+});
+
+it("keeps the assignments of a service and the end of a run that hangs", () => {
+  const collector = new NoteCollector(1000);
+  const add = (kind: string, values: string) =>
+    collector.add(Buffer.from(`["${kind}",0,1,null,[7],${values}]\n`), 1);
+  for (let i = 0; i < 500; i++) {
+    add("call", `"KV.Get",${i}`);
+    if (i === 250) add("set", '"set","object","kv.n",1');
+  }
+  const notes = parseNotes(collector.result().notes!);
+  expect(notes.filter(({ kind }) => kind !== "call")).toMatchObject([
+    { kind: "set" },
+    { kind: "gap", values: [true] },
+  ]);
+  expect(notes.at(-1)?.values).toEqual(["KV.Get", 499]);
 });

@@ -1,12 +1,13 @@
-/** More notes would take seconds to read. */
-const mostBytes = 96 * 1024 ** 2;
+/** More notes would take many seconds to read. This limits the early ones, and the late ones. */
+const mostBytes = 40 * 1024 ** 2;
 const newline = 10;
 
-/**
- * Matches the notes that a long run can do without: those of paths, and of what is assigned outside
- * Raft. One that describes a place is needed, because later notes refer to it.
- */
-const detail = /^\S+ \S+ \["(?:true|false|leave|set(?!.*\],"\w+","raft",))",(?!.*\[\d+,\[").*\n/gm;
+/** Later notes refer to the places that a note describes. */
+const describesPlace = /\[\d+,\["/;
+/** Paths, and assignments that do not last. */
+const detail = /^\S+ \S+ \["(?:true|false|leave|set.*?\],"\w+","(?:local|reply))"/;
+/** What a service has become. In a run that hangs, that may have happened at any time. */
+const essential = /^\S+ \S+ \["(?:boot|set.*?\],"set","object)"/;
 
 /** Keeps the notes of a run until its failure, and the stacks of that moment. */
 export class NoteCollector {
@@ -14,6 +15,8 @@ export class NoteCollector {
   #notes = "";
   /** The notes before `#notes`, without details. */
   #early = "";
+  /** Whether `#early` has grown so long that it got only essential notes. */
+  #isCut = false;
   #stacks = "";
   #events = 0;
   #isOver = false;
@@ -32,17 +35,24 @@ export class NoteCollector {
 
   /** Adds a note or a part of one. Each line begins with the latest event and the time. */
   add(part: Buffer, virtualMs: number): void {
-    if (this.#isOver || this.#early.length > this.#mostBytes) return;
+    if (this.#isOver || this.#early.length > 2 * this.#mostBytes) return;
     if (this.#isAtLineStart) this.#notes += `${this.#events} ${virtualMs} `;
     this.#notes += part.toString("latin1");
     this.#isAtLineStart = part.at(-1) === newline;
-    if (this.#isAtLineStart && this.#notes.length > this.#mostBytes / 2) this.#dropDetails();
+    if (this.#isAtLineStart && this.#notes.length > this.#mostBytes) this.#dropDetails();
   }
 
   /** Keeps the details of the later half, which are closer to the failure. */
   #dropDetails(): void {
     const middle = this.#notes.indexOf("\n", this.#notes.length / 2) + 1;
-    this.#early += this.#notes.slice(0, middle).replace(detail, "");
+    this.#isCut = this.#early.length > this.#mostBytes;
+    const isKept = (line: string) =>
+      (this.#isCut ? essential.test(line) : !detail.test(line)) || describesPlace.test(line);
+    const lines = this.#notes
+      .slice(0, middle)
+      .split("\n")
+      .filter((line) => line && isKept(line));
+    this.#early += [...lines, ""].join("\n");
     this.#notes = this.#notes.slice(middle);
   }
 
@@ -52,9 +62,9 @@ export class NoteCollector {
 
   result(): { readonly notes?: string; readonly stacks?: string } {
     const decoded = (text: string) => Buffer.from(text, "latin1").toString();
-    const gap = this.#early === "" ? "" : `0 0 ["gap",0,0,null,[]]\n`;
+    const gap = this.#early === "" ? "" : `0 0 ["gap",0,0,null,[],${this.#isCut}]\n`;
     return {
-      ...(this.#early.length <= this.#mostBytes && {
+      ...(this.#early.length <= 2 * this.#mostBytes && {
         notes: decoded(this.#early + gap + this.#notes),
       }),
       ...(this.#stacks !== "" && { stacks: decoded(this.#stacks) }),

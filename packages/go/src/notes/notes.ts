@@ -19,7 +19,7 @@ export interface Frame {
 /** The package of a server's constructor, its group or 0, its number, and whether it is killed. */
 export type ServerLabel = readonly [kind: string, group: number, me: number, isKilled: boolean];
 
-/** `lastLine`: where its statement ends. A comparison of integers has their values. */
+/** `lastLine`: where its statement ends, or 0 in a `return`. Compared integers follow. */
 type Condition = [text: string, lastLine: number, left?: Value, right?: Value];
 
 /** The values of each kind of note. */
@@ -56,8 +56,11 @@ interface Values {
   false: Condition;
   /** A branch ends with return, break, continue or goto. */
   leave: [];
-  /** The run is so long that earlier notes lack paths, and assignments outside Raft. */
-  gap: [];
+  /**
+   * The run is so long that earlier notes lack paths and assignments that do not last. If it
+   * `isCut`, only the starts of servers and the assignments of services are complete.
+   */
+  gap: [isCut: boolean];
   /** The tester checks these operations for linearizability. */
   history: [operations: Value];
 }

@@ -47,7 +47,7 @@ interface VirtualExecutorParts {
 /** Few failed runs that took longer than this are repeated, in processor milliseconds. */
 const longRunMs = 5000;
 /** None is repeated that took longer than this. */
-const longestRunMs = 30_000;
+const longestRunMs = 120_000;
 /** Stands for the result of a run that was stopped because its test needs real time. */
 const needsRealTime = "needs real time";
 /** Real milliseconds that a run may take after the time of --for. */
@@ -271,7 +271,13 @@ export class VirtualExecutor implements Executor {
     const mayWait =
       !!notes && ["failed", "timeout", "deadlock"].includes(result.failure?.kind ?? "");
     const usual = mayWait ? await this.#usualStacks(result.job.test, folder) : undefined;
-    return explainNotes(explainGo(result, entries, unreadable.length === 0), run, output, usual);
+    try {
+      return explainNotes(explainGo(result, entries, unreadable.length === 0), run, output, usual);
+    } catch (error) {
+      // The verdict holds without its explanation, and so do those of the other runs.
+      const note = `raft-stress could not explain this run; please report this: ${error}`;
+      return { ...result, failure: { ...result.failure!, notes: [note] } };
+    }
   }
 
   #usualStacks(test: string, folder: RunFolder): Promise<string | undefined> {

@@ -111,7 +111,7 @@ function readDeliveries(entries: readonly TraceEntry[], size: number): number[] 
   return delivered;
 }
 
-/** A server leads a term if inspect() reports that, or if it sends AppendEntries of the term. */
+/** A server leads a term if inspect() reports that, or if it sends a leader's request. */
 function readLeaderships(entries: readonly TraceEntry[]): Leadership[] {
   const leaderships = new Map<string, Leadership>();
   for (const entry of entries) {
@@ -123,12 +123,14 @@ function readLeaderships(entries: readonly TraceEntry[]): Leadership[] {
   return [...leaderships.values()];
 }
 
+const leadersKinds: readonly unknown[] = [rpcKinds.appendEntries, rpcKinds.installSnapshot];
+
 function ledTermOf(entry: TraceEntry): number | undefined {
   const { detail } = entry;
   if (detail?.kind === "state") return detail.role === "leader" ? detail.currentTerm : undefined;
   return isPacket(entry) &&
     entry.detail.kind === "request" &&
-    rpcKindOf(entry.detail.method) === rpcKinds.appendEntries
+    leadersKinds.includes(rpcKindOf(entry.detail.method))
     ? numberOf(entry, "term")
     : undefined;
 }

@@ -1,8 +1,6 @@
 // Shows the statements that made the state of a Raft. They are facts: none is called the cause.
-import type { Frame, Note, ServerLabel } from "@raft-stress/go";
+import type { Note, ServerLabel } from "@raft-stress/go";
 import type { Explanation, Symptom } from "@raft-stress/harness/explain";
-import { isAddedOrGo } from "../../output/go-stacks.ts";
-import type { Goroutine } from "../../output/go-waits.ts";
 import {
   type Assignment,
   assignmentStep,
@@ -26,7 +24,6 @@ import {
   type Step,
   type Story,
   snapshotIndexOf,
-  sourceOf,
 } from "./story.ts";
 import { keyOf, shown } from "./values.ts";
 
@@ -61,7 +58,11 @@ const concerned: Partial<Record<Symptom["kind"], readonly Field[]>> = {
 };
 
 /** Returns the assignments of a server since its last start that changed a value. */
-function changesOf(story: Story, server: ServerLabel, position = Infinity): readonly Assignment[] {
+export function changesOf(
+  story: Story,
+  server: ServerLabel,
+  position = Infinity,
+): readonly Assignment[] {
   const values = new Map<string, string>();
   return lifeUntil(story, server, position)
     .filter(isLasting)
@@ -77,7 +78,7 @@ function changesOf(story: Story, server: ServerLabel, position = Infinity): read
 const isOf = (field: Field) => (note: Assignment) =>
   note.values[1] === "raft" && fields[field].test(fieldOf(note));
 
-function stepsOf(story: Story, notes: readonly (Assignment | undefined)[]): readonly Step[] {
+export function stepsOf(story: Story, notes: readonly (Assignment | undefined)[]): readonly Step[] {
   const sorted = [...new Set(notes)]
     .filter((note) => note !== undefined)
     .toSorted((a, b) => a.position - b.position);
@@ -134,7 +135,12 @@ function movedCommand(story: Story, index: number | undefined): Findings | undef
       (note) => isOf("base")(note) && /^\d/.test(shown(note.values[3])),
     );
     const log = changes.filter(isOf("log"));
-    const cut = log.findLast(({ goroutine }) => goroutine === base?.goroutine) ?? log.at(-1);
+    const way = base ? [...story.wayTo(base), ...story.wayFrom(base)] : [];
+    const cut = base ? log.findLast((note) => way.includes(note)) : log.at(-1);
+    // If the log has stayed as it was, a condition has decided that.
+    const kept = way
+      .filter(isCondition)
+      .findLast((note) => !cut && frameOf(note)?.name === frameOf(base!)?.name);
     const installed = story
       .all("apply", server)
       .map(snapshotIndexOf)
@@ -147,7 +153,7 @@ function movedCommand(story: Story, index: number | undefined): Findings | undef
         `Start had given index ${given[0]!.values[1]} to the command that ${name} applied ` +
           `at index ${index}${since}`,
       ],
-      steps: stepsOf(story, [cut, base]),
+      steps: [...stepsOf(story, [cut, base]), ...(kept ? [conditionsStep(story, kept)] : [])],
     };
   }
   return undefined;
@@ -200,7 +206,7 @@ const stalledFields: Readonly<Record<Stalled["part"], Field>> = {
 /** Returns the last change of a field that should change again, and the last decision about it. */
 export function standing(story: Story, { server: me, part, peer }: Stalled): Findings {
   const server = story.numbered(me);
-  if (server === undefined) return {};
+  if (server === undefined || story.isCut) return {};
   const field = stalledFields[part];
   const changes = changesOf(story, server).filter(isOf(field));
   if (peer !== undefined)
@@ -233,39 +239,4 @@ export function campaignBehind(story: Story, request: Note<"call">): readonly St
     (note) => !Object.values(fields).some((name) => name.test(fieldOf(note))),
   );
   return stepsOf(story, [timers.toSorted((a, b) => a.position - b.position).at(-1), raised]);
-}
-
-const mostFields = 4;
-
-/** Says what a goroutine that has crashed was doing, and who set the fields in its statements. */
-export function beforeCrash(story: Story, process: number, crashed: Goroutine): Findings {
-  const own = ownFrames(crashed.frames).slice(0, 3);
-  const last = story.notes.findLast(({ goroutine }) => goroutine === `${process}.${crashed.id}`);
-  if (last === undefined && crashed.server === undefined) return {};
-  // A goroutine of the tester works for a server only until the call returns.
-  const isCurrent = ownFrames(last?.callers ?? []).some(({ name }) =>
-    crashed.frames.some((frame) => frame.name === name),
-  );
-  const server = crashed.server ?? (isCurrent || last?.kind === "handle" ? last?.server : null);
-  // The cause names the innermost function, which may be that of a logger.
-  const innermost = crashed.frames.find(({ name }) => !isAddedOrGo(name));
-  const callers = own.filter((frame) => frame !== innermost).map(frameText);
-  const facts = callers.length === 0 ? [] : [`called from ${callers.join(", from ")}`];
-  if (!server) return { facts };
-  // The line before a call of panic has its condition.
-  const linesBefore = (frame: Frame) =>
-    /^(?!if ).*(?:panic|fatal)/i.test(sourceOf(frame)) ? 1 : 0;
-  const source = own.map((frame) => sourceOf(frame, linesBefore(frame))).join("\n");
-  const changes = changesOf(story, server).filter((note) =>
-    new RegExp(`\\.${fieldOf(note)}\\b`).test(source),
-  );
-  const latest = new Map(changes.map((note) => [fieldOf(note), note]));
-  const occasion =
-    last?.kind === "apply"
-      ? `after it had received ${shown(last.values[0])}`
-      : last && story.occasion(last);
-  return {
-    facts: [...(occasion ? [`${story.name(server)} failed ${occasion}`] : []), ...facts],
-    steps: stepsOf(story, [...latest.values()].slice(0, mostFields)),
-  };
 }

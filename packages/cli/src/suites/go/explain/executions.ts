@@ -16,6 +16,7 @@ import {
 } from "./paths.ts";
 import {
   type Findings,
+  type Handling,
   indexOf,
   lineOf,
   placeOf,
@@ -36,13 +37,18 @@ const isOfSnapshot = (note: Note) =>
 
 const indicesOf = ({ values: [, , , , ...indices] }: Assignment) => indices;
 
-/** Returns the assignment that has stored a command's value: it has the key as an index. */
+/** Returns the assignment that has stored a command's value: it has the key or the value. */
 export function writeOf(story: Story, applied: Applied): Assignment | undefined {
   const texts = textsIn(applied.values[0].Command).filter((text) => text !== "");
+  const isWrite = (note: Assignment) =>
+    texts.includes(indicesOf(note).at(-1) as string) ||
+    (note.values[1] === "object" &&
+      /^val/i.test(fieldOf(note)) &&
+      texts.includes(note.values[3] as string));
   return story
     .wayFrom(applied)
     .filter(isOfService)
-    .find((note) => texts.includes(indicesOf(note).at(-1) as string) && !isOfSnapshot(note));
+    .find((note) => isWrite(note) && !isOfSnapshot(note));
 }
 
 /** `what`: the command, in words. */
@@ -52,7 +58,7 @@ export function appliedStep(story: Story, applied: Applied, what: string): Step 
   const conditions = write ? guardsOf(story, write) : whyNotWritten(story, applied);
   const frame = (write ?? conditions.at(-1)) && frameOf((write ?? conditions.at(-1))!);
   const did = write ? ` and set ${targetOf(write)}` : "";
-  const why = conditions.length === 0 ? "" : `; ${conditionsText(conditions)}`;
+  const why = conditions.length === 0 ? "" : `; ${conditionsText(conditions, write)}`;
   const step = story.step(applied, `${received}${did}${why}`);
   return frame ? { ...step, place: lineOf(frame) } : step;
 }
@@ -149,22 +155,44 @@ const recentMs = 1000;
 /** Shows the last command that a clerk has sent to change something, and where that was done. */
 export function lastChange(story: Story): Findings {
   const endMs = story.notes.at(-1)?.atMs ?? 0;
-  const { request, applied } =
+  const recent = story
+    .handlings()
+    .filter(({ applied }) => applied)
+    .slice(-30);
+  const setsOf = ({ applied }: Handling) =>
     story
-      .handlings()
-      .findLast((each) => each.applied && !/^(?:Get|Query)/.test(each.request.values[0])) ?? {};
-  if (!request || !applied || request.atMs < endMs - recentMs) return {};
+      .wayFrom(applied!)
+      .filter(isOfService)
+      .filter((note) => !isOfSnapshot(note));
+  // Every command, also one that only reads, advances an index.
+  const places = recent.map((each) => new Set(setsOf(each).map(placeOf)));
+  const isSpecial = (note: Assignment) => !places.every((own) => own.has(placeOf(note)));
+  const last = recent.findLast((each) =>
+    setsOf(each).some(
+      (note) => isSpecial(note) && note.values[0] === "set" && note.values[3] !== null,
+    ),
+  );
   // Testers have messages of their own for the values of keys.
-  if (writeOf(story, applied) !== undefined) return {};
-  const sets = story
-    .wayFrom(applied)
-    .filter(isOfService)
-    .filter((note) => note.values[0] === "set" && !isOfSnapshot(note));
-  const byFunction = new Map(sets.map((note) => [frameOf(note)?.name, note]));
+  if (!last || last.request.atMs < endMs - recentMs || writeOf(story, last.applied!)) return {};
+  const { request } = last;
+  const sets = setsOf(last).filter(isSpecial);
+  const byPlace = new Map(sets.map((note) => [placeOf(note), note]));
   return {
     steps: [
       story.step(request, `got ${requestText(request)}`),
-      ...[...byFunction.values()].slice(0, 4).map((note) => assignmentStep(story, note)),
+      ...[...byPlace.values()]
+        .slice(-6)
+        .map((note) => story.step(note, assignmentText(note), true)),
     ],
   };
+}
+
+/** Returns the last decisions about a command, such as whether a handler waits for it. */
+export function applierSteps(story: Story, applied: Note<"apply">): readonly Step[] {
+  const conditions = latest(story.wayFrom(applied)).filter(isAboutState);
+  const last = conditions.at(-1);
+  if (last === undefined) return [];
+  return [
+    story.step(last, `received index ${indexOf(applied)}; ${conditionsText(conditions)}`, true),
+  ];
 }

@@ -5,7 +5,8 @@ import { goPanicAt, hasFailed } from "../../output/go-failure.ts";
 import { processStacks } from "../../output/go-processes.ts";
 import { type Goroutine, parseGoroutines } from "../../output/go-waits.ts";
 import { differenceText, wrongValueIn } from "../../output/wrong-value.ts";
-import { beforeCrash, standing, stateBehind } from "./assignments.ts";
+import { standing, stateBehind } from "./assignments.ts";
+import { beforeCrash } from "./crash.ts";
 import { lastChange } from "./executions.ts";
 import { contradictionIn } from "./history.ts";
 import { senders, withLines } from "./messages.ts";
@@ -75,7 +76,7 @@ interface Evidence {
 function findingsFor(failure: RunFailure, story: Story, evidence: Evidence): readonly Findings[] {
   const { kind, reason, symptom, server, explanation } = failure;
   const { run, output, processes, usual } = evidence;
-  if (symptom !== undefined) return [stateBehind(story, symptom, server)];
+  if (symptom !== undefined) return story.isCut ? [] : [stateBehind(story, symptom, server)];
   if (
     kind === "timeout" ||
     kind === "deadlock" ||
@@ -86,12 +87,14 @@ function findingsFor(failure: RunFailure, story: Story, evidence: Evidence): rea
     const stalled = stuck.facts?.length ? undefined : explanation?.stalled;
     return [stuck, endlessRetries(story), stalled ? standing(story, stalled) : {}];
   }
+  if (story.isCut) return [whoIsStuck(story, processes, usual)];
   const crash = crashIn(output, kind === "panic");
-  if (crash !== undefined) return [beforeCrash(story, ...crash)];
+  if (crash !== undefined) return [beforeCrash(story, ...crash, reason.replace(/\.go:\d+/g, ""))];
   if (/not linearizable/.test(reason)) return [contradictionIn(story)];
   if (/number of puts|puts on server/.test(reason)) return [wrongCountStory(story)];
   if (/too many (?:or few )?RPC/.test(reason)) return [senders(story)];
-  if (/not trimmed|log size too large/i.test(reason)) return [lastCompaction(story)];
+  if (/not trimmed|log size too large|but maxraftstate/i.test(reason))
+    return [lastCompaction(story)];
   if (/too slow|an operation takes/i.test(reason)) return [whereTimeGoes(story, run.entries ?? [])];
   const wrong = wrongValueIn(output);
   if (wrong && reason.includes(differenceText(wrong))) return [wrongValueStory(story, wrong)];

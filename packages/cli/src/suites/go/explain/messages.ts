@@ -103,7 +103,7 @@ function afterReply(story: Story, call: Note | undefined): readonly Step[] {
   if (last === undefined || ownFrames(last.callers).length === 0) return [];
   const did = changes.length > 0 ? listed(changes.map(assignmentText)) : "assigned no field";
   const before = conditions.filter(({ position }) => position <= last.position);
-  const why = before.length === 0 ? "" : `; ${conditionsText(before)}`;
+  const why = before.length === 0 ? "" : `; ${conditionsText(before, last)}`;
   const step = story.step(last, `got the reply ${shown(reply.values[2])} and ${did}${why}`);
   return [{ ...step, place: lineOf(frameOf(last)!) }];
 }

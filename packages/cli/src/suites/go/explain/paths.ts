@@ -1,6 +1,6 @@
 // Words for what a goroutine has done: its assignments, and the conditions that led to them.
 import type { Note, ServerLabel } from "@raft-stress/go";
-import { isSame, lineOf, listed, ownFrames, type Step, type Story } from "./story.ts";
+import { isSame, lineOf, listed, ownFrames, type Step, type Story, sourceOf } from "./story.ts";
 import { isStruct, shown } from "./values.ts";
 
 export type Assignment = Note<"set">;
@@ -48,8 +48,16 @@ export function conditionText({ kind, values: [text, , left, right] }: Condition
 
 const mostConditions = 3;
 
-export const conditionsText = (conditions: readonly Condition[]): string =>
-  listed(conditions.slice(-mostConditions).map(conditionText));
+/** Names the line of a condition that is not in the function of `note`. */
+export function conditionsText(conditions: readonly Condition[], note?: Note): string {
+  const home = frameOf(note ?? conditions.at(-1)!)?.name;
+  return listed(
+    conditions.slice(-mostConditions).map((each) => {
+      const frame = frameOf(each);
+      return `${conditionText(each)}${frame && frame.name !== home ? ` at ${lineOf(frame)}` : ""}`;
+    }),
+  );
+}
 
 /** Returns the conditions on a way, without those of earlier rounds of a loop. */
 export function latest(notes: readonly Note[]): readonly Condition[] {
@@ -77,11 +85,21 @@ export function forksOf(own: readonly Condition[], others: readonly Condition[])
 /** Returns the conditions of the statements around a note and its callers, the innermost last. */
 export function governing(story: Story, note: Note): readonly Condition[] {
   const frames = ownFrames(note.callers);
-  return latest(story.wayTo(note)).filter((condition) => {
+  const way = latest(story.wayTo(note));
+  const around = way.filter((condition) => {
     const own = frameOf(condition);
     return frames.some(
       ({ name, line }) => name === own?.name && line >= own.line && line <= condition.values[1],
     );
+  });
+  // What a predicate has returned says more than its name.
+  return around.map((condition) => {
+    const inner = way[way.indexOf(condition) - 1];
+    const isResult =
+      inner?.values[1] === 0 &&
+      condition.values[0].endsWith(")") &&
+      ownFrames(inner.callers)[1]?.line === frameOf(condition)?.line;
+    return isResult ? inner : condition;
   });
 }
 
@@ -116,7 +134,10 @@ export function decisionIn(story: Story, way: readonly Note[]): Decision | undef
 export function withDecision(step: Step, decision: Decision | undefined): Step {
   const frame = decision && frameOf(decision.note);
   if (decision === undefined || frame === undefined) return step;
-  const why = decision.conditions.length === 0 ? "" : `; ${conditionsText(decision.conditions)}`;
+  const why =
+    decision.conditions.length === 0
+      ? ""
+      : `; ${conditionsText(decision.conditions, decision.note)}`;
   return { ...step, text: `${step.text}${why}`, place: lineOf(frame) };
 }
 
@@ -127,9 +148,14 @@ export function assignmentStep(story: Story, note: Assignment, hasOccasion = tru
     : isAtBoot(story, note)
       ? "at its start"
       : story.occasion(note);
-  const conditions = governing(story, note).slice(-2);
-  const why = conditions.length === 0 ? "" : `; ${conditionsText(conditions)}`;
-  return story.step(note, `${assignmentText(note)} ${occasion}`.trim() + why, true);
+  const conditions = governing(story, note)
+    .filter(({ values }) => !values[0].endsWith("Valid"))
+    .slice(-2);
+  const why = conditions.length === 0 ? "" : `; ${conditionsText(conditions, note)}`;
+  const [next] = story.wayFrom(note);
+  const exit = next?.kind === "leave" && note.values[1] === "raft" && frameOf(next);
+  const then = exit && exit.name === frameOf(note)?.name ? `; then \`${sourceOf(exit)}\`` : "";
+  return story.step(note, `${assignmentText(note)} ${occasion}`.trim() + why + then, true);
 }
 
 /** Returns the step of a condition, with its neighbours in the same function. */

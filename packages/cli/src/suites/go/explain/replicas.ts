@@ -14,7 +14,7 @@ import {
   writersOf,
 } from "./paths.ts";
 import { type Findings, groupOf, indexOf, isSame, lineOf, placeOf, type Story } from "./story.ts";
-import { isStruct, keyOf, shown } from "./values.ts";
+import { isFilled, isStruct, keyOf, shown } from "./values.ts";
 
 type Applied = Note<"apply">;
 /** The first message with an index in a group, and a later one. */
@@ -32,7 +32,7 @@ function pairsIn(story: Story): readonly Pair[] {
   for (const note of story.notes) {
     if (note.server === null) continue;
     // A test may make a new cluster with the same numbers.
-    if (note.kind === "boot" && !/\[[1-9]/.test(keyOf(note.values[0])))
+    if (note.kind === "boot" && !Object.values(note.values[0] ?? {}).some(isFilled))
       groups.delete(groupOf(note.server));
     if (note.kind !== "apply" || indexOf(note) === undefined) continue;
     const firsts = groups.get(groupOf(note.server)) ?? new Map<number, Applied>();
@@ -75,7 +75,7 @@ function otherCommand(story: Story, pairs: readonly Pair[]): Findings | undefine
   const who = isSame(first.server, later.server) ? "later" : `at ${story.name(later.server)}`;
   const start = `in the command with index ${indexOf(first)}, ${path}`;
   const isShared = [a, b].some((each) => Array.isArray(each) || (isStruct(each) && "#map" in each));
-  if (!isShared || keyOf(commandOf(first)).replace(/\[\d+\]/g, "") !== flatKey(later))
+  if (!isShared || flatKey(first) !== flatKey(later))
     return {
       facts: [`${start} is ${shown(a)} at ${story.name(first.server)}, but ${shown(b)} ${who}`],
     };
@@ -91,7 +91,7 @@ function otherCommand(story: Story, pairs: readonly Pair[]): Findings | undefine
   };
 }
 
-const flatKey = (note: Applied) => keyOf(commandOf(note)).replace(/\[\d+\]/g, "");
+const flatKey = (note: Applied) => keyOf(commandOf(note)).replace(/\[.*?\]/g, "");
 
 /** Returns the last assignment to each element that a service has made for a command. */
 function effectsOf(story: Story, applied: Applied): ReadonlyMap<string, Assignment> {
@@ -103,7 +103,7 @@ function effectsOf(story: Story, applied: Applied): ReadonlyMap<string, Assignme
         note.values[0] === "set" &&
         note.values[1] !== "raft" &&
         note.values[3] !== null &&
-        note.values.length > 4,
+        (note.values.length > 4 || Array.isArray(note.values[3])),
     );
   return new Map(elements.map((note) => [targetOf(note), note]));
 }
@@ -131,7 +131,7 @@ function otherEffect(story: Story, pairs: readonly Pair[]): Findings | undefined
   const found = differences.find(({ own, rival }) => {
     const { all, agreed } = counts.get(fieldOf(own))!;
     // A text differs because of something earlier.
-    return rival ? typeof rival.values[3] === "number" : agreed >= leastAgreement * all;
+    return rival ? /^[-\d[](?!len)/.test(shown(rival.values[3])) : agreed >= leastAgreement * all;
   });
   return found && describe(story, found.own, found.other, found.rival);
 }
@@ -148,7 +148,11 @@ function describe(story: Story, own: Assignment, other: Applied, rival?: Assignm
   const [mine, theirs] = forks.at(-1) ?? [];
   const fork =
     mine && theirs ? `: there ${conditionText(theirs)} at ${lineOf(frameOf(theirs)!)}` : "";
-  const [writer] = theirs ? writersOf(story, [theirs]).slice(-1) : [];
+  const [writer] = theirs
+    ? writersOf(story, [theirs])
+        .filter((note) => !/^(?:me|g?id)$/.test(fieldOf(note)))
+        .slice(-1)
+    : [];
   return {
     facts: [`${start} ${assignmentText(own)} (${placeOf(own)}), but ${who} did not${fork}`],
     // Earlier commands have had the same effects on both servers.

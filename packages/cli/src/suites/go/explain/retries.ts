@@ -1,20 +1,24 @@
 // Summarises the requests to a service that are repeated until the end of a run.
-import type { Note } from "@raft-stress/go";
+import type { Note, ServerLabel } from "@raft-stress/go";
 import { counted } from "../../../terminal/text.ts";
-import { isAboutState } from "./executions.ts";
+import { applierSteps, isAboutState } from "./executions.ts";
 import {
   assignmentStep,
-  conditionsText,
+  conditionsStep,
   decisionIn,
+  isCondition,
   latest,
+  lifeUntil,
   withDecision,
   writersOf,
 } from "./paths.ts";
 import {
   type Findings,
+  groupOf,
   type Handling,
   indexOf,
   isOfRaft,
+  isSame,
   listed,
   placeOf,
   requestText,
@@ -55,7 +59,8 @@ export function endlessRetries(story: Story): Findings {
   const told = groups.slice(0, mostMethods);
   return {
     facts: told.flatMap((same) => describe(story, same)),
-    steps: told.slice(0, 1).flatMap(([repeated]) => refusalSteps(story, repeated!.first)),
+    steps:
+      told.map(([each]) => refusalSteps(story, each!.first)).find(({ length }) => length > 0) ?? [],
   };
 }
 
@@ -68,15 +73,22 @@ function handlingsOf(story: Story, first: Note<"call">): readonly Handling[] {
 
 /** Shows where a request was last refused by the server that got furthest with it. */
 function refusalSteps(story: Story, first: Note<"call">): readonly Step[] {
-  const answered = handlingsOf(story, first).filter(({ answer }) => answer !== undefined);
-  const leads = ({ request }: Handling) =>
+  const endMs = story.notes.at(-1)!.atMs;
+  const answered = handlingsOf(story, first).filter(
+    ({ answer }) => answer && answer.atMs > endMs - 2 * leastMs,
+  );
+  const leaderOf = ({ server }: Note) =>
     story
-      .all("call", request.server)
-      .some(
-        (call) => Math.abs(call.atMs - request.atMs) < 500 && /Raft\..*Append/.test(call.values[0]),
-      );
+      .all("call")
+      .findLast(
+        (call) =>
+          /^Raft\.(?!.*vote)/i.test(call.values[0]) &&
+          groupOf(call.server ?? server!) === groupOf(server!),
+      )?.server;
+  const leader = answered.at(-1)?.request.server ? leaderOf(answered.at(-1)!.request) : undefined;
+  const leads = ({ request }: Handling) => isSame(request.server, leader ?? null);
   const recent = answered.slice(-20);
-  const { request, answer, applied } =
+  const { request, start, answer, applied } =
     recent.findLast(({ start }) => start) ?? recent.findLast(leads) ?? recent.at(-1) ?? {};
   if (request === undefined || answer === undefined) return [];
   const decision = decisionIn(story, story.wayFrom(request));
@@ -89,7 +101,38 @@ function refusalSteps(story: Story, first: Note<"call">): readonly Step[] {
       .map((note) => assignmentStep(story, note)),
     ...(applied ? applierSteps(story, applied) : []),
     withDecision(story.step(answer, refusal), decision),
+    ...(start || !leader ? [] : pollingSteps(story, leader, answer.atMs)),
   ];
+}
+
+/**
+ * A server that refuses at once waits for a change that one of its loops should make. Shows the
+ * condition of such a loop whose field has changed last.
+ */
+function pollingSteps(story: Story, server: ServerLabel, atMs: number): readonly Step[] {
+  const recent = lifeUntil(story, server).filter((note) => note.atMs > atMs - 1000);
+  const serving = new Set(
+    recent
+      .filter(({ kind }) => kind === "handle" || kind === "apply")
+      .map((note) => note.goroutine),
+  );
+  const polled = recent
+    .filter(isCondition)
+    .filter((note) => !serving.has(note.goroutine) && !story.isInRaft(note) && isAboutState(note));
+  // A loop over shards finds most of them in order.
+  const byText = new Map(
+    polled
+      .toSorted((a, b) => Number(a.kind === "true") - Number(b.kind === "true"))
+      .map((note) => [note.values[0], note]),
+  );
+  const [found] = [...byText.values()]
+    .flatMap((note) => writersOf(story, [note]).map((writer) => ({ note, writer })))
+    .toSorted(
+      (a, b) =>
+        b.writer.position - a.writer.position ||
+        Number(b.note.kind === "true") - Number(a.note.kind === "true"),
+    );
+  return found ? [assignmentStep(story, found.writer), conditionsStep(story, found.note)] : [];
 }
 
 function repeatedCalls(story: Story): Iterable<Repeated> {
@@ -112,16 +155,6 @@ function repeatedCalls(story: Story): Iterable<Repeated> {
   return repeated.values();
 }
 
-/** An applier ends its work for a command by telling the handler, or by finding none. */
-function applierSteps(story: Story, applied: Note<"apply">): readonly Step[] {
-  const conditions = latest(story.wayFrom(applied)).filter(isAboutState);
-  const last = conditions.at(-1);
-  if (last === undefined) return [];
-  return [
-    story.step(last, `received index ${indexOf(applied)}; ${conditionsText(conditions)}`, true),
-  ];
-}
-
 function describe(story: Story, all: readonly Repeated[]): readonly string[] {
   const { first, last, replies } = all[0]!;
   const counts = new Map<string, number>();
@@ -131,7 +164,7 @@ function describe(story: Story, all: readonly Repeated[]): readonly string[] {
   return [
     `${story.name(first.server)} has repeated ${requestText(first)} for ` +
       `${seconds(last.atMs - first.atMs)}${others} at ${placeOf(first)}: ` +
-      listed(results.map(([reply, count]) => `${count} times ${reply}`)),
+      listed(results.map(([reply, count]) => `${counted(count, "time")} ${reply}`)),
     ...atTheLeader(story, first),
   ];
 }

@@ -2,6 +2,7 @@
 import type { Note } from "@raft-stress/go";
 import {
   type Assignment,
+  assignmentStep,
   conditionsStep,
   decisionIn,
   frameOf,
@@ -18,8 +19,9 @@ import {
   placeOf,
   type Story,
   snapshotIndexOf,
+  sourceOf,
 } from "./story.ts";
-import { shown } from "./values.ts";
+import { isFilled, shown } from "./values.ts";
 
 /** Returns `kv.data` for `kv.data[].value`. */
 const outerFieldOf = ({ values }: Assignment) => /^\w+\.\w+/.exec(values[2])?.[0] ?? "";
@@ -31,7 +33,7 @@ export function unrestored(story: Story): Findings {
       .wayFrom(note)
       .filter(isLasting)
       .filter(({ values }) => values[1] === "object" && values[0] !== "delete");
-  const hasSnapshot = (boot: Note<"boot">) => /^\[[1-9]/.test(shown(boot.values[0]?.snapshot));
+  const hasSnapshot = (boot: Note<"boot">) => isFilled(boot.values[0]?.snapshot);
   const boots = story.all("boot");
   // The constructor gives the other fields their first values in the same lines as always.
   const initial = new Set(
@@ -85,6 +87,7 @@ export function lastCompaction(story: Story): Findings {
   const madeAt = ({ server }: Note) => story.all("snapshot", server).at(-1);
   const [boot] = story
     .all("boot")
+    .filter(({ server }) => !/ctrl|master/.test(server?.[0] ?? ""))
     .toSorted((a, b) => (madeAt(a)?.position ?? 0) - (madeAt(b)?.position ?? 0));
   if (!boot?.server) return {};
   const made = madeAt(boot);
@@ -118,18 +121,29 @@ export function erasedSnapshot(story: Story, me: number | undefined): Findings {
     .toReversed()
     .sort((a, b) => isNamed(b) - isNamed(a))) {
     // Some labs change Persister, so that it keeps its snapshot.
-    if (shown(boot.values[0]?.snapshot) !== "[0]") continue;
+    if (shown(boot.values[0]?.snapshot) !== "[]") continue;
     const saves = story.all("save", boot.server).filter(({ atMs }) => atMs < boot.atMs);
     const keptAt = saves.findLastIndex((save) => sizeOf(save) !== 0);
     const erased = keptAt === -1 ? undefined : saves[keptAt + 1];
     if (erased === undefined) continue;
     const size = sizeOf(saves[keptAt]!);
+    const source = frameOf(erased) ? sourceOf(frameOf(erased)!) : "";
+    const field = /Save\w*\(.*, (\w+\.\w+)\)$/.exec(source)?.[1];
+    const write = lifeUntil(story, boot.server!, erased.position).findLast(
+      (note) => note.kind === "set" && note.values[2] === field,
+    );
+    const unset = field && !write ? [`it had not assigned ${field} since its last start`] : [];
     return {
       facts: [
         `${story.name(boot.server)} saved an empty snapshot over one of ${size} bytes ` +
           `(${placeOf(erased)}), and restarted without one`,
+        ...unset,
       ],
-      steps: [story.step(erased, "saved an empty snapshot", true), story.step(boot, "restarted")],
+      steps: [
+        ...(write?.kind === "set" ? [assignmentStep(story, write)] : []),
+        story.step(erased, "saved an empty snapshot", true),
+        story.step(boot, "restarted"),
+      ],
     };
   }
   return {};

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { basename } from "node:path";
+import { basename, dirname } from "node:path";
 import { type Frame, isTesterFile, type Note, type ServerLabel } from "@raft-stress/go";
 import type { Explanation } from "@raft-stress/harness/explain";
 import { isAddedOrGo } from "../../output/go-stacks.ts";
@@ -30,20 +30,31 @@ export interface Handling {
 /** The notes of a failed run, and the ways to speak of them. */
 export class Story {
   readonly notes: readonly Note[];
+  /** Whether only the end of the run is known, apart from some assignments. */
+  readonly isCut: boolean;
   readonly #hasGroups: boolean;
   readonly #byKind = new Map<string, readonly Note[]>();
   readonly #byGoroutine = new Map<string, Note[]>();
+  readonly #raftFolder: string | undefined;
   #handlings: readonly Handling[] | undefined;
 
   /** `others`: servers that are known from elsewhere. */
   constructor(notes: readonly Note[], others: readonly ServerLabel[] = []) {
+    const cutAt = notes.findIndex(({ kind, values }) => kind === "gap" && values[0]);
+    this.isCut = cutAt !== -1;
     // What a killed server does has no effects.
-    this.notes = notes.filter(({ server }) => !server?.[3]);
+    // Messages before a cut would seem to have had no consequences.
+    this.notes = notes.filter(
+      ({ server, kind, position }) =>
+        !server?.[3] && (position >= cutAt || kind === "boot" || kind === "set"),
+    );
     const labels = [
       ...this.all("boot").flatMap(({ server }) => (server ? [server] : [])),
       ...others,
     ];
     this.#hasGroups = new Set(labels.map(groupOf)).size > 1;
+    const ofRaft = this.all("set").find(({ values }) => values[1] === "raft");
+    this.#raftFolder = ofRaft && folderOf(ofRaft);
     for (const note of this.notes) {
       const own = this.#byGoroutine.get(note.goroutine);
       if (own) own.push(note);
@@ -108,7 +119,14 @@ export class Story {
   wayFrom(note: Note): readonly Note[] {
     const [, after] = this.around(note);
     const end = after.findIndex(isMessage);
-    return end === -1 ? after : after.slice(0, end);
+    const way = end === -1 ? after : after.slice(0, end);
+    // A service calls Raft on its way.
+    const isOfService = note.kind === "apply" || (note.kind === "handle" && !isOfRaft(note));
+    return isOfService ? way.filter((each) => !this.isInRaft(each)) : way;
+  }
+
+  isInRaft(note: Note): boolean {
+    return folderOf(note) === this.#raftFolder;
   }
 
   /** Says which message the goroutine of a note was dealing with; empty if none. */
@@ -164,6 +182,8 @@ export class Story {
     return all;
   }
 }
+
+const folderOf = (note: Note) => dirname(ownFrames(note.callers)[0]?.file ?? "");
 
 /** The work for one message has fewer notes. */
 const mostNear = 500;

@@ -2,17 +2,22 @@ import type { Struct, Value } from "@raft-stress/go";
 
 const longestText = 24;
 const mostFields = 8;
+const mostNumbers = 12;
 
 export const isStruct = (value: Value | undefined): value is Struct =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** Formats a value much as Go's `%+v` does, but without empty texts and the contents of lists. */
+/** Formats a value much as Go's `%+v` does, but without empty texts and with only short lists. */
 export function shown(value: Value | undefined, longest = longestText): string {
   if (typeof value === "string")
     return JSON.stringify(value.length > longest ? `${value.slice(0, longest)}...` : value);
-  if (!isStruct(value)) return Array.isArray(value) ? `[${value.length}]` : String(value ?? "nil");
+  if (Array.isArray(value)) {
+    const isShort = value.length <= mostNumbers && value.every((each) => typeof each === "number");
+    return isShort ? `[${value.join(" ")}]` : `[len ${value.length}]`;
+  }
+  if (!isStruct(value)) return String(value ?? "nil");
   if ("#int" in value) return String(value["#int"]);
-  if ("#length" in value) return `[${value["#length"]}]`;
+  if ("#length" in value) return value["#length"] === 0 ? "[]" : `[len ${value["#length"]}]`;
   if ("#map" in value) return `map${shown(value["#map"])}`;
   const fields = Object.entries(value)
     .filter(([, each]) => each !== null && each !== "")
@@ -21,7 +26,11 @@ export function shown(value: Value | undefined, longest = longestText): string {
   return `{${(isCut ? [...fields.slice(0, mostFields), "..."] : fields).join(" ")}}`;
 }
 
-/** Returns a text that is the same for equal values. Of maps and lists only the lengths count. */
+/** Reports whether a persister has bytes in a field. */
+export const isFilled = (value: Value | undefined): boolean =>
+  isStruct(value) && Number(value["#length"]) > 0;
+
+/** Returns a text that is the same for equal values. Of maps and most lists, lengths count. */
 export const keyOf = (value: Value | undefined): string => shown(value, Infinity);
 
 /** Returns all texts in a value. */
@@ -46,8 +55,7 @@ export function isRefusal(reply: Value): boolean {
       /wrongleader/i.test(name)
         ? value === true
         : /^(?:err|status)/i.test(name) &&
-          typeof value === "string" &&
-          !/^(?:ok|success|ErrNoKey|)$/i.test(value),
+          !/^(?:ok|success|ErrNoKey|0|null|false|)$/i.test(String(value)),
     )
   );
 }

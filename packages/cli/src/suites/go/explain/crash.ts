@@ -1,0 +1,89 @@
+// Says what a goroutine that has crashed was doing, and who set the fields in its statements.
+import type { Frame } from "@raft-stress/go";
+import { isAddedOrGo } from "../../output/go-stacks.ts";
+import type { Goroutine } from "../../output/go-waits.ts";
+import { changesOf, stepsOf } from "./assignments.ts";
+import { applierSteps } from "./executions.ts";
+import { type Assignment, fieldOf, targetOf } from "./paths.ts";
+import { type Findings, frameText, ownFrames, type Story, sourceOf } from "./story.ts";
+import { shown } from "./values.ts";
+
+const mostFields = 4;
+
+/** `message`: that of the panic. */
+export function beforeCrash(
+  story: Story,
+  process: number,
+  crashed: Goroutine,
+  message: string,
+): Findings {
+  const own = ownFrames(crashed.frames).slice(0, 3);
+  const last = story.notes.findLast(({ goroutine }) => goroutine === `${process}.${crashed.id}`);
+  if (last === undefined && crashed.server === undefined) return {};
+  // A goroutine of the tester works for a server only until the call returns.
+  const isCurrent = ownFrames(last?.callers ?? []).some(({ name }) =>
+    crashed.frames.some((frame) => frame.name === name),
+  );
+  const server = crashed.server ?? (isCurrent || last?.kind === "handle" ? last?.server : null);
+  // The cause names the innermost function, which may be that of a logger.
+  const innermost = crashed.frames.find(({ name }) => !isAddedOrGo(name));
+  const callers = own.filter((frame) => frame !== innermost).map(frameText);
+  const facts = callers.length === 0 ? [] : [`called from ${callers.join(", from ")}`];
+  if (!server) return { facts };
+  const names = new Set(
+    own
+      .map(statementsOf)
+      .join("\n")
+      .match(/(?<=\.)\w+/g),
+  );
+  for (const fixed of ["me", "peers", "persister"]) names.delete(fixed);
+  const numbers = message.match(/-?\d+/g)?.map(Number) ?? [];
+  const isNamed = (note: Assignment | undefined) =>
+    numbers.some(
+      (each) => typeof note?.values[3] === "number" && Math.abs(each - note.values[3]) <= 1,
+    );
+  const latest = new Map<string, Assignment>();
+  const elements = new Map(changesOf(story, server).map((note) => [targetOf(note), note]));
+  // Of the elements of a list, the one with the number of the message was read.
+  for (const note of [...elements.values()].toSorted((a, b) => a.position - b.position)) {
+    const field = fieldOf(note);
+    if (
+      names.has(field) &&
+      note.values[3] !== null &&
+      (isNamed(note) || !isNamed(latest.get(field)))
+    )
+      latest.set(field, note);
+  }
+  const occasion =
+    last?.kind === "apply"
+      ? `after it had received ${shown(last.values[0])}`
+      : last && story.occasion(last);
+  const { applied } =
+    story
+      .handlings()
+      .findLast(({ request, answer }) => !answer && request.goroutine === last?.goroutine) ?? {};
+  return {
+    facts: [...(occasion ? [`${story.name(server)} failed ${occasion}`] : []), ...facts],
+    steps: [
+      ...stepsOf(story, [...latest.values()].slice(-mostFields)),
+      ...(applied ? applierSteps(story, applied) : []),
+    ],
+  };
+}
+
+/** Returns the statement of a frame, and those that have last assigned its variables. */
+function statementsOf(frame: Frame): string {
+  const lines = sourceOf(frame, 60).split("\n");
+  const before = lines.slice(lines.findLastIndex((line) => line.startsWith("func ")) + 1);
+  // The line before a call of panic has its condition.
+  const own = before
+    .splice(/^(?!\s*if ).*(?:panic|fatal)/i.test(lines.at(-1)!) ? -2 : -1)
+    .join("\n");
+  const variables = new Set(own.match(/(?<![.\w])[a-z]\w*/g));
+  const sources = [...variables].flatMap(
+    (name) =>
+      before.findLast((line) => new RegExp(`^[\\s\\w,]*\\b${name}\\b[\\s\\w,]*:?= `).test(line)) ??
+      [],
+  );
+  return [own, ...sources].join("\n");
+}
