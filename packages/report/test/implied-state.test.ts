@@ -19,7 +19,14 @@ it("finds the states of a quiet cluster in its messages", async () => {
     for (const { detail } of entries.filter((entry) => entry.server === server))
       if (detail?.kind === "state") actual = detail;
       else if (detail && "call" in detail) implied = reader.after(implied, detail);
-    const { role, currentTerm, lastIndex, lastTerm } = actual!;
+    const { role, currentTerm, lastIndex, lastTerm, commitIndex } = actual!;
     expect(implied).toMatchObject({ role, currentTerm, lastIndex, lastTerm });
+    // A leader may commit after its last message.
+    expect(commitIndex! - implied!.commitIndex!).toBeOneOf([0, 1]);
+    expect(reader.restarted(implied)).toEqual({
+      ...implied,
+      role: "follower",
+      commitIndex: undefined,
+    });
   }
 });

@@ -37,7 +37,20 @@ export class ImpliedState {
           }
         : { ...state, role: "leader", ...longer(state, packet), ...commitOf(state, packet) };
     if (fields.voteGranted) return { ...state, votedFor: request.peer };
-    return fields.success ? { ...state, role: "follower", ...longer(state, request) } : state;
+    if (!fields.success) return state;
+    const { lastIndex } = logOf(request);
+    return {
+      ...state,
+      role: "follower",
+      ...longer(state, request),
+      ...commitOf(state, request, lastIndex),
+    };
+  }
+
+  /** Returns what is left of a state after a restart. */
+  restarted(before: ShownState | undefined): ShownState | undefined {
+    const { commitIndex: _, ...kept } = before ?? {};
+    return before && { ...kept, role: "follower" };
   }
 }
 
@@ -54,9 +67,12 @@ function longer({ lastIndex = -1, lastTerm = -1 }: ShownState, request: PacketDe
   return (log.lastTerm! - lastTerm || log.lastIndex! - lastIndex) > 0 ? log : {};
 }
 
-function commitOf({ commitIndex = 0 }: ShownState, { fields }: PacketDetail): ShownState {
-  const { leaderCommit } = fields;
-  return typeof leaderCommit === "number" && leaderCommit >= commitIndex
-    ? { commitIndex: leaderCommit }
-    : {};
+/** `lastIndex`: the end of the entries that a follower has compared. */
+function commitOf(
+  { commitIndex = 0 }: ShownState,
+  { fields }: PacketDetail,
+  lastIndex = Infinity,
+): ShownState {
+  const committed = Math.min(Number(fields.leaderCommit), lastIndex);
+  return committed >= commitIndex ? { commitIndex: committed } : {};
 }

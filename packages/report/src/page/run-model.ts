@@ -91,9 +91,10 @@ function statesOf(entries: readonly TraceEntry[], server: number, isImplied: boo
       const shown = implied.after(state.shown, detail);
       if (JSON.stringify(shown) === JSON.stringify(state.shown)) continue;
       state = { ...state, shown };
-    } else if (detail && "servers" in detail && detail.servers.includes(server))
-      state = { ...state, ...changes[detail.kind] };
-    else continue;
+    } else if (detail && "servers" in detail && detail.servers.includes(server)) {
+      const shown = implied && detail.kind === "start" && implied.restarted(state.shown);
+      state = { ...state, ...changes[detail.kind], ...(shown && { shown }) };
+    } else continue;
     states.push({ ...state, entry, atMs });
   }
   return states;

@@ -11,7 +11,7 @@ export class PassedRuns {
   readonly #longest = new Map<string, { job: Job; virtualMs: number; cpuMs: number }>();
   readonly #stacks = new Map<string, Promise<string | undefined>>();
 
-  add(job: Job, { virtualMs = 0, cpuMs }: GoRun): void {
+  add(job: Job, { virtualMs = 0, cpuMs }: Pick<GoRun, "virtualMs" | "cpuMs">): void {
     if (virtualMs > this.longestMs(job.test))
       this.#longest.set(job.test, { job, virtualMs, cpuMs });
   }

@@ -4,7 +4,7 @@ import { isAddedOrGo } from "../../output/go-stacks.ts";
 import type { Goroutine } from "../../output/go-waits.ts";
 import { changesOf, stepsOf } from "./assignments.ts";
 import { applierSteps } from "./executions.ts";
-import { type Assignment, fieldOf, targetOf } from "./paths.ts";
+import { type Assignment, conditionsText, fieldOf, latest, targetOf } from "./paths.ts";
 import { type Findings, frameText, ownFrames, type Story, sourceOf } from "./story.ts";
 import { shown } from "./values.ts";
 
@@ -42,7 +42,7 @@ export function beforeCrash(
     numbers.some(
       (each) => typeof note?.values[3] === "number" && Math.abs(each - note.values[3]) <= 1,
     );
-  const latest = new Map<string, Assignment>();
+  const byField = new Map<string, Assignment>();
   const elements = new Map(changesOf(story, server).map((note) => [targetOf(note), note]));
   // Of the elements of a list, the one with the number of the message was read.
   for (const note of [...elements.values()].toSorted((a, b) => a.position - b.position)) {
@@ -50,9 +50,9 @@ export function beforeCrash(
     if (
       names.has(field) &&
       note.values[3] !== null &&
-      (isNamed(note) || !isNamed(latest.get(field)))
+      (isNamed(note) || !isNamed(byField.get(field)))
     )
-      latest.set(field, note);
+      byField.set(field, note);
   }
   const occasion =
     last?.kind === "apply"
@@ -65,9 +65,28 @@ export function beforeCrash(
   return {
     facts: [...(occasion ? [`${story.name(server)} failed ${occasion}`] : []), ...facts],
     steps: [
-      ...stepsOf(story, [...latest.values()].slice(-mostFields)),
+      ...stepsOf(story, [...byField.values()].slice(-mostFields)),
       ...(applied ? applierSteps(story, applied) : []),
     ],
+  };
+}
+
+/** A request that violates an invariant ends the run in the goroutine that sends it. */
+export function beforeSend(story: Story, process: number, { id, frames }: Goroutine): Findings {
+  const [own, caller] = ownFrames(frames);
+  if (!own || !frames.some(({ name }) => name.endsWith("(*ClientEnd).Call"))) return {};
+  // The skeleton of the lab has a function of two lines for each RPC.
+  const isWrapper = /^func /.test(sourceOf({ ...own, line: own.line - 1 }));
+  const last = story.notes.findLast(({ goroutine }) => goroutine === `${process}.${id}`);
+  const conditions = latest(last ? [...story.wayTo(last), last] : []);
+  const role = /role|state|status|leader|candidate|term/i;
+  const checks = conditions.filter(({ values }) => role.test(values[0]));
+  const found = checks.at(-1);
+  const step =
+    found && story.step(found, `found before that request: ${conditionsText(checks)}`, true);
+  return {
+    ...(isWrapper && caller && { place: frameText(caller) }),
+    steps: step && last?.kind !== "return" ? [step] : [],
   };
 }
 

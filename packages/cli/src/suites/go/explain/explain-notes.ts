@@ -6,13 +6,13 @@ import { processStacks } from "../../output/go-processes.ts";
 import { type Goroutine, parseGoroutines } from "../../output/go-waits.ts";
 import { differenceText, wrongValueIn } from "../../output/wrong-value.ts";
 import { standing, stateBehind } from "./assignments.ts";
-import { beforeCrash } from "./crash.ts";
+import { beforeCrash, beforeSend } from "./crash.ts";
 import { lastChange } from "./executions.ts";
 import { contradictionIn } from "./history.ts";
 import { senders, withLines } from "./messages.ts";
 import { wrongValueStory } from "./operation.ts";
 import { wrongCountStory } from "./puts.ts";
-import { divergence } from "./replicas.ts";
+import { divergence, sameIndex } from "./replicas.ts";
 import { endlessRetries } from "./retries.ts";
 import { whereTimeGoes } from "./slowness.ts";
 import { erasedSnapshot, lastCompaction, unrestored } from "./snapshots.ts";
@@ -48,21 +48,27 @@ export function explainNotes(
   const found = findingsFor(failure, story, { run, output, processes, usual });
   const erased = erasedSnapshot(story, failure.symptom?.server ?? failure.server);
   const { explanation, symptom } = failure;
-  const steps = withLines(story, run.entries ?? [], explanation?.steps ?? [], !symptom);
+  const steps = withLines(story, run.entries ?? [], explanation?.steps ?? [], symptom);
   const facts =
     explanation?.facts.filter((fact) => !steps.some(({ text }) => text.startsWith(fact))) ?? [];
   const lined = explanation
     ? { ...failure, explanation: { ...explanation, facts, steps } }
     : failure;
   // These damage a service so that it can fail in any way.
-  const damages = symptom ? [] : [unrestored(story), divergence(story)];
-  const all = [labgobErrors(output), erased, ...damages, ...found];
+  const damages = symptom ? [] : [sameIndex(story), unrestored(story), divergence(story)];
+  const all = [
+    labgobLines(output, "error"),
+    erased,
+    ...damages,
+    ...found,
+    symptom ? {} : labgobLines(output, "warning"),
+  ];
   return { ...result, failure: all.reduceRight(adding, lined) };
 }
 
 /** The course's labgob prints these among the output of the test, where they are overlooked. */
-function labgobErrors(output: string): Findings {
-  const lines = new Set(output.match(/^labgob (?:error|warning): .*/gm));
+function labgobLines(output: string, kind: "error" | "warning"): Findings {
+  const lines = new Set(output.match(new RegExp(`^labgob ${kind}: .*`, "gm")));
   return { facts: [...lines].slice(0, 2).map((line) => `the log has "${line}"`) };
 }
 
@@ -76,7 +82,11 @@ interface Evidence {
 function findingsFor(failure: RunFailure, story: Story, evidence: Evidence): readonly Findings[] {
   const { kind, reason, symptom, server, explanation } = failure;
   const { run, output, processes, usual } = evidence;
-  if (symptom !== undefined) return story.isCut ? [] : [stateBehind(story, symptom, server)];
+  const crash = crashIn(output, kind === "panic" || kind === "violation");
+  if (symptom !== undefined)
+    return story.isCut
+      ? []
+      : [stateBehind(story, symptom, server), crash ? beforeSend(story, ...crash) : {}];
   if (
     kind === "timeout" ||
     kind === "deadlock" ||
@@ -88,7 +98,6 @@ function findingsFor(failure: RunFailure, story: Story, evidence: Evidence): rea
     return [stuck, endlessRetries(story), stalled ? standing(story, stalled) : {}];
   }
   if (story.isCut) return [whoIsStuck(story, processes, usual)];
-  const crash = crashIn(output, kind === "panic");
   if (crash !== undefined) return [beforeCrash(story, ...crash, reason.replace(/\.go:\d+/g, ""))];
   if (/not linearizable/.test(reason)) return [contradictionIn(story)];
   if (/number of puts|puts on server/.test(reason)) return [wrongCountStory(story)];
@@ -126,7 +135,8 @@ function adding(
   failure: RunFailure,
   { sentence, facts = [], steps = [], place }: Findings,
 ): RunFailure {
-  if (sentence === undefined && facts.length + steps.length === 0) return failure;
+  if (sentence === undefined && place === undefined && facts.length + steps.length === 0)
+    return failure;
   const { place: reported, ...rest } = failure;
   const { reason, statements: [first, ...others] = [reason], evidence = [] } = failure;
   const known = failure.explanation ?? { sentence: first!, facts: others, steps: evidence };

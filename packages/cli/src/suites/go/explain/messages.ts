@@ -1,10 +1,11 @@
 // Finds the user's lines for the steps of an explanation that was made from Raft's messages.
 import type { Note } from "@raft-stress/go";
-import type { TraceEntry } from "@raft-stress/harness/explain";
+import type { Symptom, TraceEntry } from "@raft-stress/harness/explain";
 import { campaignBehind } from "./assignments.ts";
 import {
   assignmentText,
   conditionsText,
+  type Decision,
   decisionIn,
   frameOf,
   isLasting,
@@ -16,20 +17,32 @@ import {
   isOfRaft,
   lineOf,
   listed,
-  ownFrames,
   placeOf,
   type Step,
   type Story,
 } from "./story.ts";
 import { shown } from "./values.ts";
 
-/** `hasReplies`: whether to add what the sender of the last answered request did with the reply. */
+const aboutLogs = /log|index|idx/i;
+
+/** The conditions with which a handler should have refused a request. */
+const guards: Partial<Record<Symptom["kind"], RegExp>> = {
+  oneVote: /vote/i,
+  staleRequests: /\.Term\b/,
+  logMatching: aboutLogs,
+  stateMachineSafety: aboutLogs,
+  commitBeforeApply: aboutLogs,
+};
+
+/** Without a symptom, the run has made no progress: then the treatment of a reply is added. */
 export function withLines(
   story: Story,
   entries: readonly TraceEntry[],
   steps: readonly Step[],
-  hasReplies: boolean,
+  symptom: Symptom | undefined,
 ): readonly Step[] {
+  const hasReplies = symptom === undefined;
+  const guard = symptom && guards[symptom.kind];
   const entryOf = ({ event, server }: Step) =>
     entries.findLast((entry) => entry.event === event && entry.server === server)?.detail;
   /** Returns the note of a stage of a step's call. */
@@ -49,7 +62,11 @@ export function withLines(
     const call = kind === "request" ? noteOf(step, "request") : undefined;
     if (call) return { ...step, place: placeOf(call) };
     const request = kind === "answer" ? noteOf(step, "arrival") : undefined;
-    if (request) return withDecision(step, decisionIn(story, story.wayFrom(request)));
+    if (request) {
+      const decision = decisionIn(story, story.wayFrom(request));
+      const isUnguarded = guard && decision?.conditions.length === 0;
+      return withDecision(step, isUnguarded ? withGuards(story, decision.note, guard) : decision);
+    }
     const offer = kind === "apply" ? offerOf(story, step) : undefined;
     return offer ? { ...step, place: placeOf(offer) } : step;
   });
@@ -77,6 +94,14 @@ export function senders(story: Story): Findings {
   return { facts: most ? [`the servers sent ${most[1]} ${most[0]}`] : [] };
 }
 
+/** Returns a statement with some of the conditions that it has got past. */
+function withGuards(story: Story, note: Note, guard: RegExp): Decision {
+  return {
+    note,
+    conditions: latest(story.wayTo(note)).filter(({ values }) => guard.test(values[0])),
+  };
+}
+
 const isLike = (step: Step) => (other: Step) => other.text === step.text;
 
 /** Returns the statement that has sent the ApplyMsg of a step. */
@@ -95,12 +120,21 @@ function offerOf(story: Story, { event, server }: Step): Note | undefined {
 function afterReply(story: Story, call: Note | undefined): readonly Step[] {
   const reply = call && story.around(call)[1][0];
   if (reply?.kind !== "return" || !reply.values[1]) return [];
+  // A candidate need not do anything about a refusal in its term.
+  if (/Granted:false/.test(shown(reply.values[2]))) return [];
   const way = story.wayFrom(reply);
-  const conditions = latest(way);
+  // The first ones only ask whether the call has returned a reply.
+  const conditions = latest(way).filter(({ values }) => !/^ok$|\(.*reply\)$/i.test(values[0]));
   const changes = way.filter(isLasting).slice(-3);
   const last = changes.at(-1) ?? conditions.at(-1);
-  // Another goroutine may handle the reply.
-  if (last === undefined || ownFrames(last.callers).length === 0) return [];
+  const isHandedOver =
+    changes.length === 0 &&
+    story
+      .all("set", reply.server)
+      .some(
+        (note) => isLasting(note) && note.position > reply.position && note.atMs < reply.atMs + 1,
+      );
+  if (last === undefined || frameOf(last) === undefined || isHandedOver) return [];
   const did = changes.length > 0 ? listed(changes.map(assignmentText)) : "assigned no field";
   const before = conditions.filter(({ position }) => position <= last.position);
   const why = before.length === 0 ? "" : `; ${conditionsText(before, last)}`;

@@ -1,5 +1,5 @@
 // Explains why a key's version is not the number of Puts that clerks have reported as done.
-import type { Note } from "@raft-stress/go";
+import type { Note, Value } from "@raft-stress/go";
 import { lifeOf } from "./operation.ts";
 import { frameOf } from "./paths.ts";
 import { type Findings, type Story, sourceOf } from "./story.ts";
@@ -16,14 +16,19 @@ interface Put {
 export function wrongCountStory(story: Story): Findings {
   const puts = new Map<string, Put>();
   const read = new Set<string>();
+  const senders = new Map<Value | undefined, Set<string>>();
   for (const call of story.all("call", null)) {
     const [args, [reply]] = [call.values[1], story.around(call)[1]];
+    if (isStruct(args))
+      senders.set(args.Value, (senders.get(args.Value) ?? new Set()).add(call.goroutine));
     if (!isStruct(args) || reply?.kind !== "return" || !reply.values[1]) continue;
     const { Key: key, Value: value, Version: version } = args;
     if (typeof key === "string" && typeof value === "string" && typeof version === "number")
       puts.set(`${key} ${version} ${value}`, { key, value, version, reply });
     else for (const text of textsIn(reply.values[2])) read.add(text);
   }
+  // The clerks of another round of the test write the same values.
+  for (const [id, { value }] of puts) if (senders.get(value)!.size > 1) puts.delete(id);
   const errorOf = ({ reply: { values } }: Put) => (isStruct(values[2]) ? values[2].Err : undefined);
   const named = ({ key, value, version }: Put) =>
     `Put(${key}, ${shown(value)}) with version ${version}`;

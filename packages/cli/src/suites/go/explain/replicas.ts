@@ -26,6 +26,30 @@ export function divergence(story: Story): Findings {
   return otherCommand(story, pairs) ?? otherEffect(story, pairs) ?? {};
 }
 
+/** Finds two calls of Start that a server has answered with the same index in one term. */
+export function sameIndex(story: Story): Findings {
+  const given = new Map<string, Note<"start">>();
+  for (const note of story.notes) {
+    if (note.kind === "boot") given.clear();
+    if (note.kind !== "start" || !note.values[3] || note.server === null) continue;
+    const [command, index, term] = note.values;
+    const other = given.get(`${note.server} ${index} ${term}`);
+    if (other && keyOf(other.values[0]) !== keyOf(command)) {
+      const frame = frameOf(note);
+      const both = `${shown(other.values[0])} and for ${shown(command)}`;
+      const start = `Start of ${story.name(note.server)}`;
+      return {
+        facts: [`${start} returned index ${index} in term ${term} for ${both}`],
+        steps: [
+          { ...story.step(note, "returned from Start"), ...(frame && { place: lineOf(frame) }) },
+        ],
+      };
+    }
+    given.set(`${note.server} ${index} ${term}`, note);
+  }
+  return {};
+}
+
 function pairsIn(story: Story): readonly Pair[] {
   const groups = new Map<string, Map<number, Applied>>();
   const pairs: Pair[] = [];

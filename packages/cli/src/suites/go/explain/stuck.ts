@@ -39,6 +39,8 @@ export function whoIsStuck(
   // Many goroutines wait for the same one. The longest chain stands for them.
   const byRoot = new Map<string, Chain[]>();
   for (const chain of chains) {
+    const isPart = ({ links }: Chain) => links.slice(1).includes(chain.links[0]!);
+    if ([...byRoot.values()].some(([longest]) => isPart(longest!))) continue;
     const root = chain.links.at(-1)!.holders.length > 0 ? chain.end : placeOf(chain.links.at(-1)!);
     byRoot.set(root, [...(byRoot.get(root) ?? []), chain]);
   }
