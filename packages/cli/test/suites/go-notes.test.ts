@@ -1,6 +1,7 @@
 // Explains made-up notes of faults that the example's service is too small to have.
 import type { Note, ServerLabel } from "@raft-stress/go";
 import { expect, it } from "vitest";
+import { reusedReply } from "../../src/suites/go/explain/encoding.ts";
 import { wrongCountStory } from "../../src/suites/go/explain/puts.ts";
 import { divergence, sameIndex } from "../../src/suites/go/explain/replicas.ts";
 import { Story } from "../../src/suites/go/explain/story.ts";
@@ -55,6 +56,44 @@ it("finds replicas that assign other values for the same command", () => {
   expect(divergence(storyOf(...join("0.0", 100), ...join("0.1", 100)))).toEqual({});
 });
 
+it("finds a server that has not used its snapshot", () => {
+  const { steps } = divergence(
+    storyOf(
+      ["0.0", "apply", applied(8, "put")],
+      ["0.0", "set", "set", "object", "kv.data[]", 1, "k"],
+      ["0.0", "apply", applied(9, "put")],
+      ["0.0", "set", "set", "object", "kv.data[]", 2, "k"],
+      ["0.0", "apply", applied(10, "get")],
+      ["0.1", "apply", { CommandValid: false, SnapshotValid: true, SnapshotIndex: 8 }],
+      ["0.1", "apply", applied(9, "put")],
+      ["0.1", "apply", applied(10, "get")],
+      ...[2, 3, 4, 5].flatMap((me): Line[] => [
+        [`0.${me}`, "apply", applied(9, "put")],
+        [`0.${me}`, "set", "set", "object", "kv.data[]", 2, "k"],
+        [`0.${me}`, "apply", applied(10, "get")],
+      ]),
+    ),
+  );
+  expect(steps).toMatchObject([
+    { text: "S1 received a snapshot, and did not fill kv.data from it" },
+  ]);
+});
+
+it("names a reply that was used again only if it has kept a field", () => {
+  const found = (WrongLeader: boolean) =>
+    reusedReply(
+      storyOf(
+        ["0.0", "answer", "Get", { WrongLeader: false, Value: "a" }],
+        ["clerk", "return", "KV.Get", true, { WrongLeader, Value: "a" }],
+      ),
+      "labgob warning: Decoding into a non-default variable/field WrongLeader may not work",
+    );
+  expect(found(true).facts?.[0]).toContain(
+    '{WrongLeader:true Value:"a"}, which no server has sent',
+  );
+  expect(found(false)).toEqual({});
+});
+
 it("finds an index that Start has returned twice in one term", () => {
   const second = (term: number) =>
     sameIndex(storyOf(["0.0", "start", "a", 3, 1, true], ["0.0", "start", "b", 3, term, true]));
@@ -81,6 +120,7 @@ it("finds a Put that has taken effect although it was refused", () => {
 
 it("finds the reply that hands over a shard without a value", () => {
   const pull = (who: string, Shard: number, Data: unknown): Line[] => [
+    ["3.0", "call", "KV.Pull", { Shard }],
     [who, "handle", "Pull", { Shard }, false],
     [who, "answer", "Pull", { Data }],
   ];

@@ -51,6 +51,12 @@ const faults: Readonly<Record<string, Change>> = {
     "} else if rf.nextIndex[peer] ==",
     "} else if !(BUG && reply.ConflictTerm == 0) && rf.nextIndex[peer] ==",
   ],
+  "no-op-entry": [
+    "raft/election.go",
+    "rf.role = leader",
+    "rf.role = leader; " +
+      "if BUG { rf.log.Entries = append(rf.log.Entries, Entry{rf.currentTerm, 0}) }",
+  ],
   "no-commit": [
     "raft/replication.go",
     "sort.Ints(match)",

@@ -120,6 +120,32 @@ export function stateBehind(story: Story, symptom: Symptom, me: number | undefin
   return { steps: stepsOf(story, notes), ...(frame && { place: frameText(frame) }) };
 }
 
+/** The words with which the testers of Raft speak of a field. */
+const words: readonly (readonly [RegExp, Field])[] = [
+  [/commit/i, "commit"],
+  [/leader/i, "role"],
+  [/\bterm\b/i, "term"],
+  [/\bindex\b/i, "log"],
+];
+
+/** Returns the last changes of the field that a tester's message is about, at any server. */
+export function stateNamedIn(story: Story, message: string): Findings {
+  const field = words.find(([word]) => word.test(message))?.[1];
+  if (field === undefined || story.handlings().length > 0) return {};
+  const servers = new Set(story.all("boot").map(({ server }) => server?.[2]));
+  // Followers only copy what the server with the last command has done.
+  const leader = story.all("start").findLast(({ server, values }) => server && values[3])?.server;
+  if (leader && (field === "log" || field === "commit"))
+    return { steps: stepsOf(story, changesOf(story, leader).filter(isOf(field)).slice(-3)) };
+  const own = [...servers].flatMap((me) => (story.numbered(me) ? [story.numbered(me)!] : []));
+  return {
+    steps: stepsOf(
+      story,
+      own.map((each) => changesOf(story, each).findLast(isOf(field))),
+    ),
+  };
+}
+
 /** Finds a server that has applied a command at another index than Start had given to it. */
 function movedCommand(story: Story, index: number | undefined): Findings | undefined {
   const starts = story.all("start").filter(({ values }) => values[3]);

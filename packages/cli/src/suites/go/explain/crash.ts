@@ -4,7 +4,7 @@ import { isAddedOrGo } from "../../output/go-stacks.ts";
 import type { Goroutine } from "../../output/go-waits.ts";
 import { changesOf, stepsOf } from "./assignments.ts";
 import { applierSteps } from "./executions.ts";
-import { type Assignment, conditionsText, fieldOf, latest, targetOf } from "./paths.ts";
+import { type Assignment, conditionsText, fieldOf, frameOf, latest, targetOf } from "./paths.ts";
 import { type Findings, frameText, ownFrames, type Story, sourceOf } from "./story.ts";
 import { shown } from "./values.ts";
 
@@ -80,7 +80,9 @@ export function beforeSend(story: Story, process: number, { id, frames }: Gorout
   const last = story.notes.findLast(({ goroutine }) => goroutine === `${process}.${id}`);
   const conditions = latest(last ? [...story.wayTo(last), last] : []);
   const role = /role|state|status|leader|candidate|term/i;
-  const checks = conditions.filter(({ values }) => role.test(values[0]));
+  const checks = conditions.filter(
+    (note) => role.test(note.values[0]) && frames.some(({ name }) => name === frameOf(note)?.name),
+  );
   const found = checks.at(-1);
   const step =
     found && story.step(found, `found before that request: ${conditionsText(checks)}`, true);

@@ -5,15 +5,16 @@ import { goPanicAt, hasFailed } from "../../output/go-failure.ts";
 import { processStacks } from "../../output/go-processes.ts";
 import { type Goroutine, parseGoroutines } from "../../output/go-waits.ts";
 import { differenceText, wrongValueIn } from "../../output/wrong-value.ts";
-import { standing, stateBehind } from "./assignments.ts";
+import { standing, stateBehind, stateNamedIn } from "./assignments.ts";
 import { beforeCrash, beforeSend } from "./crash.ts";
+import { labgobErrors, reusedReply } from "./encoding.ts";
 import { lastChange } from "./executions.ts";
 import { contradictionIn } from "./history.ts";
 import { senders, withLines } from "./messages.ts";
 import { wrongValueStory } from "./operation.ts";
 import { wrongCountStory } from "./puts.ts";
 import { divergence, sameIndex } from "./replicas.ts";
-import { endlessRetries } from "./retries.ts";
+import { endlessRetries, unanswered } from "./retries.ts";
 import { whereTimeGoes } from "./slowness.ts";
 import { erasedSnapshot, lastCompaction, unrestored } from "./snapshots.ts";
 import { type Findings, type Step, Story } from "./story.ts";
@@ -56,20 +57,8 @@ export function explainNotes(
     : failure;
   // These damage a service so that it can fail in any way.
   const damages = symptom ? [] : [sameIndex(story), unrestored(story), divergence(story)];
-  const all = [
-    labgobLines(output, "error"),
-    erased,
-    ...damages,
-    ...found,
-    symptom ? {} : labgobLines(output, "warning"),
-  ];
+  const all = [labgobErrors(output), erased, ...damages, ...found, reusedReply(story, output)];
   return { ...result, failure: all.reduceRight(adding, lined) };
-}
-
-/** The course's labgob prints these among the output of the test, where they are overlooked. */
-function labgobLines(output: string, kind: "error" | "warning"): Findings {
-  const lines = new Set(output.match(new RegExp(`^labgob ${kind}: .*`, "gm")));
-  return { facts: [...lines].slice(0, 2).map((line) => `the log has "${line}"`) };
 }
 
 interface Evidence {
@@ -95,7 +84,9 @@ function findingsFor(failure: RunFailure, story: Story, evidence: Evidence): rea
   ) {
     const stuck = whoIsStuck(story, processes, usual);
     const stalled = stuck.facts?.length ? undefined : explanation?.stalled;
-    return [stuck, endlessRetries(story), stalled ? standing(story, stalled) : {}];
+    const retries = endlessRetries(story);
+    const isKnown = !!stuck.facts?.length || !!retries.facts?.length || !!explanation;
+    return [stuck, isKnown ? retries : unanswered(story), stalled ? standing(story, stalled) : {}];
   }
   if (story.isCut) return [whoIsStuck(story, processes, usual)];
   if (crash !== undefined) return [beforeCrash(story, ...crash, reason.replace(/\.go:\d+/g, ""))];
@@ -109,7 +100,7 @@ function findingsFor(failure: RunFailure, story: Story, evidence: Evidence): rea
   if (wrong && reason.includes(differenceText(wrong))) return [wrongValueStory(story, wrong)];
   // Testers have many words for something that has not happened.
   const stuck = whoIsStuck(story, processes, usual);
-  return stuck.facts?.length ? [stuck] : [lastChange(story)];
+  return stuck.facts?.length ? [stuck] : [lastChange(story), stateNamedIn(story, reason)];
 }
 
 /** Returns the goroutines of each process whose stacks are in a text. */

@@ -111,10 +111,14 @@ export interface Decision {
 
 /** Finds where a handler has made its reply. */
 export function decisionIn(story: Story, way: readonly Note[]): Decision | undefined {
-  const ends = way.filter(
-    (note) => note.kind === "leave" || (note.kind === "set" && note.values[1] === "reply"),
-  );
   const depthOf = (note: Note) => ownFrames(note.callers).length;
+  const isReply = (note: Note) => note.kind === "set" && note.values[1] === "reply";
+  const repliers = new Set(way.filter(isReply).map((note) => frameOf(note)?.name));
+  // The helpers of a service return its result. Those of Raft return indices and names.
+  const isExit = (note: Note) =>
+    note.kind === "leave" &&
+    (!story.isInRaft(note) || depthOf(note) === 1 || repliers.has(frameOf(note)?.name));
+  const ends = way.filter((note) => isReply(note) || isExit(note));
   const decisions = ends.map((note) => ({ note, conditions: governing(story, note) }));
   // An exit of a helper decides less than a statement of its caller.
   const outermost = Math.min(

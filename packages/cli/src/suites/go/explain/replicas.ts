@@ -13,6 +13,7 @@ import {
   targetOf,
   writersOf,
 } from "./paths.ts";
+import { notFilled } from "./snapshots.ts";
 import { type Findings, groupOf, indexOf, isSame, lineOf, placeOf, type Story } from "./story.ts";
 import { isFilled, isStruct, keyOf, shown } from "./values.ts";
 
@@ -162,7 +163,10 @@ function otherEffect(story: Story, pairs: readonly Pair[]): Findings | undefined
 
 function describe(story: Story, own: Assignment, other: Applied, rival?: Assignment): Findings {
   const [name, otherName] = [own, other].map(({ server }) => story.name(server));
-  const who = name === otherName ? `${name} in another life` : otherName;
+  const who =
+    name !== otherName
+      ? otherName
+      : `${name} ${other.position > own.position ? "after" : "before"} its restart`;
   const start = `for the command with index ${indexOf(other)}, ${name}`;
   if (rival !== undefined) {
     const to = `${targetOf(own)} to ${shown(own.values[3])} (${placeOf(own)})`;
@@ -180,7 +184,10 @@ function describe(story: Story, own: Assignment, other: Applied, rival?: Assignm
   return {
     facts: [`${start} ${assignmentText(own)} (${placeOf(own)}), but ${who} did not${fork}`],
     // Earlier commands have had the same effects on both servers.
-    steps: writer && !isForCommand(story, writer) ? [assignmentStep(story, writer)] : [],
+    steps: [
+      ...(notFilled(story, other, own).steps ?? []),
+      ...(writer && !isForCommand(story, writer) ? [assignmentStep(story, writer)] : []),
+    ],
   };
 }
 

@@ -1,4 +1,4 @@
-// Summarises the requests to a service that are repeated until the end of a run.
+// Summarises the requests to a service that have not succeeded at the end of a run.
 import type { Note, ServerLabel } from "@raft-stress/go";
 import { counted } from "../../../terminal/text.ts";
 import { applierSteps, isAboutState } from "./executions.ts";
@@ -61,6 +61,35 @@ export function endlessRetries(story: Story): Findings {
     facts: told.flatMap((same) => describe(story, same)),
     steps:
       told.map(([each]) => refusalSteps(story, each!.first)).find(({ length }) => length > 0) ?? [],
+  };
+}
+
+/** A handler that polls or wakes up now and then never waits for long in one place. */
+export function unanswered(story: Story): Findings {
+  const endMs = story.notes.at(-1)?.atMs ?? 0;
+  const recent = story.notes.filter(({ atMs }) => atMs > endMs - 1000);
+  const active = new Map(recent.filter(isCondition).map((note) => [note.goroutine, note]));
+  const { request, start } =
+    story
+      .handlings()
+      .find(
+        ({ request, answer }) =>
+          !answer && request.atMs < endMs - 1000 && active.has(request.goroutine),
+      ) ?? {};
+  if (request === undefined) return {};
+  const began =
+    start &&
+    story.step(
+      start,
+      `got index ${start.values[1]} in term ${start.values[2]} for it from Start`,
+      true,
+    );
+  return {
+    facts: [
+      `${story.name(request.server)} has not answered ${requestText(request)} ` +
+        `for ${seconds(endMs - request.atMs)}`,
+    ],
+    steps: [...(began ? [began] : []), conditionsStep(story, active.get(request.goroutine)!)],
   };
 }
 

@@ -26,6 +26,37 @@ import { isFilled, shown } from "./values.ts";
 /** Returns `kv.data` for `kv.data[].value`. */
 const outerFieldOf = ({ values }: Assignment) => /^\w+\.\w+/.exec(values[2])?.[0] ?? "";
 
+const hasSnapshot = (boot: Note<"boot">) => isFilled(boot.values[0]?.snapshot);
+
+/** Says if a server has got a snapshot before a note, but not filled the field of an assignment. */
+export function notFilled(story: Story, before: Note, like: Assignment): Findings {
+  const life = lifeUntil(story, before.server!, before.position);
+  const last = life.findLast(
+    (note) =>
+      (note.kind === "apply" && snapshotIndexOf(note) !== undefined) ||
+      (note.kind === "boot" && hasSnapshot(note)),
+  );
+  const field = outerFieldOf(like);
+  if (!last || !story.hasDetails(last) || !/^\w+\.\w+\[\]$/.test(like.values[2])) return {};
+  const way = story.wayFrom(last);
+  // A constructor begins with an empty map.
+  const fills = (note: Assignment) =>
+    outerFieldOf(note) === field && shown(note.values[3]) !== "[]";
+  if (way.filter(isLasting).some(fills)) return {};
+  const got = last.kind === "boot" ? "restarted with" : "received";
+  const condition = way.filter(isCondition).findLast((note) => !story.isInRaft(note));
+  return {
+    steps: [
+      story.step(
+        last,
+        `${got} a snapshot, and did not fill ${field} from it`,
+        last.kind === "boot",
+      ),
+      ...(condition ? [conditionsStep(story, condition)] : []),
+    ],
+  };
+}
+
 /** Names the fields that commands change, and that a service has not set from a snapshot. */
 export function unrestored(story: Story): Findings {
   const setsFor = (note: Note) =>
@@ -33,7 +64,6 @@ export function unrestored(story: Story): Findings {
       .wayFrom(note)
       .filter(isLasting)
       .filter(({ values }) => values[1] === "object" && values[0] !== "delete");
-  const hasSnapshot = (boot: Note<"boot">) => isFilled(boot.values[0]?.snapshot);
   const boots = story.all("boot");
   // The constructor gives the other fields their first values in the same lines as always.
   const initial = new Set(

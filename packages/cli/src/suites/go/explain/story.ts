@@ -158,9 +158,12 @@ export class Story {
     const slot = ({ server }: Note, index: unknown) => `${server} ${index}`;
     // The command may be applied before Start has returned.
     const applied = new Map<string, Note<"apply">>();
+    // The tester of 2026 has requests of its own, which no `Call` has sent.
+    const calls = this.all("call").filter((call) => !isOfRaft(call));
+    const methods = new Set(calls.map(({ values }) => values[0].split(".").at(-1)));
     for (const note of this.notes) {
       const handling = open.get(note.goroutine);
-      if (note.kind === "handle" && !isOfRaft(note)) {
+      if (note.kind === "handle" && !isOfRaft(note) && methods.has(note.values[0])) {
         all.push({ request: note });
         open.set(note.goroutine, all.at(-1)!);
       } else if (note.kind === "answer" && handling) {
