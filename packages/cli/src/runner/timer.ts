@@ -9,7 +9,7 @@ export function after(delayMs: number, act: () => void): () => void {
   let timer: NodeJS.Timeout;
   const wait = (restMs: number) => {
     const next = restMs > longestDelayMs ? () => wait(restMs - longestDelayMs) : act;
-    timer = setTimeout(next, Math.min(restMs, longestDelayMs)).unref();
+    timer = setTimeout(next, Math.min(Math.max(restMs, 0), longestDelayMs)).unref();
   };
   wait(delayMs);
   return () => clearTimeout(timer);

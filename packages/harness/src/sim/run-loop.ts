@@ -114,7 +114,8 @@ class RealTimeLoop {
     if (nextUs === undefined) return;
     // Rounded up: Node truncates the delay, and the timer would fire before the event is due.
     const delayMs = Math.ceil((nextUs - simulation.presentUs()) / 1000);
-    this.#timer = setTimeout(() => this.#wake(), delayMs);
+    // Node 21 and later print a warning for a negative delay.
+    this.#timer = setTimeout(() => this.#wake(), Math.max(delayMs, 0));
   }
 
   #wake(): void {
