@@ -39,7 +39,11 @@ export function wasmTarget(settings: GoSettings, given: Flags): Target {
   const wasmExec = ["lib", "misc"]
     .map((folder) => join(goRoot, folder, "wasm", "wasm_exec.js"))
     .find((path) => existsSync(path));
-  if (wasmExec === undefined) throw new NeedsRealTime("this Go has no wasm_exec.js");
+  // Before Go 1.24, the toolchains that Go downloads lack it.
+  if (wasmExec === undefined)
+    throw new NeedsRealTime(
+      `${settings.goRoot} has no wasm_exec.js; install Go 1.24 or newer, or a complete older one`,
+    );
   return {
     engine: "wasm",
     wasmExec: readFileSync(wasmExec, "utf8"),
