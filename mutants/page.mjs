@@ -62,7 +62,7 @@ events.
 Each mutant is tested in ${columns.length} ways:
 ${ways.join(", ")}.
 The tests run in turn until a run fails, for at most ${budgetCpuSeconds} seconds of processor time.
-This is repeated with ${seeds.length} seeds.
+The number of seeds for each is ${seeds.length} (\`--seeds\`).
 
 \`pnpm mutants --write\` generates this page and results.tsv. Without \`--write\`, the command
 compares the results with results.tsv. It fails if a mutant is no longer caught, or if a correct
