@@ -119,7 +119,10 @@ describe.skipIf(!has("go"))("a Go lab in another style", { timeout: compileMs },
     ]);
     const { text } = await withCodes("unsaved-vote", "TestManyElections2A", "-n", "20", "-x");
     expect(text).toContain("AppendEntries has no bool Success; not checked: Commit Rule, Durable");
-    expect(text).toMatch(/the vote\. - after a crash it could vote again in that term S\d S\d #/);
+    expect(text).toMatch(
+      /the vote\. - S\d has not saved since it set rf\.votedFor - after a crash/,
+    );
+    expect(text).toMatch(/rf\.votedFor - after a crash it could vote again in that term S\d S\d #/);
   });
 
   it("names the invariants that need a field with another name", async () => {
