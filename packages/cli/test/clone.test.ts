@@ -1,10 +1,10 @@
 // Tests a clone of this repository on machines that differ from the usual one.
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { execa } from "execa";
 import { expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
-import { newDirectory } from "./support/command.ts";
+import { newDirectory, start } from "./support/command.ts";
 import { fileOf } from "./support/rafts.ts";
 
 it.runIf(has("git"))("has no line ends of Windows with the defaults of Git there", async () => {
@@ -12,6 +12,13 @@ it.runIf(has("git"))("has no line ends of Windows with the defaults of Git there
   await execa("git", ["clone", "--config", "core.autocrlf=true", fileOf("."), clone]);
   for (const name of ["raft-stress", "pnpm-lock.yaml"])
     expect(readFileSync(join(clone, name), "utf8")).not.toContain("\r");
+});
+
+it("is called by its name in the commands that it prints, if it is on the PATH", async () => {
+  const { stdout } = await start(["init"], {
+    env: { PATH: [fileOf("."), process.env.PATH].join(delimiter) },
+  });
+  expect(stdout).toContain("\nFirst test: raft-stress --raft my-raft.ts ");
 });
 
 it("leaves out the tests of a missing program, except in CI", async () => {

@@ -25,9 +25,8 @@ function checkoutLauncher(): string | undefined {
   if (!existsSync(join(root, "pnpm-workspace.yaml")) || !existsSync(join(root, "raft-stress")))
     return undefined;
   const path = relative(process.cwd(), root);
-  return process.platform === "win32"
-    ? `node ${shellWord(join(path, "scripts", "launch.mjs"))}`
-    : runnable(join(path, "raft-stress"));
+  if (process.platform === "win32") return `node ${shellWord(join(path, "scripts", "launch.mjs"))}`;
+  return onPath(join(root, "raft-stress")) ? "raft-stress" : runnable(join(path, "raft-stress"));
 }
 
 function onPath(script: string): boolean {
