@@ -58,6 +58,8 @@ describe.runIf(has("go") && process.platform === "linux")("explanations for Go",
     ["old-term-commit", "raft TestFigure82C -n 5"],
     ["no-back-up", "raft TestFailAgree2B -n 1"],
     ["unsaved-vote", "raft TestManyElections2A -n 30 --bail"],
+    ["keeps-conflict", "raft TestRejoin2B -n 2"],
+    ["wrong-last-term", "raft TestLeaderFailure2B -n 1"],
     ["no-op-entry", "raft TestBasicAgree2B -n 1"],
     ["no-commit", "raft TestBasicAgree2B -n 1"],
     ["snapshot-erased", "raft TestSnapshotInit2D -n 3"],
@@ -65,6 +67,7 @@ describe.runIf(has("go") && process.platform === "linux")("explanations for Go",
     ["slow-start", "kv TestSpeed -n 1"],
   ])("explains %s", { timeout: timeoutMs }, async (fault, command) => {
     const texts = (await failures(fault, command)).map(generalText);
+    expect(texts).not.toEqual([]);
     const file = join(import.meta.dirname, "explanations", `${fault}.txt`);
     // Some seeds take another way to the failure.
     const expected = existsSync(file) ? readFileSync(file, "utf8") : undefined;

@@ -130,8 +130,6 @@ describe.skipIf(!hasGo)("--go on the virtual clock", { timeout: 2 * compileMs },
   });
 
   it.runIf(process.platform === "linux")("reports too few descriptors in a sentence", async () => {
-    // The compiler would run out of them, too.
-    await start(["--go", outcomes, "TestSleepsAnHour", "-n", "1"], { timeoutMs: compileMs });
     const args = ["--go", outcomes, "TestSleepsAnHour", "-n", "99", "-p", "99", "-q"];
     const limited = ["-c", 'ulimit -n 50; exec "$@"', "sh", process.execPath, bin, ...args];
     const options = { cwd: newDirectory(), env: environment, reject: false };

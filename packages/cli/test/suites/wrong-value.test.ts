@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { anyCause } from "../../src/suites/output/causes.ts";
 import { wrongValueIn } from "../../src/suites/output/wrong-value.ts";
 
 it.each([
@@ -12,6 +13,12 @@ it.each([
   const lines = ["Get(0): expected:", expected, "received:", received].filter((line) => line);
   const message = `${lines.join("\n        ")}\nFAIL\n`;
   expect(wrongValueIn(message)).toEqual({ difference, expected, received });
+});
+
+it("reads a message in which the expected value is empty", () => {
+  const lines = ["kv_test.go:9: get wrong value, key 0, wanted:", "", ", got", "x 0 0 y"];
+  const output = `--- FAIL: TestBasic3A (1.00s)\n    ${lines.join("\n        ")}\nFAIL\n`;
+  expect(anyCause(output)?.cause).toBe("kv_test.go:9: Get returned a wrong value");
 });
 
 it("takes the part that a tester names", () => {

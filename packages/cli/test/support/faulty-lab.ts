@@ -51,6 +51,16 @@ const faults: Readonly<Record<string, Change>> = {
     "} else if rf.nextIndex[peer] ==",
     "} else if !(BUG && reply.ConflictTerm == 0) && rf.nextIndex[peer] ==",
   ],
+  "keeps-conflict": [
+    "raft/replication.go",
+    "rf.log.truncate(at - 1)",
+    "if BUG && at <= rf.log.last() { at++ }; rf.log.truncate(at - 1)",
+  ],
+  "wrong-last-term": [
+    "raft/election.go",
+    "rf.log.lastTerm()}",
+    "rf.log.lastTerm()}; if BUG { args.LastLogTerm = 0 }",
+  ],
   "no-op-entry": [
     "raft/election.go",
     "rf.role = leader",

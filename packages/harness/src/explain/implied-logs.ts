@@ -175,6 +175,8 @@ export class ImpliedLogs {
   #sends(own: Implied, call: TracedCall): void {
     if (call.kind !== rpcKinds.appendEntries) return;
     const term = numberOf(call.sent, "term") ?? 0;
+    // Some leaders repeat an unanswered request of an earlier term until it gets through.
+    if (term < own.ledTerm) return;
     if (own.ledTerm !== term) own.acknowledged = [];
     own.ledTerm = term;
     own.latest = call;
@@ -185,7 +187,8 @@ export class ImpliedLogs {
     const leaderCommit = this.#history.indexIn(call, "leaderCommit") ?? 0;
     // If the first entry has index 0, leaderCommit may be the number of committed entries.
     if (leaderCommit - this.#history.indexShift <= own.committed) return;
-    const text = `sent leaderCommit ${leaderCommit}${this.#uncommitted(own, leaderCommit)}`;
+    const sent = numberOf(call.sent, "leaderCommit");
+    const text = `sent leaderCommit ${sent}${this.#uncommitted(own, leaderCommit)}`;
     this.#mistakes.push({ ...stepAt(call.sent, text), request: call });
     own.committed = leaderCommit;
   }

@@ -276,7 +276,8 @@ export class VirtualExecutor implements Executor {
     } catch (error) {
       // The verdict holds without its explanation, and so do those of the other runs.
       const note = `raft-stress could not explain this run; please report this: ${error}`;
-      return { ...result, failure: { ...result.failure!, notes: [note] } };
+      const [, ...stack] = ((error as Error).stack ?? "").split(/\n\s*/);
+      return { ...result, failure: { ...result.failure!, notes: [note, ...stack.slice(0, 3)] } };
     }
   }
 

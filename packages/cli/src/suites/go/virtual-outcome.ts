@@ -1,4 +1,4 @@
-import type { GoRun } from "@raft-stress/go";
+import { type GoRun, isTesterFile } from "@raft-stress/go";
 import { formatDuration } from "../../options/durations.ts";
 import { goDeadlock } from "../output/deadlock.ts";
 import { hasFailed, type IsLog } from "../output/go-failure.ts";
@@ -120,11 +120,11 @@ function violationVerdict(finding: NonNullable<GoRun["violation"]>, text: string
   const handler = /^panic: .* by the reply of (\S+) \((\S+\.go:\d+)\)/.exec(stack);
   const frames = [...panicked.matchAll(/^(\S.*)\([^()]*\)\n\t(\S+\.go:\d+)/gm)];
   const isLibrary = /^(?:panic|runtime\.|testing\.)|\blabrpc\.|[.*]raftStress/;
-  // Functions of the course's files are skipped, to find the user's function that called them.
-  const isCourseFile = /\/(?:config|persister)\.go:/;
+  // Functions of the tester are skipped, to find the user's function that called them.
+  const isOfTester = (place: string) => isTesterFile(place.replace(/:\d+$/, ""));
   const [, name, position] =
     handler ??
-    frames.find(([, name, place]) => !isLibrary.test(name!) && !isCourseFile.test(place!)) ??
+    frames.find(([, name, place]) => !isLibrary.test(name!) && !isOfTester(place!)) ??
     [];
   const place =
     name === undefined ? undefined : `${position!.split("/").at(-1)} (${name.split("/").at(-1)})`;

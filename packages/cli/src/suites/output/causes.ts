@@ -30,8 +30,9 @@ const parsers: readonly ((output: string, isLog?: IsLog) => Cause | undefined)[]
 export function anyCause(printed: string, isLog?: IsLog): Cause | undefined {
   // Otherwise colours hide the marks of a failure, and a carriage return ends a line.
   const plain = plainText(printed);
-  // Patterns that skip empty lines would take quadratic time for many of them.
-  const output = plain.replaceAll(/\n\s*\n/g, "\n\n");
+  // Patterns that skip empty lines would take quadratic time for many of them. A single one
+  // keeps its spaces, which show that it belongs to a message of Go's.
+  const output = plain.replaceAll(/\n[^\S\n]*\n\s*\n/g, "\n\n");
   for (const parse of parsers) {
     const found = parse(output, isLog);
     if (found) return found;

@@ -23,14 +23,18 @@ const simultaneousMs = 5;
 export function explainNoLeader(standstill: Standstill): Finding | undefined {
   const campaigns = campaignsOf(standstill);
   const last = campaigns.at(-1);
-  const idle = idleWinner(standstill);
-  if (last === undefined) return idle ?? noCandidate(standstill);
+  const quiet = idleWinner(standstill);
+  if (last === undefined) return quiet ?? noCandidate(standstill);
+  // A server that has been refused for no reason of Raft's could not win by trying again.
+  const own = campaigns.filter(({ candidate }) => candidate === quiet?.idle);
+  const idle = refusalsIn(own, standstill).every(({ isLegal }) => isLegal) ? quiet : undefined;
   const found =
     idle ??
     wonWithoutLeading(campaigns, standstill) ??
     sameTermAgain(campaigns) ??
     simultaneous(campaigns) ??
     missingRequests(last, standstill) ??
+    wrongClaim(campaigns, standstill) ??
     refused(campaigns, standstill);
   return {
     ...(idle === undefined && { steps: stepsOf(campaigns, standstill) }),
@@ -240,11 +244,9 @@ function missingRequests(
   };
 }
 
-function refused(campaigns: readonly Campaign[], standstill: Standstill): Finding {
-  const last = campaigns.at(-1)!;
-  const { candidate, term, votes, hasLed } = last;
-  if (hasLed) return { sentence: `S${candidate} became leader of term ${term} but stepped down` };
-  const refusals = campaigns.toReversed().flatMap((campaign) =>
+/** Returns the votes that the candidates did not get, those of the last campaign first. */
+function refusalsIn(campaigns: readonly Campaign[], standstill: Standstill) {
+  return campaigns.toReversed().flatMap((campaign) =>
     refusalsOf(campaign)
       .filter(({ to }) => standstill.voters.includes(to))
       .map((call) => {
@@ -252,6 +254,25 @@ function refused(campaigns: readonly Campaign[], standstill: Standstill): Findin
         return { ...campaign, isLegal, details, text: `no vote from S${call.to}, ${text}` };
       }),
   );
+}
+
+/** Finds a candidate whose request describes another log than its earlier messages did. */
+function wrongClaim(campaigns: readonly Campaign[], { history }: Standstill): Finding | undefined {
+  const events = new Set(campaigns.map(({ requests }) => requests[0]!.sent.event));
+  const claim = history.implied?.mistakes.findLast(({ event }) => events.has(event));
+  return (
+    claim && {
+      sentence: claim.text,
+      steps: [{ ...claim, text: `S${claim.server} sent that request` }],
+    }
+  );
+}
+
+function refused(campaigns: readonly Campaign[], standstill: Standstill): Finding {
+  const last = campaigns.at(-1)!;
+  const { candidate, term, votes, hasLed } = last;
+  if (hasLed) return { sentence: `S${candidate} became leader of term ${term} but stepped down` };
+  const refusals = refusalsIn(campaigns, standstill);
   // A refusal that Raft's rules do not explain is the cause, whichever candidate it concerns.
   const refusal = refusals.find(({ isLegal }) => !isLegal) ??
     refusals[0] ?? {

@@ -25,7 +25,7 @@ import {
   type Story,
   snapshotIndexOf,
 } from "./story.ts";
-import { keyOf, shown } from "./values.ts";
+import { isStruct, keyOf, shown } from "./values.ts";
 
 type Stalled = NonNullable<Explanation["stalled"]>;
 
@@ -78,6 +78,18 @@ export function changesOf(
 const isOf = (field: Field) => (note: Assignment) =>
   note.values[1] === "raft" && fields[field].test(fieldOf(note));
 
+/**
+ * Returns the assignments of the last event that changed a list, and the last that shortened it.
+ */
+export function lastEdits(changes: readonly Assignment[]): readonly Assignment[] {
+  const last = changes.at(-1);
+  const own = changes.filter((note) => fieldOf(note) === fieldOf(last!));
+  const lengthOf = ({ values: [, , , value] }: Assignment) =>
+    Number(isStruct(value) ? value["#length"] : Number.NaN);
+  const cut = own.findLast((note, i) => i > 0 && lengthOf(note) < lengthOf(own[i - 1]!));
+  return [...(cut ? [cut] : []), ...own.filter(({ event }) => event === last!.event).slice(-2)];
+}
+
 export function stepsOf(story: Story, notes: readonly (Assignment | undefined)[]): readonly Step[] {
   const sorted = [...new Set(notes)]
     .filter((note) => note !== undefined)
@@ -111,6 +123,7 @@ export function stateBehind(story: Story, symptom: Symptom, me: number | undefin
       const at = of(field).findLastIndex(({ values }) => values[3] === symptom.index);
       return at === -1 ? of(field).slice(-2) : of(field).slice(Math.max(0, at - 1), at + 1);
     }
+    if (field === "log") return lastEdits(of(field));
     // The last vote is the second one. What came before it has allowed it.
     return of(field)
       .filter((note) => !isCommit || note.event <= (raised?.event ?? Infinity))

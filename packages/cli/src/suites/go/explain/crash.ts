@@ -2,11 +2,11 @@
 import type { Frame } from "@raft-stress/go";
 import { isAddedOrGo } from "../../output/go-stacks.ts";
 import type { Goroutine } from "../../output/go-waits.ts";
-import { changesOf, stepsOf } from "./assignments.ts";
+import { changesOf, lastEdits, stepsOf } from "./assignments.ts";
 import { applierSteps } from "./executions.ts";
 import { type Assignment, conditionsText, fieldOf, frameOf, latest, targetOf } from "./paths.ts";
 import { type Findings, frameText, ownFrames, type Story, sourceOf } from "./story.ts";
-import { shown } from "./values.ts";
+import { isStruct, shown } from "./values.ts";
 
 const mostFields = 4;
 
@@ -43,7 +43,8 @@ export function beforeCrash(
       (each) => typeof note?.values[3] === "number" && Math.abs(each - note.values[3]) <= 1,
     );
   const byField = new Map<string, Assignment>();
-  const elements = new Map(changesOf(story, server).map((note) => [targetOf(note), note]));
+  const changes = changesOf(story, server);
+  const elements = new Map(changes.map((note) => [targetOf(note), note]));
   // Of the elements of a list, the one with the number of the message was read.
   for (const note of [...elements.values()].toSorted((a, b) => a.position - b.position)) {
     const field = fieldOf(note);
@@ -54,6 +55,10 @@ export function beforeCrash(
     )
       byField.set(field, note);
   }
+  const withCut = (note: Assignment) =>
+    isStruct(note.values[3])
+      ? lastEdits(changes.filter((each) => targetOf(each) === targetOf(note)))
+      : [note];
   const occasion =
     last?.kind === "apply"
       ? `after it had received ${shown(last.values[0])}`
@@ -65,7 +70,7 @@ export function beforeCrash(
   return {
     facts: [...(occasion ? [`${story.name(server)} failed ${occasion}`] : []), ...facts],
     steps: [
-      ...stepsOf(story, [...byField.values()].slice(-mostFields)),
+      ...stepsOf(story, [...byField.values()].slice(-mostFields).flatMap(withCut)),
       ...(applied ? applierSteps(story, applied) : []),
     ],
   };

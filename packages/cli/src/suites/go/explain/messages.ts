@@ -80,7 +80,7 @@ export function withLines(
   return [
     ...lined,
     ...(campaign?.kind === "call" ? campaignBehind(story, campaign) : replies.slice(-1)),
-  ];
+  ].toSorted((a, b) => a.event - b.event);
 }
 
 /** Counts the requests of Raft by the line that has sent them. */

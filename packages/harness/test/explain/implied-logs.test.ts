@@ -1,0 +1,40 @@
+import { expect, it } from "vitest";
+import { History } from "../../src/explain/history.ts";
+import { Trace, tracePacket } from "../../src/explain/index.ts";
+
+/** Returns the mistakes of S0, which leads three servers in term 2 and sends these requests. */
+function mistakesIn(...requests: readonly (readonly [request: object, answered?: "late"])[]) {
+  const moment = { events: 0, nowMs: 0 };
+  const trace = new Trace("trace", moment);
+  trace.test("start", { kind: "start", servers: [0, 1, 2] });
+  const call = (method: string, request: object, reply?: object, meanwhile = () => {}) => {
+    const packet = { from: 0, to: 1, call: ++moment.events, method };
+    tracePacket(trace, { ...packet, kind: "request" }, request);
+    if (reply === undefined) return;
+    meanwhile();
+    tracePacket(trace, { ...packet, kind: "arrival" }, request);
+    tracePacket(trace, { ...packet, kind: "answer" }, reply);
+    tracePacket(trace, { ...packet, kind: "reply" }, reply);
+  };
+  for (const term of [1, 2])
+    call("RequestVote", { term, lastLogIndex: 0, lastLogTerm: 0 }, { term, voteGranted: true });
+  const empty = { term: 2, prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
+  // Before a late answer, the leader repeats a request of term 1.
+  const repeat = () => call("AppendEntries", { ...empty, term: 1 });
+  for (const [request, answered] of requests) {
+    const reply = answered && { term: 2, success: true };
+    call("AppendEntries", { ...empty, ...request }, reply, repeat);
+  }
+  return new History(trace.entries).implied!.mistakes.map(({ text }) => text);
+}
+
+const entry = { entries: [{ term: 2, command: 1 }] };
+const commit = { ...entry, leaderCommit: 1 };
+
+it("finds a commit without a majority", () => {
+  expect(mistakesIn([entry], [commit])).toEqual([expect.stringContaining("only 1 of 3 servers")]);
+});
+
+it("keeps the acknowledgements of a leader that repeats a request of an earlier term", () => {
+  expect(mistakesIn([entry, "late"], [commit])).toEqual([]);
+});
