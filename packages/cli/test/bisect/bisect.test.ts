@@ -160,7 +160,7 @@ describe.runIf(has("git"))("bisect", () => {
       const { stdout, exitCode } = await start(args, { cwd, timeoutMs: 280_000 });
       expect(stdout).toMatch(/^HEAD: TestB fails in 20 of 20 runs/);
       expect(stdout).toMatch(/\n {2}skip {2}\w+ c2 \(no run passed or failed/);
-      expect(stdout.split("is one of:")[1]?.match(/ c\d/g)?.toSorted()).toEqual([" c2", " c3"]);
+      expect(stdout.split("is one of:")[1]?.match(/ c\d$/gm)?.toSorted()).toEqual([" c2", " c3"]);
       expect(exitCode).toBe(5);
     },
     300_000,

@@ -7,6 +7,8 @@ import { newDirectory } from "../support/command.ts";
 import { fileOf, jobsOf, runAll } from "../support/rafts.ts";
 import { earlier, type Fault, misblamed, misplaced } from "./faults.ts";
 
+/** A thread that has loaded the Rafts of other tests has too many statements to watch. */
+const ownThread = "explanations";
 const seeds = Array.from({ length: 40 }, (_, i) => i + 1);
 
 /** Runs the test of a fault until it fails, and explains that run. */
@@ -22,9 +24,9 @@ async function failureOf({ test, edits, file = "examples/lab-style/raft.ts" }: F
   writeFileSync(path, code);
   const raft = await bundle(path);
   for (const job of jobsOf(test, seeds)) {
-    const [quick] = await runAll(raft, [job], { confirmFailures: false });
+    const [quick] = await runAll(raft, [job], { confirmFailures: false }, ownThread);
     if (quick!.failure !== undefined)
-      return (await runAll(raft, [job], { record: true }))[0]!.failure;
+      return (await runAll(raft, [job], { record: true }, ownThread))[0]!.failure;
   }
   return undefined;
 }
