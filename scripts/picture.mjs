@@ -7,8 +7,9 @@ import { chromium } from "playwright-core";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const logs = "logs-for-picture";
+const options = ["--explain-budget", "20s", "-o", logs];
 const command = "--raft examples/lab-style-buggy/raft.ts TestFigure8Unreliable2C -n 20 --seed 1";
-spawnSync(process.execPath, ["scripts/launch.mjs", ...command.split(" "), "-o", logs], {
+spawnSync(process.execPath, ["scripts/launch.mjs", ...command.split(" "), ...options], {
   cwd: root,
 });
 const findBrowser = "command -v chromium || command -v chromium-headless-shell";
