@@ -61,3 +61,13 @@ it.each(Object.entries({ misplaced, misblamed, earlier }))(
   },
   240_000,
 );
+
+it("shows the line of a vote that is counted before the majority is complete", async () => {
+  const raft = await bundle(fileOf("examples/lab-style-buggy/raft.ts"));
+  const job = { test: "TestFigure8Unreliable2C", iteration: 0, seed: "ce8ccae489d3257f" };
+  const [result] = await runAll(raft, [job], { record: true }, ownThread);
+  const { steps } = result!.failure!.explanation!;
+  const cause = steps.find(({ isCause }) => isCause)!;
+  expect(cause.event).toBeLessThan(steps.at(-1)!.event);
+  expect(cause.place).toMatch(/lab-style-buggy\/raft\.ts:18$/);
+}, 240_000);

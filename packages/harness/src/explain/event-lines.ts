@@ -75,7 +75,7 @@ export class EventLines {
     const stack = this.#changes.get(action.part);
     if (action.kind === "set") return stack?.[0];
     const receiver = this.#receiver()?.[0]?.owner;
-    if (stack === undefined) return this.#answer();
+    if (stack === undefined) return this.#answer() ?? this.#voteCounter();
     // Without it, the call of a log's own module tells more than the code of that module.
     const fileOf = ({ place }: Frame) => place.slice(0, place.lastIndexOf(":"));
     return (
@@ -101,6 +101,12 @@ export class EventLines {
     const hasAnswered =
       frame && !this.#unfinished.has(frame.owner) && this.#packet?.detail.kind !== "reply";
     return hasAnswered ? frame : undefined;
+  }
+
+  /** A vote that is counted changes nothing in inspect(), unless it makes a majority. */
+  #voteCounter(): Frame | undefined {
+    if (this.#packet?.detail.kind !== "reply") return undefined;
+    return this.#receiver()?.findLast(({ code }) => /\bvoteGranted\b/i.test(code));
   }
 
   /**
