@@ -149,7 +149,7 @@ export function originOf(story: Story, server: ServerLabel, write: Assignment, p
     .findLast((note) => replaces(note, write) && note.values[1] === "object" && !isWrite(note));
 }
 
-/** A test checks what it has just asked for. */
+/** A request that is older than this at the failure is unlikely to be what the test checked. */
 const recentMs = 1000;
 
 /** Shows the last command that a clerk has sent to change something, and where that was done. */

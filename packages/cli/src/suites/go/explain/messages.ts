@@ -72,7 +72,7 @@ export function withLines(
   });
   const answered = steps.filter((step) => hasReplies && entryOf(step)?.kind === "answer");
   const replies = answered.slice(-2).flatMap((step) => afterReply(story, noteOf(step, "request")));
-  // An election that nobody has answered yet has deposed a leader.
+  // A RequestVote after the last answered step may be what deposed the leader.
   const campaign = steps
     .filter((step) => hasReplies && answered.every(({ event }) => event < step.event))
     .map((step) => noteOf(step, "request"))
@@ -123,7 +123,7 @@ function afterReply(story: Story, call: Note | undefined): readonly Step[] {
   // A candidate need not do anything about a refusal in its term.
   if (/Granted:false/.test(shown(reply.values[2]))) return [];
   const way = story.wayFrom(reply);
-  // The first ones only ask whether the call has returned a reply.
+  // Conditions such as `ok` only test whether the RPC has returned a reply.
   const conditions = latest(way).filter(({ values }) => !/^ok$|\(.*reply\)$/i.test(values[0]));
   const changes = way.filter(isLasting).slice(-3);
   const last = changes.at(-1) ?? conditions.at(-1);
