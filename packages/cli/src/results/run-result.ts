@@ -1,32 +1,14 @@
 import type { CodeBlock } from "@raft-stress/go";
-import type { Failure, IterationResult } from "@raft-stress/harness";
+import type { RunFailure } from "@raft-stress/go/diagnose";
+import type { IterationResult } from "@raft-stress/harness";
 import type { LogContent } from "./log-store.ts";
+
+export type { RunFailure };
 
 /** The ranges of a script that ran, as the sorted offsets at which they begin and end. */
 export interface ReachedCode {
   readonly script: string;
   readonly edges: readonly number[];
-}
-
-/** How an external run failed, in more detail than its outcome. */
-export type FailureKind =
-  | "failed"
-  | "panic"
-  | "race"
-  | "timeout"
-  | "deadlock"
-  | "spinning"
-  | "violation"
-  | "signal"
-  | "memory"
-  | "no-test"
-  | "not-started";
-
-/** Why a run failed. An external command has no virtual time and no events. */
-export interface RunFailure extends Omit<Failure, "atMs" | "event"> {
-  readonly atMs?: number;
-  readonly event?: number;
-  readonly kind?: FailureKind;
 }
 
 /** Facts about an external run. */

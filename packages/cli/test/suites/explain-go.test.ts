@@ -1,7 +1,7 @@
 import { Trace, tracePacket } from "@raft-stress/harness/explain";
 import { expect, it } from "vitest";
+import { explainGo } from "../../../go/src/diagnose/explain/explain-go.ts";
 import type { RunFailure, RunResult } from "../../src/results/run-result.ts";
-import { explainGo } from "../../src/suites/go/explain-go.ts";
 
 /** Returns the trace of three servers. S1 is the leader, and sends nothing to S2. */
 function recorded() {

@@ -1,14 +1,14 @@
 // Explains made-up notes of faults that the example's service is too small to have.
 import type { Note, ServerLabel } from "@raft-stress/go";
 import { expect, it } from "vitest";
-import { reusedReply } from "../../src/suites/go/explain/encoding.ts";
-import { wrongCountStory } from "../../src/suites/go/explain/puts.ts";
-import { divergence, sameIndex } from "../../src/suites/go/explain/replicas.ts";
-import { Story } from "../../src/suites/go/explain/story.ts";
-import { whoIsStuck } from "../../src/suites/go/explain/stuck.ts";
-import { carriers } from "../../src/suites/go/explain/transfers.ts";
+import { reusedReply } from "../../../go/src/diagnose/explain/encoding.ts";
+import { wrongCountStory } from "../../../go/src/diagnose/explain/puts.ts";
+import { divergence, sameIndex } from "../../../go/src/diagnose/explain/replicas.ts";
+import { Story } from "../../../go/src/diagnose/explain/story.ts";
+import { whoIsStuck } from "../../../go/src/diagnose/explain/stuck.ts";
+import { carriers } from "../../../go/src/diagnose/explain/transfers.ts";
+import { parseGoroutines } from "../../../go/src/diagnose/output/waits.ts";
 import { PassedRuns } from "../../src/suites/go/passed-runs.ts";
-import { parseGoroutines } from "../../src/suites/output/go-waits.ts";
 
 /** `who` is a clerk, or the group and the number of a server. Each has one goroutine. */
 type Line = readonly [who: string, kind: Note["kind"], ...values: unknown[]];

@@ -4,18 +4,19 @@ import { join } from "node:path";
 import type { GoRun } from "@raft-stress/go";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { causeOf, normalised } from "../../../go/src/diagnose/output/cause.ts";
+import { goDeadlock } from "../../../go/src/diagnose/output/deadlock.ts";
+import { goPanic, goTestFailure } from "../../../go/src/diagnose/output/failure.ts";
+import { isUnfinished, judgeVirtualRun } from "../../../go/src/diagnose/output/virtual-outcome.ts";
 import { quoted } from "../../src/options/invocation.ts";
 import { selectTests } from "../../src/plan/select.ts";
 import { LoadWatch } from "../../src/runner/machine-load.ts";
 import { reportSlowRuns } from "../../src/runner/slow-runs.ts";
 import { fillIn, splitWords } from "../../src/suites/exec/command-line.ts";
 import { goTests } from "../../src/suites/go/go-target.ts";
-import { isUnfinished, judgeVirtualRun } from "../../src/suites/go/virtual-outcome.ts";
-import { causeOf, normalised } from "../../src/suites/output/cause.ts";
 import { anyCause } from "../../src/suites/output/causes.ts";
-import { goDeadlock } from "../../src/suites/output/deadlock.ts";
-import { goPanic, goTestFailure } from "../../src/suites/output/go-failure.ts";
 import { parseLabLine } from "../../src/suites/output/lab-line.ts";
+import { judgedOf } from "../../src/suites/output/outcome.ts";
 import { RunLog } from "../../src/suites/output/run-log.ts";
 
 describe("the words of --exec", () => {
@@ -449,7 +450,11 @@ it.each([
   const run = { exitCode: 2, violation: { ...violation, isLate } } as unknown as GoRun;
   const panic = "panic: an invariant of Raft is violated";
   const output = () => `${panic} by the reply of lab/raft.(*Raft).RequestVote (raft.go:9)`;
-  const { failure } = judgeVirtualRun("TestA", run, output, 1000, () => false);
+  const { failure } = judgeVirtualRun(
+    run,
+    output,
+    judgedOf({ test: "TestA", timeoutMs: 1000, isLog: () => false }),
+  );
   expect(failure?.place).toBe(place);
 });
 
@@ -463,7 +468,10 @@ lab/kvtest.TestA(0x2)
 
 gs     0x0
 `;
-  expect(judgeVirtualRun("TestA", run, output, 1000, () => false).failure?.reason).toBe(
+  expect(
+    judgeVirtualRun(run, output, judgedOf({ test: "TestA", timeoutMs: 1000, isLog: () => false }))
+      .failure?.reason,
+  ).toBe(
     "spinning: 5 minutes of processor time, the test waits (sleep) in kvtest.TestA (a_test.go:5)",
   );
 });

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
+import { wrongValueIn } from "../../../go/src/diagnose/output/wrong-value.ts";
 import { anyCause } from "../../src/suites/output/causes.ts";
-import { wrongValueIn } from "../../src/suites/output/wrong-value.ts";
 
 it.each([
   ["KGoQ2pLKx9", "KGoQ2KGoQ2pLKx9", "twice"],

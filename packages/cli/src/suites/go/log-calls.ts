@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { IsLog } from "../output/go-failure.ts";
+import type { IsLog } from "@raft-stress/go/diagnose";
 
 /**
  * Returns a function that reports whether a position in a Go package, such as `lab_test.go:17`,

@@ -1,6 +1,15 @@
 import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { Gap, GoJob, GoRun, GoRunner } from "@raft-stress/go";
+import {
+  howFar,
+  type IsLog,
+  isUnfinished,
+  judgeVirtualRun,
+  missedDeadline,
+  wasOverloaded,
+} from "@raft-stress/go/diagnose";
+import { explainGo, explainNotes } from "@raft-stress/go/explain";
 import type { Job } from "@raft-stress/harness";
 import { explanationLines } from "@raft-stress/harness/explain";
 import { invariants } from "@raft-stress/harness/results";
@@ -17,23 +26,14 @@ import {
 } from "../../runner/executor.ts";
 import { after } from "../../runner/timer.ts";
 import { awaitInterrupt } from "../../terminal/interrupt.ts";
-import type { IsLog } from "../output/go-failure.ts";
 import { parseLabLine } from "../output/lab-line.ts";
+import { judgedOf } from "../output/outcome.ts";
 import { RunLog } from "../output/run-log.ts";
 import { checkSpace, filesOf, type RunFolder, type Scratch } from "../process/run-folder.ts";
 import { Delays } from "./delays.ts";
-import { explainNotes } from "./explain/explain-notes.ts";
-import { explainGo } from "./explain-go.ts";
 import { logCallsIn } from "./log-calls.ts";
 import { PassedRuns } from "./passed-runs.ts";
 import type { RealTimeTests } from "./real-time-tests.ts";
-import {
-  howFar,
-  isUnfinished,
-  judgeVirtualRun,
-  missedDeadline,
-  wasOverloaded,
-} from "./virtual-outcome.ts";
 
 interface VirtualExecutorParts {
   readonly runner: GoRunner;
@@ -214,7 +214,8 @@ export class VirtualExecutor implements Executor {
         this.gaps.set(gap.reason, gap);
     this.fault ??= run.fault;
     const { timeoutMs } = this.#parts.runner;
-    const verdict = judgeVirtualRun(job.test, run, output, timeoutMs, this.#isLog);
+    const judged = judgedOf({ test: job.test, timeoutMs, isLog: this.#isLog });
+    const verdict = judgeVirtualRun(run, output, judged);
     const { seconds = (run.virtualMs ?? 0) / 1000, ...lab } =
       parseLabLine(run.output.toString()) ?? {};
     return {
@@ -272,7 +273,8 @@ export class VirtualExecutor implements Executor {
       !!notes && ["failed", "timeout", "deadlock"].includes(result.failure?.kind ?? "");
     const usual = mayWait ? await this.#usualStacks(result.job.test, folder) : undefined;
     try {
-      return explainNotes(explainGo(result, entries, unreadable.length === 0), run, output, usual);
+      const byMessages = explainGo(result, entries, unreadable.length === 0);
+      return { ...result, ...explainNotes(byMessages, run, output, usual) };
     } catch (error) {
       // The verdict holds without its explanation, and so do those of the other runs.
       const note = `raft-stress could not explain this run; please report this: ${error}`;

@@ -1,13 +1,15 @@
-import { plainText } from "../../terminal/plain-text.ts";
-import { type Cause, causeOf, lastErrorLine } from "./cause.ts";
 import {
+  type Cause,
+  causeOf,
   ginkgoFailure,
   goPanic,
   goRace,
   goTestFailure,
   type IsLog,
   labFatal,
-} from "./go-failure.ts";
+  lastErrorLine,
+} from "@raft-stress/go/diagnose";
+import { plainText } from "../../terminal/plain-text.ts";
 
 /** Parsers for the output of common languages. The first cause found is used. */
 const parsers: readonly ((output: string, isLog?: IsLog) => Cause | undefined)[] = [

@@ -1,8 +1,6 @@
 import { closeSync, fstatSync, ftruncateSync, openSync, readSync, writeSync } from "node:fs";
+import { passTailBytes } from "@raft-stress/go/diagnose";
 import { decode } from "../../terminal/text-file.ts";
-
-/** The number of bytes at the end of a passing run's output that are parsed. */
-export const passTailBytes = 64 * 1024;
 
 /** How much longer than its limit the file may be during the run. */
 const reserveBytes = 64 * 1024 * 1024;

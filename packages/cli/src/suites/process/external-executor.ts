@@ -1,4 +1,5 @@
 import { setImmediate } from "node:timers/promises";
+import { goSeconds } from "@raft-stress/go/diagnose";
 import type { Job } from "@raft-stress/harness";
 import { shellWord } from "../../options/invocation.ts";
 import { environmentName, type Options } from "../../options/table.ts";
@@ -16,7 +17,7 @@ import {
 import { isOverloaded, LoadWatch } from "../../runner/machine-load.ts";
 import { awaitInterrupt } from "../../terminal/interrupt.ts";
 import { parseLabLine } from "../output/lab-line.ts";
-import { type Ending, goSeconds } from "../output/outcome.ts";
+import type { Ending } from "../output/outcome.ts";
 import { RunLog } from "../output/run-log.ts";
 import { markerName, RunProcesses } from "./process-group.ts";
 import { checkSpace, filesOf, type RunFolder, type Scratch } from "./run-folder.ts";

@@ -1,8 +1,9 @@
 import { readFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
-import { type Frame, isTesterFile, type Note, type ServerLabel } from "@raft-stress/go";
 import type { Explanation } from "@raft-stress/harness/explain";
-import { isAddedOrGo } from "../../output/go-stacks.ts";
+import { isTesterFile } from "../../build/tester-files.ts";
+import type { Frame, Note, ServerLabel } from "../../notes/notes.ts";
+import { isAddedOrGo } from "../output/stacks.ts";
 import { shown } from "./values.ts";
 
 export type Step = Explanation["steps"][number];

@@ -1,8 +1,8 @@
 // Reads whom goroutines wait for. The virtual clock prints that below their stacks; see
 // waits_linux.go in packages/go/runtime/library/runtime.
-import type { Frame, ServerLabel } from "@raft-stress/go";
-import { goroutinesIn } from "./go-processes.ts";
-import { framesIn, topGoFrame } from "./go-stacks.ts";
+import type { Frame, ServerLabel } from "../../notes/notes.ts";
+import { goroutinesIn } from "./processes.ts";
+import { framesIn, topGoFrame } from "./stacks.ts";
 
 export interface Goroutine {
   readonly id: number;

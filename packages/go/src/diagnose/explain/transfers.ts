@@ -1,5 +1,5 @@
 // Follows a text through the messages with which groups of servers hand over their keys.
-import type { Note, Value } from "@raft-stress/go";
+import type { Note, Value } from "../../notes/notes.ts";
 import { decisionIn, withDecision } from "./paths.ts";
 import { groupOf, isOfRaft, requestText, type Step, type Story } from "./story.ts";
 import { isRefusal, isStruct, shown, textsIn } from "./values.ts";

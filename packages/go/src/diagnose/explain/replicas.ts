@@ -1,5 +1,5 @@
 // Compares the servers of a group. They must get the same commands, and do the same for each.
-import type { Note, Value } from "@raft-stress/go";
+import type { Note, Value } from "../../notes/notes.ts";
 import {
   type Assignment,
   assignmentStep,

@@ -1,5 +1,5 @@
 // Names the goroutines of servers that have waited for long, and those that they wait for.
-import { type Goroutine, holderOf } from "../../output/go-waits.ts";
+import { type Goroutine, holderOf } from "../output/waits.ts";
 import {
   type Findings,
   frameText,

@@ -1,28 +1,17 @@
-import { type GoRun, isTesterFile } from "@raft-stress/go";
-import { formatDuration } from "../../options/durations.ts";
-import { goDeadlock } from "../output/deadlock.ts";
-import { hasFailed, type IsLog } from "../output/go-failure.ts";
-import { goroutinesIn, processStacks, withoutServerStacks } from "../output/go-processes.ts";
-import { topGoFrame, whereTestIs } from "../output/go-stacks.ts";
-import { lockDeadlock, parseGoroutines } from "../output/go-waits.ts";
-import {
-  judgeFailure,
-  judgeGoPass,
-  judgeSignal,
-  type Verdict,
-  verdict,
-} from "../output/outcome.ts";
-import { passTailBytes } from "../output/run-log.ts";
+import { isTesterFile } from "../../build/tester-files.ts";
+import type { GoRun } from "../../run/runner.ts";
+import { type Verdict, verdict } from "../verdict.ts";
+import { goDeadlock } from "./deadlock.ts";
+import { hasFailed } from "./failure.ts";
+import { type Judged, judgeFailure, judgeGoPass, judgeSignal, passTailBytes } from "./outcome.ts";
+import { goroutinesIn, processStacks, withoutServerStacks } from "./processes.ts";
 import { crashVerdict, inServer, stuckVerdict } from "./server-outcome.ts";
+import { topGoFrame, whereTestIs } from "./stacks.ts";
+import { lockDeadlock, parseGoroutines } from "./waits.ts";
 
 /** Returns the verdict for a run of a Go test on the virtual clock. */
-export function judgeVirtualRun(
-  test: string,
-  run: GoRun,
-  output: () => string,
-  timeoutMs: number,
-  isLog: IsLog,
-): Verdict {
+export function judgeVirtualRun(run: GoRun, output: () => string, judged: Judged): Verdict {
+  const { test, limit } = judged;
   if (run.stopped === "spinning") return spinningVerdict(output());
   if (run.stopped === "memory") {
     const sentence = "the run used more than 2 GB of memory";
@@ -47,12 +36,12 @@ export function judgeVirtualRun(
   const timedOutAt = run.exitCode === 0 ? -1 : text.search(/^panic: test timed out after /m);
   // A test that has failed often waits in vain afterwards.
   if (timedOutAt !== -1 && hasFailed(text.slice(0, timedOutAt)))
-    return judgeFailure(run.exitCode, text.slice(0, timedOutAt), { test, timeoutMs, isLog });
-  if (timedOutAt !== -1) return stuckVerdict(whole) ?? timeoutVerdict(test, run, whole, timeoutMs);
-  if (run.signal !== undefined) return judgeSignal(run.signal, text);
+    return judgeFailure(run.exitCode, text.slice(0, timedOutAt), judged);
+  if (timedOutAt !== -1) return stuckVerdict(whole) ?? timeoutVerdict(test, run, whole, limit);
+  if (run.signal !== undefined) return judgeSignal(run.signal, text, judged);
   return run.exitCode === 0
     ? judgeGoPass(text.slice(-passTailBytes), test)
-    : judgeFailure(run.exitCode, text, { test, timeoutMs, isLog });
+    : judgeFailure(run.exitCode, text, judged);
 }
 
 /** A loop ran for too long. Go has printed the stack of its goroutine, unless it is WebAssembly. */
@@ -140,7 +129,7 @@ function violationVerdict(finding: NonNullable<GoRun["violation"]>, text: string
 }
 
 /** Finds out why a test reached its time limit, from the stacks that Go prints then. */
-function timeoutVerdict(test: string, run: GoRun, text: string, timeoutMs: number): Verdict {
+function timeoutVerdict(test: string, run: GoRun, text: string, limit: string): Verdict {
   const where = whereTestIs(text, test);
   const all = parseGoroutines(withoutServerStacks(text));
   const own = all.find(({ frames }) => frames.some(({ name }) => name.endsWith(`.${test}`)));
@@ -152,6 +141,5 @@ function timeoutVerdict(test: string, run: GoRun, text: string, timeoutMs: numbe
   // All goroutines waited for more than a second until the limit, and none of them in a sleep.
   const isDeadlock = (run.lastWaitMs ?? 0) > 1000 && !/^goroutine \d+.* \[sleep\b/m.test(text);
   if (isDeadlock) return verdict("deadlock", `deadlock: all goroutines wait for ever${where}`);
-  const limit = formatDuration(timeoutMs);
   return verdict("timeout", `still running after ${limit} of virtual time (--timeout)${where}`);
 }

@@ -1,6 +1,5 @@
 // Summarises the requests to a service that have not succeeded at the end of a run.
-import type { Note, ServerLabel } from "@raft-stress/go";
-import { counted } from "../../../terminal/text.ts";
+import type { Note, ServerLabel } from "../../notes/notes.ts";
 import { applierSteps, isAboutState } from "./executions.ts";
 import {
   assignmentStep,
@@ -226,4 +225,8 @@ function atTheLeader(story: Story, first: Note<"call">): readonly string[] {
       `Raft has delivered it to that server ${counted(times, "time")}. ` +
       `With index ${index}, ${name} ${fate}, and ${reply}`,
   ];
+}
+
+function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }

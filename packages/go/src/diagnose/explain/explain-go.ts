@@ -4,18 +4,18 @@ import {
   type Symptom,
   type TraceEntry,
 } from "@raft-stress/harness/explain";
-import type { RunResult } from "../../results/run-result.ts";
-import { noProgress } from "./explain/explain-notes.ts";
+import type { TimedVerdict } from "../verdict.ts";
+import { noProgress } from "./explain-notes.ts";
 
 /**
  * Adds an explanation to a failure if the messages between the servers show its cause. The logs of
  * the servers are not available. `isComplete` is false if `entries` lacks some of the messages.
  */
 export function explainGo(
-  result: RunResult,
+  result: TimedVerdict,
   entries: readonly TraceEntry[],
   isComplete: boolean,
-): RunResult {
+): TimedVerdict {
   const { failure, outcome } = result;
   const last = entries.at(-1);
   if (failure === undefined || last === undefined) return result;

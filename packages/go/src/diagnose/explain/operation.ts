@@ -1,7 +1,7 @@
 // Tells the life of the operation that wrote a text. The text is searched in all messages and
 // commands, so nothing needs to be known about the service.
-import type { Note, Value } from "@raft-stress/go";
-import { differenceText, occurrences, type WrongValue } from "../../output/wrong-value.ts";
+import type { Note, Value } from "../../notes/notes.ts";
+import { differenceText, occurrences, type WrongValue } from "../output/wrong-value.ts";
 import { appliedStep, memoryAt, originOf, writeOf } from "./executions.ts";
 import { assignmentStep, decisionIn, governing, withDecision } from "./paths.ts";
 import {

@@ -1,5 +1,5 @@
 // The course's labgob prints its complaints among the output of a test, where they are overlooked.
-import type { Note, Value } from "@raft-stress/go";
+import type { Note, Value } from "../../notes/notes.ts";
 import { type Findings, placeOf, type Story } from "./story.ts";
 import { isStruct, shown } from "./values.ts";
 

@@ -1,6 +1,7 @@
 // Shows the statements that made the state of a Raft. They are facts: none is called the cause.
-import type { Note, ServerLabel } from "@raft-stress/go";
+
 import type { Explanation, Symptom } from "@raft-stress/harness/explain";
+import type { Note, ServerLabel } from "../../notes/notes.ts";
 import {
   type Assignment,
   assignmentStep,

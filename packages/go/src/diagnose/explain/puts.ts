@@ -1,5 +1,5 @@
 // Explains why a key's version is not the number of Puts that clerks have reported as done.
-import type { Note, Value } from "@raft-stress/go";
+import type { Note, Value } from "../../notes/notes.ts";
 import { lifeOf } from "./operation.ts";
 import { frameOf } from "./paths.ts";
 import { type Findings, type Story, sourceOf } from "./story.ts";

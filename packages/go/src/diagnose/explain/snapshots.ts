@@ -1,5 +1,5 @@
 // Finds what a server loses when it continues from a snapshot.
-import type { Note } from "@raft-stress/go";
+import type { Note } from "../../notes/notes.ts";
 import {
   type Assignment,
   assignmentStep,

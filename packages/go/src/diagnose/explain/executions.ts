@@ -1,5 +1,5 @@
 // Says what a service has done with a command, and what became of the fields that it set.
-import type { Note, ServerLabel } from "@raft-stress/go";
+import type { Note, ServerLabel } from "../../notes/notes.ts";
 import {
   type Assignment,
   assignmentStep,

@@ -1,4 +1,4 @@
-import type { Struct, Value } from "@raft-stress/go";
+import type { Struct, Value } from "../../notes/notes.ts";
 
 const longestText = 24;
 const mostFields = 8;

@@ -1,7 +1,7 @@
 // Says what a goroutine that has crashed was doing, and who set the fields in its statements.
-import type { Frame } from "@raft-stress/go";
-import { isAddedOrGo } from "../../output/go-stacks.ts";
-import type { Goroutine } from "../../output/go-waits.ts";
+import type { Frame } from "../../notes/notes.ts";
+import { isAddedOrGo } from "../output/stacks.ts";
+import type { Goroutine } from "../output/waits.ts";
 import { changesOf, lastEdits, stepsOf } from "./assignments.ts";
 import { applierSteps } from "./executions.ts";
 import { type Assignment, conditionsText, fieldOf, frameOf, latest, targetOf } from "./paths.ts";

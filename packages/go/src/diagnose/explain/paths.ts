@@ -1,5 +1,5 @@
 // Words for what a goroutine has done: its assignments, and the conditions that led to them.
-import type { Note, ServerLabel } from "@raft-stress/go";
+import type { Note, ServerLabel } from "../../notes/notes.ts";
 import { isSame, lineOf, listed, ownFrames, type Step, type Story, sourceOf } from "./story.ts";
 import { isStruct, shown } from "./values.ts";
 

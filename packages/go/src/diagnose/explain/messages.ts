@@ -1,6 +1,7 @@
 // Finds the user's lines for the steps of an explanation that was made from Raft's messages.
-import type { Note } from "@raft-stress/go";
+
 import type { Symptom, TraceEntry } from "@raft-stress/harness/explain";
+import type { Note } from "../../notes/notes.ts";
 import { campaignBehind } from "./assignments.ts";
 import {
   assignmentText,

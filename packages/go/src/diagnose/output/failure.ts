@@ -1,6 +1,6 @@
+import { shortAssertion } from "./assertions.ts";
 import { type Cause, causeOf, lastErrorLine, normalised } from "./cause.ts";
-import { shortAssertion } from "./go-assertions.ts";
-import { topGoFrame } from "./go-stacks.ts";
+import { topGoFrame } from "./stacks.ts";
 import { differenceText, wrongValueIn } from "./wrong-value.ts";
 
 /**

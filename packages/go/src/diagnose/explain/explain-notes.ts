@@ -1,10 +1,13 @@
 // Adds to the explanation of a failed run what its notes and its stacks show.
-import { type GoRun, isTesterFile, parseNotes } from "@raft-stress/go";
-import type { RunFailure, RunResult } from "../../../results/run-result.ts";
-import { goPanicAt, hasFailed } from "../../output/go-failure.ts";
-import { processStacks } from "../../output/go-processes.ts";
-import { type Goroutine, parseGoroutines } from "../../output/go-waits.ts";
-import { differenceText, wrongValueIn } from "../../output/wrong-value.ts";
+
+import { isTesterFile } from "../../build/tester-files.ts";
+import { parseNotes } from "../../notes/notes.ts";
+import type { GoRun } from "../../run/runner.ts";
+import { goPanicAt, hasFailed } from "../output/failure.ts";
+import { processStacks } from "../output/processes.ts";
+import { type Goroutine, parseGoroutines } from "../output/waits.ts";
+import { differenceText, wrongValueIn } from "../output/wrong-value.ts";
+import type { RunFailure, TimedVerdict } from "../verdict.ts";
 import { standing, stateBehind, stateNamedIn } from "./assignments.ts";
 import { beforeCrash, beforeSend } from "./crash.ts";
 import { labgobErrors, reusedReply } from "./encoding.ts";
@@ -35,11 +38,11 @@ const noAnswer =
  * the same test that passes.
  */
 export function explainNotes(
-  result: RunResult,
+  result: TimedVerdict,
   run: GoRun,
   output: string,
   usualStacks?: string,
-): RunResult {
+): TimedVerdict {
   const { failure } = result;
   if (failure === undefined || failure.kind === "race") return result;
   const processes = goroutinesOf(run.stacks ?? output);

@@ -1,10 +1,11 @@
 // Verdicts for runs in which a server, a process that the test has started, is at fault.
-import { type Cause, causeOf } from "../output/cause.ts";
-import { goPanic, hasFailed } from "../output/go-failure.ts";
-import { goroutinesIn, type ProcessStacks, processStacks } from "../output/go-processes.ts";
-import { topGoFrame } from "../output/go-stacks.ts";
-import { lockDeadlock, parseGoroutines } from "../output/go-waits.ts";
-import { type Verdict, verdict } from "../output/outcome.ts";
+
+import { type Verdict, verdict } from "../verdict.ts";
+import { type Cause, causeOf } from "./cause.ts";
+import { goPanic, hasFailed } from "./failure.ts";
+import { goroutinesIn, type ProcessStacks, processStacks } from "./processes.ts";
+import { topGoFrame } from "./stacks.ts";
+import { lockDeadlock, parseGoroutines } from "./waits.ts";
 
 /** A server that has waited for a lock for so many virtual milliseconds is in a deadlock. */
 const deadlockMs = 4000;

@@ -1,5 +1,5 @@
 // Finds the operations that contradict each other in a history that a lab's tester has rejected.
-import { type Struct, usualStartMs, type Value } from "@raft-stress/go";
+
 import {
   explainViolation,
   findViolations,
@@ -11,6 +11,8 @@ import {
   type VersionedStoreInput,
   versionedStore,
 } from "@raft-stress/harness/linearizability";
+import { usualStartMs } from "../../build/start-date.ts";
+import type { Struct, Value } from "../../notes/notes.ts";
 import { lifeOf } from "./operation.ts";
 import type { Findings, Story } from "./story.ts";
 import { isStruct } from "./values.ts";

@@ -1,0 +1,21 @@
+// Reads the output of a Go test: how it ended, and why. `--exec` uses this, too.
+export { type RunFailure, type Verdict, verdict } from "../verdict.ts";
+export { type Cause, causeOf, lastErrorLine } from "./cause.ts";
+export { ginkgoFailure, goPanic, goRace, goTestFailure, type IsLog, labFatal } from "./failure.ts";
+export {
+  goSeconds,
+  hasSkipped,
+  type Judged,
+  judgeFailure,
+  judgeGoPass,
+  judgeSignal,
+  passTailBytes,
+  stillRunning,
+} from "./outcome.ts";
+export {
+  howFar,
+  isUnfinished,
+  judgeVirtualRun,
+  missedDeadline,
+  wasOverloaded,
+} from "./virtual-outcome.ts";

@@ -1,0 +1,90 @@
+import { type FailureKind, type Verdict, verdict } from "../verdict.ts";
+import type { Cause } from "./cause.ts";
+import { goDeadlock } from "./deadlock.ts";
+import { goPanicAt } from "./failure.ts";
+import { whereTestIs } from "./stacks.ts";
+
+/** The test whose output is judged. */
+export interface Judged {
+  readonly test: string;
+  /** Its time limit, as the user writes it: `3m`. */
+  readonly limit: string;
+  /** Whether it is a test binary of --go. */
+  readonly isGo: boolean;
+  /** Returns the cause in its output, which may be that of a program in any language. */
+  causeIn(output: string): Cause | undefined;
+}
+
+/** Of a run that has passed, only so many bytes at the end of its output are read. */
+export const passTailBytes = 64 * 1024;
+
+/** Returns the verdict for a process that a signal has ended. */
+export function judgeSignal(signal: string, output: string, judged: Judged): Verdict {
+  const found = signal === "SIGQUIT" ? undefined : judged.causeIn(output);
+  const sentence = `killed by ${signal}`;
+  return found
+    ? verdict("signal", `${sentence}: ${found.cause}`, `${sentence}: ${found.reason}`)
+    : verdict("signal", sentence);
+}
+
+/** `how`: what became of the process. */
+export function stillRunning(output: string, { test, limit }: Judged, how: string): Verdict {
+  const where = whereTestIs(output, test);
+  const sentence = `still running after ${limit} (--timeout)${where}`;
+  return verdict("timeout", sentence, `${sentence}; ${how}`);
+}
+
+/** Returns the verdict for a process with an exit status other than 0. */
+export function judgeFailure(
+  exitCode: number | undefined,
+  output: string,
+  judged: Judged,
+): Verdict {
+  if (/^panic: test timed out after /m.test(output)) {
+    const deadlock = goDeadlock(output, judged.test);
+    return deadlock === undefined
+      ? stillRunning(output, judged, "the log has all goroutines")
+      : verdict("deadlock", deadlock);
+  }
+  const kind = failedKind(output);
+  const status = `exit status ${exitCode}`;
+  const found = judged.causeIn(output);
+  if (found === undefined) return verdict(kind, status);
+  // The output of a Go test shows how it ended, so the exit status adds nothing.
+  const isClear = judged.isGo && (kind !== "failed" || output.includes("--- FAIL"));
+  return verdict(kind, found.cause, isClear ? found.reason : `${found.reason} (${status})`);
+}
+
+/** Reports whether a Go test has skipped itself. Go prints this only with `-test.v`. */
+export function hasSkipped(tail: string, test: string): boolean {
+  const skipped = [...tail.matchAll(/^[ \t]*--- SKIP: (\S+)/gm)].map(([, name]) => name);
+  return skipped.includes(test);
+}
+
+function failedKind(text: string): FailureKind {
+  if (goOutOfMemory.test(text)) return "memory";
+  if (text.includes("WARNING: DATA RACE")) return "race";
+  const hasPanicked = /^thread '.*' .*panicked at /m.test(text) || goPanicAt(text) !== -1;
+  return hasPanicked ? "panic" : "failed";
+}
+
+const goOutOfMemory =
+  /^(?:fatal error: (?:runtime: )?(?:out of|cannot allocate) memory|runtime: out of memory)/m;
+
+/** Returns the verdict for exit status 0 of a Go test binary, which must also print PASS. */
+export function judgeGoPass(tail: string, test: string): Verdict {
+  if (hasSkipped(tail, test)) return { outcome: "pass", isSkipped: true };
+  if (tail.includes("testing: warning: no tests to run"))
+    return verdict("no-test", "no test was run: the binary found none of this name");
+  if (/PASS\r?$/m.test(tail)) return { outcome: "pass" };
+  return verdict(
+    "no-test",
+    "exit status 0, but the test binary did not print PASS: the process ended before the test did",
+  );
+}
+
+/** Returns the time that Go prints for a test, in seconds. */
+export function goSeconds(output: string): number | undefined {
+  const found = /^[ \t]*--- (?:FAIL|PASS): \S+ \(([\d.]+)s\)/m.exec(output)?.[1];
+  return found === undefined ? undefined : Number(found);
+}
