@@ -407,3 +407,22 @@ it("leaves out the checks after an error of their own", () => {
     checks.take(report instanceof Int32Array ? report : JSON.stringify(report).slice(0, -1), 0);
   expect(checks.fault).toMatch(/^SyntaxError: .*\n +at /s);
 });
+
+it("ignores what an instance does between its crash and the next start", () => {
+  const [arrival, answer] = answers(3, 4, true);
+  const afterwards = [
+    ...starts(1, String, 50),
+    ["getState", 1, 351],
+    ["state", 1, 1, false],
+    // Its real vote in that term.
+    requestsVote({ id: 4, from: 0, to: 1, term: 4 }),
+    ...answers(4, 4, true),
+  ];
+  const before = [...cluster(), ...election, requestsVote({ id: 3, from: 2, to: 1, term: 4 })];
+  const crash = ["stop", "1"];
+  expect(findings([...before, arrival!, crash, answer!, ...afterwards]).found).toEqual([]);
+  expect(findings([...before, arrival!, answer!, crash, ...afterwards]).found).toEqual([
+    expect.stringMatching(/^Stable Storage: S1 /),
+    expect.stringMatching(/^One Vote per Term: S1 /),
+  ]);
+});

@@ -111,7 +111,7 @@ export class ClusterChecks implements CheckedRun {
   }
 
   booted(server: number): void {
-    this.#checks.records[server]!.begin({} as never);
+    this.#checks.records[server]!.begin();
     this.#starts[server] = this.#now();
     this.#killEvents[server] = undefined;
   }
@@ -154,7 +154,7 @@ export class ClusterChecks implements CheckedRun {
 
   arrived(call: SentCall): void {
     const record = this.#checks.records[call.to]!;
-    if (record.raft === undefined) return;
+    if (!record.isRunning) return;
     call.boots = record.boots;
     this.#messages.requestArrived(call.to, call.paper);
   }
@@ -162,12 +162,12 @@ export class ClusterChecks implements CheckedRun {
   /** Reports whether the instance that received a request has not been killed since. */
   isHandledByRunning({ to, boots }: SentCall): boolean {
     const record = this.#checks.records[to]!;
-    return record.raft !== undefined && record.boots === boots;
+    return record.isRunning && record.boots === boots;
   }
 
   answered(call: SentCall, { term, isGranted, matchIndex }: Reply): void {
-    // A handler may still run after its server has crashed.
-    if (this.#checks.records[call.to]!.boots !== call.boots) return;
+    // A handler may still run after its server has crashed. The network drops its reply.
+    if (!this.isHandledByRunning(call)) return;
     if (isGranted) {
       const accepted = `accepted a request of term ${call.request.term}`;
       if (term !== undefined) this.#sentTerm(call.to, term, "sent a reply of");

@@ -34,7 +34,8 @@ export interface AcknowledgedEntry extends Moment {
  */
 export class ServerRecord {
   readonly server: number;
-  /** Undefined while the server is down. */
+  isRunning = false;
+  /** Undefined while the server is down, and for a server of a Go test. */
   raft: Raft | undefined = undefined;
   /** Whether `raft` has inspect(). */
   hasInspect = false;
@@ -154,11 +155,12 @@ export class ServerRecord {
   }
 
   /** The server booted. */
-  begin(raft: Raft): void {
+  begin(raft?: Raft): void {
     this.used = undefined;
+    this.isRunning = true;
     this.raft = raft;
     this.boots++;
-    this.hasInspect = typeof raft.inspect === "function";
+    this.hasInspect = typeof raft?.inspect === "function";
     this.isInspected = false;
     this.checkedTerm = -1;
     this.acknowledgedToLeader = undefined;
@@ -167,6 +169,7 @@ export class ServerRecord {
 
   /** The server crashed. */
   end(): void {
+    this.isRunning = false;
     this.raft = undefined;
     this.clearEvent();
   }

@@ -58,7 +58,7 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
     checks.eventStorm.sent(from);
     const record = checks.records[from]!;
     // The network drops the requests of a crashed server.
-    if (record.raft === undefined) return undefined;
+    if (!record.isRunning) return undefined;
     const fields = isRecord(args) ? args : {};
     const { events, nowUs } = checks.simulation;
     const call = kind && readRequest(kind, from, fields, events, nowUs);
@@ -133,7 +133,7 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
 
   replySent(server: number, call: PaperCall, reply: unknown): void {
     const record = this.checks.records[server]!;
-    if (record.raft === undefined) return;
+    if (!record.isRunning) return;
     const fields = isRecord(reply) ? reply : {};
     if (call.kind === appendEntries && this.repeatsReply(record, call, fields)) return;
     record.needsChecks = true;
