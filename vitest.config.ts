@@ -26,7 +26,9 @@ export default defineConfig({
   // than the test runner's own form.
   resolve: { alias: [{ find: /^(\..*)\/src\/(.*)\.ts$/, replacement: "$1/dist/$2.js" }] },
   test: {
-    globalSetup: "scripts/build-first.mjs",
+    globalSetup: "scripts/test-setup.mjs",
+    runner: "scripts/test-runner.mjs",
+    includeTaskLocation: true,
     sequence: { sequencer: LongFilesFirst },
     projects: [
       { extends: true, test: { name: "shared", isolate: false, include: shared, exclude: alone } },

@@ -1,4 +1,4 @@
-// `npm test`: lets turbo run the tasks of turbo.json, and sums them up. Arguments are passed to
+// `npm test`: runs the tasks of turbo.json and then the tests, and sums them up. Arguments are for
 // vitest: `npm test -- packages/raft`. The last line is `N passed, N failed`. The line before it
 // names what was left out because a program is not installed.
 import { spawnSync } from "node:child_process";
@@ -18,17 +18,21 @@ const vitestReport = join(scratch, "vitest.json");
 const missingFile = join(scratch, "missing-programs.txt");
 writeFileSync(missingFile, "");
 
-const turbo = join(root, "node_modules", "turbo", "bin", "turbo");
-const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${vitestReport}`];
-const { status } = spawnSync(
-  process.execPath,
-  [turbo, "run", "check:tests", "--continue=always", "--", ...reporters, ...process.argv.slice(2)],
-  {
+/** Runs a tool of node_modules. Reports whether it succeeds. */
+function run(tool, args) {
+  const { status } = spawnSync(process.execPath, [join(root, "node_modules", tool), ...args], {
     cwd: root,
     stdio: ["ignore", "inherit", "inherit"],
     env: { ...process.env, MISSING_PROGRAMS_FILE: missingFile, TURBO_TELEMETRY_DISABLED: "1" },
-  },
-);
+  });
+  return status === 0;
+}
+
+// Arguments for turbo would be in the hash of each task, so vitest is not one of its tasks.
+const { tasks } = JSON.parse(readFileSync(join(root, "turbo.json"), "utf8"));
+const checksPass = run("turbo/bin/turbo", ["run", ...Object.keys(tasks), "--continue=always"]);
+const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${vitestReport}`];
+const testsPass = run("vitest/vitest.mjs", ["run", ...reporters, ...process.argv.slice(2)]);
 
 /** The numbers in vitest's report; zeros if it wrote none. */
 function vitestCounts() {
@@ -46,7 +50,7 @@ const missing = [...new Set(readFileSync(missingFile, "utf8").match(/\w+/g))].so
 rmSync(scratch, { recursive: true, force: true });
 
 // turbo has named the tasks that failed.
-const failed = Math.max(tests.failed, status === 0 ? 0 : 1);
+const failed = Math.max(tests.failed, checksPass && testsPass ? 0 : 1);
 if (tests.skipped > 0 || missing.length > 0) {
   const checksToo = missing.includes("git") || missing.includes("go") ? " and some checks" : "";
   const why = missing.length > 0 ? `: ${advice(missing)}` : "";

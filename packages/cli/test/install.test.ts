@@ -11,7 +11,6 @@ import { project } from "./support/project.ts";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 const at = (path: string) => join(root, path);
-const hasGo = has("go");
 
 /** npm reads settings from the environment, and `npm test` writes its own there. */
 const withoutNpm = Object.fromEntries(
@@ -75,7 +74,7 @@ describe("an installed raft-stress", { timeout: 600_000 }, () => {
     expect(await run("TestBasicAgree2B", "TestBasic3A", ...ofUser)).toMatch(
       /\n2 passed, 0 failed$/,
     );
-    if (hasGo) {
+    if (has("go")) {
       const outcomes = at("packages/go/test/fixtures/outcomes");
       expect(await run("--go", outcomes, "TestSleepsAnHour", "-n", "1")).toMatch(/\n1 passed, 0 f/);
     }

@@ -10,8 +10,6 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { bin, environment, newDirectory, runLines, start } from "../support/command.ts";
 
-const hasGo = has("go", "ps");
-
 const lab = fileURLToPath(new URL("../fixtures/go-lab", import.meta.url));
 const lastLine = (stdout: string) => stdout.split("\n").at(-1);
 
@@ -54,7 +52,7 @@ function go(
   });
 }
 
-describe.skipIf(!hasGo)("--go", { timeout: compileMs }, () => {
+describe.runIf(has("go", "ps"))("--go", { timeout: compileMs }, () => {
   // Fill the build cache, because the tests have time limits.
   beforeAll(async () => {
     await execa("go", ["test", "-c", "-o", "/dev/null", "."], { cwd: lab });
@@ -308,12 +306,16 @@ it.skipIf(!hasRaceDetector).each(["virtual", "real"])(
   },
 );
 
-it.skipIf(!hasGo)("--race says so if it cannot detect races", { timeout: compileMs }, async () => {
-  const options = { env: { CGO_ENABLED: "0" }, timeoutMs: compileMs };
-  const { stderr, exitCode } = await start(["--go", lab, "2A", "-r", "-n", "1"], options);
-  expect(stderr).toContain("data races are not detected: that needs a C compiler");
-  expect(exitCode).toBe(0);
-});
+it.runIf(has("go"))(
+  "--race says so if it cannot detect races",
+  { timeout: compileMs },
+  async () => {
+    const options = { env: { CGO_ENABLED: "0" }, timeoutMs: compileMs };
+    const { stderr, exitCode } = await start(["--go", lab, "2A", "-r", "-n", "1"], options);
+    expect(stderr).toContain("data races are not detected: that needs a C compiler");
+    expect(exitCode).toBe(0);
+  },
+);
 
 describe("without --go", () => {
   it("a hint is printed in a Go module with tests", async () => {

@@ -1,6 +1,6 @@
 // Finds the packages that a command line names.
 import { type Dirent, readdirSync, readFileSync, statSync } from "node:fs";
-import { dirname, join, relative, resolve, sep } from "node:path";
+import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { CannotCompile, go } from "@raft-stress/go/go-tool";
 import type { SessionRequest } from "../request.ts";
 import { unusable } from "./go-package.ts";
@@ -41,6 +41,9 @@ export async function findPackages(
     const [, folder] = /^(.*)[\\/]\.\.\.\/?$/.exec(word) ?? [];
     // The module may be below the current directory, as that of the labs is.
     const isBelow = folder !== undefined && isDirectory(folder);
+    // The go tool would take it for a folder, too.
+    if (!isBelow && !word.includes("...") && (/^\.\.?[\\/]/.test(word) || isAbsolute(word)))
+      throw unusable(`--go: the directory '${word}' does not exist`);
     const where = isBelow ? resolve(from, folder) : from;
     const directories = await listed(isBelow ? "./..." : word, where, options.tags);
     const isPattern = word.includes("...") || /^[\w-]+\.[\w.-]+\//.test(word);

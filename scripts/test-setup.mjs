@@ -1,0 +1,44 @@
+// @ts-check
+// Runs once before all tests: builds the packages, whose output the tests use, and gives the tests
+// a temporary folder that is removed after them. With KEEP_TEST_FILES=1 it stays.
+import { execFileSync } from "node:child_process";
+import { chmodSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+
+export default function setUp() {
+  // Vitest calls this for each project.
+  if (process.env.TEST_FOLDER_OF === String(process.pid)) return undefined;
+  process.env.TEST_FOLDER_OF = String(process.pid);
+  const launch = fileURLToPath(new URL("launch.mjs", import.meta.url));
+  execFileSync(process.execPath, [launch, "--prepare"], { stdio: "inherit" });
+  // The name is short, because the paths of sockets have a limit. A test changes its user.
+  const folder = mkdtempSync(join(tmpdir(), "t"));
+  chmodSync(folder, 0o1777);
+  process.env[process.platform === "win32" ? "TEMP" : "TMPDIR"] = folder;
+  return () => {
+    if (process.env.KEEP_TEST_FILES) console.log(`The files of the tests are in ${folder}`);
+    else remove(folder);
+  };
+}
+
+/** @param {string} folder */
+function remove(folder) {
+  try {
+    rmSync(folder, { recursive: true, force: true });
+  } catch {
+    makeWritable(folder);
+    rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+  }
+}
+
+/**
+ * Tests make folders that their owner cannot read or change.
+ * @param {string} folder
+ */
+function makeWritable(folder) {
+  chmodSync(folder, 0o700);
+  for (const entry of readdirSync(folder, { withFileTypes: true }))
+    if (entry.isDirectory()) makeWritable(join(folder, entry.name));
+}
