@@ -8,12 +8,10 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
 import { compileTests, type GoRun, GoRunner } from "../dist/index.js";
 
-const hasGo = has("go");
-
 const directory = fileURLToPath(new URL("./fixtures/outcomes", import.meta.url));
 const seed = "5e1f09a7c3d2b481";
 
-describe.skipIf(!hasGo)("a Go test on the virtual clock", { timeout: 240_000 }, () => {
+describe.runIf(has("go"))("a Go test on the virtual clock", { timeout: 240_000 }, () => {
   const scratch = mkdtempSync(join(tmpdir(), "go-runner-"));
   let runner: GoRunner;
   let count = 0;
@@ -128,7 +126,7 @@ describe.skipIf(!hasGo)("a Go test on the virtual clock", { timeout: 240_000 }, 
   });
 });
 
-it.skipIf(!hasGo)(
+it.runIf(has("go"))(
   "runs tests as WebAssembly where native programs have no virtual clock",
   async () => {
     const scratch = mkdtempSync(join(tmpdir(), "go-wasm-"));
