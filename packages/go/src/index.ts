@@ -21,3 +21,4 @@ export {
   type Value,
 } from "./notes/notes.ts";
 export type { BreakPoint, GoJob, GoRun, GoRunnerOptions } from "./run/runner.ts";
+export type { Variation } from "./run/variation.ts";

@@ -123,6 +123,7 @@ async function logRequest(
         go: go === undefined ? undefined : fromHere(go, directory),
         tags,
         testArgs,
+        plan: external.plan,
         coverage: coverage || options.coverage,
         race,
         engine: given.engine === undefined ? (header.simulation?.engine ?? "auto") : options.engine,

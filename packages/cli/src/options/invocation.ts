@@ -96,6 +96,7 @@ function optionWords(options: Partial<Options>, ...names: readonly OptionName[])
  */
 export function externalReplayFor(
   options: Partial<Options>,
+  runs = 1,
 ): (test: string, seed: string, log?: string) => string {
   const start = startedAs();
   const { exec } = options;
@@ -110,13 +111,14 @@ export function externalReplayFor(
           "tags",
           "testArgs",
           "coverage",
+          "plan",
           "skipInvariants",
         )
       : optionWords(options, "exec", "shell");
   const limit = optionWords(options, "timeout");
   return (test, seed, log) => {
     if (log !== undefined && exec?.includes("{iter}")) return `${start} replay ${shellWord(log)}`;
-    return withTest(`${start}${what}`, test, `--seed ${seed} -n 1${limit}`);
+    return withTest(`${start}${what}`, test, `--seed ${seed} -n ${runs}${limit}`);
   };
 }
 

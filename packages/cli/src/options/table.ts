@@ -1,4 +1,5 @@
 import { constants } from "node:os";
+import type { Variation } from "@raft-stress/go";
 import { parseSeed } from "@raft-stress/harness/seed";
 import { parseDuration } from "./durations.ts";
 import { invariantsHint, parseInvariants } from "./invariant-names.ts";
@@ -48,6 +49,7 @@ const textExpected = {
   FILE: "the path of a file",
   LIST: "a list separated by commas",
   NAME: "a name",
+  STEPS: "the steps of a plan, as a replay line has them",
   URL: "a URL such as redis://:PASSWORD@HOST:6379",
 };
 
@@ -291,6 +293,10 @@ const reproduce = {
       "Seed of the command: the seeds of all runs are derived from it. The first run of each " +
       "test uses S itself, so `TEST --seed R -n 1` repeats the run with seed R.",
   }),
+  plan: text(
+    "STEPS",
+    "With --go: the steps that the tests of part X take, instead of those of their seeds.",
+  ),
   checkDeterminism: toggle("Make every run twice, and report the first event that differs."),
 } as const;
 
@@ -350,8 +356,9 @@ const output = {
   ),
   report: toggle("Do not write report.html beside the logs of failures.", { default: true }),
   explainBudget: duration(
-    "Real time spent on each cause to find a shorter run that fails for the same cause.",
-    { default: 2000, defaultText: "2s" },
+    "Real time spent on each cause to reduce it: to a shorter run, and with --go to the lines " +
+      "at which goroutines must be late, or to a small plan.",
+    { defaultText: "2s, with --go 20s" },
   ),
   json: text(
     "FILE",
@@ -467,4 +474,9 @@ export function isAdversarial(options: Pick<Options, "race" | "exec" | "go">): b
 /** Reports whether the tests are external commands (--exec, --go). */
 export function isExternal({ exec, go }: Pick<Options, "exec" | "go">): boolean {
   return exec !== undefined || go !== undefined;
+}
+
+/** Returns the options that change what the seed of a Go test does. */
+export function variationOf({ plan }: Pick<Options, keyof Variation>): Variation {
+  return { plan };
 }

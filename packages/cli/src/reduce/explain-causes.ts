@@ -1,3 +1,4 @@
+import type { Job } from "@raft-stress/harness";
 import type { RunResult } from "../results/run-result.ts";
 import { type Cause, causesOf, type FailedRun, failedRun, type Tally } from "../results/tally.ts";
 import type { BatchEnd, Executor } from "../runner/executor.ts";
@@ -7,6 +8,7 @@ import {
   investigate,
   type RunExecutor,
 } from "./investigate.ts";
+import type { Proven } from "./prove.ts";
 
 /** Causes whose runs are repeated. For further causes, only the explanation of the run is shown. */
 const maxInvestigated = 5;
@@ -17,6 +19,8 @@ export interface ExplainOptions {
   readonly budgetMs: number;
   /** Ends the current run and all investigations. Results of finished ones are returned. */
   readonly cancelSignal: AbortSignal;
+  /** Reduces the failed run of a Go test, and saves the log of the result under the name. */
+  prove(job: Job, name: string): Promise<Proven | undefined>;
   /** Saves the log of a run as `TEST_NAME.log`. Returns its path; undefined if it has none. */
   saveLog(result: RunResult, name: string): string | undefined;
 }
@@ -28,7 +32,7 @@ export interface ExplainOptions {
  */
 export async function explainCauses(
   tally: Tally,
-  { executor, budgetMs, cancelSignal, saveLog }: ExplainOptions,
+  { executor, budgetMs, cancelSignal, prove, saveLog }: ExplainOptions,
 ): Promise<Investigations> {
   const found = new Map<string, Investigation>();
   const cancellable = untilCancelled(executor, cancelSignal);
@@ -36,9 +40,17 @@ export async function explainCauses(
     const { job, length: events } = cause.shortest;
     const isSafety = cause.shortest.failure?.aspect === "safety";
     const known = { job, events, cause: cause.text, isSafety };
+    const name = found.size === 0 ? "shortest" : `shortest-${found.size + 1}`;
+    const proven = await prove(job, name);
+    if (proven !== undefined) {
+      const { result, log } = proven;
+      found.set(cause.text, { failing: [result], passing: undefined, failureRates: [], log });
+      replaceShortest(tally, cause.shortest, failedRun(result, log));
+      continue;
+    }
+    if (cause.shortest.outcome === "timeout") continue;
     const investigation = await investigate(cancellable, known, budgetMs);
     if (cancelSignal.aborted) break;
-    const name = found.size === 0 ? "shortest" : `shortest-${found.size + 1}`;
     const [shortest, original] = investigation.failing;
     const log = original === undefined ? cause.shortest.log : saveLog(shortest!, name);
     found.set(cause.text, { ...investigation, log });
@@ -66,9 +78,7 @@ function replaceShortest({ tests }: Tally, former: FailedRun, shortest: FailedRu
 
 /** Reports whether the shortest run of a cause can be repeated: not if its thread was lost. */
 function canBeRepeated({ shortest: { outcome, length, failure } }: Cause): boolean {
-  return (
-    length > 0 &&
-    failure !== undefined &&
-    (outcome === "fail" || outcome === "stuck" || outcome === "crash")
-  );
+  // The limit of a Go test is virtual time.
+  const isVirtual = outcome !== "timeout" || failure?.kind === "timeout";
+  return length > 0 && failure !== undefined && outcome !== "nondeterministic" && isVirtual;
 }

@@ -1,7 +1,7 @@
 import { coverageKeys, invariantKeys, invariants } from "@raft-stress/harness/results";
 import { ownVersion } from "../options/invocation.ts";
 import type { EndReason, RunFailure, RunFinished } from "../results/run-result.ts";
-import { checkCountsOf, named, type Tally } from "../results/tally.ts";
+import { causesOf, checkCountsOf, named, type Tally } from "../results/tally.ts";
 import type { Goal } from "../runner/goal.ts";
 import type { Session } from "../suites/request.ts";
 import { jsonLine } from "../terminal/plain-text.ts";
@@ -113,6 +113,7 @@ export function summaryLine(
     ),
     ...(checks.length > 0 && checksAndLooks(checks, skippedInvariants)),
     skippedInvariants,
+    ...proofsOf(tally),
     tests: tally.tests.map(({ test, failed, total, skipped, seconds, coverage }) => ({
       test: test.name,
       failed,
@@ -123,6 +124,16 @@ export function summaryLine(
       ...(coverage.length > 0 && { reached: named(coverageKeys, coverage) }),
     })),
   });
+}
+
+/** Experiments follow the runs, so that the lines of the runs cannot have their results. */
+function proofsOf(tally: Tally): object {
+  const proofs = causesOf(tally).flatMap(({ text, shortest: { job, failure, log } }) => {
+    const { test, seed } = job;
+    const { proof, plan } = failure ?? {};
+    return proof === undefined ? [] : { cause: text, test, seed, log, ...proof, plan };
+  });
+  return proofs.length === 0 ? {} : { proofs };
 }
 
 /** `looks` is the former name of `checks`. */

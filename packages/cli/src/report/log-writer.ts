@@ -10,7 +10,7 @@ export function logWriter(session: Session, backend: Backend, logs: LogStore): S
   return (result, name) => {
     const { job, log, files } = result;
     if (log === undefined && files === undefined) return undefined;
-    const replay = backend.replayCommand(job.test, job.seed);
+    const replay = result.failure?.proof?.command ?? backend.replayCommand(job.test, job.seed);
     const part = backend.partOf?.(job.test) ?? { backend, test: job.test };
     const own = { ...result, job: { ...job, test: part.test } };
     const header = formatLogHeader(own, command, part.backend.origin, replay);

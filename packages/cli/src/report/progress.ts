@@ -11,7 +11,10 @@ const lineMs = 2_000;
 
 type Kind = "panel" | "line" | "heartbeat" | "none";
 
-function progressKind({ progress, reporter, quiet }: Options, output: Output): Kind {
+export function progressKind(
+  { progress, reporter, quiet }: Options,
+  notify: Output["notify"],
+): Kind {
   if (quiet) return "none";
   const wanted = reporter?.find((name) => name === "panel" || name === "line") ?? progress;
   const { isTTY, columns } = process.stderr;
@@ -19,7 +22,7 @@ function progressKind({ progress, reporter, quiet }: Options, output: Output): K
   const canPanel = isTTY && columns > 0 && process.env.TERM !== "dumb";
   if (wanted === "auto") return canPanel && !process.env.CI ? "panel" : "heartbeat";
   if (wanted === "panel" && !canPanel) {
-    output.notify("raft-stress: the panel needs a terminal: progress is printed in lines");
+    notify("raft-stress: the panel needs a terminal: progress is printed in lines");
     return "line";
   }
   return wanted;
@@ -27,7 +30,7 @@ function progressKind({ progress, reporter, quiet }: Options, output: Output): K
 
 /** Starts the progress display. Returns a function that ends it. */
 export function startProgress(view: ProgressView, options: Options, output: Output): () => void {
-  const kind = progressKind(options, output);
+  const kind = progressKind(options, output.notify);
   if (kind === "none") return () => {};
   if (kind === "panel") {
     // Lines that are printed meanwhile appear above the panel.

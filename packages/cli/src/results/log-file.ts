@@ -1,10 +1,10 @@
-import type { Simulation } from "@raft-stress/go";
+import type { Simulation, Variation } from "@raft-stress/go";
 import type { ClockKind, RunSettings } from "@raft-stress/harness";
 import { ownVersion, shellWord } from "../options/invocation.ts";
 import type { RunResult } from "./run-result.ts";
 
 /** The options of an external command, for its replay. */
-export interface ExternalOrigin {
+export interface ExternalOrigin extends Variation {
   readonly exec?: string | undefined;
   readonly shell?: boolean | undefined;
   readonly go?: string | undefined;
@@ -72,7 +72,7 @@ export function formatLogHeader(
     implementation: origin.raft,
     service: origin.kv,
     "code hash": origin.codeHash,
-    external: origin.external && JSON.stringify(origin.external),
+    external: origin.external && JSON.stringify({ ...origin.external, ...result.variation }),
     clock: settings.clock,
     engine: origin.simulation?.engine,
     go: origin.simulation?.go,
@@ -94,6 +94,7 @@ export function formatLogHeader(
     excused: result.excused,
     cause: failure?.cause,
     reason: failure?.reason,
+    proof: failure?.proof?.sentence,
     seconds: Number(result.seconds.toFixed(6)),
     "real milliseconds": result.realMs.toFixed(3),
     "trace hash": result.traceHash || absent,
@@ -155,6 +156,7 @@ const externalTypes = {
   race: "boolean",
   coverage: "boolean",
   timeoutMs: "number",
+  plan: "string",
 };
 
 /** Throws SyntaxError if the text is not what `formatLogHeader` writes. */

@@ -1,4 +1,4 @@
-import type { CodeBlock } from "@raft-stress/go";
+import type { CodeBlock, Variation } from "@raft-stress/go";
 import type { RunFailure } from "@raft-stress/go/diagnose";
 import type { IterationResult } from "@raft-stress/harness";
 import type { LogContent } from "./log-store.ts";
@@ -37,6 +37,8 @@ export interface RunResult
   readonly isSkipped?: boolean;
   /** Whether a Go test missed a deadline, and this is its repetition on a faster machine. */
   readonly onFastMachine?: boolean;
+  /** What an experiment has changed in this run of a Go test. */
+  readonly variation?: Variation;
   /** Short hashes of the user's variables that a Go test has read, by name. */
   readonly fingerprints?: Readonly<Record<string, string>> | undefined;
   /** The user's code that was executed so far in this run's batch; only for --coverage. */

@@ -41,10 +41,13 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     const reason = await makeRuns(command, reporting, interruption);
     const cancel = new AbortController();
     interruption.onSignal(() => cancel.abort());
-    const explained = await explain(command, reason, cancel.signal);
-    if (explained.size > 0) record.write();
     const isInterrupted = reason === "interrupted";
     const { backend, goal, tally } = command;
+    const explained: Investigations =
+      tally.failed === 0 || !backend.canRecord || isInterrupted
+        ? new Map()
+        : await (await import("./explain.ts")).explain(command, cancel.signal);
+    if (explained.size > 0) record.write();
     const unreachedCode = isInterrupted ? undefined : await backend.unreachedCode?.();
     // The threads end while the files are written.
     const closed = backend.executor.close();
@@ -174,24 +177,6 @@ async function recordNight({ session, tally, backend }: Command): Promise<NightR
   const night = await import("../history/changes.ts");
   const { codeHash: code } = backend.origin;
   return night.recordNight(options.history, { subject: testedAs, commit, code, seed }, tally);
-}
-
-/** Repeats failed runs to explain their causes, unless the user has interrupted the command. */
-async function explain(
-  { session, tally, backend, saveLog }: Command,
-  reason: EndReason,
-  cancelSignal: AbortSignal,
-): Promise<Investigations> {
-  const { canRecord, canContinue, executor } = backend;
-  if (tally.failed === 0 || !canRecord || reason === "interrupted") return new Map();
-  const { explainCauses } = await import("../reduce/explain-causes.ts");
-  const isReplay = session.request.comment !== undefined;
-  return explainCauses(tally, {
-    executor,
-    budgetMs: isReplay || !canContinue ? 0 : session.options.explainBudget,
-    cancelSignal,
-    saveLog,
-  });
 }
 
 /** Returns the path of the report; undefined if there is none. */

@@ -2,6 +2,7 @@ import type { CodeBlock, CompiledTests, GoRunner } from "@raft-stress/go";
 import type { UnreachedCode } from "../code-coverage/coverage.ts";
 import type { Plan } from "../plan/plan.ts";
 import type { TestInfo } from "../plan/select.ts";
+import type { Experiments } from "../reduce/experiments.ts";
 import type { LogOrigin } from "../results/log-file.ts";
 import type { LogStore } from "../results/log-store.ts";
 import type { RunResult, SaveLog } from "../results/run-result.ts";
@@ -40,6 +41,8 @@ export interface Backend {
   readonly canRecord: boolean;
   /** Whether it can continue a run from an event with other random numbers. */
   readonly canContinue: boolean;
+  /** Only for one Go package on the virtual clock. */
+  readonly experiments?: Experiments;
   /** The lines in the header of a log that identify the tested code. */
   readonly origin: LogOrigin;
   /** With several Go packages: the backend of a test's package, and the name of the test there. */

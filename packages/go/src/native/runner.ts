@@ -49,12 +49,15 @@ export class NativeRunner extends BaseRunner {
       outputFile: job.outputFile,
       isRecorded: job.isRecorded ?? false,
       skippedInvariants: job.skippedInvariants ?? this.options.skippedInvariants,
+      isTrial: job.isTrial ?? false,
       breakAt: job.breakAt,
       isRace: tests.hasRaceDetector,
     };
     if (this.#isClosed) return closed(schedule);
     const { port1, port2 } = new MessageChannel();
     this.#active.add(port1);
+    const abort = () => port1.postMessage("closed" satisfies Order);
+    job.signal?.addEventListener("abort", abort);
     const starts = this.#startsOf(job);
     let failure: unknown;
     port1.on("message", async (question: string | BreakPoint) => {
@@ -84,6 +87,7 @@ export class NativeRunner extends BaseRunner {
       if (!this.#isClosed) throw error;
       return closed(schedule);
     } finally {
+      job.signal?.removeEventListener("abort", abort);
       this.#active.delete(port1);
       port1.close();
     }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { runArguments, testNames } from "../arguments.ts";
 import { type FolderPlan, planFolder } from "./run-folder.ts";
 import type { GoJob, GoRun, GoRunnerOptions } from "./runner.ts";
-import { plain, type Schedule, scheduleOf, scheduleVariables } from "./schedule.ts";
+import { type Schedule, scheduleOf, scheduleVariables } from "./schedule.ts";
 import { fingerprintsOf, inheriting, userVariables, type Variables } from "./variables.ts";
 
 /** How to run a test binary, with the part of its environment that both engines need. */
@@ -52,12 +52,13 @@ export abstract class BaseRunner {
   async #launch(args: readonly string[], job: GoJob): Promise<GoRun> {
     const { test, seed, isHarsh } = job;
     const { isLab, startMs } = this.options.tests;
-    const schedule = job.isPlain ? plain : scheduleOf(test, seed, isHarsh, isLab);
+    const schedule = scheduleOf(test, seed, isHarsh, isLab);
     const variables = userVariables();
     const environment = {
       RAFT_STRESS: "1",
       RAFT_STRESS_SEED: seed,
       RAFT_STRESS_START_MS: String(startMs),
+      ...(job.variation?.plan !== undefined && { RAFT_STRESS_PLAN: job.variation.plan }),
       ...inheriting(variables),
       ...scheduleVariables(seed, schedule, isLab),
     };

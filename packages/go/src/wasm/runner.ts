@@ -61,6 +61,8 @@ export class WasmRunner extends BaseRunner {
     const beganMs = performance.now();
     // Runs never wait, so that real time stands for processor time.
     const timer = setTimeout(() => abort.abort("overdue"), runLimitMs);
+    const close = () => abort.abort("closed");
+    job.signal?.addEventListener("abort", close);
     this.#active.add(abort);
     makeOwnFolder(folder, this.folder);
     writeFileSync(outputFile, "");
@@ -81,6 +83,7 @@ export class WasmRunner extends BaseRunner {
       };
     } finally {
       clearTimeout(timer);
+      job.signal?.removeEventListener("abort", close);
       this.#active.delete(abort);
       removeFolder(folder);
     }

@@ -1,6 +1,6 @@
 import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import type { Gap, GoJob, GoRun, GoRunner } from "@raft-stress/go";
+import type { Gap, GoJob, GoRun, GoRunner, Variation } from "@raft-stress/go";
 import {
   howFar,
   type IsLog,
@@ -13,7 +13,8 @@ import { explainGo, explainNotes } from "@raft-stress/go/explain";
 import type { Job } from "@raft-stress/harness";
 import { explanationLines } from "@raft-stress/harness/explain";
 import { invariants } from "@raft-stress/harness/results";
-import type { Options } from "../../options/table.ts";
+import { type Options, variationOf } from "../../options/table.ts";
+import type { Trial } from "../../reduce/trials.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import {
   type Batch,
@@ -85,23 +86,19 @@ export class VirtualExecutor implements Executor {
   }
 
   async #runBatch({ jobs, settings }: Batch, onResults: OnResults): Promise<BatchEnd> {
-    const { scratch, realTime } = this.#parts;
+    const { realTime } = this.#parts;
     for (const [position, job] of jobs.entries()) {
       const onResult = (result: RunResult) => onResults([[position, result]]);
       const isRecorded = settings?.record === true;
       if (!realTime.has(job.test)) {
-        this.#active.set(job, performance.now());
-        const folder = scratch.newFolder();
-        try {
-          const result = await (isRecorded ? this.#record(job, folder) : this.#runJob(job, folder));
-          if (result !== needsRealTime) {
-            if (result !== undefined) onResult(result);
-            continue;
-          }
-        } finally {
-          scratch.removeFolder(folder);
-          this.#active.delete(job);
-        }
+        const isDone = await this.#inFolder(job, async (folder) => {
+          const result = isRecorded
+            ? (await this.#record(job, folder))?.result
+            : await this.#runJob(job, folder);
+          if (result !== needsRealTime && result !== undefined) onResult(result);
+          return result !== needsRealTime;
+        });
+        if (isDone) continue;
       }
       // In real time, runs are not recorded.
       if (isRecorded) continue;
@@ -142,40 +139,70 @@ export class VirtualExecutor implements Executor {
   }
 
   /** Repeats an earlier run and records the messages between its servers. */
-  async #record(job: Job, folder: RunFolder): Promise<RunResult | undefined> {
+  async #record(job: Job, folder: RunFolder, variation: Variation = {}) {
     // The runs of the command are over. One that is stopped would be explained by its middle.
     this.#cancelStop?.();
-    const { run } = await this.#runFairly(job, folder, { isRecorded: true });
+    const { run } = await this.#runFairly(job, folder, { isRecorded: true, variation });
     if (run.stopped === "closed" || run.stopped === "unsimulated") return undefined;
     const { entries = [] } = run;
     const servers = 1 + entries.reduce((highest, { server }) => Math.max(highest, server), -1);
     const judged = this.#judge(job, run, folder);
     const result = await this.#explained(judged, run, outputOf(run, folder), folder);
     const { failure } = result;
-    if (failure === undefined) return { ...result, entries, servers };
+    if (failure === undefined) return { run, result: { ...result, entries, servers } };
     const notes =
       failure.kind === "violation"
-        ? [await this.#ownVerdict(job, folder)]
+        ? [await this.#ownVerdict({ ...job }, variation)]
         : this.#delays.remarks(result);
-    return {
-      ...result,
-      failure: { ...failure, ...(notes.length > 0 && { notes }) },
-      entries,
-      servers,
-    };
+    const allNotes = [...(failure.notes ?? []), ...notes];
+    const noted = { ...failure, ...(allNotes.length > 0 && { notes: allNotes }) };
+    return { run, result: { ...result, failure: noted, entries, servers } };
+  }
+
+  /** Makes a run only for its cause; see `Experiments`. */
+  async try(job: Job, variation: Variation, signal: AbortSignal): Promise<Trial | undefined> {
+    this.#cancelStop?.();
+    return this.#inFolder(job, async (folder) => {
+      const { run } = await this.#runFairly(job, folder, { variation, signal, isTrial: true });
+      if (run.stopped === "closed" || run.stopped === "unsimulated") return undefined;
+      return { cause: this.#judge(job, run, folder).failure?.cause };
+    });
+  }
+
+  /** Makes a run with its explanation and its files; see `Experiments`. */
+  show(job: Job, variation: Variation, onResult: (result: RunResult) => void): Promise<void> {
+    return this.#inFolder(job, async (folder) => {
+      const recorded = await this.#record(job, folder, variation);
+      if (recorded === undefined) return;
+      const { result, run } = recorded;
+      onResult({ ...result, variation, files: this.#filesOf(result, run, folder) });
+    });
+  }
+
+  async #inFolder<T>(job: Job, work: (folder: RunFolder) => Promise<T>): Promise<T> {
+    const { scratch } = this.#parts;
+    this.#active.set(job, performance.now());
+    const folder = scratch.newFolder();
+    try {
+      return await work(folder);
+    } finally {
+      scratch.removeFolder(folder);
+      this.#active.delete(job);
+    }
   }
 
   /** Says how a run ends if its violation does not stop it: a grader sees only that. */
-  async #ownVerdict(job: Job, folder: RunFolder): Promise<string> {
-    rmSync(folder.output, { force: true });
+  #ownVerdict(job: Job, variation: Variation): Promise<string> {
     const skippedInvariants = Object.values(invariants).map(({ name }) => name);
-    const { run } = await this.#runFairly(job, folder, { skippedInvariants });
-    if (run.stopped === "closed" || run.stopped === "unsimulated")
-      return "it is not known whether the test itself fails in this run";
-    const { failure } = this.#judge(job, run, folder);
-    return failure === undefined
-      ? "the test itself passes in this run: go test does not check this invariant"
-      : `the test itself fails in this run, too: ${failure.reason.split("\n")[0]}`;
+    return this.#inFolder(job, async (folder) => {
+      const { run } = await this.#runFairly(job, folder, { skippedInvariants, variation });
+      if (run.stopped === "closed" || run.stopped === "unsimulated")
+        return "it is not known whether the test itself fails in this run";
+      const { failure } = this.#judge(job, run, folder);
+      return failure === undefined
+        ? "the test itself passes in this run: go test does not check this invariant"
+        : `the test itself fails in this run, too: ${failure.reason.split("\n")[0]}`;
+    });
   }
 
   /**
@@ -185,7 +212,7 @@ export class VirtualExecutor implements Executor {
   async #runFairly(
     job: Job,
     folder: RunFolder,
-    how: Pick<GoJob, "isRecorded" | "skippedInvariants"> = {},
+    how: Omit<GoJob, keyof Job | "isHarsh" | "outputFile"> = {},
   ) {
     const outputFile = folder.output;
     const run = await this.#runOnce(job, { outputFile, ...how });
@@ -201,7 +228,8 @@ export class VirtualExecutor implements Executor {
   async #runOnce({ seed, test }: Job, how: Omit<GoJob, keyof Job | "isHarsh">): Promise<GoRun> {
     const { runner, options } = this.#parts;
     // With --race, schedules have more and longer delays.
-    const run = await runner.run({ seed, test, isHarsh: options.race, ...how });
+    const variation = { ...variationOf(options), ...how.variation };
+    const run = await runner.run({ seed, test, isHarsh: options.race, ...how, variation });
     await awaitInterrupt(run.signal);
     return run;
   }

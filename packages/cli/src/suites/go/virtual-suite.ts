@@ -14,7 +14,7 @@ import { splitFlags } from "@raft-stress/go/arguments";
 import { shownPath } from "@raft-stress/harness/results";
 import { externalReplayFor } from "../../options/invocation.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
-import type { Options } from "../../options/table.ts";
+import { type Options, variationOf } from "../../options/table.ts";
 import type { TestInfo } from "../../plan/select.ts";
 import type { Scratch } from "../process/run-folder.ts";
 import type { OpenRequest } from "../request.ts";
@@ -143,11 +143,27 @@ function backend(
     executor,
     canRecord: true,
     canContinue: false,
+    experiments: {
+      capacity: executor.capacity,
+      try: (...trial) => executor.try(...trial),
+      show: (...shown) => executor.show(...shown),
+      reduce: async () => undefined,
+      command: ({ test, seed }, variation, runs) =>
+        externalReplayFor({ ...options, ...variation, go, engine }, runs)(test, seed),
+    },
     origin: {
       raft: undefined,
       codeHash,
       simulation,
-      external: { go, tags, testArgs, race, coverage, timeoutMs: options.timeout },
+      external: {
+        go,
+        tags,
+        testArgs,
+        race,
+        coverage,
+        timeoutMs: options.timeout,
+        ...variationOf(options),
+      },
     },
     replayCommand: externalReplayFor({ ...options, go, engine }),
     saved: (...saved) => realTime.saved(...saved),

@@ -1,5 +1,5 @@
 // Reads the output of a Go test: how it ended, and why. `--exec` uses this, too.
-export { type RunFailure, type Verdict, verdict } from "../verdict.ts";
+export { type Proof, type RunFailure, type Verdict, verdict } from "../verdict.ts";
 export { type Cause, causeOf, lastErrorLine } from "./cause.ts";
 export { ginkgoFailure, goPanic, goRace, goTestFailure, type IsLog, labFatal } from "./failure.ts";
 export {

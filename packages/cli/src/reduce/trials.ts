@@ -1,0 +1,164 @@
+// Experiments with a failure of a Go test. A changed run is another run, so that one seed says
+// little: a variation is tried with several seeds, and the runs with the cause are counted.
+import type { Variation } from "@raft-stress/go";
+import type { Proof } from "@raft-stress/go/diagnose";
+import type { Job } from "@raft-stress/harness";
+import { formatSeed, parseSeed, runSeed } from "@raft-stress/harness/seed";
+import { leaveOut, type Reduced } from "./leave-out.ts";
+
+/** The end of a run that is neither explained nor logged. */
+export interface Trial {
+  /** Undefined if it has passed. */
+  readonly cause: string | undefined;
+}
+
+/** Makes one run. Returns undefined if it was stopped, as it is when the signal is aborted. */
+export type Try = (job: Job, variation: Variation, end: AbortSignal) => Promise<Trial | undefined>;
+
+/** What a search has found: a run to show instead of the failed one, and the evidence. */
+export interface Reduction {
+  readonly seed: string;
+  readonly variation: Variation;
+  readonly proof: Omit<Proof, "command">;
+}
+
+/** How often a variation has failed with the cause. */
+export interface Rate {
+  readonly runs: number;
+  readonly failed: number;
+  /** The seeds of these runs. */
+  readonly seeds: readonly string[];
+}
+
+export interface TrialsOptions {
+  readonly try: Try;
+  /** The number of parallel runs. */
+  readonly capacity: number;
+  /** The failed run, and its cause. */
+  readonly job: Job;
+  readonly cause: string;
+  /** Real time for all runs. */
+  readonly budgetMs: number;
+  readonly cancelSignal: AbortSignal;
+  /** Called after each run, with the latest `stage`. */
+  onProgress(stage: string, runs: number): void;
+}
+
+/** The runs of a proof, and of its control, if there is time for them. */
+export const proofRuns = 20;
+
+export class Trials {
+  readonly job: Job;
+  readonly cause: string;
+  readonly capacity: number;
+  /** What the search does now, for the user: `leaving out steps, 12 remain`. */
+  stage = "";
+  /** The number of finished runs. */
+  runs = 0;
+  readonly #options: TrialsOptions;
+  readonly #startMs = performance.now();
+  readonly #end: AbortSignal;
+  #seeds = 0;
+
+  constructor(options: TrialsOptions) {
+    this.#options = options;
+    this.job = options.job;
+    this.cause = options.cause;
+    this.capacity = options.capacity;
+    const end = new AbortController();
+    const budgetMs = Math.min(options.budgetMs, 2 ** 31 - 1);
+    setTimeout(() => end.abort(), budgetMs).unref();
+    options.cancelSignal.addEventListener("abort", () => end.abort());
+    this.#end = end.signal;
+  }
+
+  /** Whether the budget is used up. No run is made then. */
+  get isOver(): boolean {
+    return this.#end.aborted;
+  }
+
+  /** Whether a search should end, because the proof needs the rest of the budget. */
+  get isSearchOver(): boolean {
+    const { budgetMs } = this.#options;
+    const usedMs = performance.now() - this.#startMs;
+    const proofMs = ((proofRuns + 2) * usedMs) / Math.max(1, this.runs);
+    return this.isOver || usedMs > budgetMs - Math.min(proofMs, budgetMs / 4);
+  }
+
+  /** Returns seeds that neither the command nor an earlier experiment has used. */
+  newSeeds(count: number): readonly string[] {
+    const { test, seed } = this.job;
+    const next = () => formatSeed(runSeed(parseSeed(seed)!, `trial of ${test}`, ++this.#seeds));
+    return Array.from({ length: count }, next);
+  }
+
+  /** Makes one run. Returns undefined if the budget has ended. */
+  async run(variation: Variation, seed: string): Promise<Trial | undefined> {
+    if (this.isOver) return undefined;
+    const trial = await this.#options.try({ ...this.job, seed }, variation, this.#end);
+    if (trial !== undefined) this.#options.onProgress(this.stage, ++this.runs);
+    return trial;
+  }
+
+  /**
+   * Tries seeds in their order, until `isEnough` holds for the runs so far. The result does not
+   * depend on the number of parallel runs. It has fewer runs if the budget has ended.
+   */
+  async count(
+    variation: Variation,
+    seeds: readonly string[],
+    isEnough: (rate: Rate) => boolean = () => false,
+  ): Promise<Rate> {
+    let rate: Rate = { runs: 0, failed: 0, seeds: [] };
+    const started: Promise<Trial | undefined>[] = [];
+    for (const [i, seed] of seeds.entries()) {
+      for (const next of seeds.slice(started.length, i + this.capacity))
+        started.push(this.run(variation, next));
+      const trial = await started[i];
+      if (trial === undefined) break;
+      const failing = trial.cause === this.cause ? [...rate.seeds, seed] : rate.seeds;
+      rate = { runs: i + 1, failed: failing.length, seeds: failing };
+      if (isEnough(rate)) break;
+    }
+    await Promise.all(started);
+    return rate;
+  }
+
+  /** Returns the first of the seeds with which a variation fails. */
+  async firstFailing(variation: Variation, seeds: readonly string[]): Promise<string | undefined> {
+    return (await this.count(variation, seeds, ({ failed }) => failed > 0)).seeds[0];
+  }
+}
+
+export interface ShrinkOptions<T> {
+  variationOf(items: readonly T[]): Variation;
+  /** A seed with which all items fail. */
+  readonly seed: string;
+  /** The number of seeds that must pass with fewer items before these count as too few. */
+  readonly tries: number;
+  /** What the items are, for the progress: `steps`. */
+  readonly noun: string;
+}
+
+/** Leaves out items while some seed still fails. Returns the rest, with a seed that fails. */
+export async function shrink<T>(
+  trials: Trials,
+  items: readonly T[],
+  { variationOf, tries, noun, seed: first }: ShrinkOptions<T>,
+): Promise<Reduced<T> & { readonly seed: string }> {
+  let seed = first;
+  const reduced = await leaveOut(items, {
+    width: 1,
+    isOver: () => trials.isSearchOver,
+    async isEnough([fewer]) {
+      // The seed that has failed last is the most likely to fail again.
+      const seeds = [seed, ...trials.newSeeds(tries - 1)];
+      const failing = await trials.firstFailing(variationOf(fewer!), seeds);
+      if (failing === undefined) return [false];
+      seed = failing;
+      trials.stage = `leaving out ${noun}, ${fewer!.length} remain`;
+      return [true];
+    },
+  });
+  return { ...reduced, isMinimal: reduced.isMinimal && !trials.isOver, seed };
+}

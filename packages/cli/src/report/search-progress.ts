@@ -1,0 +1,41 @@
+import type { Options } from "../options/table.ts";
+import type { Output } from "../terminal/output.ts";
+import { plainText } from "../terminal/plain-text.ts";
+import { counted } from "../terminal/text.ts";
+import { progressKind } from "./progress.ts";
+
+/** Real milliseconds between two lines, where there is no spinner. */
+const lineMs = 5000;
+
+/** Shows how far the experiments with a failure of a test have got. */
+export async function startSearchProgress(
+  test: string,
+  budgetMs: number,
+  options: Options,
+  output: Output,
+) {
+  const kind = progressKind(options, () => {});
+  const startMs = performance.now();
+  let state = "repeating the run";
+  const line = () => {
+    const seconds = Math.floor((performance.now() - startMs) / 1000);
+    return `reducing ${plainText(test)}: ${state}, ${seconds} of ${Math.ceil(budgetMs / 1000)} s`;
+  };
+  const ora = kind === "panel" ? (await import("ora")).default : undefined;
+  const spinner = ora?.({ text: line(), discardStdin: false, isEnabled: true, color: false });
+  const print = () => {
+    if (spinner) spinner.text = line();
+    else if (kind !== "none") output.notify(`raft-stress: ${line()}`);
+  };
+  spinner?.start();
+  const timer = setInterval(print, spinner ? 100 : lineMs);
+  return {
+    update(stage: string, runs: number) {
+      state = `${stage}, ${counted(runs, "run")}`;
+    },
+    stop() {
+      clearInterval(timer);
+      spinner?.stop();
+    },
+  };
+}
