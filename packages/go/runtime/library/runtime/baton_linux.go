@@ -133,7 +133,7 @@ func raftStressNext() (slot uint32, when int64) {
 			continue
 		}
 		isChosen := each.due < when
-		if each.due <= faketime && raftStressSchedule.order == raftStressAtRandom {
+		if each.due <= faketime && raftStressMayChooseProcess() {
 			due++
 			isChosen = raftStressDraw()%due == 0
 		}

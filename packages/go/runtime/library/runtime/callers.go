@@ -3,9 +3,9 @@
 package runtime
 
 // The number of frames in which the caller of a point is searched.
-const raftStressDepth = 8
+const raftStressDepth = 12
 
-// raftStressCode is a kind of code.
+// raftStressCode is a kind of code. The later ones are closer to the user.
 type raftStressCode uint8
 
 const (

@@ -57,7 +57,7 @@ func raftStressNano() int64 {
 // raftStressSpend lets the time pass that some work takes at the usual speed.
 //
 //go:linkname raftStressSpend
-func raftStressSpend(ns int64) { faketime += ns / int64(raftStress.speed) }
+func raftStressSpend(ns int64) { faketime += ns * int64(raftStress.costPercent) / 100 }
 
 // raftStressSwitch is called when a goroutine continues.
 func raftStressSwitch(gp *g) {
@@ -113,7 +113,7 @@ func raftStressAdvance(when int64) {
 //go:linkname raftStressAwaitDisk
 func raftStressAwaitDisk() {
 	if !raftStressIsInBubble(getg()) {
-		timeSleep(raftStressDiskNs / int64(raftStress.speed))
+		timeSleep(raftStressDiskNs * int64(raftStress.costPercent) / 100)
 	}
 }
 

@@ -22,51 +22,44 @@ const (
 	raftStressByPriority
 )
 
-// Where goroutines sleep. Yields take no time, so only a sleep lets a timer end between two steps.
-const (
-	raftStressNowhere = iota
-	raftStressBeforeLocks
-	raftStressAtPoints
-	raftStressAtStarts
-)
-
 const (
 	// A goroutine that is ready runs after so many virtual nanoseconds, whatever its priority.
 	// Otherwise busy ones would make correct code miss its deadlines.
 	raftStressFairNs = 500_000
 	// The next goroutine by priority is one of the first so many that are ready.
 	raftStressCandidates = 32
-	// Delays may exceed their share of the time by so many units.
-	raftStressBurstUnits = 1000
 )
 
 var raftStressSchedule struct {
 	// These are the numbers in RAFT_STRESS_SCHEDULE, in its order.
 	random, order, orderRate uint64
-	// One in delayRate of these operations is delayed by up to maxUnits.
-	delayAt, delayRate, maxUnits uint64
-	unitNs                       uint64
-	// Delays take at most 1/share of the time; 0 for no limit. Otherwise a test that takes a million
-	// locks would miss its deadlines.
-	share uint64
-	// The units that 20,000 rounds of loops take.
-	loopUnits uint64
-	// The virtual milliseconds of a run after which there are no more delays; 0 for no limit.
-	delaysEndMs uint64
-
-	// The time until which earlier delays have used up their share.
-	usedUntil int64
+	// The kind of delays and their settings; see delays.go.
+	delayAt, delayRate, maxUnits, unitNs, share, loopUnits, delaysEndMs uint64
+	// What an experiment changes; see switches.go.
+	isWatched, isListed, isMasked, lastSwitch uint64
 }
 
 // raftStressGoroutine is part of each g.
 type raftStressGoroutine struct {
+	// Each goroutine has its own random numbers, so that a switch that an experiment leaves out does
+	// not change the decisions of all others.
+	random uint64
+	// The goroutines that it has started, and how often it was the first in the queue.
+	children, picks uint32
+	// The line at which it is, and the number of this visit; see lines.go. The same for the go
+	// statement that it executes.
+	at, childAt raftStressPosition
+	// Whether it is in a delay of the schedule, and whether it takes a lock.
+	isLate, isLocking bool
+
 	priority uint32
 	// Whether it has yielded at a point. Its next turn then takes no virtual time.
 	hasYielded bool
 	// Since when it has been ready to run.
 	readySince int64
-	// Its function, if it begins with a delay.
-	entry *funcval
+	// Its function, if it begins with a delay, and the length of that.
+	entry        *funcval
+	startDelayNs int64
 	// The address of the lock that it took last, or waits for.
 	lock uintptr
 	// The bytes that it has allocated since time last passed for that.
@@ -80,7 +73,8 @@ func init() {
 	s := &raftStressSchedule
 	fields := [...]*uint64{
 		&s.random, &s.order, &s.orderRate, &s.delayAt, &s.delayRate, &s.maxUnits, &s.unitNs,
-		&s.share, &s.loopUnits, &s.delaysEndMs,
+		&s.share, &s.loopUnits, &s.delaysEndMs, &s.isWatched, &s.isListed, &s.isMasked,
+		&s.lastSwitch,
 	}
 	at := 0
 	for _, c := range gogetenv("RAFT_STRESS_SCHEDULE") {
@@ -91,60 +85,101 @@ func init() {
 		}
 	}
 	s.random += uint64(raftStressOwnNumber()) << 32
+	getg().raftStress.random = raftStressDraw()
+	raftStressGivenLines = gogetenv("RAFT_STRESS_LINES")
 	raftStressTesterFiles = gogetenv("RAFT_STRESS_TESTER")
 }
 
-// raftStressDraw returns a random number (SplitMix64). The program's own numbers stay as they are.
+const raftStressGolden = 0x9e3779b97f4a7c15
+
+// raftStressMix is the last step of SplitMix64.
 //
 //go:nosplit
-func raftStressDraw() uint64 {
-	raftStressSchedule.random += 0x9e3779b97f4a7c15
-	x := raftStressSchedule.random
+func raftStressMix(x uint64) uint64 {
 	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
 	x = (x ^ x>>27) * 0x94d049bb133111eb
 	return x ^ x>>31
 }
 
-// raftStressPoint is called at each operation that synchronizes goroutines.
+// raftStressDraw returns a random number of the process. The program's own numbers stay as they are.
+//
+//go:nosplit
+func raftStressDraw() uint64 {
+	raftStressSchedule.random += raftStressGolden
+	return raftStressMix(raftStressSchedule.random)
+}
+
+func (own *raftStressGoroutine) draw() uint64 {
+	own.random += raftStressGolden
+	return raftStressMix(own.random)
+}
+
+// raftStressPoint is called before an operation that synchronizes goroutines.
 //
 //go:linkname raftStressPoint
 func raftStressPoint() {
-	s, pp := &raftStressSchedule, getg().m.p.ptr()
-	if s.delayAt == raftStressAtPoints || s.order != raftStressInTurn && pp != nil && !runqempty(pp) {
-		code, _ := raftStressCaller()
-		raftStressOvertake(code, false)
+	if raftStressHasChoice() {
+		code, pc := raftStressCaller(raftStressQuietCode)
+		raftStressOvertake(code, pc, raftStressBefore)
 	}
 }
 
+// raftStressPointAfter is called after an operation that lets another goroutine continue.
+//
+//go:linkname raftStressPointAfter
+func raftStressPointAfter() {
+	if raftStressHasChoice() {
+		code, pc := raftStressCaller(raftStressQuietCode)
+		raftStressOvertake(code, pc, raftStressAfter)
+	}
+}
+
+// raftStressHasChoice saves the search for the caller of a point at which nothing can happen.
+func raftStressHasChoice() bool {
+	s, pp := &raftStressSchedule, getg().m.p.ptr()
+	return s.delayAt >= raftStressAtPoints || s.isWatched != 0 ||
+		s.order != raftStressInTurn && pp != nil && !runqempty(pp)
+}
+
 // raftStressOvertake may let other goroutines go first, at an operation in this kind of code.
-func raftStressOvertake(code raftStressCode, isLock bool) {
+func raftStressOvertake(code raftStressCode, pc uintptr, phase raftStressPhase) {
 	s, gp := &raftStressSchedule, getg()
+	own := &gp.raftStress
 	if code == raftStressQuietCode || !raftStressMaySwitch(gp) {
 		return
 	}
-	if code == raftStressUserCode &&
-		(s.delayAt == raftStressAtPoints || s.delayAt == raftStressBeforeLocks && isLock) &&
-		raftStressDraw()%s.delayRate == 0 {
-		raftStressDelay()
+	if s.isWatched != 0 {
+		own.at = raftStressVisit(raftStressLineOf(pc, phase))
+		raftStressBeSlow(gp)
+	}
+	if code == raftStressUserCode && s.delayAt != raftStressNowhere {
+		raftStressDelay(gp, own.delayNs(own.at, phase))
 	}
 	if s.order == raftStressInTurn || runqempty(gp.m.p.ptr()) {
 		return
 	}
-	word, turns := raftStressDraw(), 0
+	word, turns := own.draw(), 0
 	isChosen := word%s.orderRate == 0
 	if s.order == raftStressAtRandom && isChosen {
 		// Sometimes it stays behind for several turns.
 		turns = [...]int{1, 1, 1, 1, 1, 2, 4, 16}[word>>61]
 	} else if s.order == raftStressByPriority {
 		if isChosen {
-			gp.raftStress.priority = uint32(word >> 32)
+			own.priority = uint32(word >> 32)
 		}
 		pp := gp.m.p.ptr()
 		best := raftStressBest(pp, pp.runqhead, pp.runqtail)
-		if pp.runq[best%uint32(len(pp.runq))].ptr().raftStress.priority > gp.raftStress.priority {
+		if pp.runq[best%uint32(len(pp.runq))].ptr().raftStress.priority > own.priority {
 			turns = 1
 		}
 	}
+	if turns > 0 && raftStressAllows(gp, 0) {
+		raftStressYield(gp, turns)
+	}
+}
+
+// raftStressYield goes to the end of the queue so many times, unless no other goroutine is in it.
+func raftStressYield(gp *g, turns int) {
 	for ; turns > 0 && !runqempty(gp.m.p.ptr()); turns-- {
 		gp.raftStress.hasYielded = true
 		goyield()
@@ -159,46 +194,21 @@ func raftStressMaySwitch(gp *g) bool {
 		mp.preemptoff == "" && mp.p != 0 && !raftStressIsHidden(gp)
 }
 
-// RaftStressMayDelay reports whether the time for delays still lasts.
-func RaftStressMayDelay() bool {
-	endMs := raftStressSchedule.delaysEndMs
-	return endMs == 0 || raftStressElapsedNs() < int64(endMs*1e6)
-}
-
-// raftStressDelay sleeps for a random time, unless delays have used up their share.
-func raftStressDelay() {
-	s, start := &raftStressSchedule, nanotime()
-	if s.usedUntil < start {
-		s.usedUntil = start
-	}
-	if RaftStressMayDelay() && s.usedUntil-start <= int64(s.share*raftStressBurstUnits*s.unitNs) {
-		units := raftStressDraw() % (s.maxUnits + 1)
-		s.usedUntil += int64(s.share * units * s.unitNs)
-		raftStressSleep(units)
-	}
-}
-
-// raftStressSleep only yields under testing/synctest: tests expect exact times there, and take a
-// goroutine that sleeps for one that has done its work.
-func raftStressSleep(units uint64) {
-	if units == 0 || raftStressIsInBubble(getg()) {
-		Gosched()
-	} else {
-		timeSleep(int64(units * raftStressSchedule.unitNs))
-	}
-}
-
-// RaftStressLoop is called once in 20,000 rounds of the user's loops. A yield would not be enough,
-// because the clock may advance only when all goroutines wait.
-func RaftStressLoop() { raftStressSleep(raftStressSchedule.loopUnits) }
-
 // raftStressEntryOf returns the function with which a new goroutine begins, for a go statement.
 func raftStressEntryOf(fn *funcval) *funcval {
-	s := &raftStressSchedule
-	if s.delayAt != raftStressAtStarts || fn == nil {
+	s, own := &raftStressSchedule, &getg().raftStress
+	own.childAt, own.startDelayNs = raftStressPosition{}, raftStressNoDelay
+	if s.delayAt < raftStressAtStarts && s.isWatched == 0 || fn == nil {
 		return fn
 	}
-	if code, _ := raftStressCaller(); code != raftStressUserCode || raftStressDraw()%s.delayRate != 0 {
+	code, pc := raftStressCaller(raftStressQuietCode)
+	if code != raftStressQuietCode && s.isWatched != 0 {
+		own.childAt = raftStressVisit(raftStressLineOf(pc, raftStressAtStart))
+	}
+	if code == raftStressUserCode {
+		own.startDelayNs = own.delayNs(own.childAt, raftStressAtStart)
+	}
+	if own.startDelayNs == raftStressNoDelay && !raftStressLines.all[own.childAt.line].isSlow {
 		return fn
 	}
 	late := raftStressStartLate
@@ -209,21 +219,30 @@ func raftStressEntryOf(fn *funcval) *funcval {
 //
 //go:linkname raftStressStartLate sync.raftStressStartLate
 func raftStressStartLate() {
-	own := &getg().raftStress
-	entry := *(*func())(unsafe.Pointer(&own.entry))
-	own.entry = nil
-	raftStressDelay()
+	gp := getg()
+	entry := *(*func())(unsafe.Pointer(&gp.raftStress.entry))
+	gp.raftStress.entry = nil
+	raftStressBeSlow(gp)
+	raftStressDelay(gp, gp.raftStress.startDelayNs)
 	entry()
 }
 
 // raftStressCreated is called when a go statement has made a goroutine for a function.
 func raftStressCreated(gp *g, fn *funcval) {
-	gp.raftStress = raftStressGoroutine{}
-	if parent := getg().m.curg; parent != nil {
-		gp.raftStress.server = parent.raftStress.server
+	own := &gp.raftStress
+	*own = raftStressGoroutine{startDelayNs: raftStressNoDelay}
+	if starter := getg().m.curg; starter != nil {
+		parent := &starter.raftStress
+		parent.children++
+		own.random = raftStressMix(parent.random ^ uint64(parent.children))
+		own.server, own.at, own.startDelayNs = parent.server, parent.childAt, parent.startDelayNs
+	} else {
+		// A timer has started it.
+		own.random = raftStressDraw()
 	}
+	own.priority = uint32(own.draw() >> 32)
 	if gp.startpc != fn.fn {
-		gp.raftStress.entry = fn
+		own.entry = fn
 	}
 }
 
@@ -243,13 +262,18 @@ func raftStressPick(pp *p, head, tail uint32) {
 	order, chosen := raftStressSchedule.order, head
 	if tail-head == 1 || order == raftStressInTurn || raftStressIsCollecting() {
 		return
-	} else if order == raftStressAtRandom {
-		chosen += uint32(raftStressDraw() % uint64(tail-head))
+	}
+	size := uint32(len(pp.runq))
+	first := pp.runq[head%size].ptr()
+	if own := &first.raftStress; order == raftStressAtRandom {
+		own.picks++
+		chosen += uint32(raftStressMix(own.random^uint64(own.picks)<<32) % uint64(tail-head))
 	} else {
 		chosen = raftStressBest(pp, head, tail)
 	}
-	size := uint32(len(pp.runq))
-	pp.runq[head%size], pp.runq[chosen%size] = pp.runq[chosen%size], pp.runq[head%size]
+	if chosen != head && raftStressAllows(first, 0) {
+		pp.runq[head%size], pp.runq[chosen%size] = pp.runq[chosen%size], pp.runq[head%size]
+	}
 }
 
 // raftStressBest returns the position in the queue of the goroutine with the highest priority, or
@@ -260,9 +284,6 @@ func raftStressBest(pp *p, head, tail uint32) uint32 {
 	best, highest := head, uint32(0)
 	for i := head; i != tail && i-head < raftStressCandidates; i++ {
 		each := &pp.runq[i%uint32(len(pp.runq))].ptr().raftStress
-		if each.priority == 0 {
-			each.priority = uint32(raftStressDraw() >> 32)
-		}
 		if raftStressNow()-each.readySince > raftStressFairNs {
 			return i
 		}

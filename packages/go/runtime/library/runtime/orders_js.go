@@ -9,15 +9,39 @@ func raftStressIsCollecting() bool { return gcphase != _GCoff }
 func raftStressIsHidden(*g) bool   { return gcphase != _GCoff }
 func raftStressUse(*hchan, bool)   {}
 
-func raftStressCaller() (raftStressCode, uintptr) {
+func raftStressCaller(least raftStressCode) (raftStressCode, uintptr) {
 	var pcs [raftStressDepth]uintptr
 	for _, pc := range pcs[:callers(1, pcs[:])] {
-		if code := raftStressCodeOf(pc); code != raftStressInnerCode {
+		if code := raftStressCodeOf(pc); code >= least {
 			return code, pc
 		}
 	}
 	return raftStressQuietCode, 0
 }
+
+// raftStressSourceAt returns the line of a return address on the stack, outside the functions of
+// Go's library that are inlined there. `callers` has an address for each of these.
+func raftStressSourceAt(pc uintptr) (file string, line int) {
+	var pcs [2 * raftStressDepth]uintptr
+	isFound := false
+	for _, each := range pcs[:callers(1, pcs[:])] {
+		if isFound = isFound || each == pc; isFound {
+			name, number := funcline1(findfunc(each-1), each-1, false)
+			if file, line = name, int(number); !raftStressIsInlinedLibrary(file) {
+				break
+			}
+		}
+	}
+	return file, line
+}
+
+var raftStressScheduled uint64
+
+func raftStressSwitches() *uint64 { return &raftStressScheduled }
+func raftStressIsKilled(*g) bool  { return false }
+
+//go:nowritebarrierrec
+func raftStressSendSwitch(text []byte) { write(2, unsafe.Pointer(&text[0]), int32(len(text))) }
 
 func raftStressElapsedNs() int64 { return nanotime() - raftStressStartNs }
 
@@ -36,16 +60,18 @@ func raftStressSwitch(gp *g) {
 func raftStressNow() int64 { return 5000 * raftStressTurns }
 
 //go:linkname raftStressLocking
-func raftStressLocking(unsafe.Pointer) uintptr {
-	if s := &raftStressSchedule; s.order != raftStressInTurn || s.delayAt != raftStressNowhere {
-		code, _ := raftStressCaller()
-		raftStressOvertake(code, true)
+func raftStressLocking(lock unsafe.Pointer) uintptr {
+	own := &getg().raftStress
+	own.lock, own.isLocking = uintptr(lock), true
+	if raftStressHasChoice() || raftStressSchedule.delayAt == raftStressBeforeLocks {
+		code, pc := raftStressCaller(raftStressQuietCode)
+		raftStressOvertake(code, pc, raftStressBefore)
 	}
 	return 0
 }
 
 //go:linkname raftStressLocked
-func raftStressLocked(unsafe.Pointer, uintptr) {}
+func raftStressLocked(unsafe.Pointer, uintptr) { getg().raftStress.isLocking = false }
 
 //go:linkname raftStressUnlocked
-func raftStressUnlocked(unsafe.Pointer) { raftStressPoint() }
+func raftStressUnlocked(unsafe.Pointer) { raftStressPointAfter() }

@@ -10,11 +10,34 @@ func raftStressIsCollecting() bool { return raftStressGarbage.isCollected }
 
 func raftStressIsHidden(gp *g) bool { return gp.raftStressHidden != 0 || raftStressIsCollecting() }
 
-// raftStressCaller returns the kind of code that has called into the runtime, and the return
+func raftStressSwitches() *uint64 { return &raftStressShared.scheduled }
+
+//go:nowritebarrierrec
+func raftStressSendSwitch(text []byte) {
+	raftStressSend(raftStressSwitchText, unsafe.Pointer(&text[1]), uintptr(len(text)-1))
+}
+
+func raftStressIsKilled(gp *g) bool {
+	return gp.raftStress.server != 0 && raftStressServers[gp.raftStress.server].isKilled
+}
+
+// raftStressSourceAt returns the line of a return address, outside the functions of Go's library
+// that are inlined there.
+func raftStressSourceAt(pc uintptr) (file string, line int) {
+	inlined, frame := newInlineUnwinder(findfunc(pc-1), pc-1)
+	for ; frame.valid(); frame = inlined.next(frame) {
+		if file, line = inlined.fileLine(frame); !raftStressIsInlinedLibrary(file) {
+			break
+		}
+	}
+	return file, line
+}
+
+// raftStressCaller returns the first caller whose kind of code is at least this one, and the return
 // address. It follows the frame pointers, because Go's own unwinder takes longer than a lock.
 //
 //go:noinline
-func raftStressCaller() (raftStressCode, uintptr) {
+func raftStressCaller(least raftStressCode) (raftStressCode, uintptr) {
 	// The stack may move while the kind of an address is looked up.
 	gp := getg()
 	offset := gp.stack.hi - getfp()
@@ -22,7 +45,7 @@ func raftStressCaller() (raftStressCode, uintptr) {
 		frame := (*[2]uintptr)(unsafe.Pointer(gp.stack.hi - offset))
 		pc := frame[1]
 		offset = gp.stack.hi - frame[0]
-		if code := raftStressCodeOf(pc); code != raftStressInnerCode {
+		if code := raftStressCodeOf(pc); code >= least {
 			return code, pc
 		}
 	}

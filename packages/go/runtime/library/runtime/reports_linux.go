@@ -13,6 +13,7 @@ const (
 	raftStressRealTime
 	raftStressNoteText
 	raftStressStackText
+	raftStressSwitchText
 )
 
 // raftStressReportBuffer keeps the reports of all processes until there are enough for a write.
@@ -170,7 +171,7 @@ func raftStressPrint(p unsafe.Pointer, n int32) bool {
 			raftStressSend(raftStressNumbers, add(numbers, 4), 4*uintptr(*(*int32)(numbers)))
 		}
 	case 2:
-		faketime += int64(raftStressNumber(text, length) * raftStress.byteNs / raftStress.speed)
+		raftStressSpend(int64(raftStressNumber(text, length) * raftStress.byteNs))
 	case 3:
 		if hooks.violatedCount < len(hooks.violated) {
 			hooks.violated[hooks.violatedCount] = raftStressNumber(text, length)

@@ -18,8 +18,8 @@ var raftStress struct {
 	isDebugged uint64
 	// Virtual nanoseconds that encoding a byte takes.
 	byteNs uint64
-	// The time that all work takes is divided by this.
-	speed uint64
+	// The time that all work takes, in per cent of the usual.
+	costPercent uint64
 	// Timers end at a multiple of these nanoseconds, if all goroutines wait until then.
 	tick uint64
 	// Whether the host, the command raft-stress, reads the reports: 1 or 0.
@@ -40,7 +40,7 @@ func raftStressStart(seed []byte) {
 		seed[i] = byte(i + 1)
 	}
 	var memory, startMs, slot, endsAtOnce, notes uint64
-	s.speed = 1
+	s.costPercent = 100
 	for i := argc + 1; argv_index(argv, i) != nil; i++ {
 		const prefix = "RAFT_STRESS_"
 		each := gostringnocopy(argv_index(argv, i))
@@ -51,7 +51,7 @@ func raftStressStart(seed []byte) {
 		raftStressSet(each, "PANIC_AT=", &s.panicAt)
 		raftStressSet(each, "DEBUG=", &s.isDebugged)
 		raftStressSet(each, "BYTE_NS=", &s.byteNs)
-		raftStressSet(each, "SPEED=", &s.speed)
+		raftStressSet(each, "COST=", &s.costPercent)
 		raftStressSet(each, "TICK=", &s.tick)
 		raftStressSet(each, "MEMORY=", &memory)
 		raftStressSet(each, "START_MS=", &startMs)

@@ -43,6 +43,8 @@ type raftStressSharedMemory struct {
 	// of the latest wait and of all.
 	waits, hash      uint64
 	lastWait, waited int64
+	// The number of the latest switch of the schedule; see switches.go.
+	scheduled uint64
 	// The number of reports, and whether one has shown a violation, so that the run ends.
 	reports    uint64
 	isViolated bool

@@ -26,14 +26,16 @@ func raftStressRowOf(lock uintptr) *[8]raftStressHold {
 //
 //go:linkname raftStressLocking
 func raftStressLocking(lock unsafe.Pointer) uintptr {
-	code, pc := raftStressCaller()
-	raftStressOvertake(code, true)
-	getg().raftStress.lock = uintptr(lock)
+	own := &getg().raftStress
+	own.lock, own.isLocking = uintptr(lock), true
+	code, pc := raftStressCaller(raftStressQuietCode)
+	raftStressOvertake(code, pc, raftStressBefore)
 	return pc
 }
 
 //go:linkname raftStressLocked
 func raftStressLocked(lock unsafe.Pointer, pc uintptr) {
+	getg().raftStress.isLocking = false
 	row := raftStressRowOf(uintptr(lock))
 	for i := range row {
 		if row[i].lock == 0 {
@@ -58,7 +60,7 @@ func raftStressUnlocked(lock unsafe.Pointer) {
 	if found != nil {
 		found.lock = 0
 	}
-	raftStressPoint()
+	raftStressPointAfter()
 }
 
 // raftStressUse is called when a goroutine sends to a channel or receives from it.

@@ -8,6 +8,9 @@ import "unsafe"
 //go:linkname raftStressPoint runtime.raftStressPoint
 func raftStressPoint()
 
+//go:linkname raftStressPointAfter runtime.raftStressPointAfter
+func raftStressPointAfter()
+
 //go:linkname raftStressLocking runtime.raftStressLocking
 //go:noescape
 func raftStressLocking(lock unsafe.Pointer) uintptr

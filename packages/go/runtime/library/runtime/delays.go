@@ -1,0 +1,171 @@
+// The delays of a schedule. Yields take no time, so only a sleep lets a timer end between two
+// steps. The settings are fields of raftStressSchedule:
+//
+//	delayRate, maxUnits  one in delayRate operations is delayed, by up to maxUnits of unitNs
+//	share                delays take at most 1/share of the time; 0 for no limit. Otherwise a test
+//	                     that takes a million locks would miss its deadlines
+//	loopUnits            the units that 20,000 rounds of loops take
+//	delaysEndMs          the virtual time after which there are no more delays; 0 for no limit
+
+package runtime
+
+// The values of delayAt. Those from raftStressAtStarts on concern go statements, and those from
+// raftStressAtPoints on all points.
+const (
+	raftStressNowhere = iota
+	raftStressBeforeLocks
+	raftStressOfReplies
+	// A reply waits until its caller is in a later term.
+	raftStressHeldReplies
+	raftStressAtStarts
+	raftStressAtPoints
+	// A few long pauses, as when the system gives the processor to another program.
+	raftStressStalls
+	// Every second time at one line: the delayRate-th that the process reaches.
+	raftStressOneLine
+)
+
+const (
+	raftStressNoDelay = -1
+	// Delays may exceed their share of the time by so many units.
+	raftStressBurstUnits = 1000
+	raftStressStallNs    = 50_000_000
+)
+
+var raftStressDelays struct {
+	// The time until which earlier delays have used up their share.
+	usedUntil int64
+	// The points and go statements so far at which a stall was possible.
+	points, starts uint64
+	// The lines so far that could be the slow one.
+	lines uint64
+}
+
+// delayNs returns the delay of the schedule for an operation of the user's code.
+func (own *raftStressGoroutine) delayNs(at raftStressPosition, phase raftStressPhase) int64 {
+	s, state := &raftStressSchedule, &raftStressDelays
+	isPoint := phase == raftStressBefore || phase == raftStressAfter
+	// The tester of a lab takes a command that a killed server sends a moment later for one of its
+	// successor, so a delay before that send would fail correct code.
+	isHarmless := phase == raftStressAtStart ||
+		isPoint && (own.isLocking || raftStressTesterFiles == "")
+	var isCandidate bool
+	switch s.delayAt {
+	case raftStressBeforeLocks:
+		isCandidate = own.isLocking
+	case raftStressOfReplies, raftStressHeldReplies:
+		isCandidate = phase == raftStressAtReply
+	case raftStressAtStarts:
+		isCandidate = phase == raftStressAtStart
+	case raftStressAtPoints:
+		isCandidate = isPoint && isHarmless
+	case raftStressStalls:
+		if isHarmless {
+			return own.stallNs(phase)
+		}
+	case raftStressOneLine:
+		line := &raftStressLines.all[at.line]
+		if isHarmless && line.rank == 0 {
+			state.lines++
+			line.rank = state.lines
+		}
+		if isHarmless && line.rank == s.delayRate {
+			return own.randomDelayNs()
+		}
+	}
+	if !isCandidate {
+		return raftStressNoDelay
+	}
+	word := own.draw()
+	if word%s.delayRate != 0 {
+		return raftStressNoDelay
+	} else if s.delayAt == raftStressHeldReplies {
+		return int64(s.maxUnits * s.unitNs)
+	}
+	return int64(word >> 32 % (s.maxUnits + 1) * s.unitNs)
+}
+
+// stallNs makes a stall less likely at each operation. So a run has a few of them, whether it has
+// ten operations or a million.
+func (own *raftStressGoroutine) stallNs(phase raftStressPhase) int64 {
+	state := &raftStressDelays
+	rarity := &state.points
+	if phase == raftStressAtStart {
+		rarity = &state.starts
+	}
+	*rarity += 2
+	word := own.draw()
+	if word%*rarity != 0 {
+		return raftStressNoDelay
+	}
+	return int64(1+word>>32%(raftStressStallNs/1e6)) * 1e6
+}
+
+// randomDelayNs returns a delay of up to 32 units every second time, mostly a short one.
+func (own *raftStressGoroutine) randomDelayNs() int64 {
+	word := own.draw()
+	if word&1 != 0 {
+		return raftStressNoDelay
+	}
+	return int64(word >> 8 % (1 + 4<<(word>>1&3)) * raftStressSchedule.unitNs)
+}
+
+func raftStressMayDelay() bool {
+	endMs := raftStressSchedule.delaysEndMs
+	return endMs == 0 || raftStressElapsedNs() < int64(endMs*1e6)
+}
+
+// raftStressDelay sleeps, unless delays have used up their share.
+func raftStressDelay(gp *g, ns int64) {
+	if ns == raftStressNoDelay {
+		return
+	}
+	s, state, start := &raftStressSchedule, &raftStressDelays, nanotime()
+	if state.usedUntil < start {
+		state.usedUntil = start
+	}
+	isInShare := state.usedUntil-start <= int64(s.share*raftStressBurstUnits*s.unitNs)
+	if raftStressMayDelay() && isInShare && raftStressAllows(gp, ns) {
+		if s.delayAt != raftStressStalls {
+			state.usedUntil += int64(s.share) * ns
+		}
+		raftStressSleep(gp, ns)
+	}
+}
+
+// raftStressSleep only yields under testing/synctest: tests expect exact times there, and take a
+// goroutine that sleeps for one that has done its work.
+func raftStressSleep(gp *g, ns int64) {
+	gp.raftStress.isLate = true
+	if ns == 0 || raftStressIsInBubble(gp) {
+		Gosched()
+	} else {
+		timeSleep(ns)
+	}
+	gp.raftStress.isLate = false
+}
+
+// RaftStressLoop is called once in 20,000 rounds of the user's loops. A yield would not be enough,
+// because the clock may advance only when all goroutines wait.
+func RaftStressLoop() {
+	raftStressSleep(getg(), int64(raftStressSchedule.loopUnits*raftStressSchedule.unitNs))
+}
+
+// RaftStressDelayReply is called when an RPC of a lab has got its reply. It returns for how many
+// milliseconds the caller is to hold that reply at most.
+func RaftStressDelayReply() int64 {
+	s, gp := &raftStressSchedule, getg()
+	own := &gp.raftStress
+	if s.isWatched != 0 {
+		_, pc := raftStressCaller(raftStressUserCode)
+		own.at = raftStressVisit(raftStressLineOf(pc, raftStressAtReply))
+		raftStressBeSlow(gp)
+	}
+	ns := own.delayNs(own.at, raftStressAtReply)
+	if s.delayAt != raftStressHeldReplies {
+		raftStressDelay(gp, ns)
+	} else if ns != raftStressNoDelay && raftStressMayDelay() && raftStressAllows(gp, ns) {
+		return ns / 1e6
+	}
+	return 0
+}
