@@ -1,6 +1,6 @@
 import { shortAssertion } from "./assertions.ts";
 import { type Cause, causeOf, lastErrorLine, normalised } from "./cause.ts";
-import { topGoFrame } from "./stacks.ts";
+import { callsIn, innermostText } from "./frames.ts";
 import { differenceText, wrongValueIn } from "./wrong-value.ts";
 
 /**
@@ -12,7 +12,10 @@ export function goPanic(output: string): Cause | undefined {
   if (at === -1) return undefined;
   const text = output.slice(at);
   const line = text.slice(0, text.search(/$/m));
-  return causeOf(line.replace(/ \[recovered(?:, repanicked)?\]$/, ""), topGoFrame(text));
+  return causeOf(
+    line.replace(/ \[recovered(?:, repanicked)?\]$/, ""),
+    innermostText(callsIn(text)),
+  );
 }
 
 /**
@@ -40,7 +43,7 @@ export function goRace(output: string): Cause | undefined {
   const accesses = report
     .split(/\n\n/)
     .slice(0, 2)
-    .map((stack) => topGoFrame(stack));
+    .map((stack) => innermostText(callsIn(stack)));
   const frames = [...new Set(accesses.filter((frame) => frame !== undefined))].toSorted();
   return causeOf("data race", frames.length === 0 ? undefined : frames.join(" and "));
 }

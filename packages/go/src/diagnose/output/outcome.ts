@@ -1,8 +1,8 @@
 import { type FailureKind, type Verdict, verdict } from "../verdict.ts";
 import type { Cause } from "./cause.ts";
-import { goDeadlock } from "./deadlock.ts";
+import { guessedDeadlock } from "./deadlock.ts";
 import { goPanicAt } from "./failure.ts";
-import { whereTestIs } from "./stacks.ts";
+import { lastGoroutines, testGoroutine, whereTestIs } from "./test-goroutine.ts";
 
 /** The test whose output is judged. */
 export interface Judged {
@@ -41,7 +41,8 @@ export function judgeFailure(
   judged: Judged,
 ): Verdict {
   if (/^panic: test timed out after /m.test(output)) {
-    const deadlock = goDeadlock(output, judged.test);
+    const all = lastGoroutines(output);
+    const deadlock = guessedDeadlock(testGoroutine(all, judged.test), all);
     return deadlock === undefined
       ? stillRunning(output, judged, "the log has all goroutines")
       : verdict("deadlock", deadlock);

@@ -34,8 +34,3 @@ export function withoutServerStacks(output: string): string {
   const first = processStacks(output).find(({ kind, server }) => kind === "STACKS" && server);
   return first?.before ?? output;
 }
-
-/** Returns the stacks of the goroutines in a text. */
-export function goroutinesIn(text: string): readonly string[] {
-  return text.split(/\n+(?=goroutine \d+ )|\n\n/).filter((each) => each.startsWith("goroutine "));
-}

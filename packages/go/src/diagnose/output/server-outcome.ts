@@ -3,9 +3,10 @@
 import { type Verdict, verdict } from "../verdict.ts";
 import { type Cause, causeOf } from "./cause.ts";
 import { goPanic, hasFailed } from "./failure.ts";
-import { goroutinesIn, type ProcessStacks, processStacks } from "./processes.ts";
-import { topGoFrame } from "./stacks.ts";
-import { lockDeadlock, parseGoroutines } from "./waits.ts";
+import { innermostText } from "./frames.ts";
+import { parseGoroutines } from "./goroutines.ts";
+import { type ProcessStacks, processStacks } from "./processes.ts";
+import { lockDeadlock } from "./waits.ts";
 
 /** A server that has waited for a lock for so many virtual milliseconds is in a deadlock. */
 const deadlockMs = 4000;
@@ -33,27 +34,34 @@ export function crashVerdict(output: string): Verdict | undefined {
 }
 
 function causeOfCrash({ kind, before, text }: ProcessStacks): Cause | undefined {
-  const [stack = ""] = goroutinesIn(text);
-  if (kind === "CRASH") return goPanic(text.slice(0, text.indexOf(stack) + stack.length));
+  const [crashed] = parseGoroutines(text);
+  // Later output is that of other processes.
+  const [ownText] = /^[\s\S]*?\ngoroutine \d+ (?:.+\n?)+/.exec(text) ?? [""];
+  if (kind === "CRASH") return goPanic(ownText);
   const line = before.trimEnd().slice(before.trimEnd().lastIndexOf("\n") + 1);
   return causeOf(
     line.replace(/^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d(?:\.\d+)? /, ""),
-    topGoFrame(stack),
+    innermostText(crashed?.frames ?? []),
   );
 }
 
 /** Returns the verdict for a server that was stuck when the run reached its time limit. */
 export function stuckVerdict(output: string): Verdict | undefined {
-  const servers = processStacks(output).filter(({ kind }) => kind === "STACKS");
+  const servers = processStacks(output)
+    .filter(({ kind }) => kind === "STACKS")
+    .map(({ server, text }) => ({ server, all: parseGoroutines(text) }));
   // A loop comes first, because it may hold the lock that others wait for.
-  for (const { server, text } of servers) {
+  for (const { server, all } of servers) {
     // Loops sleep in this function once in 20,000 rounds.
-    const busy = goroutinesIn(text).find((stack) => stack.includes(".raftStressLoop("));
-    if (busy) return inServer(server, verdict("spinning", `busy loop in ${topGoFrame(busy)}`));
+    const busy = all.find(({ frames }) =>
+      frames.some(({ name }) => /\.raftStressLoop$/.test(name)),
+    );
+    if (busy)
+      return inServer(server, verdict("spinning", `busy loop in ${innermostText(busy.frames)}`));
   }
-  for (const { server, text } of servers) {
-    const deadlock = lockDeadlock(parseGoroutines(text), deadlockMs);
-    if (deadlock !== undefined) return inServer(server, verdict("deadlock", deadlock));
+  for (const { server, all } of servers) {
+    const first = all.find(({ holders, waitedMs }) => holders.length > 0 && waitedMs >= deadlockMs);
+    if (first) return inServer(server, verdict("deadlock", lockDeadlock(first, all)));
   }
   return undefined;
 }

@@ -1,13 +1,15 @@
-import { isTesterFile } from "../../build/tester-files.ts";
+import { basename } from "node:path";
 import type { GoRun } from "../../run/runner.ts";
 import { type Verdict, verdict } from "../verdict.ts";
-import { goDeadlock } from "./deadlock.ts";
+import { guessedDeadlock } from "./deadlock.ts";
 import { hasFailed } from "./failure.ts";
+import { callsIn, innermostText, lineOf, ownFrames } from "./frames.ts";
+import { parseGoroutines } from "./goroutines.ts";
 import { type Judged, judgeFailure, judgeGoPass, judgeSignal, passTailBytes } from "./outcome.ts";
-import { goroutinesIn, processStacks, withoutServerStacks } from "./processes.ts";
+import { processStacks, withoutServerStacks } from "./processes.ts";
 import { crashVerdict, inServer, stuckVerdict } from "./server-outcome.ts";
-import { topGoFrame, whereTestIs } from "./stacks.ts";
-import { lockDeadlock, parseGoroutines } from "./waits.ts";
+import { lastGoroutines, testGoroutine, whereIs, whereTestIs } from "./test-goroutine.ts";
+import { lockDeadlock } from "./waits.ts";
 
 /** Returns the verdict for a run of a Go test on the virtual clock. */
 export function judgeVirtualRun(run: GoRun, output: () => string, judged: Judged): Verdict {
@@ -47,8 +49,8 @@ export function judgeVirtualRun(run: GoRun, output: () => string, judged: Judged
 /** A loop ran for too long. Go has printed the stack of its goroutine, unless it is WebAssembly. */
 function spinningVerdict(text: string): Verdict {
   const stopped = stoppedServer(text);
-  const running = goroutinesIn(stopped?.text ?? text).find((stack) => /^.*\[running/.test(stack));
-  const place = running && topGoFrame(running);
+  const running = parseGoroutines(stopped?.text ?? text).find(({ state }) => state === "running");
+  const place = running && innermostText(running.frames);
   const where = place === undefined ? "" : ` in ${place}`;
   const sentence = "spinning: 20 s of processor time without a switch of goroutines";
   return inServer(stopped?.server, verdict("spinning", `${sentence}${where}`));
@@ -66,9 +68,8 @@ function stoppedServer(output: string) {
  * does not count, because it ends.
  */
 function minutesWaited(test: string, text: string): number {
-  const [name] = test.split("/");
-  const own = text.split("\n\n").find((stack) => stack.includes(`.${name}(`));
-  return Number(/^goroutine [^[]*\[(?!sleep).*, (\d+) minutes/m.exec(own ?? "")?.[1] ?? 0);
+  const own = testGoroutine(lastGoroutines(text), test);
+  return own === undefined || own.state === "sleep" ? 0 : own.minutes;
 }
 
 /**
@@ -106,17 +107,13 @@ function violationVerdict(finding: NonNullable<GoRun["violation"]>, text: string
   // Deferred functions run on top of the panic, and may have panicked, too.
   const panicked = stack.slice(stack.lastIndexOf("\npanic(") + 1);
   // A reply is sent after its handler has returned, so the handler is not on the stack.
-  const handler = /^panic: .* by the reply of (\S+) \((\S+\.go:\d+)\)/.exec(stack);
-  const frames = [...panicked.matchAll(/^(\S.*)\([^()]*\)\n\t(\S+\.go:\d+)/gm)];
-  const isLibrary = /^(?:panic|runtime\.|testing\.)|\blabrpc\.|[.*]raftStress/;
-  // Functions of the tester are skipped, to find the user's function that called them.
-  const isOfTester = (place: string) => isTesterFile(place.replace(/:\d+$/, ""));
-  const [, name, position] =
-    handler ??
-    frames.find(([, name, place]) => !isLibrary.test(name!) && !isOfTester(place!)) ??
-    [];
+  const [, handler, position] =
+    /^panic: .* by the reply of (\S+) \((\S+\.go:\d+)\)/.exec(stack) ?? [];
+  const [own] = ownFrames(callsIn(panicked));
   const place =
-    name === undefined ? undefined : `${position!.split("/").at(-1)} (${name.split("/").at(-1)})`;
+    handler === undefined
+      ? own && `${lineOf(own)} (${basename(own.name)})`
+      : `${basename(position!)} (${basename(handler)})`;
   return {
     outcome: "fail",
     failure: {
@@ -130,16 +127,17 @@ function violationVerdict(finding: NonNullable<GoRun["violation"]>, text: string
 
 /** Finds out why a test reached its time limit, from the stacks that Go prints then. */
 function timeoutVerdict(test: string, run: GoRun, text: string, limit: string): Verdict {
-  const where = whereTestIs(text, test);
-  const all = parseGoroutines(withoutServerStacks(text));
-  const own = all.find(({ frames }) => frames.some(({ name }) => name.endsWith(`.${test}`)));
+  const all = lastGoroutines(withoutServerStacks(text));
+  const own = testGoroutine(all, test);
+  const where = whereIs(own);
   // WebAssembly does not record who has a lock.
-  const guessed = goDeadlock(text, test);
-  const isKnown = guessed !== undefined && own !== undefined && own.holders.length > 0;
-  const deadlock = isKnown ? lockDeadlock([own, ...all], 60_000) : guessed;
+  const guessed = guessedDeadlock(own, all);
+  const isKnown = guessed !== undefined && own!.holders.length > 0;
+  const deadlock = isKnown ? lockDeadlock(own!, all) : guessed;
   if (deadlock !== undefined) return verdict("deadlock", deadlock);
   // All goroutines waited for more than a second until the limit, and none of them in a sleep.
-  const isDeadlock = (run.lastWaitMs ?? 0) > 1000 && !/^goroutine \d+.* \[sleep\b/m.test(text);
+  const sleeps = lastGoroutines(text).some(({ state }) => /^sleep\b/.test(state));
+  const isDeadlock = (run.lastWaitMs ?? 0) > 1000 && !sleeps;
   if (isDeadlock) return verdict("deadlock", `deadlock: all goroutines wait for ever${where}`);
   return verdict("timeout", `still running after ${limit} of virtual time (--timeout)${where}`);
 }

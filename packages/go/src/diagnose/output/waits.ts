@@ -1,78 +1,62 @@
-// Reads whom goroutines wait for. The virtual clock prints that below their stacks; see
-// waits_linux.go in packages/go/runtime/library/runtime.
-import type { Frame, ServerLabel } from "../../notes/notes.ts";
-import { goroutinesIn } from "./processes.ts";
-import { framesIn, topGoFrame } from "./stacks.ts";
+// Follows goroutines to those that they wait for.
+import { innermostText } from "./frames.ts";
+import type { Goroutine, Holder } from "./goroutines.ts";
 
-export interface Goroutine {
-  readonly id: number;
-  /** As Go prints it, such as `chan send`. */
-  readonly state: string;
-  /** Its innermost function that is not Go's own. */
-  readonly place: string | undefined;
-  readonly frames: readonly Frame[];
-  /** The function that has started it. */
-  readonly creator: string;
-  /** The server of a lab that it works for. */
-  readonly server: ServerLabel | undefined;
-  readonly waitedMs: number;
-  /** The goroutine that has last used the other end of the channel that it waits for. */
-  readonly partner: number | undefined;
+export { type Goroutine, parseGoroutines } from "./goroutines.ts";
+
+/** A goroutine, the one that it waits for, and so on. */
+export interface WaitChain {
+  readonly links: readonly Goroutine[];
   /**
-   * The goroutines that have the lock that it waits for, each with the line at which it took it.
+   * The one that the last link waits for has `ended`, is that link `itself`, is an earlier link
+   * (`circle`), or is `busy`: `isFollowed` has refused it. It is `unknown` if none was recorded.
    */
-  readonly holders: readonly { readonly id: number; readonly line: string }[];
+  readonly end: "ended" | "itself" | "circle" | "busy" | "unknown";
+  /** That goroutine, unless it has ended or is unknown. */
+  readonly other?: Goroutine;
 }
 
-/** Returns the goroutines in the stacks of one process. */
-export function parseGoroutines(text: string): readonly Goroutine[] {
-  return goroutinesIn(text).map((stack) => ({
-    id: Number(/\d+/.exec(stack)![0]),
-    state: /\[([^\],]+)/.exec(stack)?.[1] ?? "",
-    place: topGoFrame(stack),
-    frames: [...framesIn(stack)],
-    creator: /^created by (\S+)/m.exec(stack)?.[1] ?? "",
-    server:
-      JSON.parse(/^server: (\["\w+",-?\d+,-?\d+,(?:true|false)\])$/m.exec(stack)?.[1] ?? "null") ??
-      undefined,
-    partner: Number(/^channel: last used by goroutine (\d+)$/m.exec(stack)?.[1]) || undefined,
-    waitedMs: Number(/^waited: (\d+) ms$/m.exec(stack)?.[1] ?? 0),
-    holders: [...stack.matchAll(/^lock: taken by goroutine (\d+) at .*?([^/]+:\d+)$/gm)].map(
-      ([, id, line]) => ({ id: Number(id), line: line! }),
-    ),
-  }));
+/** Returns who has the lock that a goroutine waits for. It must have holders. */
+export function holderOf({ id, holders }: Goroutine): Holder {
+  // A writer that waits for readers is among the holders itself.
+  return holders.find((holder) => holder.id !== id) ?? holders[0]!;
 }
 
 /**
- * Describes why a lock is not released that a goroutine has waited for since `leastMs`. It follows
- * the holders to the one that waits for something else, has ended, or closes a circle.
+ * Follows a goroutine to the holder of the lock that it waits for, or to the last receiver of the
+ * channel that it sends to. A receiver waits for whoever has work, so it ends the chain.
  */
-export function lockDeadlock(all: readonly Goroutine[], leastMs: number): string | undefined {
-  const chain = all
-    .filter((each) => each.holders.length > 0 && each.waitedMs >= leastMs)
-    .slice(0, 1);
-  for (let last = chain[0]; last !== undefined; last = chain.at(-1)) {
-    const { id, line } = holderOf(last);
-    const holder = all.find((each) => each.id === id);
-    if (holder === undefined)
-      return `deadlock: a goroutine took a lock at ${line}, and ended without Unlock`;
-    if (holder === last) return `deadlock: ${last.place} waits for a lock that it took at ${line}`;
-    const { place, state, holders } = holder;
-    if (holders.length === 0)
-      return `deadlock: ${place} waits (${state}) with the lock that it took at ${line}`;
-    if (chain.includes(holder)) {
-      const circle = chain.slice(chain.indexOf(holder));
-      const waits = circle.map(
-        (each) => `${each.place} waits for the lock of ${holderOf(each).line}`,
-      );
-      return `deadlock: ${waits.toSorted().join(", and ")}`;
-    }
-    chain.push(holder);
+export function followWaits(
+  first: Goroutine,
+  all: readonly Goroutine[],
+  isFollowed: (next: Goroutine) => boolean = () => true,
+): WaitChain {
+  const links = [first];
+  for (let last = first; ; last = links.at(-1)!) {
+    const receiver = last.state === "chan send" ? last.partner : undefined;
+    const id = last.holders.length > 0 ? holderOf(last).id : receiver;
+    if (id === undefined) return { links, end: "unknown" };
+    const other = all.find((each) => each.id === id);
+    if (other === undefined) return { links, end: "ended" };
+    if (other === last) return { links, end: "itself", other };
+    if (links.includes(other)) return { links, end: "circle", other };
+    if (!isFollowed(other)) return { links, end: "busy", other };
+    links.push(other);
   }
-  return undefined;
 }
 
-/** A writer that waits for readers is among the holders itself. */
-export function holderOf({ id, holders }: Goroutine) {
-  return holders.find((holder) => holder.id !== id) ?? holders[0]!;
+/** Says why the lock that `first` waits for is not released. `first` must have holders. */
+export function lockDeadlock(first: Goroutine, all: readonly Goroutine[]): string {
+  const { links, end, other } = followWaits(first, all, ({ holders }) => holders.length > 0);
+  const place = ({ frames }: Goroutine) => innermostText(frames);
+  const { line } = holderOf(links.at(-1)!);
+  if (other === undefined)
+    return `deadlock: a goroutine took a lock at ${line}, and ended without Unlock`;
+  if (end === "itself") return `deadlock: ${place(other)} waits for a lock that it took at ${line}`;
+  if (end === "busy")
+    return `deadlock: ${place(other)} waits (${other.state}) with the lock that it took at ${line}`;
+  const waits = links
+    .slice(links.indexOf(other))
+    .map((each) => `${place(each)} waits for the lock of ${holderOf(each).line}`);
+  return `deadlock: ${waits.toSorted().join(", and ")}`;
 }

@@ -1,0 +1,124 @@
+import { mkdtempSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { guessedDeadlock } from "../../src/diagnose/output/deadlock.ts";
+import { parseGoroutines } from "../../src/diagnose/output/goroutines.ts";
+import { testGoroutine } from "../../src/diagnose/output/test-goroutine.ts";
+import { isUnfinished, judgeVirtualRun } from "../../src/diagnose/output/virtual-outcome.ts";
+import type { GoRun } from "../../src/run/runner.ts";
+
+const judged = { test: "TestA", limit: "1s", isGo: true, causeIn: () => undefined };
+
+function goDeadlock(output: string, test: string) {
+  const all = parseGoroutines(output);
+  return guessedDeadlock(testGoroutine(all, test), all);
+}
+
+describe("a deadlock in a Go test is reported with the possible holder of the lock", () => {
+  const frame = (call: string, place: string) =>
+    `example.org/lab/raft.${call}\n\t/lab/raft/${place} +0x1\n`;
+  const lock = "sync.(*Mutex).Lock(0x20)\n\t/go/src/sync/mutex.go:46 +0x7\n";
+  const own =
+    `goroutine 6 [sync.Mutex.Lock, 2 minutes]:\n${lock}` +
+    frame("(*Raft).Start(0x10, {0x1, 0x2})", "raft.go:92") +
+    frame("TestAgree2B(0x5)", "test_test.go:7");
+  const applier = frame("(*Raft).applier(0x10)", "raft.go:196");
+  const sender = `goroutine 8 [chan send, 2 minutes]:\n${applier}`;
+  const second =
+    `goroutine 9 [sync.Mutex.Lock, 2 minutes]:\n${lock}` +
+    frame("(*Raft).GetState(0x10)", "raft.go:85") +
+    frame("(*Raft).RequestVote(0x10, 0x3, 0x4)", "election.go:67");
+  const another = second.replaceAll("0x10", "0x11");
+  const start = "deadlock: the test waits for a lock in raft.(*Raft).Start (raft.go:92)";
+
+  it.each([
+    [
+      [own, another, second, sender],
+      "; raft.(*Raft).applier (raft.go:196) may have it, and waits in chan send",
+    ],
+    [
+      [own, another, second],
+      "; raft.(*Raft).RequestVote (election.go:67) may have it, and calls GetState",
+    ],
+    [[own, another], "; a function may have returned without Unlock"],
+  ])("%#", (stacks, end) => {
+    expect(goDeadlock(stacks.join("\n"), "TestAgree2B")).toBe(`${start}${end}`);
+  });
+
+  it("but not with a function that takes another lock", () => {
+    const file = join(mkdtempSync(join(tmpdir(), "deadlock-")), "raft.go");
+    const ends = ["rf.wake[peer].L", "rf.mu"].map((mutex) => {
+      const applies = `func (rf *Raft) applier() {\n\t${mutex}.Lock()\n\trf.applyCh <- next\n}\n`;
+      writeFileSync(file, `${applies}func (rf *Raft) Start() {\n\trf.mu.Lock()\n}\n`);
+      const stacks = [
+        own.replace("/lab/raft/raft.go:92", `${file}:6`),
+        sender.replace("/lab/raft/raft.go:196", `${file}:3`),
+      ];
+      return goDeadlock(stacks.join("\n"), "TestAgree2B")?.split("; ")[1];
+    });
+    expect(ends).toEqual([
+      "a function may have returned without Unlock",
+      "raft.(*Raft).applier (raft.go:3) may have it, and waits in chan send",
+    ]);
+  });
+
+  it("but not with a function that takes no lock", () => {
+    const file = join(mkdtempSync(join(tmpdir(), "deadlock-")), "raft.go");
+    const ends = ["", "\trf.mu.Lock()\n"].map((first) => {
+      writeFileSync(file, `func (rf *Raft) applier() {\n${first}\trf.applyCh <- rf.next()\n}\n`);
+      const stack = sender.replace("/lab/raft/raft.go:196", `${file}:${first === "" ? 2 : 3}`);
+      return goDeadlock([own, stack].join("\n"), "TestAgree2B")?.slice(start.length);
+    });
+    expect(ends).toEqual([
+      "; a function may have returned without Unlock",
+      "; raft.(*Raft).applier (raft.go:3) may have it, and waits in chan send",
+    ]);
+  });
+
+  it("but not if the test waits for something else, or not for minutes", () => {
+    expect(goDeadlock([own.replace(", 2 minutes", ""), sender].join("\n"), "TestAgree2B")).toBe(
+      undefined,
+    );
+    expect(goDeadlock(own.replace("sync.Mutex.Lock", "select"), "TestAgree2B")).toBe(undefined);
+  });
+});
+
+it.each([
+  [false, "raft.go:9 (raft.(*Raft).RequestVote)"],
+  [true, undefined],
+])("a violation has a place unless it is reported late: %s", (isLate, place) => {
+  const violation = { cause: "", property: "", source: "", evidence: [], server: 0, sentence: "" };
+  const run = { exitCode: 2, violation: { ...violation, isLate } } as unknown as GoRun;
+  const panic = "panic: an invariant of Raft is violated";
+  const output = () => `${panic} by the reply of lab/raft.(*Raft).RequestVote (raft.go:9)`;
+  const { failure } = judgeVirtualRun(run, output, judged);
+  expect(failure?.place).toBe(place);
+});
+
+it("a run that uses too much processor time says where the test is, not in added functions", () => {
+  const run = { exitCode: 2, stopped: "overdue" } as unknown as GoRun;
+  const output = () => `goroutine 7 [sleep]:
+lab/kvtest.(*raftStressSchedule).pause(0x1)
+	/lab/kvtest/zz_raft_stress_schedule.go:46 +0x1
+lab/kvtest.TestA(0x2)
+	/lab/kvtest/a_test.go:5 +0x2
+
+gs     0x0
+`;
+  expect(judgeVirtualRun(run, output, judged).failure?.reason).toBe(
+    "spinning: 5 minutes of processor time, the test waits (sleep) in kvtest.TestA (a_test.go:5)",
+  );
+});
+
+it.each([
+  ["chan receive, 30 minutes", 0, false],
+  ["chan receive, 30 minutes", 60_000, false],
+  ["chan receive, 30 minutes", 3_600_000, true],
+  ["chan receive", 0, true],
+  ["sleep, 30 minutes", 0, true],
+])("at the end of --for, [%s] after a pass in %i ms is unfinished: %s", (state, ms, expected) => {
+  const stack = `goroutine 7 [${state}]:\nlab/kv.TestA(0x2)\n\t/lab/kv/a_test.go:5 +0x2\n`;
+  const run = { stopped: "late", output: Buffer.from(stack) } as unknown as GoRun;
+  expect(isUnfinished("TestA", run, ms)).toBe(expected);
+});
