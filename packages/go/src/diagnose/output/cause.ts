@@ -2,14 +2,9 @@ import { realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
+import type { Cause } from "../details.ts";
 
-/** The cause of a failed run, from its output. Failures with the same `cause` are grouped. */
-export interface Cause {
-  /** The message without the parts that vary between runs, and its position in the code. */
-  readonly cause: string;
-  /** The message as it was printed. */
-  readonly reason: string;
-}
+export type { Cause };
 
 /** The start and the end of a longer message are kept: either may contain the reason. */
 const longestReason = 500;

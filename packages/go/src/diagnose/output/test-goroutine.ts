@@ -31,8 +31,8 @@ export function testGoroutine(all: readonly Goroutine[], test: string): Goroutin
   return candidates.find((each) => !waitsForTests(each)) ?? named[0];
 }
 
-/** Returns the frames of a test without those of labrpc: it waits in the function that uses that. */
-export function framesOfTest({ frames }: Goroutine): readonly Frame[] {
+/** Leaves out the frames of labrpc: a test waits in the function that uses the network. */
+function framesOfTest({ frames }: Goroutine): readonly Frame[] {
   return frames.filter(({ file }) => !file.endsWith("/labrpc.go"));
 }
 
