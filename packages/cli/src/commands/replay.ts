@@ -123,6 +123,7 @@ async function logRequest(
         go: go === undefined ? undefined : fromHere(go, directory),
         tags,
         testArgs,
+        goNames: options.goNames ?? external.goNames,
         plan: external.plan,
         coverage: coverage || options.coverage,
         race,

@@ -111,6 +111,7 @@ export function externalReplayFor(
           "tags",
           "testArgs",
           "coverage",
+          "goNames",
           "plan",
           "skipInvariants",
         )

@@ -252,6 +252,11 @@ const external = {
     "ARGS",
     "With --go: arguments of the test binary, such as '-test.short -nodes=5'.",
   ),
+  goNames: text(
+    "LIST",
+    "With --go: what your lab calls the RPCs and fields of Figure 2, if the invariants do not " +
+      "recognise them, such as LeaderCommit=Committed,AppendEntries=Sync.",
+  ),
   engine: choice(
     ["auto", "native", "wasm"],
     "With --go: how tests run on the virtual clock. auto: as native programs on Linux, " +

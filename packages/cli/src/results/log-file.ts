@@ -10,6 +10,7 @@ export interface ExternalOrigin extends Variation {
   readonly go?: string | undefined;
   readonly tags?: string | undefined;
   readonly testArgs?: string | undefined;
+  readonly goNames?: string | undefined;
   readonly race?: boolean | undefined;
   readonly coverage?: boolean | undefined;
   /** The value of --timeout, if it was given. */
@@ -156,6 +157,7 @@ const externalTypes = {
   race: "boolean",
   coverage: "boolean",
   timeoutMs: "number",
+  goNames: "string",
   plan: "string",
 };
 

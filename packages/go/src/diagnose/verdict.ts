@@ -1,4 +1,5 @@
 import type { Failure, Outcome } from "@raft-stress/harness";
+import type { Details } from "./details.ts";
 
 /** How an external run failed, in more detail than its outcome. */
 export type FailureKind =
@@ -15,7 +16,7 @@ export type FailureKind =
   | "not-started";
 
 /** Why a run failed. An external command has no virtual time and no events. */
-export interface RunFailure extends Omit<Failure, "atMs" | "event"> {
+export interface RunFailure extends Omit<Failure, "atMs" | "event">, Details {
   readonly atMs?: number;
   readonly event?: number;
   readonly kind?: FailureKind;

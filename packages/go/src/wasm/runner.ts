@@ -78,6 +78,7 @@ export class WasmRunner extends BaseRunner {
         ...end,
         stopped: end === undefined ? abort.signal.reason : undefined,
         schedule,
+        memoryLimitBytes,
         output: takeOutput(outputFile, false),
         ...(end?.exitCode !== 0 && { written: filesLeftIn(folder, this.folder) }),
       };

@@ -244,8 +244,9 @@ export class VirtualExecutor implements Executor {
     const { timeoutMs } = this.#parts.runner;
     const judged = judgedOf({ test: job.test, timeoutMs, isLog: this.#isLog });
     const verdict = judgeVirtualRun(run, output, judged);
+    // In a failed run, the tester's line is about an earlier part of the test.
     const { seconds = (run.virtualMs ?? 0) / 1000, ...lab } =
-      parseLabLine(run.output.toString()) ?? {};
+      (verdict.outcome === "pass" && parseLabLine(run.output.toString())) || {};
     return {
       job,
       ...verdict,
@@ -253,7 +254,7 @@ export class VirtualExecutor implements Executor {
       realMs: performance.now() - this.#active.get(job)!,
       userMs: run.cpuMs - (run.systemMs ?? 0),
       systemMs: run.systemMs ?? 0,
-      ...(verdict.outcome === "pass" && lab),
+      ...lab,
       ...(run.wakeUps !== undefined && { events: run.wakeUps }),
       ...(run.traceHash !== undefined && { traceHash: run.traceHash }),
       ...(run.checkCounts?.length && { checkCounts: run.checkCounts }),

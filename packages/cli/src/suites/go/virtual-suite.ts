@@ -86,6 +86,7 @@ export async function openVirtual(
       args: splitFlags(options.testArgs ?? ""),
       onCompile,
       onReplace,
+      names: options.goNames,
       skippedInvariants: opened.settings.skippedInvariants,
     });
     const names = await runner.list();
@@ -133,7 +134,7 @@ function backend(
   { go, directory, scratch }: VirtualPackage,
   { runner, realTime, replaced, tests }: Runs,
 ): Backend {
-  const { tags, testArgs, race } = options;
+  const { tags, testArgs, goNames, race } = options;
   const coverage = options.coverage || undefined;
   const { codeHash, simulation } = tests;
   // The command then repeats the run of a Mac on Linux, too.
