@@ -22,3 +22,4 @@ export {
 } from "./notes/notes.ts";
 export type { BreakPoint, GoJob, GoRun, GoRunnerOptions } from "./run/runner.ts";
 export type { Variation } from "./run/variation.ts";
+export type { SwitchedLine, Switches } from "./run/switches.ts";

@@ -15,6 +15,9 @@ import { sharedThreads } from "./threads.ts";
  */
 const reservedBytes = 32 * 1024 ** 3;
 
+/** The virtual time that work takes on each machine. */
+const costPercent = { fast: "010", usual: "100", slow: "400" };
+
 /** Runs compiled tests as processes on a virtual clock. */
 export class NativeRunner extends BaseRunner {
   readonly #pool: ReturnType<typeof sharedThreads>;
@@ -39,7 +42,7 @@ export class NativeRunner extends BaseRunner {
       environment: {
         RAFT_STRESS_MEMORY: String(reservedBytes),
         RAFT_STRESS_BYTE_NS: String(schedule.perEncodedByteNs ?? 100).padStart(9, "0"),
-        RAFT_STRESS_SPEED: job.isFast ? "10" : "01",
+        RAFT_STRESS_COST: costPercent[job.machine ?? "usual"],
         GOGC: "off",
         GORACE: "atexit_sleep_ms=0",
         ...environment,

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { runArguments, testNames } from "../arguments.ts";
 import { type FolderPlan, planFolder } from "./run-folder.ts";
 import type { GoJob, GoRun, GoRunnerOptions } from "./runner.ts";
-import { type Schedule, scheduleOf, scheduleVariables } from "./schedule.ts";
+import { dayMs, type Schedule, scheduleOf, scheduleVariables } from "./schedule.ts";
 import { fingerprintsOf, inheriting, userVariables, type Variables } from "./variables.ts";
 
 /** How to run a test binary, with the part of its environment that both engines need. */
@@ -50,21 +50,23 @@ export abstract class BaseRunner {
   }
 
   async #launch(args: readonly string[], job: GoJob): Promise<GoRun> {
-    const { test, seed, isHarsh } = job;
+    const { seed, variation } = job;
     const { isLab, startMs } = this.options.tests;
-    const schedule = scheduleOf(test, seed, isHarsh, isLab);
+    const schedule = scheduleOf(job, isLab);
+    // Certificates are valid from `startMs` on.
+    const laterMs = ((schedule.startOfDayMs ?? startMs) - (startMs % dayMs) + dayMs) % dayMs;
     const variables = userVariables();
     const environment = {
       RAFT_STRESS: "1",
       RAFT_STRESS_SEED: seed,
-      RAFT_STRESS_START_MS: String(startMs),
-      ...(job.variation?.plan !== undefined && { RAFT_STRESS_PLAN: job.variation.plan }),
+      RAFT_STRESS_START_MS: String(startMs + laterMs),
+      ...(variation?.plan !== undefined && { RAFT_STRESS_PLAN: variation.plan }),
       ...(this.options.names && { RAFT_STRESS_NAMES: this.options.names }),
       ...inheriting(variables),
-      ...scheduleVariables(seed, schedule, isLab),
+      ...scheduleVariables(seed, schedule, isLab, variation),
     };
     const run = await this.start({ args, schedule, environment, variables }, job);
-    return { ...run, fingerprints: fingerprintsOf(run.readVariables ?? [], seed, variables) };
+    return { ...run, fingerprints: fingerprintsOf(run.readVariables ?? [], variables) };
   }
 
   protected abstract start(launch: Launch, job: GoJob): Promise<GoRun>;

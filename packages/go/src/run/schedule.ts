@@ -1,4 +1,7 @@
+import { createHash } from "node:crypto";
 import { testerEndings } from "../build/tester-files.ts";
+import { encodeLines, parseSlowLines } from "./slow-lines.ts";
+import { parseKinds, parseTimeOfDay, type ScheduleKind, type Variation } from "./variation.ts";
 
 /** Which goroutine runs next; see runtime/library/runtime/orders.go. */
 interface Order {
@@ -7,16 +10,22 @@ interface Order {
   readonly rate: number;
 }
 
-/**
- * The order of the goroutines of a run, and its delays. Most seeds have some delays: before a lock
- * is taken, at any operation that synchronizes (`points`), when a goroutine starts, or of replies.
- * Harsh schedules also hold replies until the caller is in a later term.
- */
+/** The kinds of delays, in the order in which runtime/library/runtime/delays.go numbers them. */
+const delayNames = [
+  ...["plain", "locks", "replies", "held replies", "starts", "points", "stalls", "slow line"],
+] as const;
+
+/** The order of the goroutines of a run, its delays, and the time at which it starts. */
 export interface Schedule {
-  readonly name: "plain" | "locks" | "points" | "starts" | "replies" | "held replies";
-  /** One in `rate` of these operations is delayed by up to `maxMs`; 0 for no delays. */
+  readonly name: (typeof delayNames)[number];
+  /**
+   * One in `rate` operations of this kind is delayed by up to `maxMs`; 0 for no delays. The slow
+   * line is the `rate`-th that the run reaches.
+   */
   readonly rate: number;
   readonly maxMs: number;
+  /** Milliseconds since midnight in UTC; undefined for the usual start. */
+  readonly startOfDayMs?: number | undefined;
   /** Default: in turn. */
   readonly order?: Order;
   /**
@@ -31,29 +40,46 @@ export interface Schedule {
   readonly hasTicks?: boolean;
 }
 
-export const plain: Schedule = { name: "plain", rate: 0, maxMs: 0, hasTicks: true };
-
-const gentle: readonly Schedule[] = [
-  plain,
-  { name: "locks", rate: 4, maxMs: 3 },
-  { name: "starts", rate: 4, maxMs: 20 },
-  { name: "replies", rate: 4, maxMs: 200 },
-];
-
-const harsh: readonly Schedule[] = [
-  { name: "locks", rate: 2, maxMs: 5 },
-  { name: "starts", rate: 4, maxMs: 30 },
-  { name: "replies", rate: 2, maxMs: 400 },
-  { name: "held replies", rate: 8, maxMs: 2000 },
-];
-
-/**
- * Only outside the labs. Their testers take a command that a killed server sends a moment later for
- * one of its successor, so a delay before that send would fail correct code.
- */
+const plain: Schedule = { name: "plain", rate: 0, maxMs: 0, hasTicks: true };
 const points: Schedule = { name: "points", rate: 12, maxMs: 3 };
+const stalls: Schedule = { name: "stalls", rate: 1, maxMs: 0 };
+const slowLine: Schedule = { name: "slow line", rate: 1, maxMs: 0 };
+const heldReplies: Schedule = { name: "held replies", rate: 8, maxMs: 2000 };
 /** A goroutine that starts 5 ms late, as on a busy machine, misses all that a short test does. */
 const lateStarts: Schedule = { name: "starts", rate: 4, maxMs: 160 };
+
+const gentle = {
+  locks: { name: "locks", rate: 4, maxMs: 3 },
+  starts: { name: "starts", rate: 4, maxMs: 20 },
+  replies: { name: "replies", rate: 4, maxMs: 200 },
+} as const;
+const harsh = {
+  locks: { name: "locks", rate: 2, maxMs: 5 },
+  starts: { name: "starts", rate: 4, maxMs: 30 },
+  replies: { name: "replies", rate: 2, maxMs: 400 },
+} as const;
+
+/** Returns the delays among which a seed chooses. */
+function mixOf(kinds: readonly ScheduleKind[] | undefined, isHarsh: boolean, isLab: boolean) {
+  const { locks, starts, replies } = isHarsh ? harsh : gentle;
+  if (kinds === undefined && !isLab)
+    return [plain, locks, starts, points, isHarsh ? locks : plain, stalls, lateStarts, points];
+  if (kinds === undefined)
+    return isHarsh ? [locks, starts, replies, heldReplies] : [plain, locks, starts, replies];
+  const byKind: Readonly<Record<ScheduleKind, readonly Schedule[]>> = {
+    "in-turn": [{ ...plain, order: inTurn }],
+    plain: [plain],
+    locks: [locks],
+    points: [points],
+    starts: isLab ? [starts] : [starts, lateStarts],
+    replies: [replies],
+    "held-replies": [heldReplies],
+    stalls: [stalls],
+    "slow-line": [slowLine],
+    times: kinds.length === 1 ? [plain] : [],
+  };
+  return [...new Set(kinds)].flatMap((kind) => byKind[kind]);
+}
 
 const inTurn: Order = { name: "in turn", rate: 1 };
 const orders: readonly Order[] = [
@@ -68,18 +94,45 @@ const orders: readonly Order[] = [
  */
 const timedTests =
   /^Test(?:RPCBytes|Count|Speed|StaticShards|Progress\w+5|Rejection5|JoinLeave5B)\d?[A-D]?$/;
-const fastMachine: Schedule = { name: "starts", rate: 1, maxMs: 2, perEncodedByteNs: 10 };
+const briefStarts: Schedule = { name: "starts", rate: 1, maxMs: 2 };
 
-/** Returns the schedule for a test and a seed of 16 hexadecimal digits. */
-export function scheduleOf(test: string, seed: string, isHarsh: boolean, isLab = true): Schedule {
+interface ScheduledRun {
+  readonly test: string;
+  /** 16 hexadecimal digits. */
+  readonly seed: string;
+  readonly isHarsh: boolean;
+  readonly variation?: Variation;
+}
+
+export function scheduleOf(run: ScheduledRun, isLab: boolean): Schedule {
+  const { test, seed, isHarsh, variation = {} } = run;
+  const { schedules = variation.slowLines && "in-turn", startTime } = variation;
+  const kinds = schedules ? parseKinds(schedules) : undefined;
   const bits = Number.parseInt(seed.slice(-2), 16);
-  const order = orders[(bits >> 2) % orders.length]!;
-  if (timedTests.test(test)) return { ...fastMachine, order };
-  const delays = (isHarsh ? harsh : gentle)[bits % 4]!;
-  if (isLab) return { ...delays, order };
-  // Only labs have replies that can be delayed.
-  if (/replies/.test(delays.name)) return { ...points, order };
-  return { ...(delays.name === "starts" && bits >= 128 ? lateStarts : delays), order };
+  const random = createHash("sha256").update(seed).digest();
+  const mix = mixOf(kinds, isHarsh, isLab);
+  const chosen = mix[(random[0]! * 4 + (bits % 4)) % mix.length]!;
+  const hasTimes = kinds?.includes("times") ?? !isLab;
+  const common = {
+    order: chosen.order ?? orders[(bits >> 2) % orders.length]!,
+    startOfDayMs: startTime ? parseTimeOfDay(startTime) : hasTimes ? startOf(random) : undefined,
+  };
+  if (isLab && timedTests.test(test))
+    return { ...(kinds && chosen.rate === 0 ? chosen : briefStarts), ...common, perEncodedByteNs: 10 };
+  // A short test has a handful of lines, and a lab a hundred.
+  const rank = 1 + (random[1]! % (isLab ? 128 : 8 << (random[2]! % 4)));
+  return { ...chosen, ...common, ...(chosen === slowLine && { rate: rank }) };
+}
+
+export const dayMs = 86_400_000;
+
+/** Returns any time of day, and for one seed in four one shortly before the end of a period. */
+function startOf(random: Buffer): number {
+  const anyMs = random.readUInt32LE(4) % dayMs;
+  const periodMs = [1000, 1000, 1000, 1000, 60_000, 60_000, 3_600_000, dayMs][random[8]! % 32];
+  if (periodMs === undefined) return anyMs;
+  const beforeMs = 1 + (random.readUInt16LE(10) % (2 << (random[9]! % 9)));
+  return anyMs - (anyMs % periodMs) + periodMs - beforeMs;
 }
 
 /**
@@ -92,23 +145,28 @@ const scales = {
   other: { unitNs: 30_000, share: 4, loopUnits: 10, endMs: 0 },
 };
 
-/** Returns the environment variables that pass a schedule on. They have one length for all. */
+/**
+ * Returns the environment variables that pass a schedule on. All but that of the lines have
+ * one length for all runs.
+ */
 export function scheduleVariables(
   seed: string,
   { name, rate, maxMs, hasTicks, order = inTurn }: Schedule,
   isLab: boolean,
+  { slowLines, watch }: Variation = {},
 ): Readonly<Record<string, string>> {
   const random = Number.parseInt(seed.slice(0, 7), 16) ^ Number.parseInt(seed.slice(-7), 16);
-  const numbers = (...values: readonly number[]) =>
-    values.map((value) => String(value).padStart(9, "0")).join(",");
+  const numbers = (...values: readonly (number | boolean)[]) =>
+    values.map((value) => String(Number(value)).padStart(9, "0")).join(",");
   const orderNumber = ["in turn", "at random", "by priority"].indexOf(order.name);
-  const delayAt = ["locks", "points", "starts"].indexOf(name) + 1;
   const { unitNs, share, loopUnits, endMs } = isLab ? scales.lab : scales.other;
-  const delays = [delayAt, rate, maxMs, unitNs, share, loopUnits, endMs];
-  const replyDelays = /replies/.test(name) ? [rate, maxMs] : [0, 0];
+  const delays = [delayNames.indexOf(name), rate, maxMs, unitNs, share, loopUnits, endMs];
+  const { only, isListed = false, lastSwitch = 999_999_999 } = watch ?? {};
+  const isWatched = watch !== undefined || slowLines !== undefined || name === "slow line";
+  const watched = [isWatched, isListed, only !== undefined, lastSwitch];
   return {
-    RAFT_STRESS_SCHEDULE: numbers(random, orderNumber, order.rate, ...delays),
-    RAFT_STRESS_REPLIES: numbers(random, ...replyDelays, name === "held replies" ? 1 : 0),
+    RAFT_STRESS_SCHEDULE: numbers(random, orderNumber, order.rate, ...delays, ...watched),
+    RAFT_STRESS_LINES: encodeLines(only ?? ((slowLines && parseSlowLines(slowLines)) || [])),
     RAFT_STRESS_TICK: numbers(isLab && hasTicks ? 1_000_000 : 1),
     RAFT_STRESS_TESTER: isLab ? testerEndings.map((end) => `${end},`).join("") : "",
   };

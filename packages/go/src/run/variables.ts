@@ -32,16 +32,17 @@ export function encodeVariables(variables: Variables): Uint8Array {
 
 /**
  * Returns the hashes of the variables that a run has read. They are too short to tell a password
- * from most others, and differ from seed to seed.
+ * from most others. All logs have the same hash for a value, so that many logs say no more than one.
+ * `salt` is the seed for a log of 1.0.0.
  */
 export function fingerprintsOf(
   read: Iterable<string>,
-  seed: string,
   variables = userVariables(),
+  salt = "",
 ): Fingerprints {
   const values: Variables = { ...variables, "*": JSON.stringify(variables) };
   const hashOf = (name: string) =>
-    createHash("sha256").update(`${seed} ${name}=${values[name]}`).digest("hex").slice(0, 4);
+    createHash("sha256").update(`${salt} ${name}=${values[name]}`).digest("hex").slice(0, 4);
   const names = [...alwaysRead, ...read].filter((name) => Object.hasOwn(values, name));
   return Object.fromEntries(names.toSorted().map((name) => [name, hashOf(name)]));
 }

@@ -1,5 +1,40 @@
+// The command loads this file to read its options, so it imports little.
+import type { Watch } from "./switches.ts";
+
+export { formatSlowLines, isLine, type Line, parseSlowLines, type SlowLine } from "./slow-lines.ts";
+
 /** What a run does otherwise than its seed alone would have it. The texts are those of options. */
 export interface Variation {
   /** The steps of a test of part X, instead of those that the seed chooses. */
   readonly plan?: string | undefined;
+  /** The kinds of schedules among which the seed chooses. */
+  readonly schedules?: string | undefined;
+  /** Unless `schedules` is given, goroutines run in turn everywhere else. */
+  readonly slowLines?: string | undefined;
+  /** The time of day at which the run starts, in UTC. */
+  readonly startTime?: string | undefined;
+  /** Only for experiments. */
+  readonly watch?: Watch;
+}
+
+/** The values of --schedules; docs/go-simulation.md describes them. */
+export const scheduleKinds = [
+  ...["in-turn", "plain", "locks", "points", "starts", "replies", "held-replies"],
+  ...["stalls", "slow-line", "times"],
+] as const;
+export type ScheduleKind = (typeof scheduleKinds)[number];
+
+export function parseKinds(text: string): readonly ScheduleKind[] | undefined {
+  const kinds = text.split(",").map((word) => scheduleKinds.find((kind) => kind === word.trim()));
+  return kinds.every((kind) => kind !== undefined) ? kinds : undefined;
+}
+
+/** Parses `23:59`, `23:59:58` or `23:59:58.250` into milliseconds since midnight. */
+export function parseTimeOfDay(text: string): number | undefined {
+  if (!/^(?:[01]\d|2[0-3]):[0-5]\d(?::[0-5]\d(?:\.\d{1,3})?)?$/.test(text)) return undefined;
+  return Date.parse(`1970-01-01T${text}Z`);
+}
+
+export function formatTimeOfDay(ms: number): string {
+  return new Date(ms).toISOString().slice(11, 23);
 }

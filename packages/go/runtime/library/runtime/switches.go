@@ -130,7 +130,7 @@ func raftStressShowInGap(at raftStressPosition) {
 
 var raftStressSwitchBuffer [raftStressSwitchBytes]byte
 
-// raftStressTell sends "kind,switch,goroutine,visit,ns,isLock,isInBubble,phase,line,path".
+// raftStressTell sends "kind,switch,visit,ns,isLock,isInBubble,phase,line,path".
 //
 //go:nowritebarrierrec
 func raftStressTell(kind byte, gp *g, at raftStressPosition, ns int64) {
@@ -138,7 +138,7 @@ func raftStressTell(kind byte, gp *g, at raftStressPosition, ns int64) {
 	text[0], text[1], text[2] = raftStressSwitchMark, kind, ','
 	length := 3
 	for _, number := range [...]uint64{
-		*raftStressSwitches(), gp.goid, uint64(at.visit), uint64(ns),
+		*raftStressSwitches(), uint64(at.visit), uint64(ns),
 		raftStressBit(gp.raftStress.isLocking), raftStressBit(raftStressIsInBubble(gp)),
 		uint64(line.phase), uint64(line.number),
 	} {

@@ -1,5 +1,6 @@
 import { type Cipher, createCipheriv, createHash } from "node:crypto";
 import { compileFunction } from "node:vm";
+import { SwitchCollector } from "../../run/switches.ts";
 import type { Variables } from "../../run/variables.ts";
 import { VirtualClock } from "./clock.ts";
 import { Files } from "./files.ts";
@@ -40,7 +41,7 @@ export interface ProgramEnd {
 }
 
 /** The first byte of what the instrumented code prints for the host. */
-const marks = { report: 1, encodedBytes: 2, violationFlag: 3, numbers: 4, output: 5 } as const;
+const marks = { report: 1, encodedBytes: 2, violationFlag: 3, numbers: 4, output: 5, switch: 14 } as const;
 /** Virtual nanoseconds that a read of the clock takes, unless it is free. */
 const perClockReadNs = 5000;
 
@@ -69,6 +70,7 @@ export class GoProgram implements Machine {
   readonly clock = new VirtualClock();
   readonly startMs: number;
   readonly variables: Variables;
+  readonly switches = new SwitchCollector();
   readonly readVariables = new Set<string>();
   readonly #request: ProgramRequest;
   readonly #go: Go;
@@ -129,6 +131,7 @@ export class GoProgram implements Machine {
       virtualMs: this.clock.elapsedMs,
       lastWaitMs: this.#lastWaitMs,
       wakeUps: this.#wakeUps,
+      ...this.switches.result(),
       readVariables: [...this.readVariables],
       traceHash: this.#hash.digest("hex").slice(0, 16),
     };
@@ -177,6 +180,8 @@ export class GoProgram implements Machine {
       const report = bytes.length === 1 ? this.#numbers() : textOf(bytes);
       if (this.#request.report(report, this.clock.elapsedMs))
         for (const flag of this.#violationFlags) new Int32Array(this.#memory, flag, 1)[0] = 1;
+    } else if (bytes[0] === marks.switch) {
+      this.switches.add(textOf(bytes));
     } else if (bytes[0] === marks.encodedBytes) {
       this.clock.nowNs += Number(textOf(bytes)) * this.#request.perEncodedByteNs;
     } else if (bytes[0] === marks.violationFlag) {

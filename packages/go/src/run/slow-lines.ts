@@ -1,0 +1,78 @@
+// Lines at which goroutines are late, as --slow-lines writes them: `start:raft.go:534=5ms@2`.
+// runtime/library/runtime/lines.go makes them so.
+
+/**
+ * When a goroutine is late: `before` the line, or `after` it has unlocked, started or awaited
+ * something. With `start` the line is a go statement, and the new goroutine is late. With `reply`
+ * it is an RPC of a lab. The runtime numbers them in this order.
+ */
+export const phases = ["before", "after", "start", "reply"] as const;
+export type Phase = (typeof phases)[number];
+
+export interface Line {
+  /** The path of the file, or its last names. */
+  readonly file: string;
+  readonly line: number;
+  readonly phase: Phase;
+}
+
+export interface SlowLine extends Line {
+  /**
+   * With 0 no time passes, but all other goroutines run until they wait. Undefined: every second
+   * time, for a time that the seed chooses.
+   */
+  readonly delayMs?: number | undefined;
+  /** Only the so-manieth time that a goroutine of the process gets there. */
+  readonly visit?: number | undefined;
+  /** Only at one in so many visits. */
+  readonly rarity?: number | undefined;
+}
+
+const pattern = new RegExp(
+  `^(?:(?<phase>${phases.join("|")}):)?(?<file>[^,;=@]+\\.go):(?<line>[1-9]\\d{0,6})` +
+    "(?:=(?:0|(?<delay>\\d{1,5}(?:\\.\\d{1,3})?)(?<unit>m?s)))?" +
+    "(?:@(?:1/(?<rarity>[1-9]\\d{0,8})|(?<visit>[1-9]\\d{0,8})))?$",
+);
+
+/** Returns undefined if the text is not a list of slow lines. */
+export function parseSlowLines(text: string): readonly SlowLine[] | undefined {
+  const lines = text.split(",").map((word) => parseSlowLine(word.trim()));
+  return lines.every((line) => line !== undefined) ? lines : undefined;
+}
+
+function parseSlowLine(word: string): SlowLine | undefined {
+  const found = pattern.exec(word)?.groups;
+  if (found === undefined) return undefined;
+  const { phase = "before", file, line, delay = 0, unit, rarity, visit } = found;
+  return {
+    file: file!.replaceAll("\\", "/").replace(/^(?:\.\.?\/)+/, ""),
+    line: Number(line),
+    phase: phase as Phase,
+    ...(word.includes("=") && { delayMs: Number(delay) * (unit === "s" ? 1000 : 1) }),
+    ...(visit && { visit: Number(visit) }),
+    ...(rarity && { rarity: Number(rarity) }),
+  };
+}
+
+export function formatSlowLines(lines: readonly SlowLine[]): string {
+  const words = lines.map(({ file, line, phase, delayMs, visit, rarity }) => {
+    const delay = delayMs === undefined ? "" : delayMs === 0 ? "=0" : `=${delayMs}ms`;
+    const when = visit ? `@${visit}` : rarity ? `@1/${rarity}` : "";
+    return `${phase === "before" ? "" : `${phase}:`}${file}:${line}${delay}${when}`;
+  });
+  return words.join(",");
+}
+
+/** Reports whether a line of a run, with its whole path, is the given one. */
+export function isLine(found: Line, { file, line, phase }: Line): boolean {
+  return found.line === line && found.phase === phase && `/${found.file}`.endsWith(`/${file}`);
+}
+
+/** Returns the value of RAFT_STRESS_LINES. */
+export function encodeLines(lines: readonly SlowLine[]): string {
+  const entries = lines.map(({ file, line, phase, delayMs, visit = 0, rarity = 0 }) => {
+    const delay = [Number(delayMs !== undefined), Math.round((delayMs ?? 0) * 1e6)];
+    return `${[phases.indexOf(phase), line, ...delay, visit, rarity, file].join(",")};`;
+  });
+  return entries.join("");
+}

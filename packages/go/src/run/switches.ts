@@ -1,0 +1,79 @@
+// Reads what a watched run says about its switches; see runtime/library/runtime/switches.go.
+import { type Line, phases } from "./slow-lines.ts";
+
+/** Lets a run make only some of the switches of its schedule, and list them. */
+export interface Watch {
+  /** The number of the last switch that takes place. Until then the run is the same. */
+  readonly lastSwitch?: number;
+  /** The only lines at which switches take place. */
+  readonly only?: readonly Line[];
+  readonly isListed?: boolean;
+}
+
+/** A line at which goroutines were late, with the last of its switches. */
+export interface SwitchedLine extends Line {
+  readonly lastSwitch: number;
+  /** The number of that visit of the line. */
+  readonly visit: number;
+  /** The length of that switch, and of the longest; 0 for one that takes no time. */
+  readonly delayMs: number;
+  readonly longestMs: number;
+  readonly isLock: boolean;
+  /** Whether it ran under `testing/synctest`, where no time can be added. */
+  readonly isInBubble: boolean;
+}
+
+/** A line that another goroutine reached during the last switch. */
+export interface GapLine extends Line {
+  /** Whether it took the lock that the late goroutine had taken last, or was about to take. */
+  readonly isSameLock: boolean;
+}
+
+export interface Switches {
+  /** The number of the last one. This and `lines` are known only if they were listed. */
+  readonly count: number;
+  /** The latest first. */
+  readonly lines: readonly SwitchedLine[];
+  /** The slow lines that have made a goroutine late. */
+  readonly slowed: readonly Line[];
+  readonly meanwhile: readonly GapLine[];
+}
+
+const kinds = { switched: "s", slowed: "l", meanwhile: "m", sharedLock: "k" } as const;
+
+export class SwitchCollector {
+  #count = 0;
+  readonly #lines = new Map<string, SwitchedLine>();
+  readonly #slowed: Line[] = [];
+  readonly #meanwhile: GapLine[] = [];
+
+  add(report: string): void {
+    const [kind, number, visit, ns, isLock, isInBubble, phase, line, ...path] = report.split(",");
+    const at = { file: path.join(","), line: Number(line), phase: phases[Number(phase)]! };
+    if (kind === kinds.slowed) this.#slowed.push(at);
+    else if (kind !== kinds.switched)
+      this.#meanwhile.push({ ...at, isSameLock: kind === kinds.sharedLock });
+    else this.#count = Number(number);
+    // A goroutine without any code of the user has no line.
+    if (kind !== kinds.switched || at.line === 0) return;
+    const key = `${phase},${line},${at.file}`;
+    const delayMs = Number(ns) / 1e6;
+    this.#lines.set(key, {
+      ...at,
+      lastSwitch: this.#count,
+      visit: Number(visit),
+      delayMs,
+      longestMs: Math.max(delayMs, this.#lines.get(key)?.longestMs ?? 0),
+      isLock: isLock === "1",
+      isInBubble: isInBubble === "1",
+    });
+  }
+
+  /** Has no field for a run that has reported nothing. */
+  result(): { readonly switches?: Switches } {
+    if (this.#count === 0 && this.#slowed.length === 0) return {};
+    const lines = [...this.#lines.values()].toSorted((a, b) => b.lastSwitch - a.lastSwitch);
+    const switches = { count: this.#count, lines, slowed: this.#slowed, meanwhile: this.#meanwhile };
+    return { switches };
+  }
+}
