@@ -160,6 +160,7 @@ function backend(
         go,
         tags,
         testArgs,
+        goNames,
         race,
         coverage,
         timeoutMs: options.timeout,
