@@ -4,7 +4,7 @@ import type { Simulation } from "@raft-stress/go";
 import { fingerprintsOf } from "@raft-stress/go/variables";
 import { parseSeed } from "@raft-stress/harness/seed";
 import type { DebugOptions } from "../debug/break-at.ts";
-import type { Options } from "../options/table.ts";
+import { type Options, variationOf } from "../options/table.ts";
 import { wordFor } from "../plan/select.ts";
 import { type LogHeader, parseLogHeader } from "../results/log-file.ts";
 import type { RunFinished } from "../results/run-result.ts";
@@ -124,7 +124,7 @@ async function logRequest(
         tags,
         testArgs,
         goNames: options.goNames ?? external.goNames,
-        plan: external.plan,
+        ...variationOf(external),
         coverage: coverage || options.coverage,
         race,
         engine: given.engine === undefined ? (header.simulation?.engine ?? "auto") : options.engine,
@@ -174,8 +174,10 @@ function differences(header: LogHeader, run: RunFinished, now?: Simulation): rea
 
 function changedVariables({ fingerprints: then, seed }: LogHeader, { result }: RunFinished) {
   // This run may have ended before it read them.
-  const now = { ...fingerprintsOf(Object.keys(then), seed), ...result.fingerprints };
-  return Object.keys({ ...then, ...now }).filter((name) => then[name] !== now[name]);
+  const now = { ...fingerprintsOf(Object.keys(then)), ...result.fingerprints };
+  const salted = fingerprintsOf(Object.keys(then), seed);
+  const isSame = (name: string) => name in then && [now[name], salted[name]].includes(then[name]);
+  return Object.keys({ ...then, ...now }).filter((name) => !isSame(name));
 }
 
 /** Returns a sentence on how this run compares with the one in the log. */

@@ -9,7 +9,7 @@ import {
   type OptionSpec,
   type Options,
   optionNames,
-  optionTable,
+  optionTable, variationOf,
 } from "./table.ts";
 
 /** Unparsed values: text, or values of a configuration file. */
@@ -109,6 +109,9 @@ function checkCombination(options: Options, given: ReadonlySet<OptionName>): voi
     "--tags needs --go": options.tags !== undefined && go === undefined,
     "--test-args, and flags of go test such as -run and -short, need --go":
       options.testArgs !== undefined && go === undefined,
+    "--plan, --schedules, --slow-lines and --start-time need --go and the virtual clock":
+      Object.values(variationOf(options)).some((text) => text !== undefined) &&
+      (go === undefined || clock === "real"),
     "--coverprofile needs --go": options.coverprofile !== undefined && go === undefined,
     "--bail leaves out runs that --shard and --history need: give one of them":
       options.bail && (shard !== undefined || history !== undefined),

@@ -113,14 +113,21 @@ export function externalReplayFor(
           "coverage",
           "goNames",
           "plan",
+          "schedules",
+          "slowLines",
+          "startTime",
           "skipInvariants",
         )
       : optionWords(options, "exec", "shell");
   const limit = optionWords(options, "timeout");
   return (test, seed, log) => {
-    if (log !== undefined && exec?.includes("{iter}")) return `${start} replay ${shellWord(log)}`;
+    if (log !== undefined && exec?.includes("{iter}")) return replayOfLog(log);
     return withTest(`${start}${what}`, test, `--seed ${seed} -n ${runs}${limit}`);
   };
+}
+
+export function replayOfLog(log: string): string {
+  return `${startedAs()} replay ${shellWord(log)}`;
 }
 
 /** Returns the command line that runs a test on a user's Raft. */

@@ -1,5 +1,5 @@
 import { constants } from "node:os";
-import type { Variation } from "@raft-stress/go";
+import { parseKinds, parseSlowLines, parseTimeOfDay, scheduleKinds, type Variation } from "@raft-stress/go/variation";
 import { parseSeed } from "@raft-stress/harness/seed";
 import { parseDuration } from "./durations.ts";
 import { invariantsHint, parseInvariants } from "./invariant-names.ts";
@@ -302,6 +302,29 @@ const reproduce = {
     "STEPS",
     "With --go: the steps that the tests of part X take, instead of those of their seeds.",
   ),
+  schedules: value<string>({
+    argument: "LIST",
+    defaultText: "a mix",
+    expected: `a list of ${scheduleKinds.join(", ")}`,
+    parse: (text) => parseKinds(text) && text,
+    sentence:
+      `With --go: the kinds of schedules, of ${scheduleKinds.join(", ")}. plain has all orders ` +
+      "of goroutines, but no delays.",
+  }),
+  slowLines: value<string>({
+    argument: "LIST",
+    expected: "lines such as raft.go:534, raft.go:534=5ms or start:raft.go:533=20ms@1/4",
+    parse: (text) => parseSlowLines(text) && text,
+    sentence:
+      "With --go: make goroutines late at these lines, such as raft.go:534=5ms, and let them run " +
+      "in turn everywhere else.",
+  }),
+  startTime: value<string>({
+    argument: "TIME",
+    expected: "a time of day such as 23:59 or 23:59:58.250",
+    parse: (text) => (parseTimeOfDay(text) === undefined ? undefined : text),
+    sentence: "With --go: the time of day in UTC at which each run starts.",
+  }),
   checkDeterminism: toggle("Make every run twice, and report the first event that differs."),
 } as const;
 
@@ -482,6 +505,6 @@ export function isExternal({ exec, go }: Pick<Options, "exec" | "go">): boolean 
 }
 
 /** Returns the options that change what the seed of a Go test does. */
-export function variationOf({ plan }: Pick<Options, keyof Variation>): Variation {
-  return { plan };
+export function variationOf({ plan, schedules, slowLines, startTime }: Variation): Variation {
+  return { plan, schedules, slowLines, startTime };
 }

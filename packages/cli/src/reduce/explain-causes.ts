@@ -1,4 +1,3 @@
-import type { Job } from "@raft-stress/harness";
 import type { RunResult } from "../results/run-result.ts";
 import { type Cause, causesOf, type FailedRun, failedRun, type Tally } from "../results/tally.ts";
 import type { BatchEnd, Executor } from "../runner/executor.ts";
@@ -20,7 +19,7 @@ export interface ExplainOptions {
   /** Ends the current run and all investigations. Results of finished ones are returned. */
   readonly cancelSignal: AbortSignal;
   /** Reduces the failed run of a Go test, and saves the log of the result under the name. */
-  prove(job: Job, name: string): Promise<Proven | undefined>;
+  prove(cause: Cause, name: string): Promise<Proven | undefined>;
   /** Saves the log of a run as `TEST_NAME.log`. Returns its path; undefined if it has none. */
   saveLog(result: RunResult, name: string): string | undefined;
 }
@@ -41,7 +40,7 @@ export async function explainCauses(
     const isSafety = cause.shortest.failure?.aspect === "safety";
     const known = { job, events, cause: cause.text, isSafety };
     const name = found.size === 0 ? "shortest" : `shortest-${found.size + 1}`;
-    const proven = await prove(job, name);
+    const proven = await prove(cause, name);
     if (proven !== undefined) {
       const { result, log } = proven;
       found.set(cause.text, { failing: [result], passing: undefined, failureRates: [], log });

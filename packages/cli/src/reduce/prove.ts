@@ -2,12 +2,14 @@ import type { Job } from "@raft-stress/harness";
 import type { RunResult } from "../results/run-result.ts";
 import { cleanRunsToShowFix } from "../results/statistics.ts";
 import type { Experiments } from "./experiments.ts";
-import { Trials, type TrialsOptions } from "./trials.ts";
+import { type Reduction, Trials, type TrialsOptions } from "./trials.ts";
 
 export interface ProveOptions
-  extends Pick<TrialsOptions, "budgetMs" | "cancelSignal" | "onProgress"> {
+  extends Pick<TrialsOptions, "job" | "cause" | "budgetMs" | "cancelSignal" | "onProgress"> {
   /** The name of the test among those of several packages. */
   readonly fullName: string;
+  /** The command that goes on if the budget is too small. */
+  readonly withMoreTime: string;
   /** Saves the log of the run that is shown, and returns its path. */
   saveLog(result: RunResult): string | undefined;
 }
@@ -17,36 +19,47 @@ export interface Proven {
   readonly log: string | undefined;
 }
 
+/** The command of a proof makes at least so many runs, unless its failure needs one seed. */
+const leastRuns = 5;
+
 /**
  * Reduces a failure of a Go test. Returns the run to show for it, whose failure has the proof;
  * undefined if there is nothing to say.
  */
 export async function prove(
   experiments: Experiments,
-  job: Job,
-  { saveLog, fullName, ...limits }: ProveOptions,
+  options: ProveOptions,
 ): Promise<Proven | undefined> {
-  const startMs = performance.now();
-  // An explanation may add to the cause, so trials are compared with a trial.
-  const { cause } = (await experiments.try(job, {}, limits.cancelSignal)) ?? {};
-  if (cause === undefined) return undefined;
-  const budgetMs = Math.max(0, limits.budgetMs - (performance.now() - startMs));
-  const { capacity } = experiments;
-  const trials = new Trials({ ...limits, budgetMs, try: experiments.try, capacity, job, cause });
-  const reduction = await experiments.reduce(trials);
-  if (reduction === undefined || limits.cancelSignal.aborted) return undefined;
-  const { seed, variation, proof } = reduction;
-  const { rate } = proof;
-  const runs = rate?.failed ? cleanRunsToShowFix(rate.failed, rate.runs) : 1;
-  const command = experiments.command({ ...job, seed }, variation, runs);
+  const trials = new Trials({ ...options, try: experiments.try, capacity: experiments.capacity });
+  const { seed } = options.job;
+  const unfinished = { sentence: "its run is too long for experiments", isUnfinished: true };
+  const reduction = (await trials.begin())
+    ? await experiments.reduce(trials)
+    : trials.isOver && { seed, variation: {}, proof: unfinished };
+  if (!reduction || options.cancelSignal.aborted) return undefined;
+  return show(experiments, reduction, options);
+}
+
+async function show(
+  experiments: Experiments,
+  { seed, variation, proof: found }: Reduction,
+  { cause, fullName, withMoreTime, saveLog, ...options }: ProveOptions,
+): Promise<Proven | undefined> {
+  const job: Job = { ...options.job, seed };
+  const { rate, isUnfinished } = found;
+  const runs = rate?.failed ? Math.max(leastRuns, cleanRunsToShowFix(rate.failed, rate.runs)) : 1;
+  const proof = {
+    ...found,
+    ...(isUnfinished && { sentence: `${found.sentence}; to go on: ${withMoreTime}` }),
+    command: experiments.command(job, variation, runs),
+  };
   let shown: Proven | undefined;
-  await experiments.show({ ...job, seed }, variation, (run) => {
-    if (run.failure === undefined) return;
-    const result = {
-      ...run,
-      job: { ...run.job, test: fullName },
-      failure: { ...run.failure, proof: { ...proof, command } },
-    };
+  await experiments.show(job, variation, (run) => {
+    // The explanation may find that this run fails for another reason, which trials cannot see.
+    const { failure } = run;
+    const same = [failure, ...(failure?.further ?? [])].find((each) => each?.cause === cause);
+    if (same === undefined) return;
+    const result = { ...run, job: { ...job, test: fullName }, failure: { ...failure!, ...same, proof } };
     shown = { result, log: saveLog(result) };
   });
   return shown;

@@ -1,6 +1,6 @@
 // Experiments with a failure of a Go test. A changed run is another run, so that one seed says
 // little: a variation is tried with several seeds, and the runs with the cause are counted.
-import type { Variation } from "@raft-stress/go";
+import type { Switches, Variation } from "@raft-stress/go";
 import type { Proof } from "@raft-stress/go/diagnose";
 import type { Job } from "@raft-stress/harness";
 import { formatSeed, parseSeed, runSeed } from "@raft-stress/harness/seed";
@@ -8,8 +8,11 @@ import { leaveOut, type Reduced } from "./leave-out.ts";
 
 /** The end of a run that is neither explained nor logged. */
 export interface Trial {
-  /** Undefined if it has passed. */
-  readonly cause: string | undefined;
+  /** Empty if it has passed. A run has several if it has several data races. */
+  readonly causes: readonly string[];
+  readonly virtualMs: number;
+  readonly startOfDayMs: number | undefined;
+  readonly switches: Switches | undefined;
 }
 
 /** Makes one run. Returns undefined if it was stopped, as it is when the signal is aborted. */
@@ -49,27 +52,54 @@ export const proofRuns = 20;
 
 export class Trials {
   readonly job: Job;
-  readonly cause: string;
   readonly capacity: number;
+  /** The repetition of the failed run. It is known after `begin`. */
+  first!: Trial;
   /** What the search does now, for the user: `leaving out steps, 12 remain`. */
-  stage = "";
+  stage = "repeating the run";
   /** The number of finished runs. */
   runs = 0;
   readonly #options: TrialsOptions;
   readonly #startMs = performance.now();
   readonly #end: AbortSignal;
+  #cause: string;
   #seeds = 0;
 
   constructor(options: TrialsOptions) {
     this.#options = options;
     this.job = options.job;
-    this.cause = options.cause;
+    this.#cause = options.cause;
     this.capacity = options.capacity;
     const end = new AbortController();
     const budgetMs = Math.min(options.budgetMs, 2 ** 31 - 1);
     setTimeout(() => end.abort(), budgetMs).unref();
     options.cancelSignal.addEventListener("abort", () => end.abort());
     this.#end = end.signal;
+  }
+
+  /** Repeats the failed run, and reports whether it fails again. */
+  async begin(): Promise<boolean> {
+    const first = await this.run({}, this.job.seed);
+    if (!first?.causes.length) return false;
+    this.first = first;
+    // An explanation may have added to the cause, and trials have none.
+    const cause = first.causes.find((each) => this.#cause.startsWith(each));
+    this.#cause = cause ?? this.#cause;
+    return cause !== undefined;
+  }
+
+  hasCause(trial: Trial | undefined): trial is Trial {
+    return trial?.causes.includes(this.#cause) ?? false;
+  }
+
+  /** The share of the budget that is used. */
+  get usedShare(): number {
+    return (performance.now() - this.#startMs) / this.#options.budgetMs;
+  }
+
+  /** For about how many more runs there is time. */
+  get runsLeft(): number {
+    return (this.runs * (1 - this.usedShare)) / this.usedShare;
   }
 
   /** Whether the budget is used up. No run is made then. */
@@ -79,10 +109,7 @@ export class Trials {
 
   /** Whether a search should end, because the proof needs the rest of the budget. */
   get isSearchOver(): boolean {
-    const { budgetMs } = this.#options;
-    const usedMs = performance.now() - this.#startMs;
-    const proofMs = ((proofRuns + 2) * usedMs) / Math.max(1, this.runs);
-    return this.isOver || usedMs > budgetMs - Math.min(proofMs, budgetMs / 4);
+    return this.isOver || (this.usedShare > 0.75 && this.runsLeft < 2 * proofRuns);
   }
 
   /** Returns seeds that neither the command nor an earlier experiment has used. */
@@ -116,7 +143,7 @@ export class Trials {
         started.push(this.run(variation, next));
       const trial = await started[i];
       if (trial === undefined) break;
-      const failing = trial.cause === this.cause ? [...rate.seeds, seed] : rate.seeds;
+      const failing = this.hasCause(trial) ? [...rate.seeds, seed] : rate.seeds;
       rate = { runs: i + 1, failed: failing.length, seeds: failing };
       if (isEnough(rate)) break;
     }

@@ -46,6 +46,7 @@ export function runLine({ result, log }: RunFinished): string {
     schedule: result.schedule,
     excused: result.excused,
     onFastMachine: result.onFastMachine,
+    withoutRaceDetector: result.isUndetected,
     log,
     seconds: rounded(result.seconds, 6),
     realMs: rounded(result.realMs, 3),

@@ -80,6 +80,7 @@ export function startReporting(
         wallSeconds: runsEndedMs / 1000,
         goal,
         unfinished: unfinishedTests(tally, session.ranges),
+        shortfalls: backend.shortfalls?.(),
         stoppedRuns: backend.executor.stoppedRuns,
         skippedInvariants: options.skipInvariants,
         isReplay: comment !== undefined,

@@ -7,6 +7,8 @@ export interface Gaps {
   readonly skippedInvariants?: readonly string[] | undefined;
   /** The names of the tests without a finished run. */
   readonly unfinished?: readonly string[];
+  /** What the runs have done less than was asked. */
+  readonly shortfalls?: readonly string[] | undefined;
   /** How far the runs got that the end of --for has stopped, by test. */
   readonly stoppedRuns?: ReadonlyMap<string, string> | undefined;
 }
@@ -17,6 +19,7 @@ export function reservations(tally: Tally, gaps: Gaps): readonly string[] {
   return [
     ...(skipped ? [`Turned off by --skip-invariants: ${skipped.join(", ")}`] : []),
     ...fastLine(tally),
+    ...(gaps.shortfalls ?? []),
     ...unfinishedLines(gaps),
   ];
 }
@@ -27,7 +30,7 @@ function fastLine({ tests }: Tally): readonly string[] {
   const runs = fast.reduce((sum, { passedFast }) => sum + passedFast, 0);
   const each = fast.map(({ test, passedFast, total }) => `${test.name} ${passedFast}/${total}`);
   return [
-    `${counted(runs, "run")} missed a deadline, and passed only when repeated on a faster ` +
+    `${counted(runs, "run")} failed for slowness, and passed only when repeated on a faster ` +
       `simulated machine: ${each.join(", ")}`,
   ];
 }

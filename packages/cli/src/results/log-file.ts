@@ -159,6 +159,9 @@ const externalTypes = {
   timeoutMs: "number",
   goNames: "string",
   plan: "string",
+  schedules: "string",
+  slowLines: "string",
+  startTime: "string",
 };
 
 /** Throws SyntaxError if the text is not what `formatLogHeader` writes. */

@@ -35,8 +35,10 @@ export interface RunResult
   readonly failure?: RunFailure;
   /** Whether the test skipped itself. Its outcome is `pass`. */
   readonly isSkipped?: boolean;
-  /** Whether a Go test missed a deadline, and this is its repetition on a faster machine. */
+  /** Whether a Go test failed for the slowness of the machine, and this is its run on a faster one. */
   readonly onFastMachine?: boolean;
+  /** Whether a Go test lacked the race detector that --race asks for. */
+  readonly isUndetected?: boolean;
   /** What an experiment has changed in this run of a Go test. */
   readonly variation?: Variation;
   /** Short hashes of the user's variables that a Go test has read, by name. */

@@ -1,7 +1,7 @@
 import { formatSeed, parseSeed } from "@raft-stress/harness/seed";
 import { runSettings } from "../options/settings.ts";
 import { type Range, rangesOf } from "../options/shard.ts";
-import { isAdversarial } from "../options/table.ts";
+import { isAdversarial, variationOf } from "../options/table.ts";
 import { showSizes, type TestInfo } from "../plan/select.ts";
 import { checkReportFiles } from "../report/report-files.ts";
 import type { EarlierRuns } from "../results/earlier-record.ts";
@@ -43,6 +43,7 @@ export async function openSession(
     ...(isAdversarial(options) ? [adversarial] : []),
     ...(isChosenClock ? ["real clock"] : []),
     ...(options.testArgs ? [options.testArgs] : []),
+    ...Object.values(variationOf(options)).filter((text) => typeof text === "string"),
     ...(options.skipInvariants ? [`without ${options.skipInvariants.join(" and ")}`] : []),
   ].join(", ");
   const ranges = shard && rangesOf(shard, tests.length, goalOf(options).iterations);

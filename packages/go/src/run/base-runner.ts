@@ -66,7 +66,7 @@ export abstract class BaseRunner {
       ...scheduleVariables(seed, schedule, isLab, variation),
     };
     const run = await this.start({ args, schedule, environment, variables }, job);
-    return { ...run, fingerprints: fingerprintsOf(run.readVariables ?? [], variables) };
+    return { ...run, fingerprints: fingerprintsOf(run.readVariables ?? [], "", variables) };
   }
 
   protected abstract start(launch: Launch, job: GoJob): Promise<GoRun>;

@@ -37,8 +37,8 @@ export function encodeVariables(variables: Variables): Uint8Array {
  */
 export function fingerprintsOf(
   read: Iterable<string>,
-  variables = userVariables(),
   salt = "",
+  variables = userVariables(),
 ): Fingerprints {
   const values: Variables = { ...variables, "*": JSON.stringify(variables) };
   const hashOf = (name: string) =>

@@ -48,6 +48,7 @@ function joinBackends(backends: ReadonlyMap<string, Backend>): Backend {
       return backend.replayCommand(test, ...rest);
     },
     saved: (result, directory) => partOf(result.job.test).backend.saved?.(result, directory),
+    shortfalls: () => [...new Set(all.flatMap(({ shortfalls }) => shortfalls?.() ?? []))],
     warnings: () =>
       [...backends].flatMap(([prefix, { warnings }]) =>
         (warnings?.() ?? []).map((line) => `${prefix.slice(0, -1)}: ${line}`),

@@ -21,6 +21,7 @@ import type { OpenRequest } from "../request.ts";
 import type { Backend, Suite } from "../suite.ts";
 import { builtAnew, showingProgress } from "./go-package.ts";
 import { RealTimeTests } from "./real-time-tests.ts";
+import { shortfallsOf } from "./shortfalls.ts";
 import { VirtualExecutor } from "./virtual-executor.ts";
 
 /** A Go package whose tests are to be run on the virtual clock. */
@@ -148,7 +149,8 @@ function backend(
       capacity: executor.capacity,
       try: (...trial) => executor.try(...trial),
       show: (...shown) => executor.show(...shown),
-      reduce: async () => undefined,
+      reduce: async (trials) =>
+ (await import("../../reduce/lines/find-lines.ts")).findLines(trials, tests),
       command: ({ test, seed }, variation, runs) =>
         externalReplayFor({ ...options, ...variation, go, engine }, runs)(test, seed),
     },
@@ -169,17 +171,14 @@ function backend(
     },
     replayCommand: externalReplayFor({ ...options, go, engine }),
     saved: (...saved) => realTime.saved(...saved),
+    shortfalls: () => shortfallsOf(executor, options, tests.isLab),
     warnings() {
       // The error, and the line that threw it.
-      const [error, place = ""] = executor.fault?.split(/\n\s*/) ?? [];
-      const undetected = [...runner.undetected].join(", ");
+      const [error, place = ""] = executor.runs.fault?.split(/\n\s*/) ?? [];
       return [
         ...realTime.warnings(),
         ...[...replaced].map(builtAnew),
-        ...(undetected === ""
-          ? []
-          : [`without the race detector, with which a run takes over 20 s: ${undetected}`]),
-        ...[...executor.gaps.values()].map(gapLine),
+        ...[...executor.runs.gaps.values()].map(gapLine),
         ...(error === undefined
           ? []
           : [`a fault of raft-stress: invariants were left out in some runs: ${error} ${place}`]),

@@ -70,7 +70,7 @@ function removeAll(path: string): void {
 const leastBlocks = 16;
 
 /** Throws an error like the system's if the disk of a run is full, which may have made it fail. */
-export function checkSpace({ path }: RunFolder): void {
+export function checkSpace({ path }: Pick<RunFolder, "path">): void {
   const { bfree, bavail } = statfsSync(path);
   // The last blocks are for the superuser.
   if ((process.getuid?.() === 0 ? bfree : bavail) >= leastBlocks) return;

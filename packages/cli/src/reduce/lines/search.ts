@@ -1,0 +1,60 @@
+// Searches for the fewest lines at which goroutines must be late for most runs to fail.
+import type { SwitchedLine, Switches } from "@raft-stress/go";
+import { neededLines } from "./switches.ts";
+import { type Candidate, goodScore, type Setting, tune } from "./tuning.ts";
+
+/** More lines than these explain nothing. */
+const mostLines = 5;
+/** The lines before the last switch that get all their ways. The others get two. */
+const recentLines = 4;
+const mostScanned = 60;
+
+/**
+ * `switches` are those that the failed run needs. `isOwn` reports whether a line is in the code
+ * under test, and neither in a test nor in a dependency.
+ */
+export async function searchLines(
+  switches: Switches,
+  setting: Setting,
+  isOwn: (line: SwitchedLine) => boolean,
+): Promise<Candidate | undefined> {
+  const { trials, base } = setting;
+  const tries = Math.max(3, Math.min(12, Math.floor(trials.runsLeft / 100)));
+  let best: Candidate | undefined;
+  // Of two lines that are each enough, the user would sooner change the one in the package.
+  const worth = (candidate: Candidate | undefined) =>
+    (candidate?.score ?? 0) * (candidate?.lines.every(({ found }) => isOwn(found)) ? 1 : goodScore);
+  const attempt = async (lines: readonly SwitchedLine[], seeds: number, mostWays?: number) => {
+    if (trials.isSearchOver || worth(best) >= goodScore) return undefined;
+    // Only a line of the package could be better.
+    if ((best?.score ?? 0) >= goodScore && !lines.every(isOwn)) return undefined;
+    const candidate = await tune(lines, setting, seeds, mostWays);
+    if (worth(candidate) > worth(best)) best = candidate;
+    return candidate;
+  };
+
+  trials.stage = "making the last lines slow";
+  const [last, ...earlier] = switches.lines;
+  if (last === undefined) return undefined;
+  await attempt([last], tries);
+  const others = [...earlier.filter(isOwn), ...earlier.filter((line) => !isOwn(line))];
+  for (const line of others.slice(0, recentLines)) await attempt([line], tries);
+  if ((best?.score ?? 0) >= goodScore) return best;
+
+  // In a long run, each switch that is left out changes all that follows, so that leaving out lines
+  // takes many seeds. Trying each line alone is quicker there.
+  const scan = async () => {
+    trials.stage = "making one line slow at a time";
+    for (const line of others.slice(recentLines, mostScanned))
+      if (await attempt([line], Math.ceil(tries / 3), 2)) await attempt([line], tries);
+  };
+  if (setting.isLab) await scan();
+  if (earlier.length > 0 && (best?.score ?? 0) < goodScore && !trials.isSearchOver) {
+    trials.stage = "leaving out lines";
+    const needed = await neededLines(trials, base, switches, tries);
+    trials.stage = "making the remaining lines slow";
+    if (needed.length > 0 && needed.length <= mostLines) await attempt(needed, tries);
+  }
+  if (!setting.isLab && (best?.score ?? 0) < goodScore) await scan();
+  return best;
+}

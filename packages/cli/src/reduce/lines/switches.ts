@@ -1,0 +1,51 @@
+// Finds the switches of a schedule that one failed run needs.
+import type { Switches } from "@raft-stress/go";
+import type { Variation } from "@raft-stress/go/variation";
+import { shrink, type Trials } from "../trials.ts";
+
+/**
+ * Returns the switches of a failed run up to the last one that it needs: with one fewer, it does not
+ * fail. Until its last switch a run stays the same, so this is a search by halves, however rare the
+ * failure is. Undefined if the run does not repeat, or the time is over.
+ */
+export async function neededSwitches(
+  trials: Trials,
+  variation: Variation,
+  seed: string,
+): Promise<Switches | undefined> {
+  const failsWith = async (watch: NonNullable<Variation["watch"]>) => {
+    const trial = await trials.run({ ...variation, watch: { ...variation.watch, ...watch } }, seed);
+    return trials.hasCause(trial) ? (trial.switches ?? noSwitches) : undefined;
+  };
+  const all = await failsWith({ isListed: true });
+  if (all === undefined) return undefined;
+  if (all.count === 0 || (await failsWith({ lastSwitch: 0 }))) return noSwitches;
+  let [tooFew, enough] = [0, all.count];
+  while (enough - tooFew > 1 && !trials.isOver) {
+    const middle = Math.floor((tooFew + enough) / 2);
+    if (await failsWith({ lastSwitch: middle })) enough = middle;
+    else tooFew = middle;
+  }
+  return failsWith({ lastSwitch: enough, isListed: true });
+}
+
+const noSwitches: Switches = { count: 0, lines: [], slowed: [], meanwhile: [] };
+
+/**
+ * Returns the fewest lines at which the schedule of a failed run must switch. `switches` are those
+ * of that run.
+ */
+export async function neededLines(
+  trials: Trials,
+  base: Variation,
+  { lines }: Switches,
+  tries: number,
+): Promise<Switches["lines"]> {
+  const variationOf = (only: typeof lines) => ({ ...base, watch: { only } });
+  const { seed } = trials.job;
+  // The oldest lines are left out first.
+  const all = lines.toReversed();
+  const { kept, ...last } = await shrink(trials, all, { variationOf, seed, tries, noun: "lines" });
+  const listed = await neededSwitches(trials, variationOf(kept), last.seed);
+  return listed?.lines.length ? listed.lines : kept;
+}

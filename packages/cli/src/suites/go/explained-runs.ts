@@ -1,0 +1,126 @@
+import { explainGo, explainNotes } from "@raft-stress/go/explain";
+import type { Variation } from "@raft-stress/go/variation";
+import type { Job } from "@raft-stress/harness";
+import { invariants } from "@raft-stress/harness/results";
+import type { RunResult } from "../../results/run-result.ts";
+import { PassedRuns } from "./passed-runs.ts";
+import { discard, type How, isVoid, type Judged, outputOf, type VirtualRuns } from "./virtual-runs.ts";
+
+/** Few failed runs that took longer than this are repeated, in processor milliseconds. */
+const longRunMs = 5000;
+/** None is repeated that took longer than this. */
+const longestRunMs = 120_000;
+
+/** Repeats runs with notes, to check that a seed gives the same run and to explain a failure. */
+export class ExplainedRuns {
+  readonly passed = new PassedRuns();
+  readonly #runs: VirtualRuns;
+  readonly #checksDeterminism: boolean;
+  /** By cause, the events of the shortest of its long runs that was repeated. */
+  readonly #repeatedEvents = new Map<string, number>();
+
+  constructor(runs: VirtualRuns, checksDeterminism: boolean) {
+    this.#runs = runs;
+    this.#checksDeterminism = checksDeterminism;
+  }
+
+  /** Returns the result of a run after its repetition; undefined if the command is ending. */
+  async checked(first: Judged): Promise<RunResult | undefined> {
+    const isRace = first.result.failure?.kind === "race";
+    const isWorthIt = this.#checksDeterminism || (!isRace && this.#isWorthRepeating(first));
+    return isWorthIt ? (await this.#repeated(first, {}))?.result : this.#explained(first, first);
+  }
+
+  /**
+   * Makes a run for a report, with the messages between its servers. Returns undefined if it was
+   * stopped. The caller must `discard` it.
+   */
+  async recorded(job: Job, variation: Variation): Promise<Judged | undefined> {
+    const first = await this.#runs.fairly(job, { variation });
+    const repeated = isVoid(first) ? undefined : await this.#repeated(first, { variation });
+    if (repeated === undefined) return void discard(first);
+    const { entries = [], result } = repeated;
+    const servers = 1 + entries.reduce((highest, { server }) => Math.max(highest, server), -1);
+    const { failure } = result;
+    const noted = failure?.kind === "violation" && {
+      ...failure,
+      notes: [...(failure.notes ?? []), await this.#ownVerdict(job, variation)],
+    };
+    return { ...first, result: { ...result, ...(noted && { failure: noted }), entries, servers } };
+  }
+
+  async #repeated(first: Judged, how: How) {
+    const { run, result } = first;
+    const by = async (other: Judged) => ({
+      result: await this.#explained(first, other),
+      entries: other.run.entries,
+    });
+    // A run that was stopped in real time cannot be compared, and memory depends on threads.
+    const { kind } = result.failure ?? {};
+    if (run.traceHash === undefined || run.stopped !== undefined || kind === "memory")
+      return by(first);
+    // Notes change what the race detector remembers, and so which races it reports.
+    const machine = result.onFastMachine ? "fast" : undefined;
+    const repetition = { ...how, machine, isRecorded: kind !== "race" } as const;
+    const again = await this.#runs.briefly(result.job, repetition, (judged) => judged);
+    if (again.run.stopped === "closed") return undefined;
+    if (again.run.traceHash === run.traceHash) return by(again);
+    // The end of --for, a limit, a signal or a race has ended this run, but not the first one.
+    const hasNewRace = kind !== "race" && again.result.failure?.kind === "race";
+    if (again.run.stopped !== undefined || again.run.signal !== undefined || hasNewRace)
+      return by(first);
+    const cause = "the same seed gave another run";
+    const reason =
+      `${cause}: trace hash ${run.traceHash} after ${run.wakeUps} events, then ` +
+      `${again.run.traceHash} after ${again.run.wakeUps}`;
+    const own = (await by(first)).result.failure;
+    const failure =
+      own === undefined ? { cause, reason } : { ...own, notes: [...(own.notes ?? []), reason] };
+    return { result: { ...result, outcome: "nondeterministic", failure } as const, entries: [] };
+  }
+
+  /** `noted` is the same run as `first`, with notes if it could be repeated. */
+  async #explained(first: Judged, { run: noted }: Judged): Promise<RunResult> {
+    const { result } = first;
+    const { entries = [], unreadable = [], notes } = noted;
+    const mayWait =
+      !!notes && ["failed", "timeout", "deadlock"].includes(result.failure?.kind ?? "");
+    const usual = mayWait ? await this.#usualStacks(result.job.test) : undefined;
+    try {
+      const byMessages = explainGo(result, entries, unreadable.length === 0);
+      return { ...result, ...explainNotes(byMessages, noted, outputOf(first), usual) };
+    } catch (error) {
+      // The verdict holds without its explanation, and so do those of the other runs.
+      const note = `raft-stress could not explain this run; please report this: ${error}`;
+      const [, ...stack] = ((error as Error).stack ?? "").split(/\n\s*/);
+      return { ...result, failure: { ...result.failure!, notes: [note, ...stack.slice(0, 3)] } };
+    }
+  }
+
+  #usualStacks(test: string): Promise<string | undefined> {
+    return this.passed.stacksOf(test, (job, timeoutMs) =>
+      this.#runs.briefly(job, { timeoutMs }, outputOf),
+    );
+  }
+
+  /** Says how a run ends if its violation does not stop it: a grader sees only that. */
+  async #ownVerdict(job: Job, variation: Variation): Promise<string> {
+    const skippedInvariants = Object.values(invariants).map(({ name }) => name);
+    const judged = await this.#runs.fairly(job, { skippedInvariants, variation });
+    discard(judged);
+    if (isVoid(judged)) return "it is not known whether the test itself fails in this run";
+    const { failure } = judged.result;
+    return failure === undefined
+      ? "the test itself passes in this run: go test does not check this invariant"
+      : `the test itself fails in this run, too: ${failure.reason.split("\n")[0]}`;
+  }
+
+  /** Of the long runs with one cause, only the shortest is shown. */
+  #isWorthRepeating({ run: { cpuMs }, result: { failure, events = 0 } }: Judged): boolean {
+    if (cpuMs <= longRunMs) return true;
+    const shortest = this.#repeatedEvents.get(failure!.cause) ?? Infinity;
+    if (cpuMs > longestRunMs || events >= shortest) return false;
+    this.#repeatedEvents.set(failure!.cause, events);
+    return true;
+  }
+}

@@ -1,0 +1,187 @@
+import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { Gap, GoJob, GoRun, GoRunner } from "@raft-stress/go";
+import { type IsLog, judgeVirtualRun, wasOverloaded } from "@raft-stress/go/diagnose";
+import type { Line } from "@raft-stress/go/variation";
+import type { Job } from "@raft-stress/harness";
+import { explanationLines } from "@raft-stress/harness/explain";
+import { formatSeed, parseSeed, runSeed } from "@raft-stress/harness/seed";
+import { type Options, variationOf } from "../../options/table.ts";
+import type { RunResult } from "../../results/run-result.ts";
+import { awaitInterrupt } from "../../terminal/interrupt.ts";
+import { parseLabLine } from "../output/lab-line.ts";
+import { judgedOf } from "../output/outcome.ts";
+import { RunLog } from "../output/run-log.ts";
+import { filesOf, type Scratch } from "../process/run-folder.ts";
+import { logCallsIn } from "./log-calls.ts";
+
+/** How a run differs from the usual one of its job. */
+export type How = Omit<GoJob, keyof Job | "isHarsh" | "outputFile">;
+
+/** A finished run with its verdict. */
+export interface Judged {
+  readonly run: GoRun;
+  readonly result: RunResult;
+  /** The beginning of its output is in this file, if that exists. */
+  readonly outputFile: string;
+}
+
+/** With less virtual time for work, the speed of the machine cannot have made a test fail. */
+const leastWorkMs = 1;
+
+/** Makes single runs of a Go package on the virtual clock, and judges them. */
+export class VirtualRuns {
+  /** Why invariants were left out, by reason. */
+  readonly gaps = new Map<string, Gap>();
+  /** The slow lines that have made a goroutine late, by their JSON. */
+  readonly slowed = new Map<string, Line>();
+  /** The first error of the checks themselves, with its stack. */
+  fault: string | undefined;
+  readonly #runner: GoRunner;
+  readonly #scratch: Scratch;
+  readonly #options: Options;
+  readonly #isLog: IsLog;
+  #lastNumber = 0;
+
+  constructor(runner: GoRunner, directory: string, scratch: Scratch, options: Options) {
+    this.#runner = runner;
+    this.#scratch = scratch;
+    this.#options = options;
+    this.#isLog = logCallsIn(directory);
+  }
+
+  /** Makes one run. The caller must `discard` it. */
+  async once(job: Job, how: How = {}): Promise<Judged> {
+    const { test, seed } = job;
+    const startMs = performance.now();
+    const outputFile = join(this.#scratch.path, `output-${++this.#lastNumber}`);
+    const variation = { ...variationOf(this.#options), ...how.variation };
+    // With --race, schedules have more and longer delays.
+    const isHarsh = this.#options.race;
+    const run = await this.#runner.run({ seed, test, isHarsh, ...how, variation, outputFile });
+    await awaitInterrupt(run.signal);
+    this.#keepFacts(run);
+    const result = this.#judge(job, run, outputFile, performance.now() - startMs);
+    const isFast = how.machine === "fast";
+    return { run, outputFile, result: isFast ? { ...result, onFastMachine: true } : result };
+  }
+
+  /** Makes one run, and returns what `read` finds in it. */
+  async briefly<T>(job: Job, how: How, read: (judged: Judged) => T): Promise<T> {
+    const judged = await this.once(job, how);
+    try {
+      return read(judged);
+    } finally {
+      discard(judged);
+    }
+  }
+
+  /**
+   * The simulated machine is slow, which ends busy tests sooner. If a run has failed for that
+   * reason, its repetition on a fast machine counts. The caller must `discard` the result.
+   */
+  async fairly(job: Job, how: How = {}): Promise<Judged> {
+    const usual = await this.once(job, how);
+    const { run, result } = usual;
+    const { kind, cause } = result.failure ?? {};
+    const hasWorked = wasOverloaded(run) && run.virtualMs! - run.idleMs! >= leastWorkMs;
+    if (!hasWorked || kind === "violation" || kind === "race") return usual;
+    const fast = await this.once(job, { ...how, machine: "fast" });
+    const isOther = fast.result.failure?.cause !== cause;
+    const counts = isOther && (kind === "timeout" || (await this.#failsWhenSlow(job, how, cause)));
+    discard(counts ? usual : fast);
+    return counts ? fast : usual;
+  }
+
+  /**
+   * At another speed a run is another run, which passes if the fault is a rare one. But what fails
+   * for slowness fails with any seed on a machine that is slower still.
+   */
+  async #failsWhenSlow(job: Job, how: How, cause: string | undefined): Promise<boolean> {
+    const variation = { ...how.variation, schedules: "in-turn", slowLines: undefined };
+    const slow = { ...how, variation, machine: "slow", isTrial: true, isRecorded: false } as const;
+    for (const iteration of [1, 2]) {
+      const seed = formatSeed(runSeed(parseSeed(job.seed)!, "on the slow machine", iteration));
+      const { failure } = await this.briefly({ ...job, seed }, slow, ({ result }) => result);
+      // It may reach the time limit before the test's own deadline.
+      if (failure?.cause !== cause && failure?.kind !== "timeout") return false;
+    }
+    return true;
+  }
+
+  #keepFacts({ gaps = [], fault, switches }: GoRun): void {
+    // A run that ends early lacks more inputs.
+    for (const gap of gaps)
+      if (gap.inputs.length < (this.gaps.get(gap.reason)?.inputs.length ?? Infinity))
+        this.gaps.set(gap.reason, gap);
+    this.fault ??= fault;
+    for (const line of switches?.slowed ?? []) this.slowed.set(JSON.stringify(line), line);
+  }
+
+  #judge(job: Job, run: GoRun, outputFile: string, realMs: number): RunResult {
+    const { timeoutMs } = this.#runner;
+    const judged = judgedOf({ test: job.test, timeoutMs, isLog: this.#isLog });
+    const verdict = judgeVirtualRun(run, () => outputOf({ run, outputFile }), judged);
+    // In a failed run, the tester's line is about an earlier part of the test.
+    const { seconds = (run.virtualMs ?? 0) / 1000, ...lab } =
+      (verdict.outcome === "pass" && parseLabLine(run.output.toString())) || {};
+    return {
+      job,
+      ...verdict,
+      seconds,
+      realMs,
+      userMs: run.cpuMs - (run.systemMs ?? 0),
+      systemMs: run.systemMs ?? 0,
+      ...lab,
+      ...(run.wakeUps !== undefined && { events: run.wakeUps }),
+      ...(run.traceHash !== undefined && { traceHash: run.traceHash }),
+      ...(run.checkCounts?.length && { checkCounts: run.checkCounts }),
+      ...(run.isUndetected && { isUndetected: true }),
+      schedule: run.schedule.name,
+      fingerprints: run.fingerprints,
+      reachedBlocks: run.reachedBlocks,
+    };
+  }
+
+  /** Calls `onResult` with a result that has the files of its run. They exist only meanwhile. */
+  withFiles({ run, outputFile }: Judged, result: RunResult, onResult: (result: RunResult) => void) {
+    const folder = { ...this.#scratch.newFolder(), output: outputFile };
+    try {
+      const explanation = result.failure?.explanation;
+      const why = explanation === undefined ? [] : ["", ...explanationLines(explanation), ""];
+      writeFileSync(outputFile, Buffer.concat([run.output, Buffer.from(why.join("\n"))]), {
+        flag: "a",
+      });
+      const log = new RunLog(outputFile, this.#options.logLimit);
+      log.keepBelowLimit();
+      log.close();
+      for (const [path, content] of run.written ?? []) {
+        mkdirSync(dirname(join(folder.artifacts, path)), { recursive: true });
+        writeFileSync(join(folder.artifacts, path), content);
+      }
+      onResult({ ...result, files: filesOf(folder) });
+    } finally {
+      this.#scratch.removeFolder(folder);
+    }
+  }
+}
+
+export function discard({ outputFile }: Judged): void {
+  rmSync(outputFile, { force: true });
+}
+
+/** Returns the output of a run. The middle of a very long one is left out. */
+export function outputOf({ run, outputFile }: Omit<Judged, "result">): string {
+  if (!existsSync(outputFile)) return run.output.toString();
+  const log = new RunLog(outputFile, Number.POSITIVE_INFINITY);
+  try {
+    return log.whole() + run.output.toString();
+  } finally {
+    log.close();
+  }
+}
+
+/** Reports whether a run has no verdict, because the command is ending or it needs real time. */
+export function isVoid({ run }: Judged): boolean {
+  return run.stopped === "closed" || run.stopped === "unsimulated";
+}
