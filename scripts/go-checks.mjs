@@ -10,7 +10,13 @@ if (!has("git", "go")) process.exit();
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 /** The other fixtures have faults on purpose. */
-const vetted = ["packages/go/hooks", "packages/go/test/fixtures/processes", "examples/go-lab"];
+const vetted = [
+  "packages/go/hooks",
+  "packages/go/matcher",
+  "packages/go/patcher",
+  "packages/go/test/fixtures/processes",
+  "examples/go-lab",
+];
 
 /**
  * Runs a command, and fails the check if it fails or prints something.

@@ -30,15 +30,15 @@ const programs = {
   coreutils: {
     files: ["sleep"],
     others: (
-      "bash basename cat chmod cp cut date dirname echo env false find grep head kill ln ls mkdir " +
-      "mv nice printf rm sed seq setsid sort tail tee test touch tr true uname wc xargs yes"
+      "bash basename cat chmod cp cut date dirname echo env false find grep head kill ln ls " +
+      "mkdir mv nice printf rm rmdir sed seq sort tail tee test touch tr true uname wc xargs yes"
     ).split(" "),
     name: "Unix commands such as sleep",
     packages: "coreutils",
   },
   // That of Debian 12 is too old for today's Go, so .ci/run installs it with `go install`.
   delve: { files: ["dlv"], name: "Delve", packages: "delve" },
-  git: { files: ["git"], name: "Git", packages: "git" },
+  git: { files: ["git"], needsPath: true, name: "Git", packages: "git" },
   go: { files: ["go"], name: "Go", packages: "golang-go" },
   openssl: { files: ["openssl"], name: "OpenSSL", packages: "openssl" },
   ps: { files: ["ps"], others: ["pgrep"], name: "ps", packages: "procps" },

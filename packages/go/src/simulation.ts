@@ -2,11 +2,13 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { hashOf } from "./build/cache.ts";
+import { commonChanges } from "./build/changes.ts";
 import { hookSources } from "./build/hooks.ts";
 import { orderChanges } from "./build/orders.ts";
 import type { Simulation, Target } from "./build/target.ts";
 import { libraryChanges } from "./native/library.ts";
 import { networkChanges } from "./native/network.ts";
+import { wasmChanges } from "./wasm/target.ts";
 
 /**
  * Increase this when a change of run/ or wasm/ gives a seed another run. Changes of the Go sources
@@ -20,8 +22,7 @@ export function simulationOf({ engine, settings }: Target): Simulation {
   const texts = readdirSync(folder, { encoding: "utf8", recursive: true })
     .filter((name) => name.endsWith(".go"))
     .map((name) => readFileSync(join(folder, name), "utf8"));
-  // Without the names of files, which depend on the machine.
-  const changes = [orderChanges, libraryChanges, networkChanges].map(Object.values);
+  const changes = [orderChanges, commonChanges, libraryChanges, networkChanges, wasmChanges];
   return {
     engine,
     go: `${settings.version} ${engine === "wasm" ? "js/wasm" : `linux/${settings.architecture}`}`,

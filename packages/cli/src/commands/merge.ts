@@ -6,7 +6,13 @@ import type { Options } from "../options/table.ts";
 import { wordFor } from "../plan/select.ts";
 import { checkReportFiles, openReportFiles } from "../report/report-files.ts";
 import { printResults } from "../report/reporting.ts";
-import { readShard, replaySeed, replayTest, type ShardRecord } from "../results/runs-record.ts";
+import {
+  readShard,
+  replaySeed,
+  replayTest,
+  type ShardedPlan,
+  type ShardRecord,
+} from "../results/runs-record.ts";
 import { mergeTallies, type Tally } from "../results/tally.ts";
 import { exitCode, goalOf, unfinishedTests } from "../runner/goal.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
@@ -36,7 +42,6 @@ export async function run(directories: readonly string[], options: Options): Pro
     options.history === undefined
       ? undefined
       : recordNight(options.history, { subject, commit, code, seed }, tally);
-  const [start, end] = plan.replay.split(` ${replayTest} `);
   const ending = {
     reason: "done",
     wallSeconds: 0,
@@ -45,8 +50,7 @@ export async function run(directories: readonly string[], options: Options): Pro
     night,
     unfinished: unfinishedTests(tally),
     skippedInvariants: plan.skippedInvariants,
-    replayCommand: (test: string, runSeed: string) =>
-      withTest(start!, wordFor(test, plan.tests), end!.replace(replaySeed, runSeed)),
+    replayCommand: (test: string, runSeed: string) => replayCommand(plan, test, runSeed),
   } as const;
   const what = plan.subject === "built-in" ? "built-in Raft" : plan.subject;
   const heading = `${namesOf(plan.tests)} × ${plan.iterations} · ${what} · seed ${seed}`;
@@ -57,6 +61,13 @@ export async function run(directories: readonly string[], options: Options): Pro
   for (const problem of problems) output.notify(`raft-stress: merge: ${problem}`);
   const status = exitCode(tally, goalOf(options), night);
   return status === exitCodes.passed && problems.length > 0 ? exitCodes.noEvidence : status;
+}
+
+function replayCommand(plan: ShardedPlan, name: string, seed: string): string {
+  const { replay = plan.replay, test = wordFor(name, plan.tests) } =
+    plan.replays?.[plan.tests.findIndex((each) => each.name === name)] ?? {};
+  const [start, end] = replay.split(` ${replayTest} `);
+  return withTest(start!, test, end!.replace(replaySeed, seed));
 }
 
 function read(directory: string): FoundShard {

@@ -48,3 +48,10 @@ export function whyNotWritten(error: unknown): string {
   if (/\bEMFILE\b/.test(message)) return "too many open files: raise `ulimit -n` or lower -p";
   return /^E[A-Z]+: (.+?), \w+/.exec(message)?.[1] ?? message;
 }
+
+/** Returns the same with the path in the error, for a message that names no file itself. */
+export function whyAndWhere(error: unknown): string {
+  const { path, code } = error as NodeJS.ErrnoException;
+  // With too many open files, this one is not to blame.
+  return whyNotWritten(error) + (path === undefined || code === "EMFILE" ? "" : `: ${path}`);
+}

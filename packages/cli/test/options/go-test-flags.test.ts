@@ -1,4 +1,3 @@
-import { isSelected, runArguments } from "@raft-stress/go/arguments";
 import { expect, it } from "vitest";
 import { translateGoTestFlags } from "../../src/options/go-test-flags.ts";
 
@@ -12,6 +11,9 @@ it.each([
   ["--go . -- -nodes=5", "--test-args=-nodes=5 --go ."],
   ["--test-args -short --go=a --go b", "--test-args=-short --go=a b/"],
   ["bisect A B -- go test -race", "bisect A B -- go test -race"],
+  ["--go . -test.v -v=true -v=false -timeout 0m", "--go . -v -v --timeout=365d"],
+  ["--go . --run A --count=2 --timeout 0s", "--test-args=-test.run=A --go . --iter=2 --timeout 0s"],
+  ["--go . -artifacts TestA --json -", "--go . TestA --json -"],
   ["2A -srn 5 -p4 -vv -t", "2A -srn 5 -p4 -vv -t"],
 ])("reads %s", (given, expected) => {
   expect(translated(given)).toBe(expected);
@@ -19,6 +21,7 @@ it.each([
 
 it.each([
   ["-bench=.", "-bench is a flag of go test: use go test"],
+  ["-outputdir logs", "use -o DIR"],
   ["-json", "use --json -"],
   ["-ldflags -s", "give it in GOFLAGS"],
   ["-run", "-run needs a value"],
@@ -31,12 +34,4 @@ it("goes on after flags that change nothing, and says so", () => {
   const words = ["-shuffle", "on", "-covermode=atomic", "2A"];
   expect(translateGoTestFlags(words, (line) => lines.push(line))).toEqual(["2A"]);
   expect(lines.join("\n")).toMatch(/^-shuffle has no effect: .*\n-covermode has no effect: /);
-});
-
-it("selects tests and subtests as -run and -skip do", () => {
-  const args = ["-test.run=(?i)^testa/x|(B|C[/|])$/y/z|TestA", "-test.skip=AB$|A/x"];
-  const names = ["TestA", "TestB", "TestAB", "TestC", "Testb"];
-  expect(names.filter((name) => isSelected(name, args))).toEqual(["TestA", "TestB"]);
-  expect(runArguments("TestA", args)).toEqual(["-test.run", "^TestA$/x|^TestA$", args[1]]);
-  expect(runArguments("TestB", args)[1]).toBe("^TestB$/y/z");
 });

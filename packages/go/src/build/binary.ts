@@ -1,8 +1,9 @@
-import { existsSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { existsSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { vetArguments } from "../arguments.ts";
-import { cachedFile, findingsFile, hooksFile, newWorkFolder, removeOldFiles } from "./cache.ts";
-import { CannotCompile, go, HooksDoNotCompile, NotSupported } from "./go-tool.ts";
+import { cachedFile, findingsFile, hooksFile, keepInCache } from "./cache.ts";
+import { notSupported } from "./changes.ts";
+import { CannotCompile, firstError, go, HooksDoNotCompile } from "./go-tool.ts";
 import { instrument, type Overlay, writeOverlay } from "./overlay.ts";
 import type { GoPackage } from "./packages.ts";
 import type { Target } from "./target.ts";
@@ -31,31 +32,44 @@ export async function cachedBinary(binary: Binary): Promise<string> {
     packages.map((each) => [each.directory, ...each.sources, ...each.otherHashes]),
     instrumentation.identity,
   ]);
-  if (!existsSync(findingsFile(file))) {
+  await keepInCache(file, async (folder) => {
+    const library = new Map([...target.settings.overlay, ...(await target.library())]);
     binary.onCompile?.();
-    const folder = newWorkFolder();
-    try {
-      const { overlay, hooks } = await instrumentation.apply(target.settings);
-      const findings = await compile(binary, overlay, folder);
-      renameSync(join(folder, output), file);
-      writeFileSync(hooksFile(file), hooks.join("\n"));
-      writeFileSync(findingsFile(file), findings);
-      removeOldFiles();
-    } finally {
-      rmSync(folder, { recursive: true, force: true });
-    }
-  }
-  const now = new Date();
-  utimesSync(file, now, now);
+    const { overlay, hooks } = await instrumentation.apply(target.settings);
+    const findings = await compile(binary, library, overlay, folder);
+    renameSync(join(folder, output), file);
+    writeFileSync(hooksFile(file), hooks.join("\n"));
+    writeFileSync(findingsFile(file), findings);
+  });
   return file;
+}
+
+/**
+ * Reports whether the output of a failed build is about the changed library of Go. The go tool
+ * prints `# NAME` before the errors of a package, and `# NAME.test` before those of the linker.
+ */
+export function isAboutLibrary(output: string, importPaths: readonly string[]): boolean {
+  if (/^link: .*raftStress|relocation target \S*raftStress|nosplit stack/im.test(output))
+    return true;
+  const failed = [...output.matchAll(/^# (\S+)/gm)].map(([, name]) => name!);
+  const isUsers = (name: string) =>
+    [name, name.replace(/[._]test$/, "")].some((each) => importPaths.includes(each));
+  // Without a package, an import has failed. The user's imports were listed before.
+  return failed.length === 0
+    ? /\bis not in (?:std|GOROOT)\b|internal package/.test(output)
+    : !failed.some(isUsers);
 }
 
 const output = "binary";
 
 /** Compiles into `folder`. Returns the findings of `go vet`, which only checks tests. */
-async function compile(binary: Binary, hooks: Overlay, folder: string): Promise<string> {
-  const { target, directory, program } = binary;
-  const library = new Map([...target.settings.overlay, ...(await target.library())]);
+async function compile(
+  binary: Binary,
+  library: Overlay,
+  hooks: Overlay,
+  folder: string,
+): Promise<string> {
+  const { target, directory, program, packages } = binary;
   const file = join(folder, output);
   const build = (overlay: Overlay) => {
     const flags = ["-overlay", writeOverlay(overlay, folder), ...target.flags, "-o", file];
@@ -63,8 +77,9 @@ async function compile(binary: Binary, hooks: Overlay, folder: string): Promise<
     return go(directory, args, target.environment);
   };
   const { exitCode, all } = await build(new Map([...library, ...hooks]));
-  if (exitCode !== 0 && /^# (?:runtime|syscall|net|sync)$|^link: .*raftStress/m.test(all))
-    throw new NotSupported(all);
+  const importPaths = packages.map(({ importPath }) => importPath);
+  if (exitCode !== 0 && isAboutLibrary(all, importPaths))
+    throw notSupported(target.settings, `with the changes it does not compile: ${firstError(all)}`);
   if (exitCode !== 0) {
     const isOurFault = hooks.size > 0 && (await build(library)).exitCode === 0;
     throw isOurFault ? new HooksDoNotCompile(all) : new CannotCompile(all);

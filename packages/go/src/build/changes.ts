@@ -1,91 +1,116 @@
-import { readFileSync } from "node:fs";
+// Changes of Go's library. The program in ../../patcher makes them with Go's own parser.
 import { join } from "node:path";
-import { NotSupported } from "./go-tool.ts";
+import { execa } from "execa";
+import { type GoSettings, NotSupported, replaceableRoot } from "./go-tool.ts";
 import type { Overlay } from "./overlay.ts";
+import { ownProgram } from "./own-programs.ts";
 
-/**
- * A change of a source of Go's library: a text that must occur a certain number of times, and what
- * replaces it. `$&` stands for the text.
- */
-export interface Change {
-  readonly from: string;
-  readonly to: string;
-  /** How often the text occurs. Default: once. */
-  readonly count?: number;
-  /** The minor versions of Go 1 that have this text. */
+/** The minor versions of Go 1 that get an edit. Default: all. */
+interface Versions {
   readonly since?: number;
   readonly until?: number;
 }
 
-/** Changes by file, such as `runtime/proc.go`. */
-export type Changes = Readonly<Record<string, readonly Change[]>>;
+/** What happens to a declaration. */
+export type Edit = Versions &
+  (
+    | { /** The first statements of a function. */ readonly begin: string }
+    | { /** The last statements of a function, or fields of a struct. */ readonly end: string }
+    | { /** The new name of a function. */ readonly rename: string }
+    | { /** A declaration to add to its file. */ readonly declare: string }
+    | { /** See `addTwins` in patcher/changes.go. */ readonly twin: string }
+    | {
+        /** Tokens in it, whatever comments and spaces are between them. */
+        readonly from: string;
+        /** What replaces them. `$&` stands for them. */
+        readonly to: string;
+        /** How often they occur. Default: once. */
+        readonly count?: number;
+      }
+  );
 
-/** Makes the function with this head return at once. */
-export function returning(head: string, results: string): Change {
-  return { from: `${head} {\n`, to: `$&\tif true {\n\t\treturn ${results}\n\t}\n` };
+/**
+ * Edits by package and declaration. A declaration is `type g`, `var x`, `const x`, or the head of a
+ * function without the types of its parameters: `(c *Cond) Signal`, `Read(p) (n, err)`. The head
+ * needs parameters only if an edit uses some. Go may have other names for them.
+ */
+export type Changes = Readonly<Record<string, Readonly<Record<string, Edit | readonly Edit[]>>>>;
+
+/** Makes a function return at once. */
+export function returning(results: string): Edit {
+  return { begin: `if true { return ${results} }` };
 }
 
-/** Declares a function that returns a value, for code that depends on the version of Go. */
-export function declaring(
-  before: string,
-  head: string,
-  value: string,
-  versions: Partial<Change>,
-): Change {
-  return { from: before, to: `func ${head} { return ${value} }\n\n$&`, ...versions };
+/** Inserts statements before the one that begins with these tokens. */
+export function before(from: string, statements: string): Edit {
+  return { from, to: `${statements}\n$&` };
 }
 
-/** Renames a function, `write` to `raftStressWrite`, so that another one can take its place. */
-export function renamed(name: string, receiver = ""): Change {
-  const other = `raftStress${name[0]!.toUpperCase()}${name.slice(1)}`;
-  return { from: `func ${receiver}${name}(`, to: `func ${receiver}${other}(` };
+/** Inserts statements after the one that ends with these tokens. */
+export function after(from: string, statements: string): Edit {
+  return { from, to: `$&\n${statements}` };
 }
 
-/** Applies changes to a file. Throws NotSupported if a text is not found as often as expected. */
-export function changeSource(
-  file: string,
-  source: string,
-  changes: readonly Change[],
-  minorVersion: number,
-): string {
-  return changes.reduce((text, { from, to, count = 1, since = 0, until = 99 }) => {
-    if (minorVersion < since || minorVersion > until) return text;
-    const parts = text.split(from);
-    if (parts.length === count + 1) return parts.join(to.replace("$&", () => from));
-    const found = `${file} contains ${parts.length - 1} times, not ${count}: ${from.trim()}`;
-    throw new NotSupported(`Go 1.${minorVersion} is not supported: ${found}`);
-  }, source);
+/** Renames functions, `write` to `raftStressWrite`, so that others can take their places. */
+export function renamed(names: readonly string[], receiver = ""): Changes[string] {
+  const other = (name: string) => `raftStress${name[0]!.toUpperCase()}${name.slice(1)}`;
+  return Object.fromEntries(names.map((name) => [receiver + name, { rename: other(name) }]));
 }
 
-/** Returns the changed sources of Go's library. Throws NotSupported. */
-export function changedSources(
-  goRoot: string,
-  minorVersion: number,
+/** What selects the files of a package. */
+export interface Platform {
+  readonly system: string;
+  readonly architecture: string;
+  readonly tags?: readonly string[];
+}
+
+/** The newest version of Go that .ci/versions tests. */
+const newestTested = "go1.27.0";
+
+/** Returns the error for a version of Go whose library is not as expected. */
+export function notSupported({ version }: GoSettings, why: string): NotSupported {
+  const remedy = `update raft-stress, or set GOTOOLCHAIN=${newestTested}`;
+  return new NotSupported(
+    `raft-stress cannot change the library of ${version}: ${why}`,
+    false,
+    remedy,
+  );
+}
+
+/** Returns the changed sources of Go's library. Throws NotSupported if a place is missing. */
+export async function changedSources(
+  settings: GoSettings,
+  { system, architecture, tags }: Platform,
   ...tables: readonly Changes[]
-): Overlay {
-  const overlay: Overlay = new Map();
-  for (const [file, changes] of tables.flatMap((table) => Object.entries(table))) {
-    const path = join(goRoot, "src", file);
-    const source = overlay.get(path) ?? readFileSync(path, "utf8");
-    overlay.set(path, changeSource(file, source, changes, minorVersion));
-  }
-  return overlay;
+): Promise<Overlay> {
+  const { minorVersion, experiment } = settings;
+  const changes = tables
+    .flatMap((table) => Object.entries(table))
+    .flatMap(([name, heads]) =>
+      Object.entries(heads).flatMap(([head, edits]) =>
+        [edits].flat().map((edit) => ({ package: name, head, count: 1, ...edit })),
+      ),
+    )
+    .filter(({ since = 0, until = Infinity }) => since <= minorVersion && minorVersion <= until);
+  const { stdout } = await execa(await ownProgram("patcher", settings), {
+    input: JSON.stringify({ root: join(replaceableRoot(settings), "src"), tags, changes }),
+    env: { GOOS: system, GOARCH: architecture, GOEXPERIMENT: experiment, GOGC: "off" },
+  });
+  const reply = JSON.parse(stdout) as { files: Record<string, string>; missing: string };
+  if (reply.missing !== "") throw notSupported(settings, reply.missing);
+  return new Map(Object.entries(reply.files));
 }
 
-/** For runtime/library/syscall/variables.go, with WebAssembly, too. */
-export const variableChanges = ["Getenv", "Unsetenv", "Environ"].map((name) => renamed(name));
-
-/** Changes of package testing, with WebAssembly, too. */
-export const testingChanges: readonly Change[] = [
-  // Ginkgo refuses to start if the flag is given.
-  { from: `"test.parallel", runtime.GOMAXPROCS(0),`, to: `"test.parallel", 8,` },
-  // The functions are in runtime/library/testing.
-  { from: "func (c *common) Fail() {\n", to: "$&\traftStressFail(c)\n" },
-  { from: "func (c *common) FailNow() {\n", to: "$&\traftStressFailNow(c)\n" },
-  { from: '\t\tdebug.SetTraceback("all")\n', to: "$&\t\traftStressShowFailure()\n" },
-  // Go prints this only with -test.v.
-  {
-    from: "func (c *common) SkipNow() {\n",
-    to: `$&\tprint("--- SKIP: " + c.name + "\\n")\n`,
+/** What both engines change, besides the orders. The functions are in runtime/library. */
+export const commonChanges: Changes = {
+  syscall: renamed(["Getenv", "Unsetenv", "Environ"]),
+  testing: {
+    // Ginkgo refuses to start if the flag is given.
+    Init: { from: `"test.parallel", runtime.GOMAXPROCS(0),`, to: `"test.parallel", 8,` },
+    "(c *common) Fail": { begin: "raftStressFail(c)" },
+    "(c *common) FailNow": { begin: "raftStressFailNow(c)" },
+    "(m *M) startAlarm": after('debug.SetTraceback("all")', "raftStressShowFailure()"),
+    // Go prints this only with -test.v.
+    "(c *common) SkipNow": { begin: `print("--- SKIP: " + c.name + "\\n")` },
   },
-];
+};

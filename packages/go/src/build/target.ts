@@ -59,8 +59,10 @@ export interface Simulation extends Pick<Target, "engine"> {
 
 export interface CompiledTests extends Pick<Target, "engine" | "wasmExec"> {
   readonly simulation: Simulation;
-  /** Why a new version of Go cannot run them natively, for a message; usually undefined. */
+  /** Why they do not run natively, and what helps; undefined if WebAssembly was asked for. */
   readonly whyNotNative: string | undefined;
+  /** The flags in GOFLAGS with which a seed would not repeat its run. */
+  readonly ignoredFlags: readonly string[];
   /** Path of the test binary or the WebAssembly module. */
   readonly file: string;
   /** Hash of all sources and settings of the compilation. */

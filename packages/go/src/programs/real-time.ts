@@ -3,21 +3,25 @@ import { mkdirSync, readdirSync, utimesSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { goEnvironment, moduleFile } from "../arguments.ts";
 import { addedFiles } from "../build/added-files.ts";
-import { type Changes, changedSources } from "../build/changes.ts";
+import { type Changes, changedSources, notSupported } from "../build/changes.ts";
 import { buildArguments, type Flags, flagsOf } from "../build/flags.ts";
-import { goSettings, replaceableRoot } from "../build/go-tool.ts";
+import {
+  CannotCompile,
+  firstError,
+  goSettings,
+  NotSupported,
+  replaceableRoot,
+  whyNotCompiled,
+} from "../build/go-tool.ts";
 import { writeOverlay } from "../build/overlay.ts";
 import { binariesAt, programsBelow } from "./module-programs.ts";
 
 /** The functions are in runtime/real-time. */
-const changes: Changes = {
-  "os/exec/exec.go": [
-    {
-      from: "func (c *Cmd) Start() error {\n",
-      to: "$&\tif err := c.raftStressRefresh(); err != nil {\n\t\treturn err\n\t}\n",
-    },
-  ],
-  "plugin/plugin.go": [{ from: "return open(path)", to: "return raftStressOpen(path)" }],
+export const realTimeChanges: Changes = {
+  "os/exec": {
+    "(c *Cmd) Start": { begin: "if err := c.raftStressRefresh(); err != nil { return err }" },
+  },
+  plugin: { "Open(path)": { from: "open(path)", to: "raftStressOpen(path)" } },
 };
 
 /** How to build tests that run in real time. */
@@ -26,6 +30,10 @@ export interface RealTimeBuild {
   readonly environment: Readonly<Record<string, string>>;
   /** Returns the names of the programs that the tests have built so far. */
   builtPrograms(): readonly string[];
+  /** Why the tests get the user's binaries, which may be old; usually undefined. */
+  readonly whyNotFresh?: string;
+  /** Returns another build if this one has failed with this output, because of Go's library. */
+  instead?(output: string): RealTimeBuild | undefined;
 }
 
 /**
@@ -42,18 +50,21 @@ export async function realTimeBuild(
   const argumentsOf = (flags: Flags) => buildArguments(flags, settings.flags);
   const root = dirname(moduleFile(directory) ?? directory);
   const programs = new Map(programsBelow(root));
-  if (programs.size === 0)
-    return { flags: argumentsOf(given), environment: {}, builtPrograms: () => [] };
+  const plain = { flags: argumentsOf(given), environment: {}, builtPrograms: () => [] };
+  if (programs.size === 0) return plain;
+  const unchanged = (error: NotSupported) => ({ ...plain, whyNotFresh: whyNotCompiled(error) });
+  const changed = await changedSources(settings, settings, realTimeChanges).catch((error) => {
+    if (error instanceof NotSupported) return error;
+    if (error instanceof CannotCompile) return notSupported(settings, error.message);
+    throw error;
+  });
+  if (changed instanceof NotSupported) return unchanged(changed);
   for (const [path, { source }] of await binariesAt(root, root))
     if (source !== undefined) programs.set(basename(path, ".exe"), source);
 
   const goRoot = replaceableRoot(settings);
   const environment = { GOROOT: goRoot, GOTOOLCHAIN: "local" };
-  const overlay = new Map([
-    ...settings.overlay,
-    ...addedFiles("real-time", goRoot),
-    ...changedSources(goRoot, settings.minorVersion, changes),
-  ]);
+  const overlay = new Map([...settings.overlay, ...addedFiles("real-time", goRoot), ...changed]);
   const overlayFlag = `-overlay=${writeOverlay(overlay, join(folder, "overlay"))}`;
   const flagsWith = (flags: Flags) => {
     const all = new Map([...given, ...flags]);
@@ -78,5 +89,10 @@ export async function realTimeBuild(
     flags: flagsWith(new Map()),
     environment,
     builtPrograms: () => readdirSync(join(folder, "built")).filter((name) => name[0] !== "."),
+    instead(output) {
+      if (!/^# (?:os\/exec|plugin)$/m.test(output)) return undefined;
+      const why = `with the changes it does not compile: ${firstError(output)}`;
+      return unchanged(notSupported(settings, why));
+    },
   };
 }

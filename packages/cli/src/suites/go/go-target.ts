@@ -1,5 +1,5 @@
 import { basename, resolve } from "node:path";
-import { runArguments, splitFlags } from "@raft-stress/go/arguments";
+import { runArguments, selectsSubtests } from "@raft-stress/go/arguments";
 import { judgeGoPass } from "@raft-stress/go/diagnose";
 import type { TestInfo } from "../../plan/select.ts";
 import { judgeProcess } from "../output/outcome.ts";
@@ -14,6 +14,8 @@ export interface GoTargetOptions {
   readonly race: boolean;
   readonly tags: string | undefined;
   readonly testArgs: string | undefined;
+  /** The arguments of a GoSelection. */
+  readonly args: readonly string[];
   readonly timeoutMs: number;
 }
 
@@ -31,9 +33,12 @@ export function goTarget({
   race,
   tags,
   testArgs,
+  args,
   timeoutMs,
 }: GoTargetOptions): Target {
   const isLog = logCallsIn(directory);
+  const judgePass = (tail: string, test: string) =>
+    judgeGoPass(tail, test, selectsSubtests(testArgs));
   return {
     subject:
       `--go ${basename(directory)}${race ? " with the race detector" : ""}` +
@@ -47,13 +52,13 @@ export function goTarget({
         "-test.v",
         "-test.paniconexit0",
         `-test.timeout=${timeoutMs}ms`,
-        ...splitFlags(testArgs ?? ""),
+        ...args,
       ]),
       directory,
     }),
     keep: binary,
     judge: ({ test }, ending, log, limits) =>
-      judgeProcess(ending, log, limits, { test, timeoutMs, isLog }, judgeGoPass),
+      judgeProcess(ending, log, limits, { test, timeoutMs, isLog }, judgePass),
   };
 }
 
@@ -81,7 +86,7 @@ function partOf(name: string): string {
   return /[1-9][A-E]$/.exec(name)?.[0] ?? "";
 }
 
-/** In 2023 the course added a lab before Raft, so that part 2A became 3A. */
+/** In 2024 the course added a lab before Raft, so that part 2A became 3A. */
 function otherYear(part: string): string {
   const number = { 2: "3", 3: "2" }[part[0]!];
   return number === undefined ? part : number + part.slice(1);
