@@ -35,10 +35,14 @@ type ChangedFile struct {
 }
 
 func main() {
-	var folders []Folder
-	err := json.NewDecoder(os.Stdin).Decode(&folders)
+	var request struct {
+		Folders []Folder
+		// The tests of part X that are to be added, by the directory of their package.
+		PlanTests map[string][]string
+	}
+	err := json.NewDecoder(os.Stdin).Decode(&request)
 	if err == nil {
-		err = json.NewEncoder(os.Stdout).Encode(instrument(folders))
+		err = json.NewEncoder(os.Stdout).Encode(instrument(request.Folders, request.PlanTests))
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -46,9 +50,10 @@ func main() {
 	}
 }
 
-func instrument(folders []Folder) []ChangedFile {
+func instrument(folders []Folder, planTests map[string][]string) []ChangedFile {
 	changed := []ChangedFile{}
 	packages := parse(folders)
+	changed = append(changed, placePlan(packages, planTests)...)
 	for _, p := range packages {
 		for _, helper := range p.Helpers {
 			if placers[helper].needsTypes {
