@@ -83,9 +83,13 @@ function expand(word: string, catalogue: readonly TestInfo[]): readonly TestInfo
   }
   const { suite, pattern } = splitSuite(word, catalogue);
   const tests = suite === undefined ? catalogue : catalogue.filter((test) => isOf(suite, test));
-  const ofRaft = tests.filter(({ suite, edition }) => edition === undefined && suite !== "paper");
+  const ofRaft = tests.filter(
+    ({ suite, edition, isBeyond }) =>
+      edition === undefined && suite !== "paper" && !(suite === "go" && isBeyond),
+  );
   for (const find of [byName, byPart, byPattern]) {
     // What selects tests of Raft selects only those: parts 3A to 3D are also parts of other labs.
+    // And what selects a Go package's own tests selects none of part X.
     for (const each of [ofRaft, tests]) {
       const found = find(pattern, each);
       if (found.length > 0) return found;
@@ -188,6 +192,12 @@ function noTest(word: string, tests: readonly TestInfo[]): UserError {
   const names = [...new Set(tests.flatMap((test) => [test.name, test.alias]))];
   const bare = word.replace(/^\w+:/, "");
   const similar = nearest(bare, names, Math.min(bare.length / 4, 20));
+  if (/[23]X$/i.test(word) && tests.every(({ suite, isBeyond }) => suite === "go" && !isBeyond))
+    return new UserError(
+      `no test matches '${word}': part X needs the virtual clock, and the package of a lab's Raft, ` +
+        "with Make(peers, me, persister, applyCh) and labrpc",
+      exitCodes.noTest,
+    );
   const hint =
     similar.length > 0
       ? `nearest: ${similar.join(", ")}`

@@ -1,3 +1,6 @@
+import { statSync } from "node:fs";
+import { resolve } from "node:path";
+import { planTestsIn } from "@raft-stress/go/plans";
 import { runCommand } from "../options/invocation.ts";
 import { isExternal } from "../options/table.ts";
 import { catalogue } from "../plan/catalogue.ts";
@@ -26,6 +29,24 @@ function nextPart(tests: readonly TestInfo[], catalogue: readonly TestInfo[]): s
   return isWhole ? labParts[labParts.indexOf(last) + 1] : last;
 }
 
+/** Suggests part X after a lab's own tests of a whole part, or of several. */
+function partXOfGo({
+  options,
+  request,
+  tests,
+}: Pick<Session, "options" | "request" | "tests">): Suggestion | undefined {
+  const { go, tags } = options;
+  const isWhole = request.patterns.every((pattern) => /^[23][A-D]$/i.test(pattern));
+  if (go === undefined || !isWhole || tests.some(({ isBeyond }) => isBeyond)) return undefined;
+  const directory = resolve(request.directory, go);
+  if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory()) return undefined;
+  const part = planTestsIn(directory)[0]?.slice(-2);
+  if (part === undefined) return undefined;
+  const words = ["--go", go, ...(tags === undefined ? [] : ["--tags", tags]), part];
+  const command = runCommand(words, options);
+  return { why: "faults that the lab never causes", command };
+}
+
 /**
  * Returns the command that is most likely to find a failure after clean runs: for a user's Raft the
  * next part of the lab, then the tests beyond the lab, adversarial scheduling, and more runs.
@@ -37,7 +58,8 @@ export function suggestion({
 }: Pick<Session, "options" | "request" | "tests">): Suggestion | undefined {
   const { iter, race, clock, loop, seed, shard } = options;
   const isReplay = seed !== undefined && iter === 1;
-  if (isExternal(options) || clock === "real" || loop || shard || isReplay) return undefined;
+  if (clock === "real" || loop || shard || isReplay) return undefined;
+  if (isExternal(options)) return partXOfGo({ options, request, tests });
   const part = options.raft === undefined ? undefined : nextPart(tests, catalogue);
   if (part !== undefined)
     return { why: "the next tests of the lab", command: runCommand([part], options) };

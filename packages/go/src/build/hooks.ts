@@ -26,7 +26,8 @@ export interface Folder {
 
 /** A place at which a function of a helper is called. */
 interface Hook {
-  readonly helper: Helper;
+  /** `plan` stands for the package runtime/plan. */
+  readonly helper: Helper | "plan";
   /** For example `loop`, `make` or `ClientEnd.Call`. */
   readonly name: string;
   readonly line: number;
@@ -59,12 +60,16 @@ export function hookSources(): readonly string[] {
   return names.map((name) => readFileSync(join(sourceFolder, name), "utf8"));
 }
 
-/** Returns the files that get hooks. A file with a syntax error gets none. */
+/**
+ * Returns the files that get hooks. A file with a syntax error gets none. `planTests`: the tests of
+ * part X to add, by the directory of their package.
+ */
 export async function placeHooks(
   folders: readonly Folder[],
   settings: GoSettings,
+  planTests: Readonly<Record<string, readonly string[]>> = {},
 ): Promise<readonly ChangedFile[]> {
-  const input = JSON.stringify(folders);
+  const input = JSON.stringify({ folders, planTests });
   const { stdout } = await execa(await program(settings), { input, maxBuffer: 2 ** 30 });
   return JSON.parse(stdout) as readonly ChangedFile[];
 }

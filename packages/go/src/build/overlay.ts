@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import type { GoSettings } from "./go-tool.ts";
+import { type GoSettings, HooksDoNotCompile, whyNotCompiled } from "./go-tool.ts";
 import {
   type Folder,
   type Helper,
@@ -10,6 +10,7 @@ import {
   placeHooks,
 } from "./hooks.ts";
 import type { GoPackage } from "./packages.ts";
+import { otherNetworks, planSources } from "./plan-sources.ts";
 import { isTesterFile } from "./tester-files.ts";
 
 /** Sources by path that replace or add files for the Go tool. The user's files do not change. */
@@ -23,29 +24,71 @@ export interface Instrumentation {
   /** Differs if the result of `apply` differs. It is known without a start of Go's parser. */
   readonly identity: unknown;
   /** Returns the changed and added sources, and the names of the hooks in them. */
-  apply(settings: GoSettings): Promise<{ overlay: Overlay; hooks: readonly string[] }>;
+  apply(settings: GoSettings): Promise<Instrumented>;
+  /**
+   * Calls `compile` with these sources, and returns its result. If they do not compile with part X,
+   * it calls it again without that: the lab's own tests must not suffer.
+   */
+  compiling<T>(
+    settings: GoSettings,
+    compile: (overlay: Overlay) => Promise<T>,
+  ): Promise<{ result: T; hooks: readonly string[] }>;
 }
 
-export function instrument(packages: readonly GoPackage[], isRace = false): Instrumentation {
+interface Instrumented {
+  readonly overlay: Overlay;
+  readonly hooks: readonly string[];
+}
+
+/** `tested`: the directory of the package whose tests are compiled. A lab's Raft gets part X. */
+export function instrument(
+  packages: readonly GoPackage[],
+  isRace = false,
+  tested?: string,
+): Instrumentation {
   const isLab = packages.some(({ name }) => name === "labrpc");
   const folders = packages.filter(({ isOwn }) => isOwn).map((own) => folderOf(own, isLab, isRace));
   const texts = new Map(helpers.map((helper) => [helper, helperFiles(helper, isRace)]));
+  const plans = planSources(packages, tested);
+
+  /** With a reason, part X is left out. */
+  async function apply(settings: GoSettings, whyNoPlans?: string): Promise<Instrumented> {
+    const hasPlans = plans !== undefined && whyNoPlans === undefined;
+    const found = await placeHooks(folders, settings, hasPlans ? plans.tests : {});
+    const names = found.flatMap(({ hooks }) => hooks.map(({ name }) => name));
+    const lacked = missingNetworkHooks(names);
+    if (hasPlans && lacked.length > 0)
+      return apply(settings, `labrpc differs from the course's in ${lacked.join(", ")}`);
+    const files = found.filter(
+      ({ hooks }) => lacked.length === 0 || hooks[0]!.helper !== "network",
+    );
+    const overlay: Overlay = new Map(files.map(({ path, text }) => [path, text]));
+    for (const { path, package: name, hooks } of files)
+      for (const helper of new Set(hooks.map((hook) => hook.helper)))
+        for (const [part, text] of helper === "plan" ? [] : texts.get(helper)!) {
+          const file = `zz_raft_stress_${part}${name.endsWith("_test") ? "_test" : ""}.go`;
+          const own = text.replace(/^package PACKAGE$/m, `package ${name}`);
+          overlay.set(join(dirname(path), file), own);
+        }
+    if (hasPlans) for (const [path, text] of plans.interpreter) overlay.set(path, text);
+    if (whyNoPlans !== undefined) names.push(`no plans: ${whyNoPlans}`);
+    return { overlay, hooks: [...new Set([...names, ...otherNetworks(packages)])].sort() };
+  }
+
   return {
-    identity: [hookSources(), folders, ...texts],
-    async apply(settings) {
-      const found = await placeHooks(folders, settings);
-      const names = found.flatMap(({ hooks }) => hooks.map(({ name }) => name));
-      const hasNetwork = missingNetworkHooks(names).length === 0;
-      const files = found.filter(({ hooks }) => hasNetwork || hooks[0]!.helper !== "network");
-      const overlay: Overlay = new Map(files.map(({ path, text }) => [path, text]));
-      for (const { path, package: name, hooks } of files)
-        for (const helper of new Set(hooks.map((hook) => hook.helper)))
-          for (const [part, text] of texts.get(helper)!) {
-            const file = `zz_raft_stress_${part}${name.endsWith("_test") ? "_test" : ""}.go`;
-            const own = text.replace(/^package PACKAGE$/m, `package ${name}`);
-            overlay.set(join(dirname(path), file), own);
-          }
-      return { overlay, hooks: [...new Set(names)].sort() };
+    identity: [hookSources(), folders, ...texts, plans],
+    apply,
+    async compiling(settings, compile) {
+      const compiled = async ({ overlay, hooks }: Instrumented) => ({
+        result: await compile(overlay),
+        hooks,
+      });
+      try {
+        return await compiled(await apply(settings));
+      } catch (error) {
+        if (plans === undefined || !(error instanceof HooksDoNotCompile)) throw error;
+        return compiled(await apply(settings, whyNotCompiled(error)));
+      }
     },
   };
 }

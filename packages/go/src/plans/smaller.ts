@@ -1,0 +1,72 @@
+// Plans that are smaller than another one in other ways than by fewer steps.
+import { BadPlan, formatPlan, meanings, parsePlan, type Step, sizeOf } from "./steps.ts";
+
+type Plan = readonly Step[];
+
+function isValid(steps: Plan): boolean {
+  try {
+    return parsePlan(formatPlan(steps)).length > 0;
+  } catch (error) {
+    if (error instanceof BadPlan) return false;
+    throw error;
+  }
+}
+
+/** Numbers the other servers anew, and leaves out the steps that concern only those that go. */
+function withoutServers(steps: Plan, gone: readonly number[]): Plan {
+  const renumbered = (digit: string) => {
+    const id = Number(digit);
+    return gone.includes(id) ? "" : String(id - gone.filter((each) => each < id).length);
+  };
+  const [, ...rest] = steps.map(([verb, ...values]): Step => {
+    const changed = (value: string, at: number) =>
+      typeof meanings[verb].values[at] === "string"
+        ? value.replace(/\d/g, renumbered).split("/").filter(Boolean).join("/")
+        : value;
+    return [verb, ...values.map(changed)];
+  });
+  const head: Step = ["servers", String(sizeOf(steps) - gone.length)];
+  return [head, ...rest.filter((step) => !step.includes(""))];
+}
+
+/** The ways that are tried to choose the servers that go. */
+const serverChoices = 4;
+
+/** Returns plans with fewer servers, first without those that steps name least. None is even. */
+export function withFewerServers(steps: Plan): readonly Plan[] {
+  const size = sizeOf(steps);
+  const sets = steps
+    .flatMap(([verb, ...values]) =>
+      values.filter((_, at) => typeof meanings[verb].values[at] === "string"),
+    )
+    .join("");
+  const ids = Array.from({ length: size }, (_, id) => id);
+  const pairs = ids.flatMap((a) => ids.slice(a + 1).map((b) => [a, b]));
+  const singles = size % 2 === 0 ? ids.map((id) => [id]) : [];
+  const mentions = (gone: readonly number[]) => [...sets].filter((c) => gone.includes(+c)).length;
+  const plans = [singles, pairs].flatMap((choices) =>
+    choices
+      .toSorted((a, b) => mentions(a) - mentions(b))
+      .slice(0, serverChoices)
+      .map((gone) => withoutServers(steps, gone)),
+  );
+  return [...new Map(plans.filter(isValid).map((plan) => [formatPlan(plan), plan])).values()];
+}
+
+/** Returns plans in which one step is simpler, the simplest first. */
+export function withSimplerStep(steps: Plan, at: number): readonly Plan[] {
+  const [step, next] = [steps[at]!, steps[at + 1]];
+  const [verb, value = ""] = step;
+  const replacing = (count: number, other: Step) => steps.toSpliced(at, count, other);
+  const isSum = verb === next?.[0] && (verb === "wait" || verb === "submit");
+  const number = Number(value);
+  // Times stay: a shorter wait says no more, and fails with fewer seeds.
+  const isCount = ["submit", "submitLarge", "repeat", "snapshots"].includes(verb);
+  const counts = isCount ? new Set([1, number >> 2, number >> 1, number - 1]) : [];
+  return [
+    ...(isSum ? [replacing(2, [verb, String(number + Number(next[1]))])] : []),
+    ...[...counts]
+      .filter((count) => count < number)
+      .map((count) => replacing(1, [verb, String(count), ...step.slice(2)])),
+  ].filter(isValid);
+}

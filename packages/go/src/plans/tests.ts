@@ -1,0 +1,61 @@
+// Which tests of part X a package has, and the plan of each run.
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { hashString32 } from "@raft-stress/harness/random";
+import { declaredTests } from "../arguments.ts";
+import { type Scenario, scenarios } from "./scenarios.ts";
+import { type Ability, formatPlan, meanings } from "./steps.ts";
+import { PlanWriter } from "./writer.ts";
+
+/** Returns the scenario of a test such as TestPartitions3X, or undefined. */
+export function scenarioOf(test: string): Scenario | undefined {
+  const name = /^Test(\w+)[23]X$/.exec(test)?.[1] ?? "";
+  return Object.hasOwn(scenarios, name) ? scenarios[name] : undefined;
+}
+
+/**
+ * Returns the names of the tests of part X if a directory looks like a lab's Raft; hooks/plan.go
+ * knows for sure. A lab that has a test of such a name keeps its own, and gets none.
+ */
+export function planTestsIn(directory: string): readonly string[] {
+  const text = readdirSync(directory)
+    .filter((name) => /^[^._].*\.go$/.test(name) && !name.endsWith("_test.go"))
+    .map((name) => readFileSync(join(directory, name), "utf8"))
+    .join("\n");
+  const isConstructor = (head: string) =>
+    ["ClientEnd", "Persister", "ApplyMsg"].every((type) => head.includes(type));
+  if (!text.match(/^func \w+\([^{]*/gm)?.some(isConstructor) || !/\) GetState\(/.test(text))
+    return [];
+  const declared = declaredTests(directory);
+  if (declared.some(scenarioOf)) return [];
+  const part = declared.some((name) => /3[A-D]$/.test(name)) ? "3X" : "2X";
+  return Object.keys(scenarios).map((name) => `Test${name}${part}`);
+}
+
+/** `hooks`: those of the compiled tests. hooks/plan_adapter.go says there what a Raft has. */
+export function hasAbility(hooks: readonly string[], ability: Ability): boolean {
+  // Snapshots need a log, and crashes need the log to be saved.
+  const needed = ability === "commands" ? [ability] : ["commands", ability];
+  return needed.every((each) => hooks.includes(`plans with ${each}`));
+}
+
+/** Returns the plan of a run, or undefined for another test. The seed has 16 hexadecimal digits. */
+export function planOf(test: string, seed: string, hooks: readonly string[]): string | undefined {
+  const scenario = scenarioOf(test);
+  if (scenario === undefined || !hooks.includes("plans")) return undefined;
+  const half = (at: number) => Number.parseInt(seed.slice(at, at + 8), 16) | 0;
+  // Both names of a test have the same plans.
+  const w = new PlanWriter({ high: half(0), low: half(8) }, hashString32(test.slice(0, -2)));
+  w.size = w.pick(scenario.servers);
+  w.add("servers", w.size).add(
+    "snapshots",
+    w.chance(scenario.snapshots ?? 50) ? w.about(1, 12) : 0,
+  );
+  scenario.write(w);
+  return formatPlan(
+    w.steps.filter(([verb]) => {
+      const { needs } = meanings[verb];
+      return needs === undefined || hasAbility(hooks, needs);
+    }),
+  );
+}

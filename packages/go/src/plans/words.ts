@@ -1,0 +1,66 @@
+// A plan in plain words.
+import { meanings, parsePlan, type Step, sizeOf } from "./steps.ts";
+
+const roles: Readonly<Record<string, string>> = { L: "the leader", F: "a follower" };
+
+function listed(words: readonly string[]): string {
+  return words.length < 2 ? words.join("") : `${words.slice(0, -1).join(", ")} and ${words.at(-1)}`;
+}
+
+/** `taken`: the set as the run has taken it, with digits for L and F. */
+function setWords(set: string, taken = set): string {
+  if (set === "all") return "all servers";
+  const named = (one: string, at: number) =>
+    one in roles ? roles[one] + (taken[at] === one ? "" : ` (S${taken[at]})`) : `S${one}`;
+  return listed([...set].map(named));
+}
+
+function groupWords(groups: string, taken: string, size: number): string {
+  const takenSets = taken.split("/");
+  const hasRest = !groups.includes("all") && new Set(taken.replaceAll("/", "")).size < size;
+  const sets = groups.split("/").map((set, at) => setWords(set, takenSets[at]));
+  return [...sets, ...(hasRest ? ["the others"] : [])].join(" | ");
+}
+
+function stepWords([verb, ...values]: Step, taken: readonly string[], size: number): string {
+  const { values: kinds, words } = meanings[verb];
+  const shown = values.map((value, at) => {
+    if (kinds[at] === "servers") return setWords(value, taken[at]);
+    return kinds[at] === "groups" ? groupWords(value, taken[at] ?? value, size) : value;
+  });
+  return words(...shown);
+}
+
+/**
+ * Returns a line for each step. With the `output` of a run, the lines have its times and servers,
+ * and end with the step in which it ended.
+ */
+export function planLines(plan: string, output = ""): readonly string[] {
+  const steps = parsePlan(plan);
+  const printed = [...output.matchAll(/plan: ([\d.]+ s): (?:step (\d+), (\S+)|all faults end)$/gm)];
+  const taken = new Map(printed.map((line) => [Number(line[2] ?? steps.length + 1) - 1, line]));
+  const lines = [
+    ...steps.map((step, at) =>
+      stepWords(step, taken.get(at)?.[3]?.split(":").slice(1) ?? [], sizeOf(steps)),
+    ),
+    "end all faults: all servers must agree",
+  ];
+  if (taken.size === 0) return lines;
+  const width = printed.at(-1)![1]!.length;
+  return lines
+    .slice(0, Math.max(...taken.keys()) + 1)
+    .map((line, at) => `${(taken.get(at)?.[1] ?? "0.000 s").padStart(width)}  ${line}`);
+}
+
+/** Returns a sentence on the faults of a plan that the course never causes; none without them. */
+export function planNotes(plan: string): readonly string[] {
+  const steps = parsePlan(plan);
+  const overlaps = ([verb, groups = ""]: Step) => verb === "split" && /([\dLF]).*\1/.test(groups);
+  const never = new Set([
+    ...(sizeOf(steps) % 2 === 0 ? ["have an even number of servers"] : []),
+    ...(steps.some(overlaps) ? ["connect a server to two sides of a partition"] : []),
+    ...steps.flatMap(([verb]) => meanings[verb].never ?? []),
+  ]);
+  if (never.size === 0) return [];
+  return [`the course's tests never ${[...never].join(", or ")}; the paper allows that`];
+}
