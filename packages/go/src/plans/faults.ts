@@ -13,7 +13,7 @@ function endure(w: PlanWriter): void {
 
 export const completePartition: Fault = (w) => {
   if (w.chance(40)) w.add("split", w.target());
-  else if (w.size > 3 && w.chance(40)) w.add("split", "LF");
+  else if (w.size > 3 && w.chance(50)) w.add("split", "LF");
   else w.split(w.majority());
   endure(w);
 };
