@@ -48,13 +48,13 @@ export async function shrinkPlan(trials: Trials, plan: string): Promise<Reductio
 async function withFewerSteps(trials: Trials, from: Failing, tries: number): Promise<Failing> {
   const [servers, ...rest] = from.steps;
   const variationOf = (steps: readonly Step[]) => ({ plan: formatPlan([servers!, ...steps]) });
-  const { items, seed } = await shrink(trials, rest, {
+  const { kept, seed } = await shrink(trials, rest, {
     ...from,
     variationOf,
     tries,
     noun: "steps",
   });
-  return { steps: [servers!, ...items], seed };
+  return { steps: [servers!, ...kept], seed };
 }
 
 /** Takes the first smaller plan that fails, again and again. */

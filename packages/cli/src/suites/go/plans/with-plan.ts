@@ -1,6 +1,6 @@
 // The failures of a plan's own checks; see checks.go and service.go in go/runtime/plan.
 
-import type { RunFailure } from "@raft-stress/go/diagnose";
+import type { RunFailure, Verdict } from "@raft-stress/go/diagnose";
 import { planLines, planNotes } from "@raft-stress/go/plans";
 import type { Symptom } from "@raft-stress/harness/explain";
 
@@ -22,7 +22,17 @@ const causes: readonly (readonly [message: RegExp, cause: string, kind?: Symptom
 ];
 
 /** Adds the plan to the failure of a run, and types the failure if a check of the plan found it. */
-export function withPlan(failure: RunFailure, plan: string, output: string): RunFailure {
+export function withPlan<T extends Verdict>(
+  verdict: T,
+  plan: string | undefined,
+  output: () => string,
+): T {
+  const { failure } = verdict;
+  if (plan === undefined || failure === undefined) return verdict;
+  return { ...verdict, failure: failureOfPlan(failure, plan, output()) };
+}
+
+function failureOfPlan(failure: RunFailure, plan: string, output: string): RunFailure {
   const notes = [...(failure.notes ?? []), ...planNotes(plan)];
   const told = { ...failure, plan: planLines(plan, output), ...(notes.length > 0 && { notes }) };
   const reason = /^plan failed: (.*)$/m.exec(output)?.[1];
