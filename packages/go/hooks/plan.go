@@ -75,7 +75,8 @@ func (l *lab) findConstructor() string {
 			return
 		}
 		signature := object.Type().(*types.Signature)
-		at, parameters, results := constructorParameters(signature), signature.Params(), signature.Results()
+		at := constructorParameters(signature)
+		parameters, results := signature.Params(), signature.Results()
 		if at != nil && parameters.Len() == 4 && results.Len() == 1 && isRaft(results.At(0).Type()) {
 			l.constructor, l.at, l.result = object, at, results.At(0).Type()
 			l.disk = parameters.At(at[2]).Type()

@@ -52,7 +52,7 @@ func raftStressRunPlan(t *raftStressTesting.T) {
 			}
 			return buffer.Bytes()
 		},
-		NewChannel: raftStressNewChannel,
+		NewChannel: raftStressChannel,
 		Make:       raftStressNewRaft,
 	})
 	if failure != "" {
@@ -61,7 +61,7 @@ func raftStressRunPlan(t *raftStressTesting.T) {
 	}
 }
 
-func raftStressNewChannel(stop <-chan struct{}) (interface{}, func() (raftStressPlan.Message, bool)) {
+func raftStressChannel(stop <-chan struct{}) (interface{}, func() (raftStressPlan.Message, bool)) {
 	channel := make(chan $message)
 	return channel, func() (raftStressPlan.Message, bool) {
 		select {
@@ -130,7 +130,8 @@ func (l *lab) adapter() (text string, abilities []string, lacks string) {
 	}
 	disk, message := types.TypeString(l.disk, nameOf), types.TypeString(l.msg, nameOf)
 	arguments := make([]string, 4)
-	for i, value := range []string{"peers", "me", "disk.(" + disk + ")", "channel.(chan " + message + ")"} {
+	given := []string{"peers", "me", "disk.(" + disk + ")", "channel.(chan " + message + ")"}
+	for i, value := range given {
 		arguments[l.at[i]] = value
 	}
 	gob := types.NewPackage("encoding/gob", "gob")

@@ -194,8 +194,8 @@ function noTest(word: string, tests: readonly TestInfo[]): UserError {
   const similar = nearest(bare, names, Math.min(bare.length / 4, 20));
   if (/[23]X$/i.test(word) && tests.every(({ suite, isBeyond }) => suite === "go" && !isBeyond))
     return new UserError(
-      `no test matches '${word}': part X needs the virtual clock, and the package of a lab's Raft, ` +
-        "with Make(peers, me, persister, applyCh) and labrpc",
+      `no test matches '${word}': part X needs the virtual clock, and the package of a lab's ` +
+        "Raft, with Make(peers, me, persister, applyCh) and labrpc",
       exitCodes.noTest,
     );
   const hint =

@@ -1,5 +1,5 @@
-// The steps that demand something. Each first ends the faults that would excuse a Raft. So a correct
-// one passes every plan, whichever steps are left out of it.
+// The steps that demand something. Each first ends the faults that would excuse a Raft. So a
+// correct one passes every plan, whichever steps are left out of it.
 
 package raftStressPlan
 
@@ -75,7 +75,8 @@ func (c *cluster) agree(majority []*server) (leader state) {
 	})
 	c.demand(leader.instance != nil,
 		"expected one leader, got none: %s had no faults for %d s", names(majority), progressMs/1000)
-	c.demand(isAgreed, "failed to reach agreement: after %d s without faults, %s applied no new command",
+	c.demand(isAgreed,
+		"failed to reach agreement: after %d s without faults, %s applied no new command",
 		progressMs/1000, names(behind))
 	return leader
 }
@@ -98,8 +99,8 @@ func (c *cluster) without(commands []interface{}, servers []*server) (behind []*
 	return behind
 }
 
-// catchUp demands that heartbeats bring all servers as far as their leader (§5.3). That may be a new
-// one, which does not know yet of all that is committed (§8).
+// catchUp demands that heartbeats bring all servers as far as their leader (§5.3). That may be a
+// new one, which does not know yet of all that is committed (§8).
 func (c *cluster) catchUp() {
 	c.mend(c.servers)
 	var leader state

@@ -2,7 +2,14 @@
 import { readdirSync, readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { planTestsIn } from "../plans/tests.ts";
-import type { GoPackage } from "./packages.ts";
+
+/** What is needed here of a package that the tests import. */
+interface GoPackage {
+  readonly name: string;
+  readonly directory: string;
+  readonly isOwn: boolean;
+  readonly sources: ReadonlyMap<string, string>;
+}
 
 interface PlanSources {
   /** The names of the tests, by the directory of their package. */

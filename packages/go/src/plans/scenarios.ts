@@ -6,7 +6,7 @@ import { electionMs, type PlanWriter } from "./writer.ts";
 export interface Scenario {
   readonly title: string;
   readonly servers: readonly number[];
-  /** Without one of these the test has no sense. Single steps that a Raft cannot take are left out. */
+  /** Without these the test has no sense. Other steps that a Raft cannot take are left out. */
   readonly needs: readonly Ability[];
   /** In how many of 100 plans the services take snapshots. Default: 50. */
   readonly snapshots?: number;
@@ -14,7 +14,7 @@ export interface Scenario {
 }
 
 /** The steps of most plans. That makes 5 to 10 virtual seconds. */
-const usualSteps = 36;
+const usualSteps = 60;
 
 /** Returns a scenario that repeats these faults, and then heals a majority in half of the plans. */
 function mix(...kinds: readonly faults.Fault[]): faults.Fault {

@@ -42,7 +42,7 @@ const table = {
   snapshots: {
     values: [count],
     words: (every) =>
-      `each service takes a snapshot after every ${every === "1" ? "command" : `${every} commands`}`,
+      `services take a snapshot after every ${every === "1" ? "command" : `${every} commands`}`,
     needs: "snapshots",
   },
   wait: { values: [ms], words: (time) => `wait ${time} ms` },

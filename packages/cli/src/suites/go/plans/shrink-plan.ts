@@ -15,8 +15,8 @@ interface Failing {
 }
 
 /**
- * The seeds that a smaller plan gets, in each pass. The first passes are cheap, and make the runs of
- * the later ones short.
+ * The seeds that a smaller plan gets, in each pass. The first passes are cheap, and make the runs
+ * of the later ones short.
  */
 const passes = [1, 3, 8];
 
