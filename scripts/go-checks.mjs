@@ -14,6 +14,7 @@ const vetted = [
   "packages/go/hooks",
   "packages/go/matcher",
   "packages/go/patcher",
+  "packages/go/runtime/plan",
   "packages/go/test/fixtures/processes",
   "examples/go-lab",
 ];

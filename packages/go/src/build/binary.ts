@@ -24,7 +24,8 @@ export interface Binary {
 /** Returns the path of a binary in the cache, and builds it if necessary. Throws CannotCompile. */
 export async function cachedBinary(binary: Binary): Promise<string> {
   const { target, program, packages } = binary;
-  const instrumentation = instrument(packages, target.flags.includes("-race"));
+  const tested = program ? undefined : binary.directory;
+  const instrumentation = instrument(packages, target.flags.includes("-race"), tested);
   const file = cachedFile([
     target,
     [...target.settings.overlay],
@@ -35,8 +36,10 @@ export async function cachedBinary(binary: Binary): Promise<string> {
   await keepInCache(file, async (folder) => {
     const library = new Map([...target.settings.overlay, ...(await target.library())]);
     binary.onCompile?.();
-    const { overlay, hooks } = await instrumentation.apply(target.settings);
-    const findings = await compile(binary, library, overlay, folder);
+    const { result: findings, hooks } = await instrumentation.compiling(
+      target.settings,
+      (overlay) => compile(binary, library, overlay, folder),
+    );
     renameSync(join(folder, output), file);
     writeFileSync(hooksFile(file), hooks.join("\n"));
     writeFileSync(findingsFile(file), findings);

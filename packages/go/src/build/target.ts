@@ -13,6 +13,8 @@ export interface CompileRequest {
   readonly debug?: boolean | undefined;
   /** Default: native programs, if this system and this version of Go can run them. */
   readonly engine?: Target["engine"] | undefined;
+  /** Whether tests of part X are to run. They start no programs, whatever the other tests do. */
+  readonly hasPlans?: boolean;
   /** Called before the compiler runs, if the tests are not in the cache. */
   onCompile?(): void;
 }

@@ -2,6 +2,8 @@
 const folders = [
   ...["labrpc", "labgob", "porcupine", "linearizability", "raftapi", "shardcfg", "models"],
   ...["models1", "kvtest1", "tester1", "tester1/demux", "tester1/sockrpc"],
+  // The overlay adds this one; see plan-sources.ts.
+  "raftStressPlan",
 ];
 /** The tester's files beside the user's. In all other folders, server.go is the user's service. */
 const files = [

@@ -1,10 +1,16 @@
 import { declaredTests, splitFlags } from "@raft-stress/go/arguments";
 import { CannotCompile, type GoSettings, goSettings } from "@raft-stress/go/go-tool";
+import { planTestsIn } from "@raft-stress/go/plans";
 import { type GoSelection, InvalidPattern, selectionOf } from "@raft-stress/go/selection";
 import { type Selection, selectTests } from "../../plan/select.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { unusable } from "./go-package.ts";
 import { goTests } from "./go-target.ts";
+
+/** Returns the tests that the binary of a package may have. */
+export function testsIn(directory: string): readonly string[] {
+  return [...declaredTests(directory), ...planTestsIn(directory)];
+}
 
 /** What -run and -skip select in some packages, and the text of the arguments. */
 export type Chosen = GoSelection & { readonly testArgs: string | undefined };
@@ -15,7 +21,7 @@ export async function chosenBy(
   directories: readonly string[],
   settings?: GoSettings,
 ): Promise<Chosen> {
-  const names = [...new Set(directories.flatMap(declaredTests))];
+  const names = [...new Set(directories.flatMap(testsIn))];
   try {
     if (testArgs === undefined) return { isSelected: () => true, args: [], testArgs };
     const known = settings ?? (await goSettings(directories[0]!));

@@ -1,6 +1,5 @@
 import { basename, dirname, join } from "node:path";
 import {
-  declaredTests,
   joinFlags,
   moduleFile,
   sourcesBelow,
@@ -29,7 +28,7 @@ import {
   whyNoGo,
 } from "./go-package.ts";
 import { findPackages, type NamedPackage } from "./go-packages.ts";
-import { chosenBy, selectGoTests } from "./go-select.ts";
+import { chosenBy, selectGoTests, testsIn } from "./go-select.ts";
 import { goTarget, goTests } from "./go-target.ts";
 import { joinSuites } from "./several-packages.ts";
 
@@ -94,9 +93,7 @@ async function openSeveral(
 ): Promise<Suite> {
   // Each package removes its temporary files when the command ends.
   process.setMaxListeners(0);
-  const wanted = select(
-    new Map(packages.map((each) => [each.prefix, declaredTests(each.directory)])),
-  );
+  const wanted = select(new Map(packages.map((each) => [each.prefix, testsIn(each.directory)])));
   const suites = new Map<string, Suite>();
   const names = new Map<string, readonly string[]>();
   for (const each of packages) {
