@@ -24,7 +24,12 @@ export class Delve {
     const args = ["--headless", "--listen=127.0.0.1:0", "--accept-multiclient", "--api-version=2"];
     // In a group of its own, because Ctrl-C in the client is to interrupt only `continue`.
     const server = spawn("dlv", ["attach", `${pid}`, ...args], { detached: true });
-    process.once("exit", () => server.kill("SIGKILL"));
+    // The input of this shell ends with this process, even if that is killed.
+    const guard = spawn("/bin/sh", ["-c", `read line; kill -9 ${server.pid}`], {
+      detached: true,
+      stdio: ["pipe", "ignore", "ignore"],
+    });
+    server.once("exit", () => guard.kill());
     let output = "";
     const address = await new Promise<string>((resolve, reject) => {
       for (const stream of [server.stdout, server.stderr])

@@ -16,11 +16,12 @@ const renamed: Readonly<Record<string, string>> = {
 /** Flags that the test binary gets. */
 const passedOn = ["run", "skip", "short", "parallel", "cpu", "fullpath"];
 
-const withoutValue = ["race", "failfast", "cover", "short", "fullpath"];
+const withoutValue = ["race", "failfast", "cover", "short", "fullpath", "artifacts"];
 
 /** Flags that are common in the commands of CI, and why they change nothing here. */
 const withoutEffect: Readonly<Record<string, string>> = {
   shuffle: "each test runs in a process of its own",
+  artifacts: "the files of a failed run are kept beside its log",
   vet: "findings of go vet are printed, and stop no run",
   covermode: "a profile counts the runs that reach each block",
   coverpkg: "the tests of a package cover only that package",
@@ -30,11 +31,28 @@ const withoutEffect: Readonly<Record<string, string>> = {
 const refused: Readonly<Record<string, string>> = {
   "use --json -, which has a line for each run": "json",
   "use raft-stress list --go DIR": "list",
+  "use -o DIR": "outputdir",
   "use go test for benchmarks, fuzzing and profiles":
-    "bench benchmem benchtime fuzz fuzztime cpuprofile memprofile blockprofile mutexprofile trace",
+    "bench benchmem benchtime fuzz fuzztime fuzzminimizetime cpuprofile memprofile blockprofile " +
+    "mutexprofile memprofilerate blockprofilerate mutexprofilefraction trace",
+  "use go test for it": "asan msan exec work",
   "give it in GOFLAGS":
-    "asmflags buildmode buildvcs gcflags ldflags mod modfile overlay pgo toolexec trimpath",
+    "asmflags buildmode buildvcs compiler gccgoflags gcflags installsuffix ldflags linkshared " +
+    "mod modcacherw modfile overlay pgo pkgdir toolexec trimpath",
 };
+
+/** Go takes each flag with two dashes, too. These are options of raft-stress then. */
+const ownOptions = ["timeout", "tags", "race", "coverprofile", "json", "exec"];
+
+/** Returns the name and the value of what may be a flag of `go test`. */
+function parseFlag(word: string): { readonly name: string; readonly value: string | undefined } {
+  const [, start, name = "", value] = /^(--?(?:test\.)?)(\w+)(?:=(.*))?$/s.exec(word) ?? [];
+  return { name: start === "--" && ownOptions.includes(name) ? "" : name, value };
+}
+
+function isFalse(value: string): boolean {
+  return /^(?:0|f|false)$/i.test(value);
+}
 
 /**
  * Returns a command line with options of raft-stress in the place of flags of `go test`. Throws
@@ -48,7 +66,7 @@ export function translateGoTestFlags(
   const args: string[] = [];
   const rest = [...words];
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
-    const [, name = "", value] = /^-(?:test\.)?(\w+)(?:=(.*))?$/s.exec(word) ?? [];
+    const { name, value } = parseFlag(word);
     const [, option, given] = /^--(go|test-args)(?:=(.*))?$/s.exec(word) ?? [];
     const hasGo = own.some((each) => /^--go(?:=|$)/.test(each));
     if (name === "args" || (word === "--" && hasGo && rest[0]?.startsWith("-")))
@@ -57,12 +75,13 @@ export function translateGoTestFlags(
     else if (option === "test-args") args.push(...splitFlags(given ?? nextValue(word, rest)));
     // Commander would keep only the last one.
     else if (option === "go" && hasGo) own.push(`${given ?? nextValue(word, rest)}/`);
+    else if (name === "v") own.push(...(isFalse(value ?? "true") ? [] : ["-v"]));
     else if (Object.hasOwn(renamed, name) || passedOn.includes(name)) {
       const text = value ?? (withoutValue.includes(name) ? "true" : nextValue(word, rest));
       if (passedOn.includes(name)) args.push(argumentOf(name, text));
       else own.push(...optionOf(name, text));
     } else if (Object.hasOwn(withoutEffect, name)) {
-      if (value === undefined) nextValue(word, rest);
+      if (value === undefined && !withoutValue.includes(name)) nextValue(word, rest);
       warn(`-${name} has no effect: ${withoutEffect[name]}`);
     } else {
       const advice = Object.keys(refused).find((key) => refused[key]!.split(" ").includes(name));
@@ -84,10 +103,11 @@ function argumentOf(name: string, value: string): string {
 }
 
 function optionOf(name: string, value: string): readonly string[] {
-  if (withoutValue.includes(name)) return /^(?:0|f|false)$/i.test(value) ? [] : [renamed[name]!];
+  if (withoutValue.includes(name)) return isFalse(value) ? [] : [renamed[name]!];
   if (name === "tags" && value === "") return [];
   // For Go, 0 is no limit.
-  return [`${renamed[name]}=${name === "timeout" && /^0s?$/.test(value) ? "365d" : value}`];
+  const isNoLimit = name === "timeout" && /^(?:0|(?:[0.]+(?:[nuµm]?s|m|h))+)$/.test(value);
+  return [`${renamed[name]}=${isNoLimit ? "365d" : value}`];
 }
 
 /**

@@ -12,7 +12,7 @@ import {
   testRecord,
   writeRecord,
 } from "../results/runs-record.ts";
-import type { Command } from "../suites/suite.ts";
+import type { Backend, Command } from "../suites/suite.ts";
 import { markUnwritten } from "../terminal/output.ts";
 
 /**
@@ -84,9 +84,21 @@ export class RunRecorder {
 
 function shardedPlan({ session, goal, backend }: Command, shard: Shard): ShardedPlan {
   const { subject, testedAs, commit, tests } = session;
-  const replay = backend.replayCommand(replayTest, replaySeed);
+  const replayOf = (own: Backend) => own.replayCommand(replayTest, replaySeed);
+  const parts = tests.map(({ name }) => backend.partOf?.(name));
+  const replay = replayOf(parts[0]?.backend ?? backend);
+  const replays = parts.flatMap((part) =>
+    part === undefined ? [] : { test: part.test, replay: replayOf(part.backend) },
+  );
   const { iterations } = goal;
   const { skippedInvariants } = session.settings;
   const tested = { subject, testedAs, commit, tests, skippedInvariants };
-  return { shard, version: ownVersion(), ...tested, iterations, replay };
+  return {
+    shard,
+    version: ownVersion(),
+    ...tested,
+    iterations,
+    replay,
+    ...(replays.length > 0 && { replays }),
+  };
 }

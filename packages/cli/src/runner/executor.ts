@@ -1,6 +1,6 @@
 import type { Job, OptionalMethod, RunSettings } from "@raft-stress/harness";
 import type { RunResult } from "../results/run-result.ts";
-import { isShortage, whyNotWritten } from "../terminal/exit-codes.ts";
+import { isShortage, whyAndWhere } from "../terminal/exit-codes.ts";
 
 /** Runs that are sent to a thread together. */
 export interface Batch {
@@ -97,5 +97,5 @@ export interface Executor {
  */
 export function endForSystemError(error: unknown): BatchEnd {
   if (!isShortage(error) && !(error instanceof Error && "syscall" in error)) throw error;
-  return { type: "notLoaded", what: "a run", why: `could not be made: ${whyNotWritten(error)}` };
+  return { type: "notLoaded", what: "a run", why: `could not be made: ${whyAndWhere(error)}` };
 }

@@ -6,9 +6,13 @@ import { availableParallelism, devNull, loadavg } from "node:os";
  * other systems it is the load average of the last minute, which reacts slowly to a burst of runs.
  */
 function machineLoad(): number {
-  if (process.platform !== "linux") return loadavg()[0]!;
-  const runnable = /^\S+ \S+ \S+ (\d+)/.exec(readFileSync("/proc/loadavg", "latin1"))![1];
-  return Math.max(0, Number(runnable) - 1);
+  try {
+    const runnable = /^\S+ \S+ \S+ (\d+)/.exec(readFileSync("/proc/loadavg", "latin1"))![1];
+    return Math.max(0, Number(runnable) - 1);
+  } catch {
+    // Some sandboxes of Linux lack the file, too.
+    return loadavg()[0]!;
+  }
 }
 
 /** Time constant of the moving average, in real milliseconds. Single samples vary a lot. */

@@ -12,6 +12,8 @@ export interface Finished {
   /** The names of the tests that have failed. */
   readonly failed: ReadonlySet<string>;
   readonly seed: string;
+  /** Whether all runs were skipped. */
+  readonly isAllSkipped?: boolean;
   /** The files of the tested code. */
   readonly sources: readonly string[];
 }

@@ -48,8 +48,20 @@ export function buildArguments(
   // Go's tool for coverage does not read overlays.
   if ([...defaults.keys()].some((name) => name.startsWith("cover"))) flags.set("cover", "false");
   // The binary records its flags. With another length, its variables would have other addresses.
-  flags.set("ldflags", `${current("ldflags")} -w=${flags.delete(debugFlag) ? 0 : 1}`.trim());
+  const strips = flags.delete(debugFlag) ? 0 : 1;
+  const symbols = /(?:^|\s)--?s\b/.test(current("ldflags")) ? ` -s=${strips}` : "";
+  flags.set("ldflags", `${current("ldflags")}${symbols} -w=${strips}`.trim());
   return [...flags].map(([name, value]) => (value === "true" ? `-${name}` : `-${name}=${value}`));
+}
+
+/**
+ * Returns the flags without -buildmode=pie. With it, types have other addresses in each process,
+ * and a seed would not repeat its run. WebAssembly does not have that mode.
+ */
+export function withoutPie(given: Flags, defaults: Flags): Map<string, string> {
+  const flags = new Map(given);
+  const isPie = (given.get("buildmode") ?? defaults.get("buildmode")) === "pie";
+  return isPie ? flags.set("buildmode", "default") : flags;
 }
 
 /** Returns the flags for the options of a compilation. */

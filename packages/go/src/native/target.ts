@@ -1,40 +1,61 @@
 import { addedFiles } from "../build/added-files.ts";
-import { buildArguments, type Flags } from "../build/flags.ts";
+import { commonChanges } from "../build/changes.ts";
+import { buildArguments, type Flags, withoutPie } from "../build/flags.ts";
 import { type GoSettings, NotSupported, replaceableRoot } from "../build/go-tool.ts";
 import { orderChanges } from "../build/orders.ts";
+import { programSources } from "../build/own-programs.ts";
 import type { Target } from "../build/target.ts";
-import { changedLibrary, libraryChanges } from "./library.ts";
+import { changedLibrary, hidingFromDetector, libraryChanges } from "./library.ts";
 import { networkChanges, networkInMemory } from "./network.ts";
 
 /** The first minor version of Go 1 whose runtime has all places that are changed. */
 const firstVersion = 23;
+
+/** Go's names of the processors that are supported, by those of Node. */
+const architectures: Readonly<Record<string, string>> = { x64: "amd64", arm64: "arm64" };
 
 /**
  * Returns how to compile native programs that run on a virtual clock. Throws NotSupported if this
  * system or version of Go cannot do that.
  */
 export function nativeTarget(settings: GoSettings, given: Flags): Target {
-  const { minorVersion } = settings;
-  if (process.platform !== "linux" || !["x64", "arm64"].includes(process.arch))
-    throw new NotSupported("only Linux has a virtual clock for native programs", true);
-  if (!(minorVersion >= firstVersion))
-    throw new NotSupported(`${settings.version} is older than Go 1.${firstVersion}`, true);
+  checkSupport(settings);
   const goRoot = replaceableRoot(settings);
   const environment = { ...settings.variables, GOROOT: goRoot, GOTOOLCHAIN: "local" };
-  const library = async () => {
-    const network = await networkInMemory(goRoot, environment, minorVersion);
-    return new Map([...changedLibrary(goRoot, minorVersion), ...network]);
-  };
-  // The changes for the race detector are those of one architecture.
-  const canDetect = settings.hasCgo && process.arch === "x64";
-  const race = given.get("race") ?? settings.flags.get("race");
-  const flags = new Map(given).set("race", String(race === "true" && canDetect));
+  const isRace = (given.get("race") ?? settings.flags.get("race")) === "true" && settings.hasCgo;
+  const flags = withoutPie(given, settings.flags).set("race", String(isRace));
+  const changes = [orderChanges, commonChanges, libraryChanges, hidingFromDetector, networkChanges];
   return {
     engine: "native",
     settings,
     environment,
     flags: buildArguments(flags, settings.flags, ["faketime", "osusergo"]),
-    library,
-    identity: [orderChanges, libraryChanges, networkChanges, ...addedFiles("library", "")],
+    library: async () =>
+      new Map([
+        ...(await changedLibrary(settings, isRace)),
+        ...(await networkInMemory(settings, environment)),
+      ]),
+    identity: [changes, programSources("patcher"), ...addedFiles("library", "")],
   };
+}
+
+function checkSupport({ version, minorVersion, system, architecture }: GoSettings): void {
+  const expected = (why: string, remedy?: string) => new NotSupported(why, true, remedy);
+  const own = architectures[process.arch];
+  if (process.platform !== "linux")
+    throw expected(
+      "only Linux has a virtual clock for native programs",
+      "use Linux in Docker, a VM or WSL (see docs/go-lab.md)",
+    );
+  if (own === undefined) throw expected("native programs need an x86-64 or arm64 processor");
+  if (system !== "linux" || architecture !== own)
+    throw expected(
+      `Go compiles for ${system}/${architecture}, not for this machine`,
+      `set GOOS=linux GOARCH=${own}`,
+    );
+  if (!(minorVersion >= firstVersion))
+    throw expected(
+      `${version} is older than Go 1.${firstVersion}`,
+      `install Go 1.${firstVersion} or newer`,
+    );
 }

@@ -1,7 +1,7 @@
 // Finds the sources of the programs that tests start.
-import { type Dirent, readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { moduleFile } from "../arguments.ts";
+import { entriesOf, moduleFile } from "../arguments.ts";
 import { type Flags, parseFlags } from "../build/flags.ts";
 import { go } from "../build/go-tool.ts";
 
@@ -37,26 +37,6 @@ export function programsBelow(folder: string): ReadonlyMap<string, ProgramSource
       named(path, ".so", "-buildmode=plugin"),
     ),
   ]);
-}
-
-/** Returns the paths of all Go sources below a folder. */
-export function sourcesBelow(folder: string): readonly string[] {
-  return entriesOf(folder).flatMap((entry) => {
-    const path = join(folder, entry.name);
-    if (entry.isDirectory()) return sourcesBelow(path);
-    return entry.isFile() && path.endsWith(".go") ? [path] : [];
-  });
-}
-
-/** Leaves out what the go tool ignores, and folders that cannot be read, such as a database's. */
-function entriesOf(folder: string): readonly Dirent[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true }).filter(
-      ({ name }) => !/^[._]|^(?:vendor|node_modules)$/.test(name),
-    );
-  } catch {
-    return [];
-  }
 }
 
 export function textOf(path: string): string {

@@ -10,6 +10,13 @@ export function unusable(sentence: string): UserError {
   return new UserError(sentence, exitCodes.notLoaded);
 }
 
+/** Returns the message for a go tool that is missing, or cannot work. */
+export function whyNoGo({ message }: CannotCompile): string {
+  return message.includes("no 'go' on")
+    ? `--go needs the Go tool, and ${message}`
+    : `--go: ${message}`;
+}
+
 /** A test binary has ended with status 0 and has listed no tests: its TestMain has returned. */
 export class NoTests extends UserError {}
 
@@ -38,6 +45,11 @@ export interface GoBuild {
   readonly binary: string;
 }
 
+interface Compiled extends Pick<RealTimeBuild, "builtPrograms"> {
+  readonly findings: string;
+  readonly whyNotFresh: string | undefined;
+}
+
 /** A message is printed if a compilation takes longer than this, in real milliseconds. */
 const announceAfterMs = 1500;
 
@@ -45,22 +57,22 @@ const announceAfterMs = 1500;
  * Compiles and vets the tests of a package. `findings` are those of `go vet`. Throws UserError with
  * the compiler's output.
  */
-export async function compile(
-  build: GoBuild,
-  notify: (line: string) => void,
-): Promise<Pick<RealTimeBuild, "builtPrograms"> & { readonly findings: string }> {
+export async function compile(build: GoBuild, notify: (line: string) => void): Promise<Compiled> {
   const timer = setTimeout(
     () => notify(`raft-stress: compiling ${basename(build.directory)} ...`),
     announceAfterMs,
   );
   try {
-    const { flags, environment, builtPrograms } = await realTimeBuild(
-      build.directory,
-      build,
-      `${build.binary}.programs`,
+    const attempt = async (how: RealTimeBuild) => {
+      const args = ["test", "-c", "-vet=off", ...how.flags, "-o", build.binary, "."];
+      return { ...how, ...(await go(build.directory, args, how.environment)) };
+    };
+    const first = await attempt(
+      await realTimeBuild(build.directory, build, `${build.binary}.programs`),
     );
-    const options = ["-vet=off", ...flags, "-o", build.binary];
-    const compiled = await go(build.directory, ["test", "-c", ...options, "."], environment);
+    const other = first.exitCode === 0 ? undefined : first.instead?.(first.all);
+    const compiled = other === undefined ? first : await attempt(other);
+    const { builtPrograms, whyNotFresh } = compiled;
     if (compiled.exitCode !== 0)
       throw new UserError(
         `--go: '${build.directory}' cannot be compiled:\n${compiled.all}`,
@@ -77,10 +89,9 @@ export async function compile(
       build.directory,
       vetArguments(build.tags === undefined ? [] : ["-tags", build.tags]),
     );
-    return { findings: vetted.exitCode === 0 ? "" : vetted.all, builtPrograms };
+    return { findings: vetted.exitCode === 0 ? "" : vetted.all, builtPrograms, whyNotFresh };
   } catch (error) {
-    if (error instanceof CannotCompile)
-      throw unusable(`--go needs the Go tool, and ${error.message}`);
+    if (error instanceof CannotCompile) throw unusable(whyNoGo(error));
     throw error;
   } finally {
     clearTimeout(timer);

@@ -138,8 +138,12 @@ class TimeGuard {
   }
 }
 
-/** Returns how many processes the kernel has killed for lack of memory; 0 if not on Linux. */
+/** Returns how many processes the kernel has killed for lack of memory; 0 if it does not say. */
 function memoryKills(): number {
-  if (process.platform !== "linux") return 0;
-  return Number(/^oom_kill (\d+)$/m.exec(readFileSync("/proc/vmstat", "latin1"))?.[1] ?? 0);
+  try {
+    return Number(/^oom_kill (\d+)$/m.exec(readFileSync("/proc/vmstat", "latin1"))?.[1] ?? 0);
+  } catch {
+    // Only Linux has the file, and not in gVisor.
+    return 0;
+  }
 }

@@ -1,0 +1,44 @@
+// Selects tests by -run and -skip. The user's Go matches the names, with the program in ../matcher,
+// so a package without a selected test need not be compiled.
+import { execa } from "execa";
+import { alternativesOf, patternOf, withoutFlag } from "./arguments.ts";
+import type { GoSettings } from "./build/go-tool.ts";
+import { ownProgram } from "./build/own-programs.ts";
+
+/** The message is that of Go. */
+export class InvalidPattern extends Error {}
+
+export interface GoSelection {
+  /** Reports whether a test binary with the user's arguments runs a test. */
+  isSelected(test: string): boolean;
+  /** The arguments for `runArguments`: their -test.run names each test that it selects. */
+  readonly args: readonly string[];
+}
+
+/** Returns what the arguments of a test binary select among tests. Throws InvalidPattern. */
+export async function selectionOf(
+  args: readonly string[],
+  names: readonly string[],
+  settings: GoSettings,
+): Promise<GoSelection> {
+  const run = alternativesOf("run", args);
+  const skip = alternativesOf("skip", args);
+  if (run.length + skip.length === 0) return { isSelected: () => true, args };
+  const { stdout, stderr, exitCode } = await execa(await ownProgram("matcher", settings), {
+    input: JSON.stringify({ expressions: [...run, ...skip].flat(), names }),
+    reject: false,
+  });
+  if (exitCode !== 0) throw exitCode === 2 ? new InvalidPattern(stderr) : new Error(stderr);
+  const matches = new Map(Object.entries(JSON.parse(stdout) as Record<string, string[]>));
+  const testsOf = ([top]: readonly string[]) => matches.get(top!)!;
+  const selected = new Set(run.length === 0 ? names : run.flatMap(testsOf));
+  for (const name of skip.filter((levels) => levels.length === 1).flatMap(testsOf))
+    selected.delete(name);
+  const named = run.flatMap((levels) =>
+    testsOf(levels).map((name) => [patternOf(name), ...levels.slice(1)].join("/")),
+  );
+  return {
+    isSelected: (test) => selected.has(test.split("/")[0]!),
+    args: [`-test.run=${named.join("|")}`, ...withoutFlag("run", args)],
+  };
+}
