@@ -21,5 +21,5 @@ export {
   type Value,
 } from "./notes/notes.ts";
 export type { BreakPoint, GoJob, GoRun, GoRunnerOptions } from "./run/runner.ts";
-export type { Variation } from "./run/variation.ts";
 export type { SwitchedLine, Switches } from "./run/switches.ts";
+export type { Variation } from "./run/variation.ts";

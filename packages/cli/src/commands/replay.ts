@@ -127,7 +127,11 @@ async function logRequest(
         ...variationOf(external),
         coverage: coverage || options.coverage,
         race,
-        engine: given.engine === undefined ? (header.simulation?.engine ?? "auto") : options.engine,
+        // Not "native": a Mac replays a log of Linux, too.
+        engine:
+          given.engine === undefined && header.simulation?.engine === "wasm"
+            ? "wasm"
+            : options.engine,
         timeout: given.timeout === undefined ? timeoutMs : options.timeout,
       },
       comment: (run, simulation) =>

@@ -9,7 +9,8 @@ import {
   type OptionSpec,
   type Options,
   optionNames,
-  optionTable, variationOf,
+  optionTable,
+  variationOf,
 } from "./table.ts";
 
 /** Unparsed values: text, or values of a configuration file. */

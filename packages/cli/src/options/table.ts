@@ -1,5 +1,11 @@
 import { constants } from "node:os";
-import { parseKinds, parseSlowLines, parseTimeOfDay, scheduleKinds, type Variation } from "@raft-stress/go/variation";
+import {
+  parseKinds,
+  parseSlowLines,
+  parseTimeOfDay,
+  scheduleKinds,
+  type Variation,
+} from "@raft-stress/go/variation";
 import { parseSeed } from "@raft-stress/harness/seed";
 import { parseDuration } from "./durations.ts";
 import { invariantsHint, parseInvariants } from "./invariant-names.ts";

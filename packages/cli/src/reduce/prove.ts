@@ -59,7 +59,11 @@ async function show(
     const { failure } = run;
     const same = [failure, ...(failure?.further ?? [])].find((each) => each?.cause === cause);
     if (same === undefined) return;
-    const result = { ...run, job: { ...job, test: fullName }, failure: { ...failure!, ...same, proof } };
+    const result = {
+      ...run,
+      job: { ...job, test: fullName },
+      failure: { ...failure!, ...same, proof },
+    };
     shown = { result, log: saveLog(result) };
   });
   return shown;

@@ -60,6 +60,7 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     finished?.({
       failed: new Set(failed.map(({ name }) => name)),
       seed: session.seed,
+      isAllSkipped: tally.skipped > 0 && tally.passed + tally.failed === 0,
       sources: suite.sources?.() ?? [],
     });
     return interruption.exitCode ?? exitCode(tally, goal, night, session.ranges);

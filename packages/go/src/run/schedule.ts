@@ -118,7 +118,11 @@ export function scheduleOf(run: ScheduledRun, isLab: boolean): Schedule {
     startOfDayMs: startTime ? parseTimeOfDay(startTime) : hasTimes ? startOf(random) : undefined,
   };
   if (isLab && timedTests.test(test))
-    return { ...(kinds && chosen.rate === 0 ? chosen : briefStarts), ...common, perEncodedByteNs: 10 };
+    return {
+      ...(kinds && chosen.rate === 0 ? chosen : briefStarts),
+      ...common,
+      perEncodedByteNs: 10,
+    };
   // A short test has a handful of lines, and a lab a hundred.
   const rank = 1 + (random[1]! % (isLab ? 128 : 8 << (random[2]! % 4)));
   return { ...chosen, ...common, ...(chosen === slowLine && { rate: rank }) };

@@ -73,7 +73,12 @@ export class SwitchCollector {
   result(): { readonly switches?: Switches } {
     if (this.#count === 0 && this.#slowed.length === 0) return {};
     const lines = [...this.#lines.values()].toSorted((a, b) => b.lastSwitch - a.lastSwitch);
-    const switches = { count: this.#count, lines, slowed: this.#slowed, meanwhile: this.#meanwhile };
+    const switches = {
+      count: this.#count,
+      lines,
+      slowed: this.#slowed,
+      meanwhile: this.#meanwhile,
+    };
     return { switches };
   }
 }

@@ -48,7 +48,8 @@ export async function findLines(trials: Trials, tested: Tested): Promise<Reducti
   const { isLab, root } = tested;
   const isTester = ({ file }: Line) => isLab && isTesterFile(file);
   const isInModule = ({ file }: Line) => file.startsWith(root.replaceAll("\\", "/"));
-  const isOwn = (line: Line) => isInModule(line) && !isTester(line) && !/_test\.go$/.test(line.file);
+  const isOwn = (line: Line) =>
+    isInModule(line) && !isTester(line) && !/_test\.go$/.test(line.file);
   const setting = { trials, base, isLab, isTester, virtualMs: trials.first.virtualMs };
   const best = switches && (await searchLines(switches, setting, isOwn));
   const isShown = (line: Line) => !isTester(line) || line.file.endsWith("_test.go");
@@ -97,7 +98,10 @@ function reductionOf(condition: string, { variation, rate }: Arm, { rate: contro
   const sentence =
     `fails in ${failed} of ${runs} runs if ${condition}, and in ${control.failed} of ` +
     `${control.runs} otherwise`;
-  const counts = { rate: { failed, runs }, control: { failed: control.failed, runs: control.runs } };
+  const counts = {
+    rate: { failed, runs },
+    control: { failed: control.failed, runs: control.runs },
+  };
   return { seed: seeds[0]!, variation, proof: { sentence, ...counts } };
 }
 

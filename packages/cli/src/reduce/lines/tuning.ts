@@ -34,7 +34,13 @@ const roundMs = [0.1, 1, 2, 3, 5, 10, 20, 30, 50, 100, 200, 500, 1000, 2000];
 /** Returns the ways to make a line slow, the simplest first. */
 function waysFor(found: SwitchedLine, { isLab, virtualMs, isTester }: Setting): TunedLine[] {
   const { line, phase, visit, longestMs } = found;
-  const way = (how: Partial<SlowLine>) => ({ file: basename(found.file), line, phase, found, ...how });
+  const way = (how: Partial<SlowLine>) => ({
+    file: basename(found.file),
+    line,
+    phase,
+    found,
+    ...how,
+  });
   const yields = [{}, { visit }, { rarity: 2 }].map((when) => way({ delayMs: 0, ...when }));
   if (found.isInBubble) return [...yields, way({})];
   if (isTester(found)) return yields;

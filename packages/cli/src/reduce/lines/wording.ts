@@ -87,6 +87,7 @@ export function sleepAdvice({ found, phase }: TunedLine, delayMs: number): strin
     return `put defer ${sleep} ${phase === "before" ? "after" : "before"} ${place}`;
   if (phase === "before")
     return `put ${sleep} before ${source.startsWith("case ") ? "the select of " : ""}${place}`;
-  if (/^(?:return\b|}$)/.test(source)) return `put defer ${sleep} first in the function of ${place}`;
+  if (/^(?:return\b|}$)/.test(source))
+    return `put defer ${sleep} first in the function of ${place}`;
   return `put ${sleep} ${source.startsWith("select") ? "first in the cases of" : "after"} ${place}`;
 }

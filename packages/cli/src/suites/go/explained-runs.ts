@@ -4,7 +4,14 @@ import type { Job } from "@raft-stress/harness";
 import { invariants } from "@raft-stress/harness/results";
 import type { RunResult } from "../../results/run-result.ts";
 import { PassedRuns } from "./passed-runs.ts";
-import { discard, type How, isVoid, type Judged, outputOf, type VirtualRuns } from "./virtual-runs.ts";
+import {
+  discard,
+  type How,
+  isVoid,
+  type Judged,
+  outputOf,
+  type VirtualRuns,
+} from "./virtual-runs.ts";
 
 /** Few failed runs that took longer than this are repeated, in processor milliseconds. */
 const longRunMs = 5000;

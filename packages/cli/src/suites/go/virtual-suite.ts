@@ -1,5 +1,4 @@
-import { readdirSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename } from "node:path";
 import {
   CannotCompile,
   type CompiledTests,
@@ -10,7 +9,6 @@ import {
   NeedsRealTime,
   whyNotCompiled,
 } from "@raft-stress/go";
-import { splitFlags } from "@raft-stress/go/arguments";
 import { shownPath } from "@raft-stress/harness/results";
 import { externalReplayFor } from "../../options/invocation.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
@@ -30,6 +28,8 @@ interface VirtualPackage {
   readonly go: string;
   readonly directory: string;
   readonly scratch: Scratch;
+  /** For the test binary. */
+  readonly args: readonly string[];
   select(names: readonly string[]): readonly TestInfo[];
   notify(line: string): void;
   /** Compiles the tests again, to run them in real time. */
@@ -45,17 +45,11 @@ type VirtualSuite = Suite & Pick<CompiledTests, "findings">;
  */
 const labTimeoutMs = 180_000;
 
-function goFilesIn(directory: string): readonly string[] {
-  return readdirSync(directory, { encoding: "utf8", recursive: true })
-    .filter((name) => name.endsWith(".go"))
-    .map((name) => join(directory, name));
-}
-
 /** Compiles the tests. Returns the reason if they cannot run on the virtual clock. */
 export async function openVirtual(
   opened: OpenRequest,
   tested: VirtualPackage,
-): Promise<VirtualSuite | { readonly why: string }> {
+): Promise<VirtualSuite | { readonly why: string; readonly hasFailedNatively?: boolean }> {
   const { options } = opened;
   const { directory, scratch, select, notify } = tested;
   let realTime: RealTimeTests | undefined;
@@ -69,13 +63,6 @@ export async function openVirtual(
     const engine = options.engine === "auto" ? undefined : options.engine;
     const compiling = compileTests({ directory, tags, race, engine, cover, debug, onCompile });
     const tests = await showingProgress(compiling, directory, quiet ? () => {} : notify);
-    if (tests.whyNotNative !== undefined)
-      notify(`the tests run as WebAssembly, which is slower: ${tests.whyNotNative}`);
-    if (race && !tests.hasRaceDetector)
-      notify(
-        "data races are not detected: that needs a C compiler, and either --clock real or " +
-          "Go 1.23 or newer on Linux for x86-64",
-      );
     for (const gap of gapsInHooks(tests.hooks)) notify(gapLine(gap));
     const timeoutMs = options.timeout ?? (tests.isLab ? labTimeoutMs : runTimeoutMs(options));
     const runner = new GoRunner({
@@ -84,7 +71,7 @@ export async function openVirtual(
       workers,
       timeoutMs,
       tags,
-      args: splitFlags(options.testArgs ?? ""),
+      args: tested.args,
       onCompile,
       onReplace,
       names: options.goNames,
@@ -93,7 +80,8 @@ export async function openVirtual(
     const names = await runner.list();
     if (names.length === 0) {
       await runner.close();
-      return { why: "on the virtual clock its test binary lists no tests" };
+      const why = "on the virtual clock its test binary lists no tests";
+      return { why, hasFailedNatively: tests.engine === "native" };
     }
     return {
       opened,
@@ -102,7 +90,6 @@ export async function openVirtual(
       goRuns: { runner, tests, scratch },
       codeBlocks: tests.coverage?.blocks,
       select: async () => select(names),
-      sources: () => goFilesIn(tests.root),
       async start(...started) {
         realTime = new RealTimeTests(async () => {
           const suite = await tested.openReal();
@@ -150,7 +137,7 @@ function backend(
       try: (...trial) => executor.try(...trial),
       show: (...shown) => executor.show(...shown),
       reduce: async (trials) =>
- (await import("../../reduce/lines/find-lines.ts")).findLines(trials, tests),
+        (await import("../../reduce/lines/find-lines.ts")).findLines(trials, tests),
       command: ({ test, seed }, variation, runs) =>
         externalReplayFor({ ...options, ...variation, go, engine }, runs)(test, seed),
     },

@@ -41,7 +41,14 @@ export interface ProgramEnd {
 }
 
 /** The first byte of what the instrumented code prints for the host. */
-const marks = { report: 1, encodedBytes: 2, violationFlag: 3, numbers: 4, output: 5, switch: 14 } as const;
+const marks = {
+  report: 1,
+  encodedBytes: 2,
+  violationFlag: 3,
+  numbers: 4,
+  output: 5,
+  switch: 14,
+} as const;
 /** Virtual nanoseconds that a read of the clock takes, unless it is free. */
 const perClockReadNs = 5000;
 
