@@ -51,6 +51,8 @@ export interface ShardedPlan {
   readonly iterations: number;
   /** The command line that repeats a run, with placeholders `replayTest` and `replaySeed`. */
   readonly replay: string;
+  /** With several Go packages: that command for each of `tests`, and its name in its package. */
+  readonly replays?: readonly { readonly replay: string; readonly test: string }[];
   readonly skippedInvariants?: readonly string[] | undefined;
 }
 

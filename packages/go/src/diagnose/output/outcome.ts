@@ -11,6 +11,8 @@ export interface Judged {
   readonly limit: string;
   /** Whether it is a test binary of --go. */
   readonly isGo: boolean;
+  /** Whether -run or -skip may leave out its subtests. */
+  readonly selectsSubtests?: boolean;
   /** Returns the cause in its output, which may be that of a program in any language. */
   causeIn(output: string): Cause | undefined;
 }
@@ -73,10 +75,13 @@ const goOutOfMemory =
   /^(?:fatal error: (?:runtime: )?(?:out of|cannot allocate) memory|runtime: out of memory)/m;
 
 /** Returns the verdict for exit status 0 of a Go test binary, which must also print PASS. */
-export function judgeGoPass(tail: string, test: string): Verdict {
+export function judgeGoPass(tail: string, test: string, selectsSubtests = false): Verdict {
   if (hasSkipped(tail, test)) return { outcome: "pass", isSkipped: true };
   if (tail.includes("testing: warning: no tests to run"))
-    return verdict("no-test", "no test was run: the binary found none of this name");
+    // Go says this also of a test none of whose subtests is selected.
+    return selectsSubtests && !test.includes("/")
+      ? { outcome: "pass", isSkipped: true }
+      : verdict("no-test", "no test was run: the binary found none of this name");
   if (/PASS\r?$/m.test(tail)) return { outcome: "pass" };
   return verdict(
     "no-test",

@@ -42,7 +42,7 @@ export function judgeVirtualRun(run: GoRun, output: () => string, judged: Judged
   if (timedOutAt !== -1) return stuckVerdict(whole) ?? timeoutVerdict(test, run, whole, limit);
   if (run.signal !== undefined) return judgeSignal(run.signal, text, judged);
   return run.exitCode === 0
-    ? judgeGoPass(text.slice(-passTailBytes), test)
+    ? judgeGoPass(text.slice(-passTailBytes), test, judged.selectsSubtests)
     : judgeFailure(run.exitCode, text, judged);
 }
 
