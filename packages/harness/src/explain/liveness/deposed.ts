@@ -120,9 +120,12 @@ function waitsForOthers(
   const sent = calls.filter((call) => call.from === server && call.sent.event < before.event);
   const last = sent.findLast(({ to }) => to === candidate);
   const silentMs = before.atMs - (last?.sent.atMs ?? before.atMs);
-  const pending = sent.find(
-    ({ to, reply, lost }) =>
-      to !== candidate && ((reply ?? lost)?.event ?? Infinity) > before.event,
+  // A leader waits for its latest requests, and no longer for votes.
+  const pending = sent.findLast(
+    ({ to, kind, reply, lost }) =>
+      to !== candidate &&
+      kind !== rpcKinds.requestVote &&
+      ((reply ?? lost)?.event ?? Infinity) > before.event,
   );
   if (silentMs < usualHeartbeatMs) return [];
   const waits =
