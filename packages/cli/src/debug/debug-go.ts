@@ -1,9 +1,12 @@
 // `replay --break-at` for a Go test: repeats its run, and stops it in Delve.
+
 import { realpathSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type BreakPoint, type CompiledTests, type GoJob, isTesterFile } from "@raft-stress/go";
+import { planOf } from "@raft-stress/go/plans";
 import { shownPath } from "@raft-stress/harness/results";
 import { execa } from "execa";
+import { variationOf } from "../options/table.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { openRequest } from "../session/open-session.ts";
 import { openGo } from "../suites/go/go-suite.ts";
@@ -73,8 +76,17 @@ async function stopInDelve(
   const { notify } = opened.output;
   const run = (more: Partial<GoJob>) => {
     const outputFile = scratch.newFolder().output;
-    const isHarsh = opened.options.race;
-    return runner.run({ ...job, isHarsh, isFast: onFastMachine, outputFile, ...more });
+    const { options } = opened;
+    const plan = options.plan ?? planOf(job.test, job.seed, tests.hooks);
+    const variation = { ...variationOf(options), plan };
+    return runner.run({
+      ...job,
+      isHarsh: options.race,
+      variation,
+      machine: onFastMachine ? ("fast" as const) : undefined,
+      outputFile,
+      ...more,
+    });
   };
   if (traceHash === undefined || (await run({})).traceHash !== traceHash)
     notify("raft-stress: this run does not repeat exactly, so Delve may get another one");

@@ -61,7 +61,7 @@ export abstract class BaseRunner {
       RAFT_STRESS_SEED: seed,
       RAFT_STRESS_START_MS: String(startMs + laterMs),
       ...(variation?.plan !== undefined && { RAFT_STRESS_PLAN: variation.plan }),
-      ...(this.options.names && { RAFT_STRESS_NAMES: this.options.names }),
+      RAFT_STRESS_NAMES: this.options.names ?? "",
       ...inheriting(variables),
       ...scheduleVariables(seed, schedule, isLab, variation),
     };

@@ -111,7 +111,7 @@ export function scheduleOf(run: ScheduledRun, isLab: boolean): Schedule {
   const bits = Number.parseInt(seed.slice(-2), 16);
   const random = createHash("sha256").update(seed).digest();
   const mix = mixOf(kinds, isHarsh, isLab);
-  const chosen = mix[(random[0]! * 4 + (bits % 4)) % mix.length]!;
+  const chosen: Schedule = mix[(random[0]! * 4 + (bits % 4)) % mix.length]!;
   const hasTimes = kinds?.includes("times") ?? !isLab;
   const common = {
     order: chosen.order ?? orders[(bits >> 2) % orders.length]!,
@@ -157,7 +157,7 @@ export function scheduleVariables(
   seed: string,
   { name, rate, maxMs, hasTicks, order = inTurn }: Schedule,
   isLab: boolean,
-  { slowLines, watch }: Variation = {},
+  { slowLines, probe }: Variation = {},
 ): Readonly<Record<string, string>> {
   const random = Number.parseInt(seed.slice(0, 7), 16) ^ Number.parseInt(seed.slice(-7), 16);
   const numbers = (...values: readonly (number | boolean)[]) =>
@@ -165,8 +165,8 @@ export function scheduleVariables(
   const orderNumber = ["in turn", "at random", "by priority"].indexOf(order.name);
   const { unitNs, share, loopUnits, endMs } = isLab ? scales.lab : scales.other;
   const delays = [delayNames.indexOf(name), rate, maxMs, unitNs, share, loopUnits, endMs];
-  const { only, isListed = false, lastSwitch = 999_999_999 } = watch ?? {};
-  const isWatched = watch !== undefined || slowLines !== undefined || name === "slow line";
+  const { only, isListed = false, lastSwitch = 999_999_999 } = probe ?? {};
+  const isWatched = probe !== undefined || slowLines !== undefined || name === "slow line";
   const watched = [isWatched, isListed, only !== undefined, lastSwitch];
   return {
     RAFT_STRESS_SCHEDULE: numbers(random, orderNumber, order.rate, ...delays, ...watched),

@@ -2,7 +2,7 @@
 import { type Line, phases } from "./slow-lines.ts";
 
 /** Lets a run make only some of the switches of its schedule, and list them. */
-export interface Watch {
+export interface Probe {
   /** The number of the last switch that takes place. Until then the run is the same. */
   readonly lastSwitch?: number;
   /** The only lines at which switches take place. */

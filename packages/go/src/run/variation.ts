@@ -1,5 +1,5 @@
 // The command loads this file to read its options, so it imports little.
-import type { Watch } from "./switches.ts";
+import type { Probe } from "./switches.ts";
 
 export { formatSlowLines, isLine, type Line, parseSlowLines, type SlowLine } from "./slow-lines.ts";
 
@@ -14,7 +14,7 @@ export interface Variation {
   /** The time of day at which the run starts, in UTC. */
   readonly startTime?: string | undefined;
   /** Only for experiments. */
-  readonly watch?: Watch;
+  readonly probe?: Probe;
 }
 
 /** The values of --schedules; docs/go-simulation.md describes them. */

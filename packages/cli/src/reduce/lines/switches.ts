@@ -13,8 +13,8 @@ export async function neededSwitches(
   variation: Variation,
   seed: string,
 ): Promise<Switches | undefined> {
-  const failsWith = async (watch: NonNullable<Variation["watch"]>) => {
-    const trial = await trials.run({ ...variation, watch: { ...variation.watch, ...watch } }, seed);
+  const failsWith = async (probe: NonNullable<Variation["probe"]>) => {
+    const trial = await trials.run({ ...variation, probe: { ...variation.probe, ...probe } }, seed);
     return trials.hasCause(trial) ? (trial.switches ?? noSwitches) : undefined;
   };
   const all = await failsWith({ isListed: true });
@@ -41,7 +41,7 @@ export async function neededLines(
   { lines }: Switches,
   tries: number,
 ): Promise<Switches["lines"]> {
-  const variationOf = (only: typeof lines) => ({ ...base, watch: { only } });
+  const variationOf = (only: typeof lines) => ({ ...base, probe: { only } });
   const { seed } = trials.job;
   // The oldest lines are left out first.
   const all = lines.toReversed();

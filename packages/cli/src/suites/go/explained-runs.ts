@@ -13,6 +13,11 @@ import {
   type VirtualRuns,
 } from "./virtual-runs.ts";
 
+interface Repeated {
+  readonly result: RunResult;
+  readonly entries?: RunResult["entries"] | undefined;
+}
+
 /** Few failed runs that took longer than this are repeated, in processor milliseconds. */
 const longRunMs = 5000;
 /** None is repeated that took longer than this. */
@@ -56,7 +61,7 @@ export class ExplainedRuns {
     return { ...first, result: { ...result, ...(noted && { failure: noted }), entries, servers } };
   }
 
-  async #repeated(first: Judged, how: How) {
+  async #repeated(first: Judged, how: How): Promise<Repeated | undefined> {
     const { run, result } = first;
     const by = async (other: Judged) => ({
       result: await this.#explained(first, other),
@@ -83,7 +88,7 @@ export class ExplainedRuns {
     const own = (await by(first)).result.failure;
     const failure =
       own === undefined ? { cause, reason } : { ...own, notes: [...(own.notes ?? []), reason] };
-    return { result: { ...result, outcome: "nondeterministic", failure } as const, entries: [] };
+    return { result: { ...result, outcome: "nondeterministic", failure } };
   }
 
   /** `noted` is the same run as `first`, with notes if it could be repeated. */

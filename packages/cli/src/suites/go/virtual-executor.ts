@@ -1,8 +1,6 @@
-import type { GoRunner } from "@raft-stress/go";
 import { howFar, isUnfinished } from "@raft-stress/go/diagnose";
 import type { Variation } from "@raft-stress/go/variation";
 import type { Job } from "@raft-stress/harness";
-import type { Options } from "../../options/table.ts";
 import type { Trial } from "../../reduce/trials.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import {
@@ -15,18 +13,19 @@ import {
   oneRun,
 } from "../../runner/executor.ts";
 import { after } from "../../runner/timer.ts";
-import { checkSpace, type Scratch } from "../process/run-folder.ts";
+import { checkSpace } from "../process/run-folder.ts";
 import { ExplainedRuns } from "./explained-runs.ts";
 import type { RealTimeTests } from "./real-time-tests.ts";
-import { discard, isVoid, type Judged, VirtualRuns } from "./virtual-runs.ts";
+import {
+  discard,
+  isVoid,
+  type Judged,
+  VirtualRuns,
+  type VirtualRunsParts,
+} from "./virtual-runs.ts";
 
-interface VirtualExecutorParts {
-  readonly runner: GoRunner;
+interface VirtualExecutorParts extends VirtualRunsParts {
   readonly realTime: RealTimeTests;
-  /** The directory of the Go package. */
-  readonly directory: string;
-  readonly scratch: Scratch;
-  readonly options: Options;
 }
 
 type OnResult = (result: RunResult) => void;
@@ -48,10 +47,10 @@ export class VirtualExecutor implements Executor {
   readonly #cancelStop: (() => void) | undefined;
 
   constructor(parts: VirtualExecutorParts) {
-    const { runner, directory, scratch, options } = parts;
+    const { runner, options } = parts;
     this.#parts = parts;
     this.capacity = options.workers;
-    this.runs = new VirtualRuns(runner, directory, scratch, options);
+    this.runs = new VirtualRuns(parts);
     this.#explained = new ExplainedRuns(this.runs, options.checkDeterminism);
     if (options.for !== undefined)
       this.#cancelStop = after(options.for + graceMs, () => runner.stopLate());

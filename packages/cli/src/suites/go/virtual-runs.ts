@@ -1,7 +1,9 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Gap, GoJob, GoRun, GoRunner } from "@raft-stress/go";
+import { selectsSubtests } from "@raft-stress/go/arguments";
 import { type IsLog, judgeVirtualRun, wasOverloaded } from "@raft-stress/go/diagnose";
+import { planOf } from "@raft-stress/go/plans";
 import type { Line } from "@raft-stress/go/variation";
 import type { Job } from "@raft-stress/harness";
 import { explanationLines } from "@raft-stress/harness/explain";
@@ -14,6 +16,7 @@ import { judgedOf } from "../output/outcome.ts";
 import { RunLog } from "../output/run-log.ts";
 import { filesOf, type Scratch } from "../process/run-folder.ts";
 import { logCallsIn } from "./log-calls.ts";
+import { withPlan } from "./plans/with-plan.ts";
 
 /** How a run differs from the usual one of its job. */
 export type How = Omit<GoJob, keyof Job | "isHarsh" | "outputFile">;
@@ -24,6 +27,16 @@ export interface Judged {
   readonly result: RunResult;
   /** The beginning of its output is in this file, if that exists. */
   readonly outputFile: string;
+}
+
+export interface VirtualRunsParts {
+  readonly runner: GoRunner;
+  /** The directory of the Go package. */
+  readonly directory: string;
+  readonly scratch: Scratch;
+  readonly options: Options;
+  /** Those of the compiled tests. */
+  readonly hooks: readonly string[];
 }
 
 /** With less virtual time for work, the speed of the machine cannot have made a test fail. */
@@ -40,14 +53,22 @@ export class VirtualRuns {
   readonly #runner: GoRunner;
   readonly #scratch: Scratch;
   readonly #options: Options;
+  readonly #hooks: readonly string[];
   readonly #isLog: IsLog;
   #lastNumber = 0;
 
-  constructor(runner: GoRunner, directory: string, scratch: Scratch, options: Options) {
+  constructor({ runner, directory, scratch, options, hooks }: VirtualRunsParts) {
+    this.#hooks = hooks;
     this.#runner = runner;
     this.#scratch = scratch;
     this.#options = options;
     this.#isLog = logCallsIn(directory);
+  }
+
+  /** Returns the plan of a job of part X; undefined for another test. */
+  planOf({ test, seed }: Job): string | undefined {
+    const own = planOf(test, seed, this.#hooks);
+    return own && (this.#options.plan ?? own);
   }
 
   /** Makes one run. The caller must `discard` it. */
@@ -55,13 +76,14 @@ export class VirtualRuns {
     const { test, seed } = job;
     const startMs = performance.now();
     const outputFile = join(this.#scratch.path, `output-${++this.#lastNumber}`);
-    const variation = { ...variationOf(this.#options), ...how.variation };
+    const variation = { ...variationOf(this.#options), plan: this.planOf(job), ...how.variation };
     // With --race, schedules have more and longer delays.
     const isHarsh = this.#options.race;
     const run = await this.#runner.run({ seed, test, isHarsh, ...how, variation, outputFile });
     await awaitInterrupt(run.signal);
     this.#keepFacts(run);
-    const result = this.#judge(job, run, outputFile, performance.now() - startMs);
+    const judged = this.#judge(job, run, outputFile, performance.now() - startMs);
+    const result = withPlan(judged, variation.plan, () => outputOf({ run, outputFile }));
     const isFast = how.machine === "fast";
     return { run, outputFile, result: isFast ? { ...result, onFastMachine: true } : result };
   }
@@ -98,7 +120,12 @@ export class VirtualRuns {
    * for slowness fails with any seed on a machine that is slower still.
    */
   async #failsWhenSlow(job: Job, how: How, cause: string | undefined): Promise<boolean> {
-    const variation = { ...how.variation, schedules: "in-turn", slowLines: undefined };
+    const variation = {
+      plan: this.planOf(job),
+      ...how.variation,
+      schedules: "in-turn",
+      slowLines: undefined,
+    };
     const slow = { ...how, variation, machine: "slow", isTrial: true, isRecorded: false } as const;
     for (const iteration of [1, 2]) {
       const seed = formatSeed(runSeed(parseSeed(job.seed)!, "on the slow machine", iteration));
@@ -120,7 +147,10 @@ export class VirtualRuns {
 
   #judge(job: Job, run: GoRun, outputFile: string, realMs: number): RunResult {
     const { timeoutMs } = this.#runner;
-    const judged = judgedOf({ test: job.test, timeoutMs, isLog: this.#isLog });
+    const judged = {
+      ...judgedOf({ test: job.test, timeoutMs, isLog: this.#isLog }),
+      selectsSubtests: selectsSubtests(this.#options.testArgs),
+    };
     const verdict = judgeVirtualRun(run, () => outputOf({ run, outputFile }), judged);
     // In a failed run, the tester's line is about an earlier part of the test.
     const { seconds = (run.virtualMs ?? 0) / 1000, ...lab } =

@@ -14,10 +14,13 @@ import { externalReplayFor } from "../../options/invocation.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
 import { type Options, variationOf } from "../../options/table.ts";
 import type { TestInfo } from "../../plan/select.ts";
+import { findLines } from "../../reduce/lines/find-lines.ts";
 import type { Scratch } from "../process/run-folder.ts";
 import type { OpenRequest } from "../request.ts";
 import type { Backend, Suite } from "../suite.ts";
 import { builtAnew, showingProgress } from "./go-package.ts";
+import { namesPlans, selectWithPlans } from "./plans/select-plans.ts";
+import { shrinkPlan } from "./plans/shrink-plan.ts";
 import { RealTimeTests } from "./real-time-tests.ts";
 import { shortfallsOf } from "./shortfalls.ts";
 import { VirtualExecutor } from "./virtual-executor.ts";
@@ -51,7 +54,7 @@ export async function openVirtual(
   tested: VirtualPackage,
 ): Promise<VirtualSuite | { readonly why: string; readonly hasFailedNatively?: boolean }> {
   const { options } = opened;
-  const { directory, scratch, select, notify } = tested;
+  const { directory, scratch, notify } = tested;
   let realTime: RealTimeTests | undefined;
   const { tags, quiet, race, workers, coverage: cover } = options;
   const debug = opened.request.isDebugged;
@@ -61,7 +64,9 @@ export async function openVirtual(
   const onReplace = (path: string) => replaced.add(shownPath(path));
   try {
     const engine = options.engine === "auto" ? undefined : options.engine;
-    const compiling = compileTests({ directory, tags, race, engine, cover, debug, onCompile });
+    const hasPlans = namesPlans(opened, directory);
+    const request = { directory, tags, race, engine, cover, debug, onCompile, hasPlans };
+    const compiling = compileTests(request);
     const tests = await showingProgress(compiling, directory, quiet ? () => {} : notify);
     for (const gap of gapsInHooks(tests.hooks)) notify(gapLine(gap));
     const timeoutMs = options.timeout ?? (tests.isLab ? labTimeoutMs : runTimeoutMs(options));
@@ -89,12 +94,14 @@ export async function openVirtual(
       findings: tests.findings,
       goRuns: { runner, tests, scratch },
       codeBlocks: tests.coverage?.blocks,
-      select: async () => select(names),
+      select: async () => selectWithPlans(opened, tested, names, tests.hooks),
       async start(...started) {
         realTime = new RealTimeTests(async () => {
           const suite = await tested.openReal();
           return suite.start(...started);
         });
+        if (tests.startsPrograms && tests.engine === "wasm")
+          for (const name of names) realTime.add(name, "may start programs");
         return backend(options, tested, { runner, realTime, replaced, tests });
       },
       async close() {
@@ -124,10 +131,10 @@ function backend(
 ): Backend {
   const { tags, testArgs, goNames, race } = options;
   const coverage = options.coverage || undefined;
-  const { codeHash, simulation } = tests;
+  const { codeHash, simulation, hooks } = tests;
   // The command then repeats the run of a Mac on Linux, too.
   const engine = tests.engine === "wasm" ? "wasm" : "auto";
-  const executor = new VirtualExecutor({ directory, runner, realTime, scratch, options });
+  const executor = new VirtualExecutor({ directory, runner, realTime, scratch, options, hooks });
   return {
     executor,
     canRecord: true,
@@ -136,8 +143,10 @@ function backend(
       capacity: executor.capacity,
       try: (...trial) => executor.try(...trial),
       show: (...shown) => executor.show(...shown),
-      reduce: async (trials) =>
-        (await import("../../reduce/lines/find-lines.ts")).findLines(trials, tests),
+      reduce(trials) {
+        const plan = executor.runs.planOf(trials.job);
+        return plan === undefined ? findLines(trials, tests) : shrinkPlan(trials, plan);
+      },
       command: ({ test, seed }, variation, runs) =>
         externalReplayFor({ ...options, ...variation, go, engine }, runs)(test, seed),
     },

@@ -57,9 +57,8 @@ var raftStressLines struct {
 // the path;".
 var raftStressGivenLines string
 
-func (line *raftStressLine) file() string {
-	return unsafe.String((*byte)(unsafe.Pointer(line.path)), line.pathLength)
-}
+// file does without unsafe.String, which may panic: the scheduler must not reach code that does.
+func (line *raftStressLine) file() string { return *(*string)(unsafe.Pointer(&line.path)) }
 
 // raftStressLineOf returns the position in the table for a return address on the stack.
 func raftStressLineOf(pc uintptr, phase raftStressPhase) uint16 {
