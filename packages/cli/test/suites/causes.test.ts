@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { causeOf, normalised } from "../../../go/src/diagnose/output/cause.ts";
-import { goPanic, goTestFailure } from "../../../go/src/diagnose/output/failure.ts";
+import { goPanic } from "../../../go/src/diagnose/output/failure.ts";
+import { goTestFailure } from "../../../go/src/diagnose/output/messages.ts";
 import { anyCause } from "../../src/suites/output/causes.ts";
 
 describe("causes", () => {
@@ -63,7 +64,7 @@ describe("causes", () => {
       "--- FAIL: TestMove5A (0.0s)\n    lab_test.go:3: began\n" +
         "    --- FAIL: TestMove5A/Join (0.0s)\n        lab_test.go:40: joined\n" +
         "        lab_test.go:41: got 3 groups\nFAIL\n",
-      "lab_test.go:41: got # groups in TestMove5A/Join",
+      "lab_test.go:41: got # groups",
     ],
     [
       "==7==ERROR: AddressSanitizer: SEGV on unknown address 0x0\n    #0 0x5 in main\n" +

@@ -5,7 +5,11 @@ import { describe, expect, it } from "vitest";
 import { guessedDeadlock } from "../../src/diagnose/output/deadlock.ts";
 import { parseGoroutines } from "../../src/diagnose/output/goroutines.ts";
 import { testGoroutine } from "../../src/diagnose/output/test-goroutine.ts";
-import { isUnfinished, judgeVirtualRun } from "../../src/diagnose/output/virtual-outcome.ts";
+import {
+  isUnfinished,
+  judgeVirtualRun,
+  whereStopped,
+} from "../../src/diagnose/output/virtual-outcome.ts";
 import type { GoRun } from "../../src/run/runner.ts";
 
 const judged = { test: "TestA", limit: "1s", isGo: true, causeIn: () => undefined };
@@ -108,6 +112,24 @@ gs     0x0
 `;
   expect(judgeVirtualRun(run, output, judged).failure?.reason).toBe(
     "spinning: 5 minutes of processor time, the test waits (sleep) in kvtest.TestA (a_test.go:5)",
+  );
+});
+
+it("a run that uses too much memory names the limit that it had", () => {
+  const run = { stopped: "memory", memoryLimitBytes: 8 * 1024 ** 3 } as unknown as GoRun;
+  const { failure } = judgeVirtualRun(run, () => "", judged);
+  expect(failure?.cause).toBe("the run used more than 8 GB of memory");
+});
+
+it("a run that is stopped says where its test waits, and who was running", () => {
+  const stack = (id: number, state: string, name: string) =>
+    `goroutine ${id} gp=0x1 m=0 [${state}]:\nlab/kv.${name}()\n\t/lab/kv/a.go:${id} +0x2\n\n`;
+  const stacks = stack(9, "running", "retry") + stack(7, "chan receive", "TestA");
+  const printed = stack(3, "select", "TestA");
+  const run = { virtualMs: 41_200, output: Buffer.from(`${printed}SIGQUIT: quit\n\n${stacks}`) };
+  expect(whereStopped("TestA", run as unknown as GoRun)).toBe(
+    "at 41.2 s of virtual time, the test waits (chan receive) in kv.TestA (a.go:7), " +
+      "a goroutine runs in kv.retry (a.go:9)",
   );
 });
 

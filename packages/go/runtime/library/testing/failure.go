@@ -1,9 +1,10 @@
-// Go prints the messages of a test when the test ends. One that has failed may never end: it waits
-// for the goroutine that has called FailNow.
+// Shows where a test fails, and its messages. Go prints these when the test ends. One that has
+// failed may never end: it waits for the goroutine that has called FailNow.
 
 package testing
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"runtime"
@@ -26,6 +27,60 @@ func raftStressFail(c *common) {
 		runtime.RaftStressSendStacks()
 	}
 	print("\x01[\"failed\"]")
+	// Tests of assertions call Fail on a T of their own, which has no name.
+	if !raftStressHasShownCall && c.name != "" {
+		raftStressHasShownCall = raftStressShowCall(c)
+	}
+}
+
+var raftStressHasShownCall bool
+
+// raftStressShowCall prints the call with which the user's code fails a test, because Go prints
+// failures like any other message. It reports false if Go itself fails the test, as after a panic.
+// src/diagnose/output/failing-call.ts reads this. Nothing is allocated that depends on a path.
+//
+//go:norace
+func raftStressShowCall(c *common) bool {
+	const prefix = "testing.(*common)."
+	var pcs [24]uintptr
+	frames := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs[:])])
+	frame, more := frames.Next()
+	method := ""
+	for ; more && strings.HasPrefix(frame.Function, prefix); frame, more = frames.Next() {
+		method = frame.Function[len(prefix):]
+	}
+	if !more || strings.HasPrefix(frame.Function, "testing.") {
+		return false
+	}
+	// In a bubble of synctest, a test has a second T, whose messages go to the first.
+	for c.parent != nil && c.parent.name == c.name {
+		c = c.parent
+	}
+	print("raft-stress: ", c.name, " calls t.", method)
+	// With -test.v, the messages are above.
+	if c.chatty == nil {
+		print(" (messages so far: ", raftStressMessages(c), ")")
+	}
+	print(":\n")
+	for ; more && frame.Function != "testing.tRunner"; frame, more = frames.Next() {
+		print(frame.Function, "(...)\n\t", frame.File, ":", frame.Line, "\n")
+	}
+	return true
+}
+
+// raftStressMessages counts the messages that Go holds back for a test, without those of subtests.
+//
+//go:norace
+func raftStressMessages(c *common) (count int) {
+	for rest := c.output; len(rest) > 0; {
+		var line []byte
+		line, rest, _ = bytes.Cut(rest, []byte("\n"))
+		place, _, _ := bytes.Cut(bytes.TrimPrefix(line, []byte("    ")), []byte(" "))
+		if bytes.Contains(place, []byte(".go:")) && bytes.HasSuffix(place, []byte(":")) {
+			count++
+		}
+	}
+	return count
 }
 
 // raftStressFailNow ends the program if the test does not end.

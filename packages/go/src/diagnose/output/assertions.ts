@@ -1,39 +1,48 @@
 /** A longer pair of values is replaced by the lines in which they differ. */
 const longestValues = 160;
 
+/** A message of up to so many lines, such as `want: 4` and `got: 3`, reads well as one. */
+const mostJoinedLines = 3;
+
 /**
- * Returns the message of a Go test in one line. Of the reports of testify and go-cmp it has what
- * was expected and what came, without stacks and equal parts.
+ * Returns the lines of the message of a Go test, the headline first. Of the reports of testify and
+ * go-cmp they have what was expected and what came, without stacks and equal parts.
  */
-export function shortAssertion(text: string): string {
+export function assertionLines(text: string): readonly string[] {
   const [, ...fields] = text.split(/^[ \t]*(Error Trace|Error|Test|Messages): *\t/m);
   const field = (name: string) =>
     fields.includes(name) ? linesOf(fields[fields.indexOf(name) + 1]!) : [];
-  if (fields.includes("Error Trace"))
-    return [...field("Messages").slice(0, 1), shortError(field("Error"))].join(": ");
+  if (fields.includes("Error Trace")) {
+    const [first, ...others] = errorLines(field("Error"));
+    return [[...field("Messages").slice(0, 1), first].join(": "), ...others];
+  }
   const [first = "", ...others] = linesOf(text);
-  const changes = changesIn(others);
   // `(-want +got):` and a diff.
-  return [first, /\([-+]\w+,? [-+]\w+\)/.test(first) ? changes : others.join(" ")].join(" ").trim();
+  const isDiff = /\([-+]\w+,? [-+]\w+\)/.test(first);
+  return isDiff ? joinedIfFew(first, changesIn(others), ", ") : joinedIfFew(first, others, " ");
 }
 
-function shortError(lines: readonly string[]): string {
+function joinedIfFew(first: string, others: readonly string[], separator: string) {
+  const isFew = others.length < mostJoinedLines;
+  return isFew ? [`${first} ${others.join(separator)}`.trim()] : [first, ...others];
+}
+
+function errorLines(lines: readonly string[]): readonly string[] {
   const diffAt = lines.indexOf("Diff:");
   const listAt = lines.indexOf("listA:");
   const end = [diffAt, listAt].find((at) => at !== -1) ?? lines.length;
-  const values = lines
-    .slice(0, end)
-    .filter((line) => line !== "Not equal:")
-    .join(" ")
-    .replace(/ actual ?: /, ", actual: ");
-  const changes = diffAt === -1 ? "" : changesIn(lines.slice(diffAt + 1));
-  return values.length > longestValues && changes !== "" ? `not equal: ${changes}` : values;
+  const [first = "", ...others] = lines.slice(0, end).filter((line) => line !== "Not equal:");
+  const [values = "", ...rest] = joinedIfFew(first, others, " ");
+  const changes = diffAt === -1 ? [] : changesIn(lines.slice(diffAt + 1));
+  return values.length > longestValues && changes.length > 0
+    ? joinedIfFew("not equal:", changes, ", ")
+    : [values.replace(/ actual ?: /, ", actual: "), ...rest];
 }
 
 /** Returns the removed and added lines of a diff. */
-function changesIn(lines: readonly string[]): string {
+function changesIn(lines: readonly string[]): readonly string[] {
   const changes = lines.filter((line) => /^[-+](?!--|\+\+)/.test(line));
-  return changes.map((line) => line.replace(/,$/, "")).join(", ");
+  return changes.map((line) => line.replace(/,$/, ""));
 }
 
 function linesOf(text: string): readonly string[] {

@@ -50,13 +50,16 @@ export function normalised(message: string): string {
 /** `frame`: the position in the code. */
 export function causeOf(message: string, frame: string | undefined): Cause {
   const text = message.trim().replace(data, (word) => (isMixed(word) ? shortened(word) : word));
-  const reason =
-    text.length > longestReason
-      ? `${text.slice(0, longestReason / 2)} ... (${text.length} characters) ... ` +
-        text.slice(-longestReason / 2)
-      : text;
   const at = frame === undefined ? "" : ` in ${frame}`;
-  return { cause: `${normalised(reason)}${at}`, reason: `${reason}${at}` };
+  // Masked first: where a text is cut depends on the lengths of its numbers.
+  const cause = withoutMiddle(normalised(text), "#");
+  return { cause: `${cause}${at}`, reason: `${withoutMiddle(text, text.length)}${at}` };
+}
+
+function withoutMiddle(text: string, length: number | "#"): string {
+  if (text.length <= longestReason) return text;
+  const [start, end] = [text.slice(0, longestReason / 2), text.slice(-longestReason / 2)];
+  return `${start} ... (${length} characters) ... ${end}`;
 }
 
 /** `\r` is a carriage return in `plainText`: programs print it after their progress. */

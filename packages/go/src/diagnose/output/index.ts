@@ -1,7 +1,10 @@
 // Reads the output of a Go test: how it ended, and why. `--exec` uses this, too.
+
+export type { Site } from "../details.ts";
 export { type Proof, type RunFailure, type Verdict, verdict } from "../verdict.ts";
 export { type Cause, causeOf, lastErrorLine } from "./cause.ts";
-export { ginkgoFailure, goPanic, goRace, goTestFailure, type IsLog, labFatal } from "./failure.ts";
+export { ginkgoFailure, goPanic, goRace, labFatal } from "./failure.ts";
+export { goTestFailure, type IsLog } from "./messages.ts";
 export {
   goSeconds,
   hasSkipped,
@@ -18,4 +21,5 @@ export {
   judgeVirtualRun,
   missedDeadline,
   wasOverloaded,
+  whereStopped,
 } from "./virtual-outcome.ts";

@@ -1,8 +1,12 @@
+import type { Details } from "../details.ts";
 import { type FailureKind, type Verdict, verdict } from "../verdict.ts";
+import { bubbleDeadlock } from "./bubble.ts";
 import type { Cause } from "./cause.ts";
 import { guessedDeadlock } from "./deadlock.ts";
+import { failingCall } from "./failing-call.ts";
 import { goPanicAt } from "./failure.ts";
-import { lastGoroutines, testGoroutine, whereTestIs } from "./test-goroutine.ts";
+import { goTestFailure } from "./messages.ts";
+import { lastGoroutines, testGoroutine, testSites, whereIs } from "./test-goroutine.ts";
 
 /** The test whose output is judged. */
 export interface Judged {
@@ -20,6 +24,17 @@ export interface Judged {
 /** Of a run that has passed, only so many bytes at the end of its output are read. */
 export const passTailBytes = 64 * 1024;
 
+/** Returns a failed verdict with what else the output shows. Empty lists are left out. */
+export function detailed(found: Verdict, details: Details): Verdict {
+  const known = Object.entries(details).filter(
+    ([, value]) => value !== undefined && value.length !== 0,
+  );
+  return { ...found, failure: { ...found.failure!, ...Object.fromEntries(known) } };
+}
+
+export const verdictFor = (kind: FailureKind, found: Cause): Verdict =>
+  detailed(verdict(kind, found.cause), found);
+
 /** Returns the verdict for a process that a signal has ended. */
 export function judgeSignal(signal: string, output: string, judged: Judged): Verdict {
   const found = signal === "SIGQUIT" ? undefined : judged.causeIn(output);
@@ -31,9 +46,9 @@ export function judgeSignal(signal: string, output: string, judged: Judged): Ver
 
 /** `how`: what became of the process. */
 export function stillRunning(output: string, { test, limit }: Judged, how: string): Verdict {
-  const where = whereTestIs(output, test);
-  const sentence = `still running after ${limit} (--timeout)${where}`;
-  return verdict("timeout", sentence, `${sentence}; ${how}`);
+  const own = testGoroutine(lastGoroutines(output), test);
+  const cause = `still running after ${limit} (--timeout)${whereIs(own)}`;
+  return verdictFor("timeout", { cause, reason: `${cause}; ${how}`, sites: testSites(own) });
 }
 
 /** Returns the verdict for a process with an exit status other than 0. */
@@ -44,18 +59,25 @@ export function judgeFailure(
 ): Verdict {
   if (/^panic: test timed out after /m.test(output)) {
     const all = lastGoroutines(output);
-    const deadlock = guessedDeadlock(testGoroutine(all, judged.test), all);
+    const own = testGoroutine(all, judged.test);
+    const deadlock = guessedDeadlock(own, all);
     return deadlock === undefined
       ? stillRunning(output, judged, "the log has all goroutines")
-      : verdict("deadlock", deadlock);
+      : detailed(verdict("deadlock", deadlock), { sites: testSites(own) });
   }
   const kind = failedKind(output);
+  // A test that has failed in a bubble often leaves goroutines behind.
+  const bubble = kind === "panic" ? bubbleDeadlock(output) : undefined;
+  if (bubble !== undefined) {
+    const own = goTestFailure(output.slice(0, goPanicAt(output)));
+    return failingCall(output) && own ? verdictFor("failed", own) : verdictFor("deadlock", bubble);
+  }
   const status = `exit status ${exitCode}`;
   const found = judged.causeIn(output);
   if (found === undefined) return verdict(kind, status);
   // The output of a Go test shows how it ended, so the exit status adds nothing.
   const isClear = judged.isGo && (kind !== "failed" || output.includes("--- FAIL"));
-  return verdict(kind, found.cause, isClear ? found.reason : `${found.reason} (${status})`);
+  return verdictFor(kind, isClear ? found : { ...found, reason: `${found.reason} (${status})` });
 }
 
 /** Reports whether a Go test has skipped itself. Go prints this only with `-test.v`. */

@@ -5,7 +5,9 @@ import { type Cause, causeOf } from "./cause.ts";
 import { goPanic, hasFailed } from "./failure.ts";
 import { innermostText } from "./frames.ts";
 import { parseGoroutines } from "./goroutines.ts";
+import { detailed, verdictFor } from "./outcome.ts";
 import { type ProcessStacks, processStacks } from "./processes.ts";
+import { stackSites } from "./sites.ts";
 import { lockDeadlock } from "./waits.ts";
 
 /** A server that has waited for a lock for so many virtual milliseconds is in a deadlock. */
@@ -28,7 +30,7 @@ export function crashVerdict(output: string): Verdict | undefined {
     if (found === undefined) continue;
     if (hasFailed(crash.before)) break;
     const kind = crash.kind === "FATAL" ? "failed" : "panic";
-    return inServer(crash.server, verdict(kind, found.cause, found.reason));
+    return inServer(crash.server, verdictFor(kind, found));
   }
   return undefined;
 }
@@ -39,10 +41,9 @@ function causeOfCrash({ kind, before, text }: ProcessStacks): Cause | undefined 
   const [ownText] = /^[\s\S]*?\ngoroutine \d+ (?:.+\n?)+/.exec(text) ?? [""];
   if (kind === "CRASH") return goPanic(ownText);
   const line = before.trimEnd().slice(before.trimEnd().lastIndexOf("\n") + 1);
-  return causeOf(
-    line.replace(/^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d(?:\.\d+)? /, ""),
-    innermostText(crashed?.frames ?? []),
-  );
+  const message = line.replace(/^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d(?:\.\d+)? /, "");
+  const { frames = [] } = crashed ?? {};
+  return { ...causeOf(message, innermostText(frames)), sites: stackSites(frames) };
 }
 
 /** Returns the verdict for a server that was stuck when the run reached its time limit. */
@@ -56,8 +57,9 @@ export function stuckVerdict(output: string): Verdict | undefined {
     const busy = all.find(({ frames }) =>
       frames.some(({ name }) => /\.raftStressLoop$/.test(name)),
     );
-    if (busy)
-      return inServer(server, verdict("spinning", `busy loop in ${innermostText(busy.frames)}`));
+    if (busy === undefined) continue;
+    const found = verdict("spinning", `busy loop in ${innermostText(busy.frames)}`);
+    return inServer(server, detailed(found, { sites: stackSites(busy.frames) }));
   }
   for (const { server, all } of servers) {
     const first = all.find(({ holders, waitedMs }) => holders.length > 0 && waitedMs >= deadlockMs);

@@ -1,7 +1,9 @@
 // Finds the goroutine of a test among those of its process.
 import type { Frame } from "../../notes/notes.ts";
+import type { Site } from "../details.ts";
 import { innermostText, isOfGo } from "./frames.ts";
 import { type Goroutine, isIn, parseGoroutines } from "./goroutines.ts";
+import { stackSites } from "./sites.ts";
 
 /** Returns the goroutines at the end of a run, without stacks that the test has printed itself. */
 export function lastGoroutines(output: string): readonly Goroutine[] {
@@ -44,6 +46,11 @@ export function whereIs(own: Goroutine | undefined): string {
   const place = own && innermostText(framesOfTest(own));
   if (own === undefined || place === undefined) return "";
   return `, the test ${own.state.startsWith("run") ? "is" : `waits (${own.state})`} in ${place}`;
+}
+
+/** Returns the lines at which a test is. */
+export function testSites(own: Goroutine | undefined): readonly Site[] {
+  return own === undefined ? [] : stackSites(framesOfTest(own));
 }
 
 /** Returns `whereIs` for the stacks in the output of a run. */

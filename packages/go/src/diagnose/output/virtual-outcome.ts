@@ -3,20 +3,35 @@ import type { GoRun } from "../../run/runner.ts";
 import { type Verdict, verdict } from "../verdict.ts";
 import { guessedDeadlock } from "./deadlock.ts";
 import { hasFailed } from "./failure.ts";
-import { callsIn, innermostText, lineOf, ownFrames } from "./frames.ts";
-import { parseGoroutines } from "./goroutines.ts";
-import { type Judged, judgeFailure, judgeGoPass, judgeSignal, passTailBytes } from "./outcome.ts";
+import { callsIn, innermostText, lineOf, moduleFrames, ownFrames } from "./frames.ts";
+import { isIn, parseGoroutines } from "./goroutines.ts";
+import {
+  detailed,
+  type Judged,
+  judgeFailure,
+  judgeGoPass,
+  judgeSignal,
+  passTailBytes,
+} from "./outcome.ts";
 import { processStacks, withoutServerStacks } from "./processes.ts";
 import { crashVerdict, inServer, stuckVerdict } from "./server-outcome.ts";
-import { lastGoroutines, testGoroutine, whereIs, whereTestIs } from "./test-goroutine.ts";
+import { stackSites, waitSites } from "./sites.ts";
+import {
+  lastGoroutines,
+  testGoroutine,
+  testSites,
+  whereIs,
+  whereTestIs,
+} from "./test-goroutine.ts";
 import { lockDeadlock } from "./waits.ts";
 
 /** Returns the verdict for a run of a Go test on the virtual clock. */
 export function judgeVirtualRun(run: GoRun, output: () => string, judged: Judged): Verdict {
   const { test, limit } = judged;
-  if (run.stopped === "spinning") return spinningVerdict(output());
+  const inLoop = loopSentences[run.stopped ?? ""];
+  if (inLoop !== undefined) return spinningVerdict(inLoop, output());
   if (run.stopped === "memory") {
-    const sentence = "the run used more than 2 GB of memory";
+    const sentence = `the run used more than ${run.memoryLimitBytes! / 1024 ** 3} GB of memory`;
     const reason = `${sentence}${whereTestIs(output(), test)}`;
     return inServer(stoppedServer(output())?.server, verdict("memory", sentence, reason));
   }
@@ -24,6 +39,11 @@ export function judgeVirtualRun(run: GoRun, output: () => string, judged: Judged
     const where = whereTestIs(output(), test);
     const sentence = `spinning: 5 minutes of processor time${where}`;
     return stuckVerdict(output()) ?? verdict("spinning", sentence);
+  }
+  if (run.stopped === "busy") {
+    const where = whereTestIs(output(), test);
+    const sentence = `still running after 20 s of processor time with the race detector${where}`;
+    return stuckVerdict(output()) ?? verdict("timeout", sentence);
   }
   if (run.stopped === "late") {
     const where = `${whereTestIs(output(), test)} for ${minutesWaited(test, output())}m`;
@@ -46,14 +66,20 @@ export function judgeVirtualRun(run: GoRun, output: () => string, judged: Judged
     : judgeFailure(run.exitCode, text, judged);
 }
 
+/** By the reason for which a run was stopped. */
+const loopSentences: Readonly<Record<string, string>> = {
+  spinning: "spinning: 20 s of processor time without a switch of goroutines",
+  output: "spinning: printed more than 1 GB",
+};
+
 /** A loop ran for too long. Go has printed the stack of its goroutine, unless it is WebAssembly. */
-function spinningVerdict(text: string): Verdict {
+function spinningVerdict(sentence: string, text: string): Verdict {
   const stopped = stoppedServer(text);
   const running = parseGoroutines(stopped?.text ?? text).find(({ state }) => state === "running");
   const place = running && innermostText(running.frames);
   const where = place === undefined ? "" : ` in ${place}`;
-  const sentence = "spinning: 20 s of processor time without a switch of goroutines";
-  return inServer(stopped?.server, verdict("spinning", `${sentence}${where}`));
+  const sites = stackSites(running?.frames ?? []);
+  return inServer(stopped?.server, detailed(verdict("spinning", `${sentence}${where}`), { sites }));
 }
 
 /** Returns the stacks of the server that was running when the run was stopped, if one was. */
@@ -80,11 +106,30 @@ export function isUnfinished(test: string, { stopped, output }: GoRun, longestMs
   return stopped === "late" && minutesWaited(test, output.toString()) * 60_000 <= 2 * longestMs;
 }
 
+/**
+ * Says where a run was that has been stopped from outside: its virtual time, the test, and the
+ * goroutine that was running, which may be in a busy loop or may retry without end.
+ */
+export function whereStopped(test: string, { virtualMs, output }: GoRun): string {
+  const text = output.toString();
+  const stopped = stoppedServer(text);
+  const all = lastGoroutines(stopped?.text ?? text);
+  const own = testGoroutine(stopped ? lastGoroutines(text) : all, test);
+  const places = all
+    .filter((each) => each !== own && /^runn/.test(each.state))
+    .toSorted((a, b) => Number(b.state === "running") - Number(a.state === "running"))
+    .flatMap(({ frames }) => innermostText(moduleFrames(frames)) ?? []);
+  const who = stopped?.server ?? "a goroutine";
+  const time = virtualMs === undefined ? "" : `, at ${seconds(virtualMs)} of virtual time`;
+  return `${time}${whereIs(own)}${places[0] ? `, ${who} runs in ${places[0]}` : ""}`.slice(2);
+}
+
+const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
+
 /** Says how far a stopped run got: `after 3.0 s, at 41.2 s of virtual time`, and where. */
-export function howFar(test: string, { virtualMs, output }: GoRun, realMs: number): string {
-  const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
-  const virtual = virtualMs === undefined ? "" : `, at ${seconds(virtualMs)} of virtual time`;
-  return `after ${seconds(realMs)}${virtual}${whereTestIs(output.toString(), test)}`;
+export function howFar(test: string, run: GoRun, realMs: number): string {
+  const where = whereStopped(test, run);
+  return `after ${seconds(realMs)}${where === "" ? "" : `, ${where}`}`;
 }
 
 /** Reports whether a run failed by itself, and its goroutines worked for most of its time. */
@@ -134,10 +179,20 @@ function timeoutVerdict(test: string, run: GoRun, text: string, limit: string): 
   const guessed = guessedDeadlock(own, all);
   const isKnown = guessed !== undefined && own!.holders.length > 0;
   const deadlock = isKnown ? lockDeadlock(own!, all) : guessed;
-  if (deadlock !== undefined) return verdict("deadlock", deadlock);
+  const sites = testSites(own);
+  if (deadlock !== undefined) return detailed(verdict("deadlock", deadlock), { sites });
   // All goroutines waited for more than a second until the limit, and none of them in a sleep.
   const sleeps = lastGoroutines(text).some(({ state }) => /^sleep\b/.test(state));
-  const isDeadlock = (run.lastWaitMs ?? 0) > 1000 && !sleeps;
-  if (isDeadlock) return verdict("deadlock", `deadlock: all goroutines wait for ever${where}`);
-  return verdict("timeout", `still running after ${limit} of virtual time (--timeout)${where}`);
+  if ((run.lastWaitMs ?? 0) > 1000 && !sleeps) {
+    const others = all.filter((each) => each !== own && !isIn(each, "testing.tRunner"));
+    const found = verdict("deadlock", `deadlock: all goroutines wait for ever${where}`);
+    return detailed(found, { sites: [...sites, ...waitSites(others)] });
+  }
+  const sentence = `still running after ${limit} of virtual time (--timeout)${where}`;
+  const waitedMs = own && own.state !== "sleep" ? own.waitedMs || own.minutes * 60_000 : 0;
+  const since = waitedMs > 0 &&
+    run.virtualMs !== undefined && {
+      waitedSinceMs: Math.max(0, Math.round(run.virtualMs - waitedMs)),
+    };
+  return detailed(verdict("timeout", sentence), { sites, ...since });
 }
