@@ -35,20 +35,39 @@ interface TestRow {
   readonly total: number;
 }
 
+/** A line of the user's code with what happens there. */
+export interface CodeRow {
+  readonly text: string;
+  readonly place: string;
+  /** The code at that place. */
+  readonly source?: string;
+}
+
 /** One cause of failures, over all tests. */
 export interface CauseReport {
   /** What went wrong, in a sentence. */
   readonly sentence: string;
   /** Facts that support the sentence. */
   readonly facts: readonly string[];
-  /** The lines of a text diagram of the clients' operations that contradict each other. */
+  /** What experiments have shown: the lines at which goroutines must be late. */
+  readonly proof?: {
+    readonly sentence: string;
+    readonly rows: readonly CodeRow[];
+    /** How to see the failure with `go test`. */
+    readonly withGoTest?: string;
+  };
+  /** The steps of a test of part X, in plain words. */
+  readonly plan?: readonly string[];
+  /** Where the run failed or waited. */
+  readonly sites?: readonly CodeRow[];
+  /** The lines of a long message, or a diagram of the operations that contradict each other. */
   readonly timeline?: readonly string[];
-  /** The violated invariant, and the section of the paper or the lab that defines it. */
+  /** The violated invariant with its section, or the message of the test. */
   readonly source?: string;
   /** Tests with runs that failed for this cause. */
   readonly tests: readonly TestRow[];
   /** The events that led to the failure, oldest first. */
-  readonly keyEvents: Explanation["steps"];
+  readonly keyEvents: readonly (Explanation["steps"][number] & { readonly source?: string })[];
   /** Whether the runs failed because an expected event did not happen. */
   readonly isAboutProgress?: boolean;
   /** Command lines to copy. */

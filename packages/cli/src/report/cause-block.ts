@@ -1,74 +1,205 @@
 import { existsSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
-import type { Explanation } from "@raft-stress/harness";
+import type { Step } from "@raft-stress/harness";
 import type { Investigation } from "../reduce/investigate.ts";
-import type { RunFailure } from "../results/run-result.ts";
-import {
-  cleanRunsToShowFix,
-  confidence,
-  formatInterval,
-  wilsonInterval,
-} from "../results/statistics.ts";
+import { cleanRunsToShowFix, formatInterval, wilsonInterval } from "../results/statistics.ts";
 import type { Cause, FailedRun } from "../results/tally.ts";
 import { stoppedByFailures } from "../runner/goal.ts";
 import { processors } from "../runner/machine-load.ts";
-import { counted, wrap } from "../terminal/text.ts";
+import { counted } from "../terminal/text.ts";
 import type { ClosingOptions } from "./closing.ts";
-import { spaceTimeDiagram } from "./space-time-diagram.ts";
+import { cut, fitted, rowLines, seconds, stepLines } from "./rows.ts";
+import { type ShownCause, shownCause } from "./shown-cause.ts";
+
+/** The columns of a block, also in a file or a pipe. Only commands and paths may be longer. */
+export const blockWidth = ({ width }: Pick<ClosingOptions, "width">) => Math.min(width, 100);
+
+/** Facts and events are left out of a block of more lines. The log and report.html have all. */
+const usualLines = 16;
+/** So many facts and events are shown however long the block is. */
+const leastEvidence = 5;
 
 /** Tests of a cause that are listed by name. */
 const maxNamedTests = 3;
 
-/** Returns lines that explain a cause: what happened, how often, and how to repeat it. */
+/**
+ * Returns lines that explain a cause: what happened, how often, and how to repeat it. The first is
+ * the headline, which is not wrapped.
+ */
 export function causeBlock(cause: Cause, options: ClosingOptions): readonly string[] {
-  const { maxFailures } = options.goal;
-  const { external } = cause.shortest;
-  const investigation = options.explained?.get(cause.text);
-  const { job, failure } = investigation?.failing[0] ?? cause.shortest;
-  const log = investigation === undefined ? cause.shortest.log : investigation.log;
-  const prose = [
-    heading(cause),
-    `  ${frequency(cause, maxFailures)}`,
-    ...(failure ? details(cause.text, failure) : []),
+  const shown = shownCause(cause, options);
+  const { run, failure, headline, sentences } = shown;
+  const { proof, excerpt = [], timeline = [] } = failure;
+  const width = blockWidth(options);
+  const prose = (text: string) => fitted(`  ${text}`, width);
+  const isProven = proof?.lines !== undefined || proof?.rate !== undefined;
+  const head = [
+    ...excerpt.map((line) => `    ${cut(line, width - 4)}`),
+    ...(isProven ? [...prose(proof.sentence), ...proofLines(shown, width)] : []),
+    ...prose(frequency(cause, options.goal.maxFailures)),
+    ...sentences.flatMap(prose),
+    ...(failure.explanation ? [] : timeline.map((line) => `    ${line}`)),
   ];
-  const steps = failure?.explanation ? stepLines(failure.explanation, options.width) : [];
-  const notes = [
-    ...(failure ? notesOf(failure) : []),
-    ...(investigation ? sizeLines(investigation) : []),
-    ...(cause.underLoad > 0 ? [`  load:   ${loadLine(cause)}`] : []),
-  ];
-  const verification = runsToVerify(cause, maxFailures);
-  return [
-    ...prose.flatMap((line) => wrap(line, options.width, "    ")),
-    ...steps,
-    ...notes.flatMap((line) => wrap(line, options.width, "    ")),
+  const plan = (failure.plan ?? []).flatMap((step, i) => labelled(i ? "" : "plan", step, width));
+  const { job, log, external } = run;
+  const fix = fixLine(cause, shown, options.goal.maxFailures);
+  const tail = [
+    ...siteLines(shown, width),
+    ...remarks(cause, shown, options).flatMap(([label, text]) => labelled(label, text, width)),
     ...(log === undefined ? [] : [`  log:    ${log}`, ...filesBeside(log)]),
-    `  replay: ${options.replayCommand(job.test, job.seed, log)}`,
+    `  replay: ${proof?.command ?? options.replayCommand(job.test, job.seed, log)}`,
     ...(external ? [`  exact:  ${external.command}`] : []),
-    ...(verification === undefined ? [] : wrap(`  fixed:  ${verification}`, options.width, "    ")),
+    ...(fix === undefined ? [] : labelled("fixed", fix, width)),
+  ];
+  const room = usualLines - fitted(headline, width).length - head.length - tail.length;
+  return [headline, ...head, ...evidenceLines(shown, plan, width, room), ...tail];
+}
+
+const labelWidth = "  replay: ".length;
+
+function labelled(label: string, text: string, width: number): readonly string[] {
+  const start = label === "" ? "" : `  ${label}: `;
+  return fitted(text, width - labelWidth).map(
+    (line, i) => `${(i === 0 ? start : "").padEnd(labelWidth)}${line}`,
+  );
+}
+
+/** Returns the lines at which goroutines must be late, and what the others did meanwhile. */
+function proofLines({ failure: { proof }, run }: ShownCause, width: number): readonly string[] {
+  const rows = [
+    ...(proof?.lines ?? []).map((line) => {
+      const source = run.sources?.[line.place];
+      return { ...line, below: source && `> ${source}` };
+    }),
+    ...(proof?.meanwhile ?? []),
+  ];
+  return rowLines(rows, width - 4).flatMap((lines) => lines.map((line) => `    ${line}`));
+}
+
+/** Returns as many facts and events as there is room for, with the plan between them. */
+function evidenceLines(shown: ShownCause, plan: readonly string[], width: number, room: number) {
+  const all = byImportance(shown);
+  const linesOf = (count: number) => {
+    const kept = new Set(all.slice(0, count));
+    const facts = shown.facts.filter((fact) => typeof fact === "string" && kept.has(fact));
+    const steps = shown.steps.filter((step) => kept.has(step));
+    const more = count < all.length ? `(${all.length - count} more in the log)` : "";
+    return [
+      ...facts.flatMap((fact) => fitted(`  - ${fact}`, width)),
+      ...plan,
+      ...stepLines(steps, width - 2, more, shown.run.sources).map((line) => `  ${line}`),
+    ];
+  };
+  let count = all.length;
+  while (count > leastEvidence && linesOf(count).length > room) count--;
+  // The remark about one more would take its place.
+  return linesOf(
+    count === all.length - 1 && linesOf(all.length).length <= room + 1 ? count + 1 : count,
+  );
+}
+
+/** The cause comes first. Then facts take turns with events, of which the latest matter most. */
+function byImportance({ facts, steps }: ShownCause): readonly (string | Step)[] {
+  const latest = steps.toReversed().filter((step) => !step.isCause && !facts.includes(step));
+  const turns = Array.from({ length: Math.max(facts.length, latest.length) }, (_, i) => [
+    ...facts.slice(i, i + 1),
+    // After the third fact, most only describe the state at the end.
+    ...(i < 2 ? latest.slice(i, i + 1) : i === 2 ? latest.slice(i) : []),
+  ]);
+  return [...new Set([...steps.filter(({ isCause }) => isCause), ...turns.flat()])];
+}
+
+/** Returns the places of the failure with their code. A fact or an event says more of a place. */
+function siteLines(shown: ShownCause, width: number): readonly string[] {
+  const { place, failure, facts, steps } = shown;
+  const isTold = (at: string) =>
+    steps.some((step) => step.place === at) ||
+    facts.some((fact) => typeof fact === "string" && `${fact} `.includes(` ${at} `));
+  const untold = shown.sites.filter((site) => !isTold(site.place));
+  // Events need the room more than the way from the test.
+  const sites = steps.length > 0 ? untold.slice(0, failure.kind === "panic" ? 2 : 1) : untold;
+  const column = Math.max(...sites.map((site) => site.place.length)) + 2;
+  const room = width - labelWidth - column;
+  const { event, atMs } = failure;
+  const when =
+    event === undefined || atMs === undefined ? "" : `, event ${event} at ${seconds(atMs)}`;
+  return [
+    ...(place === undefined ? [] : labelled("at", `${place}${when}`, width)),
+    ...sites.map(({ role, place, source = "" }) => {
+      const code = room < 20 ? "" : cut(source, room);
+      return `${`  ${role}: `.padEnd(labelWidth)}${place.padEnd(column)}${code}`.trimEnd();
+    }),
+  ];
+}
+
+type Remark = readonly [label: string, text: string];
+
+function remarks(cause: Cause, shown: ShownCause, options: ClosingOptions): readonly Remark[] {
+  const { proof } = shown.failure;
+  const size = sizeText(options.explained?.get(cause.text));
+  return [
+    ...alsoTexts(cause, shown).map((text) => ["also", text] as const),
+    ...notesOf(cause, shown).map((text) => ["note", text] as const),
+    ...(proof?.withGoTest ? [["try", `with plain go test: ${proof.withGoTest}`] as const] : []),
+    ...(size === undefined ? [] : [["size", size] as const]),
+    ...(cause.underLoad > 0 ? [["load", loadLine(cause)] as const] : []),
+  ];
+}
+
+/** Says in which subtests, and at which other lines, runs have failed in the same way. */
+export function alsoTexts({ otherLines }: Cause, { subtests }: ShownCause): readonly string[] {
+  const counts = subtests.map(([name, count]) => `${name.slice(name.indexOf("/") + 1)} ${count}`);
+  // `a_test.go:43, :68`
+  const lines = otherLines
+    .toSorted((a, b) => a.localeCompare(b, "en", { numeric: true }))
+    .map((line, i, all) => {
+      const [file] = line.split(":");
+      return all[i - 1]?.startsWith(`${file}:`) ? line.slice(file!.length) : line;
+    });
+  return [
+    ...(counts.length > 0 ? [`failures in ${counts.length} subtests: ${few(counts, 8)}`] : []),
+    ...(lines.length > 0 ? [`the same message at ${few(lines, 8)}`] : []),
+  ];
+}
+
+function few(items: readonly string[], most: number): string {
+  const more = items.length > most ? [`${items.length - most} more`] : [];
+  return [...items.slice(0, most), ...more].join(", ");
+}
+
+/** Returns the remarks on the run, and the result of experiments that have proven no line. */
+export function notesOf({ tests }: Cause, { failure }: ShownCause): readonly string[] {
+  const { notes = [], proof, waitedSinceMs } = failure;
+  const isNote = proof !== undefined && proof.lines === undefined && proof.rate === undefined;
+  const hint = waitedSinceMs === undefined ? [] : shorterLimit(tests, waitedSinceMs / 1000);
+  return [...notes, ...hint, ...(isNote ? [proof.sentence] : [])];
+}
+
+/** A run that hangs beside heartbeats simulates them up to its limit, which takes long. */
+function shorterLimit(tests: Cause["tests"], since: number): readonly string[] {
+  const longestPass = Math.max(...tests.map(({ tally }) => tally.largest.seconds?.value ?? 0));
+  const limit = 10 * Math.max(1, Math.ceil((2 * Math.max(since, longestPass)) / 10));
+  if (3 * limit > tests[0]!.tally.seconds.max) return [];
+  return [
+    `the test has waited there from ${since.toFixed(1)} s on; -T ${limit}s ends such runs sooner`,
   ];
 }
 
 /** If a shorter run was found, returns its size, and whether it is minimal. */
-function sizeLines({ failing: [shortest, original], steps }: Investigation): readonly string[] {
-  if (shortest === undefined || original === undefined) return [];
-  const size = `  size:   ${counted(shortest.events!, "event")}`;
-  if (steps === undefined) return [`${size}; there may be a shorter run`];
+function sizeText(investigation: Investigation | undefined): string | undefined {
+  const { failing: [shortest, original] = [], steps } = investigation ?? {};
+  if (shortest === undefined || original === undefined) return undefined;
+  const size = counted(shortest.events!, "event");
+  if (steps === undefined) return `${size}; there may be a shorter run`;
   if (steps.count === 0)
-    return [`${size}; the failure needs no call between servers, command or crash`];
+    return `${size}; the failure needs no call between servers, command or crash`;
   const needed = steps.count === 1 ? "it cannot be left out" : "none can be left out";
-  return [`${size}, ${steps.text}; ${steps.isMinimal ? needed : "some may not be needed"}`];
+  return `${size}, ${steps.text}; ${steps.isMinimal ? needed : "some may not be needed"}`;
 }
 
 /** Returns the directory with the files that an external run has written, if there is one. */
 function filesBeside(log: string): readonly string[] {
   const directory = log.replace(/\.log$/, ".artifacts");
   return existsSync(directory) ? [`  files:  ${directory}`] : [];
-}
-
-/** Returns the title of a cause. For an invariant it includes the section that defines it. */
-export function heading({ text, shortest: { failure } }: Cause): string {
-  return failure?.source === undefined ? text : `${text} (${failure.source})`;
 }
 
 /** Returns how many runs of which tests failed for this cause. */
@@ -93,93 +224,6 @@ function frequency({ count, tests }: Cause, maxFailures: number | undefined): st
   return `${count} of ${tally.total} runs of ${name} (95% interval ${interval})`;
 }
 
-/** Numbers of facts and steps of an explanation that are printed. The log contains all of them. */
-const maxFacts = 5;
-const maxSteps = 8;
-
-/** Returns the explanation of the shortest run; if it has none, the reason and the evidence. */
-function details(cause: string, failure: RunFailure): readonly string[] {
-  const { explanation } = failure;
-  return explanation === undefined
-    ? reasonLines(cause, failure)
-    : [
-        ...(explanation.sentence === cause ? [] : [`  ${explanation.sentence}`]),
-        ...explanation.facts.slice(0, maxFacts).map((fact) => `  - ${fact}`),
-        ...(explanation.facts.length > maxFacts
-          ? [`  - and ${explanation.facts.length - maxFacts} more in the log`]
-          : []),
-      ];
-}
-
-function notesOf(failure: RunFailure): readonly string[] {
-  const { place, notes = [] } = failure;
-  return [
-    ...(place === undefined ? [] : [`  at:     ${placeLine(failure)}`]),
-    ...notes.map((note) => `  note:   ${note}`),
-  ];
-}
-
-/** Minimum number of columns for a diagram beside the text. */
-const narrowestWithDiagram = 70;
-
-/** Returns the key events, with a diagram of their servers and messages if there is room. */
-function stepLines({ steps }: Explanation, width: number): readonly string[] {
-  // The last steps are the closest to the failure. The cause is always included.
-  const shown = steps.filter((step, i) => step.isCause || i >= steps.length - maxSteps);
-  const diagram = width < narrowestWithDiagram ? undefined : spaceTimeDiagram(shown);
-  const margins = shown.map(({ event, atMs }) => `    #${event}  ${seconds(atMs)}  `);
-  const margin = Math.max(0, ...margins.map(({ length }) => length));
-  const lines = shown.flatMap(({ text, place, isCause }, i) => {
-    const where = place === undefined ? "" : ` (${shortPlace(place, shown)})`;
-    const sentence = `${text}${where}${isCause ? "  <- cause" : ""}`;
-    if (diagram === undefined) return wrap(`${margins[i]}${sentence}`, width, "    ");
-    const room = width - margin - diagram.head.length - 2;
-    return wrap(sentence, room).map((part, line) =>
-      line === 0
-        ? `${margins[i]!.padEnd(margin)}${diagram.rows[i]}  ${part}`
-        : `${" ".repeat(margin)}${diagram.gap}  ${part}`,
-    );
-  });
-  return diagram === undefined ? lines : [`${" ".repeat(margin)}${diagram.head}`, ...lines];
-}
-
-/** Returns `raft.ts:12`, with its folder if the steps are in several files of that name. */
-function shortPlace(place: string, steps: Explanation["steps"]): string {
-  const nameOf = (path: string) => basename(path).replace(/:\d+$/, "");
-  const isAmbiguous = steps.some(
-    ({ place: other }) =>
-      other && nameOf(other) === nameOf(place) && dirname(other) !== dirname(place),
-  );
-  return isAmbiguous ? join(basename(dirname(place)), basename(place)) : basename(place);
-}
-
-function reasonLines(cause: string, failure: RunFailure): readonly string[] {
-  const { property, evidence = [], timeline = [] } = failure;
-  const reason = property === undefined ? failure.reason : withoutPrefix(failure.reason, property);
-  // The reason may only add the name of a server.
-  const news = reason.startsWith(`${cause}, in `) ? reason.slice(cause.length + 2) : reason;
-  return [
-    ...(reason.endsWith(cause) ? [] : news.split("\n").map((line) => `  ${line}`)),
-    ...evidence.map(({ event, atMs, text }) => `    #${event}  ${seconds(atMs)}  ${text}`),
-    ...timeline.map((line) => `    ${line}`),
-  ];
-}
-
-function withoutPrefix(reason: string, property: string): string {
-  const prefix = `${property}: `;
-  return reason.startsWith(prefix) ? reason.slice(prefix.length) : reason;
-}
-
-function placeLine({ place, event, atMs }: RunFailure): string {
-  return event === undefined || atMs === undefined
-    ? place!
-    : `${place}, event ${event} at ${seconds(atMs)}`;
-}
-
-function seconds(ms: number): string {
-  return `${(ms / 1000).toFixed(3)} s`;
-}
-
 function loadLine({ count, underLoad, shortest }: Cause): string {
   const { load = 0, beside = 0 }: Partial<NonNullable<FailedRun["external"]>> =
     shortest.external ?? {};
@@ -190,18 +234,20 @@ function loadLine({ count, underLoad, shortest }: Cause): string {
   );
 }
 
-/** Returns how many clean runs show a fix, in the test that needs the fewest. */
-function runsToVerify({ tests }: Cause, maxFailures: number | undefined): string | undefined {
-  const candidates = tests
+/** Says how many clean runs show a fix with 95% confidence, in the test that needs the fewest. */
+function fixLine({ tests }: Cause, { failure }: ShownCause, maxFailures: number | undefined) {
+  if (failure.proof?.rate?.failed) return "when the replay command passes";
+  const [best] = tests
     .filter(({ tally }) => tally.total > 1 && !stoppedByFailures(tally, maxFailures))
-    .map(({ tally, found }) => ({
-      name: tally.test.name,
-      runs: cleanRunsToShowFix(found.count, tally.total),
-    }));
-  if (candidates.length === 0) return undefined;
-  const { name, runs } = candidates.reduce((best, next) => (next.runs < best.runs ? next : best));
-  return (
-    `when ${counted(runs, "new run")} of ${name} pass${runs === 1 ? "es" : ""} ` +
-    `(${confidence * 100}% confidence)`
-  );
+    .map((each) => ({ ...each, runs: cleanRunsToShowFix(each.found.count, each.tally.total) }))
+    .toSorted((a, b) => a.runs - b.runs);
+  if (best === undefined) return undefined;
+  const { tally, found, runs } = best;
+  const verb = runs === 1 ? "passes" : "pass";
+  const when = `when ${counted(runs, "new run")} of ${tally.test.name} ${verb}`;
+  if (runs === 1) return when;
+  // One would expect that 600 clean runs are enough after 1 failure in 200, and not 3,801.
+  if (runs < 100 || runs <= 2 * tally.total) return `${when}; fewer could be luck`;
+  const seen = `${found.count} in ${tally.total}`;
+  return `${when}; fewer could be luck, as the true rate may be far below the ${seen} seen here`;
 }

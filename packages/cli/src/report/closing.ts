@@ -10,8 +10,10 @@ import { causesOf, type Tally } from "../results/tally.ts";
 import { type Goal, isShown, isSkipped, testsShortOf } from "../runner/goal.ts";
 import type { Paints } from "../terminal/output.ts";
 import { counted, grouped, wrap } from "../terminal/text.ts";
-import { causeBlock, heading } from "./cause-block.ts";
+import { blockWidth, causeBlock } from "./cause-block.ts";
 import { type Gaps, reservations } from "./reservations.ts";
+import { fitted } from "./rows.ts";
+import { shownCause } from "./shown-cause.ts";
 import { invariantUse, statsLines, unreachedEvents } from "./stats-lines.ts";
 
 /** The end of a command, for all kinds of reports. */
@@ -90,16 +92,17 @@ function nightPart({ night, width }: ClosingOptions, paint: Paints): readonly st
 const maxBlocks = 5;
 
 function causeLines(tally: Tally, options: ClosingOptions, paint: Paints): readonly string[] {
-  const { width, replayCommand } = options;
+  const width = blockWidth(options);
   const causes = causesOf(tally);
   const blocks = causes.slice(0, maxBlocks).flatMap((cause) => {
     const [title, ...lines] = causeBlock(cause, options);
-    return ["", paint.red(title!), ...lines];
+    return ["", ...fitted(title!, width, "    ").map(paint.red), ...lines];
   });
   const others = causes.slice(maxBlocks).flatMap((cause) => {
     const { log, job } = cause.shortest;
-    const where = log ?? replayCommand(job.test, job.seed);
-    return [...wrap(`  ${heading(cause)}: ${counted(cause.count, "run")}`, width), `    ${where}`];
+    const where = log ?? options.replayCommand(job.test, job.seed);
+    const { headline } = shownCause(cause, options);
+    return [...fitted(`  ${headline}: ${counted(cause.count, "run")}`, width), `    ${where}`];
   });
   if (others.length === 0) return blocks;
   return [...blocks, "", `${counted(causes.length - maxBlocks, "more cause")}:`, ...others];
@@ -125,7 +128,7 @@ function proofLine({ tests }: Tally, scope: string): readonly string[] {
 /** Returns the names of tests that were skipped in all runs: nothing is known of them. */
 function skippedLine({ tests }: Tally): readonly string[] {
   const names = tests.filter(isSkipped).map(({ test }) => test.name);
-  return names.length === 0 ? [] : [`Skipped by the test itself: ${names.join(", ")}`];
+  return names.length === 0 ? [] : [`Skipped in every run: ${names.join(", ")}`];
 }
 
 /** Returns whether the claim of --until or --require was shown. */

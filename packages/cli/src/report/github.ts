@@ -6,6 +6,7 @@ import { plainText } from "../terminal/plain-text.ts";
 import { causeBlock } from "./cause-block.ts";
 import type { ClosingOptions } from "./closing.ts";
 import { markdownSummary } from "./markdown.ts";
+import { shownCause } from "./shown-cause.ts";
 
 /** GitHub shows at most this number of errors for one step. */
 const maxAnnotations = 10;
@@ -25,16 +26,19 @@ function annotation(cause: Cause, root: string, options: ClosingOptions): string
 
 /** Returns the properties for a place such as `src/raft.ts:12:34 (campaign)`, if there is one. */
 function placeOf(
-  { shortest, text }: Cause,
+  cause: Cause,
   root: string,
-  { packageDirectory = "." }: ClosingOptions,
+  options: ClosingOptions,
 ): Readonly<Record<string, string>> {
-  const { failure } = shortest;
+  const { packageDirectory = "." } = options;
+  const { failure, steps } = shownCause(cause, options);
   const place =
-    failure?.explanation?.steps.find(({ isCause }) => isCause)?.place ??
-    failure?.place ??
+    failure.proof?.lines?.[0]?.place ??
+    steps.find(({ isCause }) => isCause)?.place ??
+    failure.place ??
+    failure.sites?.[0]?.place ??
     // For Go code, the text contains the place: `lab_test.go:17: ...` or `... (raft.go:33)`.
-    /[\p{L}\w.-]+\.go:\d+/u.exec(text)?.[0];
+    /[\p{L}\w.-]+\.go:\d+/u.exec(cause.text)?.[0];
   const [, file, line, col] = /^(.+?):(\d+)(?::(\d+))?/.exec(place ?? "") ?? [];
   if (file === undefined) return {};
   const near = [resolve(packageDirectory, file), file].find((path) => existsSync(path));

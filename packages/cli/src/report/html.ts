@@ -9,6 +9,8 @@ import type { RunResult } from "../results/run-result.ts";
 import { type Cause, causesOf, type Tally } from "../results/tally.ts";
 import type { Session } from "../suites/request.ts";
 import { markUnwritten } from "../terminal/output.ts";
+import { alsoTexts, notesOf } from "./cause-block.ts";
+import { shownCause } from "./shown-cause.ts";
 
 export interface ReportParts {
   readonly session: Session;
@@ -50,31 +52,48 @@ function reportData(parts: ReportParts): ReportData {
 
 function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][number] {
   const investigation = parts.investigations.get(cause.text);
-  const { shortest } = cause;
-  const [first] = investigation?.failing ?? [];
-  const failure = first?.failure ?? shortest.failure;
-  const explanation = failure?.explanation;
-  const evidence = failure?.evidence ?? [];
-  const { job } = first ?? shortest;
-  const path = investigation === undefined ? shortest.log : investigation.log;
+  const shown = shownCause(cause, { explained: parts.investigations });
+  const { failure, run, headline, sentences, steps, place } = shown;
+  const { proof, plan, excerpt, timeline, property } = failure;
+  const { job, log: path, sources = {} } = run;
   const log = path === undefined ? [] : [{ label: "log", line: path }];
+  const [sentence = headline, ...others] = sentences;
+  const title = property === undefined ? headline : `${property}, ${failure.source}`;
+  const withSource = <Row extends { readonly place?: string }>(row: Row) => {
+    const source = sources[row.place ?? ""];
+    return source === undefined ? row : { ...row, source };
+  };
   return {
-    sentence: explanation?.sentence ?? failure?.reason ?? cause.text,
+    sentence,
     facts: [
-      ...(explanation?.facts ?? []),
-      ...(failure?.place === undefined ? [] : [`at ${failure.place}`]),
-      ...(failure?.notes ?? []),
+      ...others,
+      ...shown.facts.filter((fact) => typeof fact === "string"),
+      ...(place === undefined ? [] : [`at ${place}`]),
+      ...alsoTexts(cause, shown).map((text) => `also: ${text}`),
+      ...notesOf(cause, shown),
     ],
-    ...(failure?.timeline && { timeline: failure.timeline }),
-    ...(failure?.property !== undefined && { source: `${failure.property}, ${failure.source}` }),
+    ...((proof?.lines || proof?.rate) && {
+      proof: {
+        sentence: proof.sentence,
+        rows: [...(proof.lines ?? []).map(withSource), ...(proof.meanwhile ?? [])],
+        ...(proof.withGoTest && { withGoTest: proof.withGoTest }),
+      },
+    }),
+    ...(plan && { plan }),
+    sites: shown.sites.map(({ role, ...site }) => ({ text: role, ...site })),
+    ...((timeline ?? excerpt) && { timeline: timeline ?? excerpt! }),
+    ...((sentence !== headline || property !== undefined) && { source: title }),
     tests: cause.tests.map(({ tally, found }) => ({
       test: tally.test.name,
       failed: found.count,
       total: tally.total,
     })),
-    keyEvents: explanation?.steps ?? evidence,
-    isAboutProgress: failure?.aspect === "progress",
-    commands: [{ label: "replay", line: parts.replayCommand(job.test, job.seed) }, ...log],
+    keyEvents: steps.map((step) => (step.isCause ? withSource(step) : step)),
+    isAboutProgress: failure.aspect === "progress",
+    commands: [
+      { label: "replay", line: proof?.command ?? parts.replayCommand(job.test, job.seed) },
+      ...log,
+    ],
     runs: investigation === undefined ? [] : runsOf(investigation),
   };
 }

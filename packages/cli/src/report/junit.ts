@@ -1,4 +1,4 @@
-import type { CauseCount, Tally, TestTally } from "../results/tally.ts";
+import { causesOf, type Tally, type TestTally } from "../results/tally.ts";
 import { plainText } from "../terminal/plain-text.ts";
 import { causeBlock } from "./cause-block.ts";
 import type { ClosingOptions } from "./closing.ts";
@@ -42,20 +42,15 @@ function testCase(tally: TestTally, options: ClosingOptions): readonly string[] 
   const [main] = found;
   const message =
     `${failed} of ${total} runs failed: ` + `${found.map(({ cause }) => cause).join("; ")}`;
-  const blocks = found.map((cause) => blockOf(tally, cause, options));
+  const blocks = causesOf({ tests: [tally] })
+    .toSorted((a, b) => b.count - a.count)
+    .map((cause) => causeBlock(cause, options).join("\n"));
   return [
     `${start}>`,
     `      <failure message="${attribute(message)}" ` +
       `type="${main!.shortest.outcome}">${escaped(blocks.join("\n\n"))}</failure>`,
     "    </testcase>",
   ];
-}
-
-/** Returns the block of a cause, restricted to one test. */
-function blockOf(tally: TestTally, found: CauseCount, options: ClosingOptions): string {
-  const { cause: text, count, underLoad, shortest } = found;
-  const tests = [{ tally, found }];
-  return causeBlock({ text, count, underLoad, shortest, tests }, options).join("\n");
 }
 
 const entities: Readonly<Record<string, string>> = {

@@ -3,43 +3,41 @@ import { machineName } from "@raft-stress/harness/results";
 
 type Step = Explanation["steps"][number];
 
-const columnWidth = 3;
-
 /**
  * Draws the servers and messages of some steps, with a column for each server and a row for each
  * step. `●` is the server of the step. An arrow leads to it from the server whose message it has
  * received. All lines are equally wide. Returns undefined for steps of only one server.
  */
 export function spaceTimeDiagram(steps: readonly Step[]) {
-  const servers = [...new Set(steps.flatMap(({ server, from }) => [server, from]))]
-    .filter((server) => server !== undefined)
-    .toSorted((a, b) => a - b);
-  if (servers.length < 2) return undefined;
-  const width = columnWidth * (servers.length - 1) + 2;
-  const line = () => {
-    const cells = Array.from({ length: width }, () => " ");
-    for (const column of servers.keys()) cells[column * columnWidth] = "│";
-    return cells;
-  };
-  const rows = steps.map(({ server, from }) => {
+  const servers = steps
+    .flatMap(({ group, server, from }) => [server, from].map((each) => ({ group, server: each })))
+    .filter(({ server }) => server !== undefined)
+    .toSorted((a, b) => (a.group ?? 0) - (b.group ?? 0) || a.server! - b.server!);
+  const names = [...new Set(servers.map(({ group, server }) => laneName(group, server!)))];
+  if (names.length < 2) return undefined;
+  const laneWidth = Math.max(...names.map(({ length }) => length)) + 1;
+  const width = laneWidth * names.length - 1;
+  const line = () => Array.from({ length: width }, (_, i): string => (i % laneWidth ? " " : "│"));
+  const rows = steps.map(({ group, server, from }) => {
     const cells = line();
+    const columnOf = (each: number) => laneWidth * names.indexOf(laneName(group, each));
     if (server !== undefined) {
-      const to = columnWidth * servers.indexOf(server);
-      if (from !== undefined && from !== server)
-        drawArrow(cells, columnWidth * servers.indexOf(from), to);
-      cells[to] = "●";
+      if (from !== undefined && from !== server) drawArrow(cells, columnOf(from), columnOf(server));
+      cells[columnOf(server)] = "●";
     }
     return cells.join("");
   });
   return {
-    head: servers
-      .map((server) => machineName(server).padEnd(columnWidth))
-      .join("")
-      .slice(0, width),
+    head: names.map((name) => name.padEnd(laneWidth - 1)).join(" "),
     rows,
     /** A line without events, for the further lines of a long step. */
     gap: line().join(""),
   };
+}
+
+/** Returns `S0`, or `2:S0` for the server of a group. */
+function laneName(group: number | undefined, server: number): string {
+  return group === undefined ? machineName(server) : `${group}:${machineName(server)}`;
 }
 
 function drawArrow(cells: string[], origin: number, to: number): void {

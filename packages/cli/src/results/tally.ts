@@ -1,4 +1,5 @@
 import type { TestInfo } from "../plan/select.ts";
+import { provenSources } from "./proven-sources.ts";
 import type { RunFinished, RunResult } from "./run-result.ts";
 import { Moments, TimeHistogram } from "./statistics.ts";
 
@@ -11,6 +12,8 @@ export interface CauseCount {
   /** Number of runs of the test up to and including its first failure with this cause. */
   readonly firstAt: number;
   shortest: FailedRun;
+  /** How many of these failures each subtest of a Go test had. */
+  subtests?: Readonly<Record<string, number>>;
 }
 
 /** The shortest failed run with a cause. */
@@ -18,6 +21,8 @@ export interface FailedRun extends Pick<RunResult, "job" | "outcome" | "failure"
   /** Number of events. 0 for external and lost runs, which cannot be shortened. */
   readonly length: number;
   readonly log: string | undefined;
+  /** The text of the lines that experiments have proven, by place. The code may change later. */
+  readonly sources?: Readonly<Record<string, string>>;
 }
 
 /** The numbers that the lab's tester prints for a run. */
@@ -168,17 +173,23 @@ function countRun(test: TestTally, result: RunResult, log: string | undefined): 
     return;
   }
   test.failed++;
-  addCause(test, {
-    cause: failure?.cause ?? outcome,
-    count: 1,
-    underLoad: external?.underLoad ? 1 : 0,
-    firstAt: test.total,
-    shortest: failedRun(result, log),
-  });
+  const run = failedRun(result, log);
+  for (const own of [failure, ...(failure?.further ?? [])]) {
+    const subtests = own?.subtests?.map((name) => [name, 1]);
+    addCause(test, {
+      cause: own?.cause ?? outcome,
+      count: 1,
+      underLoad: external?.underLoad ? 1 : 0,
+      firstAt: test.total,
+      shortest: run,
+      ...(subtests && { subtests: Object.fromEntries(subtests) }),
+    });
+  }
 }
 
 export function failedRun(result: RunResult, log: string | undefined): FailedRun {
   const { job, outcome, failure, external, events = 0, traceHash } = result;
+  const sources = failure && provenSources(failure);
   return {
     job,
     outcome,
@@ -186,6 +197,7 @@ export function failedRun(result: RunResult, log: string | undefined): FailedRun
     log,
     ...(failure && { failure }),
     ...(external && { external }),
+    ...(sources && { sources }),
   };
 }
 
@@ -204,9 +216,31 @@ function addCause({ causes }: TestTally, more: CauseCount): void {
     causes.set(cause, { ...more, cause });
     return;
   }
-  known.count += more.count;
-  known.underLoad += more.underLoad;
-  if (more.shortest.length < known.shortest.length) known.shortest = more.shortest;
+  Object.assign(known, sumOf(known, more));
+}
+
+/** Subtests of a cause that are counted. Their names may be random. */
+const maxSubtests = 100;
+
+/** Returns the failures of both, with the cause of the first. */
+export function sumOf(first: CauseCount, second: CauseCount): CauseCount {
+  const subtests = new Map(Object.entries(first.subtests ?? {}));
+  for (const [name, count] of Object.entries(second.subtests ?? {}))
+    if (subtests.has(name) || subtests.size < maxSubtests)
+      subtests.set(name, (subtests.get(name) ?? 0) + count);
+  return {
+    ...first,
+    count: first.count + second.count,
+    underLoad: first.underLoad + second.underLoad,
+    shortest: runToShow(first.shortest, second.shortest),
+    ...(subtests.size > 0 && { subtests: Object.fromEntries(subtests) }),
+  };
+}
+
+/** Returns the run whose failure can be repeated at will, or else the shorter one. */
+function runToShow(first: FailedRun, second: FailedRun): FailedRun {
+  const rank = ({ failure }: FailedRun) => (failure?.proof?.rate ? 2 : failure?.proof ? 1 : 0);
+  return (rank(second) - rank(first) || first.length - second.length) > 0 ? second : first;
 }
 
 /** Adds up the totals of several commands that ran the same tests. */
@@ -240,31 +274,51 @@ export interface Cause {
   /** The tests with such failures, the highest failure rate first. */
   readonly tests: readonly { readonly tally: TestTally; readonly found: CauseCount }[];
   readonly shortest: FailedRun;
+  /** In a lab, the other lines of its tests that failed with this message. They are counted. */
+  readonly otherLines: readonly string[];
 }
 
+/** Matches the line of a Go test at the start of a cause. */
+const testLine = /^[^\s:]+\.go:\d+(?=: )/;
+
 /** Returns the causes of all failures. The cause with the shortest failed run is first. */
-export function causesOf(tally: Tally): readonly Cause[] {
-  const byText = new Map<string, Cause["tests"][number][]>();
-  for (const test of tally.tests) {
-    for (const found of test.causes.values()) {
-      const tests = byText.get(found.cause) ?? [];
-      byText.set(found.cause, [...tests, { tally: test, found }]);
+export function causesOf({ tests }: Pick<Tally, "tests">): readonly Cause[] {
+  // One fault of a Raft makes the same check fail wherever a test calls it. In other packages,
+  // equal messages such as "unexpected error" have little in common.
+  const isLab = tests.some(({ checkCounts }) => checkCounts.length > 0);
+  const groups = new Map<string, Cause["tests"]>();
+  for (const tally of tests) {
+    for (const found of tally.causes.values()) {
+      const key = isLab ? found.cause.replace(testLine, "") : found.cause;
+      groups.set(key, [...(groups.get(key) ?? []), { tally, found }]);
     }
   }
-  return [...byText]
-    .map(([text, tests]) => combined(text, tests))
+  return [...groups.values()]
+    .map(combined)
     .toSorted((a, b) => a.shortest.length - b.shortest.length);
 }
 
-function combined(text: string, tests: Cause["tests"]): Cause {
+function combined(all: Cause["tests"]): Cause {
+  const of = (text: string) => all.map(({ found }) => found).filter(({ cause }) => cause === text);
+  const [main, ...others] = [...new Set(all.map(({ found }) => found.cause))]
+    .map((text) => of(text).reduce(sumOf))
+    .toSorted((a, b) => b.count - a.count);
+  const tests = [...new Set(all.map(({ tally }) => tally))].map((tally) => ({
+    tally,
+    found: all.flatMap((each) => (each.tally === tally ? [each.found] : [])).reduce(sumOf),
+  }));
   const rate = ({ tally, found }: Cause["tests"][number]) => found.count / tally.total;
+  const { count, underLoad } = others.reduce(sumOf, main!);
   return {
-    text,
-    count: tests.reduce((sum, { found }) => sum + found.count, 0),
-    underLoad: tests.reduce((sum, { found }) => sum + found.underLoad, 0),
+    text: main!.cause,
+    count,
+    underLoad,
     tests: tests.toSorted((a, b) => rate(b) - rate(a)),
-    shortest: tests
-      .map(({ found }) => found.shortest)
-      .reduce((best, run) => (run.length < best.length ? run : best)),
+    shortest: others.reduce(
+      // After `merge`, another line may be the commonest than the one that was investigated.
+      (best, { shortest }) => (shortest.failure?.proof && !best.failure?.proof ? shortest : best),
+      main!.shortest,
+    ),
+    otherLines: others.flatMap(({ cause }) => testLine.exec(cause) ?? []),
   };
 }

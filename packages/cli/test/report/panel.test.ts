@@ -40,7 +40,7 @@ function type(command: string): void {
 
 const command = `RAFT_STRESS_SEED=3 RAFT_STRESS_EXPLAIN_BUDGET=1ms '${process.execPath}' '${bin}'`;
 
-describe.runIf(has("tmux"))("the panel", () => {
+describe.runIf(has("tmux", "coreutils"))("the panel", () => {
   let cwd: string;
 
   beforeEach(async () => {
@@ -112,7 +112,7 @@ describe.runIf(has("tmux"))("the panel", () => {
   });
 });
 
-it.runIf(process.platform === "linux" && has("script"))(
+it.runIf(process.platform === "linux" && has("script", "coreutils"))(
   "is not shown on a terminal without a size",
   () => {
     // Without a terminal of its own, `script` creates one with 0 columns.

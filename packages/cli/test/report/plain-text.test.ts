@@ -13,7 +13,7 @@ const texts = {
   annotation: ["::error file=x.ts,line=1::printed", "::error file=x.ts,line=1::printed"],
   erase: ["  ##[group]one\u001b[1A\u001b[2K two", "##\\[group]one\\u001b[1A\\u001b[2K two"],
   separator: ["Error: a\rb\u2028c\n    at f (x.js:1:2)", "Error: a\\rb\\u2028c in f (x.js:1)"],
-  long: [`${"x".repeat(100_000)} the reason`, "x ... (100011 characters) ... x"],
+  long: [`${"x".repeat(100_000)} the reason`, "x ... (100011 characters) ..."],
   "-entity": [
     "&lt;b&gt; ~~got~~ | `x` https://a.org/a_b",
     "&lt;b&gt; ~~got~~ | `x` https://a.org/a_b",
@@ -41,7 +41,7 @@ describe("text that tests print", () => {
   it("is whole in the output, where neither a terminal nor GitHub's runner executes it", () => {
     const lines = `${found.stdout}\n${found.stderr}`.split("\n");
     for (const [, shown] of Object.values(texts))
-      expect(lines.some((line) => line.startsWith("  ") && line.includes(shown))).toBe(true);
+      expect(lines.some((line) => !line.startsWith("::") && line.includes(shown))).toBe(true);
     const commands = lines.filter((line) => /^\s*::|##\[/.test(line));
     expect(commands).toHaveLength(Object.keys(texts).length);
     for (const command of commands) expect(command).toMatch(/^::error title=[^:]+::1 run of /);
@@ -50,11 +50,13 @@ describe("text that tests print", () => {
 
   it("is whole in Markdown and JUnit", () => {
     const markdown = read("summary.md");
-    expect(markdown).toContain("\n### `` &lt;b&gt; ~~got~~ | `x` https://a.org/a_b ``\n");
-    expect(markdown).toContain("\n### `::error file=x.ts,line=#::printed`\n");
-    expect(markdown).toContain("\n##[group]one\\u001b[1A\\u001b[2K two (exit status 1)\n");
+    expect(markdown).toContain(
+      "\n### `` &lt;b&gt; ~~got~~ | `x` https://a.org/a_b (exit status 1) ``\n",
+    );
+    expect(markdown).toContain("\n### `::error file=x.ts,line=1::printed (exit status 1)`\n");
+    expect(markdown).toContain("`##[group]one\\u001b[1A\\u001b[2K two (exit status 1)`");
     const junit = read("junit.xml");
-    expect(junit).toContain("\n  Error: a\\rb\\u2028c in f (x.js:1) (exit status 1)\n");
+    expect(junit).toContain(">Error: a\\rb\\u2028c in f (x.js:1) (exit status 1)\n");
     expect(junit).toContain("&amp;lt;b&amp;gt; ~~got~~ | `x` https://a.org/a_b (exit status 1)");
   });
 

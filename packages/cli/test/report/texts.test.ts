@@ -131,7 +131,7 @@ it("causes of failures", async () => {
       { outcome: "fail", failure: { explanation } },
     ]),
     "a diagram of servers and messages": lines([exchange], { width: 70 }),
-    "no room for a diagram": lines([exchange], { width: 60 }),
+    "no room for a diagram": lines([exchange], { width: 50 }),
     "the position of an error": lines([{ outcome: "crash", place: "raft.ts:8:11 (vote)" }]),
     "no failure rate after --fail-fast, because it would be biased": lines(
       [...many(36, {}), { outcome: "fail" }, {}],

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, symlinkSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
@@ -33,10 +33,12 @@ async function outputOf(line: string, cwd: string): Promise<string> {
     .replaceAll(fileOf("."), "/repository")
     .replaceAll(/^(\d+ runs? in ).*/gm, "$1# s")
     .replaceAll(/^(versions|code hash|real milliseconds): .*/gm, "$1: #")
-    .replaceAll(/^ {2}load: .*\n/gm, "");
+    .replaceAll(/^ {2}load: .*\n(?: {12}.*\n)?/gm, "");
   const shown = line.includes("--exec") ? text.replaceAll(/\d\.\d\d(?= ± | │$)/gm, "#.##") : text;
   return `${shown === "" ? "" : `${shown}\n`}${exitCode === 0 ? "" : `exit status ${exitCode}\n`}`;
 }
+
+const isSource = (path: string) => !/(?:node_modules|tsconfig\.json)$/.test(path);
 
 const names = readdirSync(here).filter((name) => name.endsWith(".txt"));
 
@@ -45,7 +47,8 @@ it.runIf(has("coreutils")).concurrent.for(names)(
   { timeout: 300_000 },
   async (name, { expect }) => {
     const cwd = newDirectory();
-    symlinkSync(fileOf("examples"), join(cwd, "examples"));
+    // Behind a link, places would have the path of the repository.
+    cpSync(fileOf("examples"), join(cwd, "examples"), { recursive: true, filter: isSource });
     symlinkSync(fileOf("packages/cli/test/fixtures"), join(cwd, "fixtures"));
     const transcript: string[] = [];
     for (const line of readFileSync(join(here, name), "utf8").match(/^\$.*$/gm) ?? []) {

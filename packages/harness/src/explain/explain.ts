@@ -155,8 +155,8 @@ export function explanationLines({ sentence, facts, steps }: Explanation): reado
   return [
     `why: ${sentence}`,
     ...facts.map((fact) => `  ${fact}`),
-    ...steps.map(({ event, atMs, text, place, isCause }) => {
-      const where = place === undefined ? "" : `  ${place}`;
+    ...steps.map(({ event, atMs, text, place, caller, isCause }) => {
+      const where = place === undefined ? "" : `  ${place}${caller ? `, from ${caller}` : ""}`;
       return `  #${event}  ${seconds(atMs)}  ${text}${where}${isCause ? "  <- cause" : ""}`;
     }),
   ];

@@ -25,12 +25,16 @@ export interface Step {
   readonly atMs: number;
   /** The server that acted; undefined for the test. */
   readonly server?: number;
+  /** The group of `server` and `from`, if a Go test has several. */
+  readonly group?: number;
   /** The sender of the message that arrived in this event. */
   readonly from?: number;
   readonly text: string;
   readonly action?: Action;
   /** The line of the user's statement that made the step, e.g. `raft.ts:238`, if known. */
   readonly place?: string;
+  /** The line that has called the function of `place`, if that is a helper. */
+  readonly caller?: string;
   /** Whether the server's state became wrong in this event. */
   readonly isCause?: boolean;
 }

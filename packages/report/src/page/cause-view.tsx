@@ -1,4 +1,5 @@
 import { useState } from "preact/hooks";
+import type { CodeRow } from "../data.ts";
 import type { Place } from "./location.ts";
 import type { PackedRun, PageCause } from "./run-model.ts";
 import { RunView } from "./run-view.tsx";
@@ -17,6 +18,15 @@ export function CauseView({ cause, place, goTo }: CauseProps) {
     <article>
       <h2>{cause.sentence}</h2>
       {cause.source !== undefined && <p class="faint">{cause.source}</p>}
+      {cause.proof !== undefined && (
+        <section class="proof">
+          <p>{cause.proof.sentence}</p>
+          <CodeRows rows={cause.proof.rows} />
+          {cause.proof.withGoTest !== undefined && (
+            <p class="faint">with plain go test: {cause.proof.withGoTest}</p>
+          )}
+        </section>
+      )}
       {cause.facts.map((fact) => (
         <p key={fact}>{fact}</p>
       ))}
@@ -24,6 +34,14 @@ export function CauseView({ cause, place, goTo }: CauseProps) {
       <p class="faint">
         {cause.tests.map((row) => `${row.test}: ${row.failed} of ${row.total}`).join(" · ")}
       </p>
+      <CodeRows rows={cause.sites ?? []} />
+      {cause.plan !== undefined && (
+        <ol class="plan" aria-label="plan">
+          {cause.plan.map((step, position) => (
+            <li key={position}>{step}</li>
+          ))}
+        </ol>
+      )}
       <KeyEvents cause={cause} selected={place.event} select={(event) => goTo({ event, run: 1 })} />
       <Commands commands={cause.commands} />
       {run !== undefined && (
@@ -72,6 +90,21 @@ export function CauseView({ cause, place, goTo }: CauseProps) {
   );
 }
 
+function CodeRows({ rows }: { readonly rows: readonly CodeRow[] }) {
+  if (rows.length === 0) return null;
+  return (
+    <div class="code-rows">
+      {rows.map(({ text, place, source }, position) => (
+        <div key={position}>
+          <span>{text}</span>
+          <code class="faint">{place}</code>
+          <code>{source}</code>
+        </div>
+      ))}
+    </div>
+  );
+}
+
 interface KeyEventsProps {
   readonly cause: PageCause;
   readonly selected: number | undefined;
@@ -82,13 +115,14 @@ function KeyEvents({ cause, selected, select }: KeyEventsProps) {
   if (cause.keyEvents.length === 0) return null;
   return (
     <ol class="key-events">
-      {cause.keyEvents.map(({ event, atMs, text, place, isCause }, position) => (
+      {cause.keyEvents.map(({ event, atMs, text, place, caller, source, isCause }, position) => (
         <li key={position} class={isCause ? "cause" : ""}>
           <button type="button" aria-current={event === selected} onClick={() => select(event)}>
             <span class="faint">{(atMs / 1000).toFixed(3)} s</span>
             <span class="faint">#{event}</span>
             <span>{text}</span>
-            {place !== undefined && <code>{place}</code>}
+            {place !== undefined && <code>{caller ? `${place}, from ${caller}` : place}</code>}
+            {source !== undefined && <samp>{source}</samp>}
           </button>
         </li>
       ))}

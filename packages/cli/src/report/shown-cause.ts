@@ -1,0 +1,135 @@
+// Decides what is said of a cause, so that nothing is said twice. The block and report.html both
+// show this.
+import { existsSync } from "node:fs";
+import { basename, resolve } from "node:path";
+import type { Site } from "@raft-stress/go/diagnose";
+import type { Step } from "@raft-stress/harness";
+import { shownPath } from "@raft-stress/harness/results";
+import type { Investigations } from "../reduce/investigate.ts";
+import type { RunFailure } from "../results/run-result.ts";
+import { type Cause, type FailedRun, failedRun, sumOf } from "../results/tally.ts";
+
+export interface ShownCause {
+  /** The run that stands for the cause. */
+  readonly run: FailedRun;
+  readonly failure: RunFailure;
+  /** The cause with the values of that run. For an invariant, its name and section. */
+  readonly headline: string;
+  /** What went wrong, unless the headline says so. */
+  readonly sentences: readonly string[];
+  /** The most important first. One that is also an event stands for that event. */
+  readonly facts: readonly (string | Step)[];
+  /** Oldest first. */
+  readonly steps: readonly Step[];
+  /** Where the run failed, if that is neither among the sites nor among the steps. */
+  readonly place: string | undefined;
+  readonly sites: readonly Site[];
+  /** The subtests with their numbers of failures, the highest first; none if there is only one. */
+  readonly subtests: readonly (readonly [string, number])[];
+}
+
+interface Context {
+  readonly explained?: Investigations | undefined;
+  /** The directory of the tested Go package. */
+  readonly packageDirectory?: string | undefined;
+}
+
+export function shownCause(cause: Cause, { explained, packageDirectory }: Context): ShownCause {
+  const investigation = explained?.get(cause.text);
+  const [recorded] = investigation?.failing ?? [];
+  const run = recorded?.failure ? failedRun(recorded, investigation!.log) : cause.shortest;
+  const failure = failureOf(run, cause.text);
+  const { explanation, evidence = [], sites = [], source } = failure;
+  const counts = cause.tests.map(({ found }) => found).reduce(sumOf).subtests ?? {};
+  const subtests = Object.entries(counts).toSorted(([, a], [, b]) => b - a);
+  const said = sentencesOf(failure, cause.text, subtests.length > 1);
+  const steps = withoutRepeats(explanation?.steps ?? evidence, said.all);
+  const known = [...sites, ...steps, ...(failure.proof?.lines ?? [])];
+  const openable = (text: string) => withPath(text, known, packageDirectory);
+  const facts = [...new Set(explanation?.facts)]
+    .filter((fact) => !said.all.includes(fact))
+    .map((fact) => steps.find(({ text }) => text === fact.replace(because, "")) ?? fact);
+  const place = failure.place && openable(failure.place);
+  const isPlaceShown = [...sites, ...steps].some((each) => each.place === place?.split(" (")[0]);
+  const headline = openable(said.headline);
+  return {
+    run,
+    failure,
+    headline: source === undefined ? headline : `${headline} (${source})`,
+    sentences: said.sentences,
+    facts,
+    steps,
+    place: isPlaceShown ? undefined : place,
+    sites: sites.filter(({ place, source }) => source || !headline.startsWith(`${place}:`)),
+    subtests: subtests.length > 1 ? subtests : [],
+  };
+}
+
+const because = /^this happened because /;
+
+/** A run with several data races stands for each of them. */
+function failureOf({ failure, outcome }: FailedRun, cause: string): RunFailure {
+  if (failure === undefined) return { cause: outcome, reason: outcome };
+  const other = failure.further?.find((each) => each.cause === cause);
+  return other === undefined ? failure : { ...failure, ...other };
+}
+
+/** If the reason is the cause with its numbers, it is the headline. */
+function sentencesOf(failure: RunFailure, cause: string, hasSubtests: boolean) {
+  const { property, explanation, subtests = [] } = failure;
+  const reason = property === undefined ? failure.reason : withoutStart(failure.reason, property);
+  const [first = "", ...others] = reason.split("\n");
+  const own = hasSubtests ? first.replace(` in ${subtests[0]}`, "") : first;
+  const sentences = explanation ? [explanation.sentence] : [first, ...others];
+  const isCause = (text: string) => hasWordsOf(text, failure.cause) || hasWordsOf(text, cause);
+  const instance = [...(explanation ? [explanation.sentence] : []), own].find(isCause);
+  const headline = instance === undefined ? cause : instance.replace(/(?<!\.)\.$/, "");
+  return {
+    headline,
+    sentences: sentences.filter((text) => !isCause(text) && !cause.includes(text)),
+    all: [headline, ...sentences].map((text) => text.replace(/\.$/, "")),
+  };
+}
+
+function withoutStart(reason: string, property: string): string {
+  return reason.startsWith(`${property}: `) ? reason.slice(property.length + 2) : reason;
+}
+
+/** Reports whether a text contains a cause, with anything in the place of each `#`. */
+function hasWordsOf(text: string, cause: string): boolean {
+  const spaced = text.replaceAll(/\s+/g, " ");
+  // Both may lack their middle, and a temporary path is masked with its folder.
+  const parts = cause.replace(/ \.\.\. \(# characters\) \.\.\. .*/, "").split(/(?:\/tmp\/)?#/);
+  const limit = cause.length > 400 ? 3 : parts.length;
+  let at = 0;
+  return parts.slice(0, limit).every((part) => {
+    const found = spaced.indexOf(part, at);
+    at = found + part.length;
+    return found !== -1;
+  });
+}
+
+/** Of equal events the last one is kept. The last event does not repeat a sentence. */
+function withoutRepeats(steps: readonly Step[], said: readonly string[]): readonly Step[] {
+  const isSame = (a: Step, b: Step) => a.text === b.text && (!a.place || a.place === b.place);
+  return steps
+    .filter((step, i) => step.isCause || !steps.slice(i + 1).some((later) => isSame(step, later)))
+    .flatMap((step, i, all) => {
+      if (i < all.length - 1 || !said.includes(step.text.replace(/\.$/, ""))) return [step];
+      return all.length === 1 && !step.place ? [] : [{ ...step, text: "the run fails here" }];
+    });
+}
+
+/** Go names only the file. Gives a place at the start of a text the path that editors need. */
+function withPath(
+  text: string,
+  known: readonly { readonly place?: string | undefined }[],
+  directory: string | undefined,
+): string {
+  const name = /^[^\s/\\:]+\.go(?=:\d)/.exec(text)?.[0];
+  if (name === undefined) return text;
+  const files = known.flatMap(({ place }) => place?.replace(/:\d+$/, "") ?? []);
+  const own = directory === undefined ? [] : [resolve(directory, name)].filter(existsSync);
+  const path = [...files, ...own.map(shownPath)].find((file) => basename(file) === name);
+  return `${path ?? name}${text.slice(name.length)}`;
+}

@@ -1,0 +1,21 @@
+import { readFileSync } from "node:fs";
+import type { RunFailure } from "./run-result.ts";
+
+/** Returns the text of the lines that experiments have proven, by place; undefined if none. */
+export function provenSources({ proof, explanation }: RunFailure) {
+  const causes = explanation?.steps.filter(({ isCause }) => isCause) ?? [];
+  const found = [...(proof?.lines ?? []), ...causes].flatMap(({ place }) => {
+    const source = place && sourceAt(place);
+    return source ? [[place, source] as const] : [];
+  });
+  return found.length === 0 ? undefined : Object.fromEntries(found);
+}
+
+function sourceAt(place: string): string | undefined {
+  const [, file = "", line] = /^(.*):(\d+)$/.exec(place) ?? [];
+  try {
+    return readFileSync(file, "utf8").split("\n")[Number(line) - 1]?.trim().slice(0, 200);
+  } catch {
+    return undefined;
+  }
+}
