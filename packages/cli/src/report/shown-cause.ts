@@ -1,7 +1,7 @@
 // Decides what is said of a cause, so that nothing is said twice. The block and report.html both
 // show this.
 import { existsSync } from "node:fs";
-import { basename, resolve } from "node:path";
+import { basename, isAbsolute, resolve } from "node:path";
 import type { Site } from "@raft-stress/go/diagnose";
 import type { Step } from "@raft-stress/harness";
 import { shownPath } from "@raft-stress/harness/results";
@@ -131,5 +131,6 @@ function withPath(
   const files = known.flatMap(({ place }) => place?.replace(/:\d+$/, "") ?? []);
   const own = directory === undefined ? [] : [resolve(directory, name)].filter(existsSync);
   const path = [...files, ...own.map(shownPath)].find((file) => basename(file) === name);
-  return `${path ?? name}${text.slice(name.length)}`;
+  // An absolute path would fill the line.
+  return `${path === undefined || isAbsolute(path) ? name : path}${text.slice(name.length)}`;
 }
