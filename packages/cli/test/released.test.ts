@@ -72,7 +72,7 @@ it.runIf(has("go"))("continues the Go runs and the history of 130dbe55", async (
   const { stdout, exitCode } = await start([...args, "--resume", "go", "-n", "12"], { cwd, env });
   expect(stdout).toMatch(/\n6 runs in .* after 6 earlier ones/);
   // Old and new failures have one cause, and the history knows it.
-  expect(stdout.match(/^flaky_test.go:12: unlucky$/gm)).toHaveLength(1);
+  expect(stdout.match(/^(?:\S+\/)?flaky_test.go:12: unlucky$/gm)).toHaveLength(1);
   expect(exitCode).toBe(1);
   expect((await start(["history", "history.jsonl"], { cwd })).stdout).toContain("TestUnlucky");
 });

@@ -44,7 +44,7 @@ export async function explainCauses(
     if (proven !== undefined) {
       const { result, log } = proven;
       found.set(cause.text, { failing: [result], passing: undefined, failureRates: [], log });
-      replaceShortest(tally, cause.shortest, failedRun(result, log));
+      replaceShortest(tally, cause, failedRun(result, log));
       continue;
     }
     if (cause.shortest.outcome === "timeout") continue;
@@ -53,7 +53,7 @@ export async function explainCauses(
     const [shortest, original] = investigation.failing;
     const log = original === undefined ? cause.shortest.log : saveLog(shortest!, name);
     found.set(cause.text, { ...investigation, log });
-    if (shortest !== undefined) replaceShortest(tally, cause.shortest, failedRun(shortest, log));
+    if (shortest !== undefined) replaceShortest(tally, cause, failedRun(shortest, log));
   }
   return found;
 }
@@ -70,9 +70,12 @@ function untilCancelled(executor: Executor, signal: AbortSignal): RunExecutor {
   };
 }
 
-function replaceShortest({ tests }: Tally, former: FailedRun, shortest: FailedRun): void {
-  for (const { causes } of tests)
-    for (const cause of causes.values()) if (cause.shortest === former) cause.shortest = shortest;
+/** A run with several data races is the shortest of several causes. Only this one gets another. */
+function replaceShortest({ tests }: Tally, { text, shortest: former }: Cause, shortest: FailedRun) {
+  for (const { causes } of tests) {
+    const cause = causes.get(text);
+    if (cause?.shortest === former) cause.shortest = shortest;
+  }
 }
 
 /** Reports whether the shortest run of a cause can be repeated: not if its thread was lost. */

@@ -40,7 +40,7 @@ describe("merge", () => {
     expect(results(merged.stdout)).toEqual(results(whole.stdout));
     expect(merged.stdout).toContain("\n14 runs in 3 shards\n");
     // Explained with positions in the source code, as the shard was.
-    expect(merged.stdout).toMatch(/ starts an election in term \d+ \([\w./-]+:\d+\)\n/);
+    expect(merged.stdout).toMatch(/ starts an election in term \d+\s+[\w./-]+:\d+\n/);
     expect(readFileSync(join(cwd, "junit.xml"), "utf8")).toContain("<failure ");
   });
 

@@ -51,7 +51,7 @@ describe.runIf(has("go"))("a Go test", { timeout: 300_000 }, () => {
     const both = await run("TestPasses", "TestSkips", "--until", "50%@90%");
     expect(both.stdout).toContain(
       "Shown: the failure rate of every test that ran is below 50% (90% confidence) on simulated " +
-        "schedules\nSkipped by the test itself: TestSkips\n",
+        "schedules\nSkipped in every run: TestSkips\n",
     );
     expect(both.exitCode).toBe(0);
     const alone = await run("TestSkips", "--require", "50%@90%");

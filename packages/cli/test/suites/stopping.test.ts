@@ -97,7 +97,7 @@ describe.runIf(has("coreutils", "ps"))("-T", () => {
       cwd,
       env: waitForRun,
     });
-    expect(stdout).toContain("\nstill running after 300ms (--timeout)\n");
+    expect(stdout).toContain("\nstill running after 300ms (--timeout); ");
     expect(stdout).toContain("; SIGUSR1 did not end it within 300ms, it was killed");
     expect(readFileSync(join(cwd, "logs", "T_0.log"), "utf8")).toContain(
       "sent SIGUSR1\nraft-stress: still running 0.3 s after SIGUSR1: killed with all its " +

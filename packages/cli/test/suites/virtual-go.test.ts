@@ -314,7 +314,7 @@ func TestPolls(t *testing.T) {
 
     const polls = await start(["--go", ".", "TestPolls", "-n", "1", "-T", "5s"], { cwd });
     expect(polls.stdout).toMatch(
-      /\nstill running after 5s of virtual time .* in parts\.TestPolls /,
+      /\nstill running after 5s of virtual time .* in parts\.TestPolls\s/,
     );
   });
 });

@@ -281,7 +281,7 @@ export function makeRaft(env) {
       ),
     );
     const replayed = await start(["replay", "logs/TestBasicAgree2B_0.log"], { cwd });
-    expect(replayed.stdout).toContain("\nthrew in a setTimeout callback: Error: no\n");
+    expect(replayed.stdout).toContain(" threw in a setTimeout callback: Error: no\n");
     expect(replayed.stdout).toContain(/trace hash: ([0-9a-f]{16})/.exec(log)![1]!);
   });
 
