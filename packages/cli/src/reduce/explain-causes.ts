@@ -79,8 +79,9 @@ function replaceShortest({ tests }: Tally, { text, shortest: former }: Cause, sh
 }
 
 /** Reports whether the shortest run of a cause can be repeated: not if its thread was lost. */
-function canBeRepeated({ shortest: { outcome, length, failure } }: Cause): boolean {
-  // The limit of a Go test is virtual time.
-  const isVirtual = outcome !== "timeout" || failure?.kind === "timeout";
-  return length > 0 && failure !== undefined && outcome !== "nondeterministic" && isVirtual;
+function canBeRepeated({ shortest: { outcome, length, failure, external } }: Cause): boolean {
+  // On the virtual clock, a Go test may have no event, and its limit is virtual time.
+  if (failure?.kind !== undefined && external === undefined)
+    return outcome !== "nondeterministic" && failure.kind !== "spinning";
+  return length > 0 && failure !== undefined && ["fail", "stuck", "crash"].includes(outcome);
 }

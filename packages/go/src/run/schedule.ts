@@ -111,7 +111,8 @@ export function scheduleOf(run: ScheduledRun, isLab: boolean): Schedule {
   const bits = Number.parseInt(seed.slice(-2), 16);
   const random = createHash("sha256").update(seed).digest();
   const mix = mixOf(kinds, isHarsh, isLab);
-  const chosen: Schedule = mix[(random[0]! * 4 + (bits % 4)) % mix.length]!;
+  const chosen: Schedule =
+    mix[(kinds ? random.readUInt16LE(12) : (bits % 4) + 4 * (bits >> 7)) % mix.length]!;
   const hasTimes = kinds?.includes("times") ?? !isLab;
   const common = {
     order: chosen.order ?? orders[(bits >> 2) % orders.length]!,

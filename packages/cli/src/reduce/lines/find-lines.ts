@@ -52,7 +52,10 @@ export async function findLines(trials: Trials, tested: Tested): Promise<Reducti
     isInModule(line) && !isTester(line) && !/_test\.go$/.test(line.file);
   const setting = { trials, base, isLab, isTester, virtualMs: trials.first.virtualMs };
   const best = switches && (await searchLines(switches, setting, isOwn));
-  const isShown = (line: Line) => !isTester(line) || line.file.endsWith("_test.go");
+  const isShown = (line: Line) =>
+    isTester(line)
+      ? line.file.endsWith("_test.go")
+      : isInModule(line) || best!.lines.some(({ found }) => found.file === line.file);
   const proven = best && (await proveLines(best, setting, control, seeds, isShown));
   if (proven) return proven;
   if (control.rate.failed > 0 || switches?.count === 0) return plainly(withoutSwitch());

@@ -29,7 +29,7 @@ export interface Setting {
   isTester(line: SwitchedLine): boolean;
 }
 
-const roundMs = [0.1, 1, 2, 3, 5, 10, 20, 30, 50, 100, 200, 500, 1000, 2000];
+const roundMs = [1, 2, 3, 5, 10, 20, 30, 50, 100, 200, 500, 1000, 2000];
 
 /** Returns the ways to make a line slow, the simplest first. */
 function waysFor(found: SwitchedLine, { isLab, virtualMs, isTester }: Setting): TunedLine[] {
@@ -98,7 +98,21 @@ export async function tune(
     const candidate = await score(each, setting, tries);
     if (candidate.score > (best?.score ?? 0)) best = candidate;
   }
-  return best && withoutNeedless(best, setting, tries);
+  return best && withShortDelay(await withoutNeedless(best, setting, tries), setting, tries);
+}
+
+/** The shortest delay says how tight the timing is. */
+async function withShortDelay(best: Candidate, setting: Setting, tries: number) {
+  const [line, other] = best.lines;
+  if (other !== undefined || best.score < goodScore) return best;
+  let shortest = best;
+  for (const delayMs of roundMs.filter((ms) => ms >= 1 && ms < (line!.delayMs ?? 0)).reverse()) {
+    if (setting.trials.runsLeft < 100) break;
+    const shorter = await score([{ ...line!, delayMs }], setting, tries);
+    if (shorter.score < goodScore) break;
+    shortest = shorter;
+  }
+  return shortest;
 }
 
 /** A line may have been needed for the schedule of one run, and not be needed beside slow lines. */

@@ -12,13 +12,17 @@ type Row = NonNullable<Proof["lines"]>[number];
 export const shortPlace = ({ file, line }: Line) => `${basename(file)}:${line}`;
 const placeOf = ({ file, line }: Line) => `${shownPath(file)}:${line}`;
 
-/** Returns the text of a line; empty if its file cannot be read. */
-export function sourceOf({ file, line }: Line): string {
+function linesUpTo({ file, line }: Line): readonly string[] {
   try {
-    return readFileSync(file, "utf8").split("\n")[line - 1]?.trim() ?? "";
+    return readFileSync(file, "utf8").split("\n").slice(0, line);
   } catch {
-    return "";
+    return [];
   }
+}
+
+/** Returns the text of a line; empty if its file cannot be read. */
+export function sourceOf(line: Line): string {
+  return linesUpTo(line)[line.line - 1]?.trim() ?? "";
 }
 
 const ordinals = new Intl.PluralRules("en", { type: "ordinal" });
@@ -47,8 +51,8 @@ export function clauseOf(slow: SlowLine): string {
 
 export function rowOf(slow: TunedLine): Row {
   const text = {
-    before: `${late(slow)} before`,
-    after: `${late(slow)} after`,
+    before: `${late(slow)} before this line`,
+    after: `${late(slow)} after this line`,
     start: `starts ${slow.delayMs === 0 ? "last" : late(slow)}`,
     reply: `its reply is ${late(slow)}`,
   }[slow.phase];
@@ -65,15 +69,29 @@ export function meanwhileRows(
   { meanwhile }: Switches,
   isShown: (line: Line) => boolean,
 ): readonly Row[] {
-  const all = meanwhile.filter(isShown);
+  const all = meanwhile.filter((line) => isShown(line) && sourceOf(line) !== "");
   const sharing = all.filter(({ isSameLock }) => isSameLock);
   // An unlock or the end of a wait says less than what the goroutine did next.
   const acts = all.filter(({ phase }) => phase !== "after");
   const chosen = [sharing, acts, all].find(({ length }) => length > 0) ?? [];
-  const text = chosen === sharing ? "meanwhile, with the same lock" : "meanwhile";
-  const places = [...new Set(chosen.map(placeOf))];
-  const shown = chosen === sharing ? places.slice(0, mostMeanwhile) : places.slice(-mostMeanwhile);
-  return shown.map((place) => ({ place, text }));
+  const lines = [...new Map(chosen.map((line) => [placeOf(line), line])).values()];
+  const shown = chosen === sharing ? lines.slice(0, mostMeanwhile) : lines.slice(-mostMeanwhile);
+  return shown.map((line) => ({ place: placeOf(line), text: `meanwhile: ${actAt(line)}` }));
+}
+
+const longestAct = 44;
+
+/** A call of Lock says nothing, so its function stands for it. */
+function actAt(line: Line): string {
+  const lines = linesUpTo(line);
+  const source = sourceOf(line).replace(/\s+\/\/.*| \{$/, "");
+  const [, name] =
+    /^func (?:\(.*?\) )?(\w+)/.exec(lines.findLast((text) => /^func /.test(text)) ?? "") ?? [];
+  const act =
+    name && /^[\w.]+Lock\(\)$/.test(source)
+      ? `${name} takes ${source.replace(/\.R?Lock\(\)/, "")}`
+      : source;
+  return act.length > longestAct ? `${act.slice(0, longestAct - 3)}...` : act;
 }
 
 /** Says where a sleep has the effect of a slow line; undefined if no place has. */

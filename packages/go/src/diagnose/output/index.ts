@@ -19,7 +19,6 @@ export {
   howFar,
   isUnfinished,
   judgeVirtualRun,
-  missedDeadline,
   wasOverloaded,
   whereStopped,
 } from "./virtual-outcome.ts";

@@ -137,14 +137,6 @@ export function wasOverloaded({ exitCode, stopped, virtualMs = 0, idleMs }: GoRu
   return exitCode !== 0 && stopped === undefined && idleMs !== undefined && idleMs < virtualMs / 2;
 }
 
-/** Messages of tests, also those of the labs, that have waited for something in vain. */
-const deadlines = /timed? ?out|deadline|took (?:longer|too)|too slow|reach agreement|got none/i;
-
-/** Reports whether a failure is one that slowness can cause. Others are faults at any speed. */
-export function missedDeadline({ outcome, failure }: Verdict): boolean {
-  return outcome === "timeout" || (failure?.kind === "failed" && deadlines.test(failure.reason));
-}
-
 /** A violated invariant has ended the run with a panic where the message was sent. */
 function violationVerdict(finding: NonNullable<GoRun["violation"]>, text: string): Verdict {
   const { sentence, isLate, ...details } = finding;
