@@ -12,7 +12,13 @@ export type Action =
   /** It assigned a part of its state. */
   | { readonly kind: "set"; readonly part: StatePart }
   /** Its handling of a message changed a part of its state, or failed to. */
-  | { readonly kind: "handle"; readonly part: StatePart };
+  | { readonly kind: "handle"; readonly part: StatePart }
+  /** It changed a part of its state, or a variable of `explain/variables.ts`. */
+  | { readonly kind: "write"; readonly name: string }
+  /** It handled a message that concerns that part or variable, and left it as it was. */
+  | { readonly kind: "keep"; readonly name: string }
+  /** It called save() or write() of its persister. */
+  | { readonly kind: "save" };
 
 export const answers: Action = { kind: "answer" };
 export const sends = (rpc: RpcName): Action => ({ kind: "send", rpc });

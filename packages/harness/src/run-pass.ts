@@ -109,7 +109,7 @@ export async function runPass(
 
   const service = test.service?.of(kv);
   const cluster = new Cluster(simulation, makeRaft, { ...setup, monitor, service });
-  observer?.attach?.((server) => cluster.raft(server)?.inspect?.());
+  observer?.attach?.((server) => cluster.raft(server));
   const lab = new Lab(simulation, cluster, test);
   const script = runScript(lab, test, kv);
   let notes: readonly string[] = [];

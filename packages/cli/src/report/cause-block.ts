@@ -34,7 +34,7 @@ export function causeBlock(cause: Cause, options: ClosingOptions): readonly stri
   const isProven = proof?.lines !== undefined || proof?.rate !== undefined;
   const head = [
     ...excerpt.map((line) => `    ${cut(line, width - 4)}`),
-    ...(isProven ? [...prose(proof.sentence), ...proofLines(shown, width)] : []),
+    ...(isProven ? [...balanced(`  ${proof.sentence}`, width), ...proofLines(shown, width)] : []),
     ...prose(frequency(cause, options.goal.maxFailures)),
     ...sentences.flatMap(prose),
     ...(failure.explanation ? [] : timeline.map((line) => `    ${line}`)),
@@ -52,6 +52,14 @@ export function causeBlock(cause: Cause, options: ClosingOptions): readonly stri
   ];
   const room = usualLines - fitted(headline, width).length - head.length - tail.length;
   return [headline, ...head, ...evidenceLines(shown, plan, width, room), ...tail];
+}
+
+/** Wraps a sentence before its last clause if that takes no more lines: `, and in 0 of 20`. */
+function balanced(text: string, width: number): readonly string[] {
+  const lines = fitted(text, width);
+  const at = text.lastIndexOf(", ") + 1;
+  const clauses = [...fitted(text.slice(0, at), width), ...fitted(`   ${text.slice(at)}`, width)];
+  return at > 0 && clauses.length === lines.length ? clauses : lines;
 }
 
 const labelWidth = "  replay: ".length;
@@ -114,7 +122,12 @@ function siteLines(shown: ShownCause, width: number): readonly string[] {
   const isTold = (at: string) =>
     steps.some((step) => step.place === at) ||
     facts.some((fact) => typeof fact === "string" && `${fact} `.includes(` ${at} `));
-  const untold = shown.sites.filter((site) => !isTold(site.place));
+  const untold = shown.sites
+    .filter((site) => !isTold(site.place))
+    // A caller needs the line that it calls above it.
+    .map((site, i) =>
+      i === 0 && site.role === "from" && !place ? { ...site, role: "caller" } : site,
+    );
   // Events need the room more than the way from the test.
   const sites = steps.length > 0 ? untold.slice(0, failure.kind === "panic" ? 2 : 1) : untold;
   const column = Math.max(...sites.map((site) => site.place.length)) + 2;

@@ -7,6 +7,8 @@ import { spaceTimeDiagram } from "./space-time-diagram.ts";
 interface Row {
   readonly text: string;
   readonly place?: string | undefined;
+  /** The line that has called that of `place`. It is shown beside a second line of the text. */
+  readonly caller?: string | undefined;
   /** The code at that place, if the line is proven. */
   readonly below?: string | undefined;
 }
@@ -43,13 +45,19 @@ export function rowLines(rows: readonly Row[], width: number): readonly (readonl
   const column = Math.max(
     ...texts.flatMap((lines, i) => (rows[i]!.place ? lines.map(({ length }) => length) : [])),
   );
-  return rows.map(({ place, below }, i) => {
+  return rows.map(({ place, caller, below }, i) => {
     const [first, ...others] = texts[i]!;
     const code = below ? [cut(below, width)] : [];
     if (place === undefined) return [first!, ...others, ...code];
-    return hasColumn
-      ? [`${first!.padEnd(column)}${gap}${place}`, ...others, ...code]
-      : [first!, ...others, `  ${place}`, ...code];
+    if (!hasColumn) return [first!, ...others, `  ${place}`, ...code];
+    const isInSameFile = caller?.startsWith(place.replace(/\d+$/, ""));
+    const from = caller && `from ${isInSameFile ? caller.replace(/.*:/, "line ") : caller}`;
+    const hasFrom = from && others.length > 0 && column + gap.length + from.length <= width;
+    const places = hasFrom ? [place, from] : [place];
+    const lines = [first!, ...others].map((line, at) =>
+      at < places.length ? `${line.padEnd(column)}${gap}${places[at]}` : line,
+    );
+    return [...lines, ...code];
   });
 }
 
@@ -65,10 +73,10 @@ export function stepLines(
   remark: string,
   sources: Readonly<Record<string, string>> = {},
 ): readonly string[] {
-  const rows = steps.map(({ text, place, isCause }) => {
+  const rows = steps.map(({ text, place, caller, isCause }) => {
     const source = isCause && place ? sources[place] : undefined;
-    if (source !== undefined) return { text, place, below: `^ cause: ${source}` };
-    return { text: isCause ? `${text}  <-\u00a0cause` : text, place };
+    if (source !== undefined) return { text, place, caller, below: `^ cause: ${source}` };
+    return { text: isCause ? `${text}  <-\u00a0cause` : text, place, caller };
   });
   const numbers = padded(steps.map(({ event }) => `#${event}`));
   const times = padded(steps.map(({ atMs }) => seconds(atMs)));

@@ -5,6 +5,8 @@ export interface Fault {
   readonly edits: readonly (readonly [before: string, after: string])[];
   /** Default: examples/lab-style/raft.ts. */
   readonly file?: string;
+  /** Whether matchIndex gets another name, so that it cannot be read. */
+  readonly hidesMatchIndex?: boolean;
 }
 
 const members = "examples/members/raft.ts";
@@ -218,5 +220,40 @@ export const earlier: Readonly<Record<string, Fault>> = {
       ["this.observeTerm(args.term);\n    const { lastIndex,", "const { lastIndex,"],
       ["const voteIsFree", "await sleep(80);\nthis.observeTerm(args.term);\nconst voteIsFree"],
     ],
+  },
+};
+
+const twoCopies = {
+  test: "TestFigure8Unreliable2C",
+  edits: [["ascending.length - this.majority", "ascending.length - 2"]],
+} as const;
+
+/** Faults whose runs have a clue that may be a coincidence, or whose value is wrong for long. */
+export const clues: Readonly<Record<string, Fault>> = {
+  "two copies suffice, and a reply happens to be overtaken": twoCopies,
+  "the same, if matchIndex cannot be read": { ...twoCopies, hidesMatchIndex: true },
+  "a leader takes its own last index for a matchIndex that cannot be read": {
+    ...earlier["a leader takes its own last index for matchIndex"]!,
+    hidesMatchIndex: true,
+  },
+  "a leader does not count itself": {
+    test: "TestFailAgree2B",
+    edits: [["this.recordMatch(this.env.me, this.log.lastIndex);", ""]],
+  },
+  "a follower commits only if the request has entries": {
+    test: "TestBasicAgree2B",
+    edits: [["this.commitUpTo(Math.min(", "if (args.entries.length) this.commitUpTo(Math.min("]],
+  },
+  "a heartbeat does not restart the election timer": {
+    test: "TestRPCBytes2B",
+    edits: [['"follower";\n    this.resetElectionTimer();', '"follower";']],
+  },
+  "a server keeps its vote in a new term": {
+    test: "TestReElection2A",
+    edits: [["this.votedFor = undefined;", ""]],
+  },
+  "the election timeout is shorter than a round trip": {
+    test: "TestUnreliableAgree2C",
+    edits: [["{ min: 350, max: 700 }", "{ min: 12, max: 16 }"]],
   },
 };

@@ -5,14 +5,15 @@ import { expect, it } from "vitest";
 import { bundle } from "../../testing/raft-thread.mjs";
 import { newDirectory } from "../support/command.ts";
 import { fileOf, jobsOf, runAll } from "../support/rafts.ts";
-import { earlier, type Fault, misblamed, misplaced } from "./faults.ts";
+import { clues, earlier, type Fault, misblamed, misplaced } from "./faults.ts";
 
 /** A thread that has loaded the Rafts of other tests has too many statements to watch. */
 const ownThread = "explanations";
 const seeds = Array.from({ length: 40 }, (_, i) => i + 1);
 
 /** Runs the test of a fault until it fails, and explains that run. */
-async function failureOf({ test, edits, file = "examples/lab-style/raft.ts" }: Fault) {
+async function failureOf(fault: Fault) {
+  const { test, edits, file = "examples/lab-style/raft.ts" } = fault;
   const directory = newDirectory();
   cpSync(dirname(fileOf(file)), directory, { recursive: true });
   const path = join(directory, basename(file));
@@ -21,7 +22,7 @@ async function failureOf({ test, edits, file = "examples/lab-style/raft.ts" }: F
     expect(code).toContain(before);
     code = code.replace(before, after);
   }
-  writeFileSync(path, code);
+  writeFileSync(path, fault.hidesMatchIndex ? code.replaceAll("matchIndex", "known") : code);
   const raft = await bundle(path);
   for (const job of jobsOf(test, seeds)) {
     const [quick] = await runAll(raft, [job], { confirmFailures: false }, ownThread);
@@ -32,10 +33,17 @@ async function failureOf({ test, edits, file = "examples/lab-style/raft.ts" }: F
 }
 
 /** A step with the code at its line, so that a wrong line can be seen. */
-function stepLines({ text, place, isCause }: Step): readonly string[] {
-  const [, file, line] = /^(.*):(\d+)$/.exec(place ?? "") ?? [];
-  const code = file && readFileSync(file, "utf8").split("\n")[Number(line) - 1]!.trim();
-  return [`    ${text}${isCause ? "  <- cause" : ""}`, ...(code ? [`      | ${code}`] : [])];
+function stepLines({ text, place, caller, isCause }: Step): readonly string[] {
+  const codeAt = (mark: string, at = "") => {
+    const [, file, line] = /^(.*):(\d+)$/.exec(at) ?? [];
+    const code = file && readFileSync(file, "utf8").split("\n")[Number(line) - 1]!.trim();
+    return code ? [`      ${mark} ${code}`] : [];
+  };
+  return [
+    `    ${text}${isCause ? "  <- cause" : ""}`,
+    ...codeAt("|", place),
+    ...codeAt("from", caller),
+  ];
 }
 
 function linesOf({ cause, reason, explanation }: Failure): readonly string[] {
@@ -43,12 +51,14 @@ function linesOf({ cause, reason, explanation }: Failure): readonly string[] {
   return [
     cause,
     `  ${sentence}`,
-    ...facts.map((fact) => `  - ${fact}`),
+    ...facts
+      .filter((fact) => !steps.some(({ text }) => text === fact))
+      .map((fact) => `  - ${fact}`),
     ...steps.flatMap(stepLines),
   ];
 }
 
-it.each(Object.entries({ misplaced, misblamed, earlier }))(
+it.each(Object.entries({ misplaced, misblamed, earlier, clues }))(
   "explains the faults: %s",
   async (group, faults) => {
     const blocks: string[] = [];

@@ -1,4 +1,4 @@
-import type { Action } from "../action.ts";
+import type { Action, StatePart } from "../action.ts";
 import type { Step } from "./explanation.ts";
 import type { TracedCall } from "./packets.ts";
 
@@ -22,11 +22,29 @@ export interface Suspect {
 /** A sentence without its full stop. A step is also shown among the events. */
 export type Fact = string | Step;
 
+/** A value of a server that a failure puts in doubt. */
+export interface Doubt {
+  readonly server: number;
+  readonly value: Exclude<StatePart, "log"> | "nextIndex" | "matchIndex" | "timer";
+  /** The follower of a `nextIndex` or `matchIndex`; without one, any. */
+  readonly peer?: number;
+  /** The event up to which it is followed back. */
+  readonly event: number;
+  /** Whether the server got a message in that event that should have changed it. */
+  readonly isDue?: boolean;
+  /** Whether it is told only if the messages show that it is wrong. */
+  readonly isChecked?: boolean;
+  /** Whether the leader counted its `matchIndex` then. If none is wrong, all are told. */
+  readonly isCounted?: boolean;
+}
+
 export interface Findings {
   /** The likeliest first. */
   readonly suspects: readonly Suspect[];
   /** What is told instead of a cause, if none is proved. The most important first. */
   readonly circumstances: readonly Fact[];
+  /** The values whose last writes are told with the circumstances. */
+  readonly doubts?: readonly Doubt[];
 }
 
 /** An explanation before the experiments. */

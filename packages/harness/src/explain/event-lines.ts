@@ -1,9 +1,10 @@
-import type { RaftView } from "@raft-stress/raft/api";
-import type { Action, StatePart } from "../action.ts";
+import type { Raft } from "@raft-stress/raft/api";
+import type { Action } from "../action.ts";
 import { type RpcKind, rpcKindOf, rpcKinds } from "../invariants/facts/figure2.ts";
 import { termRuns } from "../sim/trace.ts";
 import { methodOf, type PacketEntry } from "./packets.ts";
 import type { Frame } from "./statements.ts";
+import { readVariables } from "./variables.ts";
 
 /** Running functions, the innermost first. */
 type Stack = readonly Frame[];
@@ -15,6 +16,7 @@ const fieldsOf: Readonly<Record<RpcKind, RegExp>> = {
   [rpcKinds.installSnapshot]: /(?<!this\.#?)\blastIncludedIndex\b(?!\()/i,
 };
 
+const saves = /\bpersister\.(?:save|write)\(/i;
 const replies = /\breturn\b|\b(?:reply|respond|resolve)\w*\(/;
 
 /** Entries at the end of a log in which a change is noticed. Each costs time at each statement. */
@@ -28,8 +30,11 @@ export class EventLines {
   readonly #requests: { readonly call: number; readonly method: string; readonly stack: Stack }[] =
     [];
   readonly #unfinished = new Set<string>();
-  readonly #changes = new Map<StatePart, Stack>();
-  #state: ReadonlyMap<StatePart, unknown> | undefined;
+  readonly #changes = new Map<string, Stack>();
+  /** The stack at each statement. */
+  readonly #stacks: Stack[] = [];
+  #state: ReadonlyMap<string, unknown> | undefined;
+  #parts: ReadonlyMap<string, unknown> = new Map();
   #running: Stack = [];
 
   /** `packet`: the message that the server receives or answers in the event. */
@@ -37,11 +42,12 @@ export class EventLines {
     this.#packet = packet;
   }
 
-  /** A statement is next. What has changed in `view` is the work of the one before it. */
-  reached(stack: Stack, isReturn: boolean, view: () => RaftView | undefined): void {
-    const state = partsOf(view);
+  /** A statement is next. What has changed in `raft` is the work of the one before it. */
+  reached(stack: Stack, isReturn: boolean, raft: Raft | undefined): void {
+    this.#parts = (raft && partsOf(raft)) ?? this.#parts;
+    const state = raft && new Map([...this.#parts, ...readVariables(raft)]);
     for (const [part, value] of state ?? []) {
-      if (this.#state === undefined || this.#state.get(part) === value) continue;
+      if (this.#state === undefined || Object.is(this.#state.get(part), value)) continue;
       // A log is cut before it grows again. Of the other parts, the last value counts.
       if (part !== "log" || !this.#changes.has(part)) this.#changes.set(part, this.#running);
     }
@@ -54,6 +60,7 @@ export class EventLines {
       this.#unfinished.delete(top.owner);
       return;
     }
+    this.#stacks.push(stack);
     this.#unfinished.add(top.owner);
     if (!this.#ran.has(top.owner)) this.#ran.set(top.owner, []);
     this.#ran.get(top.owner)!.push(top);
@@ -68,20 +75,44 @@ export class EventLines {
     this.#requests.push({ call, method, stack });
   }
 
-  /** Returns the statement that made an action; undefined if none did, or it is not known. */
-  frameOf(action: Action): Frame | undefined {
-    if (action.kind === "send") return this.#sender(action);
-    if (action.kind === "answer") return this.#answer();
+  /**
+   * Returns the statement that made an action, and that of its caller if the choice may have been
+   * made there. None if no statement made it, or it is not known.
+   */
+  framesOf(action: Action): readonly (Frame | undefined)[] {
+    if (action.kind === "send") return [this.#sender(action)];
+    if (action.kind === "answer") return [this.#answer()];
+    if (action.kind === "write") return this.#changes.get(action.name) ?? [];
+    if (action.kind === "keep") return this.#decider(action.name);
+    if (action.kind === "save")
+      return this.#stacks.findLast(([top]) => saves.test(top!.code)) ?? [];
     const stack = this.#changes.get(action.part);
-    if (action.kind === "set") return stack?.[0];
+    if (action.kind === "set") return [stack?.[0]];
+    if (stack === undefined) return [this.#answer() ?? this.#voteCounter()];
     const receiver = this.#receiver()?.[0]?.owner;
-    if (stack === undefined) return this.#answer() ?? this.#voteCounter();
-    // Without it, the call of a log's own module tells more than the code of that module.
+    const handling = stack.find(({ owner }) => owner === receiver);
+    // The call of a log's own module tells more than the code of that module.
     const fileOf = ({ place }: Frame) => place.slice(0, place.lastIndexOf(":"));
-    return (
-      stack.find(({ owner }) => owner === receiver) ??
-      stack.find((frame) => fileOf(frame) === fileOf(stack.at(-1)!))
+    const inner = stack.find((frame) => fileOf(frame) === fileOf(handling ?? stack.at(-1)!));
+    return action.part === "log" ? [inner, handling] : [handling ?? inner];
+  }
+
+  /**
+   * Returns the statement that has left a value as it was: the last that assigns or else tests it
+   * while the message is handled, or else that with which the function that handles it ends.
+   */
+  #decider(name: string): readonly (Frame | undefined)[] {
+    const own = this.#receiver();
+    const ran = this.#stacks.filter((stack) =>
+      stack.some(({ owner }) => owner === own?.[0]?.owner),
     );
+    const field = name.replace(/\[.*/, "");
+    const last = (pattern: string) => ran.findLast(([top]) => RegExp(pattern, "i").test(top!.code));
+    // A condition may guard a helper, such as `commitUpTo`.
+    const stem = field.replace(/(?<=commit)Index/, "");
+    const stack = last(`\\b${field}(?:\\[.*?\\])? [-+]?= `) ?? last(`\\bif \\(.*\\b${stem}`);
+    if (stack === undefined) return [own?.at(-1)];
+    return stack[0]!.owner === own![0]!.owner ? stack.slice(0, 1) : stack;
   }
 
   /** A helper that sends all kinds of requests tells less than the line that names this one. */
@@ -122,16 +153,16 @@ export class EventLines {
 }
 
 /** Returns undefined without inspect(), and if it fails, as it may in the middle of an event. */
-function partsOf(inspect: () => RaftView | undefined): ReadonlyMap<StatePart, unknown> | undefined {
+function partsOf(raft: Raft): ReadonlyMap<string, unknown> | undefined {
   try {
-    const view = inspect();
+    const view = raft.inspect?.();
     if (view === undefined) return undefined;
     const { role, currentTerm, votedFor, commitIndex, lastApplied, firstIndex, lastIndex } = view;
     const first = Math.max(firstIndex, lastIndex - comparedEntries);
     const terms = termRuns(first, lastIndex, (index) => view.termAt(index));
     const log = `${firstIndex} ${lastIndex} ${terms}`;
     const parts = { role, currentTerm, votedFor, commitIndex, lastApplied, log };
-    return new Map(Object.entries(parts) as [StatePart, unknown][]);
+    return new Map(Object.entries(parts));
   } catch {
     return undefined;
   }

@@ -3,11 +3,13 @@ import type { RunObserver } from "../sim/run-observer.ts";
 import type { Omission } from "../sim/seed.ts";
 import type { Simulation } from "../sim/simulation.ts";
 import type { TraceEntry } from "../sim/trace.ts";
+import { hasUserScripts } from "../source-positions.ts";
 import { type Experiment, explainByExperiments } from "./explain.ts";
 import type { Explanation } from "./explanation.ts";
 import { History } from "./history.ts";
 import { isPacket } from "./packets.ts";
 import { withPlaces } from "./places.ts";
+import { WriteLog } from "./variables.ts";
 import { mayComeLate } from "./violations/late.ts";
 
 /** Repeats the run, with these changes. */
@@ -43,8 +45,20 @@ export async function explainRun(
     eventsLeft -= other?.event ?? stopAtEvent;
     return other?.cause === failure.cause && other.atMs <= failure.atMs;
   };
+  const watch = async (servers: number) => {
+    const observer = new WriteLog(servers);
+    // With the checks, so that it is the same run even if inspect() has effects.
+    await repeat({ observer, stopAtEvent: failure.event + 1 });
+    return observer;
+  };
   const sequel = mayComeLate(failure) ? await sequelOf(failure, entries, repeat) : undefined;
-  const explanation = await explainByExperiments(failure, entries, experiment, sequel);
+  const explanation = await explainByExperiments(
+    failure,
+    entries,
+    experiment,
+    sequel,
+    hasUserScripts() ? watch : undefined,
+  );
   if (explanation === undefined) return undefined;
   const steps = await withPlaces(explanation.steps, new History(entries), (observer, lastEvent) =>
     repeat({ observer, stopAtEvent: lastEvent + 1, isUnchecked: true }),

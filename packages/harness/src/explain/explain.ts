@@ -1,13 +1,16 @@
 import type { Failure } from "../run-types.ts";
 import type { Omission } from "../sim/seed.ts";
 import type { TraceEntry } from "../sim/trace.ts";
+import { isClue, isSuperseded, withRival } from "./clues.ts";
 import { type Draft, type Fact, type Suspect, stepsIn, textOf } from "./draft.ts";
 import { omissionOf } from "./experiments.ts";
 import type { Explanation, Step } from "./explanation.ts";
 import { History } from "./history.ts";
+import { lastWrites } from "./last-writes.ts";
 import { explainStandstill } from "./liveness/explain-standstill.ts";
-import { requestText } from "./occasion.ts";
+import { packetText, requestText } from "./occasion.ts";
 import { seconds, stepAt } from "./texts.ts";
+import type { WriteLog } from "./variables.ts";
 import { explainViolation } from "./violations/explain-violation.ts";
 
 /**
@@ -19,27 +22,55 @@ export type Experiment = (without: Omission) => Promise<boolean | undefined>;
 /**
  * Derives from a trace at level `trace` why the run failed. Returns undefined if the trace shows no
  * more than the failure itself. A step is called the cause only if an experiment proves it.
- * `sequel`: the trace of the same run if it goes on after the failure.
+ * `sequel`: the trace of the same run if it goes on after the failure. `watch` repeats the run to
+ * record the variables of a user's Raft.
  */
 export async function explainByExperiments(
   failure: Failure,
   entries: readonly TraceEntry[],
   experiment: Experiment,
   sequel?: readonly TraceEntry[],
+  watch?: (servers: number) => Promise<WriteLog>,
 ): Promise<Explanation | undefined> {
-  if (failure.aspect === "progress") return explain(failure, entries);
   const history = new History(entries);
+  if (failure.aspect === "progress")
+    return standstill(failure, history, await watch?.(history.servers));
   const draft = explainViolation(failure, history, sequel && new History(sequel));
   if (draft === undefined) return undefined;
+  let untried: Suspect | undefined;
   for (const suspect of draft.suspects.slice(0, maxExperiments)) {
     const omission = omissionOf(history, suspect);
     if (omission === undefined) continue;
     const stillFails = await experiment(omission.without);
-    if (stillFails === undefined) return withSenders(withoutCause(draft, suspect), history);
+    if (stillFails === undefined) {
+      untried = suspect;
+      break;
+    }
     const proof = proofText(failure, omission.text);
     if (!stillFails) return withSenders(withCause(draft, suspect, proof, history), history);
   }
-  return withSenders(withoutCause(draft, undefined), history);
+  const writes = draft.doubts?.length ? await watch?.(history.servers) : undefined;
+  const circumstances: Fact[] = [];
+  const unsettled: Fact[] = [];
+  for (const fact of draft.circumstances) {
+    if (!isClue(fact)) circumstances.push(fact);
+    else if (!isSuperseded(fact, writes)) {
+      const { reply } = fact.call;
+      const stillFails = await experiment({ reply: reply!.detail.call });
+      const without = `${packetText(history, reply!)} (#${reply!.event})`;
+      if (stillFails === undefined) unsettled.push(fact);
+      else if (!stillFails) circumstances.push(fact, proofText(failure, without));
+    }
+  }
+  const settled = [...circumstances, ...withRival(unsettled, writes)];
+  return withoutCause({ ...draft, circumstances: settled }, untried, history, writes);
+}
+
+function standstill(failure: Failure, history: History, writes?: WriteLog) {
+  const explanation = explainStandstill(history, failure.symptom?.kind, writes);
+  return (
+    explanation && withSenders({ ...explanation, steps: explanation.steps.map(plain) }, history)
+  );
 }
 
 const maxExperiments = 12;
@@ -47,25 +78,38 @@ const maxExperiments = 12;
 /** The same without experiments: states what the trace shows, and names no cause. */
 export function explain(failure: Failure, entries: readonly TraceEntry[]): Explanation | undefined {
   const history = new History(entries);
-  if (failure.aspect === "progress") {
-    const explanation = explainStandstill(history, failure.symptom?.kind);
-    return explanation && withSenders(explanation, history);
-  }
+  if (failure.aspect === "progress") return standstill(failure, history);
   const draft = explainViolation(failure, history);
   if (draft === undefined) return undefined;
-  return withSenders(withoutCause(draft, draft.suspects[0]), history);
+  const circumstances = withRival(draft.circumstances, undefined);
+  return withoutCause({ ...draft, circumstances }, draft.suspects[0], history);
 }
 
 /** `untried`: the likeliest suspect that no experiment has cleared. */
-function withoutCause(draft: Draft, untried: Suspect | undefined): Explanation {
-  const { violation, remarks, circumstances, facts, steps } = draft;
+function withoutCause(
+  draft: Draft,
+  untried: Suspect | undefined,
+  history: History,
+  writes?: WriteLog,
+): Explanation {
+  const { violation, remarks, circumstances, doubts = [], facts, steps } = draft;
   const seen: readonly Fact[] = untried ? [{ ...untried, text: untried.seen ?? untried.text }] : [];
-  const found = [...seen, ...circumstances];
-  return {
+  const written = lastWrites(history, writes, doubts);
+  const isSuspect = (fact: Fact) => (draft.suspects as readonly Fact[]).includes(fact);
+  // A step that is wrong in itself says more than a write, and a list of values says less.
+  const found = [
+    ...seen,
+    ...circumstances.filter(isSuspect),
+    ...stepsIn(written),
+    ...circumstances.filter((fact) => !isSuspect(fact)),
+    ...written.filter((fact) => typeof fact === "string"),
+  ];
+  const explanation = {
     sentence: withFullStop(violation),
     facts: [...new Set([...remarks, ...found.map(textOf), ...facts])],
     steps: inOrder([...stepsIn(found), ...steps]),
   };
+  return withSenders(explanation, history);
 }
 
 /** The message of an exception may end with one. */
@@ -144,7 +188,10 @@ function plain({ event, atMs, server, text, action, isCause }: Step): Step {
 function withSenders(explanation: Explanation, history: History): Explanation {
   const steps = explanation.steps.map((step) => {
     const { event, server } = step;
-    const arrival = server === undefined ? undefined : history.packetOf({ event, server });
+    // An arrow to a server that sends would be read as that of its request.
+    const isSending = step.action?.kind === "send";
+    const arrival =
+      server === undefined || isSending ? undefined : history.packetOf({ event, server });
     return arrival === undefined ? step : { ...step, from: arrival.detail.peer };
   });
   return { ...explanation, steps };

@@ -1,4 +1,5 @@
 import { rpcKinds } from "../invariants/facts/figure2.ts";
+import type { Clue } from "./clues.ts";
 import type { Step } from "./explanation.ts";
 import type { History } from "./history.ts";
 import { fieldOf, numberOf, type TracedCall } from "./packets.ts";
@@ -109,11 +110,12 @@ export function ownEndAtReply(history: History, { from, reply }: TracedCall): nu
   return history.stateAfter(from, reply!.event)?.lastIndex ?? 0;
 }
 
-export function shortAcknowledgement(history: History, call: TracedCall): Step {
+export function shortAcknowledgement(history: History, call: TracedCall): Clue {
   const what = call.kind === rpcKinds.installSnapshot ? "the snapshot up to index" : "index";
   const reply = `S${call.to}'s acknowledgement of ${what} ${endOf(history, call)}`;
   const ownEnd = ownEndAtReply(history, call);
-  return stepAt(call.reply!, `received ${reply} when its own log already ended at ${ownEnd}`);
+  const text = `received ${reply} when its own log already ended at ${ownEnd}`;
+  return { ...stepAt(call.reply!, text, { kind: "keep", name: "matchIndex" }), call };
 }
 
 /** A leader that is elected again may have kept nextIndex or matchIndex. */
@@ -136,12 +138,10 @@ function ofEarlierTerm(
   return [formerAcknowledgement(history, call)];
 }
 
-export function formerAcknowledgement(history: History, call: TracedCall): Step {
+export function formerAcknowledgement(history: History, call: TracedCall): Clue {
   const what = `S${call.to}'s acknowledgement of index ${endOf(history, call)}`;
-  return stepAt(
-    call.reply!,
-    `had received ${what} when it led the earlier term ${termOfCall(call)}`,
-  );
+  const text = `had received ${what} when it led the earlier term ${termOfCall(call)}`;
+  return { ...stepAt(call.reply!, text), call };
 }
 
 /** Finds values beyond a leader's log that it may have taken for the nextIndex of a follower. */

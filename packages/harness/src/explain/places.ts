@@ -1,5 +1,5 @@
 import { Call } from "../net/call.ts";
-import type { RunObserver, StateOf } from "../sim/run-observer.ts";
+import type { RaftOf, RunObserver } from "../sim/run-observer.ts";
 import type { SimEvent } from "../sim/sim-event.ts";
 import { hasUserScripts } from "../source-positions.ts";
 import { EventLines } from "./event-lines.ts";
@@ -28,18 +28,15 @@ export async function withPlaces(
   } finally {
     statements.close();
   }
-  return steps.map((step) => {
-    const place = finder.places.get(step);
-    return place === undefined ? step : { ...step, place };
-  });
+  return steps.map((step) => ({ ...step, ...finder.places.get(step) }));
 }
 
 class PlaceFinder implements RunObserver {
-  readonly places = new Map<Step, string>();
+  readonly places = new Map<Step, Pick<Step, "place" | "caller">>();
   readonly #steps: readonly Step[];
   readonly #history: History;
   readonly #statements: Statements;
-  #stateOf: StateOf | undefined;
+  #raftOf: RaftOf | undefined;
   #number = 0;
   #server = 0;
   /** Undefined unless the current event has a step. */
@@ -52,8 +49,8 @@ class PlaceFinder implements RunObserver {
     this.#statements = statements;
   }
 
-  attach(stateOf: StateOf): void {
-    this.#stateOf = stateOf;
+  attach(raftOf: RaftOf): void {
+    this.#raftOf = raftOf;
   }
 
   begin({ timeUs }: SimEvent): void {
@@ -80,17 +77,19 @@ class PlaceFinder implements RunObserver {
   end(): void {
     const lines = this.#lines;
     if (lines === undefined) return;
-    lines.reached([], true, () => this.#stateOf?.(this.#server));
+    lines.reached([], true, this.#raftOf?.(this.#server));
     for (const step of this.#steps) {
-      const frame = step.event === this.#number ? lines.frameOf(step.action!) : undefined;
-      if (frame !== undefined) this.places.set(step, frame.place);
+      const [frame, caller] = step.event === this.#number ? lines.framesOf(step.action!) : [];
+      if (frame === undefined) continue;
+      const isOther = caller !== undefined && caller.place !== frame.place;
+      this.places.set(step, { place: frame.place, ...(isOther && { caller: caller.place }) });
     }
     this.#lines = undefined;
     this.#statements.watch(undefined);
   }
 
   #reached(isReturn: boolean): boolean {
-    this.#lines?.reached(this.#statements.stack(), isReturn, () => this.#stateOf?.(this.#server));
+    this.#lines?.reached(this.#statements.stack(), isReturn, this.#raftOf?.(this.#server));
     if (--this.#statementsLeft > 0) return false;
     this.#lines?.lostTrack();
     return true;

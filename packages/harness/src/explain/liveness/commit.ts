@@ -2,12 +2,12 @@ import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { entriesText } from "../../invariants/violation.ts";
 import { serverNames } from "../../sim/sim-event.ts";
 import type { StateDetail, TraceEntry } from "../../sim/trace.ts";
-import { nextIndexOrigin } from "../next-index.ts";
+import { endOf, isAcknowledged, nextIndexOrigin } from "../next-index.ts";
 import { fieldOf, numberOf, type TracedCall } from "../packets.ts";
 import { duration, entriesOnlyUpTo, stepAt } from "../texts.ts";
 import { acknowledgedFacts } from "../violations/commits.ts";
 import { restartedWith } from "../violations/restarts.ts";
-import { type Exchange, exchangesOf, nextIndexOf, stateFacts } from "./replication.ts";
+import { doubtsAbout, type Exchange, exchangesOf, nextIndexOf, stateFacts } from "./replication.ts";
 import { type Finding, type Leadership, type Standstill, usualDelayMs } from "./standstill.ts";
 
 /**
@@ -166,6 +166,7 @@ function isBehind(
       ...(latest === undefined ? [] : nextIndexOrigin(standstill.history, latest)),
     ],
     stalled: nextIndexOf(last),
+    doubts: doubtsAbout(last),
   };
 }
 
@@ -181,7 +182,21 @@ function doesNotCommit(
     (server) => (standstill.states[server]?.lastIndex ?? 0) >= own.lastIndex,
   );
   if (!standstill.members.isQuorum(holders)) return undefined;
+  const { history } = standstill;
+  const call = history.calls.findLast(
+    (each) =>
+      each.from === leader &&
+      isAcknowledged(each, Infinity) &&
+      endOf(history, each) >= own.lastIndex,
+  );
+  const due = call && { server: leader, event: call.reply!.event, isDue: true };
   return {
+    ...(due && {
+      doubts: [
+        { ...due, value: "matchIndex", peer: call.to, isChecked: true, isCounted: true },
+        { ...due, value: "commitIndex" },
+      ],
+    }),
     sentence:
       `S${leader}, the leader, has committed ${entriesOnlyUpTo(own.commitIndex)}, although a ` +
       `majority has index ${own.lastIndex}`,
@@ -198,12 +213,16 @@ function commitsLess(
   const last = behind?.appends.findLast(({ arrival }) => arrival !== undefined);
   if (behind === undefined || last === undefined) return undefined;
   const leaderCommit = numberOf(last.sent, "leaderCommit");
+  const entries = numberOf(last.sent, "entries") === 0 ? " and no entries" : "";
   const what = `the last AppendEntries that reached S${behind.follower}`;
   return {
     sentence:
       `S${behind.follower} has committed ${entriesOnlyUpTo(behind.other!.commitIndex)}, although ` +
       `S${leader}, the leader, has committed index ${own.commitIndex}`,
-    facts: leaderCommit === undefined ? [] : [`${what} had leaderCommit ${leaderCommit}`],
+    facts: leaderCommit === undefined ? [] : [`${what} had leaderCommit ${leaderCommit}${entries}`],
+    doubts: [
+      { server: behind.follower, value: "commitIndex", event: last.arrival!.event, isDue: true },
+    ],
   };
 }
 
@@ -222,6 +241,7 @@ function doesNotDeliver(standstill: Standstill): Finding | undefined {
           `S${server} has committed index ${committed} but has delivered ` +
           `${entriesOnlyUpTo(delivered)} to its service`,
         facts: restartedWith(standstill.history, server, Infinity),
+        doubts: [{ server, value: "lastApplied", event: Infinity }],
       };
   }
   return undefined;

@@ -1,9 +1,11 @@
 import { sets } from "../../action.ts";
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import type { TraceEntry } from "../../sim/trace.ts";
+import { requestText } from "../occasion.ts";
 import { fieldOf, numberOf, voteTermOf } from "../packets.ts";
 import { duration, stepAt, times } from "../texts.ts";
 import { campaignsOf } from "./elections.ts";
+import { paceOf } from "./pace.ts";
 import { type Finding, type Leadership, leadsStep, type Standstill } from "./standstill.ts";
 
 /** Explains a lack of progress by elections that replaced available leaders. */
@@ -40,7 +42,11 @@ export function explainDeposed(standstill: Standstill): Finding | undefined {
     sentence: silent.includes(former)
       ? `${leader} sent no AppendEntries`
       : `${started}, although ${leader} was available`,
+    doubts: heard
+      ? [{ server: candidate, value: "timer", event: stands.event - 1, isChecked: true }]
+      : [],
     facts: [
+      ...paceOf(standstill),
       ...(heard || silent.includes(former) ? [`${started}${after}`] : []),
       ...(silent.length < 2
         ? []
@@ -128,8 +134,8 @@ function waitsForOthers(
       ((reply ?? lost)?.event ?? Infinity) > before.event,
   );
   if (silentMs < usualHeartbeatMs) return [];
-  const waits =
-    pending === undefined ? "" : `; its ${pending.method} to S${pending.to} was still unanswered`;
+  const request = pending && `${requestText(pending.sent)} to S${pending.to}`;
+  const waits = request === undefined ? "" : `; its ${request} was still unanswered`;
   return [`S${server} had sent S${candidate} nothing for ${duration(silentMs)}${waits}`];
 }
 

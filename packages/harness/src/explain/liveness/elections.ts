@@ -109,22 +109,27 @@ export function refusalReason(call: TracedCall, standstill: Standstill): Refusal
   if (isAhead(own, { lastIndex, lastTerm })) return legal("whose log is more up-to-date", logs);
   // §6: its own members must not matter, since it may lack the entry that changes them.
   const { all, text } = standstill.history.votersOf(to, answer.event);
+  // A vote of an earlier term is no clue if the server has cleared it.
+  const hasKeptVote =
+    state?.votedFor !== undefined &&
+    state.votedFor === standstill.history.stateAfter(to, answer.event)?.votedFor;
   const source = state === undefined ? ", as far as the messages show" : "";
   return although(
     `it had not voted in that term${source}`,
-    logs,
-    ...(state?.votedFor === undefined
-      ? []
-      : [`in term ${state.currentTerm}, S${to} had voted for S${state.votedFor}`]),
+    ...(hasKeptVote
+      ? [`S${to} still had its vote of term ${state.currentTerm} for S${state.votedFor}`]
+      : []),
+    `${logs}: that of S${from} is up-to-date enough (§5.4.1)`,
     ...(all.includes(from) && all.includes(to) ? [] : [`S${to} uses ${text}`]),
   );
 }
 
-function unansweredReason({ to, arrival }: TracedCall, { available }: Standstill): string {
+function unansweredReason({ to, arrival, lost }: TracedCall, { available }: Standstill): string {
   if (!available.includes(to)) return "which is unavailable";
-  return arrival === undefined
-    ? "which did not receive the request"
-    : "which has not answered the request";
+  if (arrival !== undefined) return "which has not answered the request";
+  return lost === undefined
+    ? "which the request had not reached yet"
+    : "which did not receive the request";
 }
 
 /** Returns the candidate that a voter had voted for when it answered a request of the same term. */

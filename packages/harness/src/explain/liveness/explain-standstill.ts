@@ -1,8 +1,11 @@
 import type { SymptomKind } from "../../symptom.ts";
+import { withRival } from "../clues.ts";
 import { stepsIn, textOf } from "../draft.ts";
 import type { Explanation } from "../explanation.ts";
 import type { History } from "../history.ts";
+import { lastWrites } from "../last-writes.ts";
 import { numberOf } from "../packets.ts";
+import type { WriteLog } from "../variables.ts";
 import { openWrite } from "../writes.ts";
 import { explainAbdication } from "./abdication.ts";
 import { explainCommit } from "./commit.ts";
@@ -22,11 +25,15 @@ import { explainWaiting } from "./waiting.ts";
 export function explainStandstill(
   history: History,
   kind: SymptomKind | undefined,
+  variables?: WriteLog,
 ): Explanation | undefined {
   const standstill = readStandstill(history, kind);
   const found = findingOf(standstill);
   if (found === undefined) return undefined;
-  const { sentence, idle, stalled, facts = [], steps = [] } = found;
+  const { sentence, idle, stalled, doubts = [], steps = [] } = found;
+  // The first fact says which value is wrong.
+  const written = lastWrites(history, variables, doubts);
+  const facts = withRival(found.facts ?? [], variables).toSpliced(1, 0, ...written);
   const told = stepsIn(facts);
   const others = steps.filter(({ event }) => !told.some((step) => step.event === event));
   const inOrder = [...others, ...told].toSorted((a, b) => a.event - b.event);

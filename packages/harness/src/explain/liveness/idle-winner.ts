@@ -37,6 +37,7 @@ export function idleWinner(standstill: Standstill): Finding | undefined {
     sentence: `S${server} could win an election, but has started none ${since?.text ?? duringAll}`,
     idle: server,
     stalled: { server, part: "currentTerm" },
+    doubts: [{ server, value: "timer", event: Infinity }],
     facts: [
       ...(voters.includes(server)
         ? refusableRequests(standstill, server)
@@ -116,11 +117,11 @@ function refusableRequests({ history, startMs }: Standstill, server: number): re
     const isOld = term !== undefined && term < (own ?? answered);
     const isDenied = fieldOf(call?.answer, "voteGranted") === false;
     if (!isOld && !isDenied) continue;
-    const method = methodOf(entry);
+    const method = `${methodOf(entry)} ${isOld ? "of older terms" : "that it refused"}`;
     counts.set(method, (counts.get(method) ?? 0) + 1);
     total++;
   }
   if (total < 5) return [];
-  const methods = [...counts].map(([method, count]) => `${count} ${method}`).join(", ");
-  return [`meanwhile S${server} received ${methods} that were old or that it refused`];
+  const methods = [...counts].map(([method, count]) => `${count} ${method}`).join(", and ");
+  return [`meanwhile S${server} received ${methods}`];
 }

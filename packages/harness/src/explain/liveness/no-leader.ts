@@ -14,6 +14,7 @@ import {
   refusalsOf,
 } from "./elections.ts";
 import { idleWinner } from "./idle-winner.ts";
+import { paceOf } from "./pace.ts";
 import type { Finding, Standstill } from "./standstill.ts";
 
 /** Servers that start elections within this time have not received each other's requests. */
@@ -39,7 +40,7 @@ export function explainNoLeader(standstill: Standstill): Finding | undefined {
   return {
     ...(idle === undefined && { steps: stepsOf(campaigns, standstill) }),
     ...found,
-    facts: [...(found.facts ?? []), ...lastCampaigns(campaigns, standstill)],
+    facts: [...(found.facts ?? []), ...paceOf(standstill), ...lastCampaigns(campaigns, standstill)],
   };
 }
 
@@ -114,12 +115,16 @@ function wonWithoutLeading(
     `S${candidate} received the votes of ${members.count(last.votes)} ` +
     `in ${termList(terms)}, but did not become leader`;
   const stalled = { server: candidate, part: "role" } as const;
+  const vote = decisiveVote(last.requests, last.votes, standstill);
+  const doubts = vote
+    ? [{ server: candidate, value: "role", event: vote.event, isDue: true } as const]
+    : [];
   const otherTerm = last.requests
     .filter(({ to }) => last.votes.includes(to))
     .map((call) => ({ voter: call.to, replyTerm: numberOf(call.answer, "term") }))
     .find(({ replyTerm }) => replyTerm !== undefined && replyTerm !== term);
   return otherTerm === undefined
-    ? { sentence, stalled }
+    ? { sentence, stalled, doubts }
     : {
         sentence,
         stalled,
@@ -251,7 +256,14 @@ function refusalsIn(campaigns: readonly Campaign[], standstill: Standstill) {
       .filter(({ to }) => standstill.voters.includes(to))
       .map((call) => {
         const { isLegal, text, details } = refusalReason(call, standstill);
-        return { ...campaign, isLegal, details, text: `no vote from S${call.to}, ${text}` };
+        const isSettled = (call.answer ?? call.lost) !== undefined;
+        return {
+          ...campaign,
+          isLegal,
+          isSettled,
+          details,
+          text: `no vote from S${call.to}, ${text}`,
+        };
       }),
   );
 }
@@ -275,6 +287,8 @@ function refused(campaigns: readonly Campaign[], standstill: Standstill): Findin
   const refusals = refusalsIn(campaigns, standstill);
   // A refusal that Raft's rules do not explain is the cause, whichever candidate it concerns.
   const refusal = refusals.find(({ isLegal }) => !isLegal) ??
+    // The run has ended in the middle of the last elections.
+    refusals.find(({ isSettled }) => isSettled) ??
     refusals[0] ?? {
       candidate,
       term,

@@ -1,11 +1,12 @@
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import type { StateDetail } from "../../sim/trace.ts";
+import type { Doubt } from "../draft.ts";
 import type { Stalled, Step } from "../explanation.ts";
 import type { History } from "../history.ts";
 import { termIn } from "../log.ts";
 import { nextIndexOrigin } from "../next-index.ts";
 import { fieldOf, numberOf, type PacketEntry, type TracedCall } from "../packets.ts";
-import { duration, logEnd, seconds, stepAt, times } from "../texts.ts";
+import { duration, logEnd, median, seconds, stepAt, times } from "../texts.ts";
 import type { Finding, Leadership, Standstill } from "./standstill.ts";
 
 /** What a leader sent to one follower since the last fault. */
@@ -42,6 +43,7 @@ export function explainReplication(
       if (found !== undefined)
         return {
           stalled: nextIndexOf(exchange),
+          doubts: explain === getsNothing ? [] : doubtsAbout(exchange),
           ...found,
           facts: [...(found.facts ?? []), ...stateFacts(standstill)],
         };
@@ -52,6 +54,19 @@ export function explainReplication(
 
 export function nextIndexOf({ leader, follower }: Exchange): Stalled {
   return { server: leader, part: "nextIndex", peer: follower };
+}
+
+/** The last reply of a follower should have moved nextIndex, unless matchIndex holds that back. */
+export function doubtsAbout({ leader: server, follower, appends, snapshots }: Exchange) {
+  const event = [...appends, ...snapshots].reduce(
+    (last, { reply }) => Math.max(last, reply?.event ?? 0),
+    0,
+  );
+  const doubts: readonly Doubt[] = [
+    { server, value: "matchIndex", peer: follower, event, isChecked: true },
+    { server, value: "nextIndex", peer: follower, event, isDue: true },
+  ];
+  return event === 0 ? [] : doubts;
 }
 
 export function exchangesOf(
@@ -301,8 +316,9 @@ function placeOf(indices: readonly number[], leader: number, isStuck: boolean): 
     return `S${leader} lowers prevLogIndex by only 1 after each refusal, from ${first} to ${last}`;
   if (same >= manyRefusals && isStuck)
     return `the last ${same} had prevLogIndex ${last}: S${leader} does not retry at a lower index`;
+  const pace = `by about ${median(steps)} at a time`;
   if (steps.every((step) => step > 0))
-    return `S${leader} lowered prevLogIndex from ${first} to ${last}`;
+    return `S${leader} lowered prevLogIndex from ${first} to ${last}, ${pace}`;
   const recent = [...new Set(indices.slice(-10))].toSorted((a, b) => a - b);
   return `the last ones had prevLogIndex ${recent.slice(0, 4).join(", ")} again and again`;
 }

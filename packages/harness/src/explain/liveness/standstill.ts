@@ -2,7 +2,7 @@ import { sets } from "../../action.ts";
 import { rpcKindOf, rpcKinds } from "../../invariants/facts/figure2.ts";
 import { type StateDetail, type TraceEntry, testerEntry } from "../../sim/trace.ts";
 import type { SymptomKind } from "../../symptom.ts";
-import type { Fact } from "../draft.ts";
+import type { Doubt, Fact } from "../draft.ts";
 import type { Stalled, Step } from "../explanation.ts";
 import type { History } from "../history.ts";
 import { isAhead } from "../log.ts";
@@ -30,6 +30,8 @@ export interface Finding {
   /** The server that does not act, if the finding is about one. */
   readonly idle?: number;
   readonly stalled?: Stalled;
+  /** The values whose last writes are told. */
+  readonly doubts?: readonly Doubt[];
 }
 
 /** The end of a run that made no progress: the time since the last fault, at most 10 s. */

@@ -89,18 +89,26 @@ function byLeader(
       ? whenText(history, server, event)
       : ` when it received ${packetText(history, packet)}${contents}`;
   const committed = `S${server} committed it${when}`;
-  const circumstances = [committed, ...acknowledgedFacts(history, server, index, event)];
+  const acknowledged = acknowledgedFacts(history, server, index, event);
+  const circumstances = [committed, ...acknowledged];
+  // With a majority, there is only the fact that says so.
+  const isCounted = acknowledged.length > 1;
+  const found = {
+    suspects: [],
+    circumstances,
+    doubts: [{ server, value: "matchIndex", event, isChecked: true, isCounted }],
+  } as const;
   const term = numberOf(call?.sent, "term");
   if (packet === undefined || call === undefined || call.kind === rpcKinds.requestVote)
-    return { suspects: [], circumstances };
+    return found;
   const isOld = term !== undefined && term < after.currentTerm;
   const isRefusal = fieldOf(packet, "success") === false;
-  if (!isOld && !isRefusal) return { suspects: [], circumstances };
+  if (!isOld && !isRefusal) return found;
   const what = isRefusal ? `S${call.to}'s refusal` : `S${call.to}'s reply`;
   const request = isOld ? ` to a request of term ${term} in term ${after.currentTerm}` : "";
   const text = `counted ${what}${request}${isRefusal ? " as an acknowledgement" : ""}`;
   const seen = `S${server} received ${packetText(history, packet)} in term ${after.currentTerm}`;
-  return { suspects: [{ ...stepAt(entry, text, handles("commitIndex")), seen }], circumstances };
+  return { ...found, suspects: [{ ...stepAt(entry, text, handles("commitIndex")), seen }] };
 }
 
 /** States which servers had acknowledged an index, and what else the leader may have counted. */

@@ -39,15 +39,33 @@ export function deliveries(its: {
   const [before, call] = [calls[at - 1], calls[at]];
   if (call === undefined) return {};
   const when = whenText(history, server, call.entry.event);
-  const first = before === undefined ? "first" : `after ${nameOf(before)}`;
+  const first =
+    before === undefined ? "as its first message since its start" : `after ${nameOf(before)}`;
+  const expected = failure.symptom?.index ?? call.index - 1;
   return {
+    doubts: jumpOf(history, server, before, call),
     circumstances: [
       `S${server} passed ${nameOf(call)} to env.apply() ${first}${when}`,
-      ...lateDelivery(sequel ?? history, call.entry, failure.symptom?.index ?? call.index - 1),
+      ...lateDelivery(sequel ?? history, call.entry, expected),
       ...restartedWith(history, server, failure.event),
       ...missingSnapshot(history, server, before, call),
     ],
   };
+}
+
+/** Finds the change of lastApplied that has skipped the next index, or gone back behind it. */
+function jumpOf(history: History, server: number, before: Delivery | undefined, call: Delivery) {
+  const last = before?.index;
+  if (last === undefined) return [];
+  const jump = history
+    .changesOf(server)
+    .filter(({ entry }) => entry.event >= before!.entry.event && entry.event <= call.entry.event)
+    .find(({ before: { lastApplied }, after }) =>
+      call.index > last
+        ? after.lastApplied > Math.max(last, lastApplied)
+        : after.lastApplied < lastApplied,
+    );
+  return jump ? [{ server, value: "lastApplied", event: jump.entry.event } as const] : [];
 }
 
 /** The server installed a snapshot between two calls of env.apply(), but passed it to neither. */

@@ -37,8 +37,16 @@ export function explainError({ server, event }: Failure, history: History): Find
     ...oldReplies(history, server, event),
   ];
   const contradiction = state && (loweredText(before, state) ?? contradictionIn(state));
+  const parts = (["commitIndex", "lastApplied"] as const).filter((part) =>
+    state
+      ? isOutsideLog(state[part], state) ||
+        (part === "commitIndex" && state[part] < (before?.[part] ?? 0))
+      : false,
+  );
+  const values = [...parts.slice(0, 1), "matchIndex", "nextIndex"] as const;
   return {
     suspects,
+    doubts: values.map((value) => ({ server, value, event, isChecked: true })),
     circumstances: [
       ...(contradiction === undefined ? [] : [`S${server} ${contradiction}`]),
       ...(packet !== undefined && call?.kind === rpcKinds.appendEntries
@@ -104,6 +112,9 @@ function loweredText(before: StateDetail | undefined, after: StateDetail): strin
     ? `had lowered its commitIndex from ${before.commitIndex} to ${after.commitIndex}`
     : undefined;
 }
+
+const isOutsideLog = (index: number, { firstIndex, lastIndex }: StateDetail) =>
+  index > lastIndex || index < firstIndex - 1;
 
 /** Describes fields of a state that do not fit together. */
 function contradictionIn(state: StateDetail): string | undefined {

@@ -89,7 +89,7 @@ function stating(factsOf: (history: History, server: number, event: number) => r
 }
 
 function busy({ history, failure }: Case) {
-  return { circumstances: traffic(history, failure) };
+  return traffic(history, failure);
 }
 
 /**
@@ -193,6 +193,7 @@ function election({ history, failure, symptom, evidence }: Case): ReturnType<Exp
   return {
     ...(isFollower && {
       violation: `${last.text} as a follower, although S${evidence[0]!.server} led that term`,
+      doubts: [{ server: last.server, value: "role", event: last.event } as const],
     }),
     suspects: ofTerm.flatMap(({ suspects }) => suspects),
     circumstances: [
@@ -327,6 +328,7 @@ function committed(its: Case) {
       ...wrongRequests(history, event),
       ...damages(history, servers, event),
     ],
+    doubts: commits[0]?.doubts ?? [],
     circumstances: election?.circumstances.length
       ? election.circumstances
       : [...(commits[0]?.circumstances ?? []), ...(isUnsaved ? unsaved(its).circumstances! : [])],

@@ -1,5 +1,5 @@
 import type { Failure } from "../../run-types.ts";
-import type { Fact } from "../draft.ts";
+import type { Findings } from "../draft.ts";
 import type { History } from "../history.ts";
 import { termIn } from "../log.ts";
 import { nextIndexOrigin } from "../next-index.ts";
@@ -7,7 +7,10 @@ import { fieldOf, methodOf, numberOf, type TracedCall } from "../packets.ts";
 import { duration } from "../texts.ts";
 
 /** Explains too many RPCs or bytes by the messages on the busiest link. */
-export function traffic(history: History, { symptom, atMs, event }: Failure): readonly Fact[] {
+export function traffic(
+  history: History,
+  { symptom, atMs, event }: Failure,
+): Omit<Findings, "suspects"> {
   const kind = symptom?.kind;
   const windowMs = kind === "eventStorm" ? 100 : kind === "tooManyIdleRpcs" ? 1000 : atMs;
   const calls = history.calls.filter(
@@ -24,7 +27,7 @@ export function traffic(history: History, { symptom, atMs, event }: Failure): re
     some.reduce((total, call) => total + sizeOf(call), 0);
   const busiest = [...links.values()].toSorted((a, b) => sum(b) - sum(a))[0];
   const [first] = busiest ?? [];
-  if (busiest === undefined || first === undefined) return [];
+  if (busiest === undefined || first === undefined) return { circumstances: [] };
   const { from, to, sent } = first;
   const spanMs = busiest.at(-1)!.sent.atMs - sent.atMs;
   const empty = busiest.filter((call) => entriesIn(call) === 0).length;
@@ -40,7 +43,7 @@ export function traffic(history: History, { symptom, atMs, event }: Failure): re
       ? lastRefused
       : busiest.findLast((call) => knownIn(history, call) > 1);
   const entries = busiest.reduce((total, call) => total + entriesIn(call), 0);
-  return [
+  const circumstances = [
     `S${from} sent S${to} ${busiest.length} ${method} in ${duration(spanMs)}${without}`,
     ...(2 * refused.length > busiest.length
       ? [`S${to} refused ${refused.length} of them, the last one at prevLogIndex ${at}`]
@@ -50,6 +53,12 @@ export function traffic(history: History, { symptom, atMs, event }: Failure): re
       : []),
     ...(latest === undefined ? [] : nextIndexOrigin(history, latest)),
   ];
+  const reply =
+    latest && busiest.findLast(({ reply }) => reply && reply.event < latest.sent.event)?.reply;
+  const doubt =
+    reply &&
+    ({ server: from, value: "nextIndex", peer: to, event: reply.event, isDue: true } as const);
+  return { circumstances, doubts: doubt ? [doubt] : [] };
 }
 
 function entriesIn({ sent }: TracedCall): number {
