@@ -51,11 +51,27 @@ export async function explainCauses(
     const investigation = await investigate(cancellable, known, budgetMs);
     if (cancelSignal.aborted) break;
     const [shortest, original] = investigation.failing;
+    if (shortest !== undefined && !failsFor(shortest, cause)) {
+      replaceShortest(tally, cause, noLongerFailing(cause.shortest));
+      continue;
+    }
     const log = original === undefined ? cause.shortest.log : saveLog(shortest!, name);
     found.set(cause.text, { ...investigation, log });
     if (shortest !== undefined) replaceShortest(tally, cause, failedRun(shortest, log));
   }
   return found;
+}
+
+function failsFor({ failure }: RunResult, { text }: Cause): boolean {
+  return [failure, ...(failure?.further ?? [])].some((each) => each?.cause === text);
+}
+
+/** With --resume, a failed run may be from other code, or from another release. */
+function noLongerFailing(run: FailedRun): FailedRun {
+  if (run.failure === undefined) return run;
+  const note = "its seed no longer fails in this way: the code or raft-stress has changed";
+  const notes = [...new Set([...(run.failure.notes ?? []), note])];
+  return { ...run, failure: { ...run.failure, notes } };
 }
 
 /** Returns an executor whose runs end without a result when the signal is aborted. */

@@ -42,7 +42,13 @@ export type BatchEnd =
   | { readonly type: "done"; readonly methods?: readonly OptionalMethod[] | undefined }
   | Loss
   /** The implementation or the external command cannot be started. */
-  | { readonly type: "notLoaded"; readonly why: string; readonly what?: string | undefined }
+  | {
+      readonly type: "notLoaded";
+      readonly why: string;
+      readonly what?: string | undefined;
+      /** Whether the system has refused a run its processes or descriptors. */
+      readonly isRefused?: boolean;
+    }
   /** A bug of raft-stress in another thread, with the stack of that thread. */
   | { readonly type: "fault"; readonly stack: string };
 
@@ -56,7 +62,7 @@ export interface CurrentRun {
   readonly job: Job;
   /** Real milliseconds since the start of the run. */
   readonly runMs: number;
-  /** The process id and the unfinished log of an external run. */
+  /** The process id and the unfinished log of an external run, or the place of a stopped one. */
   readonly where?: string;
 }
 
@@ -85,6 +91,8 @@ export interface Executor {
    */
   run(batch: Batch, onResults: OnResults): Promise<BatchEnd>;
   currentRuns(): readonly CurrentRun[];
+  /** Ends the current runs without results, and returns them with where each one was. */
+  stopAndLocate?(): Promise<readonly CurrentRun[]>;
   /** Says how far the runs got that the end of --for has stopped, by test: `after 3.0 s`. */
   readonly stoppedRuns?: ReadonlyMap<string, string>;
   /** Resolves when all runs, threads and processes have been stopped. */
@@ -97,5 +105,11 @@ export interface Executor {
  */
 export function endForSystemError(error: unknown): BatchEnd {
   if (!isShortage(error) && !(error instanceof Error && "syscall" in error)) throw error;
-  return { type: "notLoaded", what: "a run", why: `could not be made: ${whyAndWhere(error)}` };
+  const isRefused = isShortage(error) && (error as Error).message.endsWith(", spawn");
+  return {
+    type: "notLoaded",
+    what: "a run",
+    why: `could not be made: ${whyAndWhere(error)}`,
+    isRefused,
+  };
 }

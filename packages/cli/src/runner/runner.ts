@@ -174,7 +174,10 @@ export class Runner {
       return;
     }
     if (end.type === "notLoaded")
-      throw new UserError(`${end.what ?? "the implementation"} ${end.why}`, exitCodes.notLoaded);
+      throw new UserError(
+        `${end.what ?? "the implementation"} ${end.why}`,
+        end.isRefused ? exitCodes.incomplete : exitCodes.notLoaded,
+      );
     if (end.type === "fault") throw Object.assign(new Error(), { stack: end.stack });
     // These runs were skipped because their test had reached its limit of failures. They are run
     // later if the test is below the limit after all.

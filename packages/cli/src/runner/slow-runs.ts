@@ -42,11 +42,7 @@ const leastMs = 1000;
 /** Returns a line for each run that an interrupt ended, as one of them may have hung. */
 export function interruptedRuns(runs: readonly CurrentRun[]): readonly string[] {
   const long = runs.filter(({ runMs }) => runMs >= leastMs);
-  return listed(
-    long.map(({ job, runMs }) => ({ job, runMs })),
-    "interrupted",
-    "more runs",
-  );
+  return listed(long, "interrupted", "more runs");
 }
 
 function listed(runs: readonly CurrentRun[], what: string, others: string): readonly string[] {

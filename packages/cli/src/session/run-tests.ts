@@ -7,6 +7,7 @@ import { type Reporting, startReporting } from "../report/reporting.ts";
 import { RunRecorder } from "../report/run-recorder.ts";
 import { directoryNameFor, LogStore } from "../results/log-store.ts";
 import type { EndReason } from "../results/run-result.ts";
+import type { CurrentRun } from "../runner/executor.ts";
 import { exitCode, goalOf } from "../runner/goal.ts";
 import { Runner } from "../runner/runner.ts";
 import { interruptedRuns, watchSlowRuns } from "../runner/slow-runs.ts";
@@ -139,8 +140,13 @@ async function makeRuns(
       printWarnings();
     },
   });
+  let located: Promise<readonly CurrentRun[]> | undefined;
   interruption.onSignal(() => {
-    for (const line of interruptedRuns(backend.executor.currentRuns())) output.notify(line);
+    const { executor } = backend;
+    // The process and the log of an external run are gone when this is printed.
+    const runs = executor.currentRuns().map(({ job, runMs }) => ({ job, runMs }));
+    const hasLong = interruptedRuns(runs).length > 0;
+    located ??= (hasLong && executor.stopAndLocate?.()) || Promise.resolve(runs);
     runner.interrupt();
   });
   const slowMs = options.slow ?? (options.keepHung ? goal.timeoutMs : undefined);
@@ -153,6 +159,7 @@ async function makeRuns(
       clearInterval(slow);
       reporting.stopProgress();
     });
+  for (const line of interruptedRuns((await located) ?? [])) output.notify(line);
   printWarnings();
   return reason;
 }

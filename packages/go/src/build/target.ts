@@ -65,6 +65,8 @@ export interface CompiledTests extends Pick<Target, "engine" | "wasmExec"> {
   readonly whyNotNative: string | undefined;
   /** The flags in GOFLAGS with which a seed would not repeat its run. */
   readonly ignoredFlags: readonly string[];
+  /** The program that starts native runs. */
+  readonly launcher?: string;
   /** Path of the test binary or the WebAssembly module. */
   readonly file: string;
   /** Hash of all sources and settings of the compilation. */

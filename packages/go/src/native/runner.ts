@@ -6,6 +6,7 @@ import type { BreakPoint, GoJob, GoRun, GoRunnerOptions } from "../run/runner.ts
 import type { Order, ProgramEnd, ProgramTask } from "./program.ts";
 
 import { ProgramBuilds } from "./program-builds.ts";
+import { RunFolders } from "./run-folders.ts";
 import { Starts } from "./starts.ts";
 import { sharedThreads } from "./threads.ts";
 
@@ -23,6 +24,7 @@ export class NativeRunner extends BaseRunner {
   readonly #pool: ReturnType<typeof sharedThreads>;
   readonly #active = new Set<MessagePort>();
   readonly #builds: ProgramBuilds;
+  readonly #folders = new RunFolders();
   #isClosed = false;
 
   constructor(options: GoRunnerOptions) {
@@ -49,7 +51,10 @@ export class NativeRunner extends BaseRunner {
       },
       variables,
       folder: this.folder,
+      path: this.#folders.take(job.outputFile),
       outputFile: job.outputFile,
+      outputLimitBytes: this.outputLimitBytes,
+      launcher: tests.launcher!,
       isRecorded: job.isRecorded ?? false,
       skippedInvariants: job.skippedInvariants ?? this.options.skippedInvariants,
       isTrial: job.isTrial ?? false,
@@ -61,7 +66,7 @@ export class NativeRunner extends BaseRunner {
     this.#active.add(port1);
     const abort = () => port1.postMessage("closed" satisfies Order);
     job.signal?.addEventListener("abort", abort);
-    const starts = this.#startsOf(job);
+    const starts = this.#startsIn(task.path);
     let failure: unknown;
     port1.on("message", async (question: string | BreakPoint) => {
       const answering: Promise<Order> =
@@ -91,16 +96,17 @@ export class NativeRunner extends BaseRunner {
       return closed(schedule);
     } finally {
       job.signal?.removeEventListener("abort", abort);
+      this.#folders.release(task.path);
       this.#active.delete(port1);
       port1.close();
     }
   }
 
-  #startsOf({ outputFile }: GoJob): Starts {
+  #startsIn(path: string): Starts {
     const { tests, onReplace = () => {} } = this.options;
     return new Starts({
       builds: this.#builds,
-      path: `${outputFile}.files`,
+      path,
       plan: this.folder,
       root: tests.root,
       testFile: tests.file,
@@ -121,8 +127,9 @@ export class NativeRunner extends BaseRunner {
     this.#isClosed = true;
     const ends = [...this.#active].map((port) => once(port, "close"));
     this.#order("closed");
-    this.#pool.release();
+    await this.#pool.release();
     await Promise.all(ends);
+    this.#folders.removeAll();
   }
 }
 

@@ -1,4 +1,5 @@
 import type { MessagePort } from "node:worker_threads";
+import { Launcher } from "./launcher.ts";
 import { type ProgramEnd, type ProgramTask, runProgram } from "./program.ts";
 
 /** Runs a program. The port receives orders to stop it. */
@@ -12,3 +13,6 @@ export default async function run({
     port.close();
   }
 }
+
+/** Called in each thread at the end. */
+export const end = () => Launcher.endAll();

@@ -20,6 +20,8 @@ export interface Launch {
 export abstract class BaseRunner {
   protected readonly options: GoRunnerOptions;
   protected readonly folder: FolderPlan;
+  /** Read once: to list the variables of the process takes 0.2 ms. */
+  readonly #variables = userVariables();
 
   constructor(options: GoRunnerOptions) {
     this.options = options;
@@ -28,6 +30,10 @@ export abstract class BaseRunner {
 
   get timeoutMs(): number {
     return this.options.timeoutMs;
+  }
+
+  protected get outputLimitBytes(): number {
+    return this.options.outputLimitBytes ?? 64 * 1024 ** 2;
   }
 
   async list(): Promise<readonly string[]> {
@@ -55,7 +61,7 @@ export abstract class BaseRunner {
     const schedule = scheduleOf(job, isLab);
     // Certificates are valid from `startMs` on.
     const laterMs = ((schedule.startOfDayMs ?? startMs) - (startMs % dayMs) + dayMs) % dayMs;
-    const variables = userVariables();
+    const variables = this.#variables;
     const environment = {
       RAFT_STRESS: "1",
       RAFT_STRESS_SEED: seed,

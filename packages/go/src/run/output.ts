@@ -33,7 +33,7 @@ export function repeatable(output: Uint8Array, hasFailed: boolean, isEnd = false
   const text = Buffer.from(output).toString("latin1");
   const error = /^fatal error: .*$/m.exec(text);
   const upToError = error === null ? text : text.slice(0, error.index + error[0].length);
-  const varying = /\b0x[\da-f]+\b|\t\/[^\t\n]*\/(?=[^/\n]+\.(?:go|s):\d)/g;
+  const varying = /\b0x[\da-f]+\b|\t(?:[A-Z]:)?\/[^\t\n]*\/(?=[^/\n]+\.(?:go|s):\d)/g;
   const same = upToError.replace(varying, "");
   // Where the end of a long output begins depends on the lengths of the addresses in it.
   return Buffer.from(isEnd ? same.slice(-restBytes / 8) : same, "latin1");

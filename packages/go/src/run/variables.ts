@@ -20,7 +20,7 @@ export function userVariables(): Variables {
 
 /** Returns the environment that lets a run ask for them. */
 export function inheriting(variables: Variables): Variables {
-  const direct = Object.entries(variables).filter(([name]) => ofRuntime.includes(name));
+  const direct = ofRuntime.flatMap((name) => (name in variables ? [[name, variables[name]]] : []));
   return { INHERITS_FROM_RAFT_STRESS: "", ...Object.fromEntries(direct) };
 }
 
@@ -40,9 +40,14 @@ export function fingerprintsOf(
   salt = "",
   variables = userVariables(),
 ): Fingerprints {
-  const values: Variables = { ...variables, "*": JSON.stringify(variables) };
+  const textOf = (name: string) => (name === "*" ? JSON.stringify(variables) : variables[name]);
   const hashOf = (name: string) =>
-    createHash("sha256").update(`${salt} ${name}=${values[name]}`).digest("hex").slice(0, 4);
-  const names = [...alwaysRead, ...read].filter((name) => Object.hasOwn(values, name));
+    createHash("sha256")
+      .update(`${salt} ${name}=${textOf(name)}`)
+      .digest("hex")
+      .slice(0, 4);
+  const names = [...alwaysRead, ...read].filter(
+    (name) => name === "*" || Object.hasOwn(variables, name),
+  );
   return Object.fromEntries(names.toSorted().map((name) => [name, hashOf(name)]));
 }

@@ -1,10 +1,19 @@
-import { copyFileSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { createHash } from "node:crypto";
+import {
+  copyFileSync,
+  existsSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { setFlagsFromString } from "node:v8";
 import { Piscina } from "piscina";
 import { BaseRunner, type Launch } from "../run/base-runner.ts";
-import { takeOutput } from "../run/output.ts";
+import { limitOutput } from "../run/log-limit.ts";
+import { repeatable, takeOutput } from "../run/output.ts";
 import { type FolderPlan, filesLeftIn, makeFolder, removeFolder } from "../run/run-folder.ts";
 import { type GoJob, type GoRun, type GoRunnerOptions, runLimitMs } from "../run/runner.ts";
 import { ownFolder } from "./host/files.ts";
@@ -61,6 +70,9 @@ export class WasmRunner extends BaseRunner {
     const beganMs = performance.now();
     // Runs never wait, so that real time stands for processor time.
     const timer = setTimeout(() => abort.abort("overdue"), runLimitMs);
+    const guard = setInterval(() => {
+      if (limitOutput(outputFile, this.outputLimitBytes)) abort.abort("output");
+    }, 250);
     const close = () => abort.abort("closed");
     job.signal?.addEventListener("abort", close);
     this.#active.add(abort);
@@ -72,6 +84,7 @@ export class WasmRunner extends BaseRunner {
         .catch((error) => {
           if (!abort.signal.aborted) throw error;
         });
+      const output = takeOutput(outputFile, false);
       return {
         // A stopped run does not report its time.
         cpuMs: performance.now() - beganMs,
@@ -79,11 +92,13 @@ export class WasmRunner extends BaseRunner {
         stopped: end === undefined ? abort.signal.reason : undefined,
         schedule,
         memoryLimitBytes,
-        output: takeOutput(outputFile, false),
+        output,
+        ...(end && { traceHash: hashWith(end, output, existsSync(outputFile)) }),
         ...(end?.exitCode !== 0 && { written: filesLeftIn(folder, this.folder) }),
       };
     } finally {
       clearTimeout(timer);
+      clearInterval(guard);
       job.signal?.removeEventListener("abort", close);
       this.#active.delete(abort);
       removeFolder(folder);
@@ -102,6 +117,12 @@ export class WasmRunner extends BaseRunner {
     this.#stop();
     await this.#threads.destroy();
   }
+}
+
+/** Adds the output to the hash of a run, without the paths that differ from machine to machine. */
+function hashWith({ traceHash, exitCode }: ProgramTaskEnd, output: Buffer, isEnd: boolean): string {
+  const same = repeatable(output, exitCode !== 0, isEnd);
+  return createHash("sha256").update(traceHash!).update(same).digest("hex").slice(0, 16);
 }
 
 /** On Windows, only some users may make links to files. */

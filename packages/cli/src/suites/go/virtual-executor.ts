@@ -1,4 +1,5 @@
-import { howFar, isUnfinished } from "@raft-stress/go/diagnose";
+import { setTimeout as sleep } from "node:timers/promises";
+import { howFar, isUnfinished, whereStopped } from "@raft-stress/go/diagnose";
 import type { Variation } from "@raft-stress/go/variation";
 import type { Job } from "@raft-stress/harness";
 import type { Trial } from "../../reduce/trials.ts";
@@ -32,6 +33,8 @@ type OnResult = (result: RunResult) => void;
 
 /** Real milliseconds that a run may take after the time of --for. */
 const graceMs = 2000;
+/** Real milliseconds for which an interrupt waits for the stacks of a run. */
+const stacksMs = 1000;
 
 /** Runs Go tests on the virtual clock. */
 export class VirtualExecutor implements Executor {
@@ -44,6 +47,8 @@ export class VirtualExecutor implements Executor {
   readonly #parts: VirtualExecutorParts;
   readonly #explained: ExplainedRuns;
   readonly #active = new Map<Job, number>();
+  /** The runs that an interrupt has stopped, each with the function that gets its place. */
+  readonly #locating = new Map<Job, (where: string) => void>();
   readonly #cancelStop: (() => void) | undefined;
 
   constructor(parts: VirtualExecutorParts) {
@@ -82,6 +87,9 @@ export class VirtualExecutor implements Executor {
     try {
       judged = await this.runs.fairly(job);
       const { whyRealTime, stopped } = judged.run;
+      const tellPlace = this.#locating.get(job);
+      tellPlace?.(whereStopped(job.test, judged.run));
+      if (tellPlace !== undefined) return true;
       if (whyRealTime !== undefined) this.#parts.realTime.add(job.test, whyRealTime);
       else if (stopped !== "closed") await this.#finish(judged, onResult);
       return whyRealTime === undefined;
@@ -141,6 +149,17 @@ export class VirtualExecutor implements Executor {
       runMs: nowMs - startedMs,
     }));
     return [...virtual, ...this.#parts.realTime.currentRuns()];
+  }
+
+  stopAndLocate(): Promise<readonly CurrentRun[]> {
+    const located = this.currentRuns().map(async (run) => {
+      if (!this.#active.has(run.job)) return { job: run.job, runMs: run.runMs };
+      const told = new Promise<string>((resolve) => this.#locating.set(run.job, resolve));
+      const where = await Promise.race([told, sleep(stacksMs, "", { ref: false })]);
+      return where === "" ? run : { ...run, where };
+    });
+    this.#parts.runner.stopLate();
+    return Promise.all(located);
   }
 
   async close(): Promise<void> {

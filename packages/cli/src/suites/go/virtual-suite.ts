@@ -80,6 +80,7 @@ export async function openVirtual(
       onCompile,
       onReplace,
       names: options.goNames,
+      outputLimitBytes: options.logLimit,
       skippedInvariants: opened.settings.skippedInvariants,
     });
     const names = await runner.list();

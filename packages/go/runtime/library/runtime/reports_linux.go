@@ -14,6 +14,7 @@ const (
 	raftStressNoteText
 	raftStressStackText
 	raftStressSwitchText
+	raftStressRefusal
 )
 
 // raftStressReportBuffer keeps the reports of all processes until there are enough for a write.
@@ -135,6 +136,17 @@ func raftStressNeedRealTime(reason string) {
 		raftStressSendText(raftStressRealTime, reason)
 		raftStressFlush()
 		exit(0)
+	}
+}
+
+// raftStressRefused ends a run for which the system has no more processes or descriptors.
+//
+//go:linkname raftStressRefused
+func raftStressRefused(errno int32) {
+	if raftStress.hasHost != 0 {
+		raftStressSend(raftStressRefusal, noescape(unsafe.Pointer(&errno)), 4)
+		raftStressFlush()
+		exit(2)
 	}
 }
 

@@ -19,6 +19,9 @@ func raftStressEnter(slot, pid int) int
 //go:linkname raftStressForeign runtime.raftStressForeign
 func raftStressForeign(change int32)
 
+//go:linkname raftStressRefused runtime.raftStressRefused
+func raftStressRefused(errno int32)
+
 //go:linkname raftStressNeedRealTime runtime.raftStressNeedRealTime
 func raftStressNeedRealTime(reason string)
 
@@ -59,11 +62,20 @@ func forkExec(path string, args []string, attr *ProcAttr) (int, error) {
 	sys.Setpgid, sys.Setsid = false, false
 	child.Files = raftStressWithFiles(child.Files, raftStressFiles)
 	child.Env = raftStressWithSettings(child.Env, slot, answer[0] == raftStressStartNothing)
-	pid, err := raftStressForkExec(raftStressFolder+"/next", args[answer[1]:], &child)
+	pid, err := raftStressStart(raftStressFolder+"/next", args[answer[1]:], &child)
 	if number := raftStressEnter(slot, pid); err == nil {
 		return raftStressPid + number, nil
 	}
 	return 0, err
+}
+
+// raftStressStart ends the run at a limit of the system. The test would take that for its failure.
+func raftStressStart(path string, args []string, child *ProcAttr) (int, error) {
+	pid, err := raftStressForkExec(path, args, child)
+	if err == EAGAIN || err == EMFILE || err == ENFILE {
+		raftStressRefused(int32(err.(Errno)))
+	}
+	return pid, err
 }
 
 // raftStressQuestion describes a start: the working directory, that of the child, the path, the
@@ -98,7 +110,7 @@ func raftStressStartInRealTime(path string, args []string, child *ProcAttr) (int
 	if _, err := fcntl(raftStressFirstFile, F_GETFD, 0); err == nil {
 		child.Files = raftStressWithFiles(child.Files, raftStressForeignFiles)
 	}
-	pid, err := raftStressForkExec(path, args, child)
+	pid, err := raftStressStart(path, args, child)
 	if err == nil {
 		raftStressForeign(1)
 	}

@@ -82,7 +82,7 @@ export class GoProgram implements Machine {
   readonly #request: ProgramRequest;
   readonly #go: Go;
   readonly #instance: WebAssembly.Instance;
-  /** Of the times of all wake-ups, the output and the reports. */
+  /** Of the times of all wake-ups, and the reports. */
   readonly #hash = createHash("sha256");
   readonly #random: Cipher;
   readonly #files: Files;
@@ -213,7 +213,6 @@ export class GoProgram implements Machine {
   }
 
   #write(bytes: Uint8Array): void {
-    this.#hash.update(bytes);
     this.#request.write(bytes);
   }
 }

@@ -1,0 +1,3 @@
+module raft-stress/launcher
+
+go 1.23

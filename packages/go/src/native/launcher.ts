@@ -1,0 +1,140 @@
+// Starts runs through the small program in ../../launcher. That saves about 4 ms of processor time
+// for each, of 12 for an empty test.
+import { type ChildProcess, spawn } from "node:child_process";
+import type { Socket } from "node:net";
+import { constants } from "node:os";
+import { getSystemErrorMap } from "node:util";
+import type { GoRun } from "../run/runner.ts";
+
+/** See `Request` in the launcher. */
+export interface Request {
+  readonly file: string;
+  readonly directory: string;
+  readonly args: readonly string[];
+  readonly variables: readonly string[];
+  readonly output: string;
+  readonly folder: string;
+}
+
+export type Ending = Pick<GoRun, "exitCode" | "signal">;
+
+/** The first process of a run. */
+export interface Launched {
+  readonly pid: number;
+  /** Resolves when all processes of the run have ended, and all their reports are read. */
+  readonly ended: Promise<Ending>;
+}
+
+const endMark = Buffer.from("\xf5raft-stress", "latin1");
+const endBytes = endMark.length + 4;
+
+/** Those of this thread that have no run. */
+const idle: Launcher[] = [];
+/** Resolves when those that have been told to end have done so. */
+let retired: Promise<unknown> = Promise.resolve();
+
+export class Launcher {
+  readonly #path: string;
+  readonly #child: ChildProcess;
+  readonly #socket: Socket | undefined;
+  /** The last bytes on the socket. The end of a run may arrive in two parts. */
+  #last: Buffer = Buffer.alloc(0);
+  #onStart = (_reply: number | Error): void => {};
+  #onReports = (_bytes: Buffer): void => {};
+  #onEnd = (_ending: Ending): void => {};
+
+  /** Returns a launcher that has no run. Call `release` after the run. */
+  static take(path: string): Launcher {
+    const at = idle.findIndex((each) => each.#path === path);
+    return at === -1 ? new Launcher(path) : idle.splice(at, 1)[0]!;
+  }
+
+  /** Waits for their ends. Only then does `time` count the processor time of their runs. */
+  static async endAll(): Promise<void> {
+    for (const launcher of idle.splice(0)) launcher.release(false);
+    await retired;
+  }
+
+  private constructor(path: string) {
+    this.#path = path;
+    // Ctrl-C is for the command, which then ends the runs.
+    this.#child = spawn(path, {
+      env: { GOMAXPROCS: "1" },
+      stdio: ["pipe", "pipe", "ignore", "pipe"],
+      detached: true,
+    });
+    // Without free descriptors there are no pipes, and an error event follows.
+    const [input, output, , socket] = this.#child.stdio ?? [];
+    this.#socket = socket as Socket | undefined;
+    for (const stream of [input, socket]) stream?.on("error", () => {});
+    output?.on("data", (line) => this.#onStart(Number(String(line))));
+    socket?.on("data", (chunk: Buffer) => this.#read(chunk));
+    this.#child.on("error", (error) => this.#onStart(error));
+    this.#child.on("close", (_, signal) => {
+      if (idle.includes(this)) idle.splice(idle.indexOf(this), 1);
+      // Without a signal, Go has not got its threads.
+      this.#onStart(-constants.errno[signal ? "EINTR" : "EAGAIN"]);
+      // The run has ended with its parent.
+      this.#onEnd({ signal: signal ?? "SIGKILL" });
+    });
+  }
+
+  /** Rejects with an error like those of node:fs if the system cannot start the process. */
+  async start(request: Request, onReports: (bytes: Buffer) => void): Promise<Launched> {
+    this.#onReports = onReports;
+    const ended = new Promise<Ending>((resolve) => {
+      this.#onEnd = resolve;
+    });
+    const reply = await new Promise<number | Error>((resolve) => {
+      this.#onStart = resolve;
+      this.#child.stdin?.write(JSON.stringify(request));
+    });
+    if (typeof reply === "number" && reply > 0) return { pid: reply, ended };
+    throw typeof reply === "number" ? startError(reply) : reply;
+  }
+
+  /** Answers a question of the run. */
+  answer(bytes: Uint8Array): void {
+    this.#socket?.write(bytes);
+  }
+
+  /** `isClean`: whether the run has read all its answers, so that the next one does not get them. */
+  release(isClean: boolean): void {
+    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return;
+    if (isClean) idle.push(this);
+    else {
+      const closed = new Promise((resolve) => this.#child.once("close", resolve));
+      retired = retired.then(() => closed);
+      this.#child.stdin?.end();
+    }
+  }
+
+  #read(chunk: Buffer): void {
+    const last = chunk.length < endBytes ? Buffer.concat([this.#last, chunk]) : chunk;
+    this.#last = last.subarray(-endBytes);
+    const isEnd = this.#last.length === endBytes && this.#last.indexOf(endMark) === 0;
+    const reports = isEnd ? chunk.subarray(0, -endBytes) : chunk;
+    if (reports.length > 0) this.#onReports(reports);
+    if (isEnd) this.#onEnd(endingOf(this.#last.readUInt32LE(endMark.length)));
+  }
+}
+
+/** `status` is that of wait(2). */
+function endingOf(status: number): Ending {
+  const number = status & 0x7f;
+  if (number === 0) return { exitCode: (status >> 8) & 0xff };
+  const [name] = Object.entries(constants.signals).find(([, each]) => each === number) ?? [];
+  return { signal: name ?? `signal ${number}` };
+}
+
+/** The limits whose errors these are. */
+const limits: Readonly<Record<string, string>> = {
+  EAGAIN: "the limit of processes and threads is reached (ulimit -u or --pids-limit)",
+  EMFILE: "too many open files (ulimit -n)",
+};
+
+/** Returns the error for a process that the system has refused. `errno` is negative. */
+export function startError(errno: number): Error {
+  const [code, text] = getSystemErrorMap().get(errno) ?? ["EINVAL", `error ${-errno}`];
+  return new Error(`${code}: ${limits[code] ?? text}, spawn`);
+}

@@ -1,0 +1,103 @@
+import { closeSync, fstatSync, ftruncateSync, openSync, readSync, writeSync } from "node:fs";
+
+/** How much longer than its limit the file may be during the run. */
+const reserveBytes = 64 * 1024 * 1024;
+/** What stays of the end during the run, however low the limit is: the verdict is read from it. */
+const runningTailBytes = 1024 * 1024;
+
+const markOf = (cut: number) => `\nraft-stress: ${cut} bytes are left out here (--log-limit)\n`;
+const anyMark = /^\nraft-stress: (\d+) bytes are left out here \(--log-limit\)\n/;
+
+/**
+ * The file with a run's output. The run's processes write stdout and stderr directly to one file
+ * descriptor, so that the lines keep their order. If the file gets too long, its middle is removed.
+ */
+export class LimitedLog {
+  readonly path: string;
+  /** The file descriptor to which the run's processes append. */
+  readonly descriptor: number;
+  /** The number of bytes that were removed, as of the last removal. */
+  cutBytes = 0;
+  readonly #limit: number;
+
+  constructor(path: string, limitBytes: number) {
+    this.path = path;
+    this.descriptor = openSync(path, "a+");
+    this.#limit = limitBytes;
+  }
+
+  get size(): number {
+    return fstatSync(this.descriptor).size;
+  }
+
+  /** Reports whether `keepBelowLimit` would remove something. */
+  isTooLong(isRunning: boolean): boolean {
+    return this.size > this.#limit + (isRunning ? reserveBytes : 0);
+  }
+
+  /**
+   * Removes the middle of the file if it exceeds the limit. During the run the file may be longer:
+   * what is written at the very moment of the removal is lost.
+   */
+  keepBelowLimit(isRunning = false): void {
+    if (!this.isTooLong(isRunning)) return;
+    const headBytes = Math.floor(this.#limit / 2);
+    const tailBytes = Math.max(Math.floor(this.#limit / 4), isRunning ? runningTailBytes : 0);
+    const [earlierMark = "", earlierCut = 0] = anyMark.exec(`${this.read(headBytes, 100)}`) ?? [];
+    const parts: Buffer[] = [];
+    let { size } = this;
+    // Also take what is written during the read. A run that prints without a pause goes on anyway.
+    for (let from = size - tailBytes; from < size && parts.length < 10; size = this.size) {
+      parts.push(this.read(from, size - from));
+      from = size;
+    }
+    const tail = Buffer.concat(parts);
+    this.cutBytes = Number(earlierCut) + size - headBytes - earlierMark.length - tail.length;
+    ftruncateSync(this.descriptor, headBytes);
+    this.append(Buffer.concat([Buffer.from(markOf(this.cutBytes)), tail]));
+  }
+
+  close(): void {
+    closeSync(this.descriptor);
+  }
+
+  protected append(bytes: Buffer): void {
+    try {
+      writeSync(this.descriptor, bytes);
+    } catch {
+      // A full disk is reported at the end of the run.
+    }
+  }
+
+  protected read(start: number, length: number): Buffer {
+    const bytes = Buffer.alloc(length);
+    let done = 0;
+    while (done < length) {
+      const got = readSync(this.descriptor, bytes, done, length - done, start + done);
+      if (got === 0) break;
+      done += got;
+    }
+    return bytes.subarray(0, done);
+  }
+}
+
+/** A run on the virtual clock that prints more than this is ended. */
+const mostPrintedBytes = 1024 ** 3;
+
+/**
+ * Keeps the output of a run on the virtual clock below its limit, and reports whether the run
+ * prints without end. `whilePaused` calls its argument while the run writes nothing.
+ */
+export function limitOutput(
+  path: string,
+  limitBytes: number,
+  whilePaused = (cut: () => void) => cut(),
+): boolean {
+  const log = new LimitedLog(path, limitBytes);
+  try {
+    if (log.isTooLong(true)) whilePaused(() => log.keepBelowLimit(true));
+    return log.cutBytes + log.size > Math.max(mostPrintedBytes, limitBytes);
+  } finally {
+    log.close();
+  }
+}
