@@ -56,15 +56,16 @@ async function declaredGoTests(go: string, words: readonly string[], options: Op
   const { declaredTests } = await import("@raft-stress/go/arguments");
   const { planTestsIn, scenarioOf } = await import("@raft-stress/go/plans");
   const { findPackages } = await import("../suites/go/go-packages.ts");
-  const { selectGoTests } = await import("../suites/go/go-select.ts");
+  const { chosenBy, selectGoTests } = await import("../suites/go/go-select.ts");
   const request = { patterns: words, options, directory: process.cwd() };
   const { packages, patterns } = await findPackages(go, request);
   const names = packages.map((each) => {
     const tests = declaredTests(each.directory).filter((name) => name.startsWith("Test"));
     return [each.prefix, [...tests, ...planTestsIn(each.directory)]] as const;
   });
-  const select = (given: readonly string[]) =>
-    selectGoTests(given, options.testArgs, new Map(names)).tests;
+  const directories = packages.map(({ directory }) => directory);
+  const chosen = await chosenBy(options.testArgs, directories);
+  const select = (given: readonly string[]) => selectGoTests(given, chosen, new Map(names)).tests;
   const tests = select(patterns);
   const hasPlans = names.some(([, own]) => own.some(scenarioOf));
   return patterns.length === 0 && hasPlans && !options.testArgs

@@ -57,13 +57,13 @@ func (c *cluster) run(steps []string) {
 		} else {
 			c.startFirst()
 			s = c.withRoles(s)
-			fmt.Printf("plan: %.3f s: step %d, %s\n",
+			fmt.Printf("=== PLAN %.3f s: step %d, %s\n",
 				time.Since(began).Seconds(), i+1, strings.Join(s, ":"))
 			c.take(s)
 		}
 	}
 	c.startFirst()
-	fmt.Printf("plan: %.3f s: all faults end\n", time.Since(began).Seconds())
+	fmt.Printf("=== PLAN %.3f s: all faults end\n", time.Since(began).Seconds())
 	c.agree(c.servers)
 	c.fail("")
 }

@@ -1,10 +1,7 @@
 // Runs the Go program in ../../hooks, which places hooks with Go's own parser.
-import { existsSync, readdirSync, readFileSync, renameSync, utimesSync } from "node:fs";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { execa } from "execa";
-import { cachedFile } from "./cache.ts";
-import { CannotCompile, type GoSettings, go } from "./go-tool.ts";
+import type { GoSettings } from "./go-tool.ts";
+import { ownProgram, programSources } from "./own-programs.ts";
 
 /** The files in `runtime/` whose functions are called from the user's packages. */
 export const helpers = ["codec", "network", "notes", "schedule", "server"] as const;
@@ -52,12 +49,9 @@ export function missingNetworkHooks(names: readonly string[]): readonly string[]
   return networkHooks.filter((name) => !names.includes(name));
 }
 
-const sourceFolder = fileURLToPath(new URL("../../hooks", import.meta.url));
-
 /** Returns the sources of the program. */
 export function hookSources(): readonly string[] {
-  const names = readdirSync(sourceFolder).sort();
-  return names.map((name) => readFileSync(join(sourceFolder, name), "utf8"));
+  return programSources("hooks");
 }
 
 /**
@@ -70,41 +64,7 @@ export async function placeHooks(
   planTests: Readonly<Record<string, readonly string[]>> = {},
 ): Promise<readonly ChangedFile[]> {
   const input = JSON.stringify({ folders, planTests });
-  const { stdout } = await execa(await program(settings), { input, maxBuffer: 2 ** 30 });
+  const program = await ownProgram("hooks", settings);
+  const { stdout } = await execa(program, { input, maxBuffer: 2 ** 30 });
   return JSON.parse(stdout) as readonly ChangedFile[];
-}
-
-/** Returns the program. The Go that compiles the tests compiles it, so it knows their syntax. */
-async function program({ goRoot, version }: GoSettings): Promise<string> {
-  const file = cachedFile([version, hookSources()]) + (process.platform === "win32" ? ".exe" : "");
-  if (!existsSync(file)) {
-    // Other commands may compile it at the same time.
-    const own = `${file}-${process.pid}-${Math.random()}`;
-    await compile(goRoot, own);
-    renameSync(own, file);
-  }
-  const now = new Date();
-  utimesSync(file, now, now);
-  return file;
-}
-
-/** Compiles for this machine, whatever the user's settings are. */
-async function compile(goRoot: string, output: string): Promise<void> {
-  const settings = {
-    GOROOT: goRoot,
-    GOTOOLCHAIN: "local",
-    GO111MODULE: "on",
-    GOWORK: "off",
-    // An empty value would not override one of `go env -w`.
-    GOFLAGS: "-buildvcs=false",
-  };
-  const host = await go(sourceFolder, ["env", "GOHOSTOS", "GOHOSTARCH"], settings);
-  const [GOOS = "", GOARCH = ""] = host.stdout.split("\n");
-  const args = ["build", "-ldflags=-w", "-o", output, "."];
-  const { exitCode, all } = await go(sourceFolder, args, { ...settings, GOOS, GOARCH });
-  if (exitCode === 0) return;
-  const reason = all.replace(/^#.*\n/gm, "");
-  throw new CannotCompile(
-    `Go cannot build raft-stress's own program in ${sourceFolder}: ${reason}`,
-  );
 }

@@ -1,8 +1,8 @@
 // Which tests of part X a package has, and the plan of each run.
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { hashString32 } from "@raft-stress/harness/random";
-import { declaredTests } from "../arguments.ts";
+import { declaredTests, goFilesIn } from "../arguments.ts";
 import { type Scenario, scenarios } from "./scenarios.ts";
 import { type Ability, formatPlan, meanings } from "./steps.ts";
 import { PlanWriter } from "./writer.ts";
@@ -18,8 +18,8 @@ export function scenarioOf(test: string): Scenario | undefined {
  * knows for sure. A lab that has a test of such a name keeps its own, and gets none.
  */
 export function planTestsIn(directory: string): readonly string[] {
-  const text = readdirSync(directory)
-    .filter((name) => /^[^._].*\.go$/.test(name) && !name.endsWith("_test.go"))
+  const text = goFilesIn(directory)
+    .filter((name) => !name.endsWith("_test.go"))
     .map((name) => readFileSync(join(directory, name), "utf8"))
     .join("\n");
   const isConstructor = (head: string) =>

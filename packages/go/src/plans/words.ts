@@ -37,7 +37,9 @@ function stepWords([verb, ...values]: Step, taken: readonly string[], size: numb
  */
 export function planLines(plan: string, output = ""): readonly string[] {
   const steps = parsePlan(plan);
-  const printed = [...output.matchAll(/plan: ([\d.]+ s): (?:step (\d+), (\S+)|all faults end)$/gm)];
+  const printed = [
+    ...output.matchAll(/=== PLAN ([\d.]+ s): (?:step (\d+), (\S+)|all faults end)$/gm),
+  ];
   const taken = new Map(printed.map((line) => [Number(line[2] ?? steps.length + 1) - 1, line]));
   const lines = [
     ...steps.map((step, at) =>
