@@ -1,37 +1,26 @@
-// `pnpm bench` measures speed and memory and compares the results with goals for two cores and Node
-// 20. Missed goals are marked SHORT, but the command never fails, because times on a shared machine
-// vary. `--quick` omits the long measurements.
+// `pnpm bench` measures speed and memory. It has no goals and never fails, because times on a
+// shared machine vary. `--quick` omits the long measurements.
 import { cpus } from "node:os";
 import { labTests } from "../packages/harness/dist/index.js";
 import { compareChecks } from "./checks.mjs";
-import { engineMicrosPerEvent } from "./engine.mjs";
 import { measureGo } from "./go-lab.mjs";
 import { inWorker } from "./in-worker.mjs";
 import { tableTestNames } from "./lab-tests.mjs";
-import { Goals, median, runCommand, runScript, shareOfWaiting } from "./measure.mjs";
-import { memoryStepNs } from "./memory-speed.mjs";
+import { median, runCommand, runScript, shareOfWaiting } from "./measure.mjs";
 import { add, compareWithBuiltIn, labStyleFile } from "./users-raft.mjs";
 
 const quick = process.argv.includes("--quick");
-/**
- * The goals for runs apply without invariants. With invariants, a run may take longer by this
- * factor.
- */
-const invariantsFactor = 1.3;
-const goals = new Goals();
 const labModule = new URL("./lab-tests.mjs", import.meta.url).href;
 const linearizabilityModule = new URL("./linearizability.mjs", import.meta.url).href;
 const keyValueModule = new URL("./key-value.mjs", import.meta.url).href;
-const sizeModule = new URL("./cluster-size.mjs", import.meta.url).href;
 const seconds = (value) => `${value.toFixed(2)} s`;
 const times = (value) => `${Math.round(value)}x`;
+const show = (what, value, format) => console.log(`  ${what}: ${format(value)}`);
 
 console.log(
   `raft-stress bench · Node ${process.versions.node} · ${cpus().length} x ` +
     `${cpus()[0].model.trim()}`,
 );
-machine();
-await engine();
 startUp();
 coldPass();
 await perTest();
@@ -44,47 +33,15 @@ if (!quick) {
   await memory();
   scaling();
 }
-await clusterSizes();
 await linearizability();
 if (!quick) await goLab();
-machine();
-console.log(
-  goals.missed.length === 0 ? "\nall goals met" : `\ngoals missed: ${goals.missed.join("; ")}`,
-);
-
-function machine() {
-  const { best, median: usual } = memoryStepNs();
-  console.log(
-    `\nMemory of this machine: a random access to 8 MB takes ${best.toFixed(0)} ns at best, ` +
-      `${usual.toFixed(0)} ns in the median`,
-  );
-}
-
-async function engine() {
-  console.log("\nEvent loop without a Raft");
-  goals.check(
-    "CPU per event",
-    await engineMicrosPerEvent(),
-    "less",
-    0.3,
-    (value) => `${value.toFixed(3)} µs`,
-  );
-}
 
 function startUp() {
   console.log("\nStart-up");
   const runs = Array.from({ length: 11 }, () => runCommand(["--help"]));
   const ms = (value) => `${value.toFixed(0)} ms`;
-  goals.check(
-    "raft-stress --help, CPU",
-    1000 * median(runs.map((run) => run.cpuSeconds)),
-    "less",
-    100,
-    ms,
-  );
-  console.log(
-    `        start of Node alone: ${ms(1000 * median(runs.map((run) => run.bootSeconds)))}`,
-  );
+  show("raft-stress --help, CPU", 1000 * median(runs.map((run) => run.cpuSeconds)), ms);
+  console.log(`  start of Node alone: ${ms(1000 * median(runs.map((run) => run.bootSeconds)))}`);
 }
 
 function coldPass() {
@@ -99,8 +56,8 @@ function coldPass() {
       cost[checks].push(cpuSeconds - bootSeconds);
     }
   }
-  goals.check("CPU", median(cost.off), "less", 0.35, seconds);
-  goals.check("CPU with all invariants", median(cost.on), "less", 0.35 * invariantsFactor, seconds);
+  show("CPU", median(cost.off), seconds);
+  show("CPU with all invariants", median(cost.on), seconds);
 }
 
 async function keyValue() {
@@ -123,7 +80,7 @@ async function keyValue() {
   const keys = ["published", "virtualSeconds", "operations", "cpuSeconds"];
   const total = Object.fromEntries(keys.map((key) => [key, sumOf(key)]));
   printRow({ name: "all 23", ...total });
-  goals.check("CPU for all 23 tests once", total.cpuSeconds, "less", 1, seconds);
+  show("CPU for all 23 tests once", total.cpuSeconds, seconds);
 }
 
 async function perTest() {
@@ -137,13 +94,7 @@ async function perTest() {
       isInTable,
     ),
   );
-  goals.check(
-    "virtual seconds per CPU second",
-    bare.virtualSeconds / bare.cpuSeconds,
-    "more",
-    6000,
-    times,
-  );
+  show("virtual seconds per CPU second", bare.virtualSeconds / bare.cpuSeconds, times);
   console.log(`\nEach test with all invariants, ${what}`);
   const rows = await inWorker(labModule, "measureTests", { names, iterations, checks: "on" });
   const columns = [
@@ -164,11 +115,9 @@ async function perTest() {
   const total = sum(rows.filter(isInTable));
   printRow(cells("the 21 of the table", total));
   printRow(cells("all 28", sum(rows)));
-  goals.check(
+  show(
     "virtual seconds per CPU second with all invariants, 21 tests",
     total.virtualSeconds / total.cpuSeconds,
-    "more",
-    6000 / invariantsFactor,
     times,
   );
 }
@@ -244,12 +193,8 @@ async function usersRaft() {
   printRow("the 21 of the table", total("builtIn", table), total("users", table));
   printRow("all 28", total("builtIn", rows), total("users", rows));
   const ratio = speed(total("users", table)) / speed(total("builtIn", table));
-  goals.check(
-    "speed of lab-style relative to the built-in Raft, 21 tests",
-    ratio,
-    "more",
-    1 / 3,
-    (value) => value.toFixed(2),
+  show("speed of lab-style relative to the built-in Raft, 21 tests", ratio, (value) =>
+    value.toFixed(2),
   );
 }
 
@@ -273,17 +218,11 @@ async function checkedRuns() {
   const ms = (value) => `${(1000 * value).toFixed(1)} ms`;
   const ratio = (value) => `${value.toFixed(2)}x`;
   console.log(
-    `        CPU for a round: without invariants ${ms(off)}, with invariants ${ms(on)}, ` +
+    `  CPU for a round: without invariants ${ms(off)}, with invariants ${ms(on)}, ` +
       `with adversarial scheduling ${ms(race)}`,
   );
-  goals.check(
-    "CPU with invariants relative to runs without",
-    ofOrdinary,
-    "less",
-    invariantsFactor,
-    ratio,
-  );
-  goals.check("CPU with adversarial scheduling relative to runs without", ofRace, "less", 2, ratio);
+  show("CPU with invariants relative to runs without", ofOrdinary, ratio);
+  show("CPU with adversarial scheduling relative to runs without", ofRace, ratio);
 }
 
 function wholeCommand() {
@@ -294,9 +233,9 @@ function wholeCommand() {
     runCommand([...tableTestNames, "-n", "50", "-p", "4", "--seed", "5eed"]),
   );
   const wall = median(runs.map((run) => run.wallSeconds));
-  goals.check("wall time", wall, "less", 2.5, seconds);
-  goals.check("times as fast as published", (51 * 60) / wall, "more", 1200, times);
-  console.log(`        CPU ${seconds(median(runs.map((run) => run.cpuSeconds)))}`);
+  show("wall time", wall, seconds);
+  show("times as fast as published", (51 * 60) / wall, times);
+  console.log(`  CPU ${seconds(median(runs.map((run) => run.cpuSeconds)))}`);
 }
 
 /**
@@ -317,8 +256,8 @@ async function realClock() {
       window,
     );
     const percent = (value) => `${(100 * value).toFixed(1)}% of a processor`;
-    goals.check(`${test}, the built-in Raft, seconds ${window}`, builtIn, "less", 0.05, percent);
-    goals.check(`${test}, lab-style, seconds ${window}`, labStyle, "less", 0.05, percent);
+    show(`${test}, the built-in Raft, seconds ${window}`, builtIn, percent);
+    show(`${test}, lab-style, seconds ${window}`, labStyle, percent);
   }
 }
 
@@ -329,22 +268,18 @@ async function memory() {
     last: 12_000,
   });
   console.log(
-    `        live heap after 2,000 runs ${firstMb.toFixed(1)} MB, after 12,000 runs ` +
+    `  live heap after 2,000 runs ${firstMb.toFixed(1)} MB, after 12,000 runs ` +
       `${lastMb.toFixed(1)} MB`,
   );
-  goals.check(
+  show(
     "growth of the live heap over 10,000 runs",
     lastMb - firstMb,
-    "less",
-    1,
     (value) => `${value.toFixed(2)} MB`,
   );
   const { peakMb } = runCommand([...tableTestNames, "-n", "100", "-p", "4", "--seed", "5eed"]);
-  goals.check(
+  show(
     "peak of the whole process, 21 tests x 100, -p 4",
     peakMb,
-    "less",
-    300,
     (value) => `${value.toFixed(0)} MB`,
   );
 }
@@ -357,29 +292,14 @@ function scaling() {
   const ratios = Array.from({ length: 3 }, () => {
     const one = wall(1);
     const two = wall(2);
-    console.log(`        one worker ${seconds(one)}, two ${seconds(two)}`);
+    console.log(`  one worker ${seconds(one)}, two ${seconds(two)}`);
     return one / two;
   });
-  goals.check(
+  show(
     "speed of two workers relative to one, median",
     median(ratios),
-    "more",
-    1.6,
     (value) => `${value.toFixed(2)}x`,
   );
-}
-
-async function clusterSizes() {
-  console.log("\nCluster size: an election and 100 agreements");
-  for (const row of await inWorker(sizeModule, "measureClusterSizes", [3, 5, 7, 9, 15])) {
-    const perEvent = ((row.cpuSeconds / row.events) * 1e6).toFixed(2);
-    const what =
-      `${String(row.servers).padStart(4)} servers: ${row.virtualSeconds.toFixed(1)} virtual ` +
-      `s, ${row.rpcs} RPCs, ${row.events} events`;
-    console.log(
-      `      ${what}, ${(1000 * row.cpuSeconds).toFixed(2)} ms of CPU, ${perEvent} µs an event`,
-    );
-  }
 }
 
 async function goLab() {
@@ -391,10 +311,10 @@ async function goLab() {
   }
   const { virtualMs, realMs, processes, shortMs } = measured;
   const share = (value) => `${value.toFixed(2)} (${(virtualMs / 1000).toFixed(2)} s)`;
-  goals.check("21 tests of examples/go-lab / real time", virtualMs / realMs, "less", 0.3, share);
+  show("21 tests of examples/go-lab / real time", virtualMs / realMs, share);
   const [virtual, real] = [processes.virtualMs, processes.realMs].map(Math.round);
   console.log(`  3 tests whose servers are processes: ${virtual} ms; with go test ${real} ms`);
-  goals.check("a test that only sleeps", shortMs, "less", 10, (value) => `${value.toFixed(1)} ms`);
+  show("a test that only sleeps", shortMs, (value) => `${value.toFixed(1)} ms`);
 }
 
 async function linearizability() {
@@ -404,15 +324,15 @@ async function linearizability() {
   );
   // The first kind is as in the labs. The others have more clients for each key.
   const kinds = [
-    { clients: 15, keys: 15, operations: 750, goalMs: 5 },
-    { clients: 15, keys: 1, operations: 3000, goalMs: 50 },
-    { clients: 50, keys: 1, operations: 10_000, goalMs: 200 },
+    { clients: 15, keys: 15, operations: 750 },
+    { clients: 15, keys: 1, operations: 3000 },
+    { clients: 50, keys: 1, operations: 10_000 },
   ];
   const ms = (value) => `${value.toFixed(1)} ms`;
   for (const row of await inWorker(linearizabilityModule, "measureLinearizability", kinds)) {
     const keys = row.keys === 1 ? "1 key" : `${row.keys} keys`;
     const what = `${row.clients} clients, ${keys}, ${row.operations} operations`;
-    goals.check(what, 1000 * row.linearizable, "less", row.goalMs, ms);
-    goals.check(`${what}, one stale read`, 1000 * row.not, "less", row.goalMs, ms);
+    show(what, 1000 * row.linearizable, ms);
+    show(`${what}, one stale read`, 1000 * row.not, ms);
   }
 }

@@ -95,18 +95,3 @@ function measured(args, cwd, window) {
   };
   return { argv: ["--import", preload, ...args], options: { cwd: cwd ?? scratch, env }, usage };
 }
-
-/** Prints results with their goals, and collects those that miss their goal. */
-export class Goals {
-  missed = [];
-
-  /** `better`: "less" or "more". */
-  check(what, value, better, goal, format = (number) => String(number)) {
-    const met = better === "less" ? value <= goal : value >= goal;
-    const relation = better === "less" ? "at most" : "at least";
-    console.log(
-      `  ${met ? "ok   " : "SHORT"} ${what}: ${format(value)} (goal: ${relation} ${format(goal)})`,
-    );
-    if (!met) this.missed.push(what);
-  }
-}
