@@ -6,13 +6,17 @@ import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
 import { newDirectory, start } from "./support/command.ts";
+import { fileOf } from "./support/rafts.ts";
 
 const released = fileURLToPath(new URL("released", import.meta.url));
 
-const commits = ["a6089d0", "b704044", "130dbe55"];
+const commits = ["a6089d0", "b704044", "130dbe55", "2983c356"];
 
 /** The earlier runs determine the seed. */
 const env = { RAFT_STRESS_SEED: undefined };
+
+/** On a new machine, the standard library of Go is compiled first. */
+const timeoutMs = 240_000;
 
 function copyOf(commit: string): string {
   const cwd = newDirectory();
@@ -82,6 +86,41 @@ it.runIf(has("go"))("says that the seed of a Go log of 130dbe55 gives another ru
   expect(stdout).toContain("the log is from an earlier release of raft-stress");
   expect(stdout).not.toContain("did not occur");
 });
+
+it("merges the shards of 2983c356", async () => {
+  const cwd = copyOf("2983c356");
+  const { stdout } = await start(["merge", "shard1", "shard2"], { cwd });
+  expect(stdout).toMatch(/replay: .* --go flaky TestUnlucky --seed (.*\n)+2 passed, 2 failed$/);
+});
+
+it.runIf(has("go"))(
+  "continues and repeats the Go runs of 2983c356",
+  async () => {
+    const options = { cwd: copyOf("2983c356"), env, timeoutMs };
+    const args = ["--config", "config.json", "--history", "history.jsonl", "--resume", "go"];
+    const { stdout } = await start([...args, "-n", "12"], options);
+    expect(stdout).toMatch(/\n6 runs in .* after 6 earlier ones/);
+    expect(stdout.match(/^(?:\S+\/)?flaky_test.go:12: unlucky$/gm)).toHaveLength(1);
+    for (const log of ["go/TestUnlucky_0.log", "wasm.log"]) {
+      const replayed = await start(["replay", log], options);
+      expect(replayed.stdout).toMatch(/\n(?:The same run as|Not the same run .* version \w+ of )/);
+      expect(replayed.stdout).not.toContain("did not occur");
+    }
+  },
+  2 * timeoutMs,
+);
+
+it.runIf(has("go"))(
+  "keeps a violation of 2983c356 whose seed now passes",
+  async () => {
+    const cwd = copyOf("2983c356");
+    const args = ["--go", fileOf("examples/go-lab/raft"), "TestReElection2A", "-n", "6"];
+    const { stdout } = await start([...args, "--resume", "violation"], { cwd, env, timeoutMs });
+    expect(stdout).toMatch(/\nOne Vote per Term is violated(.*\n)+.* its seed now passes/);
+    expect(stdout).toContain(" 1 violated");
+  },
+  timeoutMs,
+);
 
 it.each(commits)("exports everything that %s exported", async (commit) => {
   const lines = readFileSync(join(released, commit, "exports.txt"), "utf8")
