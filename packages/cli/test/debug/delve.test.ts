@@ -1,13 +1,13 @@
 // Tests `replay --break-at` for Go, with the real Delve.
 
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { writeBuggyLab } from "../../../go/test/support/bugs.ts";
-import { newDirectory, printed, runLines, start } from "../support/command.ts";
+import { newDirectory, printed, runLines, start, until } from "../support/command.ts";
 
 const outcomes = fileURLToPath(new URL("../../../go/test/fixtures/outcomes", import.meta.url));
 /** On a new machine, the standard library is compiled first. */
@@ -48,5 +48,18 @@ describe.runIf(canDebug)("replay --break-at for Go", { timeout: 2 * timeoutMs },
     const { stderr, client } = await debug(["1", test, "--go", outcomes, "--break-at"], ["stack"]);
     expect(stderr).toMatch(new RegExp(`Stopped at .* in outcomes\\.${test} \\(.*_test\\.go:\\d+`));
     expect(client).toContain(`outcomes.${test}`);
+  });
+
+  it("has symbols despite -s in GOFLAGS, and ends Delve if the command is killed", async () => {
+    const args = ["replay", "1", "TestFails", "--go", outcomes, "--break-at"];
+    const replay = start(args, { env: { GOFLAGS: "-ldflags=-s" }, timeoutMs });
+    const [, port] = await printed(replay, /dlv connect [\d.]+:(\d+)[,\n]/);
+    // A connection would be a client. 0A is the state LISTEN.
+    const hex = Number(port).toString(16).padStart(4, "0");
+    const listens = () =>
+      new RegExp(`0100007F:${hex} \\S+ 0A`, "i").test(readFileSync("/proc/net/tcp", "utf8"));
+    expect(listens()).toBe(true);
+    replay.kill("SIGKILL");
+    await until(() => !listens());
   });
 });

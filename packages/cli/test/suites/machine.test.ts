@@ -10,6 +10,7 @@ import {
   environment,
   fixtures,
   newDirectory,
+  smallProc,
   start,
   stopOnce,
   until,
@@ -128,3 +129,8 @@ it.runIf(process.platform === "linux" && has("coreutils"))(
     expect(stdout).toContain("still running after 100ms (--timeout); ended by SIGUSR2");
   },
 );
+
+it("needs no file of /proc about the whole machine", async () => {
+  const { stdout } = await start(["--exec", "sh -c :", "-n", "2"], { env: smallProc });
+  expect(stdout).toMatch(/\n2 passed, 0 failed$/);
+});

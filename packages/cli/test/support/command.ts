@@ -24,6 +24,7 @@ export const fixtures = {
   throwsOnLoad: path(new URL("../fixtures/throws-on-load.mjs", import.meta.url)),
 };
 
+/** Returns an empty folder. scripts/test-setup.mjs removes it after all tests. */
 export function newDirectory(): string {
   return mkdtempSync(join(tmpdir(), "raft-stress-"));
 }
@@ -62,6 +63,10 @@ export const waitForRun = preload(new URL("wait-for-run.mjs", import.meta.url));
 export const stopOnce = preload(new URL("stop-once.mjs", import.meta.url));
 /** With these, the command believes that it runs on Windows. */
 export const asOnWindows = preload(new URL("windows.mjs", import.meta.url));
+/** With these, it believes that it runs on macOS. */
+export const asOnMac = preload(new URL("mac.mjs", import.meta.url));
+/** With these, /proc has only the folders of processes. */
+export const smallProc = preload(new URL("small-proc.mjs", import.meta.url));
 /** With these, the machine has a load of 99. */
 export const overload = preload(new URL("overload.mjs", import.meta.url));
 

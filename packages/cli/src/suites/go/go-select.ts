@@ -39,10 +39,9 @@ export async function chosenBy(
  */
 export function selectGoTests(
   patterns: readonly string[],
-  chosen: Chosen | string | undefined,
+  { isSelected, testArgs }: Chosen,
   names: ReadonlyMap<string, readonly string[]>,
 ): Selection {
-  const { isSelected = () => true, testArgs } = typeof chosen === "object" ? chosen : {};
   const all = [...names].flatMap(([prefix, own]) => {
     // Go finds subtests only when it runs them.
     const subtests = patterns

@@ -1,0 +1,92 @@
+// Tests the cache of compiled Go tests, and odd files in a module.
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import { execa } from "execa";
+import { beforeAll, describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
+import { newDirectory, printed, start } from "../support/command.ts";
+import { project } from "../support/project.ts";
+
+/** On a new machine, the standard library is compiled first. */
+const timeoutMs = 240_000;
+const source = 'package p\n\nimport "testing"\n\nfunc TestPasses(t *testing.T) {}\n';
+const newModule = (text = source) =>
+  project({ "go.mod": "module p\n\ngo 1.20\n", "p_test.go": text });
+
+describe.runIf(has("go") && process.platform === "linux")("--go", { timeout: timeoutMs }, () => {
+  const cwd = newModule();
+  const XDG_CACHE_HOME = newDirectory();
+  const cache = join(XDG_CACHE_HOME, "raft-stress", "go");
+  let env: Record<string, string>;
+  let binary: string;
+  const run = (...args: string[]) => start(["--go", "-n", "1", ...args], { cwd, env, timeoutMs });
+
+  beforeAll(async () => {
+    env = { XDG_CACHE_HOME, GOCACHE: (await execa("go", ["env", "GOCACHE"])).stdout };
+    // go test takes neither for a source.
+    for (const name of ["folder.go", "folder_test.go"]) mkdirSync(join(cwd, name));
+    const { stderr, exitCode } = await run();
+    expect(exitCode, stderr).toBe(0);
+    const hooks = readdirSync(cache).find((name) => name.endsWith(".hooks"))!;
+    binary = join(cache, hooks.replace(".hooks", ""));
+  }, timeoutMs);
+
+  it.each<[string, () => void]>([
+    ["is missing", () => rmSync(binary)],
+    ["is cut", () => truncateSync(binary, 100_000)],
+    ["cannot be executed", () => chmodSync(binary, 0o644)],
+    ["lacks its hooks", () => rmSync(`${binary}.hooks`)],
+  ])("compiles again if the binary %s", async (_, damage) => {
+    damage();
+    const { stdout, stderr } = await run();
+    expect(stderr).toMatch(/^raft-stress: compiling \S+ for the virtual clock \.\.\.$/m);
+    expect(stdout).toMatch(/ virtual clock (.*\n)+1 passed, 0 failed$/);
+  });
+
+  it("keeps the binary of a command that still runs, however old it is", async () => {
+    const long = run("--watch");
+    await printed(long, /waiting for a change/);
+    const unused = join(cache, "f".repeat(32));
+    writeFileSync(unused, "");
+    for (const name of readdirSync(cache)) utimesSync(join(cache, name), 0, 0);
+    for (let i = 0; i < 30; i++) writeFileSync(join(cache, String(i).padStart(32, "0")), "");
+    await start(["--go", "-n", "1"], { cwd: newModule(), env, timeoutMs });
+    expect([binary, unused].map(existsSync)).toEqual([true, false]);
+    long.kill("SIGINT");
+    await long;
+    expect(readdirSync(cache).filter((name) => name.startsWith("lease-"))).toEqual([]);
+  });
+
+  it("ends if a disk is full, and names the place", async () => {
+    const tool = join(newDirectory(), "full");
+    const message = "compile: writing output: write /tmp/b001/_pkg_.a: no space left on device";
+    // The go tool asks each of its tools for its version first.
+    const script = `case $2 in -V*) exec "$@";; esac; echo '${message}' >&2; exit 1`;
+    writeFileSync(tool, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    const options = { cwd: newModule(), env: { ...env, GOFLAGS: `-toolexec=${tool}` }, timeoutMs };
+    const { stderr, exitCode } = await start(["--go", "-q"], options);
+    expect(stderr).toBe(`raft-stress: a disk is full: the go tool says: ${message}`);
+    expect(exitCode).toBe(74);
+  });
+
+  it("waits with --watch for the correction of a syntax error", async () => {
+    const broken = newModule(`${source}}`);
+    const command = start(["--go", "-n", "1", "--watch"], { cwd: broken, env, timeoutMs });
+    await printed(command, /waiting for a change of p_test.go/);
+    const file = join(broken, "p_test.go");
+    writeFileSync(file, readFileSync(file, "utf8").slice(0, -1));
+    await printed(command, /waiting for a change/);
+    command.kill("SIGINT");
+    expect((await command).stdout).toContain("1 passed, 0 failed");
+  });
+});

@@ -1,0 +1,2 @@
+// Makes the command take the branches for macOS.
+Object.defineProperty(process, "platform", { value: "darwin" });
