@@ -11,6 +11,28 @@ const alone = [
   "packages/harness/test/sim/{journal,next-tick}.test.ts",
 ];
 
+/**
+ * `npm test` leaves these out, unless it is given `--all` or their names. Each takes many seconds
+ * of processor time, and most changes do not concern it. CI runs them.
+ */
+const slow = [
+  // They search many seeds, or run many Rafts.
+  "packages/*/test/mutants/{mutants,service}",
+  "packages/cli/test/conformance/{awkward-code,beyond-the-lab,key-value-page,lab-tests}",
+  "packages/cli/test/explain/*",
+  "packages/harness/test/conformance/{built-in-raft,chaos,legal-variants}",
+  "packages/harness/test/invariants/random-histories",
+  "packages/harness/test/scenarios/{beyond/scenarios,paper/paper}",
+  // They start many commands.
+  "packages/cli/test/{clone,install,released,bisect/bisect,remote/serve,options/skip-invariants}",
+  "packages/cli/test/{conformance/nightly-examples,suites/resume}",
+  "packages/cli/test/user-raft/{containment,lost-threads}",
+  // They compile many Go packages, or Go's library for WebAssembly, the race detector or real time.
+  "packages/cli/test/suites/{go,go-cache,go-engines,go-fallback,go-habits,go-processes,go-styles}",
+  "packages/cli/test/debug/delve",
+  "packages/go/test/bugs",
+].map((pattern) => `${pattern}.test.ts`);
+
 /** Whole commands and many simulations come first, so that all cores are busy to the end. */
 class LongFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -31,11 +53,12 @@ export default defineConfig({
     includeTaskLocation: true,
     sequence: { sequencer: LongFilesFirst },
     projects: [
-      { extends: true, test: { name: "shared", isolate: false, include: shared, exclude: alone } },
       {
         extends: true,
-        test: { name: "alone", include: alone },
+        test: { name: "shared", isolate: false, include: shared, exclude: [...alone, ...slow] },
       },
+      { extends: true, test: { name: "slow", isolate: false, include: slow } },
+      { extends: true, test: { name: "alone", include: alone } },
     ],
     pool: "forks",
     // The processes keep all cores busy: threads that help to collect garbage only add work. Most

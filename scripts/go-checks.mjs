@@ -9,16 +9,6 @@ import { has } from "./programs.mjs";
 if (!has("git", "go")) process.exit();
 
 const root = fileURLToPath(new URL("..", import.meta.url));
-/** The other fixtures have faults on purpose. */
-const vetted = [
-  "packages/go/hooks",
-  "packages/go/matcher",
-  "packages/go/patcher",
-  "packages/go/runtime/plan",
-  "packages/go/test/fixtures/processes",
-  "examples/go-lab",
-];
-
 /**
  * Runs a command, and fails the check if it fails or prints something.
  * @param {string} command
@@ -40,4 +30,11 @@ const listed = execFileSync("git", ["ls-files", "-z", "*.go"], { cwd: root, enco
 const files = listed.split("\0").filter((file) => file !== "");
 const goRoot = execFileSync("go", ["env", "GOROOT"], { encoding: "utf8" }).trim();
 expectSilence(join(goRoot, "bin", "gofmt"), ["-l", ...files], ".", "run gofmt -w on");
+// Each program of packages/go is a module. The other fixtures have faults on purpose.
+const vetted = [
+  ...new Set(files.flatMap((file) => /^packages\/go\/\w+(?=\/main\.go$)/.exec(file) ?? [])),
+  "packages/go/runtime/plan",
+  "packages/go/test/fixtures/processes",
+  "examples/go-lab",
+];
 for (const folder of vetted) expectSilence("go", ["vet", "./..."], folder, `go vet in ${folder}`);

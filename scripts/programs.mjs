@@ -31,7 +31,7 @@ const programs = {
     files: ["sleep"],
     others: (
       "bash basename cat chmod cp cut date dirname echo env false find grep head kill ln ls " +
-      "mkdir mv nice printf rm rmdir sed seq sort tail tee test touch tr true uname wc xargs yes"
+      "mkdir mv nice printf rm rmdir sed seq setsid sort tail test touch tr true uname wc yes"
     ).split(" "),
     name: "Unix commands such as sleep",
     packages: "coreutils",

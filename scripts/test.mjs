@@ -1,6 +1,7 @@
-// `npm test`: runs the tasks of turbo.json and then the tests, and sums them up. Arguments are for
-// vitest: `npm test -- packages/raft`. The last line is `N passed, N failed`. The line before it
-// names what was left out because a program is not installed.
+// `npm test`: runs the tasks of turbo.json and then the everyday tests, and sums them up. With
+// `--all` it runs the slow tests, too. Other arguments are for vitest, and select among all tests:
+// `npm test -- packages/raft`. The last line is `N passed, N failed`. The lines before it say what
+// was left out.
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -32,7 +33,10 @@ function run(tool, args) {
 const { tasks } = JSON.parse(readFileSync(join(root, "turbo.json"), "utf8"));
 const checksPass = run("turbo/bin/turbo", ["run", ...Object.keys(tasks), "--continue=always"]);
 const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${vitestReport}`];
-const testsPass = run("vitest/vitest.mjs", ["run", ...reporters, ...process.argv.slice(2)]);
+const given = process.argv.slice(2);
+const isEveryday = given.length === 0;
+const selection = isEveryday ? ["--project=!slow"] : given.filter((word) => word !== "--all");
+const testsPass = run("vitest/vitest.mjs", ["run", ...reporters, ...selection]);
 
 /** The numbers in vitest's report; zeros if it wrote none. */
 function vitestCounts() {
@@ -51,6 +55,7 @@ rmSync(scratch, { recursive: true, force: true });
 
 // turbo has named the tasks that failed.
 const failed = Math.max(tests.failed, checksPass && testsPass ? 0 : 1);
+if (isEveryday) process.stdout.write("\nleft out the slow tests: npm test -- --all runs them, too");
 if (tests.skipped > 0 || missing.length > 0) {
   const checksToo = missing.includes("git") || missing.includes("go") ? " and some checks" : "";
   const why = missing.length > 0 ? `: ${advice(missing)}` : "";
