@@ -116,7 +116,7 @@ it.runIf(has("go"))(
     const cwd = copyOf("2983c356");
     const args = ["--go", fileOf("examples/go-lab/raft"), "TestReElection2A", "-n", "6"];
     const { stdout } = await start([...args, "--resume", "violation"], { cwd, env, timeoutMs });
-    expect(stdout).toMatch(/\nOne Vote per Term is violated(.*\n)+.* its seed now passes/);
+    expect(stdout).toMatch(/\nOne Vote per Term is violated(.*\n)+.* its seed no longer fails/);
     expect(stdout).toContain(" 1 violated");
   },
   timeoutMs,

@@ -13,6 +13,8 @@ export interface Trial {
   readonly virtualMs: number;
   readonly startOfDayMs: number | undefined;
   readonly switches: Switches | undefined;
+  /** Only of a failed run of part X, whose output says whom its steps have met. */
+  readonly output?: string | undefined;
 }
 
 /** Makes one run. Returns undefined if it was stopped, as it is when the signal is aborted. */

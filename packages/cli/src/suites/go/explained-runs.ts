@@ -122,8 +122,11 @@ export class ExplainedRuns {
     discard(judged);
     if (isVoid(judged)) return "it is not known whether the test itself fails in this run";
     const { failure } = judged.result;
+    const passes = this.#runs.planOf(job)
+      ? "no service sees harm from that in this run"
+      : "the test itself passes in this run: go test does not check this invariant";
     return failure === undefined
-      ? "the test itself passes in this run: go test does not check this invariant"
+      ? passes
       : `the test itself fails in this run, too: ${failure.reason.split("\n")[0]}`;
   }
 

@@ -21,6 +21,7 @@ import {
   discard,
   isVoid,
   type Judged,
+  outputOf,
   VirtualRuns,
   type VirtualRunsParts,
 } from "./virtual-runs.ts";
@@ -126,7 +127,8 @@ export class VirtualExecutor implements Executor {
       const { failure } = judged.result;
       const causes = failure ? [failure, ...(failure.further ?? [])].map(({ cause }) => cause) : [];
       const { startOfDayMs } = schedule;
-      return isVoid(judged) ? undefined : { causes, switches, virtualMs, startOfDayMs };
+      const output = failure?.plan && outputOf(judged);
+      return isVoid(judged) ? undefined : { causes, switches, virtualMs, startOfDayMs, output };
     });
   }
 
