@@ -20,6 +20,8 @@ function expectSilence(command, args, folder, advice) {
   const { status, stdout, stderr } = spawnSync(command, args, {
     cwd: join(root, folder),
     encoding: "utf8",
+    // The launcher is only for Linux.
+    env: { ...process.env, GOOS: "linux" },
   });
   if (status === 0 && stdout === "") return;
   process.stderr.write(`${advice}:\n${stdout}${stderr}`);
@@ -32,7 +34,7 @@ const goRoot = execFileSync("go", ["env", "GOROOT"], { encoding: "utf8" }).trim(
 expectSilence(join(goRoot, "bin", "gofmt"), ["-l", ...files], ".", "run gofmt -w on");
 // Each program of packages/go is a module. The other fixtures have faults on purpose.
 const vetted = [
-  ...new Set(files.flatMap((file) => /^packages\/go\/\w+(?=\/main\.go$)/.exec(file) ?? [])),
+  ...new Set(files.flatMap((file) => /^packages\/go\/\w+(?=\/main\w*\.go$)/.exec(file) ?? [])),
   "packages/go/runtime/plan",
   "packages/go/test/fixtures/processes",
   "examples/go-lab",

@@ -1,3 +1,4 @@
+import type { Proof } from "@raft-stress/go/diagnose";
 import type { RunResult } from "../results/run-result.ts";
 import { type Cause, causesOf, type FailedRun, failedRun, type Tally } from "../results/tally.ts";
 import type { BatchEnd, Executor } from "../runner/executor.ts";
@@ -40,26 +41,38 @@ export async function explainCauses(
     const isSafety = cause.shortest.failure?.aspect === "safety";
     const known = { job, events, cause: cause.text, isSafety };
     const name = found.size === 0 ? "shortest" : `shortest-${found.size + 1}`;
-    const proven = await prove(cause, name);
-    if (proven !== undefined) {
-      const { result, log } = proven;
+    const { proof, shown } = (await prove(cause, name)) ?? {};
+    if (shown !== undefined) {
+      const { result, log } = shown;
       found.set(cause.text, { failing: [result], passing: undefined, failureRates: [], log });
       replaceShortest(tally, cause, failedRun(result, log));
       continue;
     }
-    if (cause.shortest.outcome === "timeout") continue;
+    // To record a run up to its time limit would take long, and show little.
+    if (cause.shortest.outcome === "timeout") {
+      replaceShortest(tally, cause, withProof(cause.shortest, proof));
+      continue;
+    }
     const investigation = await investigate(cancellable, known, budgetMs);
     if (cancelSignal.aborted) break;
-    const [shortest, original] = investigation.failing;
+    const failing = investigation.failing.map((run) => withProof(run, proof));
+    const [shortest, original] = failing;
     if (shortest !== undefined && !failsFor(shortest, cause)) {
       replaceShortest(tally, cause, noLongerFailing(cause.shortest));
       continue;
     }
     const log = original === undefined ? cause.shortest.log : saveLog(shortest!, name);
-    found.set(cause.text, { ...investigation, log });
+    found.set(cause.text, { ...investigation, failing, log });
     if (shortest !== undefined) replaceShortest(tally, cause, failedRun(shortest, log));
   }
   return found;
+}
+
+function withProof<Run extends Pick<RunResult, "failure">>(
+  run: Run,
+  proof: Proof | undefined,
+): Run {
+  return proof && run.failure ? { ...run, failure: { ...run.failure, proof } } : run;
 }
 
 function failsFor({ failure }: RunResult, { text }: Cause): boolean {

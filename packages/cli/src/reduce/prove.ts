@@ -1,4 +1,4 @@
-import type { Job } from "@raft-stress/harness";
+import type { Proof } from "@raft-stress/go/diagnose";
 import type { RunResult } from "../results/run-result.ts";
 import { cleanRunsToShowFix } from "../results/statistics.ts";
 import type { Experiments } from "./experiments.ts";
@@ -15,55 +15,52 @@ export interface ProveOptions
 }
 
 export interface Proven {
-  readonly result: RunResult;
-  readonly log: string | undefined;
+  readonly proof: Proof;
+  /** The run to show in the place of the failed one, if there is one. Its failure has the proof. */
+  readonly shown?: { readonly result: RunResult; readonly log: string | undefined };
 }
 
-/** The command of a proof makes at least so many runs, unless its failure needs one seed. */
+/** The command of a proof makes at least so many runs. */
 const leastRuns = 5;
 
-/**
- * Reduces a failure of a Go test. Returns the run to show for it, whose failure has the proof;
- * undefined if there is nothing to say.
- */
+/** Reduces a failure of a Go test. Returns undefined if there is nothing to say. */
 export async function prove(
   experiments: Experiments,
   options: ProveOptions,
 ): Promise<Proven | undefined> {
+  const { job, withMoreTime } = options;
   const trials = new Trials({ ...options, try: experiments.try, capacity: experiments.capacity });
-  const { seed } = options.job;
   const unfinished = { sentence: "its run is too long for experiments", isUnfinished: true };
-  const reduction = (await trials.begin())
+  const reduction: Reduction | false | undefined = (await trials.begin())
     ? await experiments.reduce(trials)
-    : trials.isOver && { seed, variation: {}, proof: unfinished };
+    : trials.isOver && { seed: job.seed, variation: {}, proof: unfinished };
   if (!reduction || options.cancelSignal.aborted) return undefined;
-  return show(experiments, reduction, options);
+  const { seed, variation } = reduction;
+  const { rate, sentence, isUnfinished } = reduction.proof;
+  const runs = rate?.failed ? Math.max(leastRuns, cleanRunsToShowFix(rate.failed, rate.runs)) : 1;
+  const proof = {
+    ...reduction.proof,
+    sentence: isUnfinished ? `${sentence}; to go on: ${withMoreTime}` : sentence,
+    command: experiments.command({ ...job, seed }, variation, runs),
+  };
+  if (Object.keys(variation).length === 0) return { proof };
+  const shown = await show(experiments, reduction, proof, options);
+  return shown && { proof, shown };
 }
 
 async function show(
   experiments: Experiments,
-  { seed, variation, proof: found }: Reduction,
-  { cause, fullName, withMoreTime, saveLog, ...options }: ProveOptions,
-): Promise<Proven | undefined> {
-  const job: Job = { ...options.job, seed };
-  const { rate, isUnfinished } = found;
-  const runs = rate?.failed ? Math.max(leastRuns, cleanRunsToShowFix(rate.failed, rate.runs)) : 1;
-  const proof = {
-    ...found,
-    ...(isUnfinished && { sentence: `${found.sentence}; to go on: ${withMoreTime}` }),
-    command: experiments.command(job, variation, runs),
-  };
-  let shown: Proven | undefined;
-  await experiments.show(job, variation, (run) => {
+  { seed, variation }: Reduction,
+  proof: Proof,
+  { job, cause, fullName, saveLog }: ProveOptions,
+): Promise<Proven["shown"]> {
+  let shown: Proven["shown"];
+  await experiments.show({ ...job, seed }, variation, (run) => {
     // The explanation may find that this run fails for another reason, which trials cannot see.
-    const { failure } = run;
-    const same = [failure, ...(failure?.further ?? [])].find((each) => each?.cause === cause);
+    const same = [run.failure, ...(run.failure?.further ?? [])].find((its) => its?.cause === cause);
     if (same === undefined) return;
-    const result = {
-      ...run,
-      job: { ...job, test: fullName },
-      failure: { ...failure!, ...same, proof },
-    };
+    const failure = { ...run.failure!, ...same, proof };
+    const result = { ...run, job: { ...run.job, test: fullName }, failure };
     shown = { result, log: saveLog(result) };
   });
   return shown;

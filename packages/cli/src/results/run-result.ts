@@ -35,7 +35,7 @@ export interface RunResult
   readonly failure?: RunFailure;
   /** Whether the test skipped itself. Its outcome is `pass`. */
   readonly isSkipped?: boolean;
-  /** Whether a Go test failed for the slowness of the machine, and this is its run on a faster one. */
+  /** Whether a Go test failed for slowness, and this is its run on a faster machine. */
   readonly onFastMachine?: boolean;
   /** Whether a Go test lacked the race detector that --race asks for. */
   readonly isUndetected?: boolean;

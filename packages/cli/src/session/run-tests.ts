@@ -48,7 +48,7 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
       tally.failed === 0 || !backend.canRecord || isInterrupted
         ? new Map()
         : await (await import("./explain.ts")).explain(command, cancel.signal);
-    if (explained.size > 0) record.write();
+    if (tally.failed > 0 && !isInterrupted) record.write();
     const unreachedCode = isInterrupted ? undefined : await backend.unreachedCode?.();
     // The threads end while the files are written.
     const closed = backend.executor.close();

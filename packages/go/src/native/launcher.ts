@@ -98,7 +98,7 @@ export class Launcher {
     this.#socket?.write(bytes);
   }
 
-  /** `isClean`: whether the run has read all its answers, so that the next one does not get them. */
+  /** `isClean`: whether the run has read all its answers, which the next one would get. */
   release(isClean: boolean): void {
     if (this.#child.exitCode !== null || this.#child.signalCode !== null) return;
     if (isClean) idle.push(this);

@@ -32,7 +32,7 @@ export function encodeVariables(variables: Variables): Uint8Array {
 
 /**
  * Returns the hashes of the variables that a run has read. They are too short to tell a password
- * from most others. All logs have the same hash for a value, so that many logs say no more than one.
+ * from most others. All logs have the same hash for a value, so many logs say no more than one.
  * `salt` is the seed for a log of 1.0.0.
  */
 export function fingerprintsOf(

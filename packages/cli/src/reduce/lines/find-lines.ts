@@ -37,10 +37,10 @@ export async function findLines(trials: Trials, tested: Tested): Promise<Reducti
   await control.extend(proofRuns, ({ failed }) => trials.usedShare > (failed > 1 ? 0.05 : 0.2));
   const withoutSwitch = () => {
     const { failed, runs } = control.rate;
-    const how = `fails in ${failed} of ${counted(runs, "run")} in which they run in turn`;
-    return `needs no switch of goroutines: ${failed > 0 ? how : "this run fails without any, too"}`;
+    const which = failed > 0 ? `${failed} of ${counted(runs, "new run")}` : "this run";
+    return `needs no switch of goroutines: without any, it fails in ${which}`;
   };
-  if (control.rate.failed > 1)
+  if (control.rate.failed > Math.min(1, control.rate.runs / 2))
     return (await proveStart(trials, control, seeds)) ?? plainly(withoutSwitch());
 
   trials.stage = "finding the last switch that it needs";

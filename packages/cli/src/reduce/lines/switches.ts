@@ -4,8 +4,8 @@ import type { Variation } from "@raft-stress/go/variation";
 import { shrink, type Trials } from "../trials.ts";
 
 /**
- * Returns the switches of a failed run up to the last one that it needs: with one fewer, it does not
- * fail. Until its last switch a run stays the same, so this is a search by halves, however rare the
+ * Returns the switches of a failed run up to the last one that it needs: with one fewer, it passes.
+ * Until its last switch a run stays the same, so this is a search by halves, however rare the
  * failure is. Undefined if the run does not repeat, or the time is over.
  */
 export async function neededSwitches(

@@ -44,7 +44,7 @@ function waysFor(found: SwitchedLine, { isLab, virtualMs, isTester }: Setting): 
   const yields = [{}, { visit }, { rarity: 2 }].map((when) => way({ delayMs: 0, ...when }));
   if (found.isInBubble) return [...yields, way({})];
   if (isTester(found)) return yields;
-  // No delay is much longer than those of the schedule. Enough of them fail any test with a deadline.
+  // Enough delays fail any test with a deadline, so none is much longer than those of the run.
   const seenMs = roundMs.find((ms) => ms >= longestMs) ?? longestMs;
   const shortMs = isLab ? 5 : 1;
   const isBrief = (ms: number) => visit * ms <= Math.max(50, virtualMs / 2);

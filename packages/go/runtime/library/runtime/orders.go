@@ -101,7 +101,7 @@ func raftStressMix(x uint64) uint64 {
 	return x ^ x>>31
 }
 
-// raftStressDraw returns a random number of the process. The program's own numbers stay as they are.
+// raftStressDraw returns a random number of the process. Those of the program stay as they are.
 //
 //go:nosplit
 func raftStressDraw() uint64 {

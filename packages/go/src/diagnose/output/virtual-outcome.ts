@@ -75,7 +75,9 @@ const loopSentences: Readonly<Record<string, string>> = {
 /** A loop ran for too long. Go has printed the stack of its goroutine, unless it is WebAssembly. */
 function spinningVerdict(sentence: string, text: string): Verdict {
   const stopped = stoppedServer(text);
-  const running = parseGoroutines(stopped?.text ?? text).find(({ state }) => state === "running");
+  const running = parseGoroutines(stopped?.text ?? text).find(({ state }) =>
+    /^(?:running|syscall)$/.test(state),
+  );
   const place = running && innermostText(running.frames);
   const where = place === undefined ? "" : ` in ${place}`;
   const sites = stackSites(running?.frames ?? []);
