@@ -74,8 +74,11 @@ function labelled(label: string, text: string, width: number): readonly string[]
 /** Returns the lines at which goroutines must be late, and what the others did meanwhile. */
 function proofLines({ failure: { proof }, run }: ShownCause, width: number): readonly string[] {
   const rows = [
-    ...(proof?.lines ?? []).map((line) => {
+    ...(proof?.lines ?? []).map((line, _, all) => {
       const source = run.sources?.[line.place];
+      // Of a single line, the sentence has said what happens there.
+      if (source && all.length === 1)
+        return { ...line, text: cut(`> ${source}`, Math.max(40, width - 6 - line.place.length)) };
       return { ...line, below: source && `> ${source}` };
     }),
     ...(proof?.meanwhile ?? []),

@@ -34,8 +34,20 @@ export function cut(source: string, width: number): string {
 const narrowestText = 34;
 const gap = "  ";
 
+/** Returns `from line 270`, or the whole place if the caller is in another file. */
+function callerText({ place = "", caller }: Omit<Row, "text">): string {
+  if (caller === undefined) return "";
+  const isInSameFile = caller.startsWith(place.replace(/\d+$/, ""));
+  return `from ${isInSameFile ? caller.replace(/.*:/, "line ") : caller}`;
+}
+
 const placesWidth = (rows: readonly Row[]) =>
-  Math.max(0, ...rows.map(({ place }) => (place ? gap.length + place.length : 0)));
+  Math.max(
+    0,
+    ...rows.map((row) =>
+      row.place ? gap.length + Math.max(row.place.length, callerText(row).length) : 0,
+    ),
+  );
 
 /** Returns the lines of each row, with the places in a column at the right if there is room. */
 export function rowLines(rows: readonly Row[], width: number): readonly (readonly string[])[] {
@@ -50,10 +62,7 @@ export function rowLines(rows: readonly Row[], width: number): readonly (readonl
     const code = below ? [cut(below, width)] : [];
     if (place === undefined) return [first!, ...others, ...code];
     if (!hasColumn) return [first!, ...others, `  ${place}`, ...code];
-    const isInSameFile = caller?.startsWith(place.replace(/\d+$/, ""));
-    const from = caller && `from ${isInSameFile ? caller.replace(/.*:/, "line ") : caller}`;
-    const hasFrom = from && others.length > 0 && column + gap.length + from.length <= width;
-    const places = hasFrom ? [place, from] : [place];
+    const places = caller && others.length > 0 ? [place, callerText({ place, caller })] : [place];
     const lines = [first!, ...others].map((line, at) =>
       at < places.length ? `${line.padEnd(column)}${gap}${places[at]}` : line,
     );

@@ -86,7 +86,9 @@ function sentencesOf(failure: RunFailure, cause: string, hasSubtests: boolean) {
   const headline = instance === undefined ? cause : instance.replace(/(?<!\.)\.$/, "");
   return {
     headline,
-    sentences: sentences.filter((text) => !isCause(text) && !cause.includes(text)),
+    sentences: sentences.filter(
+      (text) => !isCause(text) && !headline.includes(text.replace(/\.$/, "")),
+    ),
     all: [headline, ...sentences].map((text) => text.replace(/\.$/, "")),
   };
 }
@@ -116,7 +118,8 @@ function withoutRepeats(steps: readonly Step[], said: readonly string[]): readon
     .filter((step, i) => step.isCause || !steps.slice(i + 1).some((later) => isSame(step, later)))
     .flatMap((step, i, all) => {
       if (i < all.length - 1 || !said.includes(step.text.replace(/\.$/, ""))) return [step];
-      return all.length === 1 && !step.place ? [] : [{ ...step, text: "the run fails here" }];
+      const isBare = !step.place && (all.length === 1 || step.server === undefined);
+      return isBare ? [] : [{ ...step, text: "the run fails here" }];
     });
 }
 

@@ -34,7 +34,15 @@ it("a block has at most 100 columns in a pipe, and few lines, whatever its texts
   const text = fc.array(word, { minLength: 1, maxLength: 8 }).map((words) => words.join(" "));
   const place = fc.constantFrom("raft.go:5", `${"folder/".repeat(8)}raft.go:534`);
   const step = fc.record(
-    { event: fc.nat(), atMs: fc.nat(1e6), text, place, server: fc.nat(6), group: fc.nat(2) },
+    {
+      event: fc.nat(),
+      atMs: fc.nat(1e6),
+      text,
+      place,
+      caller: place,
+      server: fc.nat(6),
+      group: fc.nat(2),
+    },
     { requiredKeys: ["event", "atMs", "text"] },
   );
   const explanation = fc.record({ sentence: text, facts: fc.array(text), steps: fc.array(step) });
@@ -69,8 +77,7 @@ it("a proof stands first, with the code of its line, in every report and after m
   expect(block.replace(file, "a.go").replaceAll(/(?<=\S) {2,}/g, "  ")).toBe(
     `saved 0
   ${proof.sentence}
-    5 ms late  a.go:2
-    > saved.Add(1)
+    > saved.Add(1)  a.go:2
     meanwhile the test reads  a_test.go:9
   2 of 2 runs of TestInitialElection2A (95% interval 34.2 to 100%)
   plan:  S0 crashes
