@@ -48,6 +48,11 @@ beforeAll(async () => {
       {
         sentence: "S1 voted twice </script><b>in term 1</b>",
         facts: ["a fact"],
+        proof: {
+          sentence: "fails in 20 of 20 runs",
+          rows: [{ text: "5 ms late", place: "raft.go:534", source: "rf.wake <- true" }],
+        },
+        plan: ["start 3 servers", "crash S0"],
         tests,
         keyEvents,
         commands: [{ label: "replay", line: "raft-stress TestReElection2A --seed a1 -n 1" }],
@@ -98,6 +103,12 @@ describe.runIf(has("chromium"))("the report", () => {
       "S1 voted twice </script><b>in term 1</b>",
     );
     expect(await page.locator(".key-events li.cause").count()).toBe(1);
+  });
+
+  it("shows a proof before the facts, and a plan before the events", async () => {
+    expect(await (await open()).locator("article").innerText()).toMatch(
+      /20 of 20 runs.*raft.go:534\s+rf.wake <- true.*a fact.*start 3 servers\ncrash S0.*#\d/s,
+    );
   });
 
   it("selects the event in its address, and updates the address", async () => {

@@ -1,4 +1,5 @@
 import { formatDuration } from "../options/durations.ts";
+import { wrap } from "../terminal/text.ts";
 import type { CurrentRun, Executor } from "./executor.ts";
 
 /** The maximum number of runs that are listed at once. The longest come first. */
@@ -42,17 +43,27 @@ const leastMs = 1000;
 /** Returns a line for each run that an interrupt ended, as one of them may have hung. */
 export function interruptedRuns(runs: readonly CurrentRun[]): readonly string[] {
   const long = runs.filter(({ runMs }) => runMs >= leastMs);
-  return listed(long, "interrupted", "more runs");
+  return listed(
+    long,
+    "interrupted",
+    "more runs",
+    (where) => `\n${wrap(`  ${where}`, 100).join("\n")}`,
+  );
 }
 
-function listed(runs: readonly CurrentRun[], what: string, others: string): readonly string[] {
+function listed(
+  runs: readonly CurrentRun[],
+  what: string,
+  others: string,
+  placed = (where: string) => `, ${where}`,
+): readonly string[] {
   const lines = runs
     .toSorted((a, b) => b.runMs - a.runMs)
     .slice(0, maxNamed)
     .map(
       ({ job, runMs, where }) =>
         `${what} after ${(runMs / 1000).toFixed(1)} s: ${job.test}, iteration ${job.iteration}, ` +
-        `seed ${job.seed}${where === undefined ? "" : `, ${where}`}`,
+        `seed ${job.seed}${where === undefined ? "" : placed(where)}`,
     );
   const more = runs.length - maxNamed;
   return more > 0 ? [...lines, `${what}: ${more} ${others}`] : lines;

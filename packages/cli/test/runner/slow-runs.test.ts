@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { LoadWatch } from "../../src/runner/machine-load.ts";
-import { reportSlowRuns } from "../../src/runner/slow-runs.ts";
+import { interruptedRuns, reportSlowRuns } from "../../src/runner/slow-runs.ts";
 
 describe("slow runs", () => {
   it("are reported after the given time, and again after each further such time", () => {
@@ -30,6 +30,13 @@ describe("slow runs", () => {
     expect(lines[0]).toContain("iteration 7,");
     expect(lines[5]).toBe("still running: 3 more runs, for at least 1s");
   });
+});
+
+it("an interrupted run says where it was, below its seed", () => {
+  const job = { test: "TestX", iteration: 3, seed: "0f" };
+  expect(interruptedRuns([{ job, runMs: 50_000, where: "at 67.0 s of virtual time" }])).toEqual([
+    "interrupted after 50.0 s: TestX, iteration 3, seed 0f\n  at 67.0 s of virtual time",
+  ]);
 });
 
 describe("the machine's load", () => {

@@ -115,6 +115,17 @@ gs     0x0
   );
 });
 
+it.each([
+  ["WARNING: DATA RACE", 1, "failed"],
+  ["panic: test timed out after 1s", 1, "failed"],
+  ["fatal error: out of memory", 1, "failed"],
+  ["testing: warning: no tests to run", 0, undefined],
+])("the words %j in the message of a test do not change its verdict", (words, exitCode, kind) => {
+  const end = exitCode === 0 ? "PASS" : "FAIL";
+  const output = `--- ${end}: TestA (0.00s)\n    a_test.go:5: got\n        ${words}\n${end}\n`;
+  expect(judgeVirtualRun({ exitCode } as GoRun, () => output, judged).failure?.kind).toBe(kind);
+});
+
 it("a run that uses too much memory names the limit that it had", () => {
   const run = { stopped: "memory", memoryLimitBytes: 8 * 1024 ** 3 } as unknown as GoRun;
   const { failure } = judgeVirtualRun(run, () => "", judged);

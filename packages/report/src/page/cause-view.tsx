@@ -36,11 +36,10 @@ export function CauseView({ cause, place, goTo }: CauseProps) {
       </p>
       <CodeRows rows={cause.sites ?? []} />
       {cause.plan !== undefined && (
-        <ol class="plan" aria-label="plan">
-          {cause.plan.map((step, position) => (
-            <li key={position}>{step}</li>
-          ))}
-        </ol>
+        <figure class="plan">
+          <figcaption>plan</figcaption>
+          <pre>{cause.plan.join("\n")}</pre>
+        </figure>
       )}
       <KeyEvents cause={cause} selected={place.event} select={(event) => goTo({ event, run: 1 })} />
       <Commands commands={cause.commands} />

@@ -33,12 +33,15 @@ export function goPanicAt(output: string): number {
   return isEcho && before.slice(0, at).includes("--- FAIL: ") ? -1 : at;
 }
 
+/** Matches the start of a report. In the message of a test, which is indented, it is just text. */
+export const raceReport = /^(?:\S.*)?WARNING: DATA RACE\r?$/m;
+
 /** Reports after so many are not read. Go prints each pair of stacks only once. */
 const mostRaces = 100;
 
 /** Returns the first data race, with the other ones as `further`. */
 export function goRace(output: string): Cause | undefined {
-  const reports = output.split("WARNING: DATA RACE", mostRaces + 1).slice(1);
+  const reports = output.split(raceReport, mostRaces + 1).slice(1);
   const races = reports.map((report) => raceIn(report.split("==================", 1)[0]!));
   const [first, ...further] = races.filter(
     (race, i) => races.findIndex(({ cause }) => cause === race.cause) === i,

@@ -4,7 +4,7 @@ import { bubbleDeadlock } from "./bubble.ts";
 import type { Cause } from "./cause.ts";
 import { guessedDeadlock } from "./deadlock.ts";
 import { failingCall } from "./failing-call.ts";
-import { goPanicAt } from "./failure.ts";
+import { goPanicAt, raceReport } from "./failure.ts";
 import { goTestFailure } from "./messages.ts";
 import { lastGoroutines, testGoroutine, testSites, whereIs } from "./test-goroutine.ts";
 
@@ -88,7 +88,7 @@ export function hasSkipped(tail: string, test: string): boolean {
 
 function failedKind(text: string): FailureKind {
   if (goOutOfMemory.test(text)) return "memory";
-  if (text.includes("WARNING: DATA RACE")) return "race";
+  if (raceReport.test(text)) return "race";
   const hasPanicked = /^thread '.*' .*panicked at /m.test(text) || goPanicAt(text) !== -1;
   return hasPanicked ? "panic" : "failed";
 }
@@ -99,7 +99,7 @@ const goOutOfMemory =
 /** Returns the verdict for exit status 0 of a Go test binary, which must also print PASS. */
 export function judgeGoPass(tail: string, test: string, selectsSubtests = false): Verdict {
   if (hasSkipped(tail, test)) return { outcome: "pass", isSkipped: true };
-  if (tail.includes("testing: warning: no tests to run"))
+  if (/^testing: warning: no tests to run/m.test(tail))
     // Go says this also of a test none of whose subtests is selected.
     return selectsSubtests && !test.includes("/")
       ? { outcome: "pass", isSkipped: true }
