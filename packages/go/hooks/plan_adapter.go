@@ -7,6 +7,7 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"regexp"
 	"sort"
 	"strings"
 )
@@ -144,7 +145,7 @@ func (l *lab) adapter() (text string, abilities []string, lacks string) {
 	hasLog, saves := l.usesParameter("Start", 0), l.saves()
 	values := map[string]string{
 		"$package": l.raft.name, "$labrpc": nameOf(l.network.types), "$gob": nameOf(gob),
-		"$hasLog": fmt.Sprint(hasLog), "$ignoresOld": fmt.Sprint(tester.ignoresOldCommands),
+		"$hasLog": fmt.Sprint(hasLog), "$ignoresOld": fmt.Sprint(!tester.demandsNextIndex),
 		"$disk": disk, "$copy": copyDisk.Name(), "$message": message,
 		"$newDisk":      strings.TrimPrefix(nameOf(copyDisk.Pkg())+".MakePersister()", "."),
 		"$make":         l.constructor.Name() + "(" + strings.Join(arguments, ", ") + ")",
@@ -188,19 +189,23 @@ func (l *lab) adapter() (text string, abilities []string, lacks string) {
 type tester struct {
 	// That of 2020 takes none: its Raft has no agreed interface for them.
 	takesSnapshots bool
-	// That of 2021 takes a command only if m.CommandIndex > lastApplied.
-	ignoresOldCommands bool
+	// Since 2022 it fails if m.CommandIndex != lastApplied+1. Before, it accepts old commands.
+	demandsNextIndex bool
 	// Its call of CondInstallSnapshot, to which some students add a value; "" if there is none.
 	condition string
 }
 
+var nextIndex = regexp.MustCompile(`^(index|\w+\.CommandIndex) != .* \+ 1$`)
+
 func (l *lab) readTester(message string) (found tester) {
-	// Since 2025 the interface of Raft says so.
-	found.takesSnapshots = types.IsInterface(l.result) && member(l.result, "Snapshot") != nil
+	// Since 2025 Raft is an interface.
+	if types.IsInterface(l.result) && member(l.result, "Snapshot") != nil {
+		found.takesSnapshots, found.demandsNextIndex = true, true
+	}
 	l.raft.nodes(func(f *File, node ast.Node) {
-		if n, ok := node.(*ast.BinaryExpr); ok && f.IsTester && n.Op == token.GTR &&
-			lastName(n.X) == "CommandIndex" && lastName(n.Y) == "lastApplied" {
-			found.ignoresOldCommands = true
+		if n, ok := node.(*ast.BinaryExpr); ok && f.IsTester && n.Op == token.NEQ &&
+			nextIndex.MatchString(types.ExprString(n)) {
+			found.demandsNextIndex = true
 		}
 		call, ok := node.(*ast.CallExpr)
 		if !ok || !f.IsTester {
@@ -255,7 +260,9 @@ func (l *lab) saves() (saves bool) {
 		used[object] = true
 	}
 	l.raft.functions(func(f *File, function *ast.FuncDecl) {
-		if f.IsTester || !used[l.raft.info.Defs[function.Name]] && !function.Name.IsExported() {
+		// Some students write methods of Raft into persister.go.
+		isOwn := !f.IsTester || strings.HasPrefix(fullName(function), "Raft.")
+		if !isOwn || !used[l.raft.info.Defs[function.Name]] && !function.Name.IsExported() {
 			return
 		}
 		ast.Inspect(function, func(node ast.Node) bool {

@@ -120,7 +120,7 @@ func (c *cluster) catchUp() {
 		return behind == nil
 	})
 	if !isDone && behind != nil {
-		c.demand(false, "a follower did not catch up without a new command: after %d s without "+
+		c.demand(false, "failed to reach agreement without a new command: after %d s without "+
 			"faults, S%d has not applied index %d", progressMs/1000, behind.id, index)
 	}
 }

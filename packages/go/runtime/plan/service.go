@@ -35,6 +35,9 @@ func (c *cluster) restore(in *instance) {
 		in.applied = index
 	} else if len(snapshot) > 0 && c.isStrict() {
 		c.fail("S%d has saved a snapshot that no service has taken", in.id)
+	} else if len(snapshot) > 0 {
+		// The tester of 2021 never reads it, so a Raft may save it in a format of its own.
+		in.known = len(c.chosen)
 	}
 	if in.known < in.applied || c.isStrict() {
 		in.known = in.applied

@@ -32,7 +32,7 @@ function withoutServers(steps: Plan, gone: readonly number[]): Plan {
 /** The ways that are tried to choose the servers that go. */
 const serverChoices = 4;
 
-/** Returns plans with fewer servers, first without those that steps name least. None is even. */
+/** Returns plans with fewer servers, first without those that steps name least. Odd stays odd. */
 export function withFewerServers(steps: Plan): readonly Plan[] {
   const size = sizeOf(steps);
   const sets = steps

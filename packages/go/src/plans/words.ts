@@ -54,9 +54,9 @@ export function planLines(plan: string, output = ""): readonly string[] {
     .map((line, at) => `${(taken.get(at)?.[1] ?? "0.000 s").padStart(width)}  ${line}`);
 }
 
-/** Returns a sentence on the faults of a plan that the course never causes; none without them. */
-export function planNotes(plan: string): readonly string[] {
-  const steps = parsePlan(plan);
+/** Returns a sentence on the faults among the first steps that the course never causes, or none. */
+export function planNotes(plan: string, taken = Infinity): readonly string[] {
+  const steps = parsePlan(plan).slice(0, taken);
   const overlaps = ([verb, groups = ""]: Step) => verb === "split" && /([\dLF]).*\1/.test(groups);
   const never = new Set([
     ...(sizeOf(steps) % 2 === 0 ? ["have an even number of servers"] : []),
@@ -64,5 +64,5 @@ export function planNotes(plan: string): readonly string[] {
     ...steps.flatMap(([verb]) => meanings[verb].never ?? []),
   ]);
   if (never.size === 0) return [];
-  return [`the course's tests never ${[...never].join(", or ")}; the paper allows that`];
+  return [`unlike this plan, the course's tests never ${[...never].join(", or ")}`];
 }

@@ -7,8 +7,8 @@ import type { Symptom } from "@raft-stress/harness/explain";
 /** Messages, with the cause that groups them. */
 const causes: readonly (readonly [message: RegExp, cause: string, kind?: Symptom["kind"]])[] = [
   [/^expected one leader/, "a majority without faults elects no leader"],
-  [/^failed to reach agreement/, "a majority without faults does not agree on a new command"],
-  [/did not catch up/, "a follower does not catch up without a new command"],
+  [/^failed to reach agreement:/, "a majority without faults does not agree on a new command"],
+  [/without a new command/, "a follower does not catch up without a new command"],
   [/did not step down: S(\d)/, "a leader does not step down in a later term", "noStepDown"],
   [/^too many RPCs/, "a leader that is elected again sends more heartbeats"],
   [/^too many RPC bytes/, "a new leader sends entries that its followers have"],
@@ -33,8 +33,9 @@ export function withPlan<T extends Verdict>(
 }
 
 function failureOfPlan(failure: RunFailure, plan: string, output: string): RunFailure {
-  const notes = [...(failure.notes ?? []), ...planNotes(plan)];
-  const told = { ...failure, plan: planLines(plan, output), ...(notes.length > 0 && { notes }) };
+  const lines = planLines(plan, output);
+  const notes = [...(failure.notes ?? []), ...planNotes(plan, lines.length)];
+  const told = { ...failure, plan: lines, ...(notes.length > 0 && { notes }) };
   const reason = /^plan failed: (.*)$/m.exec(output)?.[1];
   if (failure.kind !== "failed" || reason === undefined) return told;
   const [message, cause = reason, kind] = causes.find(([pattern]) => pattern.test(reason)) ?? [];

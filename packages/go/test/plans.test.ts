@@ -1,0 +1,116 @@
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import {
+  BadPlan,
+  formatPlan,
+  meanings,
+  parsePlan,
+  planLines,
+  planNotes,
+  planOf,
+  withFewerServers,
+  withSimplerStep,
+} from "../src/plans/index.ts";
+import { scenarios } from "../src/plans/scenarios.ts";
+
+const hooksWith = (...abilities: string[]) => [
+  "plans",
+  ...abilities.map((ability) => `plans with ${ability}`),
+];
+const finished = hooksWith("commands", "crashes", "snapshots");
+const tests = Object.keys(scenarios).map((name) => `Test${name}2X`);
+const seeds = fc.stringMatching(/^[0-9a-f]{16}$/);
+const forRuns = (check: (test: string, seed: string) => void) =>
+  fc.assert(fc.property(fc.constantFrom(...tests), seeds, check), { seed: 1, numRuns: 400 });
+const verbsOf = (plan: string) => parsePlan(plan).map(([verb]) => verb);
+
+describe("the plan of a seed", () => {
+  it("is valid, has words for each step, and is the same under both names of its test", () => {
+    forRuns((test, seed) => {
+      const plan = planOf(test, seed, finished)!;
+      expect(formatPlan(parsePlan(plan))).toBe(plan);
+      expect(planLines(plan).join("\n")).not.toMatch(/undefined|NaN/);
+      expect(planOf(test.replace("2X", "3X"), seed, finished)).toBe(plan);
+    });
+  });
+
+  it("has repeated requests and even sizes only in their own tests", () => {
+    forRuns((test, seed) => {
+      const [note = ""] = planNotes(planOf(test, seed, finished)!);
+      if (test !== "TestOldMessages2X") expect(note).not.toContain("twice");
+      expect(note.includes("even number")).toBe(test === "TestEqualHalves2X");
+    });
+  });
+
+  it("has only the steps that an unfinished Raft can take", () => {
+    forRuns((test, seed) => {
+      const needs = (hooks: string[]) =>
+        new Set(verbsOf(planOf(test, seed, hooks)!).flatMap((verb) => meanings[verb].needs ?? []));
+      expect([...needs(hooksWith("crashes"))]).toEqual([]);
+      expect(needs(hooksWith("commands"))).not.toContain("crashes");
+      expect(needs(hooksWith("commands", "crashes"))).not.toContain("snapshots");
+    });
+  });
+
+  it("has each kind of step with some seed", () => {
+    const used = new Set<string>();
+    forRuns((test, seed) => {
+      for (const verb of verbsOf(planOf(test, seed, finished)!)) used.add(verb);
+    });
+    expect([...used].toSorted()).toEqual(Object.keys(meanings).toSorted());
+  });
+
+  it("is absent for other tests", () => {
+    for (const test of ["TestBackup2B", "TestMine2X", "Testconstructor2X"])
+      expect(planOf(test, "0".repeat(16), finished)).toBeUndefined();
+  });
+});
+
+describe("the text of a plan", () => {
+  it.each([
+    ["", "must begin with a step such as servers:3"],
+    ["servers:9", "'9' must be a number from 3 to 7"],
+    ["servers:3 boom", "in step 2, 'boom', the verb must be one of servers, snapshots"],
+    ["servers:3 toString", "the verb must be one of"],
+    ["servers:3 crash:3", "digits from 0 to 2"],
+    ["servers:3 cut:0", "cut needs 2 values"],
+    ["servers:3 heal snapshots:2", "snapshots the second"],
+    ["servers:5 agree:001L", "those of a majority"],
+  ])("'%s' is refused", (text, message) => {
+    expect(() => parsePlan(text)).toThrow(BadPlan);
+    expect(() => parsePlan(text)).toThrow(message);
+  });
+
+  it("is told with the times and the servers of a run, up to its end", () => {
+    const output = "=== PLAN 0.000 s: step 2, elect:all\nlog=== PLAN 10.400 s: step 3, split:23\n";
+    expect(planLines("servers:5 elect:all split:LF heal", output)).toEqual([
+      " 0.000 s  start 5 servers",
+      " 0.000 s  wait for a leader",
+      "10.400 s  split the network: the leader (S2) and a follower (S3) | the others",
+    ]);
+  });
+});
+
+describe("smaller plans", () => {
+  it("lose the servers that no step names, and number the others anew", () => {
+    const [first] = withFewerServers(parsePlan("servers:5 submit:4 split:04/24 crash:4"));
+    expect(formatPlan(first!)).toBe("servers:3 submit:4 split:02/12 crash:2");
+  });
+
+  it("keep an odd size odd, and demand no progress of a minority", () => {
+    forRuns((test, seed) => {
+      for (const smaller of withFewerServers(parsePlan(planOf(test, seed, finished)!))) {
+        const [[, size]] = parsePlan(formatPlan(smaller)) as [[string, string]];
+        if (test !== "TestEqualHalves2X") expect(Number(size) % 2).toBe(1);
+      }
+    });
+  });
+
+  it("join equal steps and have fewer commands", () => {
+    const plans = withSimplerStep(parsePlan("servers:3 submit:8 submit:1"), 1).map(formatPlan);
+    expect(plans).toEqual([
+      "servers:3 submit:9",
+      ...[1, 2, 4, 7].map((count) => `servers:3 submit:${count} submit:1`),
+    ]);
+  });
+});
