@@ -1,0 +1,111 @@
+// Says in words at which lines goroutines are late.
+import { readFileSync } from "node:fs";
+import { basename } from "node:path";
+import type { Switches } from "@raft-stress/go";
+import type { Proof } from "@raft-stress/go/diagnose";
+import type { Line, SlowLine } from "@raft-stress/go/variation";
+import { shownPath } from "@raft-stress/harness/results";
+import type { TunedLine } from "./tuning.ts";
+
+type Row = NonNullable<Proof["lines"]>[number];
+
+export const shortPlace = ({ file, line }: Line) => `${basename(file)}:${line}`;
+const placeOf = ({ file, line }: Line) => `${shownPath(file)}:${line}`;
+
+function linesUpTo({ file, line }: Line): readonly string[] {
+  try {
+    return readFileSync(file, "utf8").split("\n").slice(0, line);
+  } catch {
+    return [];
+  }
+}
+
+/** Returns the text of a line; empty if its file cannot be read. */
+export function sourceOf(line: Line): string {
+  return linesUpTo(line)[line.line - 1]?.trim() ?? "";
+}
+
+const ordinals = new Intl.PluralRules("en", { type: "ordinal" });
+const endings: Readonly<Record<string, string>> = { one: "st", two: "nd", few: "rd" };
+
+function when({ visit, rarity }: SlowLine): string {
+  if (visit) return ` the ${visit}${endings[ordinals.select(visit)] ?? "th"} time`;
+  return rarity ? ` one time in ${rarity}` : "";
+}
+
+function late({ delayMs }: SlowLine): string {
+  return delayMs === undefined ? "late at random" : delayMs ? `${delayMs} ms late` : "overtaken";
+}
+
+/** Returns a clause such as `the goroutine at raft.go:534 is 5 ms late`. */
+export function clauseOf(slow: SlowLine): string {
+  const place = shortPlace(slow);
+  const clause = {
+    before: `the goroutine at ${place} is ${late(slow)}`,
+    after: `the goroutine is ${late(slow)} after ${place}`,
+    start: `the goroutine from ${place} starts ${slow.delayMs === 0 ? "last" : late(slow)}`,
+    reply: `the reply at ${place} is ${late(slow)}`,
+  }[slow.phase];
+  return `${clause}${when(slow)}`;
+}
+
+export function rowOf(slow: TunedLine): Row {
+  const text = {
+    before: `${late(slow)} before this line`,
+    after: `${late(slow)} after this line`,
+    start: `starts ${slow.delayMs === 0 ? "last" : late(slow)}`,
+    reply: `its reply is ${late(slow)}`,
+  }[slow.phase];
+  return { place: placeOf(slow.found), text };
+}
+
+const mostMeanwhile = 3;
+
+/**
+ * Returns what other goroutines did during a switch: where they took the same lock, or else their
+ * last lines.
+ */
+export function meanwhileRows(
+  { meanwhile }: Switches,
+  isShown: (line: Line) => boolean,
+): readonly Row[] {
+  const all = meanwhile.filter((line) => isShown(line) && sourceOf(line) !== "");
+  const sharing = all.filter(({ isSameLock }) => isSameLock);
+  // An unlock or the end of a wait says less than what the goroutine did next.
+  const acts = all.filter(({ phase }) => phase !== "after");
+  const chosen = [sharing, acts, all].find(({ length }) => length > 0) ?? [];
+  const lines = [...new Map(chosen.map((line) => [placeOf(line), line])).values()];
+  const shown = chosen === sharing ? lines.slice(0, mostMeanwhile) : lines.slice(-mostMeanwhile);
+  return shown.map((line) => ({ place: placeOf(line), text: `meanwhile: ${actAt(line)}` }));
+}
+
+const longestAct = 44;
+
+/** A call of Lock says nothing, so its function stands for it. */
+function actAt(line: Line): string {
+  const lines = linesUpTo(line);
+  const source = sourceOf(line).replace(/\s+\/\/.*| \{$/, "");
+  const [, name] =
+    /^func (?:\(.*?\) )?(\w+)/.exec(lines.findLast((text) => /^func /.test(text)) ?? "") ?? [];
+  const act =
+    name && /^[\w.]+Lock\(\)$/.test(source)
+      ? `${name} takes ${source.replace(/\.R?Lock\(\)/, "")}`
+      : source;
+  return act.length > longestAct ? `${act.slice(0, longestAct - 3)}...` : act;
+}
+
+/** Says where a sleep has the effect of a slow line; undefined if no place has. */
+export function sleepAdvice({ found, phase }: TunedLine, delayMs: number): string | undefined {
+  const sleep = `time.Sleep(${delayMs === 1 ? "" : `${delayMs} * `}time.Millisecond)`;
+  const [place, source] = [shortPlace(found), sourceOf(found)];
+  if (phase === "start") return `put ${sleep} first in the goroutine of ${place}`;
+  // Cond.Wait takes its lock again, and deferred calls run in the reverse order.
+  if (source === "" || (found.isLock && !/Lock\(|Do\(/.test(source))) return undefined;
+  if (source.startsWith("defer "))
+    return `put defer ${sleep} ${phase === "before" ? "after" : "before"} ${place}`;
+  if (phase === "before")
+    return `put ${sleep} before ${source.startsWith("case ") ? "the select of " : ""}${place}`;
+  if (/^(?:return\b|}$)/.test(source))
+    return `put defer ${sleep} first in the function of ${place}`;
+  return `put ${sleep} ${source.startsWith("select") ? "first in the cases of" : "after"} ${place}`;
+}
