@@ -1,4 +1,5 @@
-// Finds a small plan that fails with the same cause.
+// Finds a small plan that fails with the same cause, and with many seeds: its replay is to show in
+// a few runs whether a fix works.
 import {
   formatPlan,
   parsePlan,
@@ -6,69 +7,99 @@ import {
   withFewerServers,
   withSimplerStep,
 } from "@raft-stress/go/plans";
-import { proofRuns, type Reduction, shrink, type Trials } from "../../../reduce/trials.ts";
+import { leaveOut } from "../../../reduce/leave-out.ts";
+import { proofRuns, type Rate, type Reduction, type Trials } from "../../../reduce/trials.ts";
+
+type Steps = readonly Step[];
 
 /** A plan, and a seed with which it fails. */
 interface Failing {
-  readonly steps: readonly Step[];
+  readonly steps: Steps;
   readonly seed: string;
 }
 
-/**
- * The seeds that a smaller plan gets, in each pass. The first passes are cheap, and make the runs
- * of the later ones short.
- */
-const passes = [1, 3, 8];
+/** Returns a seed with which a smaller plan fails, if it fails well enough. */
+type Judge = (steps: Steps, from: Failing) => Promise<string | undefined>;
+
+/** The runs with which the rate of a plan is estimated. */
+const sampleRuns = 8;
 
 export async function shrinkPlan(trials: Trials, plan: string): Promise<Reduction> {
+  const rateOf = ({ steps }: Failing, runs: number) => {
+    trials.stage = "trying the plan with new seeds";
+    return trials.count({ plan: formatPlan(steps) }, trials.newSeeds(runs));
+  };
   const first = parsePlan(plan);
   let best: Failing = { steps: first, seed: trials.job.seed };
-  for (const tries of passes) {
-    best = await withFewerSteps(trials, best, tries);
-    trials.stage = "leaving out servers";
-    best = await descend(trials, best, tries, withFewerServers);
-    if (tries === 1) continue;
-    trials.stage = "leaving out commands";
-    for (let at = best.steps.length - 1; at > 0; at--)
-      best = await descend(trials, best, tries, (steps) => withSimplerStep(steps, at));
+  let rate = await rateOf(best, sampleRuns);
+  if (rate.failed <= rate.runs / 2) {
+    // The seed of the failed run mostly fails again, so this takes a run for each step. What is
+    // left often fails with more seeds, because nothing disturbs it, but sometimes only with that one.
+    const lucky = await pass(trials, best, failsOnce(trials, 1));
+    const luckyRate = await rateOf(lucky, 2 * sampleRuns);
+    if (luckyRate.failed > 1 || rate.failed < 2) [best, rate] = [lucky, luckyRate];
   }
+  const judge = rate.failed < 2 ? failsOnce(trials, sampleRuns) : failsAsOften(trials, rate);
+  best = await pass(trials, best, judge);
   const isUnfinished = trials.isSearchOver;
-  const variation = { plan: formatPlan(best.steps) };
-  trials.stage = "trying the plan with new seeds";
-  const { failed, runs } = await trials.count(variation, trials.newSeeds(proofRuns));
+  const { failed, runs } = await rateOf(best, proofRuns);
   const { length } = best.steps;
   const size = `${length} ${length === 1 ? "step" : "steps"}`;
   const sentence =
     `the plan has ${size}${length < first.length ? ` instead of ${first.length}` : ""}` +
     (runs === 0 ? "" : `, and fails in ${failed} of ${runs} runs with new seeds`);
   const proof = { sentence, isUnfinished, ...(runs > 0 && { rate: { failed, runs } }) };
-  return { seed: best.seed, variation, proof };
+  return { seed: best.seed, variation: { plan: formatPlan(best.steps) }, proof };
 }
 
-async function withFewerSteps(trials: Trials, from: Failing, tries: number): Promise<Failing> {
-  const [servers, ...rest] = from.steps;
-  const variationOf = (steps: readonly Step[]) => ({ plan: formatPlan([servers!, ...steps]) });
-  const { kept, seed } = await shrink(trials, rest, {
-    ...from,
-    variationOf,
-    tries,
-    noun: "steps",
-  });
-  return { steps: [servers!, ...kept], seed };
+/** Takes a plan that fails with the last seed that failed, or with one of a few others. */
+function failsOnce(trials: Trials, tries: number): Judge {
+  return (steps, { seed }) =>
+    trials.firstFailing({ plan: formatPlan(steps) }, [seed, ...trials.newSeeds(tries - 1)]);
 }
 
-/** Takes the first smaller plan that fails, again and again. */
-async function descend(
-  trials: Trials,
-  from: Failing,
-  tries: number,
-  smaller: (steps: readonly Step[]) => readonly (readonly Step[])[],
-): Promise<Failing> {
-  for (const steps of smaller(from.steps)) {
-    if (trials.isSearchOver) break;
-    const seeds = [from.seed, ...trials.newSeeds(tries - 1)];
-    const seed = await trials.firstFailing({ plan: formatPlan(steps) }, seeds);
-    if (seed !== undefined) return descend(trials, { steps, seed }, tries, smaller);
-  }
-  return from;
+/**
+ * Takes a plan that fails several times with new seeds. One failure would not do: among dozens of
+ * smaller plans, some have that by luck.
+ */
+function failsAsOften(trials: Trials, before: Rate): Judge {
+  const share = before.failed / before.runs;
+  const [needed, tries] = share > 0.5 ? [3, 5] : [2, Math.min(12, Math.ceil(3 / share))];
+  const isDecided = ({ failed, runs }: Rate) =>
+    // Two passes in a row are enough against a plan that should mostly fail.
+    failed >= needed || failed + tries - runs < needed || (share > 0.5 && runs - failed * 3 >= 2);
+  return async (steps) => {
+    const rate = await trials.count({ plan: formatPlan(steps) }, trials.newSeeds(tries), isDecided);
+    return rate.failed >= needed ? rate.seeds[0] : undefined;
+  };
+}
+
+/** Leaves out steps, then servers, then commands. */
+async function pass(trials: Trials, from: Failing, judge: Judge): Promise<Failing> {
+  let best = from;
+  const takes = async (steps: Steps) => {
+    trials.stage = `shrinking the plan, ${best.steps.length} steps remain`;
+    const seed = trials.isSearchOver ? undefined : await judge(steps, best);
+    if (seed !== undefined) best = { steps, seed };
+    return seed !== undefined;
+  };
+  const descend = async (smaller: (steps: Steps) => readonly Steps[]): Promise<void> => {
+    for (const steps of smaller(best.steps)) if (await takes(steps)) return descend(smaller);
+  };
+  const withoutSteps = () => {
+    const [servers, ...rest] = best.steps;
+    return leaveOut(rest, {
+      width: 1,
+      isOver: () => trials.isSearchOver,
+      isEnough: async ([fewer]) => [await takes([servers!, ...fewer!])],
+    });
+  };
+  await withoutSteps();
+  const before = best;
+  await descend(withFewerServers);
+  // Fewer servers need fewer faults.
+  if (best !== before) await withoutSteps();
+  for (let at = best.steps.length - 1; at > 0; at--)
+    await descend((steps) => withSimplerStep(steps, at));
+  return best;
 }
