@@ -14,7 +14,7 @@ export interface PlanFault {
   readonly to: string;
 }
 
-/** The first six are of the kinds that only part X finds in TypeScript; see mutants/results.md. */
+/** The first five are of the kinds that only part X finds in TypeScript; see mutants/results.md. */
 export const planFaults: readonly PlanFault[] = [
   {
     name: "half-is-a-majority",
@@ -49,14 +49,6 @@ export const planFaults: readonly PlanFault[] = [
     to: "if BUG { rf.resetDeadline() }; $&",
   },
   {
-    name: "follows-snapshot-of-stale-leader",
-    test: "OldMessages",
-    cause: /Stale Requests|elects no leader|does not agree/,
-    file: "replication.go",
-    from: "reply *InstallSnapshotReply) {",
-    to: "$& if term, _ := rf.GetState(); BUG && args.Term < term { args.Term = term };",
-  },
-  {
     name: "nextIndex-starts-at-1",
     test: "Economy",
     cause: /sends entries that its followers have/,
@@ -79,14 +71,6 @@ export const planFaults: readonly PlanFault[] = [
     file: "raft.go",
     from: "rf.persister.Save(rf.encoded(), snapshot)",
     to: "if BUG { rf.persist() }; $&",
-  },
-  {
-    name: "keeps-conflicting-tail",
-    test: "SnapshotRaces",
-    cause: /Log Terms|Log Matching|State Machine Safety|Election Restriction/,
-    file: "log.go",
-    from: "l.term(index) == term {\n\t\trest",
-    to: "(BUG || l.term(index) == term) {\n\t\trest",
   },
   {
     name: "takes-old-snapshot-of-service",
@@ -144,5 +128,7 @@ export function writeLabWithPlanFaults(folder: string): string {
   writeFileSync(join(raft, "faults.go"), helpers);
   for (const { name, file, from, to } of planFaults)
     change(join(raft, file), from, to.replace("BUG", `(bug == "${name}")`));
+  // No fault since 2026, when servers became processes.
+  change(join(raft, "raft.go"), "Kill() {", '$& if bug == "no-kill" { return };');
   return raft;
 }

@@ -70,8 +70,9 @@ func (c *cluster) await(limitMs int, holds func() bool) bool {
 const electionMs = 3000
 
 // elect waits until one of these servers leads a majority. A single one is helped: meanwhile the
-// requests of all others are lost. So the same server wins with most seeds.
-func (c *cluster) elect(candidates []*server) {
+// requests of all others are lost. So the same server wins with most seeds. It returns the winner,
+// or nil.
+func (c *cluster) elect(candidates []*server) (winner *server) {
 	if len(candidates) == 1 {
 		c.locked(func() { c.favourite = candidates[0] })
 		defer c.locked(func() { c.favourite = nil })
@@ -89,12 +90,14 @@ func (c *cluster) elect(candidates []*server) {
 				}
 			}
 			if reached > len(c.servers)/2 && s.isLeader && !isBehind {
+				winner = s.server
 				return true
 			}
 			canWin = canWin || reached > len(c.servers)/2
 		}
 		return !canWin
 	})
+	return winner
 }
 
 func contains(servers []*server, wanted *server) bool {

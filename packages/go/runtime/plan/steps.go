@@ -129,7 +129,9 @@ func (c *cluster) take(s step) {
 			}
 		}
 	case "elect":
-		c.elect(c.named(s[1]))
+		if winner := c.elect(c.named(s[1])); winner != nil {
+			fmt.Printf("=== PLAN S%d leads\n", winner.id)
+		}
 	case "restart", "start":
 		if s[0] == "restart" {
 			c.take(step{"crash", s[1]})

@@ -152,7 +152,7 @@ export const repeatedRequests: Fault = (w) => {
 
 /** A server misses entries that the others discard. A leader has conflicting ones instead. */
 function fallBehind(w: PlanWriter, id: number): void {
-  if (w.chance(40)) w.add("elect", [id]).add("split", [id]).add("submit", w.about(1, 16));
+  if (w.chance(40)) w.add("elect", [id]).add("split", [id]).add("submit", w.between(1, 16));
   else if (w.chance(30)) w.add("cut", [id], "all");
   else w.add("split", [id]);
   const others = w.servers().filter((other) => other !== id);
@@ -205,6 +205,13 @@ export const pause: Fault = (w) => {
 export const slowService: Fault = (w) => {
   w.add("slowService", w.pick(["all", w.target()]), w.about(2, 200)).work(12);
   w.pick([restart, completePartition, lostLeader])(w);
+};
+
+/** A snapshot of the leader arrives while the service still works on older commands. */
+export const overtakenService: Fault = (w) => {
+  w.add("elect", "all").add("slowService", "F", w.between(150, 400));
+  w.add("submit", w.between(2, 8)).wait(110, 200).add("isolate", "F");
+  w.add("submit", w.between(8, 16)).wait(10, 100).add("heal").wait(400, 1500).add("calm");
 };
 
 export const slowDisk: Fault = (w) => {

@@ -174,7 +174,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     ...commands,
     snapshots: 80,
     title: "services that apply entries slowly",
-    write: mix(faults.slowService),
+    write: mix(faults.slowService, faults.overtakenService),
   },
   SlowDisks: { ...crashes, title: "saves that take up to 40 ms", write: mix(faults.slowDisk) },
   EqualHalves: {

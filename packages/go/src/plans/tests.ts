@@ -1,5 +1,5 @@
 // Which tests of part X a package has, and the plan of each run.
-import { readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { hashString32 } from "@raft-stress/harness/random";
 import { declaredTests, goFilesIn } from "../arguments.ts";
@@ -18,6 +18,17 @@ export function scenarioOf(test: string): Scenario | undefined {
  * knows for sure. A lab that has a test of such a name keeps its own, and gets none.
  */
 export function planTestsIn(directory: string): readonly string[] {
+  // A command asks several times for each package. With --watch, the sources may change.
+  const paths = goFilesIn(directory).map((name) => join(directory, name));
+  const stamp = paths.map((path) => `${path} ${statSync(path).mtimeMs}`).join();
+  if (known.get(directory)?.stamp !== stamp)
+    known.set(directory, { stamp, tests: read(directory) });
+  return known.get(directory)!.tests;
+}
+
+const known = new Map<string, { readonly stamp: string; readonly tests: readonly string[] }>();
+
+function read(directory: string): readonly string[] {
   const text = goFilesIn(directory)
     .filter((name) => !name.endsWith("_test.go"))
     .map((name) => readFileSync(join(directory, name), "utf8"))

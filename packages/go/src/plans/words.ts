@@ -1,5 +1,6 @@
 // A plan in plain words.
 import { meanings, parsePlan, type Step, sizeOf } from "./steps.ts";
+import { takenSteps } from "./taken.ts";
 
 const roles: Readonly<Record<string, string>> = { L: "the leader", F: "a follower" };
 
@@ -37,21 +38,21 @@ function stepWords([verb, ...values]: Step, taken: readonly string[], size: numb
  */
 export function planLines(plan: string, output = ""): readonly string[] {
   const steps = parsePlan(plan);
-  const printed = [
-    ...output.matchAll(/=== PLAN ([\d.]+ s): (?:step (\d+), (\S+)|all faults end)$/gm),
-  ];
-  const taken = new Map(printed.map((line) => [Number(line[2] ?? steps.length + 1) - 1, line]));
+  const taken = takenSteps(steps, output);
   const lines = [
-    ...steps.map((step, at) =>
-      stepWords(step, taken.get(at)?.[3]?.split(":").slice(1) ?? [], sizeOf(steps)),
-    ),
+    ...steps.map((step, at) => {
+      const { values = [], winner } = taken.get(at) ?? {};
+      const end = winner === undefined || winner === step[1] ? "" : ` (S${winner})`;
+      return stepWords(step, values, sizeOf(steps)) + end;
+    }),
     "end all faults: all servers must agree",
   ];
   if (taken.size === 0) return lines;
-  const width = printed.at(-1)![1]!.length;
+  const last = Math.max(...taken.keys());
+  const width = taken.get(last)!.time.length;
   return lines
-    .slice(0, Math.max(...taken.keys()) + 1)
-    .map((line, at) => `${(taken.get(at)?.[1] ?? "0.000 s").padStart(width)}  ${line}`);
+    .slice(0, last + 1)
+    .map((line, at) => `${(taken.get(at)?.time ?? "0.000 s").padStart(width)}  ${line}`);
 }
 
 /** Returns a sentence on the faults among the first steps that the course never causes, or none. */

@@ -6,6 +6,7 @@ import {
   type Step,
   withFewerServers,
   withSimplerStep,
+  withWinners,
 } from "@raft-stress/go/plans";
 import { leaveOut } from "../../../reduce/leave-out.ts";
 import { proofRuns, type Rate, type Reduction, type Trials } from "../../../reduce/trials.ts";
@@ -25,24 +26,18 @@ type Judge = (steps: Steps, from: Failing) => Promise<string | undefined>;
 const sampleRuns = 8;
 
 export async function shrinkPlan(trials: Trials, plan: string): Promise<Reduction> {
-  const rateOf = ({ steps }: Failing, runs: number) => {
-    trials.stage = "trying the plan with new seeds";
-    return trials.count({ plan: formatPlan(steps) }, trials.newSeeds(runs));
-  };
   const first = parsePlan(plan);
   let best: Failing = { steps: first, seed: trials.job.seed };
-  let rate = await rateOf(best, sampleRuns);
+  let rate = await rateOf(trials, first, sampleRuns);
   if (rate.failed <= rate.runs / 2) {
-    // The seed of the failed run mostly fails again, so this takes a run for each step. What is
-    // left often fails with more seeds, because nothing disturbs it, but sometimes only with that one.
-    const lucky = await pass(trials, best, failsOnce(trials, 1));
-    const luckyRate = await rateOf(lucky, 2 * sampleRuns);
-    if (luckyRate.failed > 1 || rate.failed < 2) [best, rate] = [lucky, luckyRate];
+    const small = await withOneSeed(trials, best);
+    // It may fail only with that seed. But a long plan that fails rarely checks no fix either.
+    if (small.rate.failed > 1 || rate.failed < 2) [best, rate] = [small, small.rate];
   }
-  const judge = rate.failed < 2 ? failsOnce(trials, sampleRuns) : failsAsOften(trials, rate);
+  const judge = rate.failed < 2 ? failsOnce(trials, sampleRuns / 2) : failsAsOften(trials, rate);
   best = await pass(trials, best, judge);
   const isUnfinished = trials.isSearchOver;
-  const { failed, runs } = await rateOf(best, proofRuns);
+  const { failed, runs } = await rateOf(trials, best.steps, proofRuns);
   const { length } = best.steps;
   const size = `${length} ${length === 1 ? "step" : "steps"}`;
   const sentence =
@@ -50,6 +45,29 @@ export async function shrinkPlan(trials: Trials, plan: string): Promise<Reductio
     (runs === 0 ? "" : `, and fails in ${failed} of ${runs} runs with new seeds`);
   const proof = { sentence, isUnfinished, ...(runs > 0 && { rate: { failed, runs } }) };
   return { seed: best.seed, variation: { plan: formatPlan(best.steps) }, proof };
+}
+
+function rateOf(trials: Trials, steps: Steps, runs: number): Promise<Rate> {
+  trials.stage = "trying the plan with new seeds";
+  return trials.count({ plan: formatPlan(steps) }, trials.newSeeds(runs));
+}
+
+/**
+ * Shrinks a plan that fails rarely. Its seed mostly fails again, so that takes one run for each
+ * try. What is left often fails with more seeds, because nothing disturbs it.
+ */
+async function withOneSeed(trials: Trials, from: Failing): Promise<Failing & { rate: Rate }> {
+  const { steps, seed } = await pass(trials, from, failsOnce(trials, 1));
+  const rate = await rateOf(trials, steps, 2 * sampleRuns);
+  // With other seeds, other servers win the elections, unless the plan names the winners.
+  const { output = "" } = (await trials.run({ plan: formatPlan(steps) }, seed)) ?? {};
+  const named = withWinners(steps, output);
+  if (rate.failed > rate.runs / 2 || formatPlan(named) === formatPlan(steps))
+    return { steps, seed, rate };
+  const better = await rateOf(trials, named, 2 * sampleRuns);
+  return better.failed > rate.failed
+    ? { steps: named, seed: better.seeds[0]!, rate: better }
+    : { steps, seed, rate };
 }
 
 /** Takes a plan that fails with the last seed that failed, or with one of a few others. */
