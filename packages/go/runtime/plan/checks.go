@@ -215,10 +215,11 @@ func (c *cluster) heartbeats() {
 
 // economy demands that a new leader does not send the log to followers that have it.
 func (c *cluster) economy() {
-	next := (c.agree(c.servers).id + 1) % len(c.servers)
+	c.agree(c.servers)
 	// Large commands that were still on their way have arrived after that.
 	sleep(500)
-	c.agree(c.servers)
+	former := c.agree(c.servers)
+	next := (former.id + 1) % len(c.servers)
 	var before, after, logBytes int
 	count := func(bytes *int) {
 		c.locked(func() {
@@ -232,9 +233,11 @@ func (c *cluster) economy() {
 	}
 	count(&before)
 	c.elect(c.servers[next : next+1])
-	c.agree(c.servers)
+	// A leader in between may have added a no-op, and its successor may back up by a whole term.
+	isSuccessor := c.agree(c.servers).term <= former.term+2
 	count(&after)
-	c.demand(logBytes == 0 || c.snapshotEvery > 0 || after-before <= logBytes+10*bytesPerRequest,
+	isJudged := isSuccessor && logBytes > 0 && c.snapshotEvery == 0
+	c.demand(!isJudged || after-before <= logBytes+10*bytesPerRequest,
 		"too many RPC bytes: a new leader sent %d to followers that had its whole log of %d bytes",
 		after-before, logBytes)
 }
