@@ -104,7 +104,7 @@ describe.runIf(has("go"))("other labs", { timeout: timeoutMs }, () => {
       [
         "labrpc/labrpc.go",
         "// deliver sends",
-        "func (n *Network) process(r reqMsg) { reply, _ := n.deliver(r); r.replies <- reply }\n\n$&",
+        "func (n *Network) process(r reqMsg) { reply, _ := n.deliver(r); r.replies <- reply }\n$&",
       ],
       // As in 2021, the tester accepts old commands, and asks before it installs a snapshot.
       ["raft/service_test.go", "index != c.top[i]+1", "index > c.top[i]+1"],
