@@ -68,7 +68,7 @@ describe.runIf(has("go"))("a lab with one-line faults", { timeout: timeoutMs }, 
   });
 
   it("runs part X only if it is named, and suggests it", async () => {
-    const own = await run(["--go", lab, "2A", "-n", "1"]);
+    const own = await run(["--go", lab, "2A", "-n", "2"]);
     expect(own.stdout).toMatch(/faults that the lab never causes.*--go \S+ 2X/s);
     const listed = await start(["list", "--go", lab]);
     expect(listed.stdout).not.toContain("2X");
