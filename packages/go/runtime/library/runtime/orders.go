@@ -118,7 +118,8 @@ func (own *raftStressGoroutine) draw() uint64 {
 //
 //go:linkname raftStressPoint
 func raftStressPoint() {
-	if raftStressHasChoice() {
+	// A lock has one point, however many atomic values it uses.
+	if !getg().raftStress.isLocking && raftStressHasChoice() {
 		code, pc := raftStressCaller(raftStressQuietCode)
 		raftStressOvertake(code, pc, raftStressBefore)
 	}

@@ -159,7 +159,8 @@ func raftStressPrint(p unsafe.Pointer, n int32) bool {
 		raftStressSend(raftStressStackText, p, uintptr(n))
 		return true
 	}
-	if n == 0 || *(*byte)(p) == 0 || *(*byte)(p) > 6 {
+	// The value of a panic may begin with any byte.
+	if n == 0 || *(*byte)(p) == 0 || *(*byte)(p) > 6 || panicking.Load() != 0 {
 		raftStressTurn.hasCalled = true
 		raftStressCopyCrash(p, n)
 		return false
