@@ -10,11 +10,10 @@ import { History } from "../../harness/src/explain/history.ts";
 import { compileTests, GoRunner } from "../dist/index.js";
 import { bugs, writeBuggyLab, writeOldBuggyLab } from "./support/bugs.ts";
 
-const hasGo = has("go");
 const maxRuns = 200;
 const compileMs = 240_000;
 
-describe.skipIf(!hasGo)("a Go lab with a mistake", { timeout: compileMs }, () => {
+describe.runIf(has("go"))("a Go lab with a mistake", { timeout: compileMs }, () => {
   const scratch = mkdtempSync(join(tmpdir(), "go-bugs-"));
   let runner: GoRunner;
 
@@ -123,7 +122,7 @@ describe.skipIf(!hasGo)("a Go lab with a mistake", { timeout: compileMs }, () =>
   });
 });
 
-it.skipIf(!hasGo)(
+it.runIf(has("go"))(
   "checks a lab without go.mod, with other names than the paper's",
   async () => {
     const scratch = mkdtempSync(join(tmpdir(), "go-old-"));

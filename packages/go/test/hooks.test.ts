@@ -1,9 +1,8 @@
-import { spawnSync } from "node:child_process";
 import { beforeAll, describe, expect, it } from "vitest";
+import { has } from "../../../scripts/programs.mjs";
 import { type GoSettings, goSettings } from "../src/build/go-tool.ts";
 import { type Folder, type Helper, placeHooks } from "../src/build/hooks.ts";
 
-const hasGo = spawnSync("go", ["version"]).status === 0;
 const compileMs = 240_000;
 
 function folder(name: string, text: string, helpers: readonly Helper[]): Folder {
@@ -19,7 +18,7 @@ const course = [
 const imports = 'import ("lab/labrpc"; "../api"; "sync"); type R struct{ sync.Mutex }; ';
 const parameters = "p []*labrpc.ClientEnd, me int, d *api.Persister, c chan api.ApplyMsg";
 
-describe.skipIf(!hasGo)("hooks", () => {
+describe.runIf(has("go"))("hooks", () => {
   let settings: GoSettings;
   beforeAll(async () => {
     settings = await goSettings(import.meta.dirname);
