@@ -1,32 +1,14 @@
-import type { CodeBlock } from "@raft-stress/go";
-import type { Failure, IterationResult } from "@raft-stress/harness";
+import type { CodeBlock, Variation } from "@raft-stress/go";
+import type { RunFailure } from "@raft-stress/go/diagnose";
+import type { IterationResult } from "@raft-stress/harness";
 import type { LogContent } from "./log-store.ts";
+
+export type { RunFailure };
 
 /** The ranges of a script that ran, as the sorted offsets at which they begin and end. */
 export interface ReachedCode {
   readonly script: string;
   readonly edges: readonly number[];
-}
-
-/** How an external run failed, in more detail than its outcome. */
-export type FailureKind =
-  | "failed"
-  | "panic"
-  | "race"
-  | "timeout"
-  | "deadlock"
-  | "spinning"
-  | "violation"
-  | "signal"
-  | "memory"
-  | "no-test"
-  | "not-started";
-
-/** Why a run failed. An external command has no virtual time and no events. */
-export interface RunFailure extends Omit<Failure, "atMs" | "event"> {
-  readonly atMs?: number;
-  readonly event?: number;
-  readonly kind?: FailureKind;
 }
 
 /** Facts about an external run. */
@@ -55,6 +37,8 @@ export interface RunResult
   readonly isSkipped?: boolean;
   /** Whether a Go test missed a deadline, and this is its repetition on a faster machine. */
   readonly onFastMachine?: boolean;
+  /** What an experiment has changed in this run of a Go test. */
+  readonly variation?: Variation;
   /** Short hashes of the user's variables that a Go test has read, by name. */
   readonly fingerprints?: Readonly<Record<string, string>> | undefined;
   /** The user's code that was executed so far in this run's batch; only for --coverage. */
