@@ -117,7 +117,7 @@ func isDecode(f *File, call *ast.CallExpr) bool {
 		types.Identical(signature.Params().At(0).Type(), types.NewInterfaceType(nil, nil))
 }
 
-var replyName, argsName = regexp.MustCompile(`(?i)reply|resp`), regexp.MustCompile(`(?i)args|req`)
+var replyName, argsName = regexp.MustCompile(`(?i)reply|resp`), regexp.MustCompile(`(?i)arg|req|msg|^\*op$`)
 
 // ownerOf says whose field a target is: that of "raft", of another lasting "object", of a "reply"
 // or of a "local" value. It returns "" if the target is no field.
@@ -128,17 +128,24 @@ func ownerOf(f *File, target ast.Expr, raft typeSet) string {
 	if !isVariable || !isField && (root == target || !is[*types.Map](variable.Type().Underlying())) {
 		return ""
 	}
-	name := types.TypeString(variable.Type(), func(*types.Package) string { return "" })
+	owner := ownerOfType(variable.Type(), raft)
+	// These fill the messages of Raft, entry by entry.
+	if owner == "local" && len(raft) > 0 &&
+		(is[*ast.IndexExpr](target) || entryName.MatchString(structName(variable.Type()))) {
+		return ""
+	}
+	return owner
+}
+
+func ownerOfType(t types.Type, raft typeSet) string {
+	name := types.TypeString(t, func(*types.Package) string { return "" })
 	switch {
-	case raft.has(variable.Type()):
+	case raft.has(t):
 		return "raft"
 	case replyName.MatchString(name):
 		return "reply"
-	case is[*types.Pointer](variable.Type()) && !argsName.MatchString(name):
+	case is[*types.Pointer](t) && !argsName.MatchString(name):
 		return "object"
-	case len(raft) > 0:
-		// These fill messages, entry by entry.
-		return ""
 	}
 	return "local"
 }

@@ -34,6 +34,8 @@ type File struct {
 type edit struct {
 	offset, length int
 	text           string
+	// Of the insertions at one offset, those with a higher rank come first.
+	rank int
 }
 
 // placed records a hook. The changes of a file without hooks are dropped.
@@ -43,12 +45,17 @@ func (f *File) placed(name string, at ast.Node) {
 
 // replace replaces a token of this length. The new text must have no line break.
 func (f *File) replace(at token.Pos, length int, text string) {
-	f.edits = append(f.edits, edit{f.pkg.positions.File(at).Offset(at), length, text})
+	f.edits = append(f.edits, edit{f.pkg.positions.File(at).Offset(at), length, text, 0})
 }
 
 // insert inserts a text without line breaks, after those that were inserted there before.
 func (f *File) insert(at token.Pos, format string, values ...any) {
 	f.replace(at, 0, fmt.Sprintf(format, values...))
+}
+
+// insertFirst inserts a statement before all that was inserted at this place.
+func (f *File) insertFirst(at token.Pos, text string) {
+	f.edits = append(f.edits, edit{f.pkg.positions.File(at).Offset(at), 0, text, len(f.edits)})
 }
 
 // begin places a hook that is the first statement of a block.
@@ -94,7 +101,10 @@ func (f *File) names(list *ast.FieldList) (names []string) {
 func (f *File) edited() string {
 	sort.SliceStable(f.edits, func(i, j int) bool {
 		a, b := f.edits[i], f.edits[j]
-		return a.offset < b.offset || a.offset == b.offset && a.length < b.length
+		if a.offset != b.offset {
+			return a.offset < b.offset
+		}
+		return a.length < b.length || a.length == b.length && a.rank > b.rank
 	})
 	var text strings.Builder
 	done := 0

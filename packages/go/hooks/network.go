@@ -16,7 +16,7 @@ var networkHooks = map[string]struct {
 	statement string
 }{
 	"ClientEnd.Call": {5, "raftStressId, raftStressEnded := " +
-		"raftStressCall($0.raftStressId, $1, $2, &$4); defer raftStressEnded(); _ = raftStressId"},
+		"raftStressCall($0.raftStressId, $1, $2, $3, &$4); defer raftStressEnded(); _ = raftStressId"},
 	"MakeNetwork":          {1, "defer raftStressMakeNetwork(&$0)"},
 	"MakeService":          {2, "raftStressMakeService($0)"},
 	"Network.MakeEnd":      {3, "defer raftStressMakeEnd($0, $1, &$2)"},
@@ -144,8 +144,8 @@ func placeHandler(f *File, function *ast.FuncDecl, isForwarded bool) {
 			if isForwarded {
 				f.insert(statement.Pos(), "%[1]s.raftStressId |= raftStressTagOf(%[1]s.args); ", request)
 			}
-			f.insert(statement.Pos(), "raftStressArrived(%s.raftStressId, %s); ",
-				request, types.ExprString(values[0]))
+			f.insert(statement.Pos(), "raftStressArrived(%s.raftStressId, %s, %s); ",
+				request, types.ExprString(values[0]), types.ExprString(values[1]))
 			f.insert(statement.End(), "; raftStressAnswered(%s.raftStressId, %s, %s)",
 				request, types.ExprString(method), types.ExprString(values[2]))
 		}

@@ -5,8 +5,10 @@ package main
 import (
 	"fmt"
 	"go/ast"
+	"go/token"
 	"go/types"
 	"regexp"
+	"strconv"
 	"strings"
 )
 
@@ -17,7 +19,7 @@ var trifle = regexp.MustCompile(
 // placeNotes labels goroutines with their servers, and notes what explains a failure.
 func placeNotes(p *Package) {
 	if p.name == "labrpc" {
-		p.functions(noteRpcs)
+		// Its notes are made by ../runtime/network.go.
 		return
 	}
 	raft := raftTypes(p)
@@ -34,6 +36,7 @@ func placeNotes(p *Package) {
 		ast.Inspect(function, func(node ast.Node) bool {
 			noteAssignments(f, node, raft)
 			notePath(f, node)
+			noteStatements(f, node)
 			return true
 		})
 	})
@@ -42,41 +45,47 @@ func placeNotes(p *Package) {
 			noteHistory(f, statement)
 		}
 	})
+	noteCode(p, raft)
 }
 
-// noteRpcs notes the calls and the handlers of package labrpc.
-func noteRpcs(f *File, function *ast.FuncDecl) {
-	parameters, results := function.Type.Params, function.Type.Results
-	switch name := fullName(function); {
-	case name == "MakeService" && parameters.NumFields() == 1:
-		f.begin("own", function.Body, "raftStressOwn(%s)", f.names(parameters)[0])
-	case name == "ClientEnd.Call" && parameters.NumFields() == 3 && results.NumFields() == 1:
-		names := f.names(parameters)
-		f.begin("noteCall", function.Body, `raftStressNoteCall(%[1]s, %[2]s); `+
-			`defer raftStressNote("return", %[1]s, &%[4]s, %[3]s)`,
-			names[0], names[1], names[2], f.names(results)[0])
-	case name == "Service.dispatch" && parameters.NumFields() == 2 &&
-		lastName(parameters.List[0].Type) == "string":
-		noteHandler(f, function, f.names(parameters)[0])
-	}
+// Entries of the log are made in loops, and the assignment of the log follows.
+var entryName = regexp.MustCompile(`(?i)entry|log$`)
+
+// isNoted reports whether the literals of a type are noted.
+func isNoted(t types.Type) bool {
+	name := structName(t)
+	return name != "" && !entryName.MatchString(name)
 }
 
-func noteHandler(f *File, function *ast.FuncDecl, method string) {
-	ast.Inspect(function, func(node ast.Node) bool {
-		for _, statement := range statementsIn(node) {
-			_, values := reflectedCall(callIn(statement))
-			if len(values) != 3 {
-				continue
-			}
-			value := func(i int) string { return types.ExprString(values[i]) + ".Interface()" }
-			f.placed("noteHandler", statement)
-			f.insert(statement.Pos(), `raftStressBefore := raftStressHandle(%s, %s, %s); `,
-				value(0), method, value(1))
-			f.insert(statement.End(), `; raftStressNoteWhole("answer", %s, %s); `+
-				`raftStressLeave(raftStressBefore)`, method, value(2))
+// noteStatements notes the statements in a node that make a struct, start a goroutine or wait.
+func noteStatements(f *File, node ast.Node) {
+	for _, statement := range statementsIn(node) {
+		// A label must stay with its statement.
+		if is[*ast.LabeledStmt](node) || is[*ast.CaseClause](statement) ||
+			is[*ast.CommClause](statement) {
+			continue
 		}
-		return true
-	})
+		makes, waits := false, false
+		inspectOwn(statement, func(part ast.Node) {
+			switch n := part.(type) {
+			case *ast.CompositeLit:
+				makes = makes || isNoted(f.pkg.info.TypeOf(n))
+			case *ast.SelectorExpr:
+				waits = waits || n.Sel.Name == "Wait"
+			case *ast.UnaryExpr:
+				waits = waits || n.Op == token.ARROW
+			}
+		})
+		note := func(does bool, call string) {
+			if does {
+				f.placed("noteStatement", statement)
+				f.insertFirst(statement.Pos(), call+"; ")
+			}
+		}
+		note(is[*ast.GoStmt](statement), "raftStressNoteGo()")
+		note(waits && !is[*ast.DeferStmt](statement), `raftStressNote("wait")`)
+		note(makes, `raftStressNote("make")`)
+	}
 }
 
 var groupName = regexp.MustCompile(`(?i)^(gid|grp|group)`)
@@ -133,6 +142,15 @@ func noteMethod(f *File, function *ast.FuncDecl, signature *types.Signature, raf
 		f.begin("label", function.Body, "raftStressKilled(%s)", f.names(function.Recv)[0])
 	case pointsTo(receiver, "Persister") && isSave(name) && count == 2:
 		f.begin("noteSave", function.Body, `raftStressNote("save", %s)`, f.names(parameters)[1])
+	case pointsTo(receiver, "Persister") && isSave(name):
+		f.begin("noteSave", function.Body, `raftStressNote("save")`)
+	case pointsTo(receiver, "Persister") && name == "ReadSnapshot":
+		f.begin("noteLoad", function.Body, `raftStressNote("load")`)
+	case pointsTo(receiver, "Clerk") && function.Name.IsExported() && !trifle.MatchString(name):
+		values := append([]string{strconv.Quote(name)}, f.names(parameters)...)
+		f.begin("noteOperation", function.Body,
+			`raftStressNoteWhole("begin", %s); defer raftStressNoteWhole(%s)`, strings.Join(values, ", "),
+			strings.Join(append([]string{`"end"`}, f.names(results)...), ", &"))
 	case !raft.has(receiver):
 	case name == "Start" && count == 1 && results.NumFields() == 3:
 		enter()

@@ -8,6 +8,7 @@ import (
 	"go/token"
 	"go/types"
 	"regexp"
+	"strings"
 )
 
 // notePath notes the results of a node's conditions, and the statements in it that leave early.
@@ -25,11 +26,15 @@ func notePath(f *File, node ast.Node) {
 			noteCondition(f, n.Cond, n)
 		}
 	case *ast.SwitchStmt:
-		for _, clause := range n.Body.List {
-			for _, condition := range clause.(*ast.CaseClause).List {
-				if n.Tag == nil {
-					noteCondition(f, condition, clause)
-				}
+		for _, statement := range n.Body.List {
+			clause := statement.(*ast.CaseClause)
+			if n.Tag != nil {
+				f.begin("noteCase", &ast.BlockStmt{Lbrace: clause.Colon}, "raftStressTest(%q, %d, true)",
+					caseText(n, clause), f.pkg.positions.Position(clause.End()).Line)
+				continue
+			}
+			for _, condition := range clause.List {
+				noteCondition(f, condition, clause)
 			}
 		}
 	case *ast.ReturnStmt:
@@ -41,6 +46,18 @@ func notePath(f *File, node ast.Node) {
 	case *ast.CaseClause, *ast.CommClause:
 		noteExit(f, statementsIn(node))
 	}
+}
+
+// caseText returns the condition under which a switch with a tag takes a case.
+func caseText(statement *ast.SwitchStmt, clause *ast.CaseClause) string {
+	tag, equal := types.ExprString(statement.Tag), []string(nil)
+	for _, value := range clause.List {
+		equal = append(equal, tag+" == "+types.ExprString(value))
+	}
+	if equal == nil {
+		return "switch " + tag + ": default"
+	}
+	return strings.Join(equal, " || ")
 }
 
 func noteExit(f *File, block []ast.Stmt) {

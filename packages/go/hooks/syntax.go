@@ -54,3 +54,15 @@ func fullName(function *ast.FuncDecl) string {
 	}
 	return lastName(function.Recv.List[0].Type) + "." + function.Name.Name
 }
+
+// inspectOwn visits the parts of a statement, but not the statements of its blocks and functions.
+func inspectOwn(statement ast.Node, visit func(ast.Node)) {
+	ast.Inspect(statement, func(node ast.Node) bool {
+		isOwn := node != nil && !is[*ast.BlockStmt](node) && !is[*ast.FuncLit](node) &&
+			(node == statement || !is[*ast.IfStmt](node))
+		if isOwn {
+			visit(node)
+		}
+		return isOwn
+	})
+}

@@ -3,6 +3,7 @@
 package PACKAGE
 
 import (
+	"os"
 	"reflect"
 	"strings"
 	"unsafe"
@@ -51,10 +52,23 @@ var raftStressFieldNames = [raftStressMeanings][]string{
 	},
 }
 
+// The user's list of PAPER=OWN, separated by commas; see src/checks/names.ts.
+var raftStressOwnNames = strings.Split(os.Getenv("RAFT_STRESS_NAMES"), ",")
+
+// raftStressPaperName returns what the paper calls a method or a field, if the user has said so.
+func raftStressPaperName(name string) string {
+	for _, pair := range raftStressOwnNames {
+		if at := strings.IndexByte(pair, '='); at >= 0 && strings.TrimSpace(pair[at+1:]) == name {
+			return strings.TrimSpace(pair[:at])
+		}
+	}
+	return name
+}
+
 // raftStressUsualName spells the name of a field as raftStressFieldNames does.
 func raftStressUsualName(name string) string {
 	usual := strings.NewReplacer("_", "", "idx", "index", "prelog", "prevlog", "previous", "prev")
-	return usual.Replace(strings.ToLower(name))
+	return usual.Replace(strings.ToLower(raftStressPaperName(name)))
 }
 
 // raftStressMissing stands for a number that a message does not have.
@@ -156,7 +170,7 @@ func (s *raftStressShape) makeEntries(list reflect.Type) {
 	for i := 0; i < entry.NumField(); i++ {
 		field := entry.Field(i)
 		kind := field.Type.Kind()
-		switch strings.ToLower(field.Name) {
+		switch strings.ToLower(raftStressPaperName(field.Name)) {
 		case "term", "logterm", "entryterm", "commandterm":
 			if raftStressIsNumber(kind) {
 				s.size, s.termAt, s.termType = size, field.Offset, field.Type

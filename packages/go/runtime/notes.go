@@ -1,11 +1,8 @@
-// Functions with which the labs note what they do; see notes_linux.go in library/runtime.
+// Functions with which the labs note what they do; see notes.go in library/runtime.
 
 package PACKAGE
 
-import (
-	"runtime"
-	"strings"
-)
+import "runtime"
 
 func raftStressNote(kind string, values ...interface{}) {
 	runtime.RaftStressNote(kind, false, values)
@@ -48,24 +45,17 @@ func raftStressDecoded(owner, field string, address interface{}) interface{} {
 	return address
 }
 
-// raftStressNoteCall notes the requests of a service whole, and those of Raft without entries.
-func raftStressNoteCall(method string, args interface{}) {
-	runtime.RaftStressNote("call", !strings.HasPrefix(method, "Raft."), []interface{}{method, args})
-}
-
-// raftStressHandle notes a request at its server. It returns the label for raftStressLeave.
-func raftStressHandle(receiver interface{}, method string, args interface{}) int32 {
-	before := runtime.RaftStressEnter(receiver)
-	_, isRaft := receiver.(interface{ GetState() (int, bool) })
-	runtime.RaftStressNote("handle", !isRaft, []interface{}{method, args, isRaft})
-	return before
+// raftStressNoteGo notes the goroutine that the next statement starts.
+func raftStressNoteGo() {
+	if runtime.RaftStressHasNotes() {
+		runtime.RaftStressNote("go", false, []interface{}{runtime.RaftStressNextGoroutine()})
+	}
 }
 
 func raftStressConstruct(kind string, group, me int, persister, applied interface{}) int32 {
 	return runtime.RaftStressConstruct(kind, group, me, persister, applied)
 }
 
-func raftStressOwn(object interface{})         { runtime.RaftStressOwn(object) }
 func raftStressEnter(object interface{}) int32 { return runtime.RaftStressEnter(object) }
 func raftStressLeave(before int32)             { runtime.RaftStressLeave(before) }
 func raftStressKilled(object interface{})      { runtime.RaftStressKill(object) }

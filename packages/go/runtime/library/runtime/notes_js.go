@@ -1,12 +1,37 @@
-// WebAssembly writes no notes, and does not know the servers of goroutines.
+//go:build go1.23
+
+// What notes.go needs, for WebAssembly.
 
 package runtime
 
-func RaftStressNote(string, bool, []any)                   {}
-func RaftStressHasNotes() bool                             { return false }
-func RaftStressConstruct(string, int, int, any, any) int32 { return 0 }
-func RaftStressOwn(any)                                    {}
-func RaftStressEnter(any) int32                            { return 0 }
-func RaftStressLeave(int32)                                {}
-func RaftStressKill(any)                                   {}
-func RaftStressSendStacks()                                {}
+import "unsafe"
+
+// The host always sets this variable, so that it takes the same memory in all runs.
+var raftStressHasNotes = gogetenv("RAFT_STRESS_NOTES") == "1"
+
+// RaftStressHasNotes lets frequent hooks save the work of collecting their values.
+func RaftStressHasNotes() bool { return raftStressHasNotes }
+
+// Go's unwinder invents return addresses for functions that are inlined.
+const raftStressHasInlinedCallers = true
+
+// raftStressCallersOfNote returns the return addresses of the goroutine that makes a note.
+// WebAssembly has no frame pointers.
+func raftStressCallersOfNote(_ *raftStressNote, pcs []uintptr) int {
+	// These are systemstack and RaftStressNote.
+	const own = 2
+	return gcallers(getg().m.curg, own, pcs)
+}
+
+// raftStressNotePeriod changes every 100 turns of goroutines. A read of the clock would advance it.
+func raftStressNotePeriod() uint64 { return uint64(raftStressTurns / 100) }
+
+// The descriptor that stands for notes; see src/wasm/host/files.ts.
+const raftStressNoteFile = 1 << 20
+
+func raftStressSendNote(text unsafe.Pointer, length int) {
+	wasmWrite(raftStressNoteFile, text, int32(length))
+}
+
+// RaftStressSendStacks does nothing: the stacks would not say who waits for whom.
+func RaftStressSendStacks() {}

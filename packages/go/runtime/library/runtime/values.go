@@ -1,4 +1,6 @@
-// Writes any value as JSON without an allocation, for notes_linux.go.
+//go:build go1.23
+
+// Writes any value as JSON without an allocation, for notes.go.
 
 package runtime
 
@@ -15,7 +17,7 @@ var raftStressOut struct {
 
 func raftStressSendOut() {
 	out := &raftStressOut
-	raftStressSend(raftStressNoteText, unsafe.Pointer(&out.bytes), uintptr(out.used))
+	raftStressSendNote(unsafe.Pointer(&out.bytes), out.used)
 	out.used = 0
 }
 
@@ -66,7 +68,11 @@ func raftStressPutQuoted(text string) {
 	raftStressPut(`"`)
 	done := 0
 	for i := 0; i < len(text); i++ {
-		if c := text[i]; c < ' ' || c == '"' || c == '\\' {
+		if c := text[i]; c == '"' || c == '\\' {
+			raftStressPut(text[done:i])
+			raftStressPut(`\`)
+			done = i
+		} else if c < ' ' {
 			raftStressPut(text[done:i])
 			raftStressPut(`\u00`)
 			raftStressPut(hex[c>>4:][:1])
@@ -128,9 +134,10 @@ func raftStressPutValue(t *abi.Type, at unsafe.Pointer, isWhole bool, depth int)
 	case kind == abi.Interface && len(t.InterfaceType().Methods) == 0:
 		raftStressPutAny((*eface)(at), isWhole, depth)
 	case kind == abi.Struct:
-		raftStressPut("{")
-		for i, field := range t.StructType().Fields {
-			raftStressPutComma(i)
+		raftStressPut(`{"#type":`)
+		raftStressPutQuoted(toRType(t).name())
+		for _, field := range t.StructType().Fields {
+			raftStressPut(",")
 			raftStressPutQuoted(field.Name.Name())
 			raftStressPut(":")
 			raftStressPutValue(field.Typ, add(at, field.Offset), isWhole, depth)

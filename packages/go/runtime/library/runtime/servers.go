@@ -1,3 +1,5 @@
+//go:build go1.23
+
 // Knows for which server of a lab each goroutine works. A goroutine gets that label in a server's
 // constructor or in one of its methods, and passes it on to those that it starts.
 
@@ -95,7 +97,7 @@ func RaftStressKill(object any) { raftStressServers[raftStressOwnerOf(object)].i
 
 // raftStressLabelOf gives the label of a server that is a process to all its goroutines.
 func raftStressLabelOf(gp *g) int32 {
-	if gp.raftStress.server == 0 && raftStressSelf.slot != 0 {
+	if gp.raftStress.server == 0 && raftStressOwnNumber() != 0 {
 		return raftStressLatestLabel
 	}
 	return gp.raftStress.server

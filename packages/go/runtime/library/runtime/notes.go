@@ -1,0 +1,131 @@
+//go:build go1.23
+
+// Notes say what the servers of a lab do; src/notes/notes.ts reads them. They are only written when
+// a failed run is repeated, and must not change that run. So they are written on the stack of the
+// thread, allocate nothing, take no virtual time and no random numbers, and are not hashed.
+
+package runtime
+
+import "unsafe"
+
+// RaftStressNote sends a line of JSON: [kind, process, goroutine, server, [callers], values...].
+// Unless isWhole, it has the beginnings of texts, and the lengths of lists and maps.
+//
+//go:nosplit
+//go:noinline
+func RaftStressNote(kind string, isWhole bool, values []any) {
+	if !RaftStressHasNotes() {
+		return
+	}
+	note := raftStressNote{kind, isWhole, values, getfp()}
+	hidden := (*raftStressNote)(noescape(unsafe.Pointer(&note)))
+	systemstack(func() {
+		if !hidden.isRepeated() {
+			hidden.write()
+		}
+	})
+}
+
+// RaftStressNextGoroutine returns the number that the next go statement gives to its goroutine.
+func RaftStressNextGoroutine() int64 {
+	if pp := getg().m.p.ptr(); pp.goidcache != pp.goidcacheend {
+		return int64(pp.goidcache)
+	}
+	return int64(sched.goidgen.Load() + 1)
+}
+
+type raftStressNote struct {
+	kind    string
+	isWhole bool
+	values  []any
+	frame   uintptr
+}
+
+var (
+	// By a hash of a goroutine, the number of its notes other than those of its path.
+	raftStressProgress [1 << 12]uint32
+	// The hashes of recent notes of paths.
+	raftStressPaths [1 << 14]uint64
+)
+
+// isRepeated reports whether a note of a goroutine's path says what one has said lately, with no
+// other kind of note since. Loops that poll or search would write millions.
+func (note *raftStressNote) isRepeated() bool {
+	gp := getg().m.curg
+	progress := &raftStressProgress[gp.goid%uint64(len(raftStressProgress))]
+	if note.kind != "true" && note.kind != "false" && note.kind != "leave" {
+		*progress++
+		return false
+	}
+	const prime = 0x9e3779b97f4a7c15
+	hash := (gp.goid<<32 | uint64(*progress)) * prime
+	hash = (hash + raftStressNotePeriod()<<8 + uint64(note.kind[0])) * prime
+	var pcs [3]uintptr
+	for _, pc := range pcs[:raftStressCallersOfNote(note, pcs[:])] {
+		hash = (hash + uint64(pc)) * prime
+	}
+	known := &raftStressPaths[hash>>50]
+	wasKnown := *known == hash
+	*known = hash
+	return wasKnown
+}
+
+func (note *raftStressNote) write() {
+	mp := acquirem()
+	raftStressPut("[")
+	raftStressPutQuoted(note.kind)
+	for _, number := range [...]int64{int64(raftStressOwnNumber()), int64(mp.curg.goid)} {
+		raftStressPut(",")
+		raftStressPutInt(number)
+	}
+	raftStressPut(",")
+	raftStressWriteServer(mp.curg)
+	raftStressPut(",[")
+	var pcs [8]uintptr
+	for i, pc := range pcs[:raftStressCallersOfNote(note, pcs[:])] {
+		raftStressPutComma(i)
+		raftStressWritePlace(pc)
+	}
+	raftStressPut("]")
+	for i := range note.values {
+		raftStressPut(",")
+		raftStressPutAny(efaceOf(&note.values[i]), note.isWhole, 0)
+	}
+	raftStressPut("]\n")
+	raftStressSendOut()
+	// releasem would renew a request for preemption, but there is none on this stack.
+	mp.locks--
+}
+
+// The return addresses that have been described lately.
+var raftStressDescribed [1 << 12]uintptr
+
+// raftStressWritePlace writes a return address; the first time, with the functions that are inlined
+// there: [address, [function, file, line]...].
+func raftStressWritePlace(pc uintptr) {
+	known, function := &raftStressDescribed[(pc^pc>>12)%uintptr(len(raftStressDescribed))], funcInfo{}
+	if *known != pc {
+		*known, function = pc, findfunc(pc-1)
+	}
+	if !function.valid() {
+		raftStressPutInt(int64(pc))
+		return
+	}
+	raftStressPut("[")
+	raftStressPutInt(int64(pc))
+	inlined, frame := newInlineUnwinder(function, pc-1)
+	for ; frame.valid(); frame = inlined.next(frame) {
+		file, line := inlined.fileLine(frame)
+		raftStressPut(",[")
+		raftStressPutQuoted(inlined.srcFunc(frame).name())
+		raftStressPut(",")
+		raftStressPutQuoted(file)
+		raftStressPut(",")
+		raftStressPutInt(int64(line))
+		raftStressPut("]")
+		if raftStressHasInlinedCallers {
+			break
+		}
+	}
+	raftStressPut("]")
+}

@@ -1,0 +1,61 @@
+// Lets the host compare the commands of a service, for server.go.
+
+package PACKAGE
+
+import (
+	"math"
+	"reflect"
+)
+
+// raftStressDigest hashes what gob would encode of a value. The leader applies the value that it
+// was given and a follower a decoded one, so all that gob leaves out must count as nothing:
+// pointers, fields with a small letter, channels, functions, empty values and the order of a map.
+// The bytes of gob itself cannot be compared: they have that order, and numbers of types.
+func raftStressDigest(v reflect.Value, depth int) (sum uint64) {
+	// Pointers may form a circle.
+	if depth++; depth > 32 {
+		return 0
+	}
+	switch kind := v.Kind(); {
+	case kind == reflect.Bool && v.Bool():
+		return 1
+	case kind >= reflect.Int && kind <= reflect.Int64:
+		return uint64(v.Int())
+	case kind >= reflect.Uint && kind <= reflect.Uintptr:
+		return v.Uint()
+	case (kind == reflect.Float32 || kind == reflect.Float64) && v.Float() != 0:
+		return math.Float64bits(v.Float())
+	case kind == reflect.Ptr || kind == reflect.Interface:
+		return raftStressDigest(v.Elem(), depth)
+	case kind == reflect.String:
+		for text, i := v.String(), 0; i < len(text); i++ {
+			sum = (sum + uint64(text[i]) + 1) * 1099511628211
+		}
+	case kind == reflect.Struct:
+		for i := 0; i < v.NumField(); i++ {
+			if field := v.Field(i); field.CanInterface() {
+				sum += raftStressMix(uint64(i), raftStressDigest(field, depth))
+			}
+		}
+	case kind == reflect.Slice || kind == reflect.Array:
+		if kind == reflect.Slice {
+			sum = uint64(v.Len())
+		}
+		for i := 0; i < v.Len(); i++ {
+			sum += raftStressMix(uint64(i), raftStressDigest(v.Index(i), depth))
+		}
+	case kind == reflect.Map:
+		for each := v.MapRange(); each.Next(); {
+			key, value := raftStressDigest(each.Key(), depth), raftStressDigest(each.Value(), depth)
+			sum += raftStressMix(key, value|1<<63)
+		}
+	}
+	return sum
+}
+
+// raftStressMix hashes a value together with its position. It returns 0 for the value 0.
+func raftStressMix(position, value uint64) uint64 {
+	value *= (2*position + 1) * 0x9e3779b97f4a7c15
+	value = (value ^ value>>30) * 0xbf58476d1ce4e5b9
+	return value ^ value>>27
+}
