@@ -13,6 +13,8 @@ export interface Gap {
   readonly inputs: readonly GoInput[];
   /** For example `AppendEntries has no field PrevLogTerm`. */
   readonly reason: string;
+  /** What to put into --go-names if only a name differs, such as `PrevLogTerm=NAME`. */
+  readonly naming?: string;
 }
 
 export const methodNames: Readonly<Record<RpcKind, string>> = {

@@ -1,6 +1,7 @@
 import {
   type CheckedRun,
   Checks,
+  type Digest,
   evidence,
   extentInGo,
   type GoInput,
@@ -224,7 +225,7 @@ export class ClusterChecks implements CheckedRun {
     return false;
   }
 
-  applied(server: number, index: number, command: string): void {
+  applied(server: number, index: number, command: string | Digest): void {
     this.#checks.stateMachineSafety.applies(server, index, command);
     this.#checks.commitBeforeApply.applied(server, index, command);
   }

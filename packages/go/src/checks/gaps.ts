@@ -28,11 +28,12 @@ export function gapsInHooks(hooks: readonly string[]): readonly Gap[] {
 }
 
 /** Returns a line that names the invariants that a gap concerns, and its reason. */
-export function gapLine({ inputs, reason }: Gap): string {
+export function gapLine({ inputs, reason, naming }: Gap): string {
   const [none, part] = [namesWith("none", inputs), namesWith("part", inputs)];
-  if (namesWith("all", inputs) + part === "") return `no invariant is checked: ${reason}`;
+  const advice = naming ? `. If only the name differs from the paper's: --go-names ${naming}` : "";
+  if (namesWith("all", inputs) + part === "") return `no invariant is checked: ${reason}${advice}`;
   const lists = [none && `not checked: ${none}`, part && `checked in part: ${part}`];
-  return `${reason}; ${lists.filter((list) => list !== "").join("; ")}`;
+  return `${reason}; ${lists.filter((list) => list !== "").join("; ")}${advice}`;
 }
 
 function namesWith(extent: ReturnType<typeof extentInGo>, missing: readonly GoInput[]): string {

@@ -20,11 +20,11 @@ const heads: Readonly<Record<RpcKind, { names: readonly string[]; inputs: readon
 };
 
 /** Why entries are unreadable, by the negative number that stands for their count. */
-const unreadableEntries: Readonly<Record<number, string>> = {
-  [-1]: "AppendEntries has no slice Entries",
-  [-2]: "the entries of AppendEntries have no field Term",
-  [-3]: "an AppendEntries has a nil entry, or more than 65,000",
-  [-4]: "AppendEntries can also install a snapshot",
+const unreadableEntries: Readonly<Record<number, Omit<Gap, "inputs">>> = {
+  [-1]: { reason: "AppendEntries has no slice Entries", naming: "Entries=NAME" },
+  [-2]: { reason: "the entries of AppendEntries have no field Term", naming: "Term=NAME" },
+  [-3]: { reason: "an AppendEntries has a nil entry, or more than 65,000" },
+  [-4]: { reason: "AppendEntries can also install a snapshot" },
 };
 
 /** The flags of a request that are not in the paper. */
@@ -38,7 +38,7 @@ export function readRequest(kind: RpcKind, numbers: Int32Array): { request?: Req
   if (term === missing || index === missing || logTerm === missing) {
     const { names, inputs } = heads[kind];
     const name = names[[term, index, logTerm].indexOf(missing)];
-    return { gap: { inputs, reason: `${methodNames[kind]} has no field ${name}` } };
+    return { gap: { inputs, reason: `${methodNames[kind]} has no field ${name}`, naming: `${name}=NAME` } };
   }
   const count = numbers[9]!;
   const commit = orUndefined(numbers[8]!);
@@ -57,11 +57,11 @@ export function readRequest(kind: RpcKind, numbers: Int32Array): { request?: Req
   if (count < 0)
     return {
       request,
-      gap: { inputs: ["entries", "allRequests"], reason: unreadableEntries[count]! },
+      gap: { inputs: ["entries", "allRequests"], ...unreadableEntries[count]! },
     };
   if (commit !== undefined) return { request };
   const reason = "AppendEntries has no field LeaderCommit";
-  return { request, gap: { inputs: ["leaderCommit"], reason } };
+  return { request, gap: { inputs: ["leaderCommit"], reason, naming: "LeaderCommit=NAME" } };
 }
 
 /** Returns the reply to a request, and what it does not show. */
@@ -77,5 +77,5 @@ export function readReply(
   const isVote = kind === rpcKinds.requestVote;
   const field = isVote ? "VoteGranted" : "Success";
   const reason = `the reply of ${methodNames[kind]} has no bool ${field}`;
-  return { reply, gap: { inputs: [isVote ? "votes" : "successes"], reason } };
+  return { reply, gap: { inputs: [isVote ? "votes" : "successes"], reason, naming: `${field}=NAME` } };
 }

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { TraceEntry } from "@raft-stress/harness/explain";
-import { type GoInput, goInputs, type RpcKind, rpcKinds } from "@raft-stress/harness/invariants";
+import { Digest, type GoInput, goInputs, type RpcKind, rpcKinds } from "@raft-stress/harness/invariants";
 import { isTesterFile } from "../build/tester-files.ts";
 import { type Gap, methodNames, type SentCall, type ViolationReport } from "./calls.ts";
 import { ClusterChecks } from "./cluster-checks.ts";
@@ -23,7 +23,7 @@ type TextReport =
   | readonly ["save", persister: number, caller: string]
   | readonly ["getState", call: number, server: number]
   | readonly ["state", call: number, term: number, leads: boolean]
-  | readonly ["received", channel: number, index: number, command: string | null, isOther: boolean]
+  | readonly ["received", channel: number, index: number, command: string | null, isDigest: boolean]
   | readonly ["snapshot", channel: number, index: number];
 
 /**
@@ -77,10 +77,6 @@ const heardKilled: Gap = {
   reason: "in some runs, the tester delivers requests of killed servers",
 };
 const notInPaper = "is no RPC of the paper";
-const otherCommands: Gap = {
-  inputs: ["commands"],
-  reason: "commands can be compared only if they are of type int or string",
-};
 const sharedEnds: Gap = { inputs: goInputs, reason: "a server starts with the ends of another" };
 
 /**
@@ -253,14 +249,15 @@ export class RaftReports {
       }
       case "snapshot":
       case "received": {
-        const [kind, channel, index, command = null] = report;
+        const [kind, channel, index, command = null, isDigest = false] = report;
         const instance = this.#byAddress.get(channel);
         if (instance === undefined) return;
         const { server, isKilled } = instance;
         const { checks, recording } = this.#now(instance.cluster);
-        recording?.applied(server, { index, isSnapshot: kind === "snapshot", isKilled }, command);
-        if (command !== null && !isKilled) checks.applied(server, index, command);
-        if (report[4]) this.#lacks(instance.cluster, otherCommands);
+        const message = { index, isSnapshot: kind === "snapshot", isKilled };
+        recording?.applied(server, message, isDigest ? null : command);
+        if (command !== null && !isKilled)
+          checks.applied(server, index, isDigest ? new Digest(command) : command);
       }
     }
   }
@@ -340,7 +337,7 @@ export class RaftReports {
     if (this.#ends[end]?.from === undefined) return;
     const inputs = [/vote|elect/i.test(method) ? "votes" : "allRequests"] as const;
     // A pre-vote changes nothing.
-    const gap = /prevote/i.test(method) ? undefined : { inputs, reason: `${method} ${notInPaper}` };
+    const gap = /prevote/i.test(method) ? undefined : { inputs, reason: `${method} ${notInPaper}`, naming: `NAME=${method}` };
     this.#otherMethods.set(method, gap);
     for (const cluster of this.#clusters) this.#cannotRead(cluster, method, gap);
   }

@@ -5,9 +5,9 @@ const newline = 10;
 /** Later notes refer to the places that a note describes. */
 const describesPlace = /\[\d+,\["/;
 /** Paths, and assignments that do not last. */
-const detail = /^\S+ \S+ \["(?:true|false|leave|set.*?\],"\w+","(?:local|reply))"/;
+const detail = /^\S+ \S+ \["(?:true|false|leave|make|wait|go|set.*?\],"\w+","(?:local|reply))"/;
 /** What a service has become. In a run that hangs, that may have happened at any time. */
-const essential = /^\S+ \S+ \["(?:boot|set.*?\],"set","object)"/;
+const essential = /^\S+ \S+ \["(?:boot|code|set.*?\],"set","object)"/;
 
 /** Keeps the notes of a run until its failure, and the stacks of that moment. */
 export class NoteCollector {

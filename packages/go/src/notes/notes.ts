@@ -1,8 +1,8 @@
-// Reads what runtime/library/runtime/notes_linux.go writes for the hooks of hooks/notes.go.
+// Reads what runtime/library/runtime/notes.go writes for the hooks of hooks/notes.go.
 
 /**
- * A value of Go. A struct is an object with its fields. Other objects are `{"#int": digits}`,
- * `{"#length": n}` for a list that is left out, and `{"#map": pairs}`.
+ * A value of Go. A struct is an object with its fields and the name of its `#type`. Other objects
+ * are `{"#int": digits}`, `{"#length": n}` for a list that is left out, and `{"#map": pairs}`.
  */
 export type Value = null | boolean | number | string | readonly Value[] | Struct;
 export interface Struct {
@@ -19,91 +19,145 @@ export interface Frame {
 /** The package of a server's constructor, its group or 0, its number, and whether it is killed. */
 export type ServerLabel = readonly [kind: string, group: number, me: number, isKilled: boolean];
 
-/** `lastLine`: where its statement ends, or 0 in a `return`. Compared integers follow. */
-type Condition = [text: string, lastLine: number, left?: Value, right?: Value];
-
-/** The values of each kind of note. */
-interface Values {
+/** The fields of each kind of note. */
+interface Fields {
+  /** What the statements of a file read and write, as JSON; see code.ts. */
+  code: { sites: string };
   /** A constructor begins. */
-  boot: [persister: Struct | null];
-  /** The stages of an RPC. The caller's goroutine notes the first and the last. */
-  call: [method: string, args: Value];
-  handle: [method: string, args: Value, isOfRaft: boolean];
-  answer: [method: string, reply: Value];
-  return: [method: string, hasReply: boolean, reply: Value];
+  boot: { persister: Struct | null };
+  /**
+   * The stages of an RPC. The caller's goroutine notes the first and the last. `call` is its number
+   * in the trace, negative for an RPC that is not in the paper, and 0 if a process does not know it.
+   */
+  call: { call: number; method: string; message: Value };
+  handle: { call: number; message: Value };
+  answer: { call: number; message: Value };
+  return: { call: number; hasReply: boolean; message: Value };
+  /** A method of a clerk begins and ends. */
+  begin: { method: string; args: readonly Value[] };
+  end: { results: readonly Value[] };
   /** `Start` returns. */
-  start: [command: Value, index: number, term: number, leads: boolean];
-  /** A service receives an ApplyMsg. */
-  apply: [message: Struct];
+  start: { message: Value; index: number; term: number; leads: boolean };
+  /** Raft is about to send an ApplyMsg, and a service receives one. */
+  offer: { message: Struct };
+  apply: { message: Struct };
   /** A service calls `Snapshot`. */
-  snapshot: [index: number];
-  save: [snapshot: Struct];
-  /** Raft is about to send an ApplyMsg. */
-  offer: [message: Struct];
+  snapshot: { index: number };
+  /** A call of `Save`, with a snapshot unless it is `SaveRaftState`, and one of `ReadSnapshot`. */
+  save: { snapshot?: Struct };
+  load: unknown;
   /**
    * A field is assigned, or an element of it. `indices` belong in the empty brackets of `target`.
    * `value` is null if it is not known.
    */
-  set: [
-    how: "set" | "delete" | "decode",
-    owner: "raft" | "object" | "reply" | "local",
-    target: string,
-    value: Value,
-    ...indices: Value[],
-  ];
-  /** A part of a condition has this result. */
-  true: Condition;
-  false: Condition;
+  set: {
+    how: "set" | "delete" | "decode";
+    owner: "raft" | "object" | "reply" | "local";
+    target: string;
+    value: Value;
+    indices: readonly Value[];
+  };
+  /**
+   * A part of a condition has this result. Its statement ends in `lastLine`, which is 0 in a
+   * `return`. `operands` are the integers that it has compared.
+   */
+  test: { isTrue: boolean; text: string; lastLine: number; operands: readonly Value[] };
   /** A branch ends with return, break, continue or goto. */
-  leave: [];
+  leave: unknown;
+  /** The next statement has a literal of a struct, waits, or starts the goroutine `child`. */
+  make: unknown;
+  wait: unknown;
+  go: { child: number };
   /**
    * The run is so long that earlier notes lack paths and assignments that do not last. If it
    * `isCut`, only the starts of servers and the assignments of services are complete.
    */
-  gap: [isCut: boolean];
+  gap: { isCut: boolean };
   /** The tester checks these operations for linearizability. */
-  history: [operations: Value];
+  history: { operations: Value };
 }
 
-export type Note<Kind extends keyof Values = keyof Values> = {
-  [Each in Kind]: {
+export type Kind = keyof Fields;
+
+/** The names of the values in a line, in their order. A name with `...` takes the rest. */
+const names: { readonly [Each in Kind]: readonly string[] } = {
+  code: ["sites"],
+  boot: ["persister"],
+  call: ["call", "method", "message"],
+  handle: ["call", "message"],
+  answer: ["call", "message"],
+  return: ["call", "hasReply", "message"],
+  begin: ["method", "...args"],
+  end: ["...results"],
+  start: ["message", "index", "term", "leads"],
+  offer: ["message"],
+  apply: ["message"],
+  snapshot: ["index"],
+  save: ["snapshot"],
+  load: [],
+  set: ["how", "owner", "target", "value", "...indices"],
+  test: ["text", "lastLine", "...operands"],
+  leave: [],
+  make: [],
+  wait: [],
+  go: ["child"],
+  gap: ["isCut"],
+  history: ["operations"],
+};
+
+export type Note<Kinds extends Kind = Kind> = {
+  [Each in Kinds]: Readonly<Fields[Each]> & {
     readonly kind: Each;
     /** Its position among all notes. */
     readonly position: number;
     /** The number of the latest event of the trace. */
     readonly event: number;
     readonly atMs: number;
-    /** `PROCESS.GOROUTINE`. */
-    readonly goroutine: string;
+    readonly process: number;
+    /** Its number in the process. */
+    readonly goroutine: number;
     /** Null for clerks and the tester. */
     readonly server: ServerLabel | null;
-    /** The last calls, the innermost first. */
+    /** The last calls, the innermost first. Notes with equal calls share the list. */
     readonly callers: readonly Frame[];
-    readonly values: Readonly<Values[Each]>;
   };
-}[Kind];
+}[Kinds];
 
 type Place = number | [address: number, ...frames: [name: string, file: string, line: number][]];
 type Line = [string, number, number, ServerLabel | null, Place[], ...Value[]];
 
 export function parseNotes(text: string): readonly Note[] {
-  const described: Map<number, readonly Frame[]>[] = [];
+  const described = new Map<string, readonly Frame[]>();
+  const callersOf = (process: number, places: readonly Place[]): readonly Frame[] => {
+    for (const place of places) {
+      if (typeof place === "number") continue;
+      const [address, ...inlined] = place;
+      const frames = inlined.map(([name, file, line]) => ({ name, file, line }));
+      described.set(`${process} ${address}`, frames);
+    }
+    const addresses = places.map((place) => (typeof place === "number" ? place : place[0]));
+    const key = `${process}: ${addresses}`;
+    if (!described.has(key))
+      described.set(
+        key,
+        addresses.flatMap((address) => described.get(`${process} ${address}`) ?? []),
+      );
+    return described.get(key)!;
+  };
   // A process that is killed may leave half a line.
   const lines = text.split("\n").slice(0, -1);
   return lines.map((line, position) => {
     const at = line.indexOf("[");
     const [event, atMs] = line.slice(0, at).split(" ").map(Number);
-    const [kind, process, id, server, places, ...values] = JSON.parse(line.slice(at)) as Line;
-    described[process] ??= new Map();
-    const known = described[process];
-    const callers = places.flatMap((place) => {
-      if (typeof place === "number") return known.get(place) ?? [];
-      const [address, ...inlined] = place;
-      const frames = inlined.map(([name, file, line]) => ({ name, file, line }));
-      known.set(address, frames);
-      return frames;
-    });
-    const goroutine = `${process}.${id}`;
-    return { kind, position, event, atMs, goroutine, server, callers, values } as unknown as Note;
+    const [word, process, goroutine, server, places, ...values] = JSON.parse(line.slice(at)) as Line;
+    const kind = (word === "true" || word === "false" ? "test" : word) as Kind;
+    const callers = callersOf(process, places);
+    const common = { kind, position, event, atMs, process, goroutine, server, callers };
+    const note: Record<string, unknown> = common;
+    if (kind === "test") note.isTrue = word === "true";
+    for (const [i, name] of names[kind].entries())
+      if (name.startsWith("...")) note[name.slice(3)] = values.slice(i);
+      else note[name] = values[i];
+    return note as Note;
   });
 }

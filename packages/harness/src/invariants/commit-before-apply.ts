@@ -2,6 +2,7 @@ import { showCommand } from "../cluster/service-log.ts";
 import { serverNames } from "../sim/sim-event.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
+import { Digest } from "./facts/digest.ts";
 import type { ServerRecord } from "./facts/server-record.ts";
 
 /**
@@ -39,7 +40,8 @@ export class CommitBeforeApply extends Check {
         .filter(({ highestIndexSeen }) => highestIndexSeen >= index)
         .map((holder) => holder.server),
     );
-    const what = `S${server} applied ${showCommand(command)} at index ${index}`;
+    const shown = command instanceof Digest ? "a command" : showCommand(command);
+    const what = `S${server} applied ${shown} at index ${index}`;
     const who = holders === 0 ? names : `only ${names}`;
     this.violated(
       server,

@@ -7,3 +7,4 @@ export type { CheckedRun } from "./facts/run-facts.ts";
 export { Checks } from "./monitor/checks.ts";
 export { MessageMonitor } from "./monitor/messages.ts";
 export { evidence } from "./violation.ts";
+export { Digest } from "./facts/digest.ts";

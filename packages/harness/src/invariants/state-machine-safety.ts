@@ -2,6 +2,7 @@ import { sets } from "../action.ts";
 import { sameCommand, showCommand } from "../cluster/service-log.ts";
 import { invariants } from "./catalogue.ts";
 import { Check } from "./check.ts";
+import { Digest } from "./facts/digest.ts";
 import { evidence, type Moment } from "./violation.ts";
 
 interface Applied extends Moment {
@@ -29,6 +30,10 @@ export class StateMachineSafety extends Check {
       this.applied[index] = { command, server, event: events, atUs: nowUs };
       return true;
     }
+    if (command instanceof Digest || former.command instanceof Digest) {
+      if (!sameCommand(former.command, command)) this.digestsDiffer(former, server, index);
+      return false;
+    }
     if (former.command === command || sameCommand(former.command, command)) return false;
     const theirs = `S${former.server} applied ${showCommand(former.command)} at index ${index}`;
     const ours = `S${server} applied ${showCommand(command)}`;
@@ -39,6 +44,13 @@ export class StateMachineSafety extends Check {
       { index },
     );
     return false;
+  }
+
+  private digestsDiffer(former: Applied, server: number, index: number): void {
+    const theirs = `S${former.server} applied a command at index ${index}`;
+    const ours = `S${server} applied another one`;
+    const events = [evidence(former, former.server, theirs), this.now(server, ours)];
+    this.violated(server, `${theirs}, but ${ours}`, events, { index });
   }
 
   /** `server` committed an entry of `term` at an index that was committed before. */

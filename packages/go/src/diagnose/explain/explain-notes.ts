@@ -1,37 +1,27 @@
-// Adds to the explanation of a failed run what its notes and its stacks show.
-
+// Adds to the explanation of a failed run what its notes and its stacks show. The complaint of the
+// test says where to begin; way-back.ts chooses the events from there.
 import { isTesterFile } from "../../build/tester-files.ts";
-import { parseNotes } from "../../notes/notes.ts";
+import { isField, type Key, overlap } from "../../notes/code.ts";
+import { type Note, parseNotes } from "../../notes/notes.ts";
 import type { GoRun } from "../../run/runner.ts";
 import { goPanicAt, hasFailed } from "../output/failure.ts";
+import { callText, lineOf } from "../output/frames.ts";
+import { type Goroutine, parseGoroutines } from "../output/goroutines.ts";
 import { processStacks } from "../output/processes.ts";
-import { type Goroutine, parseGoroutines } from "../output/waits.ts";
-import { differenceText, wrongValueIn } from "../output/wrong-value.ts";
 import type { RunFailure, TimedVerdict } from "../verdict.ts";
-import { standing, stateBehind, stateNamedIn } from "./assignments.ts";
-import { beforeCrash, beforeSend } from "./crash.ts";
-import { labgobErrors, reusedReply } from "./encoding.ts";
-import { lastChange } from "./executions.ts";
-import { contradictionIn } from "./history.ts";
-import { senders, withLines } from "./messages.ts";
-import { wrongValueStory } from "./operation.ts";
-import { wrongCountStory } from "./puts.ts";
-import { divergence, sameIndex } from "./replicas.ts";
-import { endlessRetries, unanswered } from "./retries.ts";
-import { whereTimeGoes } from "./slowness.ts";
-import { erasedSnapshot, lastCompaction, unrestored } from "./snapshots.ts";
-import { type Findings, type Step, Story } from "./story.ts";
-import { whoIsStuck } from "./stuck.ts";
+import { siteFor } from "./causes.ts";
+import { type Clues, type Evidence, together } from "./clues.ts";
+import { type Complaint, complaintOf } from "./complaints.ts";
+import { divergence, erasedSnapshot } from "./damage.ts";
+import { labelOf } from "./raft.ts";
+import { cluesFor } from "./starts.ts";
+import { savedBy } from "./state.ts";
+import { nameOf, stepOf, targetOf } from "./steps.ts";
+import { frameOf, groupOf, isSame, Story } from "./story.ts";
+import { goBack, type Reached, type WayBack } from "./way-back.ts";
 
-/** Messages of the labs' testers when a cluster makes no progress. */
-export const noProgress = new RegExp(
-  /expected one leader, got none|failed to reach agreement/.source +
-    /|only \d+ decided for index|term changed too often/.source,
-  "i",
-);
-/** The same for a service. */
-const noAnswer =
-  /(?:did ?n.t|never) (?:complete|finish|return)|took longer|timed? ?out|completions/i;
+/** A block has room for so many. */
+const mostSteps = 6;
 
 /**
  * `run` may lack notes. `output` is all that it has printed. `usualStacks` are those of a run of
@@ -39,7 +29,7 @@ const noAnswer =
  */
 export function explainNotes(
   result: TimedVerdict,
-  run: GoRun,
+  run: Pick<GoRun, "notes" | "stacks" | "entries">,
   output: string,
   usualStacks?: string,
 ): TimedVerdict {
@@ -47,63 +37,97 @@ export function explainNotes(
   if (failure === undefined || failure.kind === "race") return result;
   const processes = goroutinesOf(run.stacks ?? output);
   const labels = processes.flat().flatMap(({ server }) => (server ? [server] : []));
-  const story = new Story(parseNotes(run.notes ?? ""), labels);
-  const usual = usualStacks === undefined ? undefined : goroutinesOf(usualStacks).flat();
-  const found = findingsFor(failure, story, { run, output, processes, usual });
-  const erased = erasedSnapshot(story, failure.symptom?.server ?? failure.server);
-  const { explanation, symptom } = failure;
-  const steps = withLines(story, run.entries ?? [], explanation?.steps ?? [], symptom);
-  const facts =
-    explanation?.facts.filter((fact) => !steps.some(({ text }) => text.startsWith(fact))) ?? [];
-  const lined = explanation
-    ? { ...failure, explanation: { ...explanation, facts, steps } }
-    : failure;
-  // These damage a service so that it can fail in any way.
-  const damages = symptom ? [] : [sameIndex(story), unrestored(story), divergence(story)];
-  const all = [labgobErrors(output), erased, ...damages, ...found, reusedReply(story, output)];
-  return { ...result, failure: all.reduceRight(adding, lined) };
+  // A run goes on for a moment after its violation.
+  const last = failure.kind === "violation" ? failure.evidence?.at(-1)?.event : undefined;
+  const notes = parseNotes(run.notes ?? "").filter(({ event }) => !last || event < last);
+  const evidence = {
+    failure,
+    story: new Story(notes, labels),
+    entries: run.entries ?? [],
+    crash: crashIn(output, failure.kind === "panic"),
+    processes,
+    usual: usualStacks === undefined ? undefined : goroutinesOf(usualStacks).flat(),
+  };
+  return { ...result, failure: explained(evidence, complaintOf(failure, output), output) };
 }
 
-interface Evidence {
-  readonly run: GoRun;
-  readonly output: string;
-  readonly processes: readonly (readonly Goroutine[])[];
-  readonly usual: readonly Goroutine[] | undefined;
+export function explained(evidence: Evidence, complaint: Complaint, output = ""): RunFailure {
+  const { story, failure } = evidence;
+  const isStandstill = complaint.kind === "noProgress" || complaint.kind === "noAnswer";
+  const follow = ({ starts = [], values = [] }: Clues) => goBack(story, starts, values, isStandstill);
+  const seen = cluesFor(complaint, evidence);
+  // These count only if the failed check depends on what they have damaged.
+  const first = follow(seen);
+  const isRead = (key: Key) => keysRead(story, first).some((each) => overlap(each, key));
+  const isOnWay = ({ server }: Note) => [...first.reached.keys()].some((it) => isSame(it.server, server));
+  const isOfState = !isStandstill && failure.kind !== "violation" && first.reached.size > 0;
+  const damage = together(erasedSnapshot(story, isOnWay), isOfState ? divergence(story, isRead) : {});
+  const clues = together(damage, seen);
+  const way = damage.starts?.length ? follow(clues) : first;
+  const { steps, added } = chosen(story, clues, way);
+  const complaints = [...new Set(output.match(/^labgob error: .*/gm))].filter((line) => {
+    const [, field, type] = /field (\w+) of (\w+)/.exec(line) ?? [];
+    return field === undefined || isRead(`${type}.${field}`);
+  });
+  const facts = [...(clues.facts ?? []), ...added.flatMap((each) => remarksOn(story, each)), ...complaints];
+  if (!clues.sentence && facts.length + steps.length === 0) return failure;
+  const { place: reported, reason, statements: [said, ...others] = [reason], ...rest } = failure;
+  const known = failure.explanation ?? { sentence: said!, facts: others };
+  const label = labelOf(evidence, 0);
+  const isOfCluster = failure.explanation || failure.kind === "violation";
+  const group = isOfCluster && label && story.hasGroups ? `In ${groupOf(label)}, ` : "";
+  // A violation is found where a message is sent or received, which may be in the tester.
+  const closest = failure.kind === "violation" && added[0] && frameOf(added[0].note);
+  const place = closest ? callText(closest) : reported && !isTesterFile(reported.split(":")[0]!) && reported;
+  const explanation = {
+    sentence: clues.sentence ?? group + known.sentence,
+    facts: [...new Set([...facts, ...(clues.sentence && isOfCluster ? [] : known.facts)])],
+    steps,
+  };
+  return { ...rest, reason, ...(failure.statements && { statements: failure.statements }), ...(place && { place }), explanation };
 }
 
-function findingsFor(failure: RunFailure, story: Story, evidence: Evidence): readonly Findings[] {
-  const { kind, reason, symptom, server, explanation } = failure;
-  const { run, output, processes, usual } = evidence;
-  const crash = crashIn(output, kind === "panic" || kind === "violation");
-  if (symptom !== undefined)
-    return story.isCut
-      ? []
-      : [stateBehind(story, symptom, server), crash ? beforeSend(story, ...crash) : {}];
-  if (
-    kind === "timeout" ||
-    kind === "deadlock" ||
-    noProgress.test(reason) ||
-    noAnswer.test(reason)
-  ) {
-    const stuck = whoIsStuck(story, processes, usual);
-    const stalled = stuck.facts?.length ? undefined : explanation?.stalled;
-    const retries = endlessRetries(story);
-    const isKnown = !!stuck.facts?.length || !!retries.facts?.length || !!explanation;
-    return [stuck, isKnown ? retries : unanswered(story), stalled ? standing(story, stalled) : {}];
+function keysRead(story: Story, { reached }: WayBack): readonly Key[] {
+  const all = [...reached.values()];
+  return all.flatMap(({ note, keys }) => [...keys, ...(siteFor(story, note, undefined)?.reads ?? [])]).filter(isField);
+}
+
+/** Returns the steps of the clues and of the most telling notes, which are `added`, in order. */
+function chosen(story: Story, clues: Clues, { reached, telling }: WayBack) {
+  const shown = [...new Map(clues.shown?.map((each) => [each.note, each])).values()];
+  const rows = [
+    ...(clues.steps ?? []).map((step) => ({ step, position: Infinity })),
+    ...shown.map(({ note, keys = [], text }) => ({
+      step: stepOf(story, note, [...keys, ...(reached.get(note)?.keys ?? [])], text),
+      position: note.position,
+    })),
+  ];
+  const added: Reached[] = [];
+  for (const each of telling) {
+    const { note, keys } = each;
+    // The clues must not take all the room.
+    if (rows.length >= Math.max(mostSteps, rows.length - added.length + 2)) break;
+    const step = stepOf(story, note, [...keys]);
+    const isTold = rows.some((row) => row.step.text === step.text || (note.kind === "set" && note.owner === "local" && row.step.place === step.place));
+    if (isTold || shown.some((it) => it.note === note)) continue;
+    rows.push({ step, position: note.position });
+    added.push(each);
   }
-  if (story.isCut) return [whoIsStuck(story, processes, usual)];
-  if (crash !== undefined) return [beforeCrash(story, ...crash, reason.replace(/\.go:\d+/g, ""))];
-  if (/not linearizable/.test(reason)) return [contradictionIn(story)];
-  if (/number of puts|puts on server/.test(reason)) return [wrongCountStory(story)];
-  if (/too many (?:or few )?RPC/.test(reason)) return [senders(story)];
-  if (/not trimmed|log size too large|but maxraftstate/i.test(reason))
-    return [lastCompaction(story)];
-  if (/too slow|an operation takes/i.test(reason)) return [whereTimeGoes(story, run.entries ?? [])];
-  const wrong = wrongValueIn(output);
-  if (wrong && reason.includes(differenceText(wrong))) return [wrongValueStory(story, wrong)];
-  // Testers have many words for something that has not happened.
-  const stuck = whoIsStuck(story, processes, usual);
-  return stuck.facts?.length ? [stuck] : [lastChange(story), stateNamedIn(story, reason)];
+  // The note of a message comes before its event.
+  rows.sort((a, b) => a.step.atMs - b.step.atMs || a.position - b.position || 0);
+  return { steps: rows.map(({ step }) => step), added };
+}
+
+/** Returns what is odd about a note on the way back. */
+function remarksOn(story: Story, { note, keys, outdates }: Reached): readonly string[] {
+  const name = story.name(note.server);
+  if (outdates && note.kind === "set")
+    return [`${name} changed ${targetOf(note)} after the check at ${lineOf(frameOf(outdates)!)}, before it had acted on that`];
+  if (note.kind !== "save" && note.kind !== "snapshot") return [];
+  const saved = savedBy(story, note);
+  const lost = [...keys].filter((key) => isField(key) && !saved.some((it) => overlap(it, key)));
+  const what = note.kind === "save" ? "saves" : "puts into its snapshots";
+  return saved.length > 0 && lost[0] ? [`${nameOf(story, note, lost[0])} is not among what ${name} ${what}`] : [];
 }
 
 /** Returns the goroutines of each process whose stacks are in a text. */
@@ -120,28 +144,4 @@ function crashIn(output: string, hasPanicked: boolean): readonly [number, Gorout
   const text = crash?.text ?? (hasPanicked ? output.slice(goPanicAt(output)) : "");
   const [goroutine] = parseGoroutines(text);
   return goroutine && [crash?.process ?? 0, goroutine];
-}
-
-const isFirst = (step: Step, at: number, all: readonly Step[]) =>
-  all.findIndex(({ event, text }) => event === step.event && text === step.text) === at;
-
-function adding(
-  failure: RunFailure,
-  { sentence, facts = [], steps = [], place }: Findings,
-): RunFailure {
-  if (sentence === undefined && place === undefined && facts.length + steps.length === 0)
-    return failure;
-  const { place: reported, ...rest } = failure;
-  const { reason, statements: [first, ...others] = [reason], evidence = [] } = failure;
-  const known = failure.explanation ?? { sentence: first!, facts: others, steps: evidence };
-  // A violation is found where a message is sent or received, which may be in the tester.
-  const kept = place ?? (reported && !isTesterFile(reported.split(":")[0]!) ? reported : undefined);
-  const explanation = {
-    sentence: sentence ?? known.sentence,
-    facts: [...facts, ...known.facts],
-    steps: [...known.steps, ...steps]
-      .filter(isFirst)
-      .toSorted((a, b) => a.event - b.event || a.atMs - b.atMs),
-  };
-  return { ...rest, ...(kept && { place: kept }), explanation };
 }

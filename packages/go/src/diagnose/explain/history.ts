@@ -13,17 +13,19 @@ import {
 } from "@raft-stress/harness/linearizability";
 import { usualStartMs } from "../../build/start-date.ts";
 import type { Struct, Value } from "../../notes/notes.ts";
-import { lifeOf } from "./operation.ts";
-import type { Findings, Story } from "./story.ts";
+import { type Clues, together } from "./clues.ts";
+import type { Requests } from "./operations.ts";
+import type { Story } from "./story.ts";
+import { lifeOf } from "./wrong-values.ts";
 import { isStruct } from "./values.ts";
 
-export function contradictionIn(story: Story): Findings {
-  const history = story.all("history").at(-1)?.values[0];
+export function contradictionIn(story: Story, requests: Requests): Clues {
+  const history = story.all("history").at(-1)?.operations;
   if (!Array.isArray(history) || !history.every(isOfKeys)) return {};
   const operations = history.map(operationOf);
   return "Version" in (operations[0]?.input ?? {})
-    ? explain(story, versionedStore, operations.map(withVersions))
-    : explain(story, stringStore, operations.map(withStrings));
+    ? explain(story, requests, versionedStore, operations.map(withVersions))
+    : explain(story, requests, stringStore, operations.map(withStrings));
 }
 
 /** Reports whether a value is an operation of the course's model of a key/value store. */
@@ -34,7 +36,7 @@ function isOfKeys(value: Value): value is Struct {
 
 /** Testers count from the start of the test or from 1970. */
 function msOf(time: Value | undefined): number {
-  const ns = BigInt((isStruct(time) ? time["#int"] : time) as string);
+  const ns = BigInt(((time as Struct)["#int"] ?? time) as string);
   const startNs = BigInt(usualStartMs) * 10n ** 6n;
   return Number(ns >= startNs ? ns - startNs : ns) / 1e6;
 }
@@ -77,9 +79,10 @@ function withVersions(operation: Operation<Struct, Struct>) {
 
 function explain<State, Input extends StringStoreInput | VersionedStoreInput, Output>(
   story: Story,
+  requests: Requests,
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
-): Findings {
+): Clues {
   const [part] = findViolations(model, operations);
   if (part === undefined) return {};
   const { sentence, operations: few } = explainViolation(model, part);
@@ -88,16 +91,20 @@ function explain<State, Input extends StringStoreInput | VersionedStoreInput, Ou
     ({ client, text, callMs, returnMs }) =>
       `client ${client}, from ${time(callMs)} to ${time(returnMs)} s: ${text}`,
   );
-  const write = few
-    .map(
-      ({ callMs, client }) =>
-        part.find((each) => each.callMs === callMs && each.client === client)!.input,
-    )
-    .findLast(({ type }) => type !== "get");
-  // The life of a value that was written more than once would mix several operations.
-  const value = write && "value" in write ? write.value : "";
-  const isUnique =
-    part.filter(({ input }) => "value" in input && input.value === value).length === 1;
-  const life = value !== "" && isUnique ? lifeOf(story, value, write!.key) : {};
-  return { sentence: `${sentence}.`, facts, steps: life.steps ?? [] };
+  const inputs = few.map(({ callMs, client }) => part.find((it) => it.callMs === callMs && it.client === client)!);
+  // The tester takes the time just before it calls the clerk, but may count from its own start.
+  const offsetMs = (requests.operations.find(({ begin }) => !begin.server)?.begin.atMs ?? 0) - Math.min(...operations.map(({ callMs }) => callMs));
+  const find = (operation: Operation<Input, Output> | undefined) => {
+    if (operation === undefined) return undefined;
+    const { input, callMs } = operation;
+    const texts = input.type === "get" ? [input.key] : [input.key, input.value];
+    const apart = ({ begin }: Requests["operations"][number]) =>
+      Math.min(Math.abs(begin.atMs - callMs), Math.abs(begin.atMs - callMs - offsetMs));
+    return requests.operations
+      .filter(({ begin }) => (begin.method === "Get") === (input.type === "get") && texts.every((it) => begin.args.includes(it)))
+      .toSorted((a, b) => apart(a) - apart(b))[0];
+  };
+  const [write, read] = [false, true].map((isRead) => find(inputs.findLast(({ input }) => (input.type === "get") === isRead)));
+  const life = lifeOf(story, write, read);
+  return together({ sentence: `${sentence}.` }, life, { facts });
 }

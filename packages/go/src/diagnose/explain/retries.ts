@@ -1,232 +1,80 @@
-// Summarises the requests to a service that have not succeeded at the end of a run.
-import type { Note, ServerLabel } from "../../notes/notes.ts";
-import { applierSteps, isAboutState } from "./executions.ts";
-import {
-  assignmentStep,
-  conditionsStep,
-  decisionIn,
-  isCondition,
-  latest,
-  lifeUntil,
-  withDecision,
-  writersOf,
-} from "./paths.ts";
-import {
-  type Findings,
-  groupOf,
-  type Handling,
-  indexOf,
-  isOfRaft,
-  isSame,
-  listed,
-  placeOf,
-  requestText,
-  type Step,
-  type Story,
-  seconds,
-} from "./story.ts";
-import { isRefusal, keyOf, shown } from "./values.ts";
+// Finds the request to a service that has not succeeded at the end of a run.
+import type { Note } from "../../notes/notes.ts";
+import { type Clues, from, keysIn, near, together } from "./clues.ts";
+import { type Attempt, operationText, type Requests } from "./operations.ts";
+import { lately, skipsAmong } from "./state.ts";
+import { messageText } from "./steps.ts";
+import { frameOf, idOf, isOfRaft, isSame, methodOf, type Story } from "./story.ts";
+import { addTo, contentOf, counted, isEqual, listed, seconds } from "./values.ts";
 
-/** Fewer calls, or calls for a shorter time, also occur during an election. */
-const leastCalls = 10;
-const leastMs = 3000;
-const mostMethods = 2;
+/** Requests are also repeated for a while during an election. */
+const leastMs = 900;
 
-/** The calls with the same arguments since the last one that has succeeded. */
-interface Repeated {
-  readonly first: Note<"call">;
-  last: Note<"call">;
-  readonly replies: string[];
-}
-
-const requestKey = ({ values: [method, args] }: Note<"call" | "handle">) =>
-  `${method.split(".").at(-1)} ${keyOf(args)}`;
-
-export function endlessRetries(story: Story): Findings {
-  const endMs = story.notes.at(-1)?.atMs ?? 0;
-  const byMethod = new Map<string, Repeated[]>();
-  for (const each of repeatedCalls(story)) {
-    const { first, last, replies } = each;
-    if (replies.length < leastCalls || last.atMs - first.atMs < leastMs) continue;
-    if (last.atMs < endMs - leastMs) continue;
-    byMethod.set(first.values[0], [...(byMethod.get(first.values[0]) ?? []), each]);
+export function unfinished(story: Story, { operations, attempts }: Requests): Clues {
+  // A server sends a request of its own again because it was refused, whatever the reply says.
+  const ofOperations = new Set(operations.flatMap((each) => each.attempts));
+  const repeated = new Map<string, Attempt[]>();
+  for (const attempt of attempts.filter((each) => !ofOperations.has(each))) {
+    const { server, method, message } = attempt.rpc.call;
+    addTo(repeated, `${idOf(server)} ${method} ${contentOf(message)}`, attempt);
   }
+  const textOf = ([first]: readonly Attempt[]) => `${methodOf(first!.rpc)} ${messageText(first!.rpc.call.message, [])}`;
+  const isGoingOn = (all: readonly Attempt[]) => all.length >= 10 && all.at(-1)!.rpc.call.atMs > story.endMs - leastMs;
   // A clerk that waits for a server that waits is the less telling one.
-  const groups = [...byMethod.values()].toSorted(
-    ([a], [b]) => Number(a!.first.server === null) - Number(b!.first.server === null),
-  );
-  const told = groups.slice(0, mostMethods);
-  return {
-    facts: told.flatMap((same) => describe(story, same)),
-    steps:
-      told.map(([each]) => refusalSteps(story, each!.first)).find(({ length }) => length > 0) ?? [],
-  };
+  const [found] = [
+    ...[...repeated.values()].filter(isGoingOn).map((all) => ({ all, text: textOf(all) })),
+    ...operations.filter(({ end }) => !end).map((each) => ({ all: each.attempts, text: operationText(each) })),
+  ]
+    .filter(({ all: [first] }) => first && first.rpc.call.atMs <= story.endMs - leastMs)
+    .filter(({ all }) => isAlive(story, all.at(-1)!.rpc.call));
+  if (found === undefined) return {};
+  const { all, text } = found;
+  const { call } = all[0]!.rpc;
+  const replies = new Map<string, unknown[]>();
+  for (const { rpc } of all.filter(({ rpc }) => rpc.return))
+    addTo(replies, rpc.return!.hasReply ? messageText(rpc.return!.message, []) : "no reply", rpc);
+  const results = [...replies]
+    .toSorted((a, b) => b[1].length - a[1].length)
+    .map(([reply, { length }]) => `${counted(length, "time")} ${reply}`);
+  const time = seconds(story.endMs - call.atMs);
+  const fact =
+    all.length > 1
+      ? `${story.name(call.server)} has repeated ${text} for ${time}: ${listed(results)}`
+      : `${story.name(call.server)} has waited for ${text} for ${time}`;
+  return together({ facts: [fact] }, atServer(story, all));
 }
 
-/** A handler that polls or wakes up now and then never waits for long in one place. */
-export function unanswered(story: Story): Findings {
-  const endMs = story.notes.at(-1)?.atMs ?? 0;
-  const recent = story.notes.filter(({ atMs }) => atMs > endMs - 1000);
-  const active = new Map(recent.filter(isCondition).map((note) => [note.goroutine, note]));
-  const { request, start } =
-    story
-      .handlings()
-      .find(
-        ({ request, answer }) =>
-          !answer && request.atMs < endMs - 1000 && active.has(request.goroutine),
-      ) ?? {};
-  if (request === undefined) return {};
-  const began =
-    start &&
-    story.step(
-      start,
-      `got index ${start.values[1]} in term ${start.values[2]} for it from Start`,
-      true,
-    );
-  return {
-    facts: [
-      `${story.name(request.server)} has not answered ${requestText(request)} ` +
-        `for ${seconds(endMs - request.atMs)}`,
-    ],
-    steps: [...(began ? [began] : []), conditionsStep(story, active.get(request.goroutine)!)],
-  };
-}
+/** The requests of a server end with it. */
+const isAlive = (story: Story, { server, position }: Note) =>
+  !server || story.of(server).findLast(({ kind }) => kind === "boot")!?.position < position;
 
-function handlingsOf(story: Story, first: Note<"call">): readonly Handling[] {
-  const key = requestKey(first);
-  return story
-    .handlings()
-    .filter(({ request }) => request.atMs >= first.atMs && requestKey(request) === key);
-}
-
-/** Shows where a request was last refused by the server that got furthest with it. */
-function refusalSteps(story: Story, first: Note<"call">): readonly Step[] {
-  const endMs = story.notes.at(-1)!.atMs;
-  const answered = handlingsOf(story, first).filter(
-    ({ answer }) => answer && answer.atMs > endMs - 2 * leastMs,
-  );
-  const leaderOf = ({ server }: Note) =>
-    story
-      .all("call")
-      .findLast(
-        (call) =>
-          /^Raft\.(?!.*vote)/i.test(call.values[0]) &&
-          groupOf(call.server ?? server!) === groupOf(server!),
-      )?.server;
-  const leader = answered.at(-1)?.request.server ? leaderOf(answered.at(-1)!.request) : undefined;
-  const leads = ({ request }: Handling) => isSame(request.server, leader ?? null);
-  const recent = answered.slice(-20);
-  const { request, start, answer, applied } =
-    recent.findLast(({ start }) => start) ?? recent.findLast(leads) ?? recent.at(-1) ?? {};
-  if (request === undefined || answer === undefined) return [];
-  const decision = decisionIn(story, story.wayFrom(request));
-  const refusal = `answered ${request.values[0]} with ${shown(answer.values[1])}`;
-  // A condition may call a function that compares the fields.
-  const read = latest(decision ? story.wayTo(decision.note) : []).slice(-3);
-  return [
-    ...writersOf(story, read)
-      .slice(-3)
-      .map((note) => assignmentStep(story, note)),
-    ...(applied ? applierSteps(story, applied) : []),
-    withDecision(story.step(answer, refusal), decision),
-    ...(start || !leader ? [] : pollingSteps(story, leader, answer.atMs)),
-  ];
-}
-
-/**
- * A server that refuses at once waits for a change that one of its loops should make. Shows the
- * condition of such a loop whose field has changed last.
- */
-function pollingSteps(story: Story, server: ServerLabel, atMs: number): readonly Step[] {
-  const recent = lifeUntil(story, server).filter((note) => note.atMs > atMs - 1000);
-  const serving = new Set(
-    recent
-      .filter(({ kind }) => kind === "handle" || kind === "apply")
-      .map((note) => note.goroutine),
-  );
-  const polled = recent
-    .filter(isCondition)
-    .filter((note) => !serving.has(note.goroutine) && !story.isInRaft(note) && isAboutState(note));
-  // A loop over shards finds most of them in order.
-  const byText = new Map(
-    polled
-      .toSorted((a, b) => Number(a.kind === "true") - Number(b.kind === "true"))
-      .map((note) => [note.values[0], note]),
-  );
-  const [found] = [...byText.values()]
-    .flatMap((note) => writersOf(story, [note]).map((writer) => ({ note, writer })))
-    .toSorted(
-      (a, b) =>
-        b.writer.position - a.writer.position ||
-        Number(b.note.kind === "true") - Number(a.note.kind === "true"),
-    );
-  return found ? [assignmentStep(story, found.writer), conditionsStep(story, found.note)] : [];
-}
-
-function repeatedCalls(story: Story): Iterable<Repeated> {
-  const repeated = new Map<string, Repeated>();
-  const pending = new Map<string, string>();
-  for (const note of story.notes) {
-    if (note.kind === "call" && !isOfRaft(note)) {
-      const key = `${note.server} ${requestKey(note)}`;
-      if (!repeated.has(key)) repeated.set(key, { first: note, last: note, replies: [] });
-      repeated.get(key)!.last = note;
-      pending.set(note.goroutine, key);
-    } else if (note.kind === "return" && pending.has(note.goroutine)) {
-      const key = pending.get(note.goroutine)!;
-      const [, hasReply, reply] = note.values;
-      pending.delete(note.goroutine);
-      if (hasReply && !isRefusal(reply)) repeated.delete(key);
-      else repeated.get(key)?.replies.push(hasReply ? shown(reply) : "no reply");
-    }
-  }
-  return repeated.values();
-}
-
-function describe(story: Story, all: readonly Repeated[]): readonly string[] {
-  const { first, last, replies } = all[0]!;
-  const counts = new Map<string, number>();
-  for (const reply of replies) counts.set(reply, (counts.get(reply) ?? 0) + 1);
-  const results = [...counts].toSorted((a, b) => b[1] - a[1]);
-  const others = all.length > 1 ? ` (and ${counted(all.length - 1, "other request")} like it)` : "";
-  return [
-    `${story.name(first.server)} has repeated ${requestText(first)} for ` +
-      `${seconds(last.atMs - first.atMs)}${others} at ${placeOf(first)}: ` +
-      listed(results.map(([reply, count]) => `${counted(count, "time")} ${reply}`)),
-    ...atTheLeader(story, first),
-  ];
-}
-
-/** Says what became of the commands that a request has made. */
-function atTheLeader(story: Story, first: Note<"call">): readonly string[] {
-  const started = handlingsOf(story, first).filter(({ start }) => start !== undefined);
-  const { start, answer, applied } =
-    started.findLast((each) => each.answer) ?? started.at(-1) ?? {};
-  if (start === undefined) return [];
+/** Goes back from the answer of the server that has lately got furthest with the request. */
+function atServer(story: Story, all: readonly Attempt[]): Clues {
+  const recent = all.filter(({ rpc }) => rpc.handle).slice(-15);
+  const leads = ({ rpc: { handle } }: Attempt) =>
+    lately(story, handle!).some((it) => it.kind === "call" && isOfRaft(it) && !/vote/i.test(it.method));
+  const open = recent.findLast(({ rpc }) => !rpc.answer && rpc.handle!.atMs < story.endMs - leastMs);
+  const answered = recent.filter(({ rpc }) => rpc.answer);
+  const best = open ?? answered.findLast(({ start }) => start) ?? answered.findLast(leads) ?? answered.at(-1);
+  if (best === undefined) return near(all.slice(-1).map(({ rpc }) => rpc.call));
+  const { rpc, start, applied } = best;
+  const own = story.ofGoroutine(rpc.handle!);
+  const end = rpc.answer
+    ? from(rpc.answer, keysIn(rpc.answer.message, (name) => /err|wrong|status|ok|succ/i.test(name)))
+    : from(own.findLast(frameOf), [], 0, `${story.name(rpc.handle!.server)} got this far with the request`);
+  const returned = rpc.return ? story.wayFrom(rpc.return).filter(({ kind }) => kind === "test") : [];
+  const refused = together(end, near(returned.slice(0, 1), 2));
+  if (start === undefined) return refused;
   const name = story.name(start.server);
-  const times = started.filter(
-    (each) =>
-      each.applied && keyOf(each.applied.values[0].Command) === keyOf(each.start!.values[0]),
-  ).length;
-  const top = story
-    .all("apply", start.server)
-    .map(indexOf)
-    .findLast((each) => each !== undefined);
-  const index = start.values[1];
-  const fate =
-    applied === undefined
-      ? `has not received that index (its last is ${top ?? "none"})`
-      : `received that index ${Math.max(0, Math.round(applied.atMs - start.atMs))} ms later`;
-  const reply = answer
-    ? `answered ${shown(answer.values[1])} after ${Math.round(answer.atMs - start.atMs)} ms`
-    : "has not answered";
-  return [
-    `Start has accepted this request ${counted(started.length, "time")} (${placeOf(start)}), and ` +
-      `Raft has delivered it to that server ${counted(times, "time")}. ` +
-      `With index ${index}, ${name} ${fate}, and ${reply}`,
-  ];
-}
-
-function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+  if (applied === undefined) {
+    const last = story.notes.findLast(({ server }) => isSame(server, start.server))!;
+    const skips = skipsAmong(story, lately(story, last), (key) => key === "apply()");
+    const facts = [`${name} got index ${start.index} for it from Start, but has not received that index`];
+    return together({ facts }, near(skips), near(rpc.answer ? [rpc.answer] : [], 2));
+  }
+  const which = isEqual(applied.message.Command, start.message) ? "it" : "another command";
+  const after = seconds(Math.max(0, applied.atMs - start.atMs));
+  const text = `${name} received ${which} at index ${start.index}, ${after} after Start`;
+  const decisions = story.wayFrom(applied).filter((note) => note.kind === "test" && !/state|snapshot|kill/i.test(note.text));
+  return together({ shown: [{ note: applied, text }] }, refused, near(decisions.slice(-3).toReversed(), 0.5));
 }

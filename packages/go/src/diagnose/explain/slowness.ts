@@ -1,6 +1,7 @@
 // Says where the time of a service's operations goes.
 import type { TraceEntry } from "@raft-stress/harness/explain";
-import { type Findings, type Handling, placeOf, type Story } from "./story.ts";
+import { type Clues } from "./clues.ts";
+import type { Attempt, Requests } from "./operations.ts";
 
 const leastOperations = 10;
 
@@ -12,28 +13,28 @@ const phases = [
   "from there until the next request arrives at the leader",
 ];
 
-export function whereTimeGoes(story: Story, entries: readonly TraceEntry[]): Findings {
-  const done = story.handlings().filter(({ start, applied, answer }) => start && applied && answer);
+export function whereTimeGoes({ attempts }: Requests, entries: readonly TraceEntry[]): Clues {
+  const done = attempts.filter(({ start, applied, rpc }) => start && applied && rpc.answer);
   const sends = entries.flatMap(({ server, atMs, detail }) => {
     if (detail?.kind !== "request" || !(Number(detail.fields.entries) > 0)) return [];
     return [
       { server, atMs, last: Number(detail.fields.prevLogIndex) + Number(detail.fields.entries) },
     ];
   });
-  const sentMs = ({ request, start }: Handling) =>
+  const sentMs = ({ rpc, start }: Attempt) =>
     sends.find(
       ({ server, atMs, last }) =>
-        server === start!.server?.[2] && atMs >= request.atMs && last >= start!.values[1],
+        server === start!.server?.[2] && atMs >= rpc.handle!.atMs && last >= start!.index,
     )?.atMs;
   const rows = done.slice(0, -1).flatMap((each, i) => {
-    const { request, start, applied, answer } = each;
+    const { rpc, start, applied } = each;
     const times = [
-      request.atMs,
+      rpc.handle!.atMs,
       start!.atMs,
       sentMs(each),
       applied!.atMs,
-      answer!.atMs,
-      done[i + 1]!.request.atMs,
+      rpc.answer!.atMs,
+      done[i + 1]!.rpc.handle!.atMs,
     ];
     if (times.includes(undefined) || times[5]! < times[4]!) return [];
     // A goroutine may send the entry before Start has returned.
@@ -51,11 +52,7 @@ export function whereTimeGoes(story: Story, entries: readonly TraceEntry[]): Fin
     .toSorted((a, b) => b.ms - a.ms)
     .filter(({ ms }) => ms >= totalMs / 20)
     .map(({ ms, text }) => `${ms.toFixed(1)} ms ${text}`);
-  return {
-    facts: [
-      `an operation takes ${totalMs.toFixed(1)} ms on average: ${most}`,
-      ...others,
-      `the service calls Start at ${placeOf(done[0]!.start!)}`,
-    ],
-  };
+  const { start, applied, rpc } = done.at(-2)!;
+  const facts = [`an operation takes ${totalMs.toFixed(1)} ms on average: ${most}`, ...others];
+  return { facts, shown: [start!, applied!, rpc.answer!].map((note) => ({ note })) };
 }

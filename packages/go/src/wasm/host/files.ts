@@ -5,6 +5,9 @@ import { join, posix } from "node:path";
 /** The folder of a run as its program sees it. It is the same for all runs. */
 export const ownFolder = "/raft-stress-run";
 
+/** Go's runtime writes notes to this file descriptor; see notes_js.go. */
+export const noteFile = 2 ** 20;
+
 /** No process has this file descriptor. */
 const closed = 2 ** 31 - 1;
 
@@ -59,7 +62,7 @@ export class Files {
 export function makeFs(
   files: Files,
   later: (callback: () => void) => void,
-  print: (bytes: Uint8Array) => void,
+  print: (file: number, bytes: Uint8Array) => void,
 ): object {
   const call = (name: string, args: unknown[]): void => {
     const callback = args.pop() as (error: unknown, result?: unknown) => void;
@@ -75,7 +78,7 @@ export function makeFs(
     later(() => callback(failure, result));
   };
   return new Proxy(
-    { constants, writeSync: (_file: number, bytes: Uint8Array) => print(bytes) },
+    { constants, writeSync: print },
     {
       get: (target, name) =>
         Reflect.get(target, name) ?? ((...args: unknown[]) => call(String(name), args)),

@@ -27,6 +27,8 @@ export interface ProgramRequest {
    * program panics at that place.
    */
   report(report: string | Int32Array, virtualMs: number): boolean;
+  /** Called with each note or part of one. Without it, the program writes none. */
+  note?(bytes: Buffer, virtualMs: number): void;
 }
 
 export interface ProgramEnd {
@@ -103,7 +105,7 @@ export class GoProgram implements Machine {
     this.#go = new (world.Go as new () => Go)();
     Object.assign(this.#go, {
       argv: request.args,
-      env: request.environment,
+      env: { ...request.environment, RAFT_STRESS_NOTES: request.note ? "1" : "0" },
       exit: (code: number) => {
         this.#exitCode = code;
       },
@@ -186,6 +188,10 @@ export class GoProgram implements Machine {
     } else {
       this.#write(bytes);
     }
+  }
+
+  note(bytes: Uint8Array): void {
+    this.#request.note?.(Buffer.from(bytes), this.clock.elapsedMs);
   }
 
   /** Returns a copy of the numbers of a report, because Go reuses the memory. */

@@ -1,6 +1,6 @@
 import { encodeVariables, type Variables } from "../../run/variables.ts";
 import type { VirtualClock } from "./clock.ts";
-import { type Files, makeFs } from "./files.ts";
+import { type Files, makeFs, noteFile } from "./files.ts";
 
 /** What a program does when it uses the world. */
 export interface Machine {
@@ -14,6 +14,7 @@ export interface Machine {
   chargeClockRead(isCalendar: boolean): void;
   fillRandomly(bytes: Uint8Array): Uint8Array;
   print(bytes: Uint8Array): void;
+  note(bytes: Uint8Array): void;
 }
 
 /**
@@ -54,7 +55,7 @@ export function makeWorld(
     hasRead: (name: string) => void program.readVariables.add(name),
     console: { log() {}, warn() {} },
     path: { resolve: (path: string) => files.resolve(path) },
-    fs: makeFs(files, later, (bytes) => program.print(bytes)),
+    fs: makeFs(files, later, (file, bytes) => file === noteFile ? program.note(bytes) : program.print(bytes)),
     process: {
       pid: 1000,
       ppid: 1,

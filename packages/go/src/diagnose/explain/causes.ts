@@ -1,0 +1,243 @@
+// One step back from a note: to the assignments, messages, saves and restarts that gave it the
+// values that it has read, and to the conditions that let it happen.
+import { isField, isPassing, type Key, overlap, partsOf, type Site } from "../../notes/code.ts";
+import type { Frame, Note } from "../../notes/notes.ts";
+import {
+  type Hints,
+  historyOf,
+  keysOf,
+  lately,
+  skipsAmong,
+  snapshotWithout,
+  writersOf,
+} from "./state.ts";
+import { countBefore, frameOf, framesOf, groupOf, isReceipt, type Story } from "./story.ts";
+import { indexOf, isEqual, snapshotIndexOf, structsIn } from "./values.ts";
+
+/** A note, or the part of it that `key` names, such as a field of its message. */
+export interface Cause {
+  readonly note: Note;
+  readonly key?: Key | undefined;
+  /** How far it is from its effect. The last assignment to a field that was read has 1. */
+  readonly distance: number;
+  /** The condition whose result this assignment has outdated before the goroutine acted on it. */
+  readonly outdates?: Note<"test">;
+}
+
+export interface Question {
+  readonly story: Story;
+  readonly hints: Hints;
+  /** Whether something has failed to happen, so that it matters why a field has stayed as it is. */
+  readonly isStandstill: boolean;
+}
+
+export function causesOf(question: Question, { note, key }: Cause): readonly Cause[] {
+  const { story } = question;
+  const across = (other: Note | undefined) => (other ? [{ note: other, key, distance: 0.2 }] : []);
+  switch (note.kind) {
+    case "handle":
+      return across(story.rpcOf(note)?.call);
+    case "return":
+      return across(story.rpcOf(note)?.answer);
+    case "apply":
+      return key && isPassing(key) ? across(senderOf(story, note, key)) : skipped(story, note, key);
+    case "boot":
+      return key ? beforeCrash(question, note, key) : [];
+    case "start":
+      return ofReads(question, note, key ? [key] : story.code.readsFor("Start()"));
+    case "call":
+    case "offer":
+      return [...ofReads(question, note, key ? [key] : [], 0), ...conditionsOf(story, note, 1.2)];
+    case "answer":
+      return [...ofReads(question, note, key ? [key] : [], 0), ...lastDecision(story, note)];
+    default: {
+      const reads = siteFor(story, note, key)?.reads ?? [];
+      return [...ofReads(question, note, reads), ...conditionsOf(story, note, 1)];
+    }
+  }
+}
+
+/** Returns the part of a note's statement that it stands for, or that gives `key` its value. */
+export function siteFor(story: Story, note: Note, key: Key | undefined): Site | undefined {
+  if (note.kind === "set" || note.kind === "test") return story.siteOf(note);
+  const sites = story.code.at(frameOf(note));
+  if (key === undefined || key.endsWith("*")) return sites.find(({ text, writes }) => !text && !writes);
+  const whole = `~${partsOf(key)[0]}.*`;
+  const giving = (it: Key) => sites.find(({ writes }) => writes?.includes(it));
+  return giving(key) ?? giving(whole);
+}
+
+/** Returns where the values of some keys at a note have come from. */
+export function ofReads(question: Question, note: Note, keys: readonly Key[], distance = 1): Cause[] {
+  // Each of many values says less.
+  const each = distance + Math.log2(Math.max(1, keys.length)) / 4;
+  return keys
+    .flatMap((key) => originsOf(question, note, key))
+    .map((cause) => ({ ...cause, distance: cause.distance + each }));
+}
+
+function originsOf(question: Question, note: Note, key: Key): readonly Cause[] {
+  const { story } = question;
+  const own = (other: Note | undefined) => (other ? [{ note: other, distance: 0 }] : []);
+  if (key === "Start()") return own(story.wayTo(note).find(({ kind }) => kind === "start"));
+  if (key === "saved") return own(story.occasionOf(note)).map((each) => ({ ...each, key: "~ApplyMsg.Snapshot" })).filter((each) => each.note.kind === "apply");
+  if (key.includes("$")) return argumentFor(question, note, key);
+  const passing = isPassing(key) ? undefined : ofState(question, note, key);
+  if (passing?.length) return passing;
+  const origin = originOfPassing(story, note, `~${key.replace("~", "")}`);
+  return origin ? [{ note: origin, key: `~${key.replace("~", "")}`, distance: 0 }] : [];
+}
+
+function ofState(question: Question, note: Note, key: Key): readonly Cause[] {
+  const { story, hints, isStandstill } = question;
+  const writers = writersOf(story, note, key, hints);
+  // A field such as `me` gets its value in the constructor, and keeps it.
+  const changes = (each: Note) =>
+    each.kind === "set" &&
+    (story.occasionOf(each)?.kind !== "boot" || story.siteOf(each)?.reads.includes("saved"));
+  const isConstant = !historyOf(story, note, key).findLast(changes);
+  const snapshot = snapshotWithout(story, note, key);
+  const since = isStandstill ? lately(story, note) : [];
+  const [skip] = skipsAmong(story, since.slice(countBefore(since, writers[0] ?? note)), (it) => it === key);
+  return [
+    ...(isConstant ? [] : writers).map((each, i) => ({ note: each, key, distance: 0.4 * i })),
+    ...(snapshot ? [{ note: snapshot, key, distance: 0 }] : []),
+    ...(skip && skip !== note ? [{ note: skip, distance: 0.5 }] : []),
+  ];
+}
+
+/** Follows a parameter to the argument in the caller, or in the go statement. */
+function argumentFor(question: Question, note: Note, key: Key): readonly Cause[] {
+  const { story } = question;
+  const go = story.wayTo(note).find((each) => each.kind === "go" && each.child === note.goroutine);
+  for (const at of go ? [note, go] : [note]) {
+    const frames = framesOf(at);
+    for (const [depth, frame] of frames.entries()) {
+      const site = story.code.at(frame).find(({ writes }) => writes?.includes(key));
+      if (site === undefined || (at === note && depth === 0)) continue;
+      return ofReads(question, { ...at, callers: frames.slice(depth) }, site.reads, 0);
+    }
+  }
+  return [];
+}
+
+/** Returns the message, literal or assignment that has given a passing struct a field. */
+export function originOfPassing(story: Story, note: Note, key: Key): Note | undefined {
+  const [type, field] = partsOf(key);
+  const gives = (each: Note) => {
+    if (each.kind === "make") return siteFor(story, each, `~${type}.${field}?`) !== undefined;
+    if (each.kind === "set")
+      return keysOf(story, each).some((it) => overlap(it, key) && (field === "*" || !it.endsWith("*")));
+    return (
+      isReceipt(each) &&
+      each.kind !== "boot" &&
+      structsIn(each.message).some((struct) => struct["#type"] === type)
+    );
+  };
+  for (const each of story.before(note)) {
+    if (gives(each)) return each;
+    // A reply that its handler has not filled comes from nowhere else.
+    if (each.kind === "handle" && note.kind === "answer") return undefined;
+  }
+  // Another goroutine has handed it over, as an applier does with the result of a command.
+  return lately(story, note).findLast((each) => each.position < note.position && gives(each));
+}
+
+/** The fields of an ApplyMsg come from the Raft of its server, those of a command from `Start`. */
+function senderOf(story: Story, note: Note<"apply">, key: Key): Note | undefined {
+  if (partsOf(key)[0] === note.message["#type"])
+    return lately(story, note).findLast(
+      (each) =>
+        each.kind === "offer" &&
+        indexOf(each) === indexOf(note) &&
+        snapshotIndexOf(each) === snapshotIndexOf(note),
+    );
+  return story
+    .all("start")
+    .findLast(
+      ({ server, index, message }) =>
+        index === indexOf(note) &&
+        server &&
+        note.server &&
+        groupOf(server) === groupOf(note.server) &&
+        isEqual(message, note.message.Command),
+    );
+}
+
+/** Returns the conditions that kept a service from assigning a field for a message. */
+function skipped(story: Story, note: Note<"apply">, key: Key | undefined): readonly Cause[] {
+  const skips = skipsAmong(story, story.wayFrom(note), (it) => it === key);
+  return skips.slice(0, 2).map((each, i) => ({ note: each, distance: 0.3 + i }));
+}
+
+/** Returns the last save before a restart, and the value that a field had when it should be saved. */
+function beforeCrash(question: Question, boot: Note<"boot">, key: Key): readonly Cause[] {
+  const { story, hints } = question;
+  const own = story.of(boot.server).slice(0, countBefore(story.of(boot.server), boot));
+  const [last] = writersOf(story, boot, key, hints);
+  if (last?.kind !== "set") return [];
+  // A service gets the commands after its snapshot again.
+  const isOfRaft = last.owner === "raft";
+  const save = own.findLast(({ kind }) => kind === (isOfRaft ? "save" : "snapshot"));
+  const [saved] = isOfRaft || !save ? [last] : writersOf(story, save, key, hints);
+  return [save, saved].flatMap((note) => (note ? [{ note, key, distance: 0.5 }] : []));
+}
+
+/** Returns the last condition or early exit of a handler. */
+function lastDecision(story: Story, answer: Note<"answer">): readonly Cause[] {
+  const way = story.wayTo(answer).filter(({ kind }) => kind === "test" || kind === "leave");
+  const outermost = Math.min(...way.map((note) => framesOf(note).length));
+  const last = way.find((note) => framesOf(note).length === outermost);
+  return last ? [{ note: last, distance: last.kind === "leave" ? 0 : 1 }] : [];
+}
+
+const isIn = (frame: Frame | undefined, frames: readonly Frame[]) =>
+  frames.some(({ name, line }) => name === frame?.name && line === frame.line);
+
+/**
+ * Returns the conditions around a note and its callers, those that it has got past, and those of
+ * the helpers that its statement has called. The latest is the closest.
+ */
+function conditionsOf(story: Story, note: Note, distance: number): readonly Cause[] {
+  const way = story.wayTo(note);
+  const causes: Cause[] = [];
+  const seen = new Set<unknown>([note.kind === "test" && story.siteOf(note)]);
+  const checked = new Set<Key>();
+  let [frames, goroutine, around, past] = [framesOf(note), note.goroutine, 0, 0];
+  for (const each of way) {
+    if (each.goroutine !== goroutine) [frames, goroutine] = [framesOf(each), each.goroutine];
+    if (each.kind !== "test" || seen.has(story.siteOf(each) ?? each.text)) continue;
+    seen.add(story.siteOf(each) ?? each.text);
+    const { name, line } = frameOf(each) ?? { name: "", line: 0 };
+    const frame = frames.find((it) => it.name === name && it.line >= line);
+    if (frame === undefined) {
+      if (isIn(frameOf(note), framesOf(each).slice(1)) && past++ < 2)
+        causes.push({ note: each, distance: distance * (each.lastLine === 0 ? 0 : 0.7) });
+      continue;
+    }
+    const isAround = frame.line <= each.lastLine;
+    const far = distance + (isAround ? 0.5 * around++ : 0.8 + 0.3 * past++);
+    const reads = story.siteOf(each)?.reads.filter((key) => !checked.has(key)) ?? [];
+    for (const key of reads) checked.add(key);
+    const change = note.kind === "set" || note.kind === "make" ? changeSince(story, each, note, reads) : undefined;
+    causes.push({ note: each, distance: change ? 0.3 : far });
+    if (change) causes.push({ note: change, distance: 0.2, outdates: each });
+  }
+  return causes;
+}
+
+/** Returns an assignment by which another goroutine has changed what a condition had read. */
+function changeSince(story: Story, test: Note<"test">, use: Note, reads: readonly Key[]) {
+  for (const key of reads.filter((each) => isField(each) && !isPassing(each))) {
+    const history = historyOf(story, use, key);
+    const from = countBefore(history, test);
+    const then = history[from - 1];
+    const change = history.slice(from).find((note) => {
+      if (note.kind !== "set" || then?.kind !== "set" || note.indices.length > 0) return false;
+      const isOwn = note.goroutine === use.goroutine || note.goroutine === test.goroutine;
+      return !isOwn && note.value !== null && !isEqual(note.value, then.value);
+    });
+    if (change) return change;
+  }
+  return undefined;
+}

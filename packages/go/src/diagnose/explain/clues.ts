@@ -1,0 +1,74 @@
+import type { TraceEntry } from "@raft-stress/harness/explain";
+import type { Key } from "../../notes/code.ts";
+import type { Note, Value } from "../../notes/notes.ts";
+import type { Goroutine } from "../output/goroutines.ts";
+import type { RunFailure } from "../verdict.ts";
+import type { Cause } from "./causes.ts";
+import type { Step } from "./steps.ts";
+import type { Story } from "./story.ts";
+import { fieldsOf, isStruct } from "./values.ts";
+
+/** All that is known of a failed run. */
+export interface Evidence {
+  readonly failure: RunFailure;
+  readonly story: Story;
+  readonly entries: readonly TraceEntry[];
+  /** The process and the goroutine that has panicked or called log.Fatal. */
+  readonly crash?: readonly [number, Goroutine] | undefined;
+  /** The goroutines of each process at the failure, and those of a run that passes. */
+  readonly processes: readonly (readonly Goroutine[])[];
+  readonly usual?: readonly Goroutine[] | undefined;
+}
+
+/** What the failed check has seen. The way back begins there. */
+export interface Clues {
+  /** Replaces the message of the test. */
+  readonly sentence?: string;
+  readonly facts?: readonly string[];
+  /** Notes that always get a step. */
+  readonly shown?: readonly Shown[];
+  /** Steps that have no note. */
+  readonly steps?: readonly Step[];
+  readonly starts?: readonly Cause[];
+  /** The values that the failure is about, such as a key or a peer. They select elements. */
+  readonly values?: readonly Value[];
+}
+
+export interface Shown {
+  readonly note: Note;
+  readonly keys?: readonly Key[];
+  /** Replaces the usual words. */
+  readonly text?: string;
+}
+
+/** The first one with a sentence gives it. */
+export function together(...all: readonly (Clues | undefined)[]): Clues {
+  const sentence = all.find((each) => each?.sentence)?.sentence;
+  return {
+    ...(sentence && { sentence }),
+    facts: all.flatMap((each) => each?.facts ?? []),
+    shown: all.flatMap((each) => each?.shown ?? []),
+    steps: all.flatMap((each) => each?.steps ?? []),
+    starts: all.flatMap((each) => each?.starts ?? []),
+    values: all.flatMap((each) => each?.values ?? []),
+  };
+}
+
+/** Shows a note, and goes back from some of its fields, or else from its statement. */
+export function from(note: Note | undefined, keys: readonly Key[] = [], distance = 0, text?: string): Clues {
+  if (note === undefined) return {};
+  const starts = (keys.length > 0 ? keys : [undefined]).map((key) => ({ note, key, distance }));
+  return { shown: [{ note, keys, ...(text && { text }) }], starts };
+}
+
+/** Goes back from some notes, which get a step only if they are close enough. */
+export function near(notes: readonly Note[], distance = 0): Clues {
+  return { starts: notes.map((note, i) => ({ note, distance: distance + 0.6 * i })) };
+}
+
+/** Returns the keys of some fields of a message. */
+export function keysIn(message: Value, isWanted: (name: string, value: Value) => boolean): Key[] {
+  if (!isStruct(message)) return [];
+  const wanted = fieldsOf(message).filter(([name, value]) => isWanted(name, value));
+  return wanted.map(([name]) => `~${message["#type"]}.${name}`);
+}

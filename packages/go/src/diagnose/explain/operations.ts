@@ -1,0 +1,91 @@
+// What clerks have asked for, and what became of their requests at the servers.
+import type { Note } from "../../notes/notes.ts";
+import { type Assignment, isLasting } from "./state.ts";
+import { goroutineOf, idOf, isOfRaft, type Rpc, type Story } from "./story.ts";
+import { addTo, indexOf, leavesOf, shown } from "./values.ts";
+
+/** A call of a clerk's method. All requests that it sends belong to it, however they differ. */
+export interface Operation {
+  readonly begin: Note<"begin">;
+  end?: Note<"end">;
+  readonly attempts: Attempt[];
+}
+
+/** A request to a service. */
+export interface Attempt {
+  readonly rpc: Rpc;
+  /** Only if `Start` has accepted a command. */
+  start?: Note<"start">;
+  /** What that server has applied at the index of `start`. */
+  applied?: Note<"apply">;
+}
+
+export interface Requests {
+  readonly operations: readonly Operation[];
+  readonly attempts: readonly Attempt[];
+}
+
+export function requestsIn(story: Story): Requests {
+  const operations: Operation[] = [];
+  const attempts = new Map<Rpc | undefined, Attempt>();
+  // By goroutine: the operation that it works for, the open methods of clerks, its request.
+  const current = new Map<string, Operation | undefined>();
+  const depths = new Map<string, number>();
+  const handled = new Map<string, Attempt | undefined>();
+  const applies = new Map<string, Note<"apply">[]>();
+  for (const note of story.notes) {
+    if (note.kind === "test" || note.kind === "set") continue;
+    const id = goroutineOf(note);
+    if (note.kind === "go") {
+      const child = goroutineOf({ ...note, goroutine: note.child });
+      current.set(child, current.get(id));
+      handled.set(child, handled.get(id));
+    } else if (note.kind === "begin" || note.kind === "end") {
+      // Put calls PutAppend.
+      const depth = depths.get(id) ?? 0;
+      depths.set(id, Math.max(0, depth + (note.kind === "begin" ? 1 : -1)));
+      if (note.kind === "begin" && depth === 0)
+        current.set(id, operations[operations.push({ begin: note, attempts: [] }) - 1]);
+      if (note.kind === "end" && depth === 1) current.get(id)!.end = note;
+      if (note.kind === "end" && depth === 1) current.delete(id);
+    } else if (note.kind === "call" && !isOfRaft(note)) {
+      const attempt = { rpc: story.rpcOf(note)! };
+      attempts.set(attempt.rpc, attempt);
+      current.get(id)?.attempts.push(attempt);
+    } else if (note.kind === "handle") handled.set(id, attempts.get(story.rpcOf(note)));
+    else if (note.kind === "start" && note.leads && handled.get(id)) handled.get(id)!.start = note;
+    else if (note.kind === "apply") addTo(applies, `${idOf(note.server)} ${indexOf(note)}`, note);
+  }
+  for (const attempt of attempts.values()) {
+    const { start, rpc } = attempt;
+    // The command may be applied before Start has returned.
+    const applied = applies
+      .get(`${idOf(start?.server ?? null)} ${start?.index}`)
+      ?.find(({ position }) => position > rpc.handle!.position);
+    if (applied) attempt.applied = applied;
+  }
+  return { operations, attempts: [...attempts.values()] };
+}
+
+export const operationText = ({ begin }: Operation): string =>
+  `${begin.method}(${begin.args.map(shown).join(", ")})`;
+
+/** Returns the assignment that has stored a command's value: it has the key or the value. */
+export function writeOf(story: Story, applied: Note<"apply">): Assignment | undefined {
+  const texts = leavesOf(applied.message.Command ?? null).filter((it) => typeof it === "string" && it);
+  const way = story.wayFrom(applied);
+  // A service may copy its keys when it makes a snapshot.
+  const isOfSnapshot = ({ callers }: Note) =>
+    callers.some(({ name }) => /snapshot|persist|encode/i.test(name.split(".").at(-1)!));
+  const writes = way.filter(
+    (note): note is Assignment =>
+      note.kind === "set" &&
+      note.how === "set" &&
+      (note.owner === "object" || note.owner === "local") &&
+      !isOfSnapshot(note) &&
+      (texts.includes(note.indices.at(-1)!) ||
+        (isLasting(note) && /\.val/i.test(note.target) && texts.includes(note.value))),
+  );
+  // The id of a clerk may be a text, too.
+  return writes.find(({ value }) => typeof value !== "number" && typeof value !== "boolean") ?? undefined;
+}

@@ -1,0 +1,110 @@
+// For each complaint of a test, what its check has seen.
+import type { Note } from "../../notes/notes.ts";
+import { ownFrames } from "../output/frames.ts";
+import { type Clues, type Evidence, from, together } from "./clues.ts";
+import type { Complaint } from "./complaints.ts";
+import { lastCompaction, sameIndex, unreadSnapshot } from "./damage.ts";
+import { contradictionIn } from "./history.ts";
+import { requestsIn } from "./operations.ts";
+import { wrongCount } from "./puts.ts";
+import { labelOf, ofDelivery, ofTrace, otherCommand, senders, silence, stalled, unsaved } from "./raft.ts";
+import { unfinished } from "./retries.ts";
+import { whereTimeGoes } from "./slowness.ts";
+import { applyText } from "./steps.ts";
+import { methodOf } from "./story.ts";
+import { whoIsStuck } from "./stuck.ts";
+import { indexOf } from "./values.ts";
+import { answerTo, wrongValue } from "./wrong-values.ts";
+
+export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
+  const { story, entries, crash } = evidence;
+  const requests = requestsIn(story);
+  const damage = () => together(sameIndex(story), unreadSnapshot(story));
+  switch (complaint.kind) {
+    case "violation":
+      return ofViolation(evidence);
+    case "outOfOrder":
+    case "otherCommand":
+      return ofCommand(evidence, complaint.server, complaint.index);
+    case "noProgress":
+    case "noAnswer": {
+      const stuck = whoIsStuck(evidence);
+      const traced = ofTrace(evidence);
+      const waits = silence(story, traced.shown?.map(({ note }) => note) ?? []);
+      // Nothing else happens at a server that is stuck.
+      if (stuck.steps?.length) return together(stuck, { steps: [], facts: unfinished(story, requests).facts?.slice(0, 1) ?? [] });
+      return together(traced, waits, stalled(evidence), unfinished(story, requests));
+    }
+    case "tooManyRpcs":
+    case "tooManyBytes":
+    case "tooManyIdleRpcs":
+      return senders(story);
+    case "tooSlow":
+      return whereTimeGoes(requests, entries);
+    case "notTrimmed":
+      return lastCompaction(story);
+    case "notLinearizable":
+      return together(damage(), contradictionIn(story, requests));
+    case "wrongCount":
+      return together(damage(), wrongCount(story, requests));
+    case "wrongValue":
+      return together(damage(), wrongValue(story, requests, complaint.wrong));
+  }
+  if (crash && ownFrames(crash[1].frames).length > 0) return ofCrash(evidence, crash);
+  // Testers have many words for something that has not happened.
+  const stuck = whoIsStuck(evidence);
+  if (stuck.steps?.length) return stuck;
+  const damaged = damage();
+  if (damaged.facts?.length) return damaged;
+  // A test checks what it has been told last.
+  const last = story.notes.findLast(
+    (note) => (note.kind === "end" && !note.server) || (note.kind === "start" && note.callers.some(({ file }) => file.endsWith("_test.go"))),
+  );
+  const pending = unfinished(story, requests);
+  if (pending.facts?.length || last === undefined || last.atMs < story.endMs - 1000) return pending;
+  if (last.kind === "start") return last.leads ? from(last) : {};
+  const operation = requests.operations.findLast(({ end }) => end === last);
+  return together({ values: operation?.begin.args ?? [] }, answerTo(story, operation, 0));
+}
+
+function ofViolation(evidence: Evidence): Clues {
+  const { symptom, server: me } = evidence.failure;
+  const server = labelOf(evidence, symptom?.server ?? me);
+  const differs = symptom?.kind === "stateMachineSafety" && server;
+  return together(
+    symptom?.kind === "writeAhead" ? unsaved(evidence, symptom.server ?? me) : {},
+    differs ? otherCommand(evidence.story, server, symptom.index!) : {},
+    ofTrace(evidence),
+  );
+}
+
+/** The tester has rejected an ApplyMsg. */
+function ofCommand(evidence: Evidence, me: number, index: number): Clues {
+  const { story, failure } = evidence;
+  const server = labelOf(evidence, me);
+  if (failure.explanation || server === undefined) return ofTrace(evidence);
+  const applied = story.of(server).findLast((note): note is Note<"apply"> => note.kind === "apply" && indexOf(note) === index);
+  return together(otherCommand(story, server, index), applied && ofDelivery(story, applied, { kind: "stateMachineSafety" }, 0));
+}
+
+/** The statement that has crashed has no note, so one is made up from its stack. */
+function ofCrash({ story }: Evidence, [process, crashed]: NonNullable<Evidence["crash"]>): Clues {
+  const end = story.notes.at(-1);
+  const last = story.ofGoroutine({ process, goroutine: crashed.id }).at(-1);
+  const server = crashed.server ?? last?.server;
+  if (end === undefined || !server) return {};
+  const { position, event, atMs } = end;
+  const callers = ownFrames(crashed.frames);
+  const at = { position: position + 1, event, atMs, process, goroutine: crashed.id, server };
+  // A helper such as `term(index)` fails for what its callers have given it.
+  const starts = callers.slice(0, 2).map((_, depth) => {
+    const note: Note = { ...at, kind: "leave", callers: callers.slice(depth) };
+    return { note, distance: 0.7 * depth };
+  });
+  const occasion = story.occasionOf(starts[0]!.note);
+  const rpc = story.rpcOf(occasion);
+  const when =
+    occasion?.kind === "apply" ? ` at ${applyText(occasion)}`
+    : rpc ? ` ${occasion?.kind === "handle" ? "in" : "after a reply to"} ${methodOf(rpc)}` : "";
+  return { starts, shown: [{ note: starts[0]!.note, text: `${story.name(server)} failed${when}` }] };
+}

@@ -1,0 +1,121 @@
+// Finds the statements that have given a field of a server its value, or could have.
+import { isField, isPassing, type Key, overlap } from "../../notes/code.ts";
+import type { Note } from "../../notes/notes.ts";
+import { countBefore, frameOf, framesOf, type Story } from "./story.ts";
+import { contentOf, snapshotIndexOf } from "./values.ts";
+
+export type Assignment = Note<"set">;
+
+/** The contents of the values that may select an element, such as a key or a peer. */
+export type Hints = ReadonlySet<string>;
+
+/** Reports whether a note is of a field that outlasts the call that assigns it. */
+export const isLasting = (note: Note): note is Assignment =>
+  note.kind === "set" && (note.owner === "raft" || note.owner === "object");
+
+export const keysOf = (story: Story, note: Assignment): readonly Key[] =>
+  story.siteOf(note)?.writes ?? [];
+
+const writers = new WeakMap<readonly Note[], Map<Key, readonly Note[]>>();
+
+/** Returns the starts of a server and its assignments to a lasting field before a note. */
+export function historyOf(story: Story, before: Note, key: Key): readonly Note[] {
+  const own = story.of(before.server);
+  const byKey = writers.get(own) ?? writers.set(own, new Map()).get(own)!;
+  if (!byKey.has("")) byKey.set("", own.filter(({ kind }) => kind === "set" || kind === "boot"));
+  const writes = (note: Note) =>
+    note.kind !== "set" || keysOf(story, note).some((it) => !isPassing(it) && overlap(it, key));
+  if (!byKey.has(key)) byKey.set(key, byKey.get("")!.filter(writes));
+  return byKey.get(key)!.slice(0, countBefore(byKey.get(key)!, before));
+}
+
+const mostWriters = 3;
+
+/**
+ * Returns the assignments whose values a field has at a note, the latest first and one for each
+ * statement. A log has that of its last append, and that of its last cut. If the value does not
+ * come from this instance of the server alone, the start of the instance follows.
+ */
+export function writersOf(story: Story, at: Note, key: Key, hints: Hints): readonly Note[] {
+  const history = historyOf(story, at, key);
+  const found: Note[] = [];
+  const isHinted = (note: Note) =>
+    note.kind === "set" && note.indices.some((index) => hints.has(contentOf(index)));
+  const canSelect = history.some(isHinted);
+  for (let i = history.length - 1; i >= 0 && found.length < mostWriters; i--) {
+    const note = history[i]!;
+    if (note.kind !== "set") return [...found, note];
+    if (canSelect && note.indices.length > 0 && !isHinted(note)) continue;
+    if (!found.some((other) => frameOf(other) === frameOf(note))) found.push(note);
+    const { reads = [] } = story.siteOf(note) ?? {};
+    const isPart = note.indices.length > 0 ? !canSelect : key.endsWith("*");
+    const isWhole = !isPart && !reads.some((read) => isField(read) && overlap(read, key));
+    if (isWhole && story.occasionOf(note)?.kind !== "boot") break;
+  }
+  return found;
+}
+
+/** Returns the last snapshot that a server has received since the last assignment to a field. */
+export function snapshotWithout(story: Story, at: Note, key: Key): Note<"apply"> | undefined {
+  const own = story.of(at.server);
+  const since = historyOf(story, at, key);
+  const snapshot = own
+    .slice(countBefore(own, since.findLast(({ kind }) => kind === "boot") ?? at))
+    .findLast(
+      (note): note is Note<"apply"> =>
+        note.position < at.position && note.kind === "apply" && snapshotIndexOf(note) !== undefined,
+    );
+  const isForCommand = (note: Note) =>
+    note.kind === "set" && note.owner === "object" && story.occasionOf(note)?.kind === "apply";
+  if (snapshot === undefined || snapshot.position < story.detailsFrom) return undefined;
+  const way = story.wayFrom(snapshot);
+  const isRestored = since.some(({ position }) => position > snapshot.position && position <= way.at(-1)!?.position);
+  return !isRestored && since.slice(-20).some(isForCommand) ? snapshot : undefined;
+}
+
+/** Reports whether a condition is the last part that its statement has evaluated. */
+function decides(story: Story, note: Note<"test">): boolean {
+  const { from } = story.siteOf(note) ?? {};
+  const next = story.wayFrom(note).find((each) => framesOf(each).length <= framesOf(note).length);
+  if (next?.kind !== "test" || frameOf(next)?.name !== frameOf(note)?.name) return true;
+  return story.siteOf(next)?.from !== from || next.text === note.text;
+}
+
+/**
+ * Returns the conditions among some notes that have kept a goroutine from writing a key or making a
+ * call: the last one of each line. The closest to that statement, which skips least, comes first.
+ */
+export function skipsAmong(
+  story: Story,
+  notes: readonly Note[],
+  isWanted: (key: Key) => boolean,
+): readonly Note<"test">[] {
+  const found = new Map<unknown, { note: Note<"test">; size: number }>();
+  for (const note of notes.toReversed()) {
+    if (note.kind !== "test") continue;
+    const site = story.siteOf(note);
+    const skipped = site?.skips?.[Number(note.isTrue)] ?? [];
+    if (found.has(site) || !skipped.some(isWanted) || !decides(story, note)) continue;
+    found.set(site, { note, size: skipped.length });
+  }
+  return [...found.values()].toSorted((a, b) => a.size - b.size).map(({ note }) => note);
+}
+
+/** Returns the notes of a server in the two seconds up to a note. */
+export function lately(story: Story, note: Note): readonly Note[] {
+  const own = story.of(note.server);
+  const until = own.slice(0, countBefore(own, note) + 1).slice(-20_000);
+  return until.slice(until.findLastIndex(({ atMs }) => atMs < note.atMs - 2000) + 1);
+}
+
+/** Returns the fields that go into the arguments of a call of `Save` or `Snapshot`. */
+export function savedBy(story: Story, note: Note<"save" | "snapshot">): readonly Key[] {
+  const isArgument = (key: Key) => /^(?:Save\w*\$0|Snapshot\$1)$/.test(key);
+  const sites = framesOf(note).flatMap((frame) => story.code.at(frame));
+  const keys = new Set(sites.find(({ writes }) => writes?.some(isArgument))?.reads);
+  // The loop visits what it adds.
+  for (const key of keys)
+    if (isPassing(key) || key.includes("$"))
+      for (const read of story.code.readsFor(key)) keys.add(read);
+  return [...keys].filter((key) => isField(key) && !isPassing(key));
+}

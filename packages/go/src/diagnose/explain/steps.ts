@@ -1,0 +1,150 @@
+// Words for notes. A step has one clause, and its place apart from it.
+import type { Explanation } from "@raft-stress/harness/explain";
+import { isField, isPassing, type Key, partsOf } from "../../notes/code.ts";
+import type { Frame, Note, Value } from "../../notes/notes.ts";
+import { originOfPassing, siteFor } from "./causes.ts";
+import { type Assignment, historyOf, keysOf } from "./state.ts";
+import { frameOf, framesOf, isSame, methodOf, type Story } from "./story.ts";
+import {
+  contentOf,
+  fieldsOf,
+  indexOf,
+  lengthOf,
+  shown,
+  snapshotIndexOf,
+  structsIn,
+  structText,
+} from "./values.ts";
+
+export type Step = Explanation["steps"][number];
+
+export const placeOf = ({ file, line }: Pick<Frame, "file" | "line">): string => `${file}:${line}`;
+
+/** `keys`: the fields that matter. `text` replaces the usual words. */
+export function stepOf(story: Story, note: Note, keys: readonly Key[], text?: string): Step {
+  const { event, atMs, server } = note;
+  const [frame, caller] = linesOf(story, note, keys);
+  return {
+    event,
+    atMs,
+    text: text ?? `${story.name(server)} ${did(story, note, keys)}`,
+    ...(server && { server: server[2] }),
+    ...(server && story.hasGroups && { group: server[1] }),
+    ...(frame && { place: placeOf(frame) }),
+    ...(caller && { caller: placeOf(caller) }),
+  };
+}
+
+/** The line of a message is that which has filled the field that matters, not that of `Call`. */
+export function linesOf(story: Story, note: Note, keys: readonly Key[]): readonly Frame[] {
+  if (note.kind === "apply") return [];
+  // These are noted within the function that was called.
+  if (note.kind === "snapshot" || note.kind === "start") return framesOf(note).slice(1);
+  const key = "message" in note ? keys.find(isPassing) : undefined;
+  const origin = key === undefined ? undefined : originOfPassing(story, note, key);
+  if (origin?.kind === "set" || origin?.kind === "make") {
+    const [frame, ...callers] = framesOf(origin);
+    const line = siteFor(story, origin, key)?.line;
+    if (frame) return [{ ...frame, line: line ?? frame.line }, ...callers];
+  }
+  if (note.kind !== "answer") return framesOf(note);
+  const last = story.wayTo(note).filter(frameOf);
+  const outermost = Math.min(...last.map((each) => framesOf(each).length));
+  return last.filter((each) => framesOf(each).length === outermost).map((each) => frameOf(each)!).slice(0, 1);
+}
+
+function did(story: Story, note: Note, keys: readonly Key[]): string {
+  const rpc = story.rpcOf(note);
+  const field = keys.find((key) => isField(key) && !isPassing(key));
+  switch (note.kind) {
+    case "set":
+      return `${assignmentText(story, note)}${occasionText(story, note)}`;
+    case "test":
+      return `found ${conditionText(note)}`;
+    case "call": {
+      const peer = rpc?.handle ? ` to ${nameBeside(story, rpc.handle, note)}` : "";
+      return `sent ${methodOf(rpc!)} ${messageText(note.message, keys)}${peer}`;
+    }
+    case "answer":
+      return `answered ${rpc ? `${methodOf(rpc)} with ` : ""}${messageText(note.message, keys)}`;
+    case "offer":
+      return `delivered ${applyText(note)}`;
+    case "apply":
+      return `received ${applyText(note)}${field ? `, and did not assign ${nameOf(story, note, field)}` : ""}`;
+    case "start":
+      return `got index ${note.index} in term ${note.term} from Start`;
+    case "snapshot":
+      return `made a snapshot up to index ${note.index}`;
+    case "save":
+      return "saved for the last time before its crash";
+    case "boot": {
+      const isSet = (key: Key) =>
+        story.wayFrom(note).some((each) => each.kind === "set" && historyOf(story, { ...each, position: each.position + 1 }, key).at(-1) === each);
+      return `restarted${field && !isSet(field) ? `, and did not restore ${nameOf(story, note, field)}` : ""}`;
+    }
+    default:
+      return "reached this line";
+  }
+}
+
+/** Leaves out the group if it is that of the step. */
+function nameBeside(story: Story, { server }: Note, own: Note): string {
+  const isNear = server && own.server && isSame([server[0], server[1], own.server[2], false], own.server);
+  return isNear ? `S${server[2]}` : story.name(server);
+}
+
+/** Returns a field as the code spells it: `kv.lastSeq` for `KVServer.lastSeq`. */
+export function nameOf(story: Story, note: Note, key: Key): string {
+  const isOwn = (each: Note): each is Assignment => each.kind === "set" && keysOf(story, each).includes(key);
+  const like = story.of(note.server).find(isOwn);
+  return like?.target.replace(/(?:\[[^[]*\])+$/, "") ?? key;
+}
+
+/** Returns `rf.nextIndex[2]`. */
+export function targetOf({ target, indices }: Assignment): string {
+  let at = 0;
+  return target.replaceAll("[]", () => `[${shown(indices[at++])}]`);
+}
+
+function assignmentText(story: Story, note: Assignment): string {
+  const { how, value } = note;
+  if (how !== "set") return `${how}d ${targetOf(note)}`;
+  const { constant } = story.siteOf(note) ?? {};
+  const length = Array.isArray(value) ? undefined : lengthOf(value);
+  // Notes have only the beginning of a long text.
+  const isUnknown = value === null || (typeof value === "string" && value.length > 20);
+  const to = constant ?? (length === undefined ? !isUnknown && shown(value) : `length ${length}`);
+  return `set ${targetOf(note)}${to ? ` to ${to}` : ""}`;
+}
+
+function occasionText(story: Story, note: Note): string {
+  const occasion = story.occasionOf(note);
+  const rpc = story.rpcOf(occasion);
+  if (occasion?.kind === "boot") return " at its start";
+  if (occasion?.kind === "apply") return ` for ${applyText(occasion)}`;
+  if (occasion?.kind === "handle" && rpc) return ` in ${methodOf(rpc)}`;
+  return rpc?.return?.hasReply ? ` after a reply to ${methodOf(rpc)}` : "";
+}
+
+/** Returns `` `a < b` true (3 < 5) ``. */
+function conditionText({ text, isTrue, operands }: Note<"test">): string {
+  const [left, right] = operands.map(shown);
+  const values = /[<>=] -?\d+$/.test(text) ? left : `${left} and ${right}`;
+  return `\`${text}\` ${isTrue}${left === undefined ? "" : ` (${values})`}`;
+}
+
+export function applyText(note: Note<"apply" | "offer">): string {
+  const snapshot = snapshotIndexOf(note);
+  if (snapshot !== undefined) return `a snapshot up to index ${snapshot}`;
+  return indexOf(note) === undefined ? "an ApplyMsg" : `index ${indexOf(note)}`;
+}
+
+/** Shows the fields that were asked for; if there are none, those that are not empty. */
+export function messageText(message: Value, keys: readonly Key[]): string {
+  const asked = keys.filter(isPassing).map(partsOf);
+  const fields = structsIn(message).flatMap((struct) =>
+    fieldsOf(struct).filter(([name]) => asked.some(([type, field]) => type === struct["#type"] && field === name)),
+  );
+  if (fields.length > 0) return structText(fields);
+  return contentOf(message) === "" ? structText(fieldsOf(message)) : shown(message);
+}

@@ -1,0 +1,85 @@
+// What the statements of a lab read and write, as hooks/code.go has found it.
+import type { Frame, Note } from "./notes.ts";
+
+/**
+ * Names something that holds a value:
+ *
+ *     Raft.log       a field that outlasts calls, whichever variable leads to it
+ *     ~Args.Term     a field of a passing value, such as a message
+ *     Config.*       all fields of a struct
+ *     persist$0      the first parameter of a function
+ *     Start()        the results of that method; in `skips`, a call of it
+ *     saved          what a decoder has returned
+ */
+export type Key = string;
+
+/** A statement, or one of its assignments, arguments, conditions or fields of a literal. */
+export interface Site {
+  /** The lines of the statement, without its blocks, and the line of this part. */
+  readonly from: number;
+  readonly to: number;
+  readonly line: number;
+  /** That of a condition or of the target of an assignment. */
+  readonly text?: string;
+  /** Also through local variables and the results of functions. */
+  readonly reads: readonly Key[];
+  readonly writes?: readonly Key[];
+  /** The name of the constant that it assigns. */
+  readonly constant?: string;
+  /** What is not written or called if this condition decides by being false, and by being true. */
+  readonly skips?: readonly [readonly Key[], readonly Key[]];
+}
+
+export const isPassing = (key: Key): boolean => key.startsWith("~");
+export const isField = (key: Key): boolean => key.includes(".");
+
+/** Returns `Args` and `Term` for `~Args.Term`. */
+export const partsOf = (key: Key) => key.replace("~", "").split(".") as [string, string];
+
+/** Reports whether two keys of fields can name the same one. */
+export function overlap(a: Key, b: Key): boolean {
+  const [[type, field], [otherType, otherField]] = [partsOf(a), partsOf(b)];
+  return type === otherType && (field === otherField || field === "*" || otherField === "*");
+}
+
+const withoutIndices = (text: string | undefined) => text?.replace(/\[.*\]/, "[]");
+
+export class Code {
+  readonly #byFile = new Map<string, readonly Site[]>();
+  readonly #byFrame = new Map<Frame, readonly Site[]>();
+
+  constructor(notes: readonly Note<"code">[]) {
+    for (const { callers, sites } of notes) {
+      const { file } = callers.find(({ name }) => !name.includes(".raftStress")) ?? {};
+      if (file && !this.#byFile.has(file)) this.#byFile.set(file, JSON.parse(sites));
+    }
+  }
+
+  /** Returns the sites of the statements in the line of a frame. */
+  at(frame: Frame | undefined): readonly Site[] {
+    if (frame === undefined) return [];
+    const { file, line } = frame;
+    const sites =
+      this.#byFrame.get(frame) ??
+      this.#byFile.get(file)?.filter(({ from, to }) => from <= line && line <= to) ??
+      [];
+    this.#byFrame.set(frame, sites);
+    return sites;
+  }
+
+  /** Returns the site of a condition or of an assignment. */
+  withText(frame: Frame | undefined, text: string): Site | undefined {
+    const sites = this.at(frame);
+    return (
+      sites.find((site) => site.text === text) ??
+      sites.find((site) => withoutIndices(site.text) === withoutIndices(text))
+    );
+  }
+
+  /** Returns what is read for a key in any statement, such as the results of `GetState()`. */
+  readsFor(key: Key): readonly Key[] {
+    const gives = (each: Key) => (isField(key) ? isPassing(each) && overlap(each, key) : each === key);
+    const sites = [...this.#byFile.values()].flat().filter(({ writes }) => writes?.some(gives));
+    return sites.flatMap(({ reads }) => reads);
+  }
+}

@@ -1,0 +1,8 @@
+/** Stands for a command of a Go service, of which only a hash is known. */
+export class Digest {
+  readonly hash: string;
+
+  constructor(hash: string) {
+    this.hash = hash;
+  }
+}
