@@ -12,9 +12,9 @@ import (
 	"strings"
 )
 
-// The names of functions whose statements say nothing about a failure.
+// The names of functions whose statements say nothing about a failure, and our own.
 var trifle = regexp.MustCompile(
-	`(?i)print|debug|verbos|^(killed|string|min|max|d?log|info|warn|trace|error)(f|ln|int)?$`)
+	`(?i)^raftStress|print|debug|verbos|^(killed|string|min|max|d?log|info|warn|trace|error)(f|ln|int)?$`)
 
 // placeNotes labels goroutines with their servers, and notes what explains a failure.
 func placeNotes(p *Package) {

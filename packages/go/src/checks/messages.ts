@@ -38,7 +38,9 @@ export function readRequest(kind: RpcKind, numbers: Int32Array): { request?: Req
   if (term === missing || index === missing || logTerm === missing) {
     const { names, inputs } = heads[kind];
     const name = names[[term, index, logTerm].indexOf(missing)];
-    return { gap: { inputs, reason: `${methodNames[kind]} has no field ${name}`, naming: `${name}=NAME` } };
+    return {
+      gap: { inputs, reason: `${methodNames[kind]} has no field ${name}`, naming: `${name}=NAME` },
+    };
   }
   const count = numbers[9]!;
   const commit = orUndefined(numbers[8]!);
@@ -77,5 +79,8 @@ export function readReply(
   const isVote = kind === rpcKinds.requestVote;
   const field = isVote ? "VoteGranted" : "Success";
   const reason = `the reply of ${methodNames[kind]} has no bool ${field}`;
-  return { reply, gap: { inputs: [isVote ? "votes" : "successes"], reason, naming: `${field}=NAME` } };
+  return {
+    reply,
+    gap: { inputs: [isVote ? "votes" : "successes"], reason, naming: `${field}=NAME` },
+  };
 }

@@ -1,6 +1,14 @@
 import { isDeepStrictEqual } from "node:util";
 import type { TraceEntry } from "@raft-stress/harness/explain";
-import { Digest, type GoInput, goInputs, type RpcKind, rpcKinds } from "@raft-stress/harness/invariants";
+import {
+  Digest,
+  extentInGo,
+  type GoInput,
+  goInputs,
+  invariantKeys,
+  type RpcKind,
+  rpcKinds,
+} from "@raft-stress/harness/invariants";
 import { isTesterFile } from "../build/tester-files.ts";
 import { type Gap, methodNames, type SentCall, type ViolationReport } from "./calls.ts";
 import { ClusterChecks } from "./cluster-checks.ts";
@@ -17,6 +25,7 @@ type TextReport =
   | readonly ["stop", server: string]
   | readonly ["other", method: string, end: number]
   | readonly ["empty"]
+  | readonly ["repeats"]
   | readonly ["make", server: number, persister: number, channel: number, ...ends: number[]]
   | readonly ["made", persister: number, server: number]
   | readonly ["kill", server: number]
@@ -90,6 +99,8 @@ export class RaftReports {
   readonly #clusters: Cluster[] = [];
   /** Whether the server that starts next has no saved state. */
   #isEmpty = false;
+  /** Whether a plan of part X delivers requests again, so that no call may be forgotten. */
+  #hasRepeats = false;
   /** By number, as network.go assigns them. */
   readonly #ends: End[] = [];
   /** The running instances by the name of their server. */
@@ -147,7 +158,11 @@ export class RaftReports {
   checkCounts(): readonly number[] {
     const counts = this.#clusters.map(({ checks }) => checks.checkCounts());
     const [first = [], ...rest] = counts;
-    return rest.reduce((sums, each) => sums.map((sum, i) => sum + each[i]!), first);
+    const missing = this.gaps().flatMap(({ inputs }) => inputs);
+    // A line says of these that they are not checked, although another cluster may have been.
+    return rest
+      .reduce((sums, each) => sums.map((sum, i) => sum + each[i]!), first)
+      .map((sum, i) => (extentInGo(invariantKeys[i]!, missing) === "none" ? 0 : sum));
   }
 
   /** Returns why invariants were left out. */
@@ -198,6 +213,9 @@ export class RaftReports {
         return;
       case "other":
         this.#sentOther(report[1].split(".").at(-1)!, report[2]);
+        return;
+      case "repeats":
+        this.#hasRepeats = true;
         return;
       case "empty":
         this.#isEmpty = true;
@@ -284,7 +302,8 @@ export class RaftReports {
     const { checks, recording } = this.#now(call.cluster);
     if (stage === stages.returned) {
       recording?.returned(id, numbers[2] === 1);
-      if (call.isHalfOver || call.boots === undefined) this.#calls.delete(id);
+      if (!this.#hasRepeats && (call.isHalfOver || call.boots === undefined))
+        this.#calls.delete(id);
       call.isHalfOver = true;
     } else if (stage === stages.arrived) {
       recording?.arrived(id);
@@ -297,7 +316,7 @@ export class RaftReports {
       recording?.answered(id, reply);
       if (!checks.isHandledByRunning(call)) recording?.missed("a killed server answers");
       checks.answered(call, reply);
-      if (call.isHalfOver) this.#calls.delete(id);
+      if (!this.#hasRepeats && call.isHalfOver) this.#calls.delete(id);
       call.isHalfOver = true;
     }
   }
@@ -337,7 +356,9 @@ export class RaftReports {
     if (this.#ends[end]?.from === undefined) return;
     const inputs = [/vote|elect/i.test(method) ? "votes" : "allRequests"] as const;
     // A pre-vote changes nothing.
-    const gap = /prevote/i.test(method) ? undefined : { inputs, reason: `${method} ${notInPaper}`, naming: `NAME=${method}` };
+    const gap = /prevote/i.test(method)
+      ? undefined
+      : { inputs, reason: `${method} ${notInPaper}`, naming: `NAME=${method}` };
     this.#otherMethods.set(method, gap);
     for (const cluster of this.#clusters) this.#cannotRead(cluster, method, gap);
   }

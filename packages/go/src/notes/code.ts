@@ -78,7 +78,8 @@ export class Code {
 
   /** Returns what is read for a key in any statement, such as the results of `GetState()`. */
   readsFor(key: Key): readonly Key[] {
-    const gives = (each: Key) => (isField(key) ? isPassing(each) && overlap(each, key) : each === key);
+    const gives = (each: Key) =>
+      isField(key) ? isPassing(each) && overlap(each, key) : each === key;
     const sites = [...this.#byFile.values()].flat().filter(({ writes }) => writes?.some(gives));
     return sites.flatMap(({ reads }) => reads);
   }

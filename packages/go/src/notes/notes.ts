@@ -149,7 +149,9 @@ export function parseNotes(text: string): readonly Note[] {
   return lines.map((line, position) => {
     const at = line.indexOf("[");
     const [event, atMs] = line.slice(0, at).split(" ").map(Number);
-    const [word, process, goroutine, server, places, ...values] = JSON.parse(line.slice(at)) as Line;
+    const [word, process, goroutine, server, places, ...values] = JSON.parse(
+      line.slice(at),
+    ) as Line;
     const kind = (word === "true" || word === "false" ? "test" : word) as Kind;
     const callers = callersOf(process, places);
     const common = { kind, position, event, atMs, process, goroutine, server, callers };

@@ -2,9 +2,9 @@
 export type { ViolationDetails } from "../failure.ts";
 export { InvariantViolation } from "../failure.ts";
 export { extentInGo, type GoInput, goInputs, invariantKeys, invariants } from "./catalogue.ts";
+export { Digest } from "./facts/digest.ts";
 export { type PaperCall, type RpcKind, rpcKinds } from "./facts/figure2.ts";
 export type { CheckedRun } from "./facts/run-facts.ts";
 export { Checks } from "./monitor/checks.ts";
 export { MessageMonitor } from "./monitor/messages.ts";
 export { evidence } from "./violation.ts";
-export { Digest } from "./facts/digest.ts";

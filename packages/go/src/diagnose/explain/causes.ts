@@ -61,14 +61,20 @@ export function causesOf(question: Question, { note, key }: Cause): readonly Cau
 export function siteFor(story: Story, note: Note, key: Key | undefined): Site | undefined {
   if (note.kind === "set" || note.kind === "test") return story.siteOf(note);
   const sites = story.code.at(frameOf(note));
-  if (key === undefined || key.endsWith("*")) return sites.find(({ text, writes }) => !text && !writes);
+  if (key === undefined || key.endsWith("*"))
+    return sites.find(({ text, writes }) => !text && !writes);
   const whole = `~${partsOf(key)[0]}.*`;
   const giving = (it: Key) => sites.find(({ writes }) => writes?.includes(it));
   return giving(key) ?? giving(whole);
 }
 
 /** Returns where the values of some keys at a note have come from. */
-export function ofReads(question: Question, note: Note, keys: readonly Key[], distance = 1): Cause[] {
+export function ofReads(
+  question: Question,
+  note: Note,
+  keys: readonly Key[],
+  distance = 1,
+): Cause[] {
   // Each of many values says less.
   const each = distance + Math.log2(Math.max(1, keys.length)) / 4;
   return keys
@@ -80,7 +86,10 @@ function originsOf(question: Question, note: Note, key: Key): readonly Cause[] {
   const { story } = question;
   const own = (other: Note | undefined) => (other ? [{ note: other, distance: 0 }] : []);
   if (key === "Start()") return own(story.wayTo(note).find(({ kind }) => kind === "start"));
-  if (key === "saved") return own(story.occasionOf(note)).map((each) => ({ ...each, key: "~ApplyMsg.Snapshot" })).filter((each) => each.note.kind === "apply");
+  if (key === "saved")
+    return own(story.occasionOf(note))
+      .map((each) => ({ ...each, key: "~ApplyMsg.Snapshot" }))
+      .filter((each) => each.note.kind === "apply");
   if (key.includes("$")) return argumentFor(question, note, key);
   const passing = isPassing(key) ? undefined : ofState(question, note, key);
   if (passing?.length) return passing;
@@ -98,7 +107,11 @@ function ofState(question: Question, note: Note, key: Key): readonly Cause[] {
   const isConstant = !historyOf(story, note, key).findLast(changes);
   const snapshot = snapshotWithout(story, note, key);
   const since = isStandstill ? lately(story, note) : [];
-  const [skip] = skipsAmong(story, since.slice(countBefore(since, writers[0] ?? note)), (it) => it === key);
+  const [skip] = skipsAmong(
+    story,
+    since.slice(countBefore(since, writers[0] ?? note)),
+    (it) => it === key,
+  );
   return [
     ...(isConstant ? [] : writers).map((each, i) => ({ note: each, key, distance: 0.4 * i })),
     ...(snapshot ? [{ note: snapshot, key, distance: 0 }] : []),
@@ -127,7 +140,9 @@ export function originOfPassing(story: Story, note: Note, key: Key): Note | unde
   const gives = (each: Note) => {
     if (each.kind === "make") return siteFor(story, each, `~${type}.${field}?`) !== undefined;
     if (each.kind === "set")
-      return keysOf(story, each).some((it) => overlap(it, key) && (field === "*" || !it.endsWith("*")));
+      return keysOf(story, each).some(
+        (it) => overlap(it, key) && (field === "*" || !it.endsWith("*")),
+      );
     return (
       isReceipt(each) &&
       each.kind !== "boot" &&
@@ -219,7 +234,10 @@ function conditionsOf(story: Story, note: Note, distance: number): readonly Caus
     const far = distance + (isAround ? 0.5 * around++ : 0.8 + 0.3 * past++);
     const reads = story.siteOf(each)?.reads.filter((key) => !checked.has(key)) ?? [];
     for (const key of reads) checked.add(key);
-    const change = note.kind === "set" || note.kind === "make" ? changeSince(story, each, note, reads) : undefined;
+    const change =
+      note.kind === "set" || note.kind === "make"
+        ? changeSince(story, each, note, reads)
+        : undefined;
     causes.push({ note: each, distance: change ? 0.3 : far });
     if (change) causes.push({ note: change, distance: 0.2, outdates: each });
   }

@@ -55,7 +55,12 @@ export function together(...all: readonly (Clues | undefined)[]): Clues {
 }
 
 /** Shows a note, and goes back from some of its fields, or else from its statement. */
-export function from(note: Note | undefined, keys: readonly Key[] = [], distance = 0, text?: string): Clues {
+export function from(
+  note: Note | undefined,
+  keys: readonly Key[] = [],
+  distance = 0,
+  text?: string,
+): Clues {
   if (note === undefined) return {};
   const starts = (keys.length > 0 ? keys : [undefined]).map((key) => ({ note, key, distance }));
   return { shown: [{ note, keys, ...(text && { text }) }], starts };

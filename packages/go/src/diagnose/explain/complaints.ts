@@ -9,7 +9,11 @@ export type Complaint =
   | { readonly kind: "noProgress" | "noAnswer" }
   | { readonly kind: "tooManyRpcs" | "tooManyBytes" | "tooManyIdleRpcs" | "tooSlow" | "notTrimmed" }
   | { readonly kind: "notLinearizable" | "wrongCount" }
-  | { readonly kind: "outOfOrder" | "otherCommand"; readonly server: number; readonly index: number }
+  | {
+      readonly kind: "outOfOrder" | "otherCommand";
+      readonly server: number;
+      readonly index: number;
+    }
   | { readonly kind: "wrongValue"; readonly wrong: WrongValue };
 
 /** The sentences of the labs' testers from 2018 to 2026. The first that matches counts. */
@@ -25,7 +29,10 @@ const sentences: readonly (readonly [RegExp, Complaint["kind"]])[] = [
   [/too many (?:or few )?RPC/, "tooManyRpcs"],
   [/not trimmed|log size too large|but maxraftstate/i, "notTrimmed"],
   [/too slow|an operation takes/i, "tooSlow"],
-  [/(?:did ?n.t|never) (?:complete|finish|return)|took longer|timed? ?out|completions/i, "noAnswer"],
+  [
+    /(?:did ?n.t|never) (?:complete|finish|return)|took longer|timed? ?out|completions/i,
+    "noAnswer",
+  ],
 ];
 
 /** `output`: all that the run has printed. A wrong value takes several lines of it. */

@@ -21,11 +21,14 @@ export function unreadSnapshot(story: Story): Clues {
     const life = lifeFrom(story, boot);
     const first = life.find((note) => note.kind === "apply");
     const index = first && indexOf(first);
-    if (!first || !index || index === 1 || life.some((it) => it.kind === "load" && !isOfRaft(it))) continue;
+    if (!first || !index || index === 1 || life.some((it) => it.kind === "load" && !isOfRaft(it)))
+      continue;
     const name = story.name(boot.server);
     const text = `${name} began with index ${index}`;
     return {
-      facts: [`${name} restarted with a snapshot up to index ${index - 1}, but neither called ReadSnapshot nor received one`],
+      facts: [
+        `${name} restarted with a snapshot up to index ${index - 1}, but neither called ReadSnapshot nor received one`,
+      ],
       shown: [{ note: boot }, { note: first, text }],
     };
   }
@@ -44,7 +47,10 @@ export function erasedSnapshot(story: Story, isConcerned: (boot: Note) => boolea
     const erased = keptAt === -1 ? undefined : saves[keptAt + 1];
     if (erased === undefined) continue;
     const name = story.name(boot.server);
-    const argument = story.code.at(frameOf(erased)).flatMap(({ writes = [] }) => writes).filter((key) => key.endsWith("$1"));
+    const argument = story.code
+      .at(frameOf(erased))
+      .flatMap(({ writes = [] }) => writes)
+      .filter((key) => key.endsWith("$1"));
     return together(
       { facts: [`${name} saved an empty snapshot over its last one, and restarted without one`] },
       from(erased, argument, 0, `${name} saved an empty snapshot`),
@@ -72,14 +78,19 @@ export function sameIndex(story: Story): Clues {
 export function divergence(story: Story, isRead: (key: string) => boolean): Clues {
   const firsts = new Map<string, Note<"apply">>();
   const effectsOf = (applied: Note<"apply">) => {
-    const sets = story.wayFrom(applied).filter(
-      (it): it is Assignment =>
-        it.kind === "set" && it.owner !== "raft" && (Array.isArray(it.value) || (it.indices.length > 0 && typeof it.value === "number")),
-    );
+    const sets = story
+      .wayFrom(applied)
+      .filter(
+        (it): it is Assignment =>
+          it.kind === "set" &&
+          it.owner !== "raft" &&
+          (Array.isArray(it.value) || (it.indices.length > 0 && typeof it.value === "number")),
+      );
     return new Map(sets.map((note) => [`${note.target} ${JSON.stringify(note.indices)}`, note]));
   };
   // The end of the run or a crash may have cut the work for the last command short.
-  const isFinished = (note: Note) => story.ofGoroutine(note).findLast(({ kind }) => kind === "apply") !== note;
+  const isFinished = (note: Note) =>
+    story.ofGoroutine(note).findLast(({ kind }) => kind === "apply") !== note;
   for (const note of story.all("apply")) {
     if (!note.server || indexOf(note) === undefined || note.position < story.detailsFrom) continue;
     const slot = `${groupOf(note.server)} ${indexOf(note)}`;
@@ -89,7 +100,8 @@ export function divergence(story: Story, isRead: (key: string) => boolean): Clue
     const theirs = effectsOf(first);
     for (const [target, own] of effectsOf(note)) {
       const rival = theirs.get(target);
-      if (!rival || isEqual(rival.value, own.value) || !story.siteOf(own)?.writes?.some(isRead)) continue;
+      if (!rival || isEqual(rival.value, own.value) || !story.siteOf(own)?.writes?.some(isRead))
+        continue;
       if (!isFinished(first) || !isFinished(note)) continue;
       const [name, otherName] = [own, rival].map(({ server }) => story.name(server));
       const fact = `after index ${indexOf(note)}, ${targetOf(own)} is ${shown(own.value)} at ${name}, but ${shown(rival.value)} at ${otherName}`;
@@ -108,15 +120,28 @@ export function lastCompaction(story: Story): Clues {
     .toSorted((a, b) => (madeBy(a)?.position ?? 0) - (madeBy(b)?.position ?? 0));
   if (!boot?.server) return {};
   const made = madeBy(boot);
-  const recent = lately(story, story.of(boot.server).findLast(({ kind }) => kind === "apply") ?? boot);
+  const recent = lately(
+    story,
+    story.of(boot.server).findLast(({ kind }) => kind === "apply") ?? boot,
+  );
   const inRaft = made ? story.wayFrom(made) : [];
   const save = inRaft.find(({ kind }) => kind === "save");
   const last = story.of(boot.server).findLast((note) => note.kind === "save");
   return together(
     { facts: made ? [] : [`the service of ${story.name(boot.server)} has never called Snapshot`] },
     made && { shown: [{ note: made }] },
-    near(skipsAmong(story, recent.concat(story.wayFrom(recent.at(-1) ?? boot)), (key) => key === "Snapshot()")),
-    near(save ? inRaft.filter((it) => it.kind === "set" && it.owner === "raft") : skipsAmong(story, inRaft, (key) => key === "Save()")),
+    near(
+      skipsAmong(
+        story,
+        recent.concat(story.wayFrom(recent.at(-1) ?? boot)),
+        (key) => key === "Snapshot()",
+      ),
+    ),
+    near(
+      save
+        ? inRaft.filter((it) => it.kind === "set" && it.owner === "raft")
+        : skipsAmong(story, inRaft, (key) => key === "Save()"),
+    ),
     near(last ? [last] : [], 2),
   );
 }

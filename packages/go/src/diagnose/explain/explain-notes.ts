@@ -54,14 +54,19 @@ export function explainNotes(
 export function explained(evidence: Evidence, complaint: Complaint, output = ""): RunFailure {
   const { story, failure } = evidence;
   const isStandstill = complaint.kind === "noProgress" || complaint.kind === "noAnswer";
-  const follow = ({ starts = [], values = [] }: Clues) => goBack(story, starts, values, isStandstill);
+  const follow = ({ starts = [], values = [] }: Clues) =>
+    goBack(story, starts, values, isStandstill);
   const seen = cluesFor(complaint, evidence);
   // These count only if the failed check depends on what they have damaged.
   const first = follow(seen);
   const isRead = (key: Key) => keysRead(story, first).some((each) => overlap(each, key));
-  const isOnWay = ({ server }: Note) => [...first.reached.keys()].some((it) => isSame(it.server, server));
+  const isOnWay = ({ server }: Note) =>
+    [...first.reached.keys()].some((it) => isSame(it.server, server));
   const isOfState = !isStandstill && failure.kind !== "violation" && first.reached.size > 0;
-  const damage = together(erasedSnapshot(story, isOnWay), isOfState ? divergence(story, isRead) : {});
+  const damage = together(
+    erasedSnapshot(story, isOnWay),
+    isOfState ? divergence(story, isRead) : {},
+  );
   const clues = together(damage, seen);
   const way = damage.starts?.length ? follow(clues) : first;
   const { steps, added } = chosen(story, clues, way);
@@ -69,7 +74,11 @@ export function explained(evidence: Evidence, complaint: Complaint, output = "")
     const [, field, type] = /field (\w+) of (\w+)/.exec(line) ?? [];
     return field === undefined || isRead(`${type}.${field}`);
   });
-  const facts = [...(clues.facts ?? []), ...added.flatMap((each) => remarksOn(story, each)), ...complaints];
+  const facts = [
+    ...(clues.facts ?? []),
+    ...added.flatMap((each) => remarksOn(story, each)),
+    ...complaints,
+  ];
   if (!clues.sentence && facts.length + steps.length === 0) return failure;
   const { place: reported, reason, statements: [said, ...others] = [reason], ...rest } = failure;
   const known = failure.explanation ?? { sentence: said!, facts: others };
@@ -78,18 +87,28 @@ export function explained(evidence: Evidence, complaint: Complaint, output = "")
   const group = isOfCluster && label && story.hasGroups ? `In ${groupOf(label)}, ` : "";
   // A violation is found where a message is sent or received, which may be in the tester.
   const closest = failure.kind === "violation" && added[0] && frameOf(added[0].note);
-  const place = closest ? callText(closest) : reported && !isTesterFile(reported.split(":")[0]!) && reported;
+  const place = closest
+    ? callText(closest)
+    : reported && !isTesterFile(reported.split(":")[0]!) && reported;
   const explanation = {
     sentence: clues.sentence ?? group + known.sentence,
     facts: [...new Set([...facts, ...(clues.sentence && isOfCluster ? [] : known.facts)])],
     steps,
   };
-  return { ...rest, reason, ...(failure.statements && { statements: failure.statements }), ...(place && { place }), explanation };
+  return {
+    ...rest,
+    reason,
+    ...(failure.statements && { statements: failure.statements }),
+    ...(place && { place }),
+    explanation,
+  };
 }
 
 function keysRead(story: Story, { reached }: WayBack): readonly Key[] {
   const all = [...reached.values()];
-  return all.flatMap(({ note, keys }) => [...keys, ...(siteFor(story, note, undefined)?.reads ?? [])]).filter(isField);
+  return all
+    .flatMap(({ note, keys }) => [...keys, ...(siteFor(story, note, undefined)?.reads ?? [])])
+    .filter(isField);
 }
 
 /** Returns the steps of the clues and of the most telling notes, which are `added`, in order. */
@@ -108,7 +127,11 @@ function chosen(story: Story, clues: Clues, { reached, telling }: WayBack) {
     // The clues must not take all the room.
     if (rows.length >= Math.max(mostSteps, rows.length - added.length + 2)) break;
     const step = stepOf(story, note, [...keys]);
-    const isTold = rows.some((row) => row.step.text === step.text || (note.kind === "set" && note.owner === "local" && row.step.place === step.place));
+    const isTold = rows.some(
+      (row) =>
+        row.step.text === step.text ||
+        (note.kind === "set" && note.owner === "local" && row.step.place === step.place),
+    );
     if (isTold || shown.some((it) => it.note === note)) continue;
     rows.push({ step, position: note.position });
     added.push(each);
@@ -122,12 +145,16 @@ function chosen(story: Story, clues: Clues, { reached, telling }: WayBack) {
 function remarksOn(story: Story, { note, keys, outdates }: Reached): readonly string[] {
   const name = story.name(note.server);
   if (outdates && note.kind === "set")
-    return [`${name} changed ${targetOf(note)} after the check at ${lineOf(frameOf(outdates)!)}, before it had acted on that`];
+    return [
+      `${name} changed ${targetOf(note)} after the check at ${lineOf(frameOf(outdates)!)}, before it had acted on that`,
+    ];
   if (note.kind !== "save" && note.kind !== "snapshot") return [];
   const saved = savedBy(story, note);
   const lost = [...keys].filter((key) => isField(key) && !saved.some((it) => overlap(it, key)));
   const what = note.kind === "save" ? "saves" : "puts into its snapshots";
-  return saved.length > 0 && lost[0] ? [`${nameOf(story, note, lost[0])} is not among what ${name} ${what}`] : [];
+  return saved.length > 0 && lost[0]
+    ? [`${nameOf(story, note, lost[0])} is not among what ${name} ${what}`]
+    : [];
 }
 
 /** Returns the goroutines of each process whose stacks are in a text. */

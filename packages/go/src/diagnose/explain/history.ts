@@ -16,8 +16,8 @@ import type { Struct, Value } from "../../notes/notes.ts";
 import { type Clues, together } from "./clues.ts";
 import type { Requests } from "./operations.ts";
 import type { Story } from "./story.ts";
-import { lifeOf } from "./wrong-values.ts";
 import { isStruct } from "./values.ts";
+import { lifeOf } from "./wrong-values.ts";
 
 export function contradictionIn(story: Story, requests: Requests): Clues {
   const history = story.all("history").at(-1)?.operations;
@@ -91,9 +91,13 @@ function explain<State, Input extends StringStoreInput | VersionedStoreInput, Ou
     ({ client, text, callMs, returnMs }) =>
       `client ${client}, from ${time(callMs)} to ${time(returnMs)} s: ${text}`,
   );
-  const inputs = few.map(({ callMs, client }) => part.find((it) => it.callMs === callMs && it.client === client)!);
+  const inputs = few.map(
+    ({ callMs, client }) => part.find((it) => it.callMs === callMs && it.client === client)!,
+  );
   // The tester takes the time just before it calls the clerk, but may count from its own start.
-  const offsetMs = (requests.operations.find(({ begin }) => !begin.server)?.begin.atMs ?? 0) - Math.min(...operations.map(({ callMs }) => callMs));
+  const offsetMs =
+    (requests.operations.find(({ begin }) => !begin.server)?.begin.atMs ?? 0) -
+    Math.min(...operations.map(({ callMs }) => callMs));
   const find = (operation: Operation<Input, Output> | undefined) => {
     if (operation === undefined) return undefined;
     const { input, callMs } = operation;
@@ -101,10 +105,16 @@ function explain<State, Input extends StringStoreInput | VersionedStoreInput, Ou
     const apart = ({ begin }: Requests["operations"][number]) =>
       Math.min(Math.abs(begin.atMs - callMs), Math.abs(begin.atMs - callMs - offsetMs));
     return requests.operations
-      .filter(({ begin }) => (begin.method === "Get") === (input.type === "get") && texts.every((it) => begin.args.includes(it)))
+      .filter(
+        ({ begin }) =>
+          (begin.method === "Get") === (input.type === "get") &&
+          texts.every((it) => begin.args.includes(it)),
+      )
       .toSorted((a, b) => apart(a) - apart(b))[0];
   };
-  const [write, read] = [false, true].map((isRead) => find(inputs.findLast(({ input }) => (input.type === "get") === isRead)));
+  const [write, read] = [false, true].map((isRead) =>
+    find(inputs.findLast(({ input }) => (input.type === "get") === isRead)),
+  );
   const life = lifeOf(story, write, read);
   return together({ sentence: `${sentence}.` }, life, { facts });
 }

@@ -19,7 +19,9 @@ export function explainGo(
   if ("index" in complaint) {
     const delivery = entries
       .filter(isDelivery)
-      .findLast(({ server, detail }) => server === complaint.server && detail.index === complaint.index);
+      .findLast(
+        ({ server, detail }) => server === complaint.server && detail.index === complaint.index,
+      );
     if (delivery?.detail.isKilled) return { ...result, failure: late(failure, delivery, entries) };
     const isOutOfOrder = delivery && complaint.kind === "outOfOrder";
     return isOutOfOrder ? { ...result, failure: outOfOrder(failure, delivery, entries) } : result;
@@ -29,10 +31,17 @@ export function explainGo(
   const hangs = outcome === "timeout" && last.atMs > 1000 * (result.seconds - 1);
   const hasNoProgress = kind === "noProgress" || (hangs && failure.kind !== "deadlock");
   const symptom = kind === "tooManyBytes" || kind === "tooManyIdleRpcs" ? { kind } : undefined;
-  const aspect = hasNoProgress ? "progress" : symptom || kind === "tooManyRpcs" ? "economy" : undefined;
+  const aspect: RunFailure["aspect"] = hasNoProgress
+    ? "progress"
+    : symptom || kind === "tooManyRpcs"
+      ? "economy"
+      : undefined;
   if (kind !== "violation" && (aspect === undefined || !isComplete)) return result;
   const about = { ...(aspect && { aspect }), ...(symptom && { symptom }) } as const;
-  const explanation = explain({ event: last.event, atMs: last.atMs, ...failure, ...about }, entries);
+  const explanation = explain(
+    { event: last.event, atMs: last.atMs, ...failure, ...about },
+    entries,
+  );
   return explanation === undefined ? result : { ...result, failure: { ...failure, explanation } };
 }
 
@@ -54,7 +63,12 @@ function messageOf({ detail: { index, isSnapshot } }: Delivery): string {
   return isSnapshot ? `the snapshot up to index ${index}` : `index ${index}`;
 }
 
-const stepOf = ({ event, atMs }: TraceEntry, server: number, text: string) => ({ event, atMs, server, text });
+const stepOf = ({ event, atMs }: TraceEntry, server: number, text: string) => ({
+  event,
+  atMs,
+  server,
+  text,
+});
 
 /** Testers take what a killed server delivers for a message of its successor. */
 function late(failure: RunFailure, delivery: Delivery, entries: readonly TraceEntry[]): RunFailure {
@@ -66,7 +80,11 @@ function late(failure: RunFailure, delivery: Delivery, entries: readonly TraceEn
     facts: [],
     steps: [
       ...changes.map((entry) => stepOf(entry, server, entry.text)),
-      stepOf(delivery, server, `the killed instance of S${server} delivered ${messageOf(delivery)}`),
+      stepOf(
+        delivery,
+        server,
+        `the killed instance of S${server} delivered ${messageOf(delivery)}`,
+      ),
     ],
   };
   const cause = `${failure.cause} (from the killed instance of the server)`;
@@ -74,7 +92,11 @@ function late(failure: RunFailure, delivery: Delivery, entries: readonly TraceEn
 }
 
 /** States what a server had delivered before, unless the delivery follows that. */
-function outOfOrder(failure: RunFailure, delivery: Delivery, entries: readonly TraceEntry[]): RunFailure {
+function outOfOrder(
+  failure: RunFailure,
+  delivery: Delivery,
+  entries: readonly TraceEntry[],
+): RunFailure {
   const { server, event, detail } = delivery;
   const start = restartsBefore(delivery, entries).at(-1);
   const own = entries.filter(
@@ -88,8 +110,11 @@ function outOfOrder(failure: RunFailure, delivery: Delivery, entries: readonly T
       packet?.kind === "arrival" && packet.fields.lastIncludedIndex === detail.index - 1,
   );
   const snapshot = `the snapshot up to index ${detail.index - 1}`;
-  const isDelivered = deliveries.some((each) => each.detail.isSnapshot && each.detail.index === detail.index - 1);
-  const facts = hasArrived && !isDelivered ? [`it had received ${snapshot}, but not delivered it`] : [];
+  const isDelivered = deliveries.some(
+    (each) => each.detail.isSnapshot && each.detail.index === detail.index - 1,
+  );
+  const facts =
+    hasArrived && !isDelivered ? [`it had received ${snapshot}, but not delivered it`] : [];
   const steps = deliveries
     .slice(-2)
     .map((each) => stepOf(each, server, `S${server} delivered ${messageOf(each)}`));

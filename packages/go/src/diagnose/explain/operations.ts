@@ -72,7 +72,9 @@ export const operationText = ({ begin }: Operation): string =>
 
 /** Returns the assignment that has stored a command's value: it has the key or the value. */
 export function writeOf(story: Story, applied: Note<"apply">): Assignment | undefined {
-  const texts = leavesOf(applied.message.Command ?? null).filter((it) => typeof it === "string" && it);
+  const texts = leavesOf(applied.message.Command ?? null).filter(
+    (it) => typeof it === "string" && it,
+  );
   const way = story.wayFrom(applied);
   // A service may copy its keys when it makes a snapshot.
   const isOfSnapshot = ({ callers }: Note) =>
@@ -87,5 +89,7 @@ export function writeOf(story: Story, applied: Note<"apply">): Assignment | unde
         (isLasting(note) && /\.val/i.test(note.target) && texts.includes(note.value))),
   );
   // The id of a clerk may be a text, too.
-  return writes.find(({ value }) => typeof value !== "number" && typeof value !== "boolean") ?? undefined;
+  return (
+    writes.find(({ value }) => typeof value !== "number" && typeof value !== "boolean") ?? undefined
+  );
 }

@@ -8,7 +8,11 @@ import { lifeOf } from "./wrong-values.ts";
 export function wrongCount(story: Story, { operations }: Requests): Clues {
   const puts = operations.filter(({ begin, end }) => begin.method === "Put" && end);
   const errorOf = ({ end }: Operation) => end!.results[0];
-  const versionOf = ({ begin: { args: [key, , version] } }: Operation) => contentOf([key!, version!]);
+  const versionOf = ({
+    begin: {
+      args: [key, , version],
+    },
+  }: Operation) => contentOf([key!, version!]);
   const done = new Map<string, Operation>();
   for (const put of puts.filter((each) => errorOf(each) === "OK")) {
     const other = done.get(versionOf(put));
@@ -19,11 +23,16 @@ export function wrongCount(story: Story, { operations }: Requests): Clues {
   // A Put has taken effect if a Get has returned its value with the next version.
   const read = new Set(
     operations.flatMap(({ begin, end }) =>
-      begin.method === "Get" && end ? contentOf([begin.args[0]!, end.results[0]!, Number(end.results[1]) - 1]) : [],
+      begin.method === "Get" && end
+        ? contentOf([begin.args[0]!, end.results[0]!, Number(end.results[1]) - 1])
+        : [],
     ),
   );
-  const isOnly = (put: Operation) => puts.every((it) => it === put || contentOf(it.begin.args) !== contentOf(put.begin.args));
-  const put = puts.find((it) => errorOf(it) === "ErrVersion" && read.has(contentOf(it.begin.args)) && isOnly(it));
+  const isOnly = (put: Operation) =>
+    puts.every((it) => it === put || contentOf(it.begin.args) !== contentOf(put.begin.args));
+  const put = puts.find(
+    (it) => errorOf(it) === "ErrVersion" && read.has(contentOf(it.begin.args)) && isOnly(it),
+  );
   if (put === undefined) return {};
   const sentence = `${operationText(put)} took effect, but returned ErrVersion.`;
   const decisions = story.wayTo(put.end!).filter(({ kind }) => kind === "test");

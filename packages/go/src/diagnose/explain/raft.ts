@@ -8,7 +8,16 @@ import { type Clues, type Evidence, from, keysIn, near, together } from "./clues
 import { type Assignment, isLasting, keysOf, lately, savedBy, skipsAmong } from "./state.ts";
 import { type Step, targetOf } from "./steps.ts";
 import { framesOf, groupOf, isOfRaft, methodOf, type Story } from "./story.ts";
-import { contentOf, fieldsOf, indexOf, isEqual, isStruct, listed, seconds, shown } from "./values.ts";
+import {
+  contentOf,
+  fieldsOf,
+  indexOf,
+  isEqual,
+  isStruct,
+  listed,
+  seconds,
+  shown,
+} from "./values.ts";
 
 /** The fields of a request that an invariant has read. Others concern its being sent at all. */
 const readByCheck: Partial<Record<Symptom["kind"], RegExp>> = {
@@ -23,9 +32,13 @@ const readByCheck: Partial<Record<Symptom["kind"], RegExp>> = {
 const aboutLogs = /^(?:prev?|last).*(?:index|idx)|^last.*term/i;
 
 /** Returns the label of a server in the cluster whose trace was recorded. */
-export function labelOf({ story, entries }: Evidence, me: number | undefined): ServerLabel | undefined {
+export function labelOf(
+  { story, entries }: Evidence,
+  me: number | undefined,
+): ServerLabel | undefined {
   const { detail } = entries.find((entry) => entry.detail?.kind === "request") ?? {};
-  const call = detail?.kind === "request" && story.all("call").find((it) => it.call === detail.call);
+  const call =
+    detail?.kind === "request" && story.all("call").find((it) => it.call === detail.call);
   const like = call ? call.server : story.hasGroups ? null : story.all("boot")[0]?.server;
   return like && me !== undefined ? [like[0], like[1], me, false] : undefined;
 }
@@ -44,7 +57,10 @@ export function ofTrace(evidence: Evidence): Clues {
       const { detail } = entries.findLast((it) => it.event === event && it.server === server) ?? {};
       const label = labelOf(evidence, server);
       const distance = i === steps.length - 1 ? 0 : 0.7;
-      const rpc = detail && "call" in detail ? story.rpcOf(story.all("call").find((it) => it.call === detail.call)) : undefined;
+      const rpc =
+        detail && "call" in detail
+          ? story.rpcOf(story.all("call").find((it) => it.call === detail.call))
+          : undefined;
       if (rpc && detail?.kind === "request") {
         const wanted = symptom ? readByCheck[symptom.kind] : aboutLogs;
         const keys = keysIn(rpc.call.message, (name) => wanted?.test(name) ?? false);
@@ -60,7 +76,10 @@ export function ofTrace(evidence: Evidence): Clues {
         );
       }
       const own = label ? story.of(label) : [];
-      const applied = detail?.kind === "apply" ? own.findLast((it) => it.kind === "apply" && it.event < event) : undefined;
+      const applied =
+        detail?.kind === "apply"
+          ? own.findLast((it) => it.kind === "apply" && it.event < event)
+          : undefined;
       if (applied?.kind === "apply" && !(detail?.kind === "apply" && detail.isKilled))
         return ofDelivery(story, applied, symptom, distance, step.text);
       const group = label && story.hasGroups && { group: label[1] };
@@ -68,16 +87,26 @@ export function ofTrace(evidence: Evidence): Clues {
       // A violation without a message has come from GetState.
       const reads = symptom && last && distance === 0 ? story.code.readsFor("GetState()") : [];
       const question = { story, hints: new Set<string>(), isStandstill: false };
-      const starts = last ? ofReads(question, { ...last, position: last.position + 1 }, reads, 0) : [];
+      const starts = last
+        ? ofReads(question, { ...last, position: last.position + 1 }, reads, 0)
+        : [];
       return { steps: [{ ...step, ...group }], starts };
     }),
   );
 }
 
 /** Shows the statement that has sent an ApplyMsg. */
-export function ofDelivery(story: Story, applied: Note<"apply">, symptom: Symptom | undefined, distance: number, text?: string): Clues {
+export function ofDelivery(
+  story: Story,
+  applied: Note<"apply">,
+  symptom: Symptom | undefined,
+  distance: number,
+  text?: string,
+): Clues {
   const isSame = (note: Note) =>
-    note.kind === "offer" && indexOf(note) === indexOf(applied) && isEqual(note.message.SnapshotIndex, applied.message.SnapshotIndex);
+    note.kind === "offer" &&
+    indexOf(note) === indexOf(applied) &&
+    isEqual(note.message.SnapshotIndex, applied.message.SnapshotIndex);
   const wanted = symptom?.kind === "stateMachineSafety" ? /^Command$/ : /Index$/;
   const keys = keysIn(applied.message, (name, value) => wanted.test(name) && !!contentOf(value));
   return from(lately(story, applied).findLast(isSame) ?? applied, keys, distance, text);
@@ -92,24 +121,43 @@ export function otherCommand(story: Story, server: ServerLabel, index: number): 
   if (first === undefined || later === undefined) return {};
   const [path, a, b] = differenceOf(first.message.Command!, later.message.Command!);
   const [name, otherName] = [first, later].map((note) => story.name(note.server));
-  const isShared = typeof a === "object" && typeof b === "object" && !isStruct(a) && !isStruct(b) && path !== "Command";
+  const isShared =
+    typeof a === "object" &&
+    typeof b === "object" &&
+    !isStruct(a) &&
+    !isStruct(b) &&
+    path !== "Command";
   const difference = isShared
     ? `${path} has other elements at ${otherName} than it had at ${name}`
     : `${path} is ${shown(a)} at ${name}, but ${shown(b)} at ${otherName}`;
   const moved = [later, first].flatMap(({ message, server }) => {
-    const given = story.all("start").filter((it) => it.leads && isInGroup(it) && isEqual(it.message, message.Command));
+    const given = story
+      .all("start")
+      .filter((it) => it.leads && isInGroup(it) && isEqual(it.message, message.Command));
     if (given.length !== 1 || given[0]!.index === index) return [];
-    return [`Start had given index ${given[0]!.index} to the command that ${story.name(server)} applied`];
+    return [
+      `Start had given index ${given[0]!.index} to the command that ${story.name(server)} applied`,
+    ];
   });
   // A service that keeps a map of a command changes the entry in the log with its next write.
-  const kept = story.wayFrom(first).filter((note) => isShared && isLasting(note) && typeof note.value === "object" && note.value);
-  return together({ facts: [...(isStruct(first.message.Command) ? [difference] : []), ...moved] }, near(kept));
+  const kept = story
+    .wayFrom(first)
+    .filter((note) => isShared && isLasting(note) && typeof note.value === "object" && note.value);
+  return together(
+    { facts: [...(isStruct(first.message.Command) ? [difference] : []), ...moved] },
+    near(kept),
+  );
 }
 
 /** Returns the innermost field in which two values differ, and its values. */
 function differenceOf(a: Value, b: Value, path = "Command"): readonly [string, Value, Value] {
-  const [name] = fieldsOf(a).find(([it, value]) => /^\p{Lu}/u.test(it) && isStruct(b) && it in b && !isEqual(value, b[it])) ?? [];
-  return name && isStruct(a) && isStruct(b) ? differenceOf(a[name]!, b[name]!, `${path}.${name}`) : [path, a, b];
+  const [name] =
+    fieldsOf(a).find(
+      ([it, value]) => /^\p{Lu}/u.test(it) && isStruct(b) && it in b && !isEqual(value, b[it]),
+    ) ?? [];
+  return name && isStruct(a) && isStruct(b)
+    ? differenceOf(a[name]!, b[name]!, `${path}.${name}`)
+    : [path, a, b];
 }
 
 /** Names what a server has assigned of its persistent state since its last save. */
@@ -123,10 +171,17 @@ export function unsaved(evidence: Evidence, me: number | undefined): Clues {
   const isPersistent = (note: Note): note is Assignment =>
     isLasting(note) && keysOf(story, note).some((key) => persistent.some((it) => overlap(it, key)));
   const since = own.slice(own.findLastIndex(({ kind }) => kind === "save" || kind === "boot"));
-  const changes = since.filter(isPersistent).filter((note) => story.occasionOf(note)?.kind !== "boot");
+  const changes = since
+    .filter(isPersistent)
+    .filter((note) => story.occasionOf(note)?.kind !== "boot");
   const last = [...new Map(changes.map((note) => [keysOf(story, note).join(), note])).values()];
   const name = story.name(answer.server);
-  const { fields } = entries.map(({ detail }) => detail).find((it) => it?.kind === "request" && it.call === answer.call) as { fields?: Record<string, unknown> } ?? {};
+  const { fields } =
+    (entries
+      .map(({ detail }) => detail)
+      .find((it) => it?.kind === "request" && it.call === answer.call) as {
+      fields?: Record<string, unknown>;
+    }) ?? {};
   if (last.length > 0)
     return together(
       { facts: [`${name} has not saved since it set ${listed(last.map(targetOf))}`] },
@@ -162,11 +217,19 @@ export function stalled(evidence: Evidence): Clues {
     const rpc = peer === undefined ? undefined : story.rpcOf(story.occasionOf(note));
     return peer === undefined || rpc?.answer?.server?.[2] === peer;
   };
-  const skips = skipsAmong(story, lately(story, last).filter((note) => note.kind === "test" && isAboutPeer(note)), isWanted);
+  const skips = skipsAmong(
+    story,
+    lately(story, last).filter((note) => note.kind === "test" && isAboutPeer(note)),
+    isWanted,
+  );
   const isWrite = (note: Note) =>
-    isLasting(note) && keysOf(story, note).some(isWanted) && (peer === undefined || note.indices[0] === peer);
+    isLasting(note) &&
+    keysOf(story, note).some(isWanted) &&
+    (peer === undefined || note.indices[0] === peer);
   const write = story.of(last.server).findLast(isWrite);
-  return together(from(skips[0]), near(skips.slice(1, 3), 1), near(write ? [write] : [], 0.3), { values: peer === undefined ? [] : [peer] });
+  return together(from(skips[0]), near(skips.slice(1, 3), 1), near(write ? [write] : [], 0.3), {
+    values: peer === undefined ? [] : [peer],
+  });
 }
 
 /** An election can begin after so long without a heartbeat. */
@@ -179,7 +242,14 @@ export function silence(story: Story, steps: readonly Note[]): Clues {
   const group = groupOf(campaign.server);
   const last = story
     .all("call")
-    .findLast((it) => it.position < campaign.position && isOfRaft(it) && !/vote/i.test(it.method) && it.server && groupOf(it.server) === group);
+    .findLast(
+      (it) =>
+        it.position < campaign.position &&
+        isOfRaft(it) &&
+        !/vote/i.test(it.method) &&
+        it.server &&
+        groupOf(it.server) === group,
+    );
   if (last === undefined || campaign.atMs - last.atMs < silenceMs) return {};
   const senders = new Set([last, ...story.before(last)].map(({ goroutine }) => goroutine));
   const go = [...story.before(last)].find(({ goroutine }) => goroutine !== last.goroutine) ?? last;
@@ -195,9 +265,14 @@ export function senders(story: Story): Clues {
   const byLine = new Map<string, Note<"call">[]>();
   for (const call of story.all("call").filter(isOfRaft)) {
     const go = story.wayTo(call).find((it) => it.kind === "go" && it.child === call.goroutine);
-    const key = `${methodOf({ call })} from ${framesOf(go ?? call).slice(0, 2).map(lineOf).join(", called at ")}`;
+    const key = `${methodOf({ call })} from ${framesOf(go ?? call)
+      .slice(0, 2)
+      .map(lineOf)
+      .join(", called at ")}`;
     byLine.get(key)?.push(call) ?? byLine.set(key, [call]);
   }
   const [text, calls] = [...byLine].toSorted((a, b) => b[1].length - a[1].length)[0] ?? [];
-  return calls ? together({ facts: [`the servers sent ${calls.length} ${text}`] }, from(calls.at(-1))) : {};
+  return calls
+    ? together({ facts: [`the servers sent ${calls.length} ${text}`] }, from(calls.at(-1)))
+    : {};
 }

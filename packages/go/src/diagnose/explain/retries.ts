@@ -18,12 +18,16 @@ export function unfinished(story: Story, { operations, attempts }: Requests): Cl
     const { server, method, message } = attempt.rpc.call;
     addTo(repeated, `${idOf(server)} ${method} ${contentOf(message)}`, attempt);
   }
-  const textOf = ([first]: readonly Attempt[]) => `${methodOf(first!.rpc)} ${messageText(first!.rpc.call.message, [])}`;
-  const isGoingOn = (all: readonly Attempt[]) => all.length >= 10 && all.at(-1)!.rpc.call.atMs > story.endMs - leastMs;
+  const textOf = ([first]: readonly Attempt[]) =>
+    `${methodOf(first!.rpc)} ${messageText(first!.rpc.call.message, [])}`;
+  const isGoingOn = (all: readonly Attempt[]) =>
+    all.length >= 10 && all.at(-1)!.rpc.call.atMs > story.endMs - leastMs;
   // A clerk that waits for a server that waits is the less telling one.
   const [found] = [
     ...[...repeated.values()].filter(isGoingOn).map((all) => ({ all, text: textOf(all) })),
-    ...operations.filter(({ end }) => !end).map((each) => ({ all: each.attempts, text: operationText(each) })),
+    ...operations
+      .filter(({ end }) => !end)
+      .map((each) => ({ all: each.attempts, text: operationText(each) })),
   ]
     .filter(({ all: [first] }) => first && first.rpc.call.atMs <= story.endMs - leastMs)
     .filter(({ all }) => isAlive(story, all.at(-1)!.rpc.call));
@@ -46,35 +50,58 @@ export function unfinished(story: Story, { operations, attempts }: Requests): Cl
 
 /** The requests of a server end with it. */
 const isAlive = (story: Story, { server, position }: Note) =>
-  !server || story.of(server).findLast(({ kind }) => kind === "boot")!?.position < position;
+  !server || story.of(server).every((note) => note.kind !== "boot" || note.position < position);
 
 /** Goes back from the answer of the server that has lately got furthest with the request. */
 function atServer(story: Story, all: readonly Attempt[]): Clues {
   const recent = all.filter(({ rpc }) => rpc.handle).slice(-15);
   const leads = ({ rpc: { handle } }: Attempt) =>
-    lately(story, handle!).some((it) => it.kind === "call" && isOfRaft(it) && !/vote/i.test(it.method));
-  const open = recent.findLast(({ rpc }) => !rpc.answer && rpc.handle!.atMs < story.endMs - leastMs);
+    lately(story, handle!).some(
+      (it) => it.kind === "call" && isOfRaft(it) && !/vote/i.test(it.method),
+    );
+  const open = recent.findLast(
+    ({ rpc }) => !rpc.answer && rpc.handle!.atMs < story.endMs - leastMs,
+  );
   const answered = recent.filter(({ rpc }) => rpc.answer);
-  const best = open ?? answered.findLast(({ start }) => start) ?? answered.findLast(leads) ?? answered.at(-1);
+  const best =
+    open ?? answered.findLast(({ start }) => start) ?? answered.findLast(leads) ?? answered.at(-1);
   if (best === undefined) return near(all.slice(-1).map(({ rpc }) => rpc.call));
   const { rpc, start, applied } = best;
   const own = story.ofGoroutine(rpc.handle!);
   const end = rpc.answer
-    ? from(rpc.answer, keysIn(rpc.answer.message, (name) => /err|wrong|status|ok|succ/i.test(name)))
-    : from(own.findLast(frameOf), [], 0, `${story.name(rpc.handle!.server)} got this far with the request`);
-  const returned = rpc.return ? story.wayFrom(rpc.return).filter(({ kind }) => kind === "test") : [];
+    ? from(
+        rpc.answer,
+        keysIn(rpc.answer.message, (name) => /err|wrong|status|ok|succ/i.test(name)),
+      )
+    : from(
+        own.findLast(frameOf),
+        [],
+        0,
+        `${story.name(rpc.handle!.server)} got this far with the request`,
+      );
+  const returned = rpc.return
+    ? story.wayFrom(rpc.return).filter(({ kind }) => kind === "test")
+    : [];
   const refused = together(end, near(returned.slice(0, 1), 2));
   if (start === undefined) return refused;
   const name = story.name(start.server);
   if (applied === undefined) {
     const last = story.notes.findLast(({ server }) => isSame(server, start.server))!;
     const skips = skipsAmong(story, lately(story, last), (key) => key === "apply()");
-    const facts = [`${name} got index ${start.index} for it from Start, but has not received that index`];
+    const facts = [
+      `${name} got index ${start.index} for it from Start, but has not received that index`,
+    ];
     return together({ facts }, near(skips), near(rpc.answer ? [rpc.answer] : [], 2));
   }
   const which = isEqual(applied.message.Command, start.message) ? "it" : "another command";
   const after = seconds(Math.max(0, applied.atMs - start.atMs));
   const text = `${name} received ${which} at index ${start.index}, ${after} after Start`;
-  const decisions = story.wayFrom(applied).filter((note) => note.kind === "test" && !/state|snapshot|kill/i.test(note.text));
-  return together({ shown: [{ note: applied, text }] }, refused, near(decisions.slice(-3).toReversed(), 0.5));
+  const decisions = story
+    .wayFrom(applied)
+    .filter((note) => note.kind === "test" && !/state|snapshot|kill/i.test(note.text));
+  return together(
+    { shown: [{ note: applied, text }] },
+    refused,
+    near(decisions.slice(-3).toReversed(), 0.5),
+  );
 }

@@ -7,7 +7,16 @@ import { lastCompaction, sameIndex, unreadSnapshot } from "./damage.ts";
 import { contradictionIn } from "./history.ts";
 import { requestsIn } from "./operations.ts";
 import { wrongCount } from "./puts.ts";
-import { labelOf, ofDelivery, ofTrace, otherCommand, senders, silence, stalled, unsaved } from "./raft.ts";
+import {
+  labelOf,
+  ofDelivery,
+  ofTrace,
+  otherCommand,
+  senders,
+  silence,
+  stalled,
+  unsaved,
+} from "./raft.ts";
 import { unfinished } from "./retries.ts";
 import { whereTimeGoes } from "./slowness.ts";
 import { applyText } from "./steps.ts";
@@ -32,7 +41,11 @@ export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
       const traced = ofTrace(evidence);
       const waits = silence(story, traced.shown?.map(({ note }) => note) ?? []);
       // Nothing else happens at a server that is stuck.
-      if (stuck.steps?.length) return together(stuck, { steps: [], facts: unfinished(story, requests).facts?.slice(0, 1) ?? [] });
+      if (stuck.steps?.length)
+        return together(stuck, {
+          steps: [],
+          facts: unfinished(story, requests).facts?.slice(0, 1) ?? [],
+        });
       return together(traced, waits, stalled(evidence), unfinished(story, requests));
     }
     case "tooManyRpcs":
@@ -58,7 +71,9 @@ export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
   if (damaged.facts?.length) return damaged;
   // A test checks what it has been told last.
   const last = story.notes.findLast(
-    (note) => (note.kind === "end" && !note.server) || (note.kind === "start" && note.callers.some(({ file }) => file.endsWith("_test.go"))),
+    (note) =>
+      (note.kind === "end" && !note.server) ||
+      (note.kind === "start" && note.callers.some(({ file }) => file.endsWith("_test.go"))),
   );
   const pending = unfinished(story, requests);
   if (pending.facts?.length || last === undefined || last.atMs < story.endMs - 1000) return pending;
@@ -83,8 +98,13 @@ function ofCommand(evidence: Evidence, me: number, index: number): Clues {
   const { story, failure } = evidence;
   const server = labelOf(evidence, me);
   if (failure.explanation || server === undefined) return ofTrace(evidence);
-  const applied = story.of(server).findLast((note): note is Note<"apply"> => note.kind === "apply" && indexOf(note) === index);
-  return together(otherCommand(story, server, index), applied && ofDelivery(story, applied, { kind: "stateMachineSafety" }, 0));
+  const applied = story
+    .of(server)
+    .findLast((note): note is Note<"apply"> => note.kind === "apply" && indexOf(note) === index);
+  return together(
+    otherCommand(story, server, index),
+    applied && ofDelivery(story, applied, { kind: "stateMachineSafety" }, 0),
+  );
 }
 
 /** The statement that has crashed has no note, so one is made up from its stack. */
@@ -104,7 +124,13 @@ function ofCrash({ story }: Evidence, [process, crashed]: NonNullable<Evidence["
   const occasion = story.occasionOf(starts[0]!.note);
   const rpc = story.rpcOf(occasion);
   const when =
-    occasion?.kind === "apply" ? ` at ${applyText(occasion)}`
-    : rpc ? ` ${occasion?.kind === "handle" ? "in" : "after a reply to"} ${methodOf(rpc)}` : "";
-  return { starts, shown: [{ note: starts[0]!.note, text: `${story.name(server)} failed${when}` }] };
+    occasion?.kind === "apply"
+      ? ` at ${applyText(occasion)}`
+      : rpc
+        ? ` ${occasion?.kind === "handle" ? "in" : "after a reply to"} ${methodOf(rpc)}`
+        : "";
+  return {
+    starts,
+    shown: [{ note: starts[0]!.note, text: `${story.name(server)} failed${when}` }],
+  };
 }

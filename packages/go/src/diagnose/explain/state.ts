@@ -22,7 +22,11 @@ const writers = new WeakMap<readonly Note[], Map<Key, readonly Note[]>>();
 export function historyOf(story: Story, before: Note, key: Key): readonly Note[] {
   const own = story.of(before.server);
   const byKey = writers.get(own) ?? writers.set(own, new Map()).get(own)!;
-  if (!byKey.has("")) byKey.set("", own.filter(({ kind }) => kind === "set" || kind === "boot"));
+  if (!byKey.has(""))
+    byKey.set(
+      "",
+      own.filter(({ kind }) => kind === "set" || kind === "boot"),
+    );
   const writes = (note: Note) =>
     note.kind !== "set" || keysOf(story, note).some((it) => !isPassing(it) && overlap(it, key));
   if (!byKey.has(key)) byKey.set(key, byKey.get("")!.filter(writes));
@@ -69,7 +73,9 @@ export function snapshotWithout(story: Story, at: Note, key: Key): Note<"apply">
     note.kind === "set" && note.owner === "object" && story.occasionOf(note)?.kind === "apply";
   if (snapshot === undefined || snapshot.position < story.detailsFrom) return undefined;
   const way = story.wayFrom(snapshot);
-  const isRestored = since.some(({ position }) => position > snapshot.position && position <= way.at(-1)!?.position);
+  const isRestored = since.some(
+    ({ position }) => position > snapshot.position && position <= (way.at(-1)?.position ?? 0),
+  );
   return !isRestored && since.slice(-20).some(isForCommand) ? snapshot : undefined;
 }
 

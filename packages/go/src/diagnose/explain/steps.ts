@@ -50,7 +50,10 @@ export function linesOf(story: Story, note: Note, keys: readonly Key[]): readonl
   if (note.kind !== "answer") return framesOf(note);
   const last = story.wayTo(note).filter(frameOf);
   const outermost = Math.min(...last.map((each) => framesOf(each).length));
-  return last.filter((each) => framesOf(each).length === outermost).map((each) => frameOf(each)!).slice(0, 1);
+  return last
+    .filter((each) => framesOf(each).length === outermost)
+    .map((each) => frameOf(each)!)
+    .slice(0, 1);
 }
 
 function did(story: Story, note: Note, keys: readonly Key[]): string {
@@ -79,7 +82,13 @@ function did(story: Story, note: Note, keys: readonly Key[]): string {
       return "saved for the last time before its crash";
     case "boot": {
       const isSet = (key: Key) =>
-        story.wayFrom(note).some((each) => each.kind === "set" && historyOf(story, { ...each, position: each.position + 1 }, key).at(-1) === each);
+        story
+          .wayFrom(note)
+          .some(
+            (each) =>
+              each.kind === "set" &&
+              historyOf(story, { ...each, position: each.position + 1 }, key).at(-1) === each,
+          );
       return `restarted${field && !isSet(field) ? `, and did not restore ${nameOf(story, note, field)}` : ""}`;
     }
     default:
@@ -89,13 +98,15 @@ function did(story: Story, note: Note, keys: readonly Key[]): string {
 
 /** Leaves out the group if it is that of the step. */
 function nameBeside(story: Story, { server }: Note, own: Note): string {
-  const isNear = server && own.server && isSame([server[0], server[1], own.server[2], false], own.server);
+  const isNear =
+    server && own.server && isSame([server[0], server[1], own.server[2], false], own.server);
   return isNear ? `S${server[2]}` : story.name(server);
 }
 
 /** Returns a field as the code spells it: `kv.lastSeq` for `KVServer.lastSeq`. */
 export function nameOf(story: Story, note: Note, key: Key): string {
-  const isOwn = (each: Note): each is Assignment => each.kind === "set" && keysOf(story, each).includes(key);
+  const isOwn = (each: Note): each is Assignment =>
+    each.kind === "set" && keysOf(story, each).includes(key);
   const like = story.of(note.server).find(isOwn);
   return like?.target.replace(/(?:\[[^[]*\])+$/, "") ?? key;
 }
@@ -143,7 +154,9 @@ export function applyText(note: Note<"apply" | "offer">): string {
 export function messageText(message: Value, keys: readonly Key[]): string {
   const asked = keys.filter(isPassing).map(partsOf);
   const fields = structsIn(message).flatMap((struct) =>
-    fieldsOf(struct).filter(([name]) => asked.some(([type, field]) => type === struct["#type"] && field === name)),
+    fieldsOf(struct).filter(([name]) =>
+      asked.some(([type, field]) => type === struct["#type"] && field === name),
+    ),
   );
   if (fields.length > 0) return structText(fields);
   return contentOf(message) === "" ? structText(fieldsOf(message)) : shown(message);

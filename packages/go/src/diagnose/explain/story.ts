@@ -42,7 +42,10 @@ export class Story {
       if (note.kind === "go") this.#parents.set(`${note.process}.${note.child}`, note);
     }
     this.code = new Code(this.all("code"));
-    const labels = [...this.all("boot").flatMap(({ server }) => (server ? [server] : [])), ...others];
+    const labels = [
+      ...this.all("boot").flatMap(({ server }) => (server ? [server] : [])),
+      ...others,
+    ];
     this.hasGroups = new Set(labels.map(groupOf)).size > 1;
     this.#joinRpcs();
   }
@@ -53,7 +56,8 @@ export class Story {
     const handled = new Map<string, Rpc | undefined>();
     for (const note of this.notes) {
       if (!("call" in note)) continue;
-      if (note.kind === "call") waiting.add(byNumber.set(note.call, { call: note }).get(note.call)!);
+      if (note.kind === "call")
+        waiting.add(byNumber.set(note.call, { call: note }).get(note.call)!);
       let rpc = byNumber.get(note.call);
       // The tester of 2026 passes the request of a clerk to a process without its number.
       if (note.kind === "handle" && note.call === 0)
@@ -116,7 +120,8 @@ export class Story {
   /** Returns the message that a goroutine was dealing with, or the start of its server. */
   occasionOf(note: Note): Receipt | undefined {
     const last = this.wayTo(note).at(-1);
-    if (last === undefined || !isReceipt(last) || last.goroutine !== note.goroutine) return undefined;
+    if (last === undefined || !isReceipt(last) || last.goroutine !== note.goroutine)
+      return undefined;
     // A goroutine with a loop goes on to other work.
     return last.kind === "handle" || note.atMs - last.atMs <= 10 ? last : undefined;
   }
@@ -148,7 +153,8 @@ export const goroutineOf = ({ process, goroutine }: Pick<Note, "process" | "goro
 export const idOf = (server: ServerLabel | null): string =>
   server ? `${server[0]} ${server[1]} ${server[2]}` : "no server";
 
-export const isSame = (a: ServerLabel | null, b: ServerLabel | null): boolean => idOf(a) === idOf(b);
+export const isSame = (a: ServerLabel | null, b: ServerLabel | null): boolean =>
+  idOf(a) === idOf(b);
 
 export function groupOf([kind, group]: ServerLabel): string {
   return group === 0 ? kind : `group ${group}`;

@@ -33,7 +33,9 @@ export function whoIsStuck({ story, processes, usual }: Evidence): Clues {
   // Many goroutines wait for the same one. The longest chain stands for them.
   const byRoot = new Map<string, WaitChain[]>();
   for (const chain of chains) addTo(byRoot, lineOf(chain.links.at(-1)!), chain);
-  const told = [...byRoot.values()].slice(0, 2).filter(([chain], i) => i === 0 || !chains[0]!.links.includes(chain!.links[0]!));
+  const told = [...byRoot.values()]
+    .slice(0, 2)
+    .filter(([chain], i) => i === 0 || !chains[0]!.links.includes(chain!.links[0]!));
   const endMs = Math.max(story.endMs, ...chains.map(({ links }) => links[0]!.waitedMs));
   const stepOf = (each: Goroutine, text: string): Step => {
     const atMs = endMs - each.waitedMs;
@@ -49,17 +51,24 @@ export function whoIsStuck({ story, processes, usual }: Evidence): Clues {
   const steps = told.flatMap(([chain]) =>
     chain!.links.map((each, i, links) => {
       const before = links[i - 1];
-      const role = !before ? "" : before.holders.length > 0 ? `, with the lock of ${holderOf(before).line}` : ", instead of receiving";
+      const role = !before
+        ? ""
+        : before.holders.length > 0
+          ? `, with the lock of ${holderOf(before).line}`
+          : ", instead of receiving";
       return stepOf(each, `began to wait ${purposeOf(each)}${role}`);
     }),
   );
   const facts = told.map((same) => {
     const { links, end, other } = same[0]!;
     const last = links.at(-1)!;
-    const names = same.map((it) => it.links.at(-1)!.server).map((it) => (it ? story.name(it) : "a goroutine"));
+    const names = same
+      .map((it) => it.links.at(-1)!.server)
+      .map((it) => (it ? story.name(it) : "a goroutine"));
     const verb = new Set(names).size > 1 ? "have" : "has";
     const start = `${listed(names.toSorted())} ${verb} waited ${purposeOf(last)} for ${seconds(last.waitedMs)}`;
-    if (last.holders.length === 0) return end === "ended" ? `${start}; its last receiver has ended` : start;
+    if (last.holders.length === 0)
+      return end === "ended" ? `${start}; its last receiver has ended` : start;
     const taken = `took it at ${holderOf(last).line}`;
     if (end === "ended") return `${start}; a goroutine ${taken}, and ended without Unlock`;
     if (end === "itself") return `${start}; the same goroutine ${taken}`;

@@ -2,7 +2,13 @@
 import type { Note, Value } from "../../notes/notes.ts";
 import { differenceText, occurrences, type WrongValue } from "../output/wrong-value.ts";
 import { type Clues, from, keysIn, near, together } from "./clues.ts";
-import { type Attempt, type Operation, operationText, type Requests, writeOf } from "./operations.ts";
+import {
+  type Attempt,
+  type Operation,
+  operationText,
+  type Requests,
+  writeOf,
+} from "./operations.ts";
 import { keysOf, skipsAmong } from "./state.ts";
 import { groupOf, isSame, type Story } from "./story.ts";
 import { contentOf, indexOf, isEqual, leavesOf, listed, shown } from "./values.ts";
@@ -26,10 +32,12 @@ export function wrongValue(story: Story, requests: Requests, wrong: WrongValue):
   const count = occurrences(received, part);
   const times = count > 2 ? `${count} times` : "twice";
   const states = { order: "is out of order", twice: `occurs ${times}` };
-  const state = states[difference as "order"] ?? (count === 0 ? "is missing" : "should not be in the value");
+  const state =
+    states[difference as "order"] ?? (count === 0 ? "is missing" : "should not be in the value");
   // Another round of the test may have written the same text to the same key, or another key has it.
   const writes = requests.operations.filter(({ begin }) => begin.args.includes(part));
-  const write = writes.findLast(({ begin }) => values.every((it) => begin.args.includes(it))) ?? writes.at(-1);
+  const write =
+    writes.findLast(({ begin }) => values.every((it) => begin.args.includes(it))) ?? writes.at(-1);
   return together({ sentence: `${shown(part)} ${state}.` }, lifeOf(story, write, read));
 }
 
@@ -52,7 +60,8 @@ function wrongPart({ operations }: Requests, { expected = "", received, differen
 }
 
 /** The last answer is the one with which the clerk was content. */
-const acceptedBy = ({ attempts }: Operation) => attempts.findLast(({ rpc }) => rpc.return?.hasReply);
+const acceptedBy = ({ attempts }: Operation) =>
+  attempts.findLast(({ rpc }) => rpc.return?.hasReply);
 
 /** Says so if a server has answered without having applied the command that it had started. */
 function oddAnswer(story: Story, attempt: Attempt | undefined): Clues | undefined {
@@ -60,7 +69,10 @@ function oddAnswer(story: Story, attempt: Attempt | undefined): Clues | undefine
   if (!rpc?.answer || !start) return undefined;
   const name = story.name(start.server);
   if (applied === undefined || applied.position > rpc.answer.position)
-    return together({ facts: [`${name} answered before it had received index ${start.index} from Raft`] }, { shown: [{ note: start }] });
+    return together(
+      { facts: [`${name} answered before it had received index ${start.index} from Raft`] },
+      { shown: [{ note: start }] },
+    );
   if (isEqual(applied.message.Command, start.message)) return undefined;
   const text = `${name} received another command at index ${start.index}`;
   return { shown: [{ note: start }, { note: applied, text }] };
@@ -70,13 +82,22 @@ function oddAnswer(story: Story, attempt: Attempt | undefined): Clues | undefine
 export function answerTo(story: Story, operation: Operation | undefined, distance: number): Clues {
   const attempt = operation && acceptedBy(operation);
   const { answer, return: returned } = attempt?.rpc ?? {};
-  if (!operation || !answer || !returned) return near(operation?.end ? story.wayTo(operation.end).slice(0, 1) : []);
+  if (!operation || !answer || !returned)
+    return near(operation?.end ? story.wayTo(operation.end).slice(0, 1) : []);
   const results = (operation.end?.results ?? []).map(contentOf);
-  const keys = keysIn(answer.message, (_, value) => results.length === 0 || results.includes(contentOf(value)));
+  const keys = keysIn(
+    answer.message,
+    (_, value) => results.length === 0 || results.includes(contentOf(value)),
+  );
   // gob leaves a field of a reply that is used again as it is if the new value is zero.
   const stale = isEqual(answer.message, returned.message)
     ? {}
-    : from(returned, [], 3, `${story.name(returned.server)} read the reply as ${shown(returned.message)}: gob leaves out empty fields`);
+    : from(
+        returned,
+        [],
+        3,
+        `${story.name(returned.server)} read the reply as ${shown(returned.message)}: gob leaves out empty fields`,
+      );
   const odd = oddAnswer(story, attempt);
   return together(odd, stale, from(answer, keys, odd ? 0 : distance));
 }
@@ -85,12 +106,25 @@ export function answerTo(story: Story, operation: Operation | undefined, distanc
 export function lifeOf(story: Story, write: Operation | undefined, read?: Operation): Clues {
   if (write === undefined) return answerTo(story, read, 0);
   const values: readonly Value[] = write.begin.args;
-  const commands = new Set(write.attempts.flatMap(({ start }) => (start ? contentOf(start.message) : [])));
+  const commands = new Set(
+    write.attempts.flatMap(({ start }) => (start ? contentOf(start.message) : [])),
+  );
   // A service may call Start in another goroutine than that of the handler.
   const isOwn = ({ message: { Command = null } }: Note<"apply">) =>
-    commands.size > 0 ? commands.has(contentOf(Command)) : values.every((it) => typeof it !== "string" || !it || values.indexOf(it) > 1 || leavesOf(Command).includes(it));
-  const applies = story.all("apply").filter((note) => note.server && note.position > write.begin.position && isOwn(note));
-  const slotOf = (note: Note<"apply">) => `${indexOf(note)}${story.hasGroups ? ` of ${groupOf(note.server!)}` : ""}`;
+    commands.size > 0
+      ? commands.has(contentOf(Command))
+      : values.every(
+          (it) =>
+            typeof it !== "string" ||
+            !it ||
+            values.indexOf(it) > 1 ||
+            leavesOf(Command).includes(it),
+        );
+  const applies = story
+    .all("apply")
+    .filter((note) => note.server && note.position > write.begin.position && isOwn(note));
+  const slotOf = (note: Note<"apply">) =>
+    `${indexOf(note)}${story.hasGroups ? ` of ${groupOf(note.server!)}` : ""}`;
   const name = operationText(write);
   if (applies.length === 0) {
     const facts = story.all("apply").length > 0 ? [`no server has received ${name} from Raft`] : [];
@@ -104,19 +138,30 @@ export function lifeOf(story: Story, write: Operation | undefined, read?: Operat
     const like = story.all("apply").findLast((note) => writeOf(story, note));
     const keys = like ? keysOf(story, writeOf(story, like)!) : [];
     const skips = skipsAmong(story, story.wayFrom(applies[0]!), (key) => keys.includes(key));
-    return together({ facts, values }, from(applies[0], keys.slice(-1), 1), near(skips), answerTo(story, write, 1));
+    return together(
+      { facts, values },
+      from(applies[0], keys.slice(-1), 1),
+      near(skips),
+      answerTo(story, write, 1),
+    );
   }
   const reader = (read && acceptedBy(read)?.rpc.answer?.server) ?? null;
   const others = executed.filter((note) => slotOf(note) !== slotOf(first));
   const second = others.find(({ server }) => isSame(server, reader)) ?? others[0];
   if (second === undefined)
-    return together({ facts, values }, { shown: [{ note: writeOf(story, first)! }] }, answerTo(story, read ?? write, 0));
+    return together(
+      { facts, values },
+      { shown: [{ note: writeOf(story, first)! }] },
+      answerTo(story, read ?? write, 0),
+    );
   const before = write.attempts.find(({ start }) => start?.index === indexOf(first))?.rpc.return;
   const got = before?.hasReply ? shown(before.message) : "no reply";
   const isResent = write.attempts.some(({ rpc }) => before && rpc.call.position > before.position);
   return together(
     { facts, values, shown: [{ note: writeOf(story, first)! }] },
-    before && isResent ? from(before, [], 3, `${story.name(before.server)} got ${got} and sent it again`) : {},
+    before && isResent
+      ? from(before, [], 3, `${story.name(before.server)} got ${got} and sent it again`)
+      : {},
     from(writeOf(story, second)),
   );
 }

@@ -55,7 +55,9 @@ export function makeWorld(
     hasRead: (name: string) => void program.readVariables.add(name),
     console: { log() {}, warn() {} },
     path: { resolve: (path: string) => files.resolve(path) },
-    fs: makeFs(files, later, (file, bytes) => file === noteFile ? program.note(bytes) : program.print(bytes)),
+    fs: makeFs(files, later, (file, bytes) =>
+      file === noteFile ? program.note(bytes) : program.print(bytes),
+    ),
     process: {
       pid: 1000,
       ppid: 1,
