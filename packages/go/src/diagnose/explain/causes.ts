@@ -52,7 +52,16 @@ export function causesOf(question: Question, { note, key }: Cause): readonly Cau
       return [...ofReads(question, note, key ? [key] : [], 0), ...lastDecision(story, note)];
     default: {
       const reads = siteFor(story, note, key)?.reads ?? [];
-      return [...ofReads(question, note, reads), ...conditionsOf(story, note, 1)];
+      // Of course `x += y` depends on x.
+      const own = note.kind === "set" ? keysOf(story, note) : [];
+      const [old, others] = [true, false].map((is) =>
+        reads.filter((it) => own.includes(it) === is),
+      );
+      return [
+        ...ofReads(question, note, old!, 1.6),
+        ...ofReads(question, note, others!),
+        ...conditionsOf(story, note, 1),
+      ];
     }
   }
 }

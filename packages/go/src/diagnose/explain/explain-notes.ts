@@ -56,6 +56,9 @@ export function explained(evidence: Evidence, complaint: Complaint, output = "")
   const isStandstill = complaint.kind === "noProgress" || complaint.kind === "noAnswer";
   const follow = ({ starts = [], values = [] }: Clues) =>
     goBack(story, starts, values, isStandstill);
+  const label =
+    failure.explanation || failure.kind === "violation" ? labelOf(evidence, 0) : undefined;
+  story.namedGroup = label && groupOf(label);
   const seen = cluesFor(complaint, evidence);
   // These count only if the failed check depends on what they have damaged.
   const first = follow(seen);
@@ -74,25 +77,23 @@ export function explained(evidence: Evidence, complaint: Complaint, output = "")
     const [, field, type] = /field (\w+) of (\w+)/.exec(line) ?? [];
     return field === undefined || isRead(`${type}.${field}`);
   });
-  const facts = [
-    ...(clues.facts ?? []),
-    ...added.flatMap((each) => remarksOn(story, each)),
-    ...complaints,
-  ];
+  const remarked = [...way.reached.values()].filter(
+    (each) => added.includes(each) || (!each.outdates && each.distance < 4),
+  );
+  const remarks = remarked.flatMap((each) => remarksOn(story, each));
+  const facts = [...(clues.facts ?? []), ...remarks.slice(0, 1), ...complaints];
   if (!clues.sentence && facts.length + steps.length === 0) return failure;
   const { place: reported, reason, statements: [said, ...others] = [reason], ...rest } = failure;
   const known = failure.explanation ?? { sentence: said!, facts: others };
-  const label = labelOf(evidence, 0);
-  const isOfCluster = failure.explanation || failure.kind === "violation";
-  const group = isOfCluster && label && story.hasGroups ? `In ${groupOf(label)}, ` : "";
-  // A violation is found where a message is sent or received, which may be in the tester.
-  const closest = failure.kind === "violation" && added[0] && frameOf(added[0].note);
-  const place = closest
-    ? callText(closest)
-    : reported && !isTesterFile(reported.split(":")[0]!) && reported;
+  const group = label && story.hasGroups ? `In ${groupOf(label)}, ` : "";
+  // A violation is found where a message is sent, which may be a wrapper or in the tester.
+  const isOfReply = clues.shown?.at(-1)?.note.kind === "answer";
+  const closest = failure.kind === "violation" && !isOfReply && added.find((it) => !it.outdates);
+  const frame = closest && frameOf(closest.note);
+  const place = frame ? callText(frame) : !isTesterFile(reported?.split(":")[0] ?? "") && reported;
   const explanation = {
-    sentence: clues.sentence ?? group + known.sentence,
-    facts: [...new Set([...facts, ...(clues.sentence && isOfCluster ? [] : known.facts)])],
+    sentence: group + (clues.sentence ?? known.sentence),
+    facts: [...new Set([...facts, ...(clues.sentence && label ? [] : known.facts)])],
     steps,
   };
   return {
@@ -137,17 +138,16 @@ function chosen(story: Story, clues: Clues, { reached, telling }: WayBack) {
     added.push(each);
   }
   // The note of a message comes before its event.
-  rows.sort((a, b) => a.step.atMs - b.step.atMs || a.position - b.position || 0);
+  rows.sort((a, b) => a.step.atMs - b.step.atMs || a.position - b.position);
   return { steps: rows.map(({ step }) => step), added };
 }
 
 /** Returns what is odd about a note on the way back. */
 function remarksOn(story: Story, { note, keys, outdates }: Reached): readonly string[] {
   const name = story.name(note.server);
+  const checked = outdates && lineOf(frameOf(outdates)!);
   if (outdates && note.kind === "set")
-    return [
-      `${name} changed ${targetOf(note)} after the check at ${lineOf(frameOf(outdates)!)}, before it had acted on that`,
-    ];
+    return [`${name} checked ${targetOf(note)} at ${checked}, but it changed before ${name} acted`];
   if (note.kind !== "save" && note.kind !== "snapshot") return [];
   const saved = savedBy(story, note);
   const lost = [...keys].filter((key) => isField(key) && !saved.some((it) => overlap(it, key)));

@@ -28,7 +28,8 @@ const readByCheck: Partial<Record<Symptom["kind"], RegExp>> = {
   monotoneTerm: /^term$/i,
   stableStorage: /^term$/i,
 };
-/** Those that the progress of Raft depends on. */
+const ofTwo: readonly string[] = ["electionSafety", "logMatching", "stateMachineSafety"];
+/** The fields that the progress of Raft depends on. */
 const aboutLogs = /^(?:prev?|last).*(?:index|idx)|^last.*term/i;
 
 /** Returns the label of a server in the cluster whose trace was recorded. */
@@ -43,8 +44,11 @@ export function labelOf(
   return like && me !== undefined ? [like[0], like[1], me, false] : undefined;
 }
 
-/** Finds the notes of the steps that the trace has given, and goes back from them. */
-export function ofTrace(evidence: Evidence): Clues {
+/**
+ * Finds the notes of the steps that the trace has given, and goes back from them unless the
+ * fault `isKnown`.
+ */
+export function ofTrace(evidence: Evidence, isKnown = false): Clues {
   const { story, entries, failure } = evidence;
   const { explanation, symptom } = failure;
   const all: readonly Step[] = explanation?.steps ?? failure.evidence ?? [];
@@ -56,7 +60,10 @@ export function ofTrace(evidence: Evidence): Clues {
       const { event, server } = step;
       const { detail } = entries.findLast((it) => it.event === event && it.server === server) ?? {};
       const label = labelOf(evidence, server);
-      const distance = i === steps.length - 1 ? 0 : 0.7;
+      // Other servers only set the scene, unless two of them contradict each other.
+      const isBystander =
+        symptom && server !== steps.at(-1)!.server && !ofTwo.includes(symptom.kind);
+      const distance = isBystander || isKnown ? 4 : i === steps.length - 1 ? 0 : 0.7;
       const rpc =
         detail && "call" in detail
           ? story.rpcOf(story.all("call").find((it) => it.call === detail.call))
@@ -185,7 +192,7 @@ export function unsaved(evidence: Evidence, me: number | undefined): Clues {
   if (last.length > 0)
     return together(
       { facts: [`${name} has not saved since it set ${listed(last.map(targetOf))}`] },
-      ...last.map((note) => from(note, [], 1)),
+      ...last.map((note) => from(note, [], 2.5)),
     );
   if (persistent.length === 0 || fields?.prevLogIndex === undefined) return {};
   const index = failure.symptom?.index ?? Number(fields.prevLogIndex) + Number(fields.entries);

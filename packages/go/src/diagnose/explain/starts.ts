@@ -37,16 +37,14 @@ export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
       return ofCommand(evidence, complaint.server, complaint.index);
     case "noProgress":
     case "noAnswer": {
-      const stuck = whoIsStuck(evidence);
       const traced = ofTrace(evidence);
       const waits = silence(story, traced.shown?.map(({ note }) => note) ?? []);
+      if (waits.shown) return together(ofTrace(evidence, true), waits);
+      const stuck = whoIsStuck(evidence);
+      const pending = unfinished(story, requests);
       // Nothing else happens at a server that is stuck.
-      if (stuck.steps?.length)
-        return together(stuck, {
-          steps: [],
-          facts: unfinished(story, requests).facts?.slice(0, 1) ?? [],
-        });
-      return together(traced, waits, stalled(evidence), unfinished(story, requests));
+      if (stuck.steps?.length) return together(stuck, { facts: pending.facts?.slice(0, 1) ?? [] });
+      return together(traced, stalled(evidence), pending);
     }
     case "tooManyRpcs":
     case "tooManyBytes":
@@ -85,11 +83,12 @@ export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
 function ofViolation(evidence: Evidence): Clues {
   const { symptom, server: me } = evidence.failure;
   const server = labelOf(evidence, symptom?.server ?? me);
+  const lost = symptom?.kind === "writeAhead" ? unsaved(evidence, symptom.server ?? me) : {};
   const differs = symptom?.kind === "stateMachineSafety" && server;
   return together(
-    symptom?.kind === "writeAhead" ? unsaved(evidence, symptom.server ?? me) : {},
+    lost,
     differs ? otherCommand(evidence.story, server, symptom.index!) : {},
-    ofTrace(evidence),
+    ofTrace(evidence, !!lost.facts?.length),
   );
 }
 

@@ -137,11 +137,13 @@ function occasionText(story: Story, note: Note): string {
   return rpc?.return?.hasReply ? ` after a reply to ${methodOf(rpc)}` : "";
 }
 
-/** Returns `` `a < b` true (3 < 5) ``. */
+/** Returns `` `a < b` true (3 and 5) ``. */
 function conditionText({ text, isTrue, operands }: Note<"test">): string {
   const [left, right] = operands.map(shown);
   const values = /[<>=] -?\d+$/.test(text) ? left : `${left} and ${right}`;
-  return `\`${text}\` ${isTrue}${left === undefined ? "" : ` (${values})`}`;
+  // The result of `a == b` says that.
+  const isPlain = left === undefined || (left === right && /^[^<>]* [=!]= /.test(text));
+  return `\`${text}\` ${isTrue}${isPlain ? "" : ` (${values})`}`;
 }
 
 export function applyText(note: Note<"apply" | "offer">): string {

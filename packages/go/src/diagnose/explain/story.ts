@@ -20,6 +20,8 @@ export class Story {
   /** Whether only the end of the run is known, apart from some assignments. */
   readonly isCut: boolean;
   readonly hasGroups: boolean;
+  /** The group that the first sentence names, so that the others need not. */
+  namedGroup: string | undefined;
   /** The position from which the notes have all conditions. */
   readonly detailsFrom: number;
   readonly #lists = new Map<string, Note[]>();
@@ -133,7 +135,8 @@ export class Story {
   /** Returns `S1`, or `S1 of group 100` if the test has several. */
   name(server: ServerLabel | null): string {
     if (server === null) return "a clerk";
-    return `S${server[2]}${this.hasGroups ? ` of ${groupOf(server)}` : ""}`;
+    const isOpen = this.hasGroups && groupOf(server) !== this.namedGroup;
+    return `S${server[2]}${isOpen ? ` of ${groupOf(server)}` : ""}`;
   }
 
   get endMs(): number {

@@ -25,6 +25,8 @@ export interface WayBack {
 
 /** Beyond this, nearly the whole run would be reached. */
 const farthest = 5.5;
+/** Of what is farther, also by its rarity, a reader would ask what it has to do with the failure. */
+const worthTelling = 4.5;
 const mostVisits = 300;
 
 /** `values`: those that the failure is about, such as a key. */
@@ -70,7 +72,7 @@ function hintsAt(story: Story, note: Note, values: readonly Value[]): Hints {
 function ranked(story: Story, all: readonly Reached[]): readonly Reached[] {
   const lineOf = (note: Note) => {
     const { file, line } = frameOf(note) ?? {};
-    return `${note.kind} ${file} ${line} ${note.kind === "test" && note.text + note.isTrue}`;
+    return `${note.kind} ${file} ${line} ${note.kind === "test" ? note.text + note.isTrue : note.kind === "set" && note.target}`;
   };
   const counts = new Map<string, number>();
   const candidates = all.filter((each) => isTelling(story, each));
@@ -80,9 +82,10 @@ function ranked(story: Story, all: readonly Reached[]): readonly Reached[] {
     if (lines.has(frameOf(note)?.line) && counts.has(lineOf(note)))
       counts.set(lineOf(note), counts.get(lineOf(note))! + 1);
   const score = ({ note, distance }: Reached) =>
-    distance + Math.log2(counts.get(lineOf(note)) || 1) / 6 + (isRoutine(story, note) ? 1 : 0);
+    distance + Math.log2(counts.get(lineOf(note)) || 1) / 6 + (isRoutine(story, note) ? 1.5 : 0);
   const seen = new Set<string>();
   return candidates
+    .filter((each) => score(each) <= worthTelling)
     .toSorted((a, b) => score(a) - score(b))
     .filter(({ note }) => {
       const key = note.kind === "boot" ? idOf(note.server) : lineOf(note);
@@ -91,8 +94,8 @@ function ranked(story: Story, all: readonly Reached[]): readonly Reached[] {
 }
 
 function isTelling(story: Story, { note, keys }: Reached): boolean {
-  // `ok` is true says nothing.
-  if (note.kind === "test") return !/^\w+$/.test(note.text);
+  // That `ok` or `msg.CommandValid` is true says nothing.
+  if (note.kind === "test") return !/^\w+$|\.Call\(|Valid$|eply\)$/.test(note.text);
   // The step of a message shows what was put into it.
   if (note.kind === "set") return note.owner !== "reply";
   if (note.kind === "boot") return story.of(note.server)[0] !== note;
