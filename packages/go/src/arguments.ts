@@ -1,6 +1,6 @@
-// Arguments and environment of the go tool and of test binaries. Imports no other module of this
-// package, so that it loads quickly.
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+// Arguments, environment and sources of the go tool and of test binaries. Imports no other module
+// of this package, so that it loads quickly.
+import { type Dirent, existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, delimiter, dirname, join } from "node:path";
 
 /** The vet checks that `go test` runs, without those that old versions of Go lack. */
@@ -42,9 +42,40 @@ export function goEnvironment(directory: string): Readonly<Record<string, string
   return { GO111MODULE: "off", ...(paths.length > 0 && { GOPATH: paths.join(delimiter) }) };
 }
 
+/** Go ignores names that begin with a dot, such as the dangling links of editors. */
+export function isSource(name: string): boolean {
+  return /^[^._].*\.go$/.test(name);
+}
+
+/** Returns the names of the Go files in a folder. A folder may be named `x.go`, too. */
+export function goFilesIn(directory: string): readonly string[] {
+  const isFile = (name: string) =>
+    statSync(join(directory, name), { throwIfNoEntry: false })?.isFile();
+  return readdirSync(directory).filter((name) => isSource(name) && isFile(name));
+}
+
+/** Returns the paths of all Go sources below a folder. */
+export function sourcesBelow(folder: string): readonly string[] {
+  return entriesOf(folder).flatMap((entry) => {
+    const path = join(folder, entry.name);
+    if (entry.isDirectory()) return sourcesBelow(path);
+    return entry.isFile() && path.endsWith(".go") ? [path] : [];
+  });
+}
+
+/** Leaves out what the go tool ignores, and folders that cannot be read, such as a database's. */
+export function entriesOf(folder: string): readonly Dirent[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true }).filter(
+      ({ name }) => !/^[._]|^(?:vendor|node_modules)$/.test(name),
+    );
+  } catch {
+    return [];
+  }
+}
+
 function hasRelativeImports(directory: string): boolean {
-  const files = readdirSync(directory).filter((name) => name.endsWith(".go"));
-  return files.some((name) => {
+  return goFilesIn(directory).some((name) => {
     const [head] = readFileSync(join(directory, name), "utf8").split(/^(?:func|type|var|const)\b/m);
     return /^[\w\s.(]*"\.\.?\//m.test(head!);
   });
@@ -79,45 +110,63 @@ export function joinFlags(words: readonly string[]): string {
   return words.map((word) => (/^[^\s'"]\S*$/.test(word) ? word : quote(word))).join(" ");
 }
 
+/** Returns the last value of -test.run or -test.skip, in any of its forms, and all other words. */
+function takeFlag(flag: "run" | "skip", args: readonly string[]) {
+  const others: string[] = [];
+  let value = "";
+  for (let i = 0; i < args.length; i++) {
+    const [, name, given] = /^--?test\.(\w+)(?:=(.*))?$/s.exec(args[i]!) ?? [];
+    if (name === flag) value = given ?? args[++i] ?? "";
+    else others.push(args[i]!);
+  }
+  return { value, others };
+}
+
+export function withoutFlag(flag: "run" | "skip", args: readonly string[]): readonly string[] {
+  return takeFlag(flag, args).others;
+}
+
 /**
  * Returns the alternatives in the pattern of -test.run or -test.skip, each with an expression for
- * the test and one for each level of subtests. Undefined without that argument.
+ * the test and one for each level of subtests. As in package testing, `|` and `/` separate only
+ * outside of brackets and parentheses.
  */
-function alternativesOf(flag: "run" | "skip", args: readonly string[]) {
-  const pattern = args.findLast((each) => each.startsWith(`-test.${flag}=`))?.replace(/^.*?=/, "");
-  if (!pattern) return undefined;
+export function alternativesOf(
+  flag: "run" | "skip",
+  args: readonly string[],
+): readonly (readonly string[])[] {
+  const pattern = takeFlag(flag, args).value;
+  if (pattern === "") return [];
   const alternatives = [[""]];
-  let depth = 0;
-  for (const [token] of pattern.matchAll(/\\.|\[(?:\\.|[^\]])*\]|./gs)) {
-    depth += Number(token === "(") - Number(token === ")");
+  let brackets = 0;
+  let parentheses = 0;
+  for (const [token] of pattern.matchAll(/\\?./gs)) {
+    brackets = Math.max(0, brackets + Number(token === "[") - Number(token === "]"));
+    if (brackets === 0) parentheses += Number(token === "(") - Number(token === ")");
+    const separates = brackets === 0 && parentheses === 0;
     const levels = alternatives.at(-1)!;
-    if (depth === 0 && token === "|") alternatives.push([""]);
-    else if (depth === 0 && token === "/") levels.push("");
+    if (separates && token === "|") alternatives.push([""]);
+    else if (separates && token === "/") levels.push("");
     else levels.push(levels.pop() + token);
   }
   return alternatives;
 }
 
-function matches(expression: string, test: string): boolean {
-  const source = expression.replace(/^\(\?i\)/, "");
-  return new RegExp(source, source === expression ? "" : "i").test(test.split("/")[0]!);
+/** Reports whether -run or -skip in the text of some arguments may leave out subtests. */
+export function selectsSubtests(testArgs: string | undefined): boolean {
+  const args = splitFlags(testArgs ?? "");
+  const alternatives = [...alternativesOf("run", args), ...alternativesOf("skip", args)];
+  return alternatives.some((levels) => levels.length > 1);
 }
 
-/** Reports whether a test binary with these arguments runs a test. Throws SyntaxError. */
-export function isSelected(test: string, args: readonly string[]): boolean {
-  const isRun = alternativesOf("run", args)?.some(([top]) => matches(top!, test)) ?? true;
-  const skipped = alternativesOf("skip", args) ?? [];
-  return isRun && !skipped.some((levels) => levels.length === 1 && matches(levels[0]!, test));
-}
-
-/** Returns the arguments for a run of one test. A -test.run among them selects its subtests. */
+/**
+ * Returns the arguments for a run of one test. `args` are those of a GoSelection, whose -test.run
+ * selects subtests.
+ */
 export function runArguments(test: string, args: readonly string[]): readonly string[] {
-  const own = test.includes("/") ? [] : (alternativesOf("run", args) ?? []);
-  const patterns = own
-    .filter(([top]) => matches(top!, test))
-    .map(([, ...subtests]) => [patternOf(test), ...subtests].join("/"));
-  const others = args.filter((each) => !each.startsWith("-test.run="));
-  return ["-test.run", patterns.join("|") || patternOf(test), ...others];
+  const own = alternativesOf("run", args).filter(([top]) => top === patternOf(test));
+  const pattern = own.map((levels) => levels.join("/")).join("|") || patternOf(test);
+  return ["-test.run", pattern, ...withoutFlag("run", args)];
 }
 
 const testName = /(?:Test|Fuzz|Example)[\p{L}\p{N}_]*/u.source;
@@ -125,8 +174,8 @@ const testName = /(?:Test|Fuzz|Example)[\p{L}\p{N}_]*/u.source;
 /** Returns the tests, examples and fuzz tests that the sources in a directory declare. */
 export function declaredTests(directory: string): readonly string[] {
   const head = new RegExp(`\\bfunc\\s+(${testName})\\s*\\((?![^)]*\\bM\\s*\\))`, "gu");
-  return readdirSync(directory)
-    .filter((name) => /^[^._].*_test\.go$/.test(name))
+  return goFilesIn(directory)
+    .filter((name) => name.endsWith("_test.go"))
     .flatMap((name) => [...readFileSync(join(directory, name), "utf8").matchAll(head)])
     .map(([, name]) => name!);
 }

@@ -1,6 +1,7 @@
 import { statSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { selectsSubtests } from "@raft-stress/go/arguments";
 import type { Options } from "../options/table.ts";
 import { runTests } from "../session/run-tests.ts";
 import type { Finished, SessionRequest } from "../suites/request.ts";
@@ -13,9 +14,20 @@ const pollMs = 200;
 const settleMs = 100;
 
 /** Runs `raft-stress TEST...`. Returns the exit status. Throws UserError. */
-export function run(patterns: readonly string[], options: Options): Promise<number> {
+export async function run(patterns: readonly string[], options: Options): Promise<number> {
   const request = { patterns, options, directory: process.cwd() };
-  return options.watch ? watchTests(request) : runTests(request);
+  if (options.watch) return watchTests(request);
+  let end: Finished | undefined;
+  const status = await runTests({ ...request, finished: (finished) => (end = finished) });
+  // Go finds subtests only when it runs their tests. Another shard may have a test that runs.
+  const mayBeEmpty =
+    options.go !== undefined && !options.shard && selectsSubtests(options.testArgs);
+  if (status === exitCodes.passed && end?.isAllSkipped && mayBeEmpty)
+    throw new UserError(
+      `-run and -skip leave no test to run: ${options.testArgs}`,
+      exitCodes.noTest,
+    );
+  return status;
 }
 
 /**
@@ -38,6 +50,7 @@ async function watchTests(request: SessionRequest): Promise<number> {
       // The user is about to correct the code. Other errors are final.
       if (!(error instanceof UserError) || error.exitCode !== exitCodes.notLoaded) throw error;
       process.stderr.write(`${error.message}\n`);
+      if (options.go !== undefined) last = { ...last, sources: await goSources(request) };
     }
     const { sources } = last;
     if (sources.length === 0) throw new UserError("--watch needs --raft, --kv or --go");
@@ -49,6 +62,14 @@ async function watchTests(request: SessionRequest): Promise<number> {
     });
     if (status !== exitCodes.passed) return status;
   }
+}
+
+/** Returns the files of Go packages that do not compile. Throws UserError if there are none. */
+async function goSources(request: SessionRequest): Promise<readonly string[]> {
+  const { findPackages } = await import("../suites/go/go-packages.ts");
+  const { sourcesOfModule } = await import("../suites/go/go-suite.ts");
+  const { packages } = await findPackages(request.options.go!, request);
+  return [...new Set(packages.flatMap(({ directory }) => sourcesOfModule(directory)))];
 }
 
 /**

@@ -1,4 +1,3 @@
-import type { Job } from "@raft-stress/harness";
 import type { RunResult } from "../results/run-result.ts";
 import { type Cause, causesOf, type FailedRun, failedRun, type Tally } from "../results/tally.ts";
 import type { BatchEnd, Executor } from "../runner/executor.ts";
@@ -20,7 +19,7 @@ export interface ExplainOptions {
   /** Ends the current run and all investigations. Results of finished ones are returned. */
   readonly cancelSignal: AbortSignal;
   /** Reduces the failed run of a Go test, and saves the log of the result under the name. */
-  prove(job: Job, name: string): Promise<Proven | undefined>;
+  prove(cause: Cause, name: string): Promise<Proven | undefined>;
   /** Saves the log of a run as `TEST_NAME.log`. Returns its path; undefined if it has none. */
   saveLog(result: RunResult, name: string): string | undefined;
 }
@@ -41,11 +40,11 @@ export async function explainCauses(
     const isSafety = cause.shortest.failure?.aspect === "safety";
     const known = { job, events, cause: cause.text, isSafety };
     const name = found.size === 0 ? "shortest" : `shortest-${found.size + 1}`;
-    const proven = await prove(job, name);
+    const proven = await prove(cause, name);
     if (proven !== undefined) {
       const { result, log } = proven;
       found.set(cause.text, { failing: [result], passing: undefined, failureRates: [], log });
-      replaceShortest(tally, cause.shortest, failedRun(result, log));
+      replaceShortest(tally, cause, failedRun(result, log));
       continue;
     }
     if (cause.shortest.outcome === "timeout") continue;
@@ -54,7 +53,7 @@ export async function explainCauses(
     const [shortest, original] = investigation.failing;
     const log = original === undefined ? cause.shortest.log : saveLog(shortest!, name);
     found.set(cause.text, { ...investigation, log });
-    if (shortest !== undefined) replaceShortest(tally, cause.shortest, failedRun(shortest, log));
+    if (shortest !== undefined) replaceShortest(tally, cause, failedRun(shortest, log));
   }
   return found;
 }
@@ -71,14 +70,18 @@ function untilCancelled(executor: Executor, signal: AbortSignal): RunExecutor {
   };
 }
 
-function replaceShortest({ tests }: Tally, former: FailedRun, shortest: FailedRun): void {
-  for (const { causes } of tests)
-    for (const cause of causes.values()) if (cause.shortest === former) cause.shortest = shortest;
+/** A run with several data races is the shortest of several causes. Only this one gets another. */
+function replaceShortest({ tests }: Tally, { text, shortest: former }: Cause, shortest: FailedRun) {
+  for (const { causes } of tests) {
+    const cause = causes.get(text);
+    if (cause?.shortest === former) cause.shortest = shortest;
+  }
 }
 
 /** Reports whether the shortest run of a cause can be repeated: not if its thread was lost. */
-function canBeRepeated({ shortest: { outcome, length, failure } }: Cause): boolean {
-  // The limit of a Go test is virtual time.
-  const isVirtual = outcome !== "timeout" || failure?.kind === "timeout";
-  return length > 0 && failure !== undefined && outcome !== "nondeterministic" && isVirtual;
+function canBeRepeated({ shortest: { outcome, length, failure, external } }: Cause): boolean {
+  // On the virtual clock, a Go test may have no event, and its limit is virtual time.
+  if (failure?.kind !== undefined && external === undefined)
+    return outcome !== "nondeterministic" && failure.kind !== "spinning";
+  return length > 0 && failure !== undefined && ["fail", "stuck", "crash"].includes(outcome);
 }

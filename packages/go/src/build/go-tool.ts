@@ -2,7 +2,7 @@ import { readFileSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { execa } from "execa";
 import { goEnvironment } from "../arguments.ts";
-import { cacheFolder, hashOf } from "./cache.ts";
+import { cacheFolder, diskIsFull, hashOf } from "./cache.ts";
 import { type Flags, parseGoFlags } from "./flags.ts";
 
 /** The tests do not compile for the virtual clock. The message is the reason. */
@@ -12,19 +12,28 @@ export class CannotCompile extends Error {}
 export class NotSupported extends CannotCompile {
   /** Whether the documentation says so. */
   readonly isExpected: boolean;
+  /** What the user can do about it: "install Go 1.23 or newer". */
+  readonly remedy: string | undefined;
 
-  constructor(message: string, isExpected = false) {
+  constructor(message: string, isExpected = false, remedy?: string) {
     super(message);
     this.isExpected = isExpected;
+    this.remedy = remedy;
   }
 }
 
 /** The user's sources compile, but not with the hooks that raft-stress has put into them. */
 export class HooksDoNotCompile extends CannotCompile {}
 
+/** Returns the first error in the output of the go tool. */
+export function firstError(output: string): string {
+  return output.split("\n").find((text) => text !== "" && !text.startsWith("#")) ?? "";
+}
+
 /** Returns a clause with the first error of the compiler, and whose fault it is. */
 export function whyNotCompiled(error: CannotCompile): string {
-  const [line] = error.message.split("\n").filter((text) => text !== "" && !text.startsWith("#"));
+  const line = firstError(error.message);
+  if (error instanceof NotSupported) return error.remedy ? `${line}; ${error.remedy}` : line;
   return error instanceof HooksDoNotCompile
     ? `by a fault of raft-stress, the sources do not compile with its hooks: ${line}`
     : `for the virtual clock it does not compile: ${line}`;
@@ -65,6 +74,9 @@ export async function go(
     reject: false,
   });
   if (code === "ENOENT") throw new CannotCompile("there is no 'go' on the PATH");
+  // No other way to compile would work, and it is not the fault of the sources.
+  const [full] = /^.*(?:no space left on device|disk quota exceeded)/m.exec(all) ?? [];
+  if (exitCode !== 0 && full) throw diskIsFull(`the go tool says: ${full}`);
   return { exitCode: exitCode ?? 1, stdout, all };
 }
 
@@ -74,8 +86,12 @@ export interface GoSettings {
   readonly version: string;
   /** For example 26. */
   readonly minorVersion: number;
+  /** GOOS, for example linux. */
+  readonly system: string;
   /** For example amd64. */
   readonly architecture: string;
+  /** GOEXPERIMENT. */
+  readonly experiment: string;
   readonly moduleCache: string;
   /** Go turns this off without a C compiler. */
   readonly hasCgo: boolean;
@@ -107,8 +123,10 @@ export async function goSettings(
   return {
     goRoot: GOROOT,
     version: GOVERSION,
-    minorVersion: Number(/^go1\.(\d+)/.exec(GOVERSION)?.[1]),
+    minorVersion: Number(/\bgo1\.(\d+)/.exec(GOVERSION)?.[1]),
+    system: env.GOOS ?? "",
     architecture: env.GOARCH ?? "",
+    experiment: env.GOEXPERIMENT ?? "",
     moduleCache: GOMODCACHE,
     hasCgo: env.CGO_ENABLED === "1",
     flags,

@@ -13,6 +13,8 @@ export interface CompileRequest {
   readonly debug?: boolean | undefined;
   /** Default: native programs, if this system and this version of Go can run them. */
   readonly engine?: Target["engine"] | undefined;
+  /** Whether tests of part X are to run. They start no programs, whatever the other tests do. */
+  readonly hasPlans?: boolean;
   /** Called before the compiler runs, if the tests are not in the cache. */
   onCompile?(): void;
 }
@@ -59,8 +61,10 @@ export interface Simulation extends Pick<Target, "engine"> {
 
 export interface CompiledTests extends Pick<Target, "engine" | "wasmExec"> {
   readonly simulation: Simulation;
-  /** Why a new version of Go cannot run them natively, for a message; usually undefined. */
+  /** Why they do not run natively, and what helps; undefined if WebAssembly was asked for. */
   readonly whyNotNative: string | undefined;
+  /** The flags in GOFLAGS with which a seed would not repeat its run. */
+  readonly ignoredFlags: readonly string[];
   /** Path of the test binary or the WebAssembly module. */
   readonly file: string;
   /** Hash of all sources and settings of the compilation. */

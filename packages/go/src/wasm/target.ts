@@ -1,56 +1,50 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { addedFiles } from "../build/added-files.ts";
-import { type Changes, changedSources, testingChanges, variableChanges } from "../build/changes.ts";
-import { buildArguments, type Flags } from "../build/flags.ts";
-import { type GoSettings, NeedsRealTime, replaceableRoot } from "../build/go-tool.ts";
-import { atomicTypes, orderChanges } from "../build/orders.ts";
+import { type Changes, changedSources, commonChanges } from "../build/changes.ts";
+import { buildArguments, type Flags, withoutPie } from "../build/flags.ts";
+import { type GoSettings, NotSupported, replaceableRoot } from "../build/go-tool.ts";
+import { orderChanges } from "../build/orders.ts";
+import { programSources } from "../build/own-programs.ts";
 import type { Target } from "../build/target.ts";
 
-/** Changes of Go's library, by file. */
-const changes: Changes = {
-  // Output goes to the host immediately. Without this, a goroutine that prints waits for an event
-  // while others run, so a line of debug output would change the run. The first byte is
-  // `marks.output` of the host.
-  "syscall/fs_js.go": [
-    {
-      from: "func Write(fd int, b []byte) (int, error) {\n",
-      to: `$&	if fd == 1 || fd == 2 {
-		print("\\x05" + string(b))
-		return len(b), nil
-	}
-`,
+/** The changes of Go's library that only this engine has. */
+export const wasmChanges: Changes = {
+  syscall: {
+    // Output goes to the host immediately. Without this, a goroutine that prints waits for an event
+    // while others run, so a line of debug output would change the run. The first byte is
+    // `marks.output` of the host.
+    "Write(fd, b)": {
+      begin: 'if fd == 1 || fd == 2 { print("\\x05" + string(b)); return len(b), nil }',
     },
-  ],
-  "syscall/env_unix.go": variableChanges,
-  "testing/testing.go": testingChanges,
+  },
 };
 
-/** Returns how to compile tests to WebAssembly, for JavaScript. */
+/** Returns how to compile tests to WebAssembly, for JavaScript. Throws NotSupported. */
 export function wasmTarget(settings: GoSettings, given: Flags): Target {
-  const { minorVersion } = settings;
   const goRoot = replaceableRoot(settings);
-  const library = new Map([
-    ...addedFiles("library", goRoot),
-    ...changedSources(goRoot, minorVersion, orderChanges, changes),
-    atomicTypes(goRoot),
-  ]);
+  const changes = [orderChanges, commonChanges, wasmChanges];
+  const added = addedFiles("library", goRoot);
+  const platform = { system: "js", architecture: "wasm" };
   // In misc before Go 1.24.
   const wasmExec = ["lib", "misc"]
     .map((folder) => join(goRoot, folder, "wasm", "wasm_exec.js"))
     .find((path) => existsSync(path));
   // Before Go 1.24, the toolchains that Go downloads lack it.
   if (wasmExec === undefined)
-    throw new NeedsRealTime(
-      `${settings.goRoot} has no wasm_exec.js; install Go 1.24 or newer, or a complete older one`,
+    throw new NotSupported(
+      `${settings.goRoot} has no wasm_exec.js`,
+      true,
+      "install Go 1.24 or newer, or a complete older one",
     );
   return {
     engine: "wasm",
     wasmExec: readFileSync(wasmExec, "utf8"),
     settings,
     environment: { GOOS: "js", GOARCH: "wasm", GOROOT: goRoot, GOTOOLCHAIN: "local" },
-    flags: buildArguments(new Map(given).set("race", "false"), settings.flags),
-    library: async () => new Map(library),
-    identity: [...library],
+    flags: buildArguments(withoutPie(given, settings.flags).set("race", "false"), settings.flags),
+    library: async () =>
+      new Map([...added, ...(await changedSources(settings, platform, ...changes))]),
+    identity: [changes, programSources("patcher"), ...added],
   };
 }

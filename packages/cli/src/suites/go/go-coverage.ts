@@ -20,6 +20,9 @@ export function withCoverage(suite: Suite): Suite {
     async start(...started): Promise<Backend> {
       const backend = await suite.start(...started);
       const isVirtual = opened.options.clock === "virtual";
+      const { coverprofile } = opened.options;
+      if (!isVirtual && coverprofile !== undefined)
+        markUnwritten(coverprofile, "a profile needs the virtual clock");
       return {
         ...backend,
         ...(isVirtual && { unreachedCode }),

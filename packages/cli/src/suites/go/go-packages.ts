@@ -3,7 +3,7 @@ import { type Dirent, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { CannotCompile, go } from "@raft-stress/go/go-tool";
 import type { SessionRequest } from "../request.ts";
-import { unusable } from "./go-package.ts";
+import { unusable, whyNoGo } from "./go-package.ts";
 
 export interface NamedPackage {
   /** The directory as the user gave it, or would give it. */
@@ -90,7 +90,7 @@ async function listed(pattern: string, directory: string, tags: string | undefin
     return stdout.split("\n").filter((line) => line !== "");
   } catch (error) {
     if (!(error instanceof CannotCompile)) throw error;
-    throw unusable(`--go needs the Go tool, and ${error.message}`);
+    throw unusable(whyNoGo(error));
   }
 }
 
@@ -128,7 +128,9 @@ function findPackage(directory: string, from: string, names: readonly string[]):
 }
 
 function testFiles(directory: string): readonly string[] {
-  return entriesOf(directory).flatMap(({ name }) => (name.endsWith("_test.go") ? [name] : []));
+  return entriesOf(directory).flatMap((entry) =>
+    /^[^._].*_test\.go$/.test(entry.name) && !entry.isDirectory() ? entry.name : [],
+  );
 }
 
 /** Returns no entries if the directory cannot be read, for example that of a database. */

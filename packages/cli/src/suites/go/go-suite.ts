@@ -1,6 +1,12 @@
-import { basename, join } from "node:path";
-import { declaredTests, joinFlags, splitFlags } from "@raft-stress/go/arguments";
-import { goSettings } from "@raft-stress/go/go-tool";
+import { basename, dirname, join } from "node:path";
+import {
+  joinFlags,
+  moduleFile,
+  sourcesBelow,
+  splitFlags,
+  withoutFlag,
+} from "@raft-stress/go/arguments";
+import { CannotCompile, type GoSettings, goSettings } from "@raft-stress/go/go-tool";
 import { fromGoFlags } from "../../options/go-test-flags.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
 import type { TestInfo } from "../../plan/select.ts";
@@ -10,15 +16,27 @@ import { prepareProcesses, processSuite } from "../process/process-suite.ts";
 import { Scratch } from "../process/run-folder.ts";
 import type { OpenRequest } from "../request.ts";
 import type { Suite } from "../suite.ts";
+import { engineLines, oldProgramsLine, realTimeLine } from "./engine-lines.ts";
 import { withCoverage } from "./go-coverage.ts";
-import { builtAnew, compile, listTests, NoTests, showingProgress, unusable } from "./go-package.ts";
+import {
+  builtAnew,
+  compile,
+  listTests,
+  NoTests,
+  showingProgress,
+  unusable,
+  whyNoGo,
+} from "./go-package.ts";
 import { findPackages, type NamedPackage } from "./go-packages.ts";
-import { selectGoTests } from "./go-select.ts";
+import { chosenBy, selectGoTests, testsIn } from "./go-select.ts";
 import { goTarget, goTests } from "./go-target.ts";
 import { joinSuites } from "./several-packages.ts";
 
 /** Returns the selected tests. `names`: the tests of each package, by its prefix. */
 type Select = (names: ReadonlyMap<string, readonly string[]>) => readonly TestInfo[];
+
+/** `args` are for the test binaries. */
+type GoRequest = OpenRequest & { readonly args: readonly string[] };
 
 /** Compiles the tests of `--go`. Throws UserError if that is not possible. */
 export async function openGo(request: OpenRequest, given: string): Promise<Suite> {
@@ -30,10 +48,16 @@ async function openPackages(request: OpenRequest, given: string): Promise<Suite>
   await prepareProcesses(request);
   const { packages, patterns } = await findPackages(given, request.request);
   const [first] = packages as readonly [NamedPackage];
-  const opened = await withGoFlags(request, first.directory);
+  const settings = await goSettings(first.directory).catch((error) => {
+    throw error instanceof CannotCompile ? unusable(whyNoGo(error)) : error;
+  });
+  const withFlags = withGoFlags(request, settings);
+  const directories = packages.map(({ directory }) => directory);
+  const chosen = await chosenBy(withFlags.options.testArgs, directories, settings);
+  const opened = { ...withFlags, args: chosen.args };
   const printed = new Set<string>();
   const select: Select = (names) => {
-    const { tests, warnings } = selectGoTests(patterns, opened.options.testArgs, names);
+    const { tests, warnings } = selectGoTests(patterns, chosen, names);
     for (const warning of warnings) {
       if (!printed.has(warning)) opened.output.notify(`raft-stress: ${warning}`);
       printed.add(warning);
@@ -53,10 +77,8 @@ async function openPackages(request: OpenRequest, given: string): Promise<Suite>
 }
 
 /** Adds the flags for tests in GOFLAGS to the options, so that logs and replays have them. */
-async function withGoFlags(opened: OpenRequest, directory: string): Promise<OpenRequest> {
-  // The compilation reports the error.
-  const settings = await goSettings(directory).catch(() => undefined);
-  const { args, warnings } = fromGoFlags(settings?.flags ?? new Map());
+function withGoFlags(opened: OpenRequest, settings: GoSettings): OpenRequest {
+  const { args, warnings } = fromGoFlags(settings.flags);
   for (const warning of warnings) opened.output.notify(`raft-stress: ${warning}`);
   const given = splitFlags(opened.options.testArgs ?? "");
   const testArgs = joinFlags([...args.filter((each) => !given.includes(each)), ...given]);
@@ -65,15 +87,13 @@ async function withGoFlags(opened: OpenRequest, directory: string): Promise<Open
 
 /** As with `go test`, a package that cannot be tested does not stop the others. */
 async function openSeveral(
-  opened: OpenRequest,
+  opened: GoRequest,
   packages: readonly NamedPackage[],
   select: Select,
 ): Promise<Suite> {
   // Each package removes its temporary files when the command ends.
   process.setMaxListeners(0);
-  const wanted = select(
-    new Map(packages.map((each) => [each.prefix, declaredTests(each.directory)])),
-  );
+  const wanted = select(new Map(packages.map((each) => [each.prefix, testsIn(each.directory)])));
   const suites = new Map<string, Suite>();
   const names = new Map<string, readonly string[]>();
   for (const each of packages) {
@@ -100,12 +120,12 @@ async function openSeveral(
 }
 
 async function openPackage(
-  opened: OpenRequest,
+  opened: GoRequest,
   { go, directory, prefix }: NamedPackage,
   select: (names: readonly string[]) => readonly TestInfo[],
 ): Promise<Suite> {
   const scratch = new Scratch();
-  const { options, output } = opened;
+  const { options, output, args } = opened;
   const { race, tags, testArgs, quiet } = options;
   const label = prefix.replace(/\.$/, ": ");
   const notify = (line: string) => output.notify(`raft-stress: ${label}${line}`);
@@ -117,27 +137,57 @@ async function openPackage(
     const extension = process.platform === "win32" ? ".exe" : "";
     const binary = join(scratch.path, `${basename(directory)}.test${extension}`);
     const build = { directory, race, tags, binary };
-    const { findings, builtPrograms } = await (quiet
+    const { findings, builtPrograms, whyNotFresh } = await (quiet
       ? compile(build, () => {})
       : showingProgress(compile(build, output.notify), directory, notify));
     print(findings);
-    const names = await listTests(build, splitFlags(testArgs ?? ""));
-    const target = goTarget({ ...build, go, testArgs, timeoutMs: runTimeoutMs(options) });
+    if (whyNotFresh !== undefined) notify(oldProgramsLine(whyNotFresh));
+    const names = await listTests(build, withoutFlag("run", args));
+    const target = goTarget({ ...build, go, testArgs, args, timeoutMs: runTimeoutMs(options) });
     const warnings = () => builtPrograms().map(builtAnew);
     return processSuite(opened, { ...target, warnings }, scratch, async () => select(names));
   };
-  let why: string | undefined;
-  if (options.clock === "virtual") {
-    const { openVirtual } = await import("./virtual-suite.ts");
-    const tested = { go, directory, scratch, select, notify, openReal: () => openReal(() => {}) };
-    const virtual = await openVirtual(opened, tested);
-    if (!("why" in virtual)) {
-      printFindings(virtual.findings);
-      return { ...virtual, packageDirectory: directory };
-    }
-    why = virtual.why;
+  const own = { packageDirectory: directory, sources: () => sourcesOfModule(directory) };
+  if (options.clock === "real") return { ...(await openReal(printFindings)), ...own };
+
+  const { openVirtual } = await import("./virtual-suite.ts");
+  const tested = {
+    go,
+    directory,
+    scratch,
+    select,
+    notify,
+    args,
+    openReal: () => openReal(() => {}),
+  };
+  const onVirtualClock = (suite: Suite & { findings: string }, whyNotNative?: string) => {
+    const { tests } = suite.goRuns!;
+    const shown = { ...tests, whyNotNative: whyNotNative ?? tests.whyNotNative };
+    for (const line of engineLines(shown, options)) notify(line);
+    printFindings(suite.findings);
+    return { ...suite, ...own };
+  };
+  const virtual = await openVirtual(opened, tested);
+  if (!("why" in virtual)) return onVirtualClock(virtual);
+  // This throws if the fault is in the user's code, with all errors of the compiler.
+  let findings = "";
+  const real = await openReal((text) => (findings = text));
+  if (options.engine !== "auto") {
+    await real.close();
+    throw unusable(`--engine ${options.engine} cannot be used: ${virtual.why}`);
   }
-  const suite = await openReal(printFindings);
-  if (why !== undefined) notify(`the runs use real time: ${why}`);
-  return { ...suite, packageDirectory: directory };
+  // The changes for a new version of Go may compile, and still not work.
+  if (virtual.hasFailedNatively) {
+    const wasm = await openVirtual({ ...opened, options: { ...options, engine: "wasm" } }, tested);
+    if (!("why" in wasm)) return onVirtualClock(wasm, virtual.why);
+  }
+  printFindings(findings);
+  notify(realTimeLine(virtual.why));
+  return { ...real, ...own };
+}
+
+/** Returns the Go files of the module that contains a folder; without a module, those below it. */
+export function sourcesOfModule(directory: string): readonly string[] {
+  const file = moduleFile(directory);
+  return sourcesBelow(file === undefined ? directory : dirname(file));
 }

@@ -1,5 +1,4 @@
-import { readdirSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename } from "node:path";
 import {
   CannotCompile,
   type CompiledTests,
@@ -10,17 +9,20 @@ import {
   NeedsRealTime,
   whyNotCompiled,
 } from "@raft-stress/go";
-import { splitFlags } from "@raft-stress/go/arguments";
 import { shownPath } from "@raft-stress/harness/results";
 import { externalReplayFor } from "../../options/invocation.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
 import { type Options, variationOf } from "../../options/table.ts";
 import type { TestInfo } from "../../plan/select.ts";
+import { findLines } from "../../reduce/lines/find-lines.ts";
 import type { Scratch } from "../process/run-folder.ts";
 import type { OpenRequest } from "../request.ts";
 import type { Backend, Suite } from "../suite.ts";
 import { builtAnew, showingProgress } from "./go-package.ts";
+import { namesPlans, selectWithPlans } from "./plans/select-plans.ts";
+import { shrinkPlan } from "./plans/shrink-plan.ts";
 import { RealTimeTests } from "./real-time-tests.ts";
+import { shortfallsOf } from "./shortfalls.ts";
 import { VirtualExecutor } from "./virtual-executor.ts";
 
 /** A Go package whose tests are to be run on the virtual clock. */
@@ -29,6 +31,8 @@ interface VirtualPackage {
   readonly go: string;
   readonly directory: string;
   readonly scratch: Scratch;
+  /** For the test binary. */
+  readonly args: readonly string[];
   select(names: readonly string[]): readonly TestInfo[];
   notify(line: string): void;
   /** Compiles the tests again, to run them in real time. */
@@ -44,19 +48,13 @@ type VirtualSuite = Suite & Pick<CompiledTests, "findings">;
  */
 const labTimeoutMs = 180_000;
 
-function goFilesIn(directory: string): readonly string[] {
-  return readdirSync(directory, { encoding: "utf8", recursive: true })
-    .filter((name) => name.endsWith(".go"))
-    .map((name) => join(directory, name));
-}
-
 /** Compiles the tests. Returns the reason if they cannot run on the virtual clock. */
 export async function openVirtual(
   opened: OpenRequest,
   tested: VirtualPackage,
-): Promise<VirtualSuite | { readonly why: string }> {
+): Promise<VirtualSuite | { readonly why: string; readonly hasFailedNatively?: boolean }> {
   const { options } = opened;
-  const { directory, scratch, select, notify } = tested;
+  const { directory, scratch, notify } = tested;
   let realTime: RealTimeTests | undefined;
   const { tags, quiet, race, workers, coverage: cover } = options;
   const debug = opened.request.isDebugged;
@@ -66,15 +64,10 @@ export async function openVirtual(
   const onReplace = (path: string) => replaced.add(shownPath(path));
   try {
     const engine = options.engine === "auto" ? undefined : options.engine;
-    const compiling = compileTests({ directory, tags, race, engine, cover, debug, onCompile });
+    const hasPlans = namesPlans(opened, directory);
+    const request = { directory, tags, race, engine, cover, debug, onCompile, hasPlans };
+    const compiling = compileTests(request);
     const tests = await showingProgress(compiling, directory, quiet ? () => {} : notify);
-    if (tests.whyNotNative !== undefined)
-      notify(`the tests run as WebAssembly, which is slower: ${tests.whyNotNative}`);
-    if (race && !tests.hasRaceDetector)
-      notify(
-        "data races are not detected: that needs a C compiler, and either --clock real or " +
-          "Go 1.23 or newer on Linux for x86-64",
-      );
     for (const gap of gapsInHooks(tests.hooks)) notify(gapLine(gap));
     const timeoutMs = options.timeout ?? (tests.isLab ? labTimeoutMs : runTimeoutMs(options));
     const runner = new GoRunner({
@@ -83,7 +76,7 @@ export async function openVirtual(
       workers,
       timeoutMs,
       tags,
-      args: splitFlags(options.testArgs ?? ""),
+      args: tested.args,
       onCompile,
       onReplace,
       names: options.goNames,
@@ -92,7 +85,8 @@ export async function openVirtual(
     const names = await runner.list();
     if (names.length === 0) {
       await runner.close();
-      return { why: "on the virtual clock its test binary lists no tests" };
+      const why = "on the virtual clock its test binary lists no tests";
+      return { why, hasFailedNatively: tests.engine === "native" };
     }
     return {
       opened,
@@ -100,13 +94,14 @@ export async function openVirtual(
       findings: tests.findings,
       goRuns: { runner, tests, scratch },
       codeBlocks: tests.coverage?.blocks,
-      select: async () => select(names),
-      sources: () => goFilesIn(tests.root),
+      select: async () => selectWithPlans(opened, tested, names, tests.hooks),
       async start(...started) {
         realTime = new RealTimeTests(async () => {
           const suite = await tested.openReal();
           return suite.start(...started);
         });
+        if (tests.startsPrograms && tests.engine === "wasm")
+          for (const name of names) realTime.add(name, "may start programs");
         return backend(options, tested, { runner, realTime, replaced, tests });
       },
       async close() {
@@ -136,10 +131,10 @@ function backend(
 ): Backend {
   const { tags, testArgs, goNames, race } = options;
   const coverage = options.coverage || undefined;
-  const { codeHash, simulation } = tests;
+  const { codeHash, simulation, hooks } = tests;
   // The command then repeats the run of a Mac on Linux, too.
   const engine = tests.engine === "wasm" ? "wasm" : "auto";
-  const executor = new VirtualExecutor({ directory, runner, realTime, scratch, options });
+  const executor = new VirtualExecutor({ directory, runner, realTime, scratch, options, hooks });
   return {
     executor,
     canRecord: true,
@@ -148,7 +143,10 @@ function backend(
       capacity: executor.capacity,
       try: (...trial) => executor.try(...trial),
       show: (...shown) => executor.show(...shown),
-      reduce: async () => undefined,
+      reduce(trials) {
+        const plan = executor.runs.planOf(trials.job);
+        return plan === undefined ? findLines(trials, tests) : shrinkPlan(trials, plan);
+      },
       command: ({ test, seed }, variation, runs) =>
         externalReplayFor({ ...options, ...variation, go, engine }, runs)(test, seed),
     },
@@ -169,17 +167,14 @@ function backend(
     },
     replayCommand: externalReplayFor({ ...options, go, engine }),
     saved: (...saved) => realTime.saved(...saved),
+    shortfalls: () => shortfallsOf(executor, options, tests.isLab),
     warnings() {
       // The error, and the line that threw it.
-      const [error, place = ""] = executor.fault?.split(/\n\s*/) ?? [];
-      const undetected = [...runner.undetected].join(", ");
+      const [error, place = ""] = executor.runs.fault?.split(/\n\s*/) ?? [];
       return [
         ...realTime.warnings(),
         ...[...replaced].map(builtAnew),
-        ...(undetected === ""
-          ? []
-          : [`without the race detector, with which a run takes over 20 s: ${undetected}`]),
-        ...[...executor.gaps.values()].map(gapLine),
+        ...[...executor.runs.gaps.values()].map(gapLine),
         ...(error === undefined
           ? []
           : [`a fault of raft-stress: invariants were left out in some runs: ${error} ${place}`]),

@@ -1,0 +1,35 @@
+// Says what the tests lose with the way in which they run, and how to get it.
+import type { CompiledTests } from "@raft-stress/go";
+import type { Options } from "../../options/table.ts";
+
+/** Returns the lines for tests that run on the virtual clock. */
+export function engineLines(
+  { engine, whyNotNative, hasRaceDetector, ignoredFlags }: CompiledTests,
+  { race }: Pick<Options, "race">,
+): readonly string[] {
+  const lines = ignoredFlags.map(
+    (flag) => `${flag} in GOFLAGS is left out, because with it a seed would not repeat its run`,
+  );
+  if (whyNotNative !== undefined)
+    lines.push(
+      "the tests run as WebAssembly, which is slower and has no race detector, no debugger and " +
+        `fewer details in failures: ${whyNotNative}`,
+    );
+  if (race && !hasRaceDetector)
+    lines.push(
+      engine === "native"
+        ? "data races are not detected: that needs a C compiler, and CGO_ENABLED=1"
+        : "data races are not detected: that needs the native engine, or --clock real",
+    );
+  return lines;
+}
+
+/** Returns the line for tests that cannot run on the virtual clock. */
+export function realTimeLine(why: string): string {
+  return `the runs use real time, so no invariant is checked and no seed repeats its run: ${why}`;
+}
+
+/** Returns the line for tests in real time that raft-stress cannot give new programs. */
+export function oldProgramsLine(why: string): string {
+  return `build the programs that the tests start yourself, as for go test: ${why}`;
+}

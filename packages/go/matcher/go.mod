@@ -1,0 +1,3 @@
+module raft-stress/matcher
+
+go 1.20

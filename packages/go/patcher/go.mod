@@ -1,0 +1,3 @@
+module raft-stress/patcher
+
+go 1.20
