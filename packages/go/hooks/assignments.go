@@ -75,6 +75,19 @@ func noteAssignments(f *File, node ast.Node, raft typeSet) {
 				how, targets = "delete", []ast.Expr{&ast.IndexExpr{X: call.Args[0], Index: call.Args[1]}}
 			}
 		}
+		if target, value := storedBy(callIn(statement)); target != nil {
+			// To read it again would be a data race.
+			if owner := ownerOf(f, target, raft); owner != "" && isPure(f, target) {
+				text, indices := withoutIndices(target)
+				known := "nil"
+				if value != nil && isPure(f, value) && isState(f.pkg.info.TypeOf(value)) {
+					known = types.ExprString(value)
+				}
+				f.placed("noteSet", statement)
+				f.insert(statement.End(), `; raftStressNote("set", "set", %q, %q, %s)`,
+					owner, text, strings.Join(append([]string{known}, indices...), ", "))
+			}
+		}
 		for _, target := range targets {
 			if owner := ownerOf(f, target, raft); owner != "" {
 				f.placed("noteSet", statement)
@@ -94,6 +107,24 @@ func noteAssignments(f *File, node ast.Node, raft typeSet) {
 			f.insert(call.Args[0].End(), ")")
 		}
 	}
+}
+
+var atomicWrite = regexp.MustCompile(`^(Store|Add)(Int|Uint)(32|64)$`)
+
+// storedBy returns x for atomic.StoreInt32(&x, v), atomic.AddInt32(&x, 1) and x.Store(v), with v.
+func storedBy(call *ast.CallExpr) (target, value ast.Expr) {
+	if call == nil || !is[*ast.SelectorExpr](call.Fun) {
+		return nil, nil
+	}
+	switch name := lastName(call.Fun); {
+	case name == "Store" && len(call.Args) == 1:
+		return call.Fun.(*ast.SelectorExpr).X, call.Args[0]
+	case atomicWrite.MatchString(name) && len(call.Args) == 2 && name[0] == 'S':
+		return withoutAddress(call.Args[0]), call.Args[1]
+	case atomicWrite.MatchString(name) && len(call.Args) == 2:
+		return withoutAddress(call.Args[0]), nil
+	}
+	return nil, nil
 }
 
 // wholeIfShort returns "Whole" for a short array of numbers, such as the groups of the shards.

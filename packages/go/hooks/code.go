@@ -216,7 +216,10 @@ func (d *describer) describeLiteral(literal *ast.CompositeLit) {
 }
 
 func (d *describer) describeCall(call *ast.CallExpr) {
+	stored, _ := storedBy(call)
 	switch name := lastName(call.Fun); {
+	case stored != nil:
+		d.describeWrite(stored, call.Args[len(call.Args)-1])
 	case name == "delete" && len(call.Args) == 2:
 		d.describeWrite(&ast.IndexExpr{X: call.Args[0], Index: call.Args[1]}, call.Args[1:]...)
 	case name == "Decode" && len(call.Args) == 1:
@@ -320,7 +323,9 @@ func (d *describer) effectsIn(root ast.Node, after token.Pos) keySet {
 				effects["apply()"] = true
 			}
 		case *ast.CallExpr:
-			if name := lastName(n.Fun); name == "Call" || name == "Start" || name == "Snapshot" {
+			if stored, _ := storedBy(n); stored != nil {
+				write(stored)
+			} else if name := lastName(n.Fun); name == "Call" || name == "Start" || name == "Snapshot" {
 				effects[name+"()"] = true
 			} else if isSave(name) {
 				effects["Save()"] = true

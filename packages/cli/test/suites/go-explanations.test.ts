@@ -3,77 +3,78 @@
 //
 //     npx vitest run packages/cli/test/suites/go-explanations -u
 
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { beforeAll, describe, expect, it } from "vitest";
+import { basename, join } from "node:path";
+import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
 import type { RunFailure } from "../../src/results/run-result.ts";
-import { newDirectory, runLines, start } from "../support/command.ts";
-import { writeFaultyLab } from "../support/faulty-lab.ts";
+import { runLines, start } from "../support/command.ts";
 
 const timeoutMs = 400_000;
 
-/** Returns what a block shows of a failure, without the values that depend on the seed. */
-function generalText({ cause, explanation, place }: RunFailure): string {
+/** Returns what a block shows of a failure. A seed always gives the same servers and numbers. */
+function textOf({ cause, explanation, place }: RunFailure): string {
   const { sentence = cause, facts = [], steps = [] } = explanation ?? {};
   const lines = [
     ...(sentence === cause ? [] : [sentence]),
     ...facts.map((fact) => `- ${fact}`),
-    ...steps.map(({ text, place }) => `  ${text}${place ? ` (${place})` : ""}`),
+    ...steps.map(({ text, place }) => `  ${text}${place ? ` (${basename(place)})` : ""}`),
     ...(place ? [`at: ${place}`] : []),
   ];
-  const general = (line: string) =>
-    line
-      .replace(/\{(?!Err:"\w+"\})[^}]*\}/g, "{...}")
-      .replace(/(?<!\.go:\d*)\d+(?:\.\d+)?/g, "#")
-      .replace(/index (?:#, )+# and/, "index # and");
-  return [cause, ...lines.map((line) => `  ${general(line)}`), ""].join("\n");
+  return [cause, ...lines.map((line) => `  ${line}`), ""].join("\n");
 }
 
+async function failures(BUG: string, command: string) {
+  const rest = ["--seed", "1", "--explain-budget", "1ms", "--json", "-", "-q"];
+  const args = ["--go", ...command.split(" "), ...rest];
+  const { stdout } = await start(args, { cwd: faultyLab(), env: { BUG }, timeoutMs });
+  const runs = runLines(stdout);
+  // The notes of the repetition must not change the run.
+  expect(runs.map(({ outcome }) => outcome)).not.toContain("nondeterministic");
+  expect(runs).not.toEqual([]);
+  return runs.filter(({ outcome }) => outcome !== "pass") as unknown as readonly RunFailure[];
+}
+
+// The runs of a seed are those of one version of Go, on one kind of processor.
 describe.runIf(has("go") && process.platform === "linux")("explanations for Go", () => {
-  const cwd = newDirectory();
-  beforeAll(() => writeFaultyLab(cwd));
-
-  async function failures(BUG: string, command: string) {
-    const args = ["--go", ...command.split(" "), "--seed", "1", "--json", "-", "-q"];
-    const { stdout } = await start(args, { cwd, env: { BUG }, timeoutMs });
-    const failed = runLines(stdout).filter(({ outcome }) => outcome !== "pass");
-    // The notes of the repetition must not change the run.
-    expect(failed.filter(({ outcome }) => outcome === "nondeterministic")).toEqual([]);
-    return failed as unknown as readonly RunFailure[];
-  }
-
   it.each([
     ["printed-fatal", "kv TestPrintedFatal -n 1"],
     ["buffered-fatal", "kv TestBufferedFatal -n 1"],
     ["error-then-hang", "kv TestErrorThenHang -n 1 -T 5s"],
-    ["append-twice", "kv TestSnapshotRestarts -n 3"],
+    ["append-twice", "kv TestSnapshotRestarts -n 2"],
     ["append-lost", "kv TestLostAppend -n 2"],
     ["append-ignored", "kv TestHistory -n 1"],
-    ["blocked-ticker", "raft TestInitialElection2A -n 1"],
+    ["numbered-attempts", "kv TestUnreliable -n 2"],
+    ["empty-error", "kv TestUnreliable -n 1 -T 8s"],
+    ["snapshot-not-read", "kv TestStateAfterRestart -n 1"],
     ["blocked-applier", "kv TestLateApply -n 2 -T 15s"],
     ["endless-retry", "kv TestHistory -n 1 -T 6s"],
+    ["slow-start", "kv TestSpeed -n 1"],
+    ["unsaved-entries", "kv TestTwoGroups -n 2"],
+    ["success-without-entries", "kv TestSnapshotRestarts -n 10 -x"],
+    ["keeps-conflict", "kv TestLostAppend -n 1"],
+    ["blocked-ticker", "raft TestInitialElection2A -n 1"],
+    ["heartbeat-waits", "raft TestLeaderFailure2B -n 4 -x"],
+    ["late-entries", "raft TestRejoin2B -n 20 -x"],
     ["log-panic", "raft TestSnapshotInstall2D TestSnapshotInstallUnCrash2D -n 30 --bail"],
     ["log-fatal", "raft TestSnapshotInstall2D TestSnapshotInstallUnCrash2D -n 30 --bail"],
-    ["old-term-commit", "raft TestFigure82C -n 5"],
+    ["old-term-commit", "raft TestFigure82C -n 5 -x"],
     ["no-back-up", "raft TestFailAgree2B -n 1"],
-    ["unsaved-vote", "raft TestManyElections2A -n 30 --bail"],
-    ["keeps-conflict", "raft TestRejoin2B -n 2"],
+    ["two-votes", "raft TestManyElections2A -n 30 -x"],
+    ["unsaved-term", "raft TestCandidateRestarts2C -n 1"],
+    ["unsaved-vote", "raft TestManyElections2A -n 30 -x"],
+    ["longer-log", "raft TestRejoin2B -n 4 -x"],
     ["wrong-last-term", "raft TestLeaderFailure2B -n 1"],
     ["no-op-entry", "raft TestBasicAgree2B -n 1"],
     ["no-commit", "raft TestBasicAgree2B -n 1"],
-    ["snapshot-erased", "raft TestSnapshotInit2D -n 3"],
-    ["snapshot-keeps-log", "raft TestSnapshotInstall2D -n 3"],
-    ["slow-start", "kv TestSpeed -n 1"],
+    ["locked-apply", "raft TestSnapshotBasic2D -n 2 -x -T 30s"],
+    ["snapshot-erased", "raft TestSnapshotInit2D -n 3 -x"],
+    ["snapshot-keeps-log", "raft TestSnapshotInstall2D -n 3 -x"],
   ])("explains %s", { timeout: timeoutMs }, async (fault, command) => {
-    const texts = (await failures(fault, command)).map(generalText);
+    const texts = (await failures(fault, command)).map(textOf);
     expect(texts).not.toEqual([]);
     const file = join(import.meta.dirname, "explanations", `${fault}.txt`);
-    // Some seeds take another way to the failure.
-    const expected = existsSync(file) ? readFileSync(file, "utf8") : undefined;
-    const countOf = (text: string) => texts.filter((each) => each === text).length;
-    const [commonest] = texts.toSorted((a, b) => countOf(b) - countOf(a));
-    await expect(texts.find((text) => text === expected) ?? commonest).toMatchFileSnapshot(file);
+    await expect(texts.join("\n")).toMatchFileSnapshot(file);
   });
 
   it("finds no fault in the service without one", { timeout: timeoutMs }, async () => {

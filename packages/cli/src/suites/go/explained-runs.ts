@@ -1,4 +1,4 @@
-import { explainGo, explainNotes } from "@raft-stress/go/explain";
+import { explainFailure } from "@raft-stress/go/explain";
 import type { Variation } from "@raft-stress/go/variation";
 import type { Job } from "@raft-stress/harness";
 import { invariants } from "@raft-stress/harness/results";
@@ -56,7 +56,7 @@ export class ExplainedRuns {
     const { failure } = result;
     const noted = failure?.kind === "violation" && {
       ...failure,
-      notes: [...(failure.notes ?? []), await this.#ownVerdict(job, variation)],
+      notes: [...(failure.notes ?? []), await this.#ownVerdict(job, variation, failure.property)],
     };
     return { ...first, result: { ...result, ...(noted && { failure: noted }), entries, servers } };
   }
@@ -94,13 +94,11 @@ export class ExplainedRuns {
   /** `noted` is the same run as `first`, with notes if it could be repeated. */
   async #explained(first: Judged, { run: noted }: Judged): Promise<RunResult> {
     const { result } = first;
-    const { entries = [], unreadable = [], notes } = noted;
     const mayWait =
-      !!notes && ["failed", "timeout", "deadlock"].includes(result.failure?.kind ?? "");
+      !!noted.notes && ["failed", "timeout", "deadlock"].includes(result.failure?.kind ?? "");
     const usual = mayWait ? await this.#usualStacks(result.job.test) : undefined;
     try {
-      const byMessages = explainGo(result, entries, unreadable.length === 0);
-      return { ...result, ...explainNotes(byMessages, noted, outputOf(first), usual) };
+      return { ...result, ...explainFailure(result, noted, outputOf(first), usual) };
     } catch (error) {
       // The verdict holds without its explanation, and so do those of the other runs.
       const note = `raft-stress could not explain this run; please report this: ${error}`;
@@ -116,7 +114,7 @@ export class ExplainedRuns {
   }
 
   /** Says how a run ends if its violation does not stop it: a grader sees only that. */
-  async #ownVerdict(job: Job, variation: Variation): Promise<string> {
+  async #ownVerdict(job: Job, variation: Variation, violated?: string): Promise<string> {
     const skippedInvariants = Object.values(invariants).map(({ name }) => name);
     const judged = await this.#runs.fairly(job, { skippedInvariants, variation });
     discard(judged);
@@ -124,7 +122,8 @@ export class ExplainedRuns {
     const { failure } = judged.result;
     return failure === undefined
       ? "the test itself passes in this run: go test does not check this invariant"
-      : `the test itself fails in this run, too: ${failure.reason.split("\n")[0]}`;
+      : `the test itself fails in this run, too: ${failure.reason.split("\n")[0]}; ` +
+          `--skip-invariants "${violated}" explains that failure`;
   }
 
   /** Of the long runs with one cause, only the shortest is shown. */

@@ -3,6 +3,7 @@
 import { isField, isPassing, type Key, overlap, partsOf, type Site } from "../../notes/code.ts";
 import type { Frame, Note } from "../../notes/notes.ts";
 import {
+  changes,
   type Hints,
   historyOf,
   keysOf,
@@ -39,8 +40,12 @@ export function causesOf(question: Question, { note, key }: Cause): readonly Cau
       return across(story.rpcOf(note)?.call);
     case "return":
       return across(story.rpcOf(note)?.answer);
-    case "apply":
-      return key && isPassing(key) ? across(senderOf(story, note, key)) : skipped(story, note, key);
+    case "apply": {
+      if (!key || !isPassing(key)) return skipped(story, note, key);
+      // A service is rarely wrong because of the way in which Raft has delivered a command.
+      const sender = senderOf(story, note, key);
+      return sender ? [{ note: sender, key, distance: sender.kind === "offer" ? 2 : 0.2 }] : [];
+    }
     case "boot":
       return key ? beforeCrash(question, note, key) : [];
     case "start":
@@ -109,11 +114,6 @@ function originsOf(question: Question, note: Note, key: Key): readonly Cause[] {
 function ofState(question: Question, note: Note, key: Key): readonly Cause[] {
   const { story, hints, isStandstill } = question;
   const writers = writersOf(story, note, key, hints);
-  // A field such as `me` gets its value in the constructor, and keeps it.
-  const changes = (each: Note) =>
-    each.kind === "set" &&
-    (story.occasionOf(each)?.kind !== "boot" || story.siteOf(each)?.reads.includes("saved"));
-  const isConstant = !historyOf(story, note, key).findLast(changes);
   const snapshot = snapshotWithout(story, note, key);
   const since = isStandstill ? lately(story, note) : [];
   const [skip] = skipsAmong(
@@ -122,7 +122,11 @@ function ofState(question: Question, note: Note, key: Key): readonly Cause[] {
     (it) => it === key,
   );
   return [
-    ...(isConstant ? [] : writers).map((each, i) => ({ note: each, key, distance: 0.4 * i })),
+    ...(changes(story, note, key) ? writers : []).map((each, i) => ({
+      note: each,
+      key,
+      distance: 0.4 * i,
+    })),
     ...(snapshot ? [{ note: snapshot, key, distance: 0 }] : []),
     ...(skip && skip !== note ? [{ note: skip, distance: 0.5 }] : []),
   ];
@@ -154,7 +158,7 @@ export function originOfPassing(story: Story, note: Note, key: Key): Note | unde
       );
     return (
       isReceipt(each) &&
-      each.kind !== "boot" &&
+      "message" in each &&
       structsIn(each.message).some((struct) => struct["#type"] === type)
     );
   };

@@ -32,6 +32,8 @@ export interface Clues {
   readonly starts?: readonly Cause[];
   /** The values that the failure is about, such as a key or a peer. They select elements. */
   readonly values?: readonly Value[];
+  /** What the test has been told. Statements that only pass it on are of no interest. */
+  readonly results?: readonly Value[];
 }
 
 export interface Shown {
@@ -51,6 +53,7 @@ export function together(...all: readonly (Clues | undefined)[]): Clues {
     steps: all.flatMap((each) => each?.steps ?? []),
     starts: all.flatMap((each) => each?.starts ?? []),
     values: all.flatMap((each) => each?.values ?? []),
+    results: all.flatMap((each) => each?.results ?? []),
   };
 }
 
@@ -77,3 +80,6 @@ export function keysIn(message: Value, isWanted: (name: string, value: Value) =>
   const wanted = fieldsOf(message).filter(([name, value]) => isWanted(name, value));
   return wanted.map(([name]) => `~${message["#type"]}.${name}`);
 }
+
+/** Reports whether a field of a reply says if the request has succeeded. */
+export const isStatus = (name: string): boolean => /err|wrong|status|ok|succ/i.test(name);

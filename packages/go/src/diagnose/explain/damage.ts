@@ -126,7 +126,6 @@ export function lastCompaction(story: Story): Clues {
   );
   const inRaft = made ? story.wayFrom(made) : [];
   const save = inRaft.find(({ kind }) => kind === "save");
-  const last = story.of(boot.server).findLast((note) => note.kind === "save");
   return together(
     { facts: made ? [] : [`the service of ${story.name(boot.server)} has never called Snapshot`] },
     made && { shown: [{ note: made }] },
@@ -142,6 +141,5 @@ export function lastCompaction(story: Story): Clues {
         ? inRaft.filter((it) => it.kind === "set" && it.owner === "raft")
         : skipsAmong(story, inRaft, (key) => key === "Save()"),
     ),
-    near(last ? [last] : [], 2),
   );
 }

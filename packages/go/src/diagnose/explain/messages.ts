@@ -7,7 +7,7 @@ import { complaintOf } from "./complaints.ts";
  * Adds an explanation to a failure if the messages between the servers show its cause. The logs of
  * the servers are not available. `isComplete` is false if `entries` lacks some of the messages.
  */
-export function explainGo(
+export function explainMessages(
   result: TimedVerdict,
   entries: readonly TraceEntry[],
   isComplete: boolean,

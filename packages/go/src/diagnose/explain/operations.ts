@@ -51,7 +51,14 @@ export function requestsIn(story: Story): Requests {
     } else if (note.kind === "call" && !isOfRaft(note)) {
       const attempt = { rpc: story.rpcOf(note)! };
       attempts.set(attempt.rpc, attempt);
-      current.get(id)?.attempts.push(attempt);
+      // A clerk may hand its operations to a goroutine of its own.
+      const texts = leavesOf(note.message);
+      const isFor = ({ begin, end }: Operation) =>
+        !end &&
+        !note.server &&
+        begin.args.length > 0 &&
+        begin.args.slice(0, 2).every((it) => texts.includes(it));
+      (current.get(id) ?? operations.slice(-50).findLast(isFor))?.attempts.push(attempt);
     } else if (note.kind === "handle") handled.set(id, attempts.get(story.rpcOf(note)));
     else if (note.kind === "start" && note.leads && handled.get(id)) handled.get(id)!.start = note;
     else if (note.kind === "apply") addTo(applies, `${idOf(note.server)} ${indexOf(note)}`, note);

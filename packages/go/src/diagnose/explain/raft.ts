@@ -5,7 +5,15 @@ import type { Note, ServerLabel, Value } from "../../notes/notes.ts";
 import { lineOf } from "../output/frames.ts";
 import { ofReads } from "./causes.ts";
 import { type Clues, type Evidence, from, keysIn, near, together } from "./clues.ts";
-import { type Assignment, isLasting, keysOf, lately, savedBy, skipsAmong } from "./state.ts";
+import {
+  type Assignment,
+  isLasting,
+  keysOf,
+  lately,
+  savedBy,
+  skipsAmong,
+  writersOf,
+} from "./state.ts";
 import { type Step, targetOf } from "./steps.ts";
 import { framesOf, groupOf, isOfRaft, methodOf, type Story } from "./story.ts";
 import {
@@ -80,6 +88,7 @@ export function ofTrace(evidence: Evidence, isKnown = false): Clues {
         return together(
           from(rpc.answer, keysIn(rpc.answer.message, isWanted), distance, step.text),
           near(replied.filter(isLasting).slice(-1), 0.5),
+          symptom ? overwritten(story, rpc.answer, distance) : {},
         );
       }
       const own = label ? story.of(label) : [];
@@ -102,6 +111,17 @@ export function ofTrace(evidence: Evidence, isKnown = false): Clues {
   );
 }
 
+/** A handler that breaks a promise, such as a vote, overwrites the field that has kept it. */
+function overwritten(story: Story, answer: Note, distance: number): Clues {
+  const [last] = story
+    .wayTo(answer)
+    .filter(isLasting)
+    .filter(({ value }) => value !== null);
+  const [key] = last ? keysOf(story, last).slice(-1) : [];
+  const before = last && key ? writersOf(story, last, key, new Set()).slice(0, 1) : [];
+  return near(last ? [last, ...before] : [], distance + 0.6);
+}
+
 /** Shows the statement that has sent an ApplyMsg. */
 export function ofDelivery(
   story: Story,
@@ -116,7 +136,13 @@ export function ofDelivery(
     isEqual(note.message.SnapshotIndex, applied.message.SnapshotIndex);
   const wanted = symptom?.kind === "stateMachineSafety" ? /^Command$/ : /Index$/;
   const keys = keysIn(applied.message, (name, value) => wanted.test(name) && !!contentOf(value));
-  return from(lately(story, applied).findLast(isSame) ?? applied, keys, distance, text);
+  const recent = lately(story, applied);
+  const offer = recent.findLast(isSame);
+  // Between the last delivery and this one, the server has left one out.
+  const since = recent.slice(recent.findLastIndex((it) => it.kind === "offer" && it !== offer) + 1);
+  const isGap = symptom?.kind === "appliedOutOfOrder" && distance === 0;
+  const skips = isGap ? skipsAmong(story, since, (key) => key === "apply()") : [];
+  return together(from(offer ?? applied, keys, distance, text), near(skips.slice(0, 2), 0.6));
 }
 
 /** Says how two commands with one index differ, and if `Start` gave one of them another index. */
@@ -192,7 +218,7 @@ export function unsaved(evidence: Evidence, me: number | undefined): Clues {
   if (last.length > 0)
     return together(
       { facts: [`${name} has not saved since it set ${listed(last.map(targetOf))}`] },
-      ...last.map((note) => from(note, [], 2.5)),
+      ...last.map((note) => from(note, [], 3.5)),
     );
   if (persistent.length === 0 || fields?.prevLogIndex === undefined) return {};
   const index = failure.symptom?.index ?? Number(fields.prevLogIndex) + Number(fields.entries);
@@ -263,7 +289,7 @@ export function silence(story: Story, steps: readonly Note[]): Clues {
   const wait = story
     .ofGoroutine(go)
     .findLast((note) => note.position < campaign.position && senders.has(note.goroutine));
-  const text = `${story.name(last.server)} began to wait, and sent nothing for ${seconds(campaign.atMs - last.atMs)}`;
+  const text = `${story.name(last.server)} began to wait, and sent no AppendEntries for ${seconds(campaign.atMs - last.atMs)}`;
   return wait?.kind === "wait" && wait.position > go.position ? from(wait, [], 1, text) : {};
 }
 

@@ -1,6 +1,6 @@
 // Finds the request to a service that has not succeeded at the end of a run.
 import type { Note } from "../../notes/notes.ts";
-import { type Clues, from, keysIn, near, together } from "./clues.ts";
+import { type Clues, from, isStatus, keysIn, near, together } from "./clues.ts";
 import { type Attempt, operationText, type Requests } from "./operations.ts";
 import { lately, skipsAmong } from "./state.ts";
 import { messageText } from "./steps.ts";
@@ -69,10 +69,7 @@ function atServer(story: Story, all: readonly Attempt[]): Clues {
   const { rpc, start, applied } = best;
   const own = story.ofGoroutine(rpc.handle!);
   const end = rpc.answer
-    ? from(
-        rpc.answer,
-        keysIn(rpc.answer.message, (name) => /err|wrong|status|ok|succ/i.test(name)),
-      )
+    ? from(rpc.answer, keysIn(rpc.answer.message, isStatus))
     : from(
         own.findLast(frameOf),
         [],
@@ -102,6 +99,6 @@ function atServer(story: Story, all: readonly Attempt[]): Clues {
   return together(
     { shown: [{ note: applied, text }] },
     refused,
-    near(decisions.slice(-3).toReversed(), 0.5),
+    near(decisions.slice(-3).toReversed(), 1),
   );
 }

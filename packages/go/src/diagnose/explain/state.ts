@@ -2,7 +2,7 @@
 import { isField, isPassing, type Key, overlap } from "../../notes/code.ts";
 import type { Note } from "../../notes/notes.ts";
 import { countBefore, frameOf, framesOf, type Story } from "./story.ts";
-import { contentOf, snapshotIndexOf } from "./values.ts";
+import { contentOf, indexOf, snapshotIndexOf } from "./values.ts";
 
 export type Assignment = Note<"set">;
 
@@ -33,6 +33,25 @@ export function historyOf(story: Story, before: Note, key: Key): readonly Note[]
   return byKey.get(key)!.slice(0, countBefore(byKey.get(key)!, before));
 }
 
+/** Reports whether a field is more than a constant of the constructor, such as `me`. */
+export function changes(story: Story, at: Note, key: Key): boolean {
+  const isChange = (note: Note) =>
+    note.kind === "set" &&
+    (story.occasionOf(note)?.kind !== "boot" || story.siteOf(note)?.reads.includes("saved"));
+  return historyOf(story, at, key).findLast(isChange) !== undefined;
+}
+
+/**
+ * Reports whether a field should survive a restart: the persistent state of Figure 2, and what the
+ * commands of a service assign. Its handlers assign tables such as that of waiting requests.
+ */
+export function isDurable(story: Story, at: Note, key: Key): boolean {
+  const sets = historyOf(story, at, key).slice(-50).filter(isLasting);
+  if (sets[0]?.owner === "raft") return /term|vote\w*for|log|entries|includ|snap|base/i.test(key);
+  const occasions = sets.map((note) => story.occasionOf(note)?.kind);
+  return occasions.includes("apply") && !occasions.includes("handle");
+}
+
 const mostWriters = 3;
 
 /**
@@ -48,7 +67,7 @@ export function writersOf(story: Story, at: Note, key: Key, hints: Hints): reado
   const canSelect = history.some(isHinted);
   for (let i = history.length - 1; i >= 0 && found.length < mostWriters; i--) {
     const note = history[i]!;
-    if (note.kind !== "set") return [...found, note];
+    if (note.kind !== "set") return isDurable(story, at, key) ? [...found, note] : found;
     if (canSelect && note.indices.length > 0 && !isHinted(note)) continue;
     if (!found.some((other) => frameOf(other) === frameOf(note))) found.push(note);
     const { reads = [] } = story.siteOf(note) ?? {};
@@ -59,7 +78,7 @@ export function writersOf(story: Story, at: Note, key: Key, hints: Hints): reado
   return found;
 }
 
-/** Returns the last snapshot that a server has received since the last assignment to a field. */
+/** Returns the last snapshot that a server has received if it has not set a field from it. */
 export function snapshotWithout(story: Story, at: Note, key: Key): Note<"apply"> | undefined {
   const own = story.of(at.server);
   const since = historyOf(story, at, key);
@@ -69,14 +88,15 @@ export function snapshotWithout(story: Story, at: Note, key: Key): Note<"apply">
       (note): note is Note<"apply"> =>
         note.position < at.position && note.kind === "apply" && snapshotIndexOf(note) !== undefined,
     );
-  const isForCommand = (note: Note) =>
-    note.kind === "set" && note.owner === "object" && story.occasionOf(note)?.kind === "apply";
   if (snapshot === undefined || snapshot.position < story.detailsFrom) return undefined;
-  const way = story.wayFrom(snapshot);
-  const isRestored = since.some(
-    ({ position }) => position > snapshot.position && position <= (way.at(-1)?.position ?? 0),
-  );
-  return !isRestored && since.slice(-20).some(isForCommand) ? snapshot : undefined;
+  // Another goroutine may restore it.
+  const isRestore = (note: Note) => {
+    const occasion = story.occasionOf(note);
+    return occasion?.kind !== "apply" || indexOf(occasion) === undefined;
+  };
+  const isRestored = since.slice(countBefore(since, snapshot)).some(isRestore);
+  const isOfRaft = since.findLast(isLasting)?.owner === "raft";
+  return !isRestored && !isOfRaft && isDurable(story, at, key) ? snapshot : undefined;
 }
 
 /** Reports whether a condition is the last part that its statement has evaluated. */

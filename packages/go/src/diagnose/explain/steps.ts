@@ -1,9 +1,10 @@
 // Words for notes. A step has one clause, and its place apart from it.
 import type { Explanation } from "@raft-stress/harness/explain";
-import { isField, isPassing, type Key, partsOf } from "../../notes/code.ts";
+import { shownPath } from "@raft-stress/harness/results";
+import { isField, isPassing, type Key, overlap, partsOf } from "../../notes/code.ts";
 import type { Frame, Note, Value } from "../../notes/notes.ts";
 import { originOfPassing, siteFor } from "./causes.ts";
-import { type Assignment, historyOf, keysOf } from "./state.ts";
+import { type Assignment, keysOf } from "./state.ts";
 import { frameOf, framesOf, isSame, methodOf, type Story } from "./story.ts";
 import {
   contentOf,
@@ -18,7 +19,8 @@ import {
 
 export type Step = Explanation["steps"][number];
 
-export const placeOf = ({ file, line }: Pick<Frame, "file" | "line">): string => `${file}:${line}`;
+export const placeOf = ({ file, line }: Pick<Frame, "file" | "line">): string =>
+  `${shownPath(file)}:${line}`;
 
 /** `keys`: the fields that matter. `text` replaces the usual words. */
 export function stepOf(story: Story, note: Note, keys: readonly Key[], text?: string): Step {
@@ -39,7 +41,8 @@ export function stepOf(story: Story, note: Note, keys: readonly Key[], text?: st
 export function linesOf(story: Story, note: Note, keys: readonly Key[]): readonly Frame[] {
   if (note.kind === "apply") return [];
   // These are noted within the function that was called.
-  if (note.kind === "snapshot" || note.kind === "start") return framesOf(note).slice(1);
+  if (note.kind === "snapshot" || note.kind === "start")
+    return framesOf(note).slice(framesOf(note).length > 1 ? 1 : 0);
   const key = "message" in note ? keys.find(isPassing) : undefined;
   const origin = key === undefined ? undefined : originOfPassing(story, note, key);
   if (origin?.kind === "set" || origin?.kind === "make") {
@@ -79,17 +82,11 @@ function did(story: Story, note: Note, keys: readonly Key[]): string {
     case "snapshot":
       return `made a snapshot up to index ${note.index}`;
     case "save":
-      return "saved for the last time before its crash";
+      return field ? "saved for the last time before its crash" : "saved its state";
     case "boot": {
-      const isSet = (key: Key) =>
-        story
-          .wayFrom(note)
-          .some(
-            (each) =>
-              each.kind === "set" &&
-              historyOf(story, { ...each, position: each.position + 1 }, key).at(-1) === each,
-          );
-      return `restarted${field && !isSet(field) ? `, and did not restore ${nameOf(story, note, field)}` : ""}`;
+      const set = story.wayFrom(note).flatMap((it) => (it.kind === "set" ? keysOf(story, it) : []));
+      const lost = keys.find((key) => isField(key) && !set.some((it) => overlap(it, key)));
+      return `restarted${lost ? `, and did not restore ${nameOf(story, note, lost)}` : ""}`;
     }
     default:
       return "reached this line";
@@ -106,8 +103,9 @@ function nameBeside(story: Story, { server }: Note, own: Note): string {
 /** Returns a field as the code spells it: `kv.lastSeq` for `KVServer.lastSeq`. */
 export function nameOf(story: Story, note: Note, key: Key): string {
   const isOwn = (each: Note): each is Assignment =>
-    each.kind === "set" && keysOf(story, each).includes(key);
-  const like = story.of(note.server).find(isOwn);
+    each.kind === "set" && keysOf(story, each).some((it) => overlap(it, key));
+  const all = story.of(note.server).filter(isOwn);
+  const like = all.find((each) => keysOf(story, each).includes(key)) ?? all[0];
   return like?.target.replace(/(?:\[[^[]*\])+$/, "") ?? key;
 }
 
@@ -122,8 +120,8 @@ function assignmentText(story: Story, note: Assignment): string {
   if (how !== "set") return `${how}d ${targetOf(note)}`;
   const { constant } = story.siteOf(note) ?? {};
   const length = Array.isArray(value) ? undefined : lengthOf(value);
-  // Notes have only the beginning of a long text.
-  const isUnknown = value === null || (typeof value === "string" && value.length > 20);
+  // Notes have only the beginning of a long text, and a large struct would fill the block.
+  const isUnknown = value === null || shown(value).length > (typeof value === "string" ? 22 : 30);
   const to = constant ?? (length === undefined ? !isUnknown && shown(value) : `length ${length}`);
   return `set ${targetOf(note)}${to ? ` to ${to}` : ""}`;
 }

@@ -124,6 +124,7 @@ export class Story {
     const last = this.wayTo(note).at(-1);
     if (last === undefined || !isReceipt(last) || last.goroutine !== note.goroutine)
       return undefined;
+    if (last.kind === "boot" && !isSame(last.server, note.server)) return undefined;
     // A goroutine with a loop goes on to other work.
     return last.kind === "handle" || note.atMs - last.atMs <= 10 ? last : undefined;
   }
@@ -144,10 +145,10 @@ export class Story {
   }
 }
 
-export type Receipt = Note<"handle" | "return" | "apply" | "boot">;
+export type Receipt = Note<"handle" | "return" | "apply" | "boot" | "begin">;
 
-export const isReceipt = (note: Note): note is Receipt =>
-  note.kind === "handle" || note.kind === "return" || note.kind === "apply" || note.kind === "boot";
+const receipts = new Set(["handle", "return", "apply", "boot", "begin"]);
+export const isReceipt = (note: Note): note is Receipt => receipts.has(note.kind);
 
 export const goroutineOf = ({ process, goroutine }: Pick<Note, "process" | "goroutine">): string =>
   `${process}.${goroutine}`;

@@ -12,7 +12,7 @@ const longMs = 2000;
 /** A leader without a majority keeps its clerks waiting for seconds in runs that pass, too. */
 const longInHandlerMs = 20_000;
 
-export function whoIsStuck({ story, processes, usual }: Evidence): Clues {
+export function whoIsStuck({ story, failure, processes, usual }: Evidence): Clues {
   const isLab = story.notes.length > 0 || processes.flat().some(({ server }) => server);
   const frameOf = ({ frames }: Goroutine) => ownFrames(frames, isLab)[0];
   const lineOf = (goroutine: Goroutine) => placeOf(frameOf(goroutine)!);
@@ -22,6 +22,13 @@ export function whoIsStuck({ story, processes, usual }: Evidence): Clues {
     const { holders, frames, server, waitedMs } = each;
     if (holders.length > 0) return true;
     if (server === undefined || server[3]) return false;
+    // The messages show something else, and many loops wait for work.
+    if (failure.explanation?.steps.length && /receive|Cond|select/.test(each.state))
+      return (
+        failure.explanation.stalled?.server === server[2] &&
+        !!usualLines &&
+        !usualLines.has(lineOf(each))
+      );
     if (frames.some(({ name }) => name.endsWith("(*Service).dispatch")))
       return waitedMs >= longInHandlerMs;
     return usualLines ? !usualLines.has(lineOf(each)) : isUnusualKind(each, frameOf(each)!);
@@ -80,7 +87,7 @@ export function whoIsStuck({ story, processes, usual }: Evidence): Clues {
 
 function isWaiting({ waitedMs, server, state, frames }: Goroutine): boolean {
   const isInCall = frames.some(({ name }) => name.endsWith("(*ClientEnd).Call"));
-  const isOfTest = frames.some(({ file }) => file.endsWith("test.go"));
+  const isOfTest = frames.some(({ file }) => /(?<!zz_raft_stress\w*)test\.go$/.test(file));
   return waitedMs >= longMs && (!server?.[3] || isOfTest) && state !== "sleep" && !isInCall;
 }
 

@@ -2,10 +2,11 @@
 // it has read (a dynamic slice; Korel and Laski, 1988), and keeps the closest and rarest notes.
 import { isField, isPassing, type Key } from "../../notes/code.ts";
 import type { Note, Value } from "../../notes/notes.ts";
-import { type Cause, causesOf } from "./causes.ts";
-import type { Hints } from "./state.ts";
+import { causesOf } from "./causes.ts";
+import type { Clues } from "./clues.ts";
+import { changes, type Hints } from "./state.ts";
 import { frameOf, idOf, isOfRaft, type Story } from "./story.ts";
-import { contentOf, leavesOf } from "./values.ts";
+import { contentOf, isStruct, leavesOf, structsIn } from "./values.ts";
 
 /** A note on the way back. */
 export interface Reached {
@@ -29,13 +30,14 @@ const farthest = 5.5;
 const worthTelling = 4.5;
 const mostVisits = 300;
 
-/** `values`: those that the failure is about, such as a key. */
-export function goBack(
-  story: Story,
-  starts: readonly Cause[],
-  values: readonly Value[],
-  isStandstill: boolean,
-): WayBack {
+export function goBack(story: Story, clues: Clues, isStandstill: boolean): WayBack {
+  const { starts = [], values = [], results = [] } = clues;
+  const outlines = new Set(results.filter(contentOf).map(outlineOf));
+  // On its way from the applier to the handler, a result goes through tables and channels.
+  const isCopy = (note: Note) =>
+    note.kind === "set" &&
+    !note.indices.some((index) => values.includes(index)) &&
+    [...structsIn(note.value), ...leavesOf(note.value)].some((it) => outlines.has(outlineOf(it)));
   const reached = new Map<Note, Reached>();
   const open = [...starts];
   for (let visits = 0; open.length > 0 && visits < mostVisits; ) {
@@ -47,11 +49,27 @@ export function goBack(
     reached.get(note)!.keys.add(key);
     visits++;
     const question = { story, hints: hintsAt(story, note, values), isStandstill };
-    for (const next of causesOf(question, cause))
-      if (distance + next.distance <= farthest)
-        open.push({ ...next, distance: distance + next.distance });
+    const passesOn = note.kind === "make" || isCopy(note);
+    const causes = causesOf(question, cause);
+    // Then the other values that the statement has read only say when the result was ready.
+    const aside = causes.some((it) => isCopy(it.note)) ? 2 : 0;
+    for (const next of causes) {
+      const isValue = passesOn && next.note.kind !== "test";
+      const far = distance + next.distance * (isValue ? 0.3 : 1) + (isCopy(next.note) ? 0 : aside);
+      if (far <= farthest) open.push({ ...next, distance: far });
+    }
   }
-  return { reached, telling: ranked(story, [...reached.values()]) };
+  const candidates = [...reached.values()].filter((it) => isTelling(story, it) && !isCopy(it.note));
+  return { reached, telling: ranked(story, candidates) };
+}
+
+/** Returns what the note of an assignment has of a value: no lists, and the beginning of a text. */
+function outlineOf(value: Value): string {
+  const simple = leavesOf(value).filter((it) => typeof it !== "object");
+  return JSON.stringify([
+    isStruct(value) && value["#type"],
+    simple.map((it) => `${it}`.slice(0, 100)),
+  ]);
 }
 
 /** A statement reads the elements that it writes, and those of the peer or request that it serves. */
@@ -69,32 +87,39 @@ function hintsAt(story: Story, note: Note, values: readonly Value[]): Hints {
  * A faulty statement is often in a branch that few runs take, or the tests would always fail. So a
  * note counts as farther away the more often its line has done the same in this run.
  */
-function ranked(story: Story, all: readonly Reached[]): readonly Reached[] {
-  const lineOf = (note: Note) => {
+function ranked(story: Story, candidates: readonly Reached[]): readonly Reached[] {
+  const partOf = (note: Note) => {
     const { file, line } = frameOf(note) ?? {};
-    return `${note.kind} ${file} ${line} ${note.kind === "test" ? note.text + note.isTrue : note.kind === "set" && note.target}`;
+    const text = note.kind === "test" ? note.text : note.kind === "set" && note.target;
+    return `${note.kind} ${file} ${line} ${text}`;
   };
-  const counts = new Map<string, number>();
-  const candidates = all.filter((each) => isTelling(story, each));
-  for (const { note } of candidates) counts.set(lineOf(note), 0);
+  // How often each has been false, and how often it has been true or has happened.
+  const counts = new Map(candidates.map(({ note }) => [partOf(note), [0, 0]]));
+  const resultOf = (note: Note) => Number(note.kind !== "test" || note.isTrue);
   const lines = new Set(candidates.map(({ note }) => frameOf(note)?.line));
-  for (const note of story.notes)
-    if (lines.has(frameOf(note)?.line) && counts.has(lineOf(note)))
-      counts.set(lineOf(note), counts.get(lineOf(note))! + 1);
-  const score = ({ note, distance }: Reached) =>
-    distance + Math.log2(counts.get(lineOf(note)) || 1) / 6 + (isRoutine(story, note) ? 1.5 : 0);
+  for (const note of story.notes) {
+    const count = lines.has(frameOf(note)?.line) && counts.get(partOf(note));
+    if (count) count[resultOf(note)]!++;
+  }
+  const score = ({ note, distance }: Reached) => {
+    const count = counts.get(partOf(note))!;
+    const [same, other] = [count[resultOf(note)]!, count[1 - resultOf(note)]!];
+    const isUsual = note.kind === "test" && same >= other && distance > 0.5;
+    return distance + Math.log2(same || 1) / 6 + (isUsual ? 1.2 : 0) + dullness(story, note);
+  };
   const seen = new Set<string>();
   return candidates
     .filter((each) => score(each) <= worthTelling)
     .toSorted((a, b) => score(a) - score(b))
     .filter(({ note }) => {
-      const key = note.kind === "boot" ? idOf(note.server) : lineOf(note);
+      const key = note.kind === "boot" ? idOf(note.server) : partOf(note) + resultOf(note);
       return !seen.has(key) && seen.add(key);
     });
 }
 
 function isTelling(story: Story, { note, keys }: Reached): boolean {
   // That `ok` or `msg.CommandValid` is true says nothing.
+  if (note.kind === "test" && !story.siteOf(note)?.reads.length) return false;
   if (note.kind === "test") return !/^\w+$|\.Call\(|Valid$|eply\)$/.test(note.text);
   // The step of a message shows what was put into it.
   if (note.kind === "set") return note.owner !== "reply";
@@ -103,7 +128,15 @@ function isTelling(story: Story, { note, keys }: Reached): boolean {
   return ["call", "answer", "save", "snapshot"].includes(note.kind);
 }
 
-/** Such a condition only finds out what kind of message it has, as `op.Kind == "Get"` does. */
-function isRoutine(story: Story, note: Note): boolean {
-  return note.kind === "test" && (story.siteOf(note)?.reads.every(isPassing) ?? true);
+function dullness(story: Story, note: Note): number {
+  if (note.kind !== "test" && note.kind !== "set") return 0;
+  const { reads = [], writes = [] } = story.siteOf(note) ?? {};
+  // It only finds out what kind of message or peer it has, as `op.Kind == "Get"` does.
+  const isState = (key: Key) => isField(key) && !isPassing(key) && changes(story, note, key);
+  if (note.kind === "test") return reads.some(isState) ? 0.3 : 1.5;
+  const occasion = story.occasionOf(note);
+  if (occasion && occasion === story.of(note.server)[0]) return 1.5;
+  // It only counts, as `rf.lastApplied++` does, or fills the request of a clerk.
+  const counts = typeof note.value === "number" && reads.every((key) => writes.includes(key));
+  return (counts && reads.length > 0) || (note.owner === "local" && !note.server) ? 1 : 0;
 }

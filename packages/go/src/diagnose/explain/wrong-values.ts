@@ -1,7 +1,8 @@
 // Finds the operation whose value a Get has returned twice or not at all, and follows it.
+import { overlap } from "../../notes/code.ts";
 import type { Note, Value } from "../../notes/notes.ts";
 import { differenceText, occurrences, type WrongValue } from "../output/wrong-value.ts";
-import { type Clues, from, keysIn, near, together } from "./clues.ts";
+import { type Clues, from, isStatus, keysIn, near, together } from "./clues.ts";
 import {
   type Attempt,
   type Operation,
@@ -9,9 +10,10 @@ import {
   type Requests,
   writeOf,
 } from "./operations.ts";
-import { keysOf, skipsAmong } from "./state.ts";
+import { type Assignment, isLasting, keysOf, skipsAmong } from "./state.ts";
+import { nameOf } from "./steps.ts";
 import { groupOf, isSame, type Story } from "./story.ts";
-import { contentOf, indexOf, isEqual, leavesOf, listed, shown } from "./values.ts";
+import { contentOf, indexOf, isEqual, isStruct, leavesOf, listed, shown } from "./values.ts";
 
 export function wrongValue(story: Story, requests: Requests, wrong: WrongValue): Clues {
   const { expected = "", received, difference } = wrong;
@@ -85,9 +87,8 @@ export function answerTo(story: Story, operation: Operation | undefined, distanc
   if (!operation || !answer || !returned)
     return near(operation?.end ? story.wayTo(operation.end).slice(0, 1) : []);
   const results = (operation.end?.results ?? []).map(contentOf);
-  const keys = keysIn(
-    answer.message,
-    (_, value) => results.length === 0 || results.includes(contentOf(value)),
+  const keys = keysIn(answer.message, (name, value) =>
+    results.length === 0 ? isStatus(name) : results.includes(contentOf(value)),
   );
   // gob leaves a field of a reply that is used again as it is if the new value is zero.
   const stale = isEqual(answer.message, returned.message)
@@ -99,7 +100,8 @@ export function answerTo(story: Story, operation: Operation | undefined, distanc
         `${story.name(returned.server)} read the reply as ${shown(returned.message)}: gob leaves out empty fields`,
       );
   const odd = oddAnswer(story, attempt);
-  return together(odd, stale, from(answer, keys, odd ? 0 : distance));
+  const told = operation.end?.results.filter((it) => typeof it === "string" || isStruct(it)) ?? [];
+  return together({ results: told }, odd, stale, from(answer, keys, odd ? 0 : distance));
 }
 
 /** Follows a write from its clerk to the state of the servers, and on to a later `read`. */
@@ -163,5 +165,24 @@ export function lifeOf(story: Story, write: Operation | undefined, read?: Operat
       ? from(before, [], 3, `${story.name(before.server)} got ${got} and sent it again`)
       : {},
     from(writeOf(story, second)),
+    unchecked(story, first, second),
   );
+}
+
+/** Says so if a service has not looked at its record of a request before it executed it again. */
+function unchecked(story: Story, first: Note<"apply">, second: Note<"apply">): Clues {
+  const write = writeOf(story, second)!;
+  const isRecord = (note: Note): note is Assignment =>
+    isLasting(note) &&
+    note.how === "set" &&
+    note.indices.length > 0 &&
+    note.target !== write.target;
+  const record = story.wayFrom(first).find(isRecord);
+  const keys = record ? keysOf(story, record) : [];
+  const tests = story.wayTo(write).filter((note) => note.kind === "test");
+  const reads = tests.flatMap((note) => story.siteOf(note)?.reads ?? []);
+  if (keys.length === 0 || second.position < story.detailsFrom) return {};
+  if (reads.some((read) => keys.some((key) => overlap(key, read)))) return near([record!], 1.5);
+  const fact = `no condition has read ${nameOf(story, write, keys.at(-1)!)} before the second execution`;
+  return together({ facts: [fact] }, near([record!], 1.5));
 }

@@ -1,11 +1,12 @@
-// Adds to the explanation of a failed run what its notes and its stacks show. The complaint of the
-// test says where to begin; way-back.ts chooses the events from there.
+// Explains the failure of a lab from its trace, its notes and its stacks. The complaint of the test
+// says where to begin; way-back.ts chooses the events from there.
+import { basename } from "node:path";
 import { isTesterFile } from "../../build/tester-files.ts";
 import { isField, type Key, overlap } from "../../notes/code.ts";
 import { type Note, parseNotes } from "../../notes/notes.ts";
 import type { GoRun } from "../../run/runner.ts";
 import { goPanicAt, hasFailed } from "../output/failure.ts";
-import { callText, lineOf } from "../output/frames.ts";
+import { lineOf } from "../output/frames.ts";
 import { type Goroutine, parseGoroutines } from "../output/goroutines.ts";
 import { processStacks } from "../output/processes.ts";
 import type { RunFailure, TimedVerdict } from "../verdict.ts";
@@ -13,6 +14,7 @@ import { siteFor } from "./causes.ts";
 import { type Clues, type Evidence, together } from "./clues.ts";
 import { type Complaint, complaintOf } from "./complaints.ts";
 import { divergence, erasedSnapshot } from "./damage.ts";
+import { explainMessages } from "./messages.ts";
 import { labelOf } from "./raft.ts";
 import { cluesFor } from "./starts.ts";
 import { savedBy } from "./state.ts";
@@ -20,19 +22,21 @@ import { nameOf, stepOf, targetOf } from "./steps.ts";
 import { frameOf, groupOf, isSame, Story } from "./story.ts";
 import { goBack, type Reached, type WayBack } from "./way-back.ts";
 
-/** A block has room for so many. */
-const mostSteps = 6;
+/** A block has room for so many lines of facts and steps. A longer step takes two. */
+const mostLines = 8;
+const shortStep = 48;
 
 /**
  * `run` may lack notes. `output` is all that it has printed. `usualStacks` are those of a run of
  * the same test that passes.
  */
-export function explainNotes(
-  result: TimedVerdict,
-  run: Pick<GoRun, "notes" | "stacks" | "entries">,
+export function explainFailure(
+  verdict: TimedVerdict,
+  run: Pick<GoRun, "notes" | "stacks" | "entries" | "unreadable">,
   output: string,
   usualStacks?: string,
 ): TimedVerdict {
+  const result = explainMessages(verdict, run.entries ?? [], !run.unreadable?.length);
   const { failure } = result;
   if (failure === undefined || failure.kind === "race") return result;
   const processes = goroutinesOf(run.stacks ?? output);
@@ -54,8 +58,7 @@ export function explainNotes(
 export function explained(evidence: Evidence, complaint: Complaint, output = ""): RunFailure {
   const { story, failure } = evidence;
   const isStandstill = complaint.kind === "noProgress" || complaint.kind === "noAnswer";
-  const follow = ({ starts = [], values = [] }: Clues) =>
-    goBack(story, starts, values, isStandstill);
+  const follow = (clues: Clues) => goBack(story, clues, isStandstill);
   const label =
     failure.explanation || failure.kind === "violation" ? labelOf(evidence, 0) : undefined;
   story.namedGroup = label && groupOf(label);
@@ -64,7 +67,7 @@ export function explained(evidence: Evidence, complaint: Complaint, output = "")
   const first = follow(seen);
   const isRead = (key: Key) => keysRead(story, first).some((each) => overlap(each, key));
   const isOnWay = ({ server }: Note) =>
-    [...first.reached.keys()].some((it) => isSame(it.server, server));
+    seen.shown?.some(({ note }) => isSame(note.server, server)) ?? false;
   const isOfState = !isStandstill && failure.kind !== "violation" && first.reached.size > 0;
   const damage = together(
     erasedSnapshot(story, isOnWay),
@@ -88,9 +91,14 @@ export function explained(evidence: Evidence, complaint: Complaint, output = "")
   const group = label && story.hasGroups ? `In ${groupOf(label)}, ` : "";
   // A violation is found where a message is sent, which may be a wrapper or in the tester.
   const isOfReply = clues.shown?.at(-1)?.note.kind === "answer";
-  const closest = failure.kind === "violation" && !isOfReply && added.find((it) => !it.outdates);
+  const closest =
+    failure.kind === "violation" &&
+    !isOfReply &&
+    added.find((it) => it.note.kind === "set" && !it.outdates);
   const frame = closest && frameOf(closest.note);
-  const place = frame ? callText(frame) : !isTesterFile(reported?.split(":")[0] ?? "") && reported;
+  const place = frame
+    ? `${lineOf(frame)} (${basename(frame.name)})`
+    : !isTesterFile(reported?.split(":")[0] ?? "") && reported;
   const explanation = {
     sentence: group + (clues.sentence ?? known.sentence),
     facts: [...new Set([...facts, ...(clues.sentence && label ? [] : known.facts)])],
@@ -125,8 +133,10 @@ function chosen(story: Story, clues: Clues, { reached, telling }: WayBack) {
   const added: Reached[] = [];
   for (const each of telling) {
     const { note, keys } = each;
+    const used = rows.reduce((sum, { step }) => sum + (step.text.length > shortStep ? 2 : 1), 0);
     // The clues must not take all the room.
-    if (rows.length >= Math.max(mostSteps, rows.length - added.length + 2)) break;
+    if (rows.length >= 6 || used + (clues.facts?.length ?? 0) >= mostLines)
+      if (added.length >= 2) break;
     const step = stepOf(story, note, [...keys]);
     const isTold = rows.some(
       (row) =>
