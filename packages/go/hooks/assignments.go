@@ -148,7 +148,10 @@ func isDecode(f *File, call *ast.CallExpr) bool {
 		types.Identical(signature.Params().At(0).Type(), types.NewInterfaceType(nil, nil))
 }
 
-var replyName, argsName = regexp.MustCompile(`(?i)reply|resp`), regexp.MustCompile(`(?i)arg|req|msg|^\*op$`)
+var (
+	replyName = regexp.MustCompile(`(?i)reply|resp`)
+	argsName  = regexp.MustCompile(`(?i)arg|req|msg|^\*op$`)
+)
 
 // ownerOf says whose field a target is: that of "raft", of another lasting "object", of a "reply"
 // or of a "local" value. It returns "" if the target is no field.

@@ -426,3 +426,12 @@ it("ignores what an instance does between its crash and the next start", () => {
     expect.stringMatching(/^One Vote per Term: S1 /),
   ]);
 });
+
+it("compares the commands of a service by their digests", () => {
+  const applied = (server: number, digest: string) => ["received", 200 + server, 1, digest, true];
+  const before = [...cluster(), ...election, ...answers(2, 1, true), applied(0, "a1")];
+  expect(findings([...before, applied(1, "a1")])).toMatchObject({ found: [], gaps: [] });
+  expect(findings([...before, applied(1, "b2")]).found).toEqual([
+    "State Machine Safety: S0 applied a command at index 1, but S1 applied another one",
+  ]);
+});

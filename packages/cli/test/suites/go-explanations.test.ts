@@ -3,6 +3,8 @@
 //
 //     npx vitest run packages/cli/test/suites/go-explanations -u
 
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
@@ -35,7 +37,10 @@ async function failures(BUG: string, command: string) {
   return runs.filter(({ outcome }) => outcome !== "pass") as unknown as readonly RunFailure[];
 }
 
-// The runs of a seed are those of one version of Go, on one kind of processor.
+/** A seed gives another run with another Go or processor. There, only the causes are compared. */
+const isRecordedHere = () =>
+  / go1\.26\S* linux\/amd64/.test(execFileSync("go", ["version"], { encoding: "utf8" }));
+
 describe.runIf(has("go") && process.platform === "linux")("explanations for Go", () => {
   it.each([
     ["printed-fatal", "kv TestPrintedFatal -n 1"],
@@ -74,7 +79,13 @@ describe.runIf(has("go") && process.platform === "linux")("explanations for Go",
     const texts = (await failures(fault, command)).map(textOf);
     expect(texts).not.toEqual([]);
     const file = join(import.meta.dirname, "explanations", `${fault}.txt`);
-    await expect(texts.join("\n")).toMatchFileSnapshot(file);
+    if (isRecordedHere()) await expect(texts.join("\n")).toMatchFileSnapshot(file);
+    else expect(texts.join("\n")).toContain(readFileSync(file, "utf8").split("\n")[0]);
+  });
+
+  it("explains with lines as WebAssembly, too", { timeout: timeoutMs }, async () => {
+    const [failure] = await failures("no-back-up", "raft TestFailAgree2B -n 1 --engine wasm");
+    expect(textOf(failure!)).toMatch(/found `reply.ConflictTerm != 0` false \(replication.go:70\)/);
   });
 
   it("finds no fault in the service without one", { timeout: timeoutMs }, async () => {

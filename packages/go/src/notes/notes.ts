@@ -27,7 +27,7 @@ interface Fields {
   boot: { persister: Struct | null };
   /**
    * The stages of an RPC. The caller's goroutine notes the first and the last. `call` is its number
-   * in the trace, negative for an RPC that is not in the paper, and 0 if a process does not know it.
+   * in the trace, negative for an RPC that is not in the paper, and 0 if it is not known.
    */
   call: { call: number; method: string; message: Value };
   handle: { call: number; message: Value };

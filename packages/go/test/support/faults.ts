@@ -167,5 +167,5 @@ export const faults: Readonly<Record<string, readonly Change[]>> = {
   "blocked-applier": [
     ["kv/server.go", "make(chan outcome, 1)", "$&; if BUG { applied = make(chan outcome) }"],
   ],
-  "snapshot-not-read": [["kv/server.go", "kv.restore(saved.ReadSnapshot())", "if !(BUG) { $& }"]],
+  "snapshot-not-read": [["kv/server.go", "kv.restore(disk.ReadSnapshot())", "if !(BUG) { $& }"]],
 };

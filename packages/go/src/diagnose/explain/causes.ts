@@ -198,7 +198,7 @@ function skipped(story: Story, note: Note<"apply">, key: Key | undefined): reado
   return skips.slice(0, 2).map((each, i) => ({ note: each, distance: 0.3 + i }));
 }
 
-/** Returns the last save before a restart, and the value that a field had when it should be saved. */
+/** Returns the last save before a restart, and the assignment that it should have saved. */
 function beforeCrash(question: Question, boot: Note<"boot">, key: Key): readonly Cause[] {
   const { story, hints } = question;
   const own = story.of(boot.server).slice(0, countBefore(story.of(boot.server), boot));

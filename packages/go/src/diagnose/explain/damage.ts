@@ -24,11 +24,13 @@ export function unreadSnapshot(story: Story): Clues {
     if (!first || !index || index === 1 || life.some((it) => it.kind === "load" && !isOfRaft(it)))
       continue;
     const name = story.name(boot.server);
+    const made = story
+      .of(boot.server)
+      .some((it) => it.kind === "snapshot" && it.index === index - 1);
+    const what = made ? `a snapshot up to index ${index - 1}` : "a snapshot";
     const text = `${name} began with index ${index}`;
     return {
-      facts: [
-        `${name} restarted with a snapshot up to index ${index - 1}, but neither called ReadSnapshot nor received one`,
-      ],
+      facts: [`${name} restarted with ${what}, but neither called ReadSnapshot nor received one`],
       shown: [{ note: boot }, { note: first, text }],
     };
   }
@@ -67,7 +69,8 @@ export function sameIndex(story: Story): Clues {
     if (note.kind !== "start" || !note.leads || note.server === null) continue;
     const { message, index, term, server } = note;
     const other = given.get(`${idOf(server)} ${index} ${term}`);
-    const fact = `Start of ${story.name(server)} returned index ${index} in term ${term} for two commands`;
+    const name = story.name(server);
+    const fact = `Start of ${name} returned index ${index} in term ${term} for two commands`;
     if (other && !isEqual(other.message, message)) return together({ facts: [fact] }, from(note));
     given.set(`${idOf(server)} ${index} ${term}`, note);
   }
@@ -104,7 +107,9 @@ export function divergence(story: Story, isRead: (key: string) => boolean): Clue
         continue;
       if (!isFinished(first) || !isFinished(note)) continue;
       const [name, otherName] = [own, rival].map(({ server }) => story.name(server));
-      const fact = `after index ${indexOf(note)}, ${targetOf(own)} is ${shown(own.value)} at ${name}, but ${shown(rival.value)} at ${otherName}`;
+      const fact =
+        `after index ${indexOf(note)}, ${targetOf(own)} is ${shown(own.value)} at ${name}, ` +
+        `but ${shown(rival.value)} at ${otherName}`;
       return together({ facts: [fact] }, from(own));
     }
   }

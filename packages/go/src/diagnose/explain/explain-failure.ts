@@ -80,9 +80,10 @@ export function explained(evidence: Evidence, complaint: Complaint, output = "")
     const [, field, type] = /field (\w+) of (\w+)/.exec(line) ?? [];
     return field === undefined || isRead(`${type}.${field}`);
   });
-  const remarked = [...way.reached.values()].filter(
-    (each) => added.includes(each) || (!each.outdates && each.distance < 4),
-  );
+  // What a save lacks matters only for the fields that a restart has lost.
+  const lost = added.flatMap(({ note, keys }) => (note.kind === "boot" ? [...keys] : []));
+  const saves = [...way.reached.values()].filter(({ keys }) => lost.some((key) => keys.has(key)));
+  const remarked = [...added.filter(({ outdates }) => outdates), ...saves];
   const remarks = remarked.flatMap((each) => remarksOn(story, each));
   const facts = [...(clues.facts ?? []), ...remarks.slice(0, 1), ...complaints];
   if (!clues.sentence && facts.length + steps.length === 0) return failure;

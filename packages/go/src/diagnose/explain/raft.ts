@@ -289,7 +289,8 @@ export function silence(story: Story, steps: readonly Note[]): Clues {
   const wait = story
     .ofGoroutine(go)
     .findLast((note) => note.position < campaign.position && senders.has(note.goroutine));
-  const text = `${story.name(last.server)} began to wait, and sent no AppendEntries for ${seconds(campaign.atMs - last.atMs)}`;
+  const time = seconds(campaign.atMs - last.atMs);
+  const text = `${story.name(last.server)} began to wait, and sent no AppendEntries for ${time}`;
   return wait?.kind === "wait" && wait.position > go.position ? from(wait, [], 1, text) : {};
 }
 

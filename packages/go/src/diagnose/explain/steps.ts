@@ -76,7 +76,8 @@ function did(story: Story, note: Note, keys: readonly Key[]): string {
     case "offer":
       return `delivered ${applyText(note)}`;
     case "apply":
-      return `received ${applyText(note)}${field ? `, and did not assign ${nameOf(story, note, field)}` : ""}`;
+      if (!field) return `received ${applyText(note)}`;
+      return `received ${applyText(note)}, and did not assign ${nameOf(story, note, field)}`;
     case "start":
       return `got index ${note.index} in term ${note.term} from Start`;
     case "snapshot":

@@ -73,14 +73,15 @@ export function whoIsStuck({ story, failure, processes, usual }: Evidence): Clue
       .map((it) => it.links.at(-1)!.server)
       .map((it) => (it ? story.name(it) : "a goroutine"));
     const verb = new Set(names).size > 1 ? "have" : "has";
-    const start = `${listed(names.toSorted())} ${verb} waited ${purposeOf(last)} for ${seconds(last.waitedMs)}`;
+    const time = seconds(Math.min(...same.map((it) => it.links.at(-1)!.waitedMs)));
+    const start = `${listed(names.toSorted())} ${verb} waited ${purposeOf(last)} for ${time}`;
     if (last.holders.length === 0)
       return end === "ended" ? `${start}; its last receiver has ended` : start;
     const taken = `took it at ${holderOf(last).line}`;
     if (end === "ended") return `${start}; a goroutine ${taken}, and ended without Unlock`;
     if (end === "itself") return `${start}; the same goroutine ${taken}`;
-    const now = other && frameOf(other);
-    return `${start}; a goroutine ${taken}${now ? `, and is now in ${now.name.split(".").at(-1)}` : ""}`;
+    const now = other && frameOf(other)?.name.split(".").at(-1);
+    return `${start}; a goroutine ${taken}${now ? `, and is now in ${now}` : ""}`;
   });
   return { facts, steps };
 }

@@ -26,7 +26,7 @@ export interface WayBack {
 
 /** Beyond this, nearly the whole run would be reached. */
 const farthest = 5.5;
-/** Of what is farther, also by its rarity, a reader would ask what it has to do with the failure. */
+/** Of what scores more, a reader would ask what it has to do with the failure. */
 const worthTelling = 4.5;
 const mostVisits = 300;
 
@@ -72,7 +72,7 @@ function outlineOf(value: Value): string {
   ]);
 }
 
-/** A statement reads the elements that it writes, and those of the peer or request that it serves. */
+/** A statement reads the elements that it writes, and those of its peer or request. */
 function hintsAt(story: Story, note: Note, values: readonly Value[]): Hints {
   const occasion = note.kind === "call" ? note : story.occasionOf(note);
   const rpc = story.rpcOf(occasion);

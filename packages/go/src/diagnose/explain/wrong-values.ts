@@ -36,7 +36,7 @@ export function wrongValue(story: Story, requests: Requests, wrong: WrongValue):
   const states = { order: "is out of order", twice: `occurs ${times}` };
   const state =
     states[difference as "order"] ?? (count === 0 ? "is missing" : "should not be in the value");
-  // Another round of the test may have written the same text to the same key, or another key has it.
+  // Another round of the test may have written the same text, also to another key.
   const writes = requests.operations.filter(({ begin }) => begin.args.includes(part));
   const write =
     writes.findLast(({ begin }) => values.every((it) => begin.args.includes(it))) ?? writes.at(-1);
@@ -97,7 +97,8 @@ export function answerTo(story: Story, operation: Operation | undefined, distanc
         returned,
         [],
         3,
-        `${story.name(returned.server)} read the reply as ${shown(returned.message)}: gob leaves out empty fields`,
+        `${story.name(returned.server)} read the reply as ${shown(returned.message)}: ` +
+          `gob leaves out empty fields`,
       );
   const odd = oddAnswer(story, attempt);
   const told = operation.end?.results.filter((it) => typeof it === "string" || isStruct(it)) ?? [];
@@ -183,6 +184,7 @@ function unchecked(story: Story, first: Note<"apply">, second: Note<"apply">): C
   const reads = tests.flatMap((note) => story.siteOf(note)?.reads ?? []);
   if (keys.length === 0 || second.position < story.detailsFrom) return {};
   if (reads.some((read) => keys.some((key) => overlap(key, read)))) return near([record!], 1.5);
-  const fact = `no condition has read ${nameOf(story, write, keys.at(-1)!)} before the second execution`;
+  const name = nameOf(story, write, keys.at(-1)!);
+  const fact = `no condition has read ${name} between receiving it again and executing it`;
   return together({ facts: [fact] }, near([record!], 1.5));
 }
