@@ -75,6 +75,19 @@ func noteAssignments(f *File, node ast.Node, raft typeSet) {
 				how, targets = "delete", []ast.Expr{&ast.IndexExpr{X: call.Args[0], Index: call.Args[1]}}
 			}
 		}
+		if target, value := storedBy(callIn(statement)); target != nil {
+			// To read it again would be a data race.
+			if owner := ownerOf(f, target, raft); owner != "" && isPure(f, target) {
+				text, indices := withoutIndices(target)
+				known := "nil"
+				if value != nil && isPure(f, value) && isState(f.pkg.info.TypeOf(value)) {
+					known = types.ExprString(value)
+				}
+				f.placed("noteSet", statement)
+				f.insert(statement.End(), `; raftStressNote("set", "set", %q, %q, %s)`,
+					owner, text, strings.Join(append([]string{known}, indices...), ", "))
+			}
+		}
 		for _, target := range targets {
 			if owner := ownerOf(f, target, raft); owner != "" {
 				f.placed("noteSet", statement)
@@ -94,6 +107,24 @@ func noteAssignments(f *File, node ast.Node, raft typeSet) {
 			f.insert(call.Args[0].End(), ")")
 		}
 	}
+}
+
+var atomicWrite = regexp.MustCompile(`^(Store|Add)(Int|Uint)(32|64)$`)
+
+// storedBy returns x for atomic.StoreInt32(&x, v), atomic.AddInt32(&x, 1) and x.Store(v), with v.
+func storedBy(call *ast.CallExpr) (target, value ast.Expr) {
+	if call == nil || !is[*ast.SelectorExpr](call.Fun) {
+		return nil, nil
+	}
+	switch name := lastName(call.Fun); {
+	case name == "Store" && len(call.Args) == 1:
+		return call.Fun.(*ast.SelectorExpr).X, call.Args[0]
+	case atomicWrite.MatchString(name) && len(call.Args) == 2 && name[0] == 'S':
+		return withoutAddress(call.Args[0]), call.Args[1]
+	case atomicWrite.MatchString(name) && len(call.Args) == 2:
+		return withoutAddress(call.Args[0]), nil
+	}
+	return nil, nil
 }
 
 // wholeIfShort returns "Whole" for a short array of numbers, such as the groups of the shards.
@@ -117,7 +148,10 @@ func isDecode(f *File, call *ast.CallExpr) bool {
 		types.Identical(signature.Params().At(0).Type(), types.NewInterfaceType(nil, nil))
 }
 
-var replyName, argsName = regexp.MustCompile(`(?i)reply|resp`), regexp.MustCompile(`(?i)args|req`)
+var (
+	replyName = regexp.MustCompile(`(?i)reply|resp`)
+	argsName  = regexp.MustCompile(`(?i)arg|req|msg|^\*op$`)
+)
 
 // ownerOf says whose field a target is: that of "raft", of another lasting "object", of a "reply"
 // or of a "local" value. It returns "" if the target is no field.
@@ -128,17 +162,24 @@ func ownerOf(f *File, target ast.Expr, raft typeSet) string {
 	if !isVariable || !isField && (root == target || !is[*types.Map](variable.Type().Underlying())) {
 		return ""
 	}
-	name := types.TypeString(variable.Type(), func(*types.Package) string { return "" })
+	owner := ownerOfType(variable.Type(), raft)
+	// These fill the messages of Raft, entry by entry.
+	if owner == "local" && len(raft) > 0 &&
+		(is[*ast.IndexExpr](target) || entryName.MatchString(structName(variable.Type()))) {
+		return ""
+	}
+	return owner
+}
+
+func ownerOfType(t types.Type, raft typeSet) string {
+	name := types.TypeString(t, func(*types.Package) string { return "" })
 	switch {
-	case raft.has(variable.Type()):
+	case raft.has(t):
 		return "raft"
 	case replyName.MatchString(name):
 		return "reply"
-	case is[*types.Pointer](variable.Type()) && !argsName.MatchString(name):
+	case is[*types.Pointer](t) && !argsName.MatchString(name):
 		return "object"
-	case len(raft) > 0:
-		// These fill messages, entry by entry.
-		return ""
 	}
 	return "local"
 }

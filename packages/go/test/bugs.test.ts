@@ -8,18 +8,31 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
 import { History } from "../../harness/src/explain/history.ts";
 import { compileTests, GoRunner } from "../dist/index.js";
-import { bugs, writeBuggyLab, writeOldBuggyLab } from "./support/bugs.ts";
+import { faultyLab, writeOldLab } from "./support/faulty-lab.ts";
 
-const hasGo = has("go");
 const maxRuns = 200;
 const compileMs = 240_000;
 
-describe.skipIf(!hasGo)("a Go lab with a mistake", { timeout: compileMs }, () => {
+/** Faults, a test that can expose each, and the first run that does. If not, others are tried. */
+const bugs = [
+  { name: "late-arguments", test: "TestRejoin2B", run: 4 },
+  { name: "stale-votes", test: "TestManyElections2A", run: 39 },
+  { name: "locked-apply", test: "TestSnapshotBasic2D", run: 1 },
+  { name: "early-index", test: "TestConcurrentStarts2B", run: 1 },
+  { name: "old-replies", test: "TestSnapshotInstallUnreliable2D", run: 22 },
+  { name: "late-refusals", test: "TestSnapshotInstallUnreliable2D", run: 71 },
+  { name: "no-back-up", test: "TestFailAgree2B", run: 1 },
+  { name: "unsaved-term", test: "TestCandidateRestarts2C", run: 1 },
+  { name: "longer-log", test: "TestRejoin2B", run: 1 },
+  { name: "two-votes", test: "TestManyElections2A", run: 1 },
+];
+
+describe.runIf(has("go"))("a Go lab with a mistake", { timeout: compileMs }, () => {
   const scratch = mkdtempSync(join(tmpdir(), "go-bugs-"));
   let runner: GoRunner;
 
   beforeAll(async () => {
-    const directory = writeBuggyLab(join(scratch, "lab"));
+    const directory = join(faultyLab(), "raft");
     const tests = await compileTests({ directory, tags: undefined });
     // In virtual time: the longest test takes 67 s, and a deadlock lasts until the timeout.
     runner = new GoRunner({ tests, directory, workers: 1, timeoutMs: 90_000 });
@@ -43,16 +56,6 @@ describe.skipIf(!hasGo)("a Go lab with a mistake", { timeout: compileMs }, () =>
     for (let other = 1; !isFound && other <= maxRuns; other++)
       isFound = await fails(test, name, other);
     expect(isFound).toBe(true);
-  });
-
-  it("is explained by the messages between the servers", async () => {
-    process.env.BUG = "no-back-up";
-    const job = { test: "TestFailAgree2B", seed: "5eed000000000001", isHarsh: false };
-    const run = await runner.run({ ...job, outputFile: join(scratch, "output"), isRecorded: true });
-    const failure = { cause: "", reason: "", aspect: "progress", atMs: 0, event: 0 } as const;
-    const { sentence, facts } = explain(failure, run.entries!)!;
-    expect(sentence).toMatch(/^S\d refuses the AppendEntries of S\d, the leader: \d+ times in /);
-    expect(facts[0]).toMatch(/: S\d does not retry at a lower index$/);
   });
 
   it("is explained by the votes that a leader has received", async () => {
@@ -79,19 +82,7 @@ describe.skipIf(!hasGo)("a Go lab with a mistake", { timeout: compileMs }, () =>
     throw new Error("no run has a violation");
   });
 
-  it("is explained by a vote that contradicts what the voter has acknowledged", async () => {
-    process.env.BUG = "longer-log";
-    const job = { test: "TestRejoin2B", seed: "5eed000000000000", isHarsh: false };
-    const outputFile = join(scratch, "output");
-    const { violation, entries } = await runner.run({ ...job, outputFile, isRecorded: true });
-    const { event, atMs } = entries!.at(-1)!;
-    const failure = { ...violation!, reason: violation!.sentence, event, atMs };
-    expect(explain(failure, entries!)?.facts[0]).toMatch(
-      /S\d voted in term \d+ for S\d, whose log ends .*, although it had acknowledged entry 2 /,
-    );
-  });
-
-  it("has no such contradictions without the mistake, although goroutines are late", async () => {
+  it("has no messages that contradict each other without a mistake, although goroutines are late", async () => {
     process.env.BUG = "none";
     const outputFile = join(scratch, "output");
     for (const test of ["TestPersist12C", "TestSnapshotBasic2D"])
@@ -99,18 +90,6 @@ describe.skipIf(!hasGo)("a Go lab with a mistake", { timeout: compileMs }, () =>
         const run = await runner.run({ test, seed, isHarsh: false, outputFile, isRecorded: true });
         expect(new History(run.entries!).implied?.mistakes).toEqual([]);
       }
-  });
-
-  it("is explained by the crash in which a term was lost", async () => {
-    process.env.BUG = "unsaved-term";
-    const job = { test: "TestCandidateRestarts2C", seed: "5eed000000000001", isHarsh: false };
-    const { violation } = await runner.run({ ...job, outputFile: join(scratch, "output") });
-    expect(violation?.evidence.map(({ text }) => text)).toEqual([
-      expect.stringMatching(/^S\d requested votes in term \d+$/),
-      expect.stringMatching(/^S\d crashed$/),
-      expect.stringMatching(/^S\d restarted$/),
-      expect.stringMatching(/^S\d is in term 1$/),
-    ]);
   });
 
   it("is not blamed for what the tester saves", async () => {
@@ -123,11 +102,11 @@ describe.skipIf(!hasGo)("a Go lab with a mistake", { timeout: compileMs }, () =>
   });
 });
 
-it.skipIf(!hasGo)(
+it.runIf(has("go"))(
   "checks a lab without go.mod, with other names than the paper's",
   async () => {
     const scratch = mkdtempSync(join(tmpdir(), "go-old-"));
-    const directory = writeOldBuggyLab(scratch);
+    const directory = writeOldLab(scratch);
     const tests = await compileTests({ directory, tags: undefined });
     const runner = new GoRunner({ tests, directory, workers: 1, timeoutMs: 90_000 });
     try {

@@ -1,9 +1,9 @@
-import { spawnSync } from "node:child_process";
 import { beforeAll, describe, expect, it } from "vitest";
+import { has } from "../../../scripts/programs.mjs";
 import { type GoSettings, goSettings } from "../src/build/go-tool.ts";
 import { type Folder, type Helper, placeHooks } from "../src/build/hooks.ts";
+import type { Site } from "../src/notes/code.ts";
 
-const hasGo = spawnSync("go", ["version"]).status === 0;
 const compileMs = 240_000;
 
 function folder(name: string, text: string, helpers: readonly Helper[]): Folder {
@@ -19,7 +19,7 @@ const course = [
 const imports = 'import ("lab/labrpc"; "../api"; "sync"); type R struct{ sync.Mutex }; ';
 const parameters = "p []*labrpc.ClientEnd, me int, d *api.Persister, c chan api.ApplyMsg";
 
-describe.skipIf(!hasGo)("hooks", () => {
+describe.runIf(has("go"))("hooks", () => {
   let settings: GoSettings;
   beforeAll(async () => {
     settings = await goSettings(import.meta.dirname);
@@ -31,7 +31,7 @@ describe.skipIf(!hasGo)("hooks", () => {
     const [file] = await placeHooks([...course, own], settings);
     const text = file?.text.replace(/(raftStress[A-Za-z]*)\d+/g, "$1") ?? "";
     const hooks = (file?.hooks ?? []).filter(({ name }) => name !== "receivers");
-    const [lines] = text.split(/\n(?:func raftStress|var _ = gob)/);
+    const [lines] = text.split(/\n(?:func raftStress|func init|var _ = gob)/);
     if (file) expect(lines!.split("\n")).toHaveLength(own.sources[0]!.text.split("\n").length);
     return { text, hooks: hooks.map(({ name, line }) => `${name}:${line}`).join(" ") };
   }
@@ -64,8 +64,35 @@ describe.skipIf(!hasGo)("hooks", () => {
     ],
     ["if r.n = 1; true {}", ""],
     ["m[1] = 1", ""],
+    ["atomic.StoreInt32(&r.n, 4)", '"set", "raft", "r.n", 4'],
   ])("note the assignment %s", async (statement, values) => {
     expect(assignmentsIn(await noted(statement))).toBe(values);
+  });
+
+  /** Returns the sites of some statements, each as `TEXT: WRITES <- READS ! SKIPS`. */
+  async function sitesOf(statements: string, more = "") {
+    const text = await noted(statements, `func (r *R) GetState(); ${more};`);
+    const sites: Site[] = JSON.parse(JSON.parse(/"code", (".*")\) \}/.exec(text)![1]!));
+    return sites.map(
+      ({ text = "", writes = [], reads, skips }) =>
+        `${text}: ${writes} <- ${reads}${skips ? ` ! ${skips.join(" / ")}` : ""}`,
+    );
+  }
+
+  it.each([
+    ["a := r.log.base; b := a + 1; r.n = b", "r.n: R.n <- L.base"],
+    ["c := 0; for _, x := range r.next { if x > 0 { c++ } }; r.n = c", "r.n: R.n <- R.next"],
+    ["r.n = r.last(m[0])", "r.n: R.n <- L.base,Start$1"],
+    ["r.last(r.n)", ": last$0 <- R.n"],
+    ["r.log = nil", "r.log: L.*,R.log <- "],
+    ["var x int; D{}.Decode(&x); r.n = x", "r.n: R.n <- saved"],
+    ["_ = Reply{ok: r.n > 0}", ": ~Reply.ok <- R.n"],
+    ["if !reply.ok { return }; r.n++", "reply.ok:  <- ~Reply.ok ! R.n / "],
+    ["if r.n > 0 { r.cut() } else { r.next[0]++ }", "r.n > 0:  <- R.n ! L.base / R.next"],
+  ])("describe what %j reads and writes", async (statements, site) => {
+    const helpers =
+      "func (r *R) last(int) int { return r.log.base }; func (r *R) cut() { r.log.base = 0 }";
+    expect(await sitesOf(statements, helpers)).toContain(site);
   });
 
   it("note the fields and the local maps of a service", async () => {
@@ -81,6 +108,8 @@ describe.skipIf(!hasGo)("hooks", () => {
     ["_ = func() bool { return r.n > 0 }", 'return  raftStressCompare("r.n > 0", 0, 4, int64(r.n)'],
     ["type B bool; _ = func() B { return r.n > 0 }; r.n++", "return r.n > 0 }"],
     ["if u := uint64(1); u != 1<<63 && u > 1 {}", 'bool(u != 1<<63)) &&  raftStressTest("u > 1"'],
+    ["switch r.n { case 1: }", 'case 1: raftStressTest("r.n == 1", 3, true);'],
+    ["go r.Start(&Reply{}, nil)", 'raftStressNote("make"); raftStressNoteGo(); go r.Start('],
     ["D{}.Decode(&r.n)", 'Decode(raftStressDecoded("raft", "r.n", &r.n))'],
   ])("note the path through %j", async (statement, text) => {
     expect(await noted(statement)).toContain(text);
@@ -165,12 +194,12 @@ describe.skipIf(!hasGo)("hooks", () => {
     const { text } = await placed(own);
     for (const part of [
       "(raftStress bool) { raftStressId, raftStressEnded := ",
-      "raftStressCall(e.raftStressId, method, args, &raftStress);",
+      "raftStressCall(e.raftStressId, method, args, reply, &raftStress);",
       "e.callf(method, raftStressTagged(Marshall(args), raftStressId))",
       "r.raftStressId |= raftStressTagOf(r.args); raftStressArrived(",
       "send(reqMsg{raftStressId: raftStressId, })",
       'send(reqMsg{args: nil}, ClientEnd{0, "a"})',
-      "raftStressArrived(r.raftStressId, s.v); results := m.Func.Call(",
+      "raftStressArrived(r.raftStressId, s.v, args.Elem()); results := m.Func.Call(",
       "out}); raftStressAnswered(r.raftStressId, m.Func, out)",
     ])
       expect(text).toContain(part);

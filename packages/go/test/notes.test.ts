@@ -11,11 +11,13 @@ it("drops the early details of a long run, but no place and nothing about Raft",
   add("set", "7", '"set","local","m[]",1');
   for (let i = 0; i < 100; i++) add("false", "7", `"later",${i}`);
   const notes = parseNotes(collector.result().notes!);
-  expect(notes.slice(0, 3).map(({ kind }) => kind)).toEqual(["true", "set", "gap"]);
+  expect(notes.slice(0, 3).map(({ kind }) => kind)).toEqual(["test", "set", "gap"]);
   expect(notes.length).toBeLessThan(25);
   expect(notes.at(-1)).toMatchObject({
     callers: [{ name: "f", file: "a.go", line: 3 }],
-    values: ["later", 99],
+    text: "later",
+    isTrue: false,
+    lastLine: 99,
   });
 });
 
@@ -24,13 +26,13 @@ it("keeps the assignments of a service and the end of a run that hangs", () => {
   const add = (kind: string, values: string) =>
     collector.add(Buffer.from(`["${kind}",0,1,null,[7],${values}]\n`), 1);
   for (let i = 0; i < 500; i++) {
-    add("call", `"KV.Get",${i}`);
+    add("call", `${i},"KV.Get",null`);
     if (i === 250) add("set", '"set","object","kv.n",1');
   }
   const notes = parseNotes(collector.result().notes!);
   expect(notes.filter(({ kind }) => kind !== "call")).toMatchObject([
     { kind: "set" },
-    { kind: "gap", values: [true] },
+    { kind: "gap", isCut: true },
   ]);
-  expect(notes.at(-1)?.values).toEqual(["KV.Get", 499]);
+  expect(notes.at(-1)).toMatchObject({ call: 499, method: "KV.Get" });
 });

@@ -1,7 +1,7 @@
 import { Trace, tracePacket } from "@raft-stress/harness/explain";
 import { expect, it } from "vitest";
-import { explainGo } from "../../../go/src/diagnose/explain/explain-go.ts";
-import type { RunFailure, RunResult } from "../../src/results/run-result.ts";
+import { explainMessages } from "../../src/diagnose/explain/messages.ts";
+import type { RunFailure, Verdict } from "../../src/diagnose/verdict.ts";
 
 /** Returns the trace of three servers. S1 is the leader, and sends nothing to S2. */
 function recorded() {
@@ -24,13 +24,13 @@ function recorded() {
 
 function explanationFor(
   failure: RunFailure,
-  outcome: RunResult["outcome"] = "fail",
+  outcome: Verdict["outcome"] = "fail",
   isComplete = true,
   seconds = 10,
 ) {
   const job = { test: "TestBasicAgree2B", iteration: 0, seed: "0000000000000001" };
   const result = { job, outcome, seconds, realMs: 10, failure };
-  return explainGo(result, recorded(), isComplete).failure?.explanation;
+  return explainMessages(result, recorded(), isComplete).failure?.explanation;
 }
 
 const sentenceFor = (...given: Parameters<typeof explanationFor>) =>
@@ -91,15 +91,17 @@ it("explains a command that a killed server delivered after its successor had st
     const failure = { cause: reason, reason, kind: "failed" } as const;
     const job = { test: "TestPersist12C", iteration: 0, seed: "0000000000000001" };
     const result = { job, outcome: "fail", seconds: 1, realMs: 1, failure } as const;
-    return explainGo(result, trace.entries, true).failure!;
+    return explainMessages(result, trace.entries, true).failure!;
   };
   const { cause, explanation } = explained("server 1 apply out of order: index 50 after 0");
   expect(cause).toMatch(/ \(from the killed instance of the server\)$/);
   expect(explanation?.steps.map(({ text }) => text)).toEqual([
     "crash S1",
     "start S1",
-    "the killed instance of S1 delivers the command with index 50",
+    "the killed instance of S1 delivered index 50",
   ]);
+  // The numbers of other messages are no server and no index.
+  expect(explained("1 of the clerks waited for 50 s").explanation).toBeUndefined();
   expect(explained("server 2 apply out of order: index 50 after 0").explanation).toBeUndefined();
 });
 
@@ -115,7 +117,7 @@ it("states what a server delivered before a command that is out of order", () =>
     const failure = { cause: reason, reason, kind: "failed" } as const;
     const job = { test: "TestSnapshotInstall2D", iteration: 0, seed: "0000000000000001" };
     const result = { job, outcome: "fail", seconds: 1, realMs: 1, failure } as const;
-    return explainGo(result, trace.entries, true).failure!.explanation;
+    return explainMessages(result, trace.entries, true).failure!.explanation;
   };
   deliver(3);
   deliver(4);
@@ -130,12 +132,12 @@ it("states what a server delivered before a command that is out of order", () =>
   });
   deliver(10);
   expect(explained(10)).toMatchObject({
-    sentence: "S1 delivered the command with index 10 right after the command with index 4",
+    sentence: "S1 delivered index 10 right after index 4",
     facts: ["it had received the snapshot up to index 9, but not delivered it"],
   });
   deliver(19, true);
   deliver(11);
   expect(explained(11)?.sentence).toBe(
-    "S1 delivered the command with index 11 right after the snapshot up to index 19",
+    "S1 delivered index 11 right after the snapshot up to index 19",
   );
 });
