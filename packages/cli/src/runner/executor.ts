@@ -5,6 +5,8 @@ import { isShortage, whyAndWhere } from "../terminal/exit-codes.ts";
 /** Runs that are sent to a thread together. */
 export interface Batch {
   readonly jobs: readonly Job[];
+  /** Announces that the command makes few runs; see `tuneForFewRuns`. */
+  readonly areRunsFew?: boolean;
   /** The number of failures of each test after which its other runs are skipped. */
   readonly failuresLeft?: Readonly<Record<string, number>>;
   readonly settings?: Partial<RunSettings>;

@@ -15,6 +15,14 @@ export function tuneEngine(): void {
 }
 
 /**
+ * Makes V8 compile less thoroughly in all threads. A third of a short command is compilation: 1,050
+ * runs of the lab take 8% less processor time with this, but 8,400 runs 12% more.
+ */
+export function tuneForFewRuns(): void {
+  setFlagsFromString("--max-inlined-bytecode-size-cumulative=200 --no-turbo-loop-peeling");
+}
+
+/**
  * Most runs end before a young generation of this size is full, so that V8 copies no objects. The
  * limit of the old generation should not be reached, because V8 then may end the whole process. The
  * pool stops a thread earlier.

@@ -7,6 +7,7 @@ import type { Batch, Results } from "../runner/executor.ts";
 import { takeCells } from "./run-watch.ts";
 import { checkService, isNotLoaded, loadSubject, type Subject } from "./subject.ts";
 import type { Task, TaskEnd, WorkerSetup } from "./task.ts";
+import { tuneForFewRuns } from "./thread-settings.ts";
 
 const setup = workerData as WorkerSetup;
 const isBuiltIn = setup.raft === undefined && setup.kv === undefined;
@@ -35,6 +36,7 @@ export default async function work({ cells, batch }: Task): Promise<TaskEnd> {
   try {
     loading ??= load();
     const ready = await loading;
+    if (batch.areRunsFew) tuneForFewRuns();
     if (batch.loadFor !== undefined) {
       const methods = await ready.raft.check(progress);
       checkService(batch.loadFor, ready);

@@ -38,12 +38,19 @@ export async function openBuiltIn(opened: OpenRequest): Promise<BuiltInSuite> {
     },
     async start(session) {
       const { executor, setup } = pool!;
+      if (areRunsFew(session)) await executor.run({ jobs: [], areRunsFew: true }, () => {});
       const covering = options.coverage ? await coverageBackend(executor, setup, session) : {};
       return { ...backend(executor, setup, session), ...covering };
     },
     sources: () => [pool?.setup.raft, pool?.setup.kv].flatMap((bundle) => sourcesOf(bundle)),
     close: async () => pool?.executor.close(),
   };
+}
+
+/** Reports whether the runs take a few seconds. Those of the Raft lab are the shortest. */
+function areRunsFew({ options, tests }: Session): boolean {
+  if (options.loop || (options.for ?? options.until) !== undefined) return false;
+  return tests.length * options.iter <= (tests.every(({ suite }) => suite === "raft") ? 1500 : 250);
 }
 
 /** Returns the user's files in a bundle, without those of packages. */
