@@ -69,13 +69,13 @@ describe.runIf(has("go") && process.platform === "linux")("--go", { timeout: tim
 
   it("ends if a disk is full, and names the place", async () => {
     const tool = join(newDirectory(), "full");
-    const message = "compile: writing output: write /tmp/b001/_pkg_.a: no space left on device";
+    const message = "/tmp/b001/_pkg_.a: no space left on device";
     // The go tool asks each of its tools for its version first.
-    const script = `case $2 in -V*) exec "$@";; esac; echo '${message}' >&2; exit 1`;
+    const script = `case $2 in -V*) exec "$@";; esac; echo 'compile: write ${message}' >&2; exit 1`;
     writeFileSync(tool, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
     const options = { cwd: newModule(), env: { ...env, GOFLAGS: `-toolexec=${tool}` }, timeoutMs };
     const { stderr, exitCode } = await start(["--go", "-q"], options);
-    expect(stderr).toBe(`raft-stress: a disk is full: the go tool says: ${message}`);
+    expect(stderr).toBe(`raft-stress: a disk is full: ${message}`);
     expect(exitCode).toBe(74);
   });
 

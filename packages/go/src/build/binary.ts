@@ -2,8 +2,8 @@ import { existsSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { vetArguments } from "../arguments.ts";
 import { cachedFile, findingsFile, hooksFile, keepInCache } from "./cache.ts";
-import { notSupported } from "./changes.ts";
-import { CannotCompile, firstError, go, HooksDoNotCompile } from "./go-tool.ts";
+import { doesNotCompile } from "./changes.ts";
+import { CannotCompile, go, HooksDoNotCompile } from "./go-tool.ts";
 import { instrument, type Overlay, writeOverlay } from "./overlay.ts";
 import type { GoPackage } from "./packages.ts";
 import type { Target } from "./target.ts";
@@ -82,7 +82,7 @@ async function compile(
   const { exitCode, all } = await build(new Map([...library, ...hooks]));
   const importPaths = packages.map(({ importPath }) => importPath);
   if (exitCode !== 0 && isAboutLibrary(all, importPaths))
-    throw notSupported(target.settings, `with the changes it does not compile: ${firstError(all)}`);
+    throw doesNotCompile(target.settings, all);
   if (exitCode !== 0) {
     const isOurFault = hooks.size > 0 && (await build(library)).exitCode === 0;
     throw isOurFault ? new HooksDoNotCompile(all) : new CannotCompile(all);

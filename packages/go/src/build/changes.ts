@@ -1,7 +1,7 @@
 // Changes of Go's library. The program in ../../patcher makes them with Go's own parser.
 import { join } from "node:path";
 import { execa } from "execa";
-import { type GoSettings, NotSupported, replaceableRoot } from "./go-tool.ts";
+import { firstError, type GoSettings, NotSupported, replaceableRoot } from "./go-tool.ts";
 import type { Overlay } from "./overlay.ts";
 import { ownProgram } from "./own-programs.ts";
 
@@ -75,6 +75,12 @@ export function notSupported({ version }: GoSettings, why: string): NotSupported
     false,
     remedy,
   );
+}
+
+/** Returns that error for the output of a failed build, without the folder of the overlay. */
+export function doesNotCompile(settings: GoSettings, output: string): NotSupported {
+  const error = firstError(output).replace(/^\S*[\\/]\d+-/, "");
+  return notSupported(settings, `with the changes it does not compile: ${error}`);
 }
 
 /** Returns the changed sources of Go's library. Throws NotSupported if a place is missing. */

@@ -75,8 +75,8 @@ export async function go(
   });
   if (code === "ENOENT") throw new CannotCompile("there is no 'go' on the PATH");
   // No other way to compile would work, and it is not the fault of the sources.
-  const [full] = /^.*(?:no space left on device|disk quota exceeded)/m.exec(all) ?? [];
-  if (exitCode !== 0 && full) throw diskIsFull(`the go tool says: ${full}`);
+  const [full] = /(?:\S+: )?(?:no space left on device|disk quota exceeded)/.exec(all) ?? [];
+  if (exitCode !== 0 && full) throw diskIsFull(full);
   return { exitCode: exitCode ?? 1, stdout, all };
 }
 

@@ -3,11 +3,10 @@ import { mkdirSync, readdirSync, utimesSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { goEnvironment, moduleFile } from "../arguments.ts";
 import { addedFiles } from "../build/added-files.ts";
-import { type Changes, changedSources, notSupported } from "../build/changes.ts";
+import { type Changes, changedSources, doesNotCompile, notSupported } from "../build/changes.ts";
 import { buildArguments, type Flags, flagsOf } from "../build/flags.ts";
 import {
   CannotCompile,
-  firstError,
   goSettings,
   NotSupported,
   replaceableRoot,
@@ -90,9 +89,8 @@ export async function realTimeBuild(
     environment,
     builtPrograms: () => readdirSync(join(folder, "built")).filter((name) => name[0] !== "."),
     instead(output) {
-      if (!/^# (?:os\/exec|plugin)$/m.test(output)) return undefined;
-      const why = `with the changes it does not compile: ${firstError(output)}`;
-      return unchanged(notSupported(settings, why));
+      const isOurs = /^# (?:os\/exec|plugin)$/m.test(output);
+      return isOurs ? unchanged(doesNotCompile(settings, output)) : undefined;
     },
   };
 }
