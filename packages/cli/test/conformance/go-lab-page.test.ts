@@ -1,0 +1,52 @@
+// Checks that the block in docs/go-lab.md is what the command prints. To write it again:
+//
+//     npx vitest run go-lab-page -u
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { execa } from "execa";
+import { beforeAll, describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
+import { newDirectory, start } from "../support/command.ts";
+import { fileOf } from "../support/rafts.ts";
+
+/** On a new machine, the standard library is compiled first. */
+const timeoutMs = 480_000;
+const page = fileOf("docs/go-lab.md");
+
+/** Numbers change with each change of the simulation. The page need not. */
+const withoutNumbers = (block: string) =>
+  block.replaceAll(/\b[\da-f]{16}\b|[\d.]*\d/g, "#").replaceAll(/\s+/g, " ");
+
+describe.runIf(has("go") && process.platform === "linux")("go-lab.md", () => {
+  const cwd = newDirectory();
+  const text = readFileSync(page, "utf8");
+  const [, command, shown] = /^\$ raft-stress (.*)\n\.\.\.\n([\s\S]*?)^```$/m.exec(text)!;
+
+  async function blockOf(args: readonly string[], env = {}) {
+    const { stdout } = await start([...command!.split(" "), ...args], { cwd, env, timeoutMs });
+    const block = stdout.split("\n\n").find((each) => each.startsWith("One Vote per Term"))!;
+    return `${block.replace(/(replay: +)\S+/, "$1raft-stress")}\n`;
+  }
+
+  beforeAll(() => {
+    cpSync(fileOf("examples/go-lab"), cwd, { recursive: true });
+    const file = join(cwd, "raft", "election.go");
+    const comparison = " || rf.votedFor != none && rf.votedFor != args.CandidateId";
+    writeFileSync(file, readFileSync(file, "utf8").replace(comparison, ""));
+  });
+
+  it("shows the block of a double vote", { timeout: timeoutMs }, async () => {
+    const block = await blockOf([], { RAFT_STRESS_EXPLAIN_BUDGET: "5m" });
+    expect(block.split("\n")[0]).toBe(shown!.split("\n")[0]);
+    // With another Go, the seed gives other runs.
+    if (!/ go1\.26\S* linux\/amd64/.test((await execa("go", ["version"])).stdout)) return;
+    const isSame = withoutNumbers(block) === withoutNumbers(shown!);
+    await expect(isSame ? text : text.replace(shown!, () => block)).toMatchFileSnapshot(page);
+  });
+
+  it("shows no variable of raft-stress with --coverage", { timeout: timeoutMs }, async () => {
+    const block = await blockOf(["--coverage", "-o", "covered"]);
+    expect(block).toContain(" set rf.votedFor to ");
+    expect(block).not.toContain("raftStress");
+  });
+});
