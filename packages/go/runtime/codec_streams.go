@@ -9,7 +9,7 @@ import (
 	"errors"
 	"io"
 	"reflect"
-	"strconv"
+	"runtime"
 	"unsafe"
 )
 
@@ -108,9 +108,7 @@ func (e *raftStressEncoder) hasDescribed(p *raftStressPlan) bool {
 //go:norace
 func raftStressCount(bytes int) {
 	if raftStressBytes += bytes; raftStressBytes >= 256 {
-		// A string that is made of a short array needs no allocation.
-		text := [20]byte{2}
-		print(string(strconv.AppendInt(text[:1], int64(raftStressBytes), 10)))
+		runtime.RaftStressEncoded(raftStressBytes)
 		raftStressBytes = 0
 	}
 }

@@ -227,7 +227,7 @@ func (s *raftStressShape) sent(id, end, kind int32, v reflect.Value) {
 	if count > 0 {
 		n[0] += int32(count)
 	}
-	print("\x01")
+	raftStressSendNumbers()
 }
 
 func raftStressIsSet(v reflect.Value, fields []int) bool {

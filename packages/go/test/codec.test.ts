@@ -23,7 +23,10 @@ it.skipIf(!hasGo)(
       for (const [name, source] of helperFiles("codec"))
         writeFileSync(
           join(folder, `${name}.go`),
-          source.replace("package PACKAGE", "package codec"),
+          // Go's own runtime has no clock to advance.
+          source
+            .replace("package PACKAGE", "package codec")
+            .replace("RaftStressEncoded", "KeepAlive"),
         );
       const goRoot = replaceableRoot(await goSettings(folder));
       const added = [...addedFiles("library", goRoot)].filter(([path]) => path.includes("/gob/"));

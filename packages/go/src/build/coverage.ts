@@ -9,6 +9,7 @@ import type { CodeBlock, Coverage, Target } from "./target.ts";
 import { isTesterFile } from "./tester-files.ts";
 
 const variable = "raftStressCover";
+const reachFile = "zz_raft_stress_cover.go";
 
 /** Returns the blocks of the package in a directory, and its sources with the reports. */
 export async function coverPackage(
@@ -31,13 +32,12 @@ export async function coverPackage(
     const counter = new RegExp(`${variable}\\.Count\\[(\\d+)\\] = 1`, "g");
     const reporting = code.replace(counter, (_, own: string) => {
       const number = blocks.length + Number(own);
-      return `raftStressReach(${number}, "\\x01[\\"reached\\",${number}]")`;
+      return `raftStressReach(${number}, "[\\"reached\\",${number}]")`;
     });
     overlay.set(file, reporting);
     blocks.push(...blocksIn(table, file, `${own.importPath}/${name}`));
   }
-  const [first] = overlay.keys();
-  if (first !== undefined) overlay.set(first, overlay.get(first) + reachFunction(blocks.length));
+  overlay.set(join(folder, reachFile), reachFunction(own.name, blocks.length));
   return { blocks, overlay };
 }
 
@@ -71,15 +71,17 @@ function blocksIn(table: string, file: string, profileName: string): readonly Co
   );
 }
 
-function reachFunction(blocks: number): string {
-  return `
+function reachFunction(name: string, blocks: number): string {
+  return `package ${name}
+
+import raftStressRuntime "runtime"
 var raftStressIsReached [${blocks}]bool
 
 //go:norace
 func raftStressReach(block int, report string) {
 	if !raftStressIsReached[block] {
 		raftStressIsReached[block] = true
-		print(report)
+		raftStressRuntime.RaftStressReport(report)
 	}
 }
 `;

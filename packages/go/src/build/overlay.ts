@@ -131,13 +131,13 @@ function withOwnImports(helper: string): string {
     .replace(new RegExp(`(?<![\\w.])(?:${names.join("|")})\\.[A-Z]`, "g"), "raftStress_$&");
 }
 
-/**
- * Inserts messages to the runtime at the beginning and the end of a helper's functions, so that the
- * race detector ignores them.
- */
+/** Makes the race detector ignore a helper's functions. */
 function hiddenFromDetector(helper: string): string {
   const heads = /^(?:func raftStress\w+\(.*|\) .*|.*\bfunc\(\) )\{$/gm;
-  return helper.replace(heads, (head) => `${head} print("\\x05"); defer print("\\x06");`);
+  const hide = "raftStressRace.RaftStressHide(); defer raftStressRace.RaftStressShow();";
+  return helper
+    .replace(/^package PACKAGE$/m, '$&\nimport raftStressRace "runtime"')
+    .replace(heads, (head) => `${head} ${hide}`);
 }
 
 /** Writes the sources and the list of them for `go build -overlay`. Returns the list's path. */

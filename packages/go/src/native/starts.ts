@@ -70,7 +70,8 @@ export class Starts {
       .split("\0")
       .slice(0, -1);
     const [current = "", given = "", path = "", ...rest] = words;
-    const end = rest.lastIndexOf("\x01");
+    const endOfArguments = "\x01";
+    const end = rest.lastIndexOf(endOfArguments);
     const directory = resolve(current, given);
     const variables = rest.slice(end + 1).map((each) => each.split(/=(.*)/s, 2));
     return {

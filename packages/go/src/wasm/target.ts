@@ -12,10 +12,9 @@ import type { Target } from "../build/target.ts";
 export const wasmChanges: Changes = {
   syscall: {
     // Output goes to the host immediately. Without this, a goroutine that prints waits for an event
-    // while others run, so a line of debug output would change the run. The first byte is
-    // `marks.output` of the host.
+    // while others run, so a line of debug output would change the run.
     "Write(fd, b)": {
-      begin: 'if fd == 1 || fd == 2 { print("\\x05" + string(b)); return len(b), nil }',
+      begin: "if fd == 1 || fd == 2 { print(string(b)); return len(b), nil }",
     },
   },
 };

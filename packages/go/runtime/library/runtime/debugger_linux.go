@@ -4,6 +4,9 @@ package runtime
 
 import "internal/goarch"
 
+// The question that asks the host for a debugger.
+const raftStressForDebugger = "\x03"
+
 // raftStressBreak waits until the host has attached a debugger to this process, and stops in it.
 // The other processes wait for the baton meanwhile.
 //
@@ -12,7 +15,7 @@ func raftStressBreak() {
 	const prctl, setTracer, anyone = goarch.IsAmd64*157 + goarch.IsArm64*167, 0x59616d61, ^uintptr(0)
 	// Many systems let only its ancestors trace a process.
 	raftStressCall(prctl, setTracer, anyone, 0, 0)
-	if raftStressAsk("\x03")[0] != 0 {
+	if raftStressAsk(raftStressForDebugger)[0] != 0 {
 		breakpoint()
 	}
 }

@@ -26,9 +26,6 @@ func raftStressCallersOfNote(_ *raftStressNote, pcs []uintptr) int {
 // raftStressNotePeriod changes every 100 turns of goroutines. A read of the clock would advance it.
 func raftStressNotePeriod() uint64 { return uint64(raftStressTurns / 100) }
 
-// The descriptor that stands for notes; see src/wasm/host/files.ts.
-const raftStressNoteFile = 1 << 20
-
 func raftStressSendNote(text unsafe.Pointer, length int) {
 	wasmWrite(raftStressNoteFile, text, int32(length))
 }

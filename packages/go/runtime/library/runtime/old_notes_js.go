@@ -12,4 +12,5 @@ func RaftStressOwn(any)                                    {}
 func RaftStressEnter(any) int32                            { return 0 }
 func RaftStressLeave(int32)                                {}
 func RaftStressKill(any)                                   {}
+func raftStressIsKilled(*g) bool                           { return false }
 func RaftStressSendStacks()                                {}

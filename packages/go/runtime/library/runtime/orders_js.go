@@ -38,10 +38,11 @@ func raftStressSourceAt(pc uintptr) (file string, line int) {
 var raftStressScheduled uint64
 
 func raftStressSwitches() *uint64 { return &raftStressScheduled }
-func raftStressIsKilled(*g) bool  { return false }
 
 //go:nowritebarrierrec
-func raftStressSendSwitch(text []byte) { write(2, unsafe.Pointer(&text[0]), int32(len(text))) }
+func raftStressSendSwitch(text []byte) {
+	wasmWrite(raftStressSwitchFile, unsafe.Pointer(&text[0]), int32(len(text)))
+}
 
 func raftStressElapsedNs() int64 { return nanotime() - raftStressStartNs }
 

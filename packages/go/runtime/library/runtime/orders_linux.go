@@ -14,11 +14,7 @@ func raftStressSwitches() *uint64 { return &raftStressShared.scheduled }
 
 //go:nowritebarrierrec
 func raftStressSendSwitch(text []byte) {
-	raftStressSend(raftStressSwitchText, unsafe.Pointer(&text[1]), uintptr(len(text)-1))
-}
-
-func raftStressIsKilled(gp *g) bool {
-	return gp.raftStress.server != 0 && raftStressServers[gp.raftStress.server].isKilled
+	raftStressSend(raftStressSwitchText, unsafe.Pointer(&text[0]), uintptr(len(text)))
 }
 
 // raftStressSourceAt returns the line of a return address, outside the functions of Go's library

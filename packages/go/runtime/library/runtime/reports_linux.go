@@ -23,15 +23,6 @@ type raftStressReportBuffer struct {
 	bytes [1 << 16]byte
 }
 
-// raftStressHooks contains the addresses of variables of instrumented code.
-var raftStressHooks struct {
-	// Those that make it panic.
-	violated      [64]uint64
-	violatedCount int
-	// That of the reports that are numbers: their count, then the numbers.
-	numbers uint64
-}
-
 // raftStressSend sends a report to the host: its kind, its length in bytes, the time since the
 // start, and the content, up to a multiple of 4 bytes.
 //
@@ -150,8 +141,7 @@ func raftStressRefused(errno int32) {
 	}
 }
 
-// raftStressPrint handles what is printed to stderr. Instrumented code prints messages for the
-// host, whose first byte is below 7.
+// raftStressPrint sees what is printed to stderr. It reports whether that has gone to the host.
 //
 //go:nowritebarrierrec
 func raftStressPrint(p unsafe.Pointer, n int32) bool {
@@ -159,43 +149,7 @@ func raftStressPrint(p unsafe.Pointer, n int32) bool {
 		raftStressSend(raftStressStackText, p, uintptr(n))
 		return true
 	}
-	// The value of a panic may begin with any byte.
-	if n == 0 || *(*byte)(p) == 0 || *(*byte)(p) > 6 || panicking.Load() != 0 {
-		raftStressTurn.hasCalled = true
-		raftStressCopyCrash(p, n)
-		return false
-	}
-	shared, hooks := raftStressShared, &raftStressHooks
-	text, length := add(p, 1), n-1
-	switch *(*byte)(p) {
-	case 1:
-		if shared.reports++; shared.reports == raftStress.panicAt && raftStress.isDebugged != 0 {
-			raftStressBreak()
-		} else if shared.reports == raftStress.panicAt {
-			shared.isViolated = true
-			for _, address := range hooks.violated[:hooks.violatedCount] {
-				*(*int32)(unsafe.Pointer(uintptr(address))) = 1
-			}
-		}
-		if length > 0 {
-			raftStressSend(raftStressText, text, uintptr(length))
-		} else if hooks.numbers != 0 {
-			numbers := unsafe.Pointer(uintptr(hooks.numbers))
-			raftStressSend(raftStressNumbers, add(numbers, 4), 4*uintptr(*(*int32)(numbers)))
-		}
-	case 2:
-		raftStressSpend(int64(raftStressNumber(text, length) * raftStress.byteNs))
-	case 3:
-		if hooks.violatedCount < len(hooks.violated) {
-			hooks.violated[hooks.violatedCount] = raftStressNumber(text, length)
-			hooks.violatedCount++
-		}
-	case 4:
-		hooks.numbers = raftStressNumber(text, length)
-	case 5:
-		raftStressHide(getg())
-	case 6:
-		raftStressShow(getg())
-	}
-	return true
+	raftStressTurn.hasCalled = true
+	raftStressCopyCrash(p, n)
+	return false
 }

@@ -135,8 +135,8 @@ var raftStressSwitchBuffer [raftStressSwitchBytes]byte
 //go:nowritebarrierrec
 func raftStressTell(kind byte, gp *g, at raftStressPosition, ns int64) {
 	line, text := &raftStressLines.all[at.line], &raftStressSwitchBuffer
-	text[0], text[1], text[2] = raftStressSwitchMark, kind, ','
-	length := 3
+	text[0], text[1] = kind, ','
+	length := 2
 	for _, number := range [...]uint64{
 		*raftStressSwitches(), uint64(at.visit), uint64(ns),
 		raftStressBit(gp.raftStress.isLocking), raftStressBit(raftStressIsInBubble(gp)),
@@ -150,9 +150,6 @@ func raftStressTell(kind byte, gp *g, at raftStressPosition, ns int64) {
 	length += copy(text[length:], line.file())
 	raftStressSendSwitch(text[:length])
 }
-
-// The first byte of these texts, by which the host of WebAssembly knows them.
-const raftStressSwitchMark = 14
 
 func raftStressBit(is bool) uint64 {
 	if is {

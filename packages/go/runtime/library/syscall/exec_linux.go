@@ -91,7 +91,8 @@ func raftStressQuestion(path string, args []string, child *ProcAttr) string {
 	for _, each := range args {
 		question += each + "\x00"
 	}
-	question += "\x01\x00"
+	const endOfArguments = "\x01"
+	question += endOfArguments + "\x00"
 	for _, each := range child.Env {
 		if (stringslite.HasPrefix(each, "GO") || stringslite.HasPrefix(each, "CGO_")) &&
 			!raftStressIsSetting(each) {

@@ -26,7 +26,7 @@ func raftStressFail(c *common) {
 		raftStressFailed = c
 		runtime.RaftStressSendStacks()
 	}
-	print("\x01[\"failed\"]")
+	runtime.RaftStressReport(`["failed"]`)
 	// Tests of assertions call Fail on a T of their own, which has no name.
 	if !raftStressHasShownCall && c.name != "" {
 		raftStressHasShownCall = raftStressShowCall(c)

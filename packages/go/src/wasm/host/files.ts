@@ -5,9 +5,6 @@ import { join, posix } from "node:path";
 /** The folder of a run as its program sees it. It is the same for all runs. */
 export const ownFolder = "/raft-stress-run";
 
-/** Go's runtime writes notes to this file descriptor; see notes_js.go. */
-export const noteFile = 2 ** 20;
-
 /** No process has this file descriptor. */
 const closed = 2 ** 31 - 1;
 

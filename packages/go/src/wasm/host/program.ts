@@ -42,15 +42,11 @@ export interface ProgramEnd {
   readonly readVariables: readonly string[];
 }
 
-/** The first byte of what the instrumented code prints for the host. */
-const marks = {
-  report: 1,
-  encodedBytes: 2,
-  violationFlag: 3,
-  numbers: 4,
-  output: 5,
-  switch: 14,
-} as const;
+/** The file descriptors of the messages for the host, as host_js.go numbers them. */
+const [textFile, numbersFile, encodedFile, violatedFile, noteFile, switchFile] = Array.from(
+  { length: 6 },
+  (_, i) => 2 ** 20 + i,
+);
 /** Virtual nanoseconds that a read of the clock takes, unless it is free. */
 const perClockReadNs = 5000;
 
@@ -90,10 +86,8 @@ export class GoProgram implements Machine {
   readonly #files: Files;
   readonly #callbacks: (() => void)[] = [];
   #exitCode: number | undefined;
-  /** Addresses of the Go variables that make the program panic when they are set. */
-  readonly #violationFlags: number[] = [];
-  /** Address of the reports that are numbers: their count, then the numbers. */
-  #numbersAt = 0;
+  /** Address of the Go variable that makes the program panic when it is set. */
+  #violatedAt = 0;
   /** Reads of the clock since the last wake-up. */
   #clockReads = 0;
   #wakeUps = 0;
@@ -130,7 +124,7 @@ export class GoProgram implements Machine {
       while (this.#exitCode === undefined) this.#advance();
     } catch (error) {
       this.#exitCode = 2;
-      this.#write(Buffer.from(`${trapText(error)}\n\n${(error as Error).stack}\n`));
+      this.#request.write(Buffer.from(`${trapText(error)}\n\n${(error as Error).stack}\n`));
     } finally {
       this.#files.close();
     }
@@ -181,45 +175,24 @@ export class GoProgram implements Machine {
       this.clock.nowNs += perClockReadNs * Math.ceil(this.#clockReads / readsPerCostIncrease);
   }
 
-  /** Handles output of the runtime (`print`, panics and stacks) and of the instrumented code. */
-  print(bytes: Uint8Array): void {
-    if (bytes[0] === marks.output) {
-      this.#write(bytes.subarray(1));
-    } else if (bytes[0] === marks.report) {
-      const report = bytes.length === 1 ? this.#numbers() : textOf(bytes);
-      if (this.#request.report(report, this.clock.elapsedMs))
-        for (const flag of this.#violationFlags) new Int32Array(this.#memory, flag, 1)[0] = 1;
-    } else if (bytes[0] === marks.switch) {
-      this.switches.add(textOf(bytes));
-    } else if (bytes[0] === marks.encodedBytes) {
-      this.clock.nowNs += Number(textOf(bytes)) * this.#request.perEncodedByteNs;
-    } else if (bytes[0] === marks.violationFlag) {
-      this.#violationFlags.push(Number(textOf(bytes)));
-    } else if (bytes[0] === marks.numbers) {
-      this.#numbersAt = Number(textOf(bytes));
-    } else {
-      this.#write(bytes);
-    }
+  /** Handles output and messages. The bytes are a part of the program's memory. */
+  print(file: number, bytes: Uint8Array): void {
+    const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    if (file === textFile) this.#report(buffer.toString());
+    else if (file === numbersFile) {
+      this.#hash.update(bytes);
+      this.#report(new Int32Array(bytes.slice().buffer));
+    } else if (file === encodedFile)
+      this.clock.nowNs += buffer.readInt32LE() * this.#request.perEncodedByteNs;
+    else if (file === violatedFile) this.#violatedAt = bytes.byteOffset;
+    else if (file === noteFile) this.#request.note?.(Buffer.from(bytes), this.clock.elapsedMs);
+    else if (file === switchFile) this.switches.add(buffer.toString());
+    else this.#request.write(bytes);
   }
 
-  note(bytes: Uint8Array): void {
-    this.#request.note?.(Buffer.from(bytes), this.clock.elapsedMs);
-  }
-
-  /** Returns a copy of the numbers of a report, because Go reuses the memory. */
-  #numbers(): Int32Array {
-    const [count = 0] = new Int32Array(this.#memory, this.#numbersAt, 1);
-    const numbers = new Int32Array(this.#memory, this.#numbersAt + 4, count).slice();
-    this.#hash.update(numbers);
-    return numbers;
-  }
-
-  get #memory(): ArrayBuffer {
-    return this.#instance.exports.mem.buffer;
-  }
-
-  #write(bytes: Uint8Array): void {
-    this.#request.write(bytes);
+  #report(report: string | Int32Array): void {
+    if (this.#request.report(report, this.clock.elapsedMs))
+      new Uint8Array(this.#instance.exports.mem.buffer)[this.#violatedAt] = 1;
   }
 }
 
@@ -230,9 +203,4 @@ class TimedOut extends Error {}
 function trapText(error: unknown): string {
   if (error instanceof TimedOut) return "panic: test timed out after its limit";
   return `fatal error: ${error instanceof RangeError ? "stack overflow" : error}`;
-}
-
-/** Returns the text after the first byte. */
-function textOf(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset + 1, bytes.length - 1).toString();
 }

@@ -1,6 +1,6 @@
 import { encodeVariables, type Variables } from "../../run/variables.ts";
 import type { VirtualClock } from "./clock.ts";
-import { type Files, makeFs, noteFile } from "./files.ts";
+import { type Files, makeFs } from "./files.ts";
 
 /** What a program does when it uses the world. */
 export interface Machine {
@@ -13,8 +13,7 @@ export interface Machine {
   /** Called before each read of the calendar or the monotonic clock. Adds its cost to the clock. */
   chargeClockRead(isCalendar: boolean): void;
   fillRandomly(bytes: Uint8Array): Uint8Array;
-  print(bytes: Uint8Array): void;
-  note(bytes: Uint8Array): void;
+  print(file: number, bytes: Uint8Array): void;
 }
 
 /**
@@ -55,9 +54,7 @@ export function makeWorld(
     hasRead: (name: string) => void program.readVariables.add(name),
     console: { log() {}, warn() {} },
     path: { resolve: (path: string) => files.resolve(path) },
-    fs: makeFs(files, later, (file, bytes) =>
-      file === noteFile ? program.note(bytes) : program.print(bytes),
-    ),
+    fs: makeFs(files, later, (file, bytes) => program.print(file, bytes)),
     process: {
       pid: 1000,
       ppid: 1,
