@@ -207,7 +207,8 @@ it("ignores messages whose fields have other names, and reports their method", (
     unreadable: ["RequestVote"],
     gaps: [
       "RequestVote has no field Term; not checked: One Vote per Term, Election Quorum; " +
-        "checked in part: Stale Requests Refused, Write-Ahead Rule, Stable Storage",
+        "checked in part: Stale Requests Refused, Write-Ahead Rule, Stable Storage" +
+        ". If only the name differs from the paper's: --go-names Term=NAME",
     ],
   });
 });
@@ -434,4 +435,12 @@ it("compares the commands of a service by their digests", () => {
   expect(findings([...before, applied(1, "b2")]).found).toEqual([
     "State Machine Safety: S0 applied a command at index 1, but S1 applied another one",
   ]);
+});
+
+it("accepts a log that begins with a committed entry at index 1", () => {
+  const heartbeat = (prevLogTerm: number) =>
+    Int32Array.of(1, 2, endOf(0, 1), 2, 0, 1, 1, prevLogTerm, 1, 0);
+  const elected = [...cluster(), ...election.slice(0, -1)];
+  expect(findings([...elected, heartbeat(0)]).found).toEqual([]);
+  expect(findings([...elected, heartbeat(1)]).found).toEqual([expect.stringMatching(/^Durable Q/)]);
 });

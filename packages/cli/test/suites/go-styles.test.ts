@@ -133,6 +133,18 @@ describe.skipIf(!has("go"))("a Go lab in another style", { timeout: compileMs },
     ]);
     const { text, exitCode } = await withEpochs("", "TestBasicAgree2B", "-n", "1");
     expect(text).toContain("have no field Term; not checked: Log Matching, Log Terms, Commit Rule");
+    expect(text).toContain("If only the name differs from the paper's: --go-names Term=NAME");
     expect(exitCode).toBe(0);
+    const named = await withEpochs(
+      "",
+      "TestBasicAgree2B",
+      "-n",
+      "1",
+      "--go-names",
+      "Term=Epoch",
+      "--stats",
+    );
+    expect(named.text).not.toContain("not checked:");
+    expect(named.text).toMatch(/Log Matching\D+[1-9]/);
   });
 });

@@ -1,4 +1,5 @@
 import {
+  Acknowledgements,
   evidence,
   InvariantViolation,
   invariants,
@@ -8,9 +9,7 @@ import type { SentCall, ViolationReport } from "./calls.ts";
 
 /** The evidence of what a server can commit as leader of its latest term. */
 interface Leadership {
-  readonly term: number;
-  /** For each server, the last index that it has acknowledged to the leader in that term. */
-  readonly matched: number[];
+  readonly acknowledged: Acknowledgements;
   /** Terms of entries that the leader has sent, by index. */
   readonly terms: number[];
 }
@@ -53,6 +52,8 @@ export class LeaderCommits {
     const leader = this.#leader(from, term);
     if (leader === undefined || this.#servers === 1) return;
     this.#beginsAtZero ||= index < 0;
+    // Some logs begin with an entry without a term at index 1, which counts as committed.
+    if (index === 1 && request.logTerm <= 0) this.#committed = Math.max(this.#committed, 1);
     // Known terms stay valid, because a leader only appends to its log.
     const first = Math.max(0, leader.terms.length - index - 1);
     for (let i = first; i < (terms?.length ?? 0); i++) leader.terms[index + 1 + i] = terms![i]!;
@@ -68,7 +69,7 @@ export class LeaderCommits {
     const isShort = last > replicated;
     const symptom = { kind: isShort ? "durableQuorum" : "commitRule", index: last } as const;
     const { name, source } = invariants[symptom.kind];
-    const others = leader.matched.flatMap((match, server) => (match >= last ? [`S${server}`] : []));
+    const others = leader.acknowledged.holdersOf(last).map((server) => `S${server}`);
     const fault = isShort
       ? `, which only ${[`S${from}`, ...others].join(", ")} had acknowledged`
       : ` of term ${leader.terms[last]} without an entry of its own term`;
@@ -80,24 +81,21 @@ export class LeaderCommits {
   /** Called if the receiver accepted a request: its log matches up to the request's last entry. */
   acknowledged({ from, to, request }: SentCall): void {
     const leader = this.#leaders[from];
-    if (leader === undefined || leader.term !== request.term) return;
-    const last = request.index + (request.terms?.length ?? 0);
-    leader.matched[to] = Math.max(leader.matched[to] ?? 0, last);
-    const others = leader.matched.toSorted((a, b) => b - a);
-    // The last index on a majority of the servers, which includes the leader, and on all servers.
-    const majority = others[Math.floor(this.#servers / 2) - 1] ?? 0;
-    const everywhere = others[this.#servers - 2] ?? 0;
+    if (leader?.acknowledged.term !== request.term) return;
+    leader.acknowledged.add(to, request.index + (request.terms?.length ?? 0));
+    const majority = leader.acknowledged.onMajority;
     this.#replicated[from] = Math.max(this.#replicated[from] ?? 0, majority);
-    const isOwn = (leader.terms[majority] ?? leader.term) === leader.term;
-    const committable = isOwn ? majority : everywhere;
+    const isOwn = (leader.terms[majority] ?? request.term) === request.term;
+    const committable = isOwn ? majority : leader.acknowledged.onAll;
     this.#committable[from] = Math.max(this.#committable[from] ?? 0, committable);
   }
 
   /** Returns undefined if the server has already sent requests of a later term. */
   #leader(server: number, term: number): Leadership | undefined {
     const known = this.#leaders[server];
-    if (known !== undefined && known.term >= term) return known.term === term ? known : undefined;
-    this.#leaders[server] = { term, matched: [], terms: [] };
+    const latest = known?.acknowledged.term ?? -Infinity;
+    if (latest >= term) return latest === term ? known : undefined;
+    this.#leaders[server] = { acknowledged: new Acknowledgements(this.#servers, term), terms: [] };
     return this.#leaders[server];
   }
 }

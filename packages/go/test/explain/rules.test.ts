@@ -53,21 +53,46 @@ describe("a value that occurs twice", () => {
   const check = 'S0/a 4 true "op.Seq > kv.seen[op.Id]", 7, 1, 0 | <- KV.seen';
 
   it("belongs to one operation although its attempts differ, and nobody looks at the record", () => {
-    expect(twice("", "")).toMatchInlineSnapshot();
+    expect(twice("", "")).toMatchInlineSnapshot(`
+      [
+        ""(one)" occurs twice.",
+        "- Append("k", "(one)") was committed at index 1 and 2",
+        "- no condition has read kv.seen between receiving it again and executing it",
+        "a clerk sent Append {Id:7} to S0 at kv.go:1",
+        "S0 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
+        "S0 set kv.seen[7] to 1 for index 1 at kv.go:6",
+        "S0 answered Append with {Err:"OK"} at kv.go:2",
+        "a clerk got no reply and sent it again at kv.go:1",
+        "S0 set kv.data["k"] to "(one)(one)" for index 2 at kv.go:5",
+      ]
+    `);
   });
 
   it("goes back through a restart to what the snapshot lacks", () => {
     const restart = `
       S0/a 8 snapshot 1 | Snapshot$1 <- KV.data
       S0/b 0 boot T("Persister", {snapshot: {"#length": 9}})
-      S0/b 3 load`;
-    expect(twice(restart, check)).toMatchInlineSnapshot();
+      S0/b 3 set "kv.data", {"#length": 1} | KV.data <- saved`;
+    expect(twice(restart, check)).toMatchInlineSnapshot(`
+      [
+        ""(one)" occurs twice.",
+        "- S0 restarted with a snapshot up to index 1, but neither called ReadSnapshot nor received one",
+        "- Append("k", "(one)") was committed at index 1 and 2",
+        "S0 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
+        "S0 set kv.seen[7] to 1 for index 1 at kv.go:6",
+        "a clerk got no reply and sent it again at kv.go:1",
+        "S0 restarted, and did not restore kv.seen",
+        "S0 began with index 2",
+        "S0 found \`op.Seq > kv.seen[op.Id]\` true (1 and 0) at kv.go:4",
+        "S0 set kv.data["k"] to "(one)(one)" for index 2 at kv.go:5",
+      ]
+    `);
   });
 
   it("goes back to a snapshot from which the record was not restored", () => {
     const snapshot = 'S0/a 0 apply T("ApplyMsg", {SnapshotValid: true, SnapshotIndex: 1})';
     expect(twice(snapshot, check)).toContain(
-      "S0 received a snapshot up to index 1, and did not assign kv.seen",
+      "S0 received a snapshot up to index 1, and did not assign kv.data and kv.seen",
     );
   });
 });
@@ -94,7 +119,15 @@ it("follows a missing value through the request that has moved its shard", () =>
     2:S0/a 23 set "kv.data", {"#length": 0} | KV.data <- ~Shard.Data
     ${get("2:S0", "(two)")}`,
   );
-  expect(lines).toMatchInlineSnapshot();
+  expect(lines).toMatchInlineSnapshot(`
+    [
+      ""(one)" is missing.",
+      "- Append("k", "(one)") was committed at index 1 of group 1",
+      "S0 of group 1 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
+      "S0 of group 2 set kv.data to length 0 for index 4 at kv.go:23",
+      "S0 of group 2 answered Get with {Value:"(two)"} at kv.go:9",
+    ]
+  `);
 });
 
 it("shows a reply that was used again only if it has kept a field", () => {
@@ -177,7 +210,15 @@ describe("a request that does not end", () => {
       @50 1:S0/a 30 set "kv.num", 1 | KV.num <-
       1:S0/a 29 false "kv.pending == 0", 31, 3, 0 | <- KV.pending ! KV.num
       ${[1, 2, 3, 4, 5, 6, 7, 8, 9, 10].map(pull).join("")}`;
-    expect(explained("still running", notes, timeout)).toMatchInlineSnapshot();
+    expect(explained("still running", notes, timeout)).toMatchInlineSnapshot(`
+      [
+        "- S0 of group 2 has repeated Pull {Num:2} for 1.8 s: 10 times {Err:""}",
+        "S0 of group 1 set kv.num to 1 at kv.go:30",
+        "S0 of group 1 found \`kv.pending == 0\` false (3) at kv.go:29",
+        "S0 of group 1 found \`kv.num < args.Num\` true (1 and 2) at kv.go:21",
+        "S0 of group 1 answered Pull with {Err:""} at kv.go:22",
+      ]
+    `);
   });
 
   it("or one whose handler polls for an index that does not come", () => {
@@ -187,17 +228,33 @@ describe("a request that does not end", () => {
       S0/h 0 handle -1, ${op("v")}
       S0/h 2 start ${op("v")}, 8, 1, true
       @5000 S0/r 40 false "rf.applied < rf.commit", 42, 7, 7 | <- Raft.commit ! apply()`;
-    expect(explained("still running", notes, timeout)).toMatchInlineSnapshot();
+    expect(explained("still running", notes, timeout)).toMatchInlineSnapshot(`
+      [
+        "- a clerk has waited for Append("k", "v") for 5.0 s",
+        "- S0 got index 8 for it from Start, but has not received that index",
+        "S0 found \`rf.applied < rf.commit\` false (7 and 7) at kv.go:40",
+      ]
+    `);
   });
 });
 
 it("shows what keeps a log from being trimmed", () => {
   const notes = (work: string) => `S0 0 boot null\n${apply("S0", 1, "1")}\n${work}`;
   const never = 'S0 7 false "kv.size() > kv.limit", 9, 5, 8 | <- KV.limit ! Snapshot()';
-  expect(explained("logs were not trimmed", notes(never))).toMatchInlineSnapshot();
+  expect(explained("logs were not trimmed", notes(never))).toMatchInlineSnapshot(`
+    [
+      "- the service of S0 has never called Snapshot",
+      "S0 found \`kv.size() > kv.limit\` false (5 and 8) at kv.go:7",
+    ]
+  `);
   const refused =
     'S0 8 snapshot 1\nS0 50 true "index <= rf.base", 52, 1, 4 | <- Raft.base ! Save()';
-  expect(explained("logs were not trimmed", notes(refused))).toMatchInlineSnapshot();
+  expect(explained("logs were not trimmed", notes(refused))).toMatchInlineSnapshot(`
+    [
+      "S0 made a snapshot up to index 1 at kv.go:8",
+      "S0 found \`index <= rf.base\` true (1 and 4) at kv.go:50",
+    ]
+  `);
 });
 
 it("counts the requests of Raft by the line that starts their goroutines", () => {
@@ -226,7 +283,13 @@ describe("goroutines that wait", () => {
 
   it("are followed to the holder of their lock", () => {
     const first = waiting(10, "sync.Mutex.Lock", lock(20));
-    expect(stuck(first + waiting(20, "chan send"))).toMatchInlineSnapshot();
+    expect(stuck(first + waiting(20, "chan send"))).toMatchInlineSnapshot(`
+      [
+        "- S1 has waited to send to a channel for 5.0 s",
+        "S1 began to wait for a lock at raft.go:10",
+        "S1 began to wait to send to a channel, with the lock of raft.go:7 at raft.go:20",
+      ]
+    `);
     expect(stuck(first)[0]).toMatch(
       /; a goroutine took it at raft.go:7, and ended without Unlock$/,
     );

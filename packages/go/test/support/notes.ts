@@ -4,7 +4,8 @@
 //
 // WHO is `S1`, `2:S1` in group 2, or `clerk`, and may end with a goroutine, as in `S1/b`. `@50`
 // before it is the time. VALUES are those that the runtime writes, in JavaScript; `T("Args", {})`
-// is a struct. What follows the bar describes the statement, as hooks/code.go does.
+// is a struct. Line 0 is outside the user's code.
+// What follows the bar describes the statement, as hooks/code.go does.
 import { explainFailure } from "../../src/diagnose/explain/index.ts";
 import type { RunFailure } from "../../src/diagnose/verdict.ts";
 import type { GoRun } from "../../src/run/runner.ts";
@@ -27,7 +28,14 @@ export function notesOf(text: string): string {
   const sites: object[] = [];
   let atMs = 0;
   const note = (kind: string, id: number, label: unknown, line: number, values: unknown[]) =>
-    JSON.stringify([kind, 0, id, label, [[line, ["lab/kv.f", "/lab/kv.go", line]]], ...values]);
+    JSON.stringify([
+      kind,
+      0,
+      id,
+      label,
+      [[line, [line ? "lab/kv.f" : "testing.f", "/lab/kv.go", line]]],
+      ...values,
+    ]);
   const lines = text.trim().split(/\n\s*/);
   const notes = lines.map((each, event) => {
     const [, time, who, number, kind, rest, writes, reads, skips] = parts.exec(each)! as string[];

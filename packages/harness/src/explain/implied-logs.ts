@@ -1,4 +1,5 @@
 import { answers } from "../action.ts";
+import { Acknowledgements } from "../invariants/facts/acknowledgements.ts";
 import { rpcKinds } from "../invariants/facts/figure2.ts";
 import type { TraceEntry } from "../sim/trace.ts";
 import type { Suspect } from "./draft.ts";
@@ -40,9 +41,12 @@ class Implied {
   committed = 0;
   /** The latest AppendEntries that it sent or received. */
   latest: TracedCall | undefined;
-  /** By follower: the last index that it acknowledged to this server in `ledTerm`. */
-  acknowledged: number[] = [];
-  ledTerm = 0;
+  /** Those of the last term that it has led. */
+  acknowledged = new Acknowledgements(0, 0);
+
+  get ledTerm(): number {
+    return this.acknowledged.term;
+  }
 }
 
 /**
@@ -109,7 +113,7 @@ export class ImpliedLogs {
     own.hasRestarted = true;
     if (own.shown !== "sent" || !own.isSure) return;
     // A leader may send entries before it saves them, but then it must not count its own copy.
-    const holders = own.acknowledged.filter((last) => last >= lastIndex).length;
+    const holders = own.acknowledged.holdersOf(lastIndex).length;
     own.isSure = own.committed >= lastIndex && 2 * holders <= this.#history.servers;
     if (!own.isSure || !this.#hasOneNumbering || own.saveEvent >= (own.acceptedIn[lastIndex] ?? 0))
       return;
@@ -177,8 +181,7 @@ export class ImpliedLogs {
     const term = numberOf(call.sent, "term") ?? 0;
     // Some leaders repeat an unanswered request of an earlier term until it gets through.
     if (term < own.ledTerm) return;
-    if (own.ledTerm !== term) own.acknowledged = [];
-    own.ledTerm = term;
+    if (own.ledTerm !== term) own.acknowledged = new Acknowledgements(this.#history.servers, term);
     own.latest = call;
     const end = this.#endOf(call);
     if (end.lastIndex > this.#accepted) this.#hasOneNumbering = false;
@@ -278,14 +281,10 @@ export class ImpliedLogs {
   #counts(own: Implied, call: TracedCall): void {
     const { to, sent, reply } = call;
     if (numberOf(sent, "term") !== own.ledTerm || fieldOf(reply, "success") === false) return;
-    own.acknowledged[to] = Math.max(own.acknowledged[to] ?? 0, this.#endOf(call).lastIndex);
-    const index = this.#onMajority(own);
+    own.acknowledged.add(to, this.#endOf(call).lastIndex);
+    const index = own.acknowledged.onMajority;
     const term = termIn(own.log, index);
     if ((term ?? own.ledTerm) === own.ledTerm) own.committed = Math.max(own.committed, index);
-  }
-
-  #onMajority({ acknowledged }: Implied): number {
-    return acknowledged.toSorted((a, b) => b - a)[(this.#history.servers >> 1) - 1] ?? 0;
   }
 
   #applies(own: Implied, entry: TraceEntry, index: number): void {
@@ -308,7 +307,7 @@ export class ImpliedLogs {
     }
     const leader = ` as leader of term ${own.ledTerm}`;
     const term = termIn(own.log, index) ?? own.ledTerm;
-    const count = 1 + own.acknowledged.filter((last) => last >= index).length;
+    const count = 1 + own.acknowledged.holdersOf(index).length;
     const { servers } = this.#history;
     return term < own.ledTerm
       ? `${leader}: an entry of term ${term}, before a majority had acknowledged one of its own`

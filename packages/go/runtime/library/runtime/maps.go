@@ -12,7 +12,10 @@ import (
 func raftStressPutMap(t *abi.Type, content unsafe.Pointer, depth int) {
 	var room maps.Iter
 	each := (*maps.Iter)(noescape(unsafe.Pointer(&room)))
+	// In WebAssembly, the thread draws from the same random numbers as the goroutines.
+	random := getg().m.chacha8
 	each.Init(raftStressMapType((*maps.Iter).Init, t), (*maps.Map)(content))
+	getg().m.chacha8 = random
 	raftStressPut(`{"#map":[`)
 	each.Next()
 	for count := 0; each.Key() != nil; count++ {

@@ -13,3 +13,5 @@ func RaftStressEnter(any) int32                            { return 0 }
 func RaftStressLeave(int32)                                {}
 func RaftStressKill(any)                                   {}
 func RaftStressSendStacks()                                {}
+
+func raftStressWorksForKilled(*g) bool { return false }

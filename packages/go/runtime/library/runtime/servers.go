@@ -95,6 +95,11 @@ func RaftStressLeave(before int32) { getg().raftStress.server = before }
 // RaftStressKill marks the owner of an object. Its goroutines may wait for ever, and do no harm.
 func RaftStressKill(object any) { raftStressServers[raftStressOwnerOf(object)].isKilled = true }
 
+// raftStressWorksForKilled reports whether the server of a goroutine has been killed.
+func raftStressWorksForKilled(gp *g) bool {
+	return gp.raftStress.server != 0 && raftStressServers[gp.raftStress.server].isKilled
+}
+
 // raftStressLabelOf gives the label of a server that is a process to all its goroutines.
 func raftStressLabelOf(gp *g) int32 {
 	if gp.raftStress.server == 0 && raftStressOwnNumber() != 0 {

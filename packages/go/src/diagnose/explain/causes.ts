@@ -23,6 +23,8 @@ export interface Cause {
   readonly distance: number;
   /** The condition whose result this assignment has outdated before the goroutine acted on it. */
   readonly outdates?: Note<"test">;
+  /** Whether it is a condition that has kept something from happening. */
+  readonly isSkip?: boolean;
 }
 
 export interface Question {
@@ -49,7 +51,9 @@ export function causesOf(question: Question, { note, key }: Cause): readonly Cau
     case "boot":
       return key ? beforeCrash(question, note, key) : [];
     case "start":
-      return ofReads(question, note, key ? [key] : story.code.readsFor("Start()"));
+      return key
+        ? ofReads(question, note, [key], 0)
+        : ofReads(question, note, story.code.readsFor("Start()"));
     case "call":
     case "offer":
       return [...ofReads(question, note, key ? [key] : [], 0), ...conditionsOf(story, note, 1.2)];
@@ -128,7 +132,7 @@ function ofState(question: Question, note: Note, key: Key): readonly Cause[] {
       distance: 0.4 * i,
     })),
     ...(snapshot ? [{ note: snapshot, key, distance: 0 }] : []),
-    ...(skip && skip !== note ? [{ note: skip, distance: 0.5 }] : []),
+    ...(skip && skip !== note ? [{ note: skip, distance: 0.5, isSkip: true }] : []),
   ];
 }
 
@@ -195,7 +199,7 @@ function senderOf(story: Story, note: Note<"apply">, key: Key): Note | undefined
 /** Returns the conditions that kept a service from assigning a field for a message. */
 function skipped(story: Story, note: Note<"apply">, key: Key | undefined): readonly Cause[] {
   const skips = skipsAmong(story, story.wayFrom(note), (it) => it === key);
-  return skips.slice(0, 2).map((each, i) => ({ note: each, distance: 0.3 + i }));
+  return skips.slice(0, 2).map((each, i) => ({ note: each, distance: 0.3 + i, isSkip: true }));
 }
 
 /** Returns the last save before a restart, and the assignment that it should have saved. */

@@ -16,13 +16,16 @@ function lifeFrom(story: Story, boot: Note<"boot">): readonly Note[] {
 /** Finds a service that has gone on after its snapshot without looking at it. */
 export function unreadSnapshot(story: Story): Clues {
   const isOfRaft = (note: Note) => /(?:^|\/)raft1?\./.test(frameOf(note)?.name ?? "");
+  // It may have the snapshot from a method of its Raft.
+  const isRead = (note: Note) =>
+    !isOfRaft(note) &&
+    (note.kind === "load" || (note.kind === "set" && story.siteOf(note)?.reads.includes("saved")));
   for (const boot of story.all("boot").toReversed().slice(0, 20)) {
     if (!lengthOf(boot.persister?.snapshot) || isOfRaft(boot)) continue;
     const life = lifeFrom(story, boot);
     const first = life.find((note) => note.kind === "apply");
     const index = first && indexOf(first);
-    if (!first || !index || index === 1 || life.some((it) => it.kind === "load" && !isOfRaft(it)))
-      continue;
+    if (!first || !index || index === 1 || life.some(isRead)) continue;
     const name = story.name(boot.server);
     const made = story
       .of(boot.server)

@@ -11,6 +11,7 @@ import {
   fieldsOf,
   indexOf,
   lengthOf,
+  listed,
   shown,
   snapshotIndexOf,
   structsIn,
@@ -61,7 +62,8 @@ export function linesOf(story: Story, note: Note, keys: readonly Key[]): readonl
 
 function did(story: Story, note: Note, keys: readonly Key[]): string {
   const rpc = story.rpcOf(note);
-  const field = keys.find((key) => isField(key) && !isPassing(key));
+  const fields = keys.filter((key) => isField(key) && !isPassing(key));
+  const named = (some: readonly Key[]) => listed(some.map((key) => nameOf(story, note, key)));
   switch (note.kind) {
     case "set":
       return `${assignmentText(story, note)}${occasionText(story, note)}`;
@@ -76,18 +78,18 @@ function did(story: Story, note: Note, keys: readonly Key[]): string {
     case "offer":
       return `delivered ${applyText(note)}`;
     case "apply":
-      if (!field) return `received ${applyText(note)}`;
-      return `received ${applyText(note)}, and did not assign ${nameOf(story, note, field)}`;
+      if (fields.length === 0) return `received ${applyText(note)}`;
+      return `received ${applyText(note)}, and did not assign ${named(fields)}`;
     case "start":
       return `got index ${note.index} in term ${note.term} from Start`;
     case "snapshot":
       return `made a snapshot up to index ${note.index}`;
     case "save":
-      return field ? "saved for the last time before its crash" : "saved its state";
+      return fields.length > 0 ? "saved for the last time before its crash" : "saved its state";
     case "boot": {
       const set = story.wayFrom(note).flatMap((it) => (it.kind === "set" ? keysOf(story, it) : []));
-      const lost = keys.find((key) => isField(key) && !set.some((it) => overlap(it, key)));
-      return `restarted${lost ? `, and did not restore ${nameOf(story, note, lost)}` : ""}`;
+      const lost = fields.filter((key) => !set.some((it) => overlap(it, key)));
+      return lost.length > 0 ? `restarted, and did not restore ${named(lost)}` : "restarted";
     }
     default:
       return "reached this line";

@@ -2,20 +2,16 @@
 // it has read (a dynamic slice; Korel and Laski, 1988), and keeps the closest and rarest notes.
 import { isField, isPassing, type Key } from "../../notes/code.ts";
 import type { Note, Value } from "../../notes/notes.ts";
-import { causesOf } from "./causes.ts";
+import { type Cause, causesOf } from "./causes.ts";
 import type { Clues } from "./clues.ts";
 import { changes, type Hints } from "./state.ts";
 import { frameOf, idOf, isOfRaft, type Story } from "./story.ts";
 import { contentOf, isStruct, leavesOf, structsIn } from "./values.ts";
 
-/** A note on the way back. */
-export interface Reached {
-  readonly note: Note;
+/** A note on the way back. Its distance is that from the failed check. */
+export interface Reached extends Cause {
   /** The fields of it that were asked for. */
   readonly keys: Set<Key>;
-  /** From the failed check. */
-  readonly distance: number;
-  readonly outdates?: Note<"test"> | undefined;
 }
 
 export interface WayBack {
@@ -42,10 +38,10 @@ export function goBack(story: Story, clues: Clues, isStandstill: boolean): WayBa
   const open = [...starts];
   for (let visits = 0; open.length > 0 && visits < mostVisits; ) {
     const cause = open.sort((a, b) => b.distance - a.distance).pop()!;
-    const { note, key = "", distance, outdates } = cause;
+    const { note, key = "", distance } = cause;
     const known = reached.get(note);
     if (known && (known.keys.has(key) || note.kind === "set" || note.kind === "test")) continue;
-    reached.set(note, known ?? { note, keys: new Set(), distance, outdates });
+    reached.set(note, known ?? { ...cause, keys: new Set() });
     reached.get(note)!.keys.add(key);
     visits++;
     const question = { story, hints: hintsAt(story, note, values), isStandstill };
@@ -91,7 +87,7 @@ function ranked(story: Story, candidates: readonly Reached[]): readonly Reached[
   const partOf = (note: Note) => {
     const { file, line } = frameOf(note) ?? {};
     const text = note.kind === "test" ? note.text : note.kind === "set" && note.target;
-    return `${note.kind} ${file} ${line} ${text}`;
+    return `${note.kind} ${file} ${line} ${text || story.rpcOf(note)?.call.method}`;
   };
   // How often each has been false, and how often it has been true or has happened.
   const counts = new Map(candidates.map(({ note }) => [partOf(note), [0, 0]]));
@@ -101,10 +97,12 @@ function ranked(story: Story, candidates: readonly Reached[]): readonly Reached[
     const count = lines.has(frameOf(note)?.line) && counts.get(partOf(note));
     if (count) count[resultOf(note)]!++;
   }
-  const score = ({ note, distance }: Reached) => {
+  const score = ({ note, distance, isSkip }: Reached) => {
+    // In a run without progress, it is true again and again.
+    if (isSkip) return distance;
     const count = counts.get(partOf(note))!;
     const [same, other] = [count[resultOf(note)]!, count[1 - resultOf(note)]!];
-    const isUsual = note.kind === "test" && same >= other && distance > 0.5;
+    const isUsual = note.kind === "test" && same >= other && distance > 1;
     return distance + Math.log2(same || 1) / 6 + (isUsual ? 1.2 : 0) + dullness(story, note);
   };
   const seen = new Set<string>();
