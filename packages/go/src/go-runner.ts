@@ -29,8 +29,8 @@ export class GoRunner {
   }
 
   /** Returns the names of all tests, examples and fuzz tests. */
-  list(): Promise<readonly string[]> {
-    return this.#usual.list();
+  list(onOutput?: (text: string) => void): Promise<readonly string[]> {
+    return this.#usual.list(onOutput);
   }
 
   async run(job: GoJob): Promise<GoRun> {

@@ -106,6 +106,7 @@ describe.runIf(has("chromium"))("the report", () => {
   });
 
   it("shows a proof before the facts, and a plan before the events", async () => {
+    // biome-ignore lint/performance/useDomNodeTextContent: only what a reader sees counts
     expect(await (await open()).locator("article").innerText()).toMatch(
       /20 of 20 runs.*raft.go:534\s+rf.wake <- true.*a fact.*start 3 servers\ncrash S0.*#\d/s,
     );

@@ -1,4 +1,5 @@
 import { constants } from "node:os";
+import { areNames, paperNames } from "@raft-stress/go/names";
 import {
   parseKinds,
   parseSlowLines,
@@ -258,11 +259,15 @@ const external = {
     "ARGS",
     "With --go: arguments of the test binary, such as '-test.short -nodes=5'.",
   ),
-  goNames: text(
-    "LIST",
-    "With --go: what your lab calls the RPCs and fields of Figure 2, if the invariants do not " +
+  goNames: value<string>({
+    argument: "LIST",
+    expected: "pairs of a name of the paper and an exported one of the lab, such as Term=Epoch",
+    parse: (text) => (areNames(text) ? text : undefined),
+    hint: () => `the names of the paper are ${paperNames.join(", ")}`,
+    sentence:
+      "With --go: what your lab calls the RPCs and fields of Figure 2, if the invariants do not " +
       "recognise them, such as LeaderCommit=Committed,AppendEntries=Sync.",
-  ),
+  }),
   engine: choice(
     ["auto", "native", "wasm"],
     "With --go: how tests run on the virtual clock. auto: as native programs on Linux, " +

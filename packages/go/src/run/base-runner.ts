@@ -36,13 +36,14 @@ export abstract class BaseRunner {
     return this.options.outputLimitBytes ?? 64 * 1024 ** 2;
   }
 
-  async list(): Promise<readonly string[]> {
+  async list(onOutput?: (text: string) => void): Promise<readonly string[]> {
     const folder = mkdtempSync(join(tmpdir(), "raft-stress-list-"));
     try {
       const outputFile = join(folder, "output");
       const job = { test: "", seed: "0".repeat(16), isHarsh: false, outputFile };
       const { args = [], directory } = this.options;
       const { output } = await this.#launch(["-test.list", ".*", ...args], job);
+      onOutput?.(output.toString());
       return testNames(output.toString(), directory);
     } finally {
       rmSync(folder, { recursive: true, force: true });

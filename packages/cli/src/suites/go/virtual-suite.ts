@@ -83,10 +83,15 @@ export async function openVirtual(
       outputLimitBytes: options.logLimit,
       skippedInvariants: opened.settings.skippedInvariants,
     });
-    const names = await runner.list();
+    let output = "";
+    const names = await runner.list((text) => {
+      output = text;
+    });
     if (names.length === 0) {
       await runner.close();
-      const why = "on the virtual clock its test binary lists no tests";
+      const [first] = output.trim().split("\n");
+      const printed = first ? `, and prints "${first.slice(0, 200)}"` : "";
+      const why = `on the virtual clock its test binary lists no tests${printed}`;
       return { why, hasFailedNatively: tests.engine === "native" };
     }
     return {
