@@ -30,6 +30,7 @@ const slow = [
   // They compile many Go packages, or Go's library for WebAssembly, the race detector or real time.
   "packages/cli/test/suites/{go,go-cache,go-engines,go-fallback,go-habits,go-processes,go-styles}",
   "packages/cli/test/{conformance/go-lab-page,debug/delve}",
+  "packages/cli/test/{reduce/lines-elsewhere,suites/go-limits}",
   "packages/go/test/bugs",
 ].map((pattern) => `${pattern}.test.ts`);
 

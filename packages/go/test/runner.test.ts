@@ -15,8 +15,14 @@ describe.runIf(has("go"))("a Go test on the virtual clock", { timeout: 240_000 }
   const scratch = mkdtempSync(join(tmpdir(), "go-runner-"));
   let runner: GoRunner;
   let count = 0;
-  const run = (test: string, runSeed = seed): Promise<GoRun> =>
-    runner.run({ test, seed: runSeed, isHarsh: false, outputFile: join(scratch, String(count++)) });
+  const run = (test: string, runSeed = seed, variation = {}): Promise<GoRun> =>
+    runner.run({
+      test,
+      seed: runSeed,
+      isHarsh: false,
+      variation,
+      outputFile: join(scratch, String(count++)),
+    });
 
   beforeAll(async () => {
     const tests = await compileTests({ directory, tags: undefined });
@@ -80,6 +86,14 @@ describe.runIf(has("go"))("a Go test on the virtual clock", { timeout: 240_000 }
       expect((await run(test, failed)).output.toString(), test).toContain("overtaken");
       expect((await run(test, seeds[0])).exitCode, `${test} in turn`).toBe(0);
     }
+  });
+
+  it("makes the same run while it lists the switches", async () => {
+    for (const test of (await runner.list()).filter((name) => name.startsWith("TestOrder")))
+      for (const each of seeds.filter((_, i) => i % 3 === 1)) {
+        const listed = await run(test, each, { probe: { isListed: true } });
+        expect(listed.traceHash, `${test} ${each}`).toBe((await run(test, each)).traceHash);
+      }
   });
 
   it("lets none be overtaken while it prints", async () => {

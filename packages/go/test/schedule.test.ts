@@ -1,9 +1,13 @@
+import fc from "fast-check";
 import { expect, it } from "vitest";
 import { testNames } from "../src/arguments.ts";
 import { scheduleOf } from "../src/run/schedule.ts";
+import { formatSlowLines, parseSlowLines, phases } from "../src/run/slow-lines.ts";
 
-const schedulesOf = (test: string) =>
-  new Set(["00", "01", "02", "03"].map((seed) => scheduleOf(test, seed, false).name));
+const schedulesOf = (test: string, isLab = true) =>
+  new Set(
+    ["00", "01", "02", "03"].map((seed) => scheduleOf({ test, seed, isHarsh: false }, isLab).name),
+  );
 
 it.each([
   "TestCount2B",
@@ -24,10 +28,39 @@ it("every order occurs with every kind of delay", () => {
   const seeds = Array.from({ length: 256 }, (_, seed) => seed.toString(16).padStart(2, "0"));
   const pairs = (isLab: boolean) =>
     seeds
-      .map((seed) => scheduleOf("TestA", seed, false, isLab))
+      .map((seed) => scheduleOf({ test: "TestA", seed, isHarsh: false }, isLab))
       .map(({ name, order }) => `${name} ${order?.name}`);
-  expect([new Set(pairs(true)).size, new Set(pairs(false)).size]).toEqual([4 * 3, 4 * 3]);
+  expect([new Set(pairs(true)).size, new Set(pairs(false)).size]).toEqual([4 * 3, 5 * 3]);
 });
+
+it("the name of a lab's test means nothing elsewhere", () => {
+  expect(schedulesOf("TestCount", false)).toEqual(schedulesOf("TestOther", false));
+});
+
+it("slow lines are read as they are written", () => {
+  const number = fc.integer({ min: 1, max: 99_999 });
+  const line = fc.record({
+    file: fc.stringMatching(/^(?:[a-z_ -]{0,5}[a-z]\/)?\w{1,8}\.go$/).map((file) => file.trim()),
+    line: number,
+    phase: fc.constantFrom(...phases),
+  });
+  const delay = fc.record({ delayMs: fc.nat(99_999).map((us) => us / 1000) }, { requiredKeys: [] });
+  const when = fc.oneof(
+    fc.constant({}),
+    fc.record({ visit: number }),
+    fc.record({ rarity: number }),
+  );
+  const slow = fc.tuple(line, delay, when).map((parts) => Object.assign({}, ...parts));
+  const isKept = fc.property(fc.array(slow, { minLength: 1 }), (lines) => {
+    expect(parseSlowLines(formatSlowLines(lines))).toEqual(lines);
+  });
+  fc.assert(isKept, { seed: 1 });
+});
+
+it.each(["", "a.go", "a.go:0", "a.ts:1", "a.go:1=5", "a.go:1=-1ms", "a.go:1@0", "a.go:1,"])(
+  "'%s' is no list of slow lines",
+  (text) => expect(parseSlowLines(text)).toBeUndefined(),
+);
 
 it("a test that the binary lists twice is one test", () => {
   expect(testNames("TestA\nTestB\nPASS\nTestA\nTestB\n")).toEqual(["TestA", "TestB"]);

@@ -31,7 +31,7 @@ export interface SymptomValues {
 }
 
 /**
- * A failure as data. Explanations choose their rules by it and never read a message, so that a new
+ * A failure as data. The explanations here choose their rules by it and read no message, so a new
  * wording cannot change a diagnosis.
  */
 export interface Symptom extends SymptomValues {

@@ -35,7 +35,7 @@ function describe(
   suite: string,
   { name, alias, part, title, servers, reaches, needs }: LabTest,
 ): TestInfo {
-  // In the course of 2023 another lab was inserted before Raft: part 2A became 3A, and so on.
+  // In the course of 2024 another lab was inserted before Raft: part 2A became 3A, and so on.
   return {
     suite,
     name,

@@ -16,3 +16,7 @@ it("the block in the manual is what its replay command prints", async () => {
   // The other lines are about the runs that found it.
   expect(stdout).toContain(/^ {2}S1 leads .*?(?=^ {2}size: )/ms.exec(block)![0]);
 });
+
+it("the README has the same block", () => {
+  expect(blockIn("README.md")).toBe(blockIn("docs/reading-a-failure.md"));
+});

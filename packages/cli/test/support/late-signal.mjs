@@ -10,10 +10,18 @@ const ends = new BroadcastChannel("ends");
 if (isMainThread) ends.onmessage = interrupt;
 ends.unref();
 
-subscribe("child_process", ({ process: run }) =>
-  run.on("exit", (_status, signal) => {
-    if (signal !== "SIGTERM") return;
-    if (isMainThread) interrupt();
-    else ends.postMessage(signal);
-  }),
-);
+function onEnd(signal) {
+  if (signal !== "SIGTERM") return;
+  if (isMainThread) interrupt();
+  else ends.postMessage(signal);
+}
+
+subscribe("child_process", ({ process: run }) => {
+  run.on("exit", (_status, signal) => onEnd(signal));
+  // The launcher of Go runs lives on, and sends their wait status; 15 is SIGTERM.
+  run.on("spawn", () =>
+    run.stdio[3]?.on("data", (bytes) => {
+      if (bytes.toString("latin1").endsWith("raft-stress\x0f\0\0\0")) onEnd("SIGTERM");
+    }),
+  );
+});

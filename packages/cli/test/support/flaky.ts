@@ -1,0 +1,27 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { type CommandOptions, start } from "./command.ts";
+
+export const flaky = fileURLToPath(new URL("../../../go/test/fixtures/flaky", import.meta.url));
+
+/** On a new machine, the standard library is compiled first. */
+export const timeoutMs = 480_000;
+
+/** With this budget no search ends early, so that its result does not depend on the machine. */
+export const unhurried = { RAFT_STRESS_EXPLAIN_BUDGET: "1h" };
+
+/** Returns the place of the line of flaky.go that ends with a comment. */
+export function placeOf(comment: string): string {
+  const lines = readFileSync(join(flaky, "flaky.go"), "utf8").split("\n");
+  return `flaky.go:${1 + lines.findIndex((line) => line.endsWith(`// ${comment}`))}`;
+}
+
+/** Runs the command on that package. `text` is its output, with single spaces for line breaks. */
+export async function runFlaky(args: readonly string[], options: CommandOptions = {}) {
+  const result = await start(["--go", flaky, ...args], { env: unhurried, timeoutMs, ...options });
+  return { ...result, text: result.stdout.replaceAll(/\s+/g, " ") };
+}
+
+export const atWill = (condition: string) =>
+  `fails in 20 of 20 runs if ${condition}, and in 0 of 20 otherwise`;
