@@ -96,6 +96,14 @@ describe.runIf(has("go"))("a Go test on the virtual clock", { timeout: 240_000 }
       }
   });
 
+  it("delays no goroutine of the garbage collector", async () => {
+    for (const schedules of ["stalls", "starts"])
+      for (const each of seeds.slice(0, 8)) {
+        const { output } = await run("TestReservesMuchMemory", each, { schedules });
+        expect(output.toString()).toMatch(/^PASS/m);
+      }
+  });
+
   it("lets none be overtaken while it prints", async () => {
     const runs = await Promise.all(seeds.map((each) => run("TestPrintsInOneStep", each)));
     expect(runs.filter(({ exitCode }) => exitCode !== 0)).toEqual([]);
@@ -104,7 +112,8 @@ describe.runIf(has("go"))("a Go test on the virtual clock", { timeout: 240_000 }
   it("starts each run with the same files, and returns the files that it leaves", async () => {
     for (let i = 0; i < 2; i++) {
       const { output, written } = await run("TestFiles");
-      expect(output.toString()).toBe("--- FAIL: TestFiles (0.00s)\nFAIL\n");
+      const call = /^raft-stress: TestFiles calls t.Fail .*\n.*\n.*\n/;
+      expect(output.toString().replace(call, "")).toBe("--- FAIL: TestFiles (0.00s)\nFAIL\n");
       expect([...written!].map(([path, text]) => [path, Buffer.from(text).toString()])).toEqual([
         ["work/left-by-a-run", "kept beside the log"],
       ]);

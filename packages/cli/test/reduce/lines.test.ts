@@ -25,6 +25,7 @@ describe.runIf(has("go") && process.platform === "linux")("a proof", { timeout: 
 
   it("names the line, and who acts in the gap", () => {
     expect(tickets.text).toContain(uses);
+    expect(tickets.text).toMatch(/called by: s.buy\(\) \S*flaky_test.go:/);
     expect(tickets.text).toMatch(new RegExp(`meanwhile: left takes s.mu \\S*${placeOf("checks")}`));
   });
 

@@ -38,7 +38,7 @@ export interface Proof {
   readonly sentence: string;
   /** The lines at which goroutines are late. */
   readonly lines?: readonly ProvenLine[];
-  /** What other goroutines did meanwhile, oldest first. */
+  /** Where the late goroutine came from, and what others did meanwhile, oldest first. */
   readonly meanwhile?: readonly ProvenLine[];
   /** Runs of `command` with seeds that the search has not used, and runs without its changes. */
   readonly rate?: { readonly failed: number; readonly runs: number };

@@ -37,20 +37,24 @@ export interface Switches {
   /** The slow lines that have made a goroutine late. */
   readonly slowed: readonly Line[];
   readonly meanwhile: readonly GapLine[];
+  /** The line that has called the function in which the last switch took place. */
+  readonly caller?: Line | undefined;
 }
 
-const kinds = { switched: "s", slowed: "l", meanwhile: "m", sharedLock: "k" } as const;
+const kinds = { switched: "s", slowed: "l", meanwhile: "m", sharedLock: "k", caller: "c" } as const;
 
 export class SwitchCollector {
   #count = 0;
   readonly #lines = new Map<string, SwitchedLine>();
   readonly #slowed: Line[] = [];
   readonly #meanwhile: GapLine[] = [];
+  #caller: Line | undefined;
 
   add(report: string): void {
     const [kind, number, visit, ns, isLock, isInBubble, phase, line, ...path] = report.split(",");
     const at = { file: path.join(","), line: Number(line), phase: phases[Number(phase)]! };
     if (kind === kinds.slowed) this.#slowed.push(at);
+    else if (kind === kinds.caller) this.#caller = at;
     else if (kind !== kinds.switched)
       this.#meanwhile.push({ ...at, isSameLock: kind === kinds.sharedLock });
     else this.#count = Number(number);
@@ -78,6 +82,7 @@ export class SwitchCollector {
       lines,
       slowed: this.#slowed,
       meanwhile: this.#meanwhile,
+      caller: this.#caller,
     };
     return { switches };
   }

@@ -12,7 +12,7 @@ import { proofRuns, type Rate, type Reduction, type Trials } from "../trials.ts"
 import { searchLines } from "./search.ts";
 import { neededSwitches } from "./switches.ts";
 import { type Candidate, goodScore, type Setting, score } from "./tuning.ts";
-import { clauseOf, meanwhileRows, rowOf, shortPlace, sleepAdvice } from "./wording.ts";
+import { callerRows, clauseOf, meanwhileRows, rowOf, shortPlace, sleepAdvice } from "./wording.ts";
 
 /** The tested package. `root` is the folder of its module. */
 interface Tested {
@@ -152,7 +152,8 @@ async function proveLines(
   trials.stage = "finding out who acts meanwhile";
   const withGoTest = await adviceFor(lines, setting, slow.rate);
   const gap = await neededSwitches(trials, run.variation, run.seed);
-  const meanwhile = gap ? meanwhileRows(gap, isShown) : [];
+  const caller = gap && lines.length === 1 ? callerRows(gap, isShown) : [];
+  const meanwhile = gap ? [...caller, ...meanwhileRows(gap, isShown)] : [];
   return {
     ...run,
     proof: { ...proof, lines: lines.map(rowOf), meanwhile, ...(withGoTest && { withGoTest }) },

@@ -54,6 +54,10 @@ function waysFor(found: SwitchedLine, { isLab, virtualMs, isTester }: Setting): 
     ...always.map((ms) => way({ delayMs: ms })),
     way({ delayMs, rarity: 4 }),
     way({ delayMs, visit }),
+    // The goroutine may have to arrive within a short time, such as that of another slow line.
+    ...(found.delayMs > shortMs && found.delayMs !== delayMs
+      ? [way({ delayMs: Number(found.delayMs.toFixed(3)), visit })]
+      : []),
   ];
   const [first, ...otherYields] = yields;
   return phase === "reply" ? sleeps : [first!, ...sleeps, ...otherYields, way({})];

@@ -59,6 +59,12 @@ export function rowOf(slow: TunedLine): Row {
   return { place: placeOf(slow.found), text };
 }
 
+/** Returns the line from which the late goroutine came, if the user knows it. */
+export function callerRows({ caller }: Switches, isShown: (line: Line) => boolean): readonly Row[] {
+  if (!caller || !isShown(caller) || sourceOf(caller) === "") return [];
+  return [{ place: placeOf(caller), text: `called by: ${actAt(caller)}` }];
+}
+
 const mostMeanwhile = 3;
 
 /**

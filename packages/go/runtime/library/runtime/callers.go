@@ -51,6 +51,10 @@ func raftStressCodeAt(pc uintptr) raftStressCode {
 		return raftStressQuietCode
 	}
 	name := funcname(function)
+	// An allocation may start a collection. A delay in that would stop the clock for ever.
+	if raftStressHasPrefix(name, "runtime.gc") {
+		return raftStressQuietCode
+	}
 	for _, prefix := range &raftStressInnerPackages {
 		if raftStressHasPrefix(name, prefix) {
 			return raftStressInnerCode

@@ -23,8 +23,6 @@ func RaftStressReportNumbers(numbers []int32) {
 // RaftStressEncoded lets the time pass that encoding takes.
 func RaftStressEncoded(bytes int) { raftStressSpend(int64(uint64(bytes) * raftStress.byteNs)) }
 
-
-
 // raftStressCountAndSend sends a report. The host checks it later, so it can only stop a second run
 // at the report that shows a violation: it passes the number of that report as panicAt.
 func raftStressCountAndSend(kind int32, content unsafe.Pointer, length int) {

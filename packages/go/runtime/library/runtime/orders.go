@@ -65,7 +65,7 @@ type raftStressGoroutine struct {
 	// The bytes that it has allocated since time last passed for that.
 	workBytes int64
 	// The labels of the server that it works for and of the last one that it has made; see
-	// servers_linux.go.
+	// servers.go.
 	server, made int32
 }
 

@@ -15,8 +15,10 @@ const (
 	// A slow line has delayed a goroutine for the first time.
 	raftStressSlowed = 'l'
 	// Another goroutine has reached a line during the last switch, or has taken the same lock there.
-	raftStressMeanwhile   = 'm'
-	raftStressSharedLock  = 'k'
+	raftStressMeanwhile  = 'm'
+	raftStressSharedLock = 'k'
+	// The line that has called the function of the last switch.
+	raftStressCalledFrom  = 'c'
 	raftStressMostInGap   = 200
 	raftStressMostYields  = 1000
 	raftStressSwitchBytes = 1024
@@ -87,6 +89,7 @@ func raftStressBeSlow(gp *g) {
 	gap := &raftStressGap
 	if s := &raftStressSchedule; s.isListed != 0 && *raftStressSwitches() == s.lastSwitch {
 		gap.goid, gap.server, gap.lock = gp.goid, own.server, own.lock
+		raftStressTellCaller(gp, line)
 	}
 	if ns != 0 && !raftStressIsInBubble(gp) {
 		raftStressSleep(gp, ns)
@@ -97,6 +100,21 @@ func raftStressBeSlow(gp *g) {
 	}
 	if gap.goid == gp.goid {
 		gap.goid = 0
+	}
+}
+
+// raftStressTellCaller helps if the slow line is in a helper, such as a counter or a lock.
+func raftStressTellCaller(gp *g, line *raftStressLine) {
+	var pcs [2 * raftStressDepth]uintptr
+	isCaller := false
+	for _, pc := range pcs[:callers(1, pcs[:])] {
+		file, number := funcline1(findfunc(pc-1), pc-1, false)
+		if isCaller {
+			at := raftStressPosition{line: raftStressAddLine(file, int(number), raftStressBefore)}
+			raftStressTell(raftStressCalledFrom, gp, at, 0)
+			return
+		}
+		isCaller = file == line.file() && int(number) == line.number
 	}
 }
 
