@@ -57,7 +57,8 @@ describe("an installed raft-stress", { timeout: 600_000 }, () => {
     return (await execa(command, args, options)).all;
   }
 
-  it.runIf(has("git"))("from a git URL: npm builds it", async () => {
+  // git-submodule is a script of the shell.
+  it.runIf(has("git", "coreutils"))("from a git URL: npm builds it", async () => {
     await install(`git+${pathToFileURL(root).href}`);
     expect(await run("TestBackup2B", "--raft", "raft.ts")).toMatch(/\n10 passed, 0 failed$/);
   });

@@ -114,7 +114,7 @@ describe.runIf(has("git"))("bisect", () => {
     expect(state()).toBe(before);
   });
 
-  it("tests each commit with its own version of a submodule", async () => {
+  it.runIf(has("coreutils"))("tests each commit with its own version of a submodule", async () => {
     const cwd = scripts([]);
     git(cwd, "submodule", "--quiet", "add", scripts([0, 0, 1, 1]), "lib");
     const versions = git(join(cwd, "lib"), "rev-list", "--reverse", "HEAD").split("\n");
