@@ -135,7 +135,8 @@ function keepCode(name, compiled) {
 
 // A command ends its process, so this is the last thing that happens here. Its output is of no use.
 process.stdout.write = () => true;
-process.argv = [process.execPath, "raft-stress", "TestBasicAgree2B", "-n1", "-q"];
+// With --for, the command does not set the flags of `tuneForFewRuns`.
+process.argv = [process.execPath, "raft-stress", "TestBasicAgree2B", "-n1", "-q", "--for=1m"];
 const command = runBundle("command", undefined);
 process.on("exit", () => {
   // V8 takes compiled code only with the flags that it had; worker threads change this one.
