@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { writeBuggyLab } from "../../../go/test/support/bugs.ts";
+import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
 import { newDirectory, printed, runLines, start, until } from "../support/command.ts";
 
 const outcomes = fileURLToPath(new URL("../../../go/test/fixtures/outcomes", import.meta.url));
@@ -30,7 +30,7 @@ const canDebug = process.platform === "linux" && has("go", "delve");
 describe.runIf(canDebug)("replay --break-at for Go", { timeout: 2 * timeoutMs }, () => {
   it("stops in the handler that votes twice, in the same run, with its variables", async () => {
     const env = { BUG: "two-votes" };
-    const lab = writeBuggyLab(newDirectory());
+    const lab = `${faultyLab()}/raft`;
     const args = ["--go", lab, "TestManyElections2A", "-x", "--json", "-", "-o", newDirectory()];
     const { stdout } = await start(args, { env, timeoutMs });
     const { log, reason } = runLines(stdout).find(({ property }) => property)!;

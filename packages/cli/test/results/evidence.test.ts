@@ -63,7 +63,7 @@ describe.runIf(has("go"))("a Go test", { timeout: 300_000 }, () => {
     const { stdout } = await run("TestBusy", "-n", "1", "-o", "busy", "--json", "-");
     expect(runLines(stdout)).toMatchObject([{ outcome: "pass", onFastMachine: true }]);
     expect((await run("TestBusy", "-n", "2", "--resume", "busy")).stdout).toContain(
-      "2 runs missed a deadline, and passed only when repeated on a faster simulated machine: " +
+      "2 runs failed for slowness, and passed only when repeated on a faster simulated machine: " +
         "TestBusy 2/2\n",
     );
   });

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { writeBuggyLab } from "../../../go/test/support/bugs.ts";
+import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
 import { logsIn, newDirectory, runLines, start } from "../support/command.ts";
 
 const path = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
@@ -18,7 +18,7 @@ describe.runIf(has("go"))("the engines of --go", { timeout: 2 * timeoutMs }, () 
     const cwd = newDirectory();
     const args = ["--go", outcomes, "--engine", "wasm", "TestDeadlock", "-n", "1", "-o", "logs"];
     const { stdout } = await start(args, { cwd, timeoutMs });
-    expect(stdout).toMatch(/\ndeadlock: .* in outcomes\.TestDeadlock /);
+    expect(stdout).toMatch(/\ndeadlock: .* in outcomes\.TestDeadlock\s/);
     expect(stdout).toMatch(/replay: .* --engine wasm /);
     const log = join(cwd, "logs", logsIn(join(cwd, "logs"))[0]!);
     expect(readFileSync(log, "utf8")).toMatch(
@@ -28,7 +28,7 @@ describe.runIf(has("go"))("the engines of --go", { timeout: 2 * timeoutMs }, () 
   });
 
   it("runs a lab as WebAssembly, and checks its invariants", async () => {
-    const lab = writeBuggyLab(newDirectory());
+    const lab = `${faultyLab()}/raft`;
     const run = async (BUG: string, ...tests: string[]) => {
       const args = ["--go", lab, "--engine", "wasm", ...tests, "-n", "3", "--json", "-"];
       return runLines((await start(args, { env: { BUG }, timeoutMs })).stdout);

@@ -12,7 +12,7 @@ import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { writeBuggyLab } from "../../../go/test/support/bugs.ts";
+import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
 import { newDirectory, runLines, start, until } from "../support/command.ts";
 
 const fixture = fileURLToPath(new URL("../../../go/test/fixtures/processes", import.meta.url));
@@ -86,7 +86,7 @@ describe.runIf(process.platform === "linux" && has("go"))(
       expect(log).toMatch(/\nready\n[\s\S]*\n--- STACKS: process 1: .*\n\ngoroutine 1 \[sleep/);
     });
 
-    it.runIf(has("cc") && process.arch === "x64")("report their data races", async () => {
+    it.runIf(has("cc"))("report their data races", async () => {
       const { stdout } = await run(["TestRace", "-r", "-n", "1"]);
       expect(stdout).toMatch(
         /\ndata race in .*\(roles_test\.go:\d+\) and\s.*\(roles_test\.go:\d+\)/s,
@@ -119,7 +119,7 @@ describe.runIf(process.platform === "linux" && has("go"))(
     });
 
     it("of a lab are checked for the invariants of Raft", async () => {
-      const lab = join(writeBuggyLab(join(newDirectory(), "lab")), "../processes");
+      const lab = join(faultyLab(), "processes");
       const runLab = (BUG: string, ...args: string[]) =>
         start(["--go", lab, "-p", "2", ...args], { env: { BUG }, timeoutMs });
       const correct = await runLab("none", "-n", "2", "--check-determinism");

@@ -1,1 +1,0 @@
-export { writeFaultyLab as writeBuggyLab } from "./faulty-lab.ts";
