@@ -12,8 +12,8 @@ export function engineLines(
   );
   if (whyNotNative !== undefined)
     lines.push(
-      "the tests run as WebAssembly, which is slower and has no race detector, no debugger and " +
-        `fewer details in failures: ${whyNotNative}`,
+      "the tests run as WebAssembly, which is slower, has no race detector and no debugger, and " +
+        `does not show who waits for whom: ${whyNotNative}`,
     );
   if (race && !hasRaceDetector)
     lines.push(
