@@ -72,8 +72,11 @@ export default defineConfig({
     // as an error.
     disableConsoleIntercept: true,
     server: { deps: { external: [/\/packages\/\w+\/dist\//, /\/mutants\/.*\.mjs$/] } },
-    // Many tests wait for a command or for real time.
-    maxWorkers: availableParallelism() + 2,
+    // Many tests wait for a command or for real time. Projects would inherit this number, whatever
+    // the command line says.
+    ...(!process.argv.some((word) => word.startsWith("--maxWorkers")) && {
+      maxWorkers: availableParallelism() + 2,
+    }),
     testTimeout: 60_000,
     hookTimeout: 60_000,
   },
