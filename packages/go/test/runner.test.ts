@@ -115,7 +115,7 @@ describe.runIf(has("go"))("a Go test on the virtual clock", { timeout: 240_000 }
       const call = /^raft-stress: TestFiles calls t.Fail .*\n.*\n.*\n/;
       expect(output.toString().replace(call, "")).toBe("--- FAIL: TestFiles (0.00s)\nFAIL\n");
       expect([...written!].map(([path, text]) => [path, Buffer.from(text).toString()])).toEqual([
-        ["work/left-by-a-run", "kept beside the log"],
+        ["left-by-a-run", "kept beside the log"],
       ]);
     }
   });
