@@ -106,8 +106,8 @@ describe.runIf(has("chromium"))("the report", () => {
   });
 
   it("shows a proof before the facts, and a plan before the events", async () => {
-    expect(await (await open()).locator("article").innerText()).toMatch(
-      /20 of 20 runs.*raft.go:534\s+rf.wake <- true.*a fact.*start 3 servers\ncrash S0.*#\d/s,
+    expect(await (await open()).locator("article").textContent()).toMatch(
+      /20 of 20 runs.*raft.go:534rf.wake <- true.*a fact.*start 3 servers\ncrash S0.*#\d/s,
     );
   });
 
