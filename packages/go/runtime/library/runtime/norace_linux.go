@@ -1,6 +1,0 @@
-//go:build !race
-
-package runtime
-
-func raftStressHide(*g) {}
-func raftStressShow(*g) {}

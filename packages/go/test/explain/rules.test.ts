@@ -1,0 +1,313 @@
+// Each rule of the explanations, from a short text of notes; ../support/notes.ts has the format.
+import { describe, expect, it } from "vitest";
+import { explained } from "../support/notes.ts";
+
+const apply = (who: string, index: number, command: string) =>
+  `${who} 0 apply T("ApplyMsg", {CommandIndex: ${index}, Command: ${command}})`;
+const op = (value: string, attempt = 1) =>
+  `T("Op", {Key: "k", Value: "${value}", Id: 7, Attempt: ${attempt}})`;
+const ok = 'T("Reply", {Err: "OK"})';
+
+/** A request that S0 accepts at an index, applies with `work`, and answers. */
+const attempt = (index: number, command: string, work: string, hasReply = true) => `
+  clerk 1 call -${index}, "KV.Append", ${command}
+  S0/h${index} 0 handle -${index}, ${command}
+  S0/h${index} 2 start ${command}, ${index}, 1, true
+  ${apply("S0/a", index, command)}
+  ${work}
+  S0/h${index} 0 answer -${index}, ${ok}
+  clerk 1 return -${index}, ${hasReply}, ${ok}`;
+
+const get = (who: string, value: string) => `
+  clerk 0 begin "Get", "k"
+  clerk 1 call -99, "KV.Get", T("GetArgs", {Key: "k"})
+  ${who}/get 0 handle -99, T("GetArgs", {Key: "k"})
+  ${who}/get 9 set "reply.Value", "${value}" | ~GetReply.Value <- KV.data
+  ${who}/get 0 answer -99, T("GetReply", {Value: "${value}"})
+  clerk 1 return -99, true, T("GetReply", {Value: "${value}"})
+  clerk 0 end "${value}"`;
+
+const wrongValue = (expected: string, received: string, what: string, notes: string) =>
+  explained(`Get returned a value in which a part ${what}`, notes, {
+    output: `Get(k): expected:\n        ${expected}\n        received:\n        ${received}\n`,
+  });
+
+const write = (value: string) => `S0/a 5 set "kv.data[]", "${value}", "k" | KV.data <- KV.data`;
+const record = 'S0/a 6 set "kv.seen[]", 1, 7 | KV.seen <- ~Op.Id';
+
+describe("a value that occurs twice", () => {
+  const twice = (between: string, check: string) =>
+    wrongValue(
+      "(one)",
+      "(one)(one)",
+      "occurs twice",
+      `
+      S0/a 0 boot null
+      clerk 0 begin "Append", "k", "(one)"
+      ${attempt(1, op("(one)"), `${write("(one)")}\n${record}`, false)}
+      ${between}
+      ${attempt(2, op("(one)", 2), `${check}\n${write("(one)(one)")}`)}
+      clerk 0 end
+      ${get("S0", "(one)(one)")}`,
+    );
+  const check = 'S0/a 4 true "op.Seq > kv.seen[op.Id]", 7, 1, 0 | <- KV.seen';
+
+  it("belongs to one operation although its attempts differ, and nobody looks at the record", () => {
+    expect(twice("", "")).toMatchInlineSnapshot(`
+      [
+        ""(one)" occurs twice.",
+        "- Append("k", "(one)") was committed at index 1 and 2",
+        "- no condition has read kv.seen between receiving it again and executing it",
+        "a clerk sent Append {Id:7} to S0 at kv.go:1",
+        "S0 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
+        "S0 set kv.seen[7] to 1 for index 1 at kv.go:6",
+        "S0 answered Append with {Err:"OK"} at kv.go:2",
+        "a clerk got no reply and sent it again at kv.go:1",
+        "S0 set kv.data["k"] to "(one)(one)" for index 2 at kv.go:5",
+      ]
+    `);
+  });
+
+  it("goes back through a restart to what the snapshot lacks", () => {
+    const restart = `
+      S0/a 8 snapshot 1 | Snapshot$1 <- KV.data
+      S0/b 0 boot T("Persister", {snapshot: {"#length": 9}})
+      S0/b 3 set "kv.data", {"#length": 1} | KV.data <- saved`;
+    expect(twice(restart, check)).toMatchInlineSnapshot(`
+      [
+        ""(one)" occurs twice.",
+        "- S0 restarted with a snapshot up to index 1, but neither called ReadSnapshot nor received one",
+        "- Append("k", "(one)") was committed at index 1 and 2",
+        "S0 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
+        "S0 set kv.seen[7] to 1 for index 1 at kv.go:6",
+        "a clerk got no reply and sent it again at kv.go:1",
+        "S0 restarted, and did not restore kv.seen",
+        "S0 began with index 2",
+        "S0 found \`op.Seq > kv.seen[op.Id]\` true (1 and 0) at kv.go:4",
+        "S0 set kv.data["k"] to "(one)(one)" for index 2 at kv.go:5",
+      ]
+    `);
+  });
+
+  it("goes back to a snapshot from which the record was not restored", () => {
+    const snapshot = 'S0/a 0 apply T("ApplyMsg", {SnapshotValid: true, SnapshotIndex: 1})';
+    expect(twice(snapshot, check)).toContain(
+      "S0 received a snapshot up to index 1, and did not assign kv.data and kv.seen",
+    );
+  });
+});
+
+it("follows a missing value through the request that has moved its shard", () => {
+  const shard = 'T("Shard", {Data: {"#map": []}})';
+  const lines = wrongValue(
+    "(one)(two)",
+    "(two)",
+    "is missing",
+    `
+    1:S0/a 0 boot null
+    2:S0/a 0 boot null
+    clerk 0 begin "Append", "k", "(one)"
+    ${attempt(1, op("(one)"), write("(one)")).replaceAll("S0/", "1:S0/")}
+    clerk 0 end
+    2:S0/p 20 call -5, "KV.Pull", T("PullArgs", {Num: 2})
+    1:S0/q 0 handle -5, T("PullArgs", {Num: 2})
+    1:S0/q 21 set "reply.Data", {"#length": 0} | ~Shard.Data <- KV.old
+    1:S0/q 0 answer -5, ${shard}
+    2:S0/p 20 return -5, true, ${shard}
+    2:S0/p 22 start ${shard}, 4, 1, true
+    ${apply("2:S0/a", 4, shard)}
+    2:S0/a 23 set "kv.data", {"#length": 0} | KV.data <- ~Shard.Data
+    ${get("2:S0", "(two)")}`,
+  );
+  expect(lines).toMatchInlineSnapshot(`
+    [
+      ""(one)" is missing.",
+      "- Append("k", "(one)") was committed at index 1 of group 1",
+      "S0 of group 1 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
+      "S0 of group 2 set kv.data to length 0 for index 4 at kv.go:23",
+      "S0 of group 2 answered Get with {Value:"(two)"} at kv.go:9",
+    ]
+  `);
+});
+
+it("shows a reply that was used again only if it has kept a field", () => {
+  const read = (Wrong: boolean) =>
+    explained(
+      "wrong answer",
+      `
+      clerk 0 begin "Get", "k"
+      clerk 1 call -1, "KV.Get", T("Args", {})
+      S0 0 handle 0, T("Args", {})
+      S0 0 answer 0, T("Reply", {Wrong: false, Value: "a"})
+      clerk 1 return -1, true, T("Reply", {Wrong: ${Wrong}, Value: "a"})
+      clerk 0 end "a"`,
+    ).join("\n");
+  expect(read(true)).toContain('a clerk read the reply as {Wrong:true Value:"a"}');
+  expect(read(false)).toBe('S0 answered Get with {Value:"a"}');
+});
+
+describe("a general finding", () => {
+  const join = (who: string, group: number, key: string) => `
+    ${apply(who, 1, '"join"')}
+    ${who} 30 set "kv.owner[]", ${group}, 3 | ${key} <-
+    ${apply(who, 2, '"query"')}`;
+  const lines = (key: string, output = "") =>
+    explained("wrong answer", `${join("S1", 100, key)}${join("S0", 101, key)}${get("S0", "a")}`, {
+      output,
+    });
+
+  it("that replicas differ is told only if the failed check has read that field", () => {
+    expect(lines("KV.data")[0]).toBe("- after index 1, kv.owner[3] is 101 at S0, but 100 at S1");
+    expect(lines("KV.owner").join()).not.toContain("kv.owner");
+  });
+
+  it("of labgob is, too", () => {
+    const error = (field: string) => `labgob error: lower-case field ${field} of KV in RPC`;
+    expect(lines("KV.owner", error("data"))).toContain(`- ${error("data")}`);
+    expect(lines("KV.owner", error("other")).join()).not.toContain("labgob");
+  });
+});
+
+it("finds an index that Start has returned twice in one term", () => {
+  const second = (term: number) =>
+    explained("wrong", `S0 1 start "a", 3, 1, true\nS0 1 start "b", 3, ${term}, true`);
+  expect(second(1)[0]).toBe("- Start of S0 returned index 3 in term 1 for two commands");
+  expect(second(2)).toEqual([]);
+});
+
+it("finds Puts that have taken effect although they were refused, or share a version", () => {
+  const put = (who: string, value: string, error: string) =>
+    `${who} 0 begin "Put", "k", "${value}", 4\n${who} 0 end "${error}"\n`;
+  const read = 'reader 0 begin "Get", "k"\nreader 0 end "mine", 5, "OK"';
+  const first = (notes: string) => explained("Wrong number of puts", notes)[0];
+  expect(first(put("clerk", "mine", "ErrVersion") + read)).toBe(
+    'Put("k", "mine", 4) took effect, but returned ErrVersion.',
+  );
+  expect(first(put("clerk", "mine", "ErrMaybe") + read)).toBeUndefined();
+  // Another clerk has written what was read.
+  expect(
+    first(put("other", "mine", "OK") + put("clerk", "mine", "ErrVersion") + read),
+  ).toBeUndefined();
+  expect(first(put("other", "theirs", "OK") + put("clerk", "mine", "OK"))).toBe(
+    'Put("k", "mine", 4) returned OK, as did another Put with that version.',
+  );
+});
+
+describe("a request that does not end", () => {
+  const timeout = { failure: { kind: "timeout" } } as const;
+
+  it("is one that a server repeats, whatever the reply says", () => {
+    const pull = (i: number) => `
+      @${200 * i} 2:S0 20 call -${i}, "KV.Pull", T("PullArgs", {Num: 2})
+      1:S0/${i} 0 handle -${i}, T("PullArgs", {Num: 2})
+      1:S0/${i} 21 true "kv.num < args.Num", 23, 1, 2 | <- KV.num
+      1:S0/${i} 22 leave
+      1:S0/${i} 0 answer -${i}, T("Reply", {Err: ""})
+      2:S0 20 return -${i}, true, T("Reply", {Err: ""})`;
+    const notes = `
+      1:S0/a 0 boot null
+      2:S0/a 0 boot null
+      @50 1:S0/a 30 set "kv.num", 1 | KV.num <-
+      1:S0/a 29 false "kv.pending == 0", 31, 3, 0 | <- KV.pending ! KV.num
+      ${[1, 2, 3, 4, 5, 6, 7, 8, 9, 10].map(pull).join("")}`;
+    expect(explained("still running", notes, timeout)).toMatchInlineSnapshot(`
+      [
+        "- S0 of group 2 has repeated Pull {Num:2} for 1.8 s: 10 times {Err:""}",
+        "S0 of group 1 set kv.num to 1 at kv.go:30",
+        "S0 of group 1 found \`kv.pending == 0\` false (3) at kv.go:29",
+        "S0 of group 1 found \`kv.num < args.Num\` true (1 and 2) at kv.go:21",
+        "S0 of group 1 answered Pull with {Err:""} at kv.go:22",
+      ]
+    `);
+  });
+
+  it("or one whose handler polls for an index that does not come", () => {
+    const notes = `
+      clerk 0 begin "Append", "k", "v"
+      clerk 1 call -1, "KV.Append", ${op("v")}
+      S0/h 0 handle -1, ${op("v")}
+      S0/h 2 start ${op("v")}, 8, 1, true
+      @5000 S0/r 40 false "rf.applied < rf.commit", 42, 7, 7 | <- Raft.commit ! apply()`;
+    expect(explained("still running", notes, timeout)).toMatchInlineSnapshot(`
+      [
+        "- a clerk has waited for Append("k", "v") for 5.0 s",
+        "- S0 got index 8 for it from Start, but has not received that index",
+        "S0 found \`rf.applied < rf.commit\` false (7 and 7) at kv.go:40",
+      ]
+    `);
+  });
+});
+
+it("shows what keeps a log from being trimmed", () => {
+  const notes = (work: string) => `S0 0 boot null\n${apply("S0", 1, "1")}\n${work}`;
+  const never = 'S0 7 false "kv.size() > kv.limit", 9, 5, 8 | <- KV.limit ! Snapshot()';
+  expect(explained("logs were not trimmed", notes(never))).toMatchInlineSnapshot(`
+    [
+      "- the service of S0 has never called Snapshot",
+      "S0 found \`kv.size() > kv.limit\` false (5 and 8) at kv.go:7",
+    ]
+  `);
+  const refused =
+    'S0 8 snapshot 1\nS0 50 true "index <= rf.base", 52, 1, 4 | <- Raft.base ! Save()';
+  expect(explained("logs were not trimmed", notes(refused))).toMatchInlineSnapshot(`
+    [
+      "S0 made a snapshot up to index 1 at kv.go:8",
+      "S0 found \`index <= rf.base\` true (1 and 4) at kv.go:50",
+    ]
+  `);
+});
+
+it("counts the requests of Raft by the line that starts their goroutines", () => {
+  const send = (line: number, id: number) =>
+    `S0 ${line} go ${id}\nS0/${id} 60 call ${id}, "Raft.AppendEntries", T("Args", {Term: 1})\n`;
+  expect(explained("too many RPCs (99)", send(11, 2) + send(12, 3) + send(12, 4))[0]).toBe(
+    "- the servers sent 2 AppendEntries from kv.go:12",
+  );
+});
+
+describe("goroutines that wait", () => {
+  const waiting = (id: number, state: string, more = "", file = "raft.go") =>
+    `goroutine ${id} [${state}]:\nlab/raft.(*Raft).f${id}()\n\t/lab/raft/${file}:${id}\n` +
+    `server: ["raft",0,1,false]\nwaited: 5000 ms\n${more}\n`;
+  const lock = (holder: number) => `lock: taken by goroutine ${holder} at /lab/raft/raft.go:7\n`;
+  const stuck = (stacks: string, usual?: string) =>
+    explained("timed out", "", { stacks, ...(usual && { usual }) });
+
+  it("are left out if a run that passes has them, too", () => {
+    const idle = waiting(10, "sync.Cond.Wait");
+    expect(stuck(idle + waiting(20, "sync.Cond.Wait"), idle)).toEqual([
+      "- S1 has waited for a condition for 5.0 s",
+      "S1 began to wait for a condition at raft.go:20",
+    ]);
+  });
+
+  it("are followed to the holder of their lock", () => {
+    const first = waiting(10, "sync.Mutex.Lock", lock(20));
+    expect(stuck(first + waiting(20, "chan send"))).toMatchInlineSnapshot(`
+      [
+        "- S1 has waited to send to a channel for 5.0 s",
+        "S1 began to wait for a lock at raft.go:10",
+        "S1 began to wait to send to a channel, with the lock of raft.go:7 at raft.go:20",
+      ]
+    `);
+    expect(stuck(first)[0]).toMatch(
+      /; a goroutine took it at raft.go:7, and ended without Unlock$/,
+    );
+    expect(stuck(waiting(20, "sync.Mutex.Lock", lock(20)))[0]).toMatch(
+      /the same goroutine took it/,
+    );
+  });
+
+  it("are the user's in a config.go that belongs to no lab", () => {
+    const stacks = waiting(10, "sync.Mutex.Lock", lock(20), "config.go");
+    expect(stuck(stacks)).toEqual([]);
+    expect(stuck(stacks.replace(/server: .*\n/, ""))[1]).toMatch(/ at config.go:10$/);
+  });
+});
+
+it("says from where on a value is wrong if no operation explains it", () => {
+  const output = "Get(k): expected:\n        abc\n        received:\n        axy\n";
+  expect(explained("Get returned a wrong value", get("S0", "axy"), { output })[0]).toBe(
+    'From character 2 on, "bc" was expected and "xy" received.',
+  );
+});

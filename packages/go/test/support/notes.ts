@@ -1,0 +1,75 @@
+// Explains failures from short texts of notes, without a compiler. Each line is
+//
+//     WHO LINE KIND VALUES | WRITES <- READS ! SKIPS
+//
+// WHO is `S1`, `2:S1` in group 2, or `clerk`, and may end with a goroutine, as in `S1/b`. `@50`
+// before it is the time. VALUES are those that the runtime writes, in JavaScript; `T("Args", {})`
+// is a struct. Line 0 is outside the user's code.
+// What follows the bar describes the statement, as hooks/code.go does.
+import { explainFailure } from "../../src/diagnose/explain/index.ts";
+import type { RunFailure } from "../../src/diagnose/verdict.ts";
+import type { GoRun } from "../../src/run/runner.ts";
+
+const parts = /^(?:@(\d+) )?(\S+) +(\d+) (\w+) ?([^|]*?)(?: *\|(.*?)<-(.*?)(?:!(.*))?)?$/;
+const owners: Readonly<Record<string, string>> = { rf: "raft", kv: "object", reply: "reply" };
+const words = (text = "") => text.split(" ").filter((word) => word !== "");
+
+function valuesOf(kind: string, text: string): unknown[] {
+  const values = new Function("T", `return [${text}]`)((type: string, fields: object) => ({
+    "#type": type,
+    ...fields,
+  }));
+  return kind === "set" ? ["set", owners[values[0].split(".")[0]] ?? "local", ...values] : values;
+}
+
+/** Returns the text that the runtime would have written. The event of a note is its position. */
+export function notesOf(text: string): string {
+  const goroutines: string[] = [];
+  const sites: object[] = [];
+  let atMs = 0;
+  const note = (kind: string, id: number, label: unknown, line: number, values: unknown[]) =>
+    JSON.stringify([
+      kind,
+      0,
+      id,
+      label,
+      [[line, [line ? "lab/kv.f" : "testing.f", "/lab/kv.go", line]]],
+      ...values,
+    ]);
+  const lines = text.trim().split(/\n\s*/);
+  const notes = lines.map((each, event) => {
+    const [, time, who, number, kind, rest, writes, reads, skips] = parts.exec(each)! as string[];
+    const [, group = 0, me] = /^(?:(\d+):)?S(\d)/.exec(who!) ?? [];
+    const [line, values] = [Number(number), valuesOf(kind!, rest!)];
+    const text =
+      kind === "set" ? values[2] : kind === "true" || kind === "false" ? values[0] : undefined;
+    const skipped = kind === "true" ? [[], words(skips)] : [words(skips), []];
+    const site = { text, reads: words(reads), ...(writes?.trim() && { writes: words(writes) }) };
+    if (reads !== undefined) sites.push({ from: line, to: line, line, ...site, skips: skipped });
+    if (!goroutines.includes(who!)) goroutines.push(who!);
+    atMs = Number(time ?? atMs + 1);
+    const label = me === undefined ? null : ["kv", Number(group), Number(me), false];
+    return `${event} ${atMs} ${note(kind!, goroutines.indexOf(who!) + 1, label, line, values)}\n`;
+  });
+  return `0 0 ${note("code", 0, null, 0, [JSON.stringify(sites)])}\n${notes.join("")}`;
+}
+
+interface More extends Pick<GoRun, "stacks" | "entries"> {
+  readonly output?: string;
+  readonly usual?: string;
+  readonly failure?: Partial<RunFailure>;
+}
+
+/** Returns the sentence unless it is the test's own, the facts, and the steps with their lines. */
+export function explained(reason: string, text: string, more: More = {}): readonly string[] {
+  const failure = { kind: "failed", cause: reason, reason, ...more.failure } as const;
+  const run = { ...more, ...(text && { notes: notesOf(text) }) };
+  const verdict = { outcome: "fail", seconds: 99, failure } as const;
+  const { explanation } = explainFailure(verdict, run, more.output ?? "", more.usual).failure!;
+  const { sentence = reason, facts = [], steps = [] } = explanation ?? {};
+  return [
+    ...(sentence === reason ? [] : [sentence]),
+    ...facts.map((fact) => `- ${fact}`),
+    ...steps.map(({ text, place }) => `${text}${place?.replace(/.*\//, " at ") ?? ""}`),
+  ];
+}
