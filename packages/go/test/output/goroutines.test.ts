@@ -90,6 +90,7 @@ it("tells the user's frames from those of Go, of dependencies and of the tester"
     ["lab/raft.(*config).one", "/lab/raft/config.go"],
     ["lab/raft.TestA", "/lab/raft/a_test.go"],
     ["main.main", "_testmain.go"],
+    ["lab/raft.TestPartitions2X", "/lab/raft/zz_raft_stress_plan_test.go"],
   ].map(([name, file], line) => ({ name: name!, file: file!, line }));
   const lines = (found: typeof frames | readonly (typeof frames)[0][]) => found.map((f) => f.line);
   expect(innermostText(frames)).toBe("zap.(*Logger).Panic (logger.go:2)");

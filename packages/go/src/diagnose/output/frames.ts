@@ -50,7 +50,8 @@ function authorOf(frame: Frame): Author {
 function findAuthor({ name, file }: Frame): Author {
   const [path] = name.split(/[([]/) as [string];
   const isInLibrary = goLibrary.has(path.split(path.includes("/") ? "/" : ".")[0]!);
-  const isGenerated = !file.endsWith(".go") || basename(file) === "_testmain.go";
+  const isGenerated =
+    !file.endsWith(".go") || /^(?:_testmain\.go$|zz_raft_stress)/.test(basename(file));
   if (isInLibrary || isGenerated || /[.*]raftStress/.test(name)) return "go";
   if (/\/(?:pkg\/mod|vendor)\//.test(file)) return "dependency";
   return isTesterFile(file) ? "tester" : "user";

@@ -2,8 +2,6 @@
 import { innermostText } from "./frames.ts";
 import type { Goroutine, Holder } from "./goroutines.ts";
 
-export { type Goroutine, parseGoroutines } from "./goroutines.ts";
-
 /** A goroutine, the one that it waits for, and so on. */
 export interface WaitChain {
   readonly links: readonly Goroutine[];
