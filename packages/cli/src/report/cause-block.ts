@@ -16,7 +16,7 @@ export const blockWidth = ({ width }: Pick<ClosingOptions, "width">) => Math.min
 /** Facts and events are left out of a block of more lines. The log and report.html have all. */
 const usualLines = 16;
 /** So many facts and events are shown however long the block is. */
-const leastEvidence = 5;
+const leastEvidence = 8;
 
 /** Tests of a cause that are listed by name. */
 const maxNamedTests = 3;
@@ -108,22 +108,23 @@ function evidenceLines(shown: ShownCause, plan: readonly string[], width: number
   );
 }
 
-/** The cause comes first. Then facts take turns with events, of which the latest matter most. */
+/**
+ * The cause comes first, then the events that are also facts, and two more facts. Of the other
+ * events the latest matter most. Later facts mostly describe the state at the end.
+ */
 function byImportance({ facts, steps }: ShownCause): readonly (string | Step)[] {
-  const latest = steps.toReversed().filter((step) => !step.isCause && !facts.includes(step));
-  const turns = Array.from({ length: Math.max(facts.length, latest.length) }, (_, i) => [
-    ...facts.slice(i, i + 1),
-    // After the third fact, most only describe the state at the end.
-    ...(i < 2 ? latest.slice(i, i + 1) : i === 2 ? latest.slice(i) : []),
-  ]);
-  return [...new Set([...steps.filter(({ isCause }) => isCause), ...turns.flat()])];
+  const sentences = facts.filter((fact) => typeof fact === "string");
+  const first = facts.filter((fact) => typeof fact !== "string" || sentences.indexOf(fact) < 2);
+  const causes = steps.filter(({ isCause }) => isCause);
+  return [...new Set([...causes, ...first, ...steps.toReversed(), ...sentences])];
 }
 
 /** Returns the places of the failure with their code. A fact or an event says more of a place. */
 function siteLines(shown: ShownCause, width: number): readonly string[] {
-  const { place, failure, facts, steps } = shown;
+  const { place, failure, facts, steps, headline } = shown;
   const isTold = (at: string) =>
     steps.some((step) => step.place === at) ||
+    (steps.length > 0 && headline.startsWith(`${at}:`)) ||
     facts.some((fact) => typeof fact === "string" && `${fact} `.includes(` ${at} `));
   const untold = shown.sites
     .filter((site) => !isTold(site.place))

@@ -50,7 +50,10 @@ export function shownCause(cause: Cause, { explained, packageDirectory }: Contex
     .filter((fact) => !said.all.includes(fact))
     .map((fact) => steps.find(({ text }) => text === fact.replace(because, "")) ?? fact);
   const place = failure.place && openable(failure.place);
-  const isPlaceShown = [...sites, ...steps].some((each) => each.place === place?.split(" (")[0]);
+  // The line of the event that violates an invariant is more exact than that of its function.
+  const isPlaceShown =
+    (failure.kind === "violation" && steps.at(-1)?.place !== undefined) ||
+    [...sites, ...steps].some((each) => each.place === place?.split(" (")[0]);
   const headline = openable(said.headline);
   return {
     run,

@@ -25,7 +25,11 @@ export function siteOf(role: string, frame: Frame): Site {
  * that has led there: a helper such as `wait()` does not show which call it serves.
  */
 export function stackSites(frames: readonly Frame[], role = "at"): readonly Site[] {
-  const [first, second, ...others] = moduleFrames(frames);
+  // That the network of a lab has called a handler is no news.
+  const isNetwork = ({ file }: Frame) => /\/(?:labrpc|sockrpc|demux)\//.test(file);
+  const [first, second, ...others] = moduleFrames(frames).filter(
+    (each, i) => i === 0 || !isNetwork(each),
+  );
   if (first === undefined) return [];
   const third = others.findLast(({ file }) => file.endsWith("_test.go")) ?? others[0];
   const callers = [second, third].filter((frame) => frame !== undefined);
