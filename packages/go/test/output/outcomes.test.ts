@@ -126,6 +126,22 @@ it.each([
   expect(judgeVirtualRun({ exitCode } as GoRun, () => output, judged).failure?.kind).toBe(kind);
 });
 
+it.each([
+  [
+    "get wrong value, key 0, wanted:\nx 0 0 yx 0 1 y\n, got\nx 0 1 y",
+    "Get returned a value in which a part is missing",
+  ],
+  ["bad log:\nfirst\nsecond\nthird", "bad log:"],
+  ["no leader", "no leader"],
+])("the cause of log.Fatal is its whole message, not its last line: %j", (message, cause) => {
+  const output =
+    `2026/01/01 10:00:00 started\n2026/01/01 10:00:01 ${message}\n` +
+    "\n--- FATAL: process 0: go.test\n" +
+    "goroutine 7 [running]:\nlab/kv.TestA()\n\t/lab/kv/a_test.go:5 +0x2\n";
+  const { failure } = judgeVirtualRun({ exitCode: 1 } as GoRun, () => output, judged);
+  expect(failure?.cause).toBe(`${cause} in kv.TestA (a_test.go:5)`);
+});
+
 it("a run that uses too much memory names the limit that it had", () => {
   const run = { stopped: "memory", memoryLimitBytes: 8 * 1024 ** 3 } as unknown as GoRun;
   const { failure } = judgeVirtualRun(run, () => "", judged);

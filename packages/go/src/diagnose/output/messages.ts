@@ -140,12 +140,23 @@ function guessedMessage(messages: readonly Message[], isLog?: IsLog): Message | 
   );
 }
 
+/** Returns the lines of a message, the headline first. */
+export function messageLines(text: string): readonly string[] {
+  const wrong = wrongValueIn(text);
+  return wrong ? [differenceText(wrong)] : assertionLines(text);
+}
+
 const mostExcerptLines = 4;
+
+export function excerptOf(lines: readonly string[]): readonly string[] {
+  const more = lines.length - mostExcerptLines;
+  const excerpt = lines.slice(0, mostExcerptLines).map((line) => line.slice(0, 200));
+  return more > 0 ? [...excerpt, `... ${more} more in the log`] : excerpt;
+}
 
 /** One assertion in a table has one cause, so that lacks the subtest's name. */
 function causeOfMessage({ test = "", place, text, earlier }: Message) {
-  const wrong = wrongValueIn(text);
-  const [first = "", ...others] = wrong ? [differenceText(wrong)] : assertionLines(text);
+  const [first = "", ...others] = messageLines(text);
   const name = test.includes("/") ? test.slice(test.lastIndexOf("/") + 1) : undefined;
   // Go writes the spaces in a name as underscores.
   const general = [name, name?.replaceAll("_", " ")].reduce<string>(
@@ -159,12 +170,10 @@ function causeOfMessage({ test = "", place, text, earlier }: Message) {
     first,
   );
   if (earlier) others.push(`after ${earlier.place}: ${assertionLines(earlier.text)[0]}`);
-  const more = others.length - mostExcerptLines;
-  const excerpt = others.slice(0, mostExcerptLines).map((line) => line.slice(0, 200));
   return {
     cause: `${place}: ${causeOf(general, undefined).cause}`,
     reason: `${place}: ${causeOf(first, undefined).reason}`,
-    excerpt: more > 0 ? [...excerpt, `... ${more} more in the log`] : excerpt,
+    excerpt: excerptOf(others),
   };
 }
 

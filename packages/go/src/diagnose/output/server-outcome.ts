@@ -5,6 +5,7 @@ import { type Cause, causeOf } from "./cause.ts";
 import { goPanic, hasFailed } from "./failure.ts";
 import { innermostText } from "./frames.ts";
 import { parseGoroutines } from "./goroutines.ts";
+import { excerptOf, messageLines } from "./messages.ts";
 import { detailed, verdictFor } from "./outcome.ts";
 import { type ProcessStacks, processStacks } from "./processes.ts";
 import { stackSites } from "./sites.ts";
@@ -40,10 +41,21 @@ function causeOfCrash({ kind, before, text }: ProcessStacks): Cause | undefined 
   // Later output is that of other processes.
   const [ownText] = /^[\s\S]*?\ngoroutine \d+ (?:.+\n?)+/.exec(text) ?? [""];
   if (kind === "CRASH") return goPanic(ownText);
-  const line = before.trimEnd().slice(before.trimEnd().lastIndexOf("\n") + 1);
-  const message = line.replace(/^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d(?:\.\d+)? /, "");
   const { frames = [] } = crashed ?? {};
-  return { ...causeOf(message, innermostText(frames)), sites: stackSites(frames) };
+  const [headline = "", ...others] = messageLines(lastLogged(before));
+  const excerpt = excerptOf(others);
+  return { ...causeOf(headline, innermostText(frames)), sites: stackSites(frames), excerpt };
+}
+
+const logTime = /^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d(?:\.\d+)? /;
+/** A line with a time that is further above is that of another message. */
+const mostLoggedLines = 20;
+
+/** Returns the last message of package log. Without its time, only the last line is known. */
+function lastLogged(output: string): string {
+  const lines = output.slice(-1_000_000).trimEnd().split("\n").slice(-mostLoggedLines);
+  const start = lines.findLastIndex((line) => logTime.test(line));
+  return lines.slice(start).join("\n").replace(logTime, "");
 }
 
 /** Returns the verdict for a server that was stuck when the run reached its time limit. */

@@ -21,12 +21,15 @@ const texts: Readonly<Record<Difference, string>> = {
 export const differenceText = ({ difference }: WrongValue): string =>
   `Get returned ${texts[difference]}`;
 
-const both =
-  /\b[Gg]et\b.*(?:expected|wanted):\n[ \t]*(.*)\n[ \t]*(?:received:|, got)(?:\n {8,16}(.*))?/;
+/** Package testing indents the lines of a message, and package log does not. */
+const both = new RegExp(
+  /\b[Gg]et\b.*(?:expected|wanted):\n[ \t]*(.*)\n/.source +
+    String.raw`([ \t]*)(?:received:|, got)(?:\n(?: {8,16}|\2)(.*))?`,
+);
 const element = /(missing|duplicate|wrong order for) element (.+) in Append result ?(.*)/;
 
 export function wrongValueIn(message: string): WrongValue | undefined {
-  const [, expected, received = ""] = both.exec(message) ?? [];
+  const [, expected, , received = ""] = both.exec(message) ?? [];
   if (expected !== undefined)
     return { difference: differenceOf(expected, received), expected, received };
   const [, word, part, value] = element.exec(message) ?? [];
