@@ -5,7 +5,7 @@ import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { newDirectory, start } from "../support/command.ts";
-import { atWill, placeOf, runFlaky, timeoutMs, unhurried } from "../support/flaky.ts";
+import { atWill, flaky, placeOf, runFlaky, timeoutMs, unhurried } from "../support/flaky.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const uses = atWill(`the goroutine at ${placeOf("uses")} is overtaken`);
@@ -13,8 +13,12 @@ const firstFailure = ["-n", "100", "-x"];
 
 describe.runIf(has("go") && process.platform === "linux")("a proof", { timeout: timeoutMs }, () => {
   it("is found as WebAssembly", async () => {
-    const { text } = await runFlaky(["TestTickets", ...firstFailure, "--engine", "wasm"]);
-    expect(text).toContain(uses);
+    // It cannot run a package that starts programs.
+    const cwd = newDirectory();
+    cpSync(flaky, cwd, { recursive: true, filter: (path) => !path.endsWith("child_test.go") });
+    const args = ["--go", ".", "TestTickets", ...firstFailure, "--engine", "wasm"];
+    const { stdout } = await start(args, { cwd, env: unhurried, timeoutMs });
+    expect(stdout.replaceAll(/\s+/g, " ")).toContain(uses);
   });
 
   it.runIf(has("cc"))("is found with the race detector", async () => {
@@ -24,7 +28,10 @@ describe.runIf(has("go") && process.platform === "linux")("a proof", { timeout: 
   it("is found under synctest", async ({ skip }) => {
     const [, minor] = /go1\.(\d+)/.exec((await execa("go", ["version"])).stdout)!;
     skip(Number(minor) < 25, "synctest needs Go 1.25");
-    expect((await runFlaky(["TestInBubble", ...firstFailure])).text).toContain(uses);
+    // Without delays this failure is rarer. Its gap lies between the check's unlock and the use.
+    const { text } = await runFlaky(["TestInBubble", "-n", "1000", "-x"]);
+    const after = atWill(`the goroutine is overtaken after ${placeOf("lets go")}`);
+    expect([uses, after].filter((sentence) => text.includes(sentence))).toHaveLength(1);
   });
 
   it("is found in a lab whose leader reads its term late", async () => {

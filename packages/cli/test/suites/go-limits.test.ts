@@ -16,35 +16,20 @@ import (
 	"fmt"
 	"math/rand"
 	"os"
-	"os/exec"
 	"sync"
 	"testing"
 	"time"
 )
 
-func TestMain(m *testing.M) {
-	if os.Getenv("IS_CHILD") != "" {
-		time.Sleep(time.Minute)
-		return
-	}
-	os.Exit(m.Run())
-}
-
-func TestChildren(t *testing.T) {
-	for i := 0; i < 100; i++ {
-		child := exec.Command(os.Args[0])
-		child.Env = append(os.Environ(), "IS_CHILD=1")
-		child.StdoutPipe()
-		if err := child.Start(); err != nil {
-			t.Fatal(err)
-		}
-	}
-}
-
 func TestPrintsForEver(t *testing.T) {
 	for {
 		fmt.Printf("%60000s\\n", "waiting")
 	}
+}
+
+func TestFailsEarly(t *testing.T) {
+	t.Error("early")
+	fmt.Printf("%900000s\\n%900000s\\n", "a", "b")
 }
 
 func TestControlBytes(t *testing.T) {
@@ -81,6 +66,36 @@ func TestRace(t *testing.T) {
 }
 `;
 
+/** WebAssembly cannot run a package with this file. */
+const children = `package limits
+
+import (
+	"os"
+	"os/exec"
+	"testing"
+	"time"
+)
+
+func TestMain(m *testing.M) {
+	if os.Getenv("IS_CHILD") != "" {
+		time.Sleep(time.Minute)
+		return
+	}
+	os.Exit(m.Run())
+}
+
+func TestChildren(t *testing.T) {
+	for i := 0; i < 100; i++ {
+		child := exec.Command(os.Args[0])
+		child.Env = append(os.Environ(), "IS_CHILD=1")
+		child.StdoutPipe()
+		if err := child.Start(); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+`;
+
 describe.runIf(has("go") && process.platform === "linux")("--go", { timeout: timeoutMs }, () => {
   const folder = project({ "go.mod": "module limits\n\ngo 1.20\n", "limits_test.go": source });
 
@@ -96,6 +111,12 @@ describe.runIf(has("go") && process.platform === "linux")("--go", { timeout: tim
     expect(stdout).toMatch(/printed more than 1 GB/);
     expect(statSync(logs[0]!).size).toBeLessThan(1.2e6);
     expect(exitCode).toBe(1);
+  });
+
+  it("names files by their real paths in a long output", async () => {
+    const { stdout, logs } = await run(["TestFailsEarly"]);
+    expect(stdout).toMatch(/^limits_test.go:\d+: early$/m);
+    expect(stdout + readFileSync(logs[0]!, "utf8")).not.toContain("/proc/self");
   });
 
   it.each(["native", "wasm"])("keeps output that begins with any byte (%s)", async (engine) => {
@@ -127,13 +148,14 @@ describe.runIf(has("go") && process.platform === "linux")("--go", { timeout: tim
   });
 
   it.runIf(has("coreutils"))("does not blame a test for a limit of descriptors", async () => {
-    await run(["TestNodes"]);
+    const cwd = project({ "go.mod": "module limits\n\ngo 1.20\n", "limits_test.go": children });
+    await start(["list", "--go", "."], { cwd, timeoutMs });
     const command = [process.execPath, bin, "--go", ".", "TestChildren", "-n", "1", "-p", "1"];
     const { stderr, exitCode } = await execa(
       "sh",
       ["-c", 'ulimit -n 64; exec "$@"', "-", ...command],
       {
-        cwd: folder,
+        cwd,
         env: environment,
         reject: false,
       },
