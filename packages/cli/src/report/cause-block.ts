@@ -34,7 +34,7 @@ export function causeBlock(cause: Cause, options: ClosingOptions): readonly stri
   const isProven = proof?.lines !== undefined || proof?.rate !== undefined;
   const head = [
     ...excerpt.map((line) => `    ${cut(line, width - 4)}`),
-    ...(isProven ? [...prose(proof.sentence), ...proofLines(shown, width)] : []),
+    ...(isProven ? [...balanced(`  ${proof.sentence}`, width), ...proofLines(shown, width)] : []),
     ...prose(frequency(cause, options.goal.maxFailures)),
     ...sentences.flatMap(prose),
     ...(failure.explanation ? [] : timeline.map((line) => `    ${line}`)),
@@ -54,6 +54,14 @@ export function causeBlock(cause: Cause, options: ClosingOptions): readonly stri
   return [headline, ...head, ...evidenceLines(shown, plan, width, room), ...tail];
 }
 
+/** Wraps a sentence before its last clause if that takes no more lines: `, and in 0 of 20`. */
+function balanced(text: string, width: number): readonly string[] {
+  const lines = fitted(text, width);
+  const at = text.lastIndexOf(", ") + 1;
+  const clauses = [...fitted(text.slice(0, at), width), ...fitted(`   ${text.slice(at)}`, width)];
+  return at > 0 && clauses.length === lines.length ? clauses : lines;
+}
+
 const labelWidth = "  replay: ".length;
 
 function labelled(label: string, text: string, width: number): readonly string[] {
@@ -66,8 +74,11 @@ function labelled(label: string, text: string, width: number): readonly string[]
 /** Returns the lines at which goroutines must be late, and what the others did meanwhile. */
 function proofLines({ failure: { proof }, run }: ShownCause, width: number): readonly string[] {
   const rows = [
-    ...(proof?.lines ?? []).map((line) => {
+    ...(proof?.lines ?? []).map((line, _, all) => {
       const source = run.sources?.[line.place];
+      // Of a single line, the sentence has said what happens there.
+      if (source && all.length === 1)
+        return { ...line, text: cut(`> ${source}`, Math.max(40, width - 6 - line.place.length)) };
       return { ...line, below: source && `> ${source}` };
     }),
     ...(proof?.meanwhile ?? []),
@@ -114,7 +125,12 @@ function siteLines(shown: ShownCause, width: number): readonly string[] {
   const isTold = (at: string) =>
     steps.some((step) => step.place === at) ||
     facts.some((fact) => typeof fact === "string" && `${fact} `.includes(` ${at} `));
-  const untold = shown.sites.filter((site) => !isTold(site.place));
+  const untold = shown.sites
+    .filter((site) => !isTold(site.place))
+    // A caller needs the line that it calls above it.
+    .map((site, i) =>
+      i === 0 && site.role === "from" && !place ? { ...site, role: "caller" } : site,
+    );
   // Events need the room more than the way from the test.
   const sites = steps.length > 0 ? untold.slice(0, failure.kind === "panic" ? 2 : 1) : untold;
   const column = Math.max(...sites.map((site) => site.place.length)) + 2;
