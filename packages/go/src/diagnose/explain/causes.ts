@@ -102,8 +102,12 @@ export function ofReads(
 
 function originsOf(question: Question, note: Note, key: Key): readonly Cause[] {
   const { story } = question;
-  const own = (other: Note | undefined) => (other ? [{ note: other, distance: 0 }] : []);
-  if (key === "Start()") return own(story.wayTo(note).find(({ kind }) => kind === "start"));
+  const own = (other: Note | undefined, distance = 0) => (other ? [{ note: other, distance }] : []);
+  if (key === "Start()")
+    return own(
+      story.wayTo(note).find(({ kind }) => kind === "start"),
+      2,
+    );
   if (key === "saved")
     return own(story.occasionOf(note))
       .map((each) => ({ ...each, key: "~ApplyMsg.Snapshot" }))
@@ -248,7 +252,7 @@ function conditionsOf(story: Story, note: Note, distance: number): readonly Caus
       continue;
     }
     const isAround = frame.line <= each.lastLine;
-    const far = distance + (isAround ? 0.5 * around++ : 0.8 + 0.3 * past++);
+    const far = distance + (isAround ? 0.5 * around++ : 1.2 + 0.3 * past++);
     const reads = story.siteOf(each)?.reads.filter((key) => !checked.has(key)) ?? [];
     for (const key of reads) checked.add(key);
     const change =

@@ -18,7 +18,7 @@ import { explainMessages } from "./messages.ts";
 import { labelOf } from "./raft.ts";
 import { cluesFor } from "./starts.ts";
 import { savedBy } from "./state.ts";
-import { nameOf, stepOf, targetOf } from "./steps.ts";
+import { linesOf, nameOf, stepOf, targetOf } from "./steps.ts";
 import { frameOf, groupOf, isSame, Story } from "./story.ts";
 import { goBack, type Reached, type WayBack } from "./way-back.ts";
 
@@ -90,16 +90,9 @@ export function explained(evidence: Evidence, complaint: Complaint, output = "")
   const { place: reported, reason, statements: [said, ...others] = [reason], ...rest } = failure;
   const known = failure.explanation ?? { sentence: said!, facts: others };
   const group = label && story.hasGroups ? `In ${groupOf(label)}, ` : "";
-  // A violation is found where a message is sent, which may be a wrapper or in the tester.
-  const isOfReply = clues.shown?.at(-1)?.note.kind === "answer";
-  const closest =
-    failure.kind === "violation" &&
-    !isOfReply &&
-    added.find((it) => it.note.kind === "set" && !it.outdates);
-  const frame = closest && frameOf(closest.note);
-  const place = frame
-    ? `${lineOf(frame)} (${basename(frame.name)})`
-    : !isTesterFile(reported?.split(":")[0] ?? "") && reported;
+  const frame = failure.kind === "violation" ? frameOfViolation(evidence, clues, added) : undefined;
+  const isOwn = !isTesterFile(reported?.split(":")[0] ?? "");
+  const place = frame ? `${lineOf(frame)} (${basename(frame.name)})` : isOwn && reported;
   const explanation = {
     sentence: group + (clues.sentence ?? known.sentence),
     facts: [...new Set([...facts, ...(clues.sentence && label ? [] : known.facts)])],
@@ -112,6 +105,21 @@ export function explained(evidence: Evidence, complaint: Complaint, output = "")
     ...(place && { place }),
     explanation,
   };
+}
+
+/** A violation is found where a request is sent, which is often a wrapper of `Call`. */
+function frameOfViolation({ story, failure }: Evidence, clues: Clues, added: readonly Reached[]) {
+  const { note, keys = [] } = clues.shown?.at(-1) ?? {};
+  if (note?.kind !== "call") return undefined;
+  // A request only tells of a commit, which has happened before.
+  const isCommit =
+    failure.symptom?.kind === "commitRule" || failure.symptom?.kind === "durableQuorum";
+  const commit = added.find((it) => it.note.kind === "set" && /commit/i.test(it.note.target));
+  return isCommit && commit
+    ? frameOf(commit.note)
+    : keys.length > 0
+      ? linesOf(story, note, keys)[0]
+      : undefined;
 }
 
 function keysRead(story: Story, { reached }: WayBack): readonly Key[] {

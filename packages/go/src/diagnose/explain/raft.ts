@@ -88,7 +88,7 @@ export function ofTrace(evidence: Evidence, isKnown = false): Clues {
         return together(
           from(rpc.answer, keysIn(rpc.answer.message, isWanted), distance, step.text),
           near(replied.filter(isLasting).slice(-1), 0.5),
-          symptom ? overwritten(story, rpc.answer, distance) : {},
+          symptom?.kind === "oneVote" ? overwritten(story, rpc.answer, distance) : {},
         );
       }
       const own = label ? story.of(label) : [];
@@ -111,7 +111,7 @@ export function ofTrace(evidence: Evidence, isKnown = false): Clues {
   );
 }
 
-/** A handler that breaks a promise, such as a vote, overwrites the field that has kept it. */
+/** A handler that votes for a second time overwrites the field that has kept its first vote. */
 function overwritten(story: Story, answer: Note, distance: number): Clues {
   const [last] = story
     .wayTo(answer)

@@ -44,7 +44,10 @@ export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
       const pending = unfinished(story, requests);
       // Nothing else happens at a server that is stuck.
       if (stuck.steps?.length) return together(stuck, { facts: pending.facts?.slice(0, 1) ?? [] });
-      return together(traced, stalled(evidence), pending);
+      const { part } = evidence.failure.explanation?.stalled ?? {};
+      // Then the requests are in order.
+      const isBeyond = part === "commitIndex" || part === "lastApplied";
+      return together(isBeyond ? ofTrace(evidence, true) : traced, stalled(evidence), pending);
     }
     case "tooManyRpcs":
     case "tooManyBytes":

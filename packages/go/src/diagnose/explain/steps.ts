@@ -38,14 +38,15 @@ export function stepOf(story: Story, note: Note, keys: readonly Key[], text?: st
   };
 }
 
-/** The line of a message is that which has filled the field that matters, not that of `Call`. */
+/** The line of a message is that which has last filled a field that matters, not that of `Call`. */
 export function linesOf(story: Story, note: Note, keys: readonly Key[]): readonly Frame[] {
   if (note.kind === "apply") return [];
   // These are noted within the function that was called.
   if (note.kind === "snapshot" || note.kind === "start")
     return framesOf(note).slice(framesOf(note).length > 1 ? 1 : 0);
-  const key = "message" in note ? keys.find(isPassing) : undefined;
-  const origin = key === undefined ? undefined : originOfPassing(story, note, key);
+  const [{ key, origin } = {}] = ("message" in note ? keys.filter(isPassing) : [])
+    .map((key) => ({ key, origin: originOfPassing(story, note, key) }))
+    .toSorted((a, b) => (b.origin?.position ?? 0) - (a.origin?.position ?? 0));
   if (origin?.kind === "set" || origin?.kind === "make") {
     const [frame, ...callers] = framesOf(origin);
     const line = siteFor(story, origin, key)?.line;

@@ -23,7 +23,7 @@ export interface WayBack {
 /** Beyond this, nearly the whole run would be reached. */
 const farthest = 5.5;
 /** Of what scores more, a reader would ask what it has to do with the failure. */
-const worthTelling = 4.5;
+const worthTelling = 4.2;
 const mostVisits = 300;
 
 export function goBack(story: Story, clues: Clues, isStandstill: boolean): WayBack {

@@ -131,7 +131,7 @@ export function lifeOf(story: Story, write: Operation | undefined, read?: Operat
   const name = operationText(write);
   if (applies.length === 0) {
     const facts = story.all("apply").length > 0 ? [`no server has received ${name} from Raft`] : [];
-    return together({ facts, values }, answerTo(story, write, 0), answerTo(story, read, 2));
+    return together({ facts, values }, answerTo(story, write, 0));
   }
   const executed = applies.filter((note) => writeOf(story, note));
   const [first] = executed;
