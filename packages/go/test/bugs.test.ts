@@ -82,7 +82,7 @@ describe.runIf(has("go"))("a Go lab with a mistake", { timeout: compileMs }, () 
     throw new Error("no run has a violation");
   });
 
-  it("has no messages that contradict each other without a mistake, although goroutines are late", async () => {
+  it("has no contradictions without a mistake, although goroutines are late", async () => {
     process.env.BUG = "none";
     const outputFile = join(scratch, "output");
     for (const test of ["TestPersist12C", "TestSnapshotBasic2D"])

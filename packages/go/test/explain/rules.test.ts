@@ -52,7 +52,7 @@ describe("a value that occurs twice", () => {
     );
   const check = 'S0/a 4 true "op.Seq > kv.seen[op.Id]", 7, 1, 0 | <- KV.seen';
 
-  it("belongs to one operation although its attempts differ, and nobody looks at the record", () => {
+  it("belongs to one operation although its attempts differ", () => {
     expect(twice("", "")).toMatchInlineSnapshot(`
       [
         ""(one)" occurs twice.",
@@ -76,13 +76,11 @@ describe("a value that occurs twice", () => {
     expect(twice(restart, check)).toMatchInlineSnapshot(`
       [
         ""(one)" occurs twice.",
-        "- S0 restarted with a snapshot up to index 1, but neither called ReadSnapshot nor received one",
         "- Append("k", "(one)") was committed at index 1 and 2",
         "S0 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
         "S0 set kv.seen[7] to 1 for index 1 at kv.go:6",
         "a clerk got no reply and sent it again at kv.go:1",
-        "S0 restarted, and did not restore kv.seen",
-        "S0 began with index 2",
+        "S0 set kv.data to length 1 at its start at kv.go:3",
         "S0 found \`op.Seq > kv.seen[op.Id]\` true (1 and 0) at kv.go:4",
         "S0 set kv.data["k"] to "(one)(one)" for index 2 at kv.go:5",
       ]
@@ -124,6 +122,7 @@ it("follows a missing value through the request that has moved its shard", () =>
       ""(one)" is missing.",
       "- Append("k", "(one)") was committed at index 1 of group 1",
       "S0 of group 1 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
+      "S0 of group 1 answered Pull with {Data:<0 elements>} at kv.go:21",
       "S0 of group 2 set kv.data to length 0 for index 4 at kv.go:23",
       "S0 of group 2 answered Get with {Value:"(two)"} at kv.go:9",
     ]

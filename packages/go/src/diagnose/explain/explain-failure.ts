@@ -32,7 +32,7 @@ const shortStep = 48;
  */
 export function explainFailure(
   verdict: TimedVerdict,
-  run: Pick<GoRun, "notes" | "stacks" | "entries" | "unreadable">,
+  run: Pick<GoRun, "notes" | "stacks" | "entries" | "unreadable" | "virtualMs">,
   output: string,
   usualStacks?: string,
 ): TimedVerdict {
@@ -44,9 +44,10 @@ export function explainFailure(
   // A run goes on for a moment after its violation.
   const last = failure.kind === "violation" ? failure.evidence?.at(-1)?.event : undefined;
   const notes = parseNotes(run.notes ?? "").filter(({ event }) => !last || event < last);
+  const hangs = failure.kind === "timeout" || failure.kind === "deadlock";
   const evidence = {
     failure,
-    story: new Story(notes, labels),
+    story: new Story(notes, labels, run.entries?.at(-1)?.atMs ?? (hangs ? run.virtualMs : 0)),
     entries: run.entries ?? [],
     crash: crashIn(output, failure.kind === "panic"),
     processes,

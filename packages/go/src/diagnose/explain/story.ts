@@ -20,6 +20,8 @@ export class Story {
   /** Whether only the end of the run is known, apart from some assignments. */
   readonly isCut: boolean;
   readonly hasGroups: boolean;
+  /** The time of the failure. All goroutines may have waited since the last note. */
+  readonly endMs: number;
   /** The group that the first sentence names, so that the others need not. */
   namedGroup: string | undefined;
   /** The position from which the notes have all conditions. */
@@ -29,7 +31,7 @@ export class Story {
   readonly #rpcs = new Map<Note, Rpc>();
 
   /** `others`: servers that are known from elsewhere. */
-  constructor(notes: readonly Note[], others: readonly ServerLabel[] = []) {
+  constructor(notes: readonly Note[], others: readonly ServerLabel[], endMs = 0) {
     const gap = notes.find((note) => note.kind === "gap");
     this.isCut = gap?.isCut ?? false;
     this.detailsFrom = gap?.position ?? 0;
@@ -43,6 +45,7 @@ export class Story {
         addTo(this.#lists, key, note);
       if (note.kind === "go") this.#parents.set(`${note.process}.${note.child}`, note);
     }
+    this.endMs = Math.max(endMs, this.notes.at(-1)?.atMs ?? 0);
     this.code = new Code(this.all("code"));
     const labels = [
       ...this.all("boot").flatMap(({ server }) => (server ? [server] : [])),
@@ -138,10 +141,6 @@ export class Story {
     if (server === null) return "a clerk";
     const isOpen = this.hasGroups && groupOf(server) !== this.namedGroup;
     return `S${server[2]}${isOpen ? ` of ${groupOf(server)}` : ""}`;
-  }
-
-  get endMs(): number {
-    return this.notes.at(-1)?.atMs ?? 0;
   }
 }
 
