@@ -23,7 +23,7 @@ function valuesOf(kind: string, text: string): unknown[] {
 }
 
 /** Returns the text that the runtime would have written. The event of a note is its position. */
-export function notesOf(text: string): string {
+function notesOf(text: string): string {
   const goroutines: string[] = [];
   const sites: object[] = [];
   let atMs = 0;

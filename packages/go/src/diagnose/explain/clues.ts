@@ -36,7 +36,7 @@ export interface Clues {
   readonly results?: readonly Value[];
 }
 
-export interface Shown {
+interface Shown {
   readonly note: Note;
   readonly keys?: readonly Key[];
   /** Replaces the usual words. */

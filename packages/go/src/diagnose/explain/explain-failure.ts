@@ -56,7 +56,7 @@ export function explainFailure(
   return { ...result, failure: explained(evidence, complaintOf(failure, output), output) };
 }
 
-export function explained(evidence: Evidence, complaint: Complaint, output = ""): RunFailure {
+function explained(evidence: Evidence, complaint: Complaint, output: string): RunFailure {
   const { story, failure } = evidence;
   const isStandstill = complaint.kind === "noProgress" || complaint.kind === "noAnswer";
   const follow = (clues: Clues) => goBack(story, clues, isStandstill);

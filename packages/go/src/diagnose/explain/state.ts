@@ -45,7 +45,7 @@ export function changes(story: Story, at: Note, key: Key): boolean {
  * Reports whether a field should survive a restart: the persistent state of Figure 2, and what the
  * commands of a service assign. Its handlers assign tables such as that of waiting requests.
  */
-export function isDurable(story: Story, at: Note, key: Key): boolean {
+function isDurable(story: Story, at: Note, key: Key): boolean {
   const sets = historyOf(story, at, key).slice(-50).filter(isLasting);
   if (sets[0]?.owner === "raft") return /term|vote\w*for|log|entries|includ|snap|base/i.test(key);
   const occasions = sets.map((note) => story.occasionOf(note)?.kind);

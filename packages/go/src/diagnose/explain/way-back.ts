@@ -127,6 +127,8 @@ function isTelling(story: Story, { note, keys }: Reached): boolean {
 }
 
 function dullness(story: Story, note: Note): number {
+  // These are reached only for a field that should have survived them.
+  if (note.kind === "boot" || note.kind === "apply") return -0.8;
   if (note.kind !== "test" && note.kind !== "set") return 0;
   const { reads = [], writes = [] } = story.siteOf(note) ?? {};
   // It only finds out what kind of message or peer it has, as `op.Kind == "Get"` does.
