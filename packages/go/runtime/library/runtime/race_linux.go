@@ -4,19 +4,15 @@
 
 package runtime
 
-// raftStressHide makes the detector ignore what a goroutine does: its accesses, and its locks,
+// RaftStressHide makes the detector ignore what this goroutine does: its accesses, and its locks,
 // which would order accesses of the program.
-//
-//go:nowritebarrierrec
-func raftStressHide(gp *g) {
+func RaftStressHide() {
 	RaceDisable()
-	gp.raftStressHidden++
+	getg().raftStressHidden++
 }
 
-// raftStressShow ends what raftStressHide has begun.
-//
-//go:nowritebarrierrec
-func raftStressShow(gp *g) {
-	gp.raftStressHidden--
+// RaftStressShow ends what RaftStressHide has begun.
+func RaftStressShow() {
+	getg().raftStressHidden--
 	RaceEnable()
 }

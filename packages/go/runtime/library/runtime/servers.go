@@ -95,8 +95,7 @@ func RaftStressLeave(before int32) { getg().raftStress.server = before }
 // RaftStressKill marks the owner of an object. Its goroutines may wait for ever, and do no harm.
 func RaftStressKill(object any) { raftStressServers[raftStressOwnerOf(object)].isKilled = true }
 
-// raftStressWorksForKilled reports whether the server of a goroutine has been killed.
-func raftStressWorksForKilled(gp *g) bool {
+func raftStressIsKilled(gp *g) bool {
 	return gp.raftStress.server != 0 && raftStressServers[gp.raftStress.server].isKilled
 }
 
