@@ -80,6 +80,9 @@ func (d *describer) describe(function *ast.FuncDecl) {
 				d.describeStatement(statement, append(outer, node))
 			}
 		}
+		if n, ok := node.(*ast.CommClause); ok && n.Comm != nil {
+			d.describeStatement(n.Comm, outer)
+		}
 		if n, ok := node.(*ast.IfStmt); ok && is[*ast.IfStmt](n.Else) {
 			d.describeStatement(n.Else, outer)
 		}

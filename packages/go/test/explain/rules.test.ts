@@ -77,10 +77,11 @@ describe("a value that occurs twice", () => {
       [
         ""(one)" occurs twice.",
         "- Append("k", "(one)") was committed at index 1 and 2",
+        "- kv.seen is not among what S0 puts into its snapshots",
         "S0 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
         "S0 set kv.seen[7] to 1 for index 1 at kv.go:6",
         "a clerk got no reply and sent it again at kv.go:1",
-        "S0 set kv.data to length 1 at its start at kv.go:3",
+        "S0 restarted, and did not restore kv.seen",
         "S0 found \`op.Seq > kv.seen[op.Id]\` true (1 and 0) at kv.go:4",
         "S0 set kv.data["k"] to "(one)(one)" for index 2 at kv.go:5",
       ]
@@ -127,6 +128,15 @@ it("follows a missing value through the request that has moved its shard", () =>
       "S0 of group 2 answered Get with {Value:"(two)"} at kv.go:9",
     ]
   `);
+});
+
+it("finds a clerk that does not wait for its request", () => {
+  const notes = `S0/a 0 boot null
+    clerk 3 begin "Append", "k", "(one)"
+    clerk 4 end${get("S0", "")}`;
+  expect(wrongValue("(one)", "", "is missing", notes)).toContain(
+    'Append("k", "(one)") returned before any reply had come at kv.go:4',
+  );
 });
 
 it("shows a reply that was used again only if it has kept a field", () => {
@@ -297,6 +307,13 @@ describe("goroutines that wait", () => {
     );
   });
 
+  it("show how far the holder of their lock got before it ended", () => {
+    const stacks = waiting(10, "sync.Mutex.Lock", lock(1)).replace('"raft"', '"kv"');
+    expect(explained("timed out", "S1 9 leave", { stacks })).toContain(
+      "S1 got this far in that goroutine at kv.go:9",
+    );
+  });
+
   it("are the user's in a config.go that belongs to no lab", () => {
     const stacks = waiting(10, "sync.Mutex.Lock", lock(20), "config.go");
     expect(stuck(stacks)).toEqual([]);
@@ -304,9 +321,30 @@ describe("goroutines that wait", () => {
   });
 });
 
-it("says from where on a value is wrong if no operation explains it", () => {
-  const output = "Get(k): expected:\n        abc\n        received:\n        axy\n";
-  expect(explained("Get returned a wrong value", get("S0", "axy"), { output })[0]).toBe(
-    'From character 2 on, "bc" was expected and "xy" received.',
-  );
+it("says how a value is wrong if no operation explains it", () => {
+  const first = (start: string) => {
+    const output = `Get(k): expected:\n        ${start}bc\n        received:\n        ${start}xy\n`;
+    return explained("Get returned a wrong value", get("S0", `${start}xy`), { output })[0];
+  };
+  expect(first("a")).toBe('Get returned "axy" instead of "abc".');
+  expect(first("a".repeat(30))).toBe('From character 31 on, "bc" was expected and "xy" received.');
+});
+
+it("finds the refusal that goes on if the trace cannot read the messages", () => {
+  const notes = `
+    S0/c 60 call 1, "Raft.Sync", T("Args", {PrevIndex: 6})
+    S1 0 handle 1, T("Args", {PrevIndex: 6})
+    S1 70 true "args.PrevIndex > rf.last", 72, 6, 1 | <- Raft.last ~Args.PrevIndex
+    S1 71 leave
+    S1 0 answer 1, T("Reply", {Done: false})
+    S0/c 60 return 1, true, T("Reply", {Done: false})
+    S0/c 62 false "reply.Done", 64 | <- ~Reply.Done ! Raft.nextIndex`;
+  expect(explained("one(1) failed to reach agreement", notes)).toMatchInlineSnapshot(`
+    [
+      "S0 sent Sync {PrevIndex:6} to S1 at kv.go:60",
+      "S1 found \`args.PrevIndex > rf.last\` true (6 and 1) at kv.go:70",
+      "S1 answered Sync with {Done:false} at kv.go:71",
+      "S0 found \`reply.Done\` false at kv.go:62",
+    ]
+  `);
 });

@@ -167,7 +167,7 @@ export class SnapshotConsistency extends Check {
         this.now(
           server,
           `S${server} persisted its log from index ${baseIndex + 1} on, and ${has}`,
-          handles("log"),
+          { kind: "save" },
         ),
       ],
       { compares: record.hasServiceIndex ? undefined : "service with log" },

@@ -113,8 +113,13 @@ function originsOf(question: Question, note: Note, key: Key): readonly Cause[] {
       .map((each) => ({ ...each, key: "~ApplyMsg.Snapshot" }))
       .filter((each) => each.note.kind === "apply");
   if (key.includes("$")) return argumentFor(question, note, key);
-  const passing = isPassing(key) ? undefined : ofState(question, note, key);
-  if (passing?.length) return passing;
+  // A pointer such as `*Entry` may also lead to a passing value.
+  const isState = !isPassing(key) && historyOf(story, note, key).some(({ kind }) => kind === "set");
+  if (isState) return ofState(question, note, key);
+  // The literal in a case of select has no note of its own.
+  const inPlace =
+    note.kind === "offer" && story.code.at(frameOf(note)).find((it) => it.writes?.includes(key));
+  if (inPlace) return ofReads(question, note, inPlace.reads, 0.3);
   const origin = originOfPassing(story, note, `~${key.replace("~", "")}`);
   return origin ? [{ note: origin, key: `~${key.replace("~", "")}`, distance: 0 }] : [];
 }

@@ -1,8 +1,7 @@
-// Finds the notes of what a check of Raft has seen: a message, a command or a lack of progress.
-import type { Explanation, Symptom } from "@raft-stress/harness/explain";
-import { type Key, overlap, partsOf } from "../../notes/code.ts";
+// Finds the notes of what a check of Raft has seen: messages, commands and saves.
+import type { Symptom } from "@raft-stress/harness/explain";
+import { overlap } from "../../notes/code.ts";
 import type { Note, ServerLabel, Value } from "../../notes/notes.ts";
-import { lineOf } from "../output/frames.ts";
 import { ofReads } from "./causes.ts";
 import { type Clues, type Evidence, from, keysIn, near, together } from "./clues.ts";
 import {
@@ -15,17 +14,8 @@ import {
   writersOf,
 } from "./state.ts";
 import { type Step, targetOf } from "./steps.ts";
-import { framesOf, groupOf, isOfRaft, methodOf, type Story } from "./story.ts";
-import {
-  contentOf,
-  fieldsOf,
-  indexOf,
-  isEqual,
-  isStruct,
-  listed,
-  seconds,
-  shown,
-} from "./values.ts";
+import { groupOf, type Story } from "./story.ts";
+import { contentOf, fieldsOf, indexOf, isEqual, isStruct, listed, shown } from "./values.ts";
 
 /** The fields of a request that an invariant has read. Others concern its being sent at all. */
 const readByCheck: Partial<Record<Symptom["kind"], RegExp>> = {
@@ -38,7 +28,7 @@ const readByCheck: Partial<Record<Symptom["kind"], RegExp>> = {
 };
 const ofTwo: readonly string[] = ["electionSafety", "logMatching", "stateMachineSafety"];
 /** The fields that the progress of Raft depends on. */
-const aboutLogs = /^(?:prev?|last).*(?:index|idx)|^last.*term/i;
+export const aboutLogs = /^(?:prev?|last).*(?:index|idx)|^last.*term/i;
 
 /** Returns the label of a server in the cluster whose trace was recorded. */
 export function labelOf(
@@ -223,90 +213,4 @@ export function unsaved(evidence: Evidence, me: number | undefined): Clues {
   if (persistent.length === 0 || fields?.prevLogIndex === undefined) return {};
   const index = failure.symptom?.index ?? Number(fields.prevLogIndex) + Number(fields.entries);
   return { sentence: `${name} acknowledged entry ${index}, but did not add it to its log.` };
-}
-
-type Part = NonNullable<Explanation["stalled"]>["part"];
-
-/** The names that labs give to the state of Figure 2. */
-const stateNames: Readonly<Record<Part, RegExp>> = {
-  currentTerm: /^(?:cur\w*)?term$/i,
-  votedFor: /^vote\w*for$/i,
-  role: /^(?:cur\w*|server|node|raft)?(?:role|state|status|identity)$|^isleader$/i,
-  commitIndex: /^commit/i,
-  lastApplied: /applied/i,
-  nextIndex: /^next/i,
-  log: /^(?:logs?|\w*entries)$/i,
-};
-
-/** Finds the conditions that keep a field of a server as it is, and its last assignment. */
-export function stalled(evidence: Evidence): Clues {
-  const { story, failure } = evidence;
-  const { server, part, peer } = failure.explanation?.stalled ?? {};
-  const last = story.of(labelOf(evidence, server) ?? null).at(-1);
-  if (part === undefined || !last?.server) return {};
-  const isWanted = (key: Key) =>
-    stateNames[part].test(partsOf(key)[1] ?? "") || (part === "lastApplied" && key === "apply()");
-  const isAboutPeer = (note: Note) => {
-    const rpc = peer === undefined ? undefined : story.rpcOf(story.occasionOf(note));
-    return peer === undefined || rpc?.answer?.server?.[2] === peer;
-  };
-  const skips = skipsAmong(
-    story,
-    lately(story, last).filter((note) => note.kind === "test" && isAboutPeer(note)),
-    isWanted,
-  );
-  const isWrite = (note: Note) =>
-    isLasting(note) &&
-    keysOf(story, note).some(isWanted) &&
-    (peer === undefined || note.indices[0] === peer);
-  const write = story.of(last.server).findLast(isWrite);
-  return together(from(skips[0]), near(skips.slice(1, 3), 1), near(write ? [write] : [], 0.3), {
-    values: peer === undefined ? [] : [peer],
-  });
-}
-
-/** An election can begin after so long without a heartbeat. */
-const silenceMs = 250;
-
-/** Finds where a leader waited before one of the steps, instead of sending its next heartbeat. */
-export function silence(story: Story, steps: readonly Note[]): Clues {
-  const campaign = steps.findLast((note) => note.kind === "call" && /vote/i.test(note.method));
-  if (!campaign?.server) return {};
-  const group = groupOf(campaign.server);
-  const last = story
-    .all("call")
-    .findLast(
-      (it) =>
-        it.position < campaign.position &&
-        isOfRaft(it) &&
-        !/vote/i.test(it.method) &&
-        it.server &&
-        groupOf(it.server) === group,
-    );
-  if (last === undefined || campaign.atMs - last.atMs < silenceMs) return {};
-  const senders = new Set([last, ...story.before(last)].map(({ goroutine }) => goroutine));
-  const go = [...story.before(last)].find(({ goroutine }) => goroutine !== last.goroutine) ?? last;
-  const wait = story
-    .ofGoroutine(go)
-    .findLast((note) => note.position < campaign.position && senders.has(note.goroutine));
-  const time = seconds(campaign.atMs - last.atMs);
-  const text = `${story.name(last.server)} began to wait, and sent no AppendEntries for ${time}`;
-  return wait?.kind === "wait" && wait.position > go.position ? from(wait, [], 1, text) : {};
-}
-
-/** Counts the requests of Raft by the line that has decided to send them. */
-export function senders(story: Story): Clues {
-  const byLine = new Map<string, Note<"call">[]>();
-  for (const call of story.all("call").filter(isOfRaft)) {
-    const go = story.wayTo(call).find((it) => it.kind === "go" && it.child === call.goroutine);
-    const key = `${methodOf({ call })} from ${framesOf(go ?? call)
-      .slice(0, 2)
-      .map(lineOf)
-      .join(", called at ")}`;
-    byLine.get(key)?.push(call) ?? byLine.set(key, [call]);
-  }
-  const [text, calls] = [...byLine].toSorted((a, b) => b[1].length - a[1].length)[0] ?? [];
-  return calls
-    ? together({ facts: [`the servers sent ${calls.length} ${text}`] }, from(calls.at(-1)))
-    : {};
 }

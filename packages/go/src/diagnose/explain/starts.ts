@@ -7,18 +7,10 @@ import { lastCompaction, sameIndex, unreadSnapshot } from "./damage.ts";
 import { contradictionIn } from "./history.ts";
 import { requestsIn } from "./operations.ts";
 import { wrongCount } from "./puts.ts";
-import {
-  labelOf,
-  ofDelivery,
-  ofTrace,
-  otherCommand,
-  senders,
-  silence,
-  stalled,
-  unsaved,
-} from "./raft.ts";
+import { labelOf, ofDelivery, ofTrace, otherCommand, unsaved } from "./raft.ts";
 import { unfinished } from "./retries.ts";
 import { whereTimeGoes } from "./slowness.ts";
+import { senders, silence, stalled, withoutTrace } from "./standstill.ts";
 import { applyText } from "./steps.ts";
 import { methodOf } from "./story.ts";
 import { whoIsStuck } from "./stuck.ts";
@@ -44,6 +36,8 @@ export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
       const pending = unfinished(story, requests);
       // Nothing else happens at a server that is stuck.
       if (stuck.steps?.length) return together(stuck, { facts: pending.facts?.slice(0, 1) ?? [] });
+      const isKnown = evidence.failure.explanation || pending.facts?.length;
+      if (complaint.kind === "noProgress" && !isKnown) return withoutTrace(story);
       const { part } = evidence.failure.explanation?.stalled ?? {};
       // Then the requests are in order.
       const isBeyond = part === "commitIndex" || part === "lastApplied";

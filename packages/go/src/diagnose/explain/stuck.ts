@@ -6,6 +6,7 @@ import type { Goroutine } from "../output/goroutines.ts";
 import { followWaits, holderOf, type WaitChain } from "../output/waits.ts";
 import type { Clues, Evidence } from "./clues.ts";
 import { placeOf, type Step } from "./steps.ts";
+import { framesOf } from "./story.ts";
 import { addTo, listed, seconds } from "./values.ts";
 
 const longMs = 2000;
@@ -39,7 +40,9 @@ export function whoIsStuck({ story, failure, processes, usual }: Evidence): Clue
     .toSorted((a, b) => b.links.length - a.links.length);
   // Many goroutines wait for the same one. The longest chain stands for them.
   const byRoot = new Map<string, WaitChain[]>();
-  for (const chain of chains) addTo(byRoot, lineOf(chain.links.at(-1)!), chain);
+  const rootOf = (last: Goroutine) =>
+    last.holders.length > 0 ? holderOf(last).line : lineOf(last);
+  for (const chain of chains) addTo(byRoot, rootOf(chain.links.at(-1)!), chain);
   const told = [...byRoot.values()]
     .slice(0, 2)
     .filter(([chain], i) => i === 0 || !chains[0]!.links.includes(chain!.links[0]!));
@@ -83,7 +86,19 @@ export function whoIsStuck({ story, failure, processes, usual }: Evidence): Clue
     const now = other && frameOf(other)?.name.split(".").at(-1);
     return `${start}; a goroutine ${taken}${now ? `, and is now in ${now}` : ""}`;
   });
-  return { facts, steps };
+  const exits = told.flatMap((same) => {
+    const { links, end } = same.find((it) => it.links.at(-1)!.server) ?? same[0]!;
+    const waiter = links.at(-1)!;
+    if (end !== "ended" || waiter.holders.length === 0) return [];
+    const own = waiter.server ? story.of(waiter.server) : story.notes;
+    const note = own.findLast(
+      (it) => it.goroutine === holderOf(waiter).id && framesOf(it).length > 0,
+    );
+    return note
+      ? [{ note, text: `${story.name(note.server)} got this far in that goroutine` }]
+      : [];
+  });
+  return { facts, steps, shown: exits };
 }
 
 function isWaiting({ waitedMs, server, state, frames }: Goroutine): boolean {

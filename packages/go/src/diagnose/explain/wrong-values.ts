@@ -23,13 +23,20 @@ export function wrongValue(story: Story, requests: Requests, wrong: WrongValue):
   const isOddRead = read && oddAnswer(story, acceptedBy(read)) !== undefined;
   const part = isOddRead ? undefined : (wrong.part ?? wrongPart(requests, wrong));
   if (part === undefined) {
+    const isShort = Math.max(expected.length, received.length) <= 20;
     let at = 0;
     while (at < expected.length && expected[at] === received[at]) at++;
     const [want, got] = [expected, received].map((text) => shown(text.slice(at)));
     const sentence = wrong.part
       ? `${differenceText(wrong)}: ${shown(wrong.part)}.`
-      : `From character ${at + 1} on, ${want} was expected and ${got} received.`;
-    return together({ sentence, values }, answerTo(story, read, 0));
+      : isShort
+        ? `Get returned ${shown(received)} instead of ${shown(expected)}.`
+        : `From character ${at + 1} on, ${want} was expected and ${got} received.`;
+    // A Put of the expected value has had no effect, or another one has come after it.
+    const put = requests.operations.findLast(
+      ({ begin }) => !isOddRead && [...values, expected].every((it) => begin.args.includes(it)),
+    );
+    return together({ sentence, values }, lifeOf(story, put, read));
   }
   const count = occurrences(received, part);
   const times = count > 2 ? `${count} times` : "twice";
@@ -62,8 +69,10 @@ function wrongPart({ operations }: Requests, { expected = "", received, differen
 }
 
 /** The last answer is the one with which the clerk was content. */
-const acceptedBy = ({ attempts }: Operation) =>
-  attempts.findLast(({ rpc }) => rpc.return?.hasReply);
+const acceptedBy = ({ attempts, end }: Operation) =>
+  attempts.findLast(
+    ({ rpc }) => rpc.return?.hasReply && rpc.return.position < (end?.position ?? Infinity),
+  );
 
 /** Says so if a server has answered without having applied the command that it had started. */
 function oddAnswer(story: Story, attempt: Attempt | undefined): Clues | undefined {
@@ -84,8 +93,11 @@ function oddAnswer(story: Story, attempt: Attempt | undefined): Clues | undefine
 export function answerTo(story: Story, operation: Operation | undefined, distance: number): Clues {
   const attempt = operation && acceptedBy(operation);
   const { answer, return: returned } = attempt?.rpc ?? {};
-  if (!operation || !answer || !returned)
-    return near(operation?.end ? story.wayTo(operation.end).slice(0, 1) : []);
+  if (!operation?.end) return {};
+  if (!answer || !returned) {
+    const text = `${operationText(operation)} returned before any reply had come`;
+    return returned ? {} : from(operation.end, [], distance, text);
+  }
   const results = (operation.end?.results ?? []).map(contentOf);
   const keys = keysIn(answer.message, (name, value) =>
     results.length === 0 ? isStatus(name) : results.includes(contentOf(value)),
@@ -130,7 +142,7 @@ export function lifeOf(story: Story, write: Operation | undefined, read?: Operat
     `${indexOf(note)}${story.hasGroups ? ` of ${groupOf(note.server!)}` : ""}`;
   const name = operationText(write);
   if (applies.length === 0) {
-    const facts = story.all("apply").length > 0 ? [`no server has received ${name} from Raft`] : [];
+    const facts = story.all("boot").length > 0 ? [`no server has received ${name} from Raft`] : [];
     return together({ facts, values }, answerTo(story, write, 0));
   }
   const executed = applies.filter((note) => writeOf(story, note));

@@ -1,0 +1,129 @@
+// Finds where a cluster stands still, or sends too much.
+import type { Explanation } from "@raft-stress/harness/explain";
+import { type Key, partsOf } from "../../notes/code.ts";
+import type { Note } from "../../notes/notes.ts";
+import { lineOf } from "../output/frames.ts";
+import { type Clues, type Evidence, from, keysIn, near, together } from "./clues.ts";
+import { aboutLogs, labelOf } from "./raft.ts";
+import { isLasting, keysOf, lately, skipsAmong } from "./state.ts";
+import { framesOf, groupOf, isOfRaft, methodOf, type Rpc, type Story } from "./story.ts";
+import { fieldsOf, seconds } from "./values.ts";
+
+type Part = NonNullable<Explanation["stalled"]>["part"];
+
+/** The names that labs give to the state of Figure 2. */
+const stateNames: Readonly<Record<Part, RegExp>> = {
+  currentTerm: /^(?:cur\w*)?term$/i,
+  votedFor: /^vote\w*for$/i,
+  role: /^(?:cur\w*|server|node|raft)?(?:role|state|status|identity)$|^isleader$/i,
+  commitIndex: /^commit/i,
+  lastApplied: /applied/i,
+  nextIndex: /^next/i,
+  log: /^(?:logs?|\w*entries)$/i,
+};
+
+/** Finds the conditions that keep a field of a server as it is, and its last assignment. */
+export function stalled(evidence: Evidence): Clues {
+  const { story, failure } = evidence;
+  const { server, part, peer } = failure.explanation?.stalled ?? {};
+  const last = story.of(labelOf(evidence, server) ?? null).at(-1);
+  if (part === undefined || !last?.server) return {};
+  const isWanted = (key: Key) =>
+    stateNames[part].test(partsOf(key)[1] ?? "") || (part === "lastApplied" && key === "apply()");
+  const isAboutPeer = (note: Note) => {
+    const rpc = peer === undefined ? undefined : story.rpcOf(story.occasionOf(note));
+    return peer === undefined || rpc?.answer?.server?.[2] === peer;
+  };
+  const skips = skipsAmong(
+    story,
+    lately(story, last).filter((note) => note.kind === "test" && isAboutPeer(note)),
+    isWanted,
+  );
+  const isWrite = (note: Note) =>
+    isLasting(note) &&
+    keysOf(story, note).some(isWanted) &&
+    (peer === undefined || note.indices[0] === peer);
+  const write = story.of(last.server).findLast(isWrite);
+  return together(from(skips[0]), near(skips.slice(1, 3), 1), near(write ? [write] : [], 0.3), {
+    values: peer === undefined ? [] : [peer],
+  });
+}
+
+/** An election can begin after so long without a heartbeat. */
+const silenceMs = 250;
+
+/** Finds where a leader waited before one of the steps, instead of sending its next heartbeat. */
+export function silence(story: Story, steps: readonly Note[]): Clues {
+  const campaign = steps.findLast((note) => note.kind === "call" && /vote/i.test(note.method));
+  if (!campaign?.server) return {};
+  const group = groupOf(campaign.server);
+  const last = story
+    .all("call")
+    .findLast(
+      (it) =>
+        it.position < campaign.position &&
+        isOfRaft(it) &&
+        !/vote/i.test(it.method) &&
+        it.server &&
+        groupOf(it.server) === group,
+    );
+  if (last === undefined || campaign.atMs - last.atMs < silenceMs) return {};
+  const senders = new Set([last, ...story.before(last)].map(({ goroutine }) => goroutine));
+  const go = [...story.before(last)].find(({ goroutine }) => goroutine !== last.goroutine) ?? last;
+  const wait = story
+    .ofGoroutine(go)
+    .findLast((note) => note.position < campaign.position && senders.has(note.goroutine));
+  const time = seconds(campaign.atMs - last.atMs);
+  const text = `${story.name(last.server)} began to wait, and sent no AppendEntries for ${time}`;
+  return wait?.kind === "wait" && wait.position > go.position ? from(wait, [], 1, text) : {};
+}
+
+/** Counts the requests of Raft by the line that has decided to send them. */
+export function senders(story: Story): Clues {
+  const byLine = new Map<string, Note<"call">[]>();
+  for (const call of story.all("call").filter(isOfRaft)) {
+    const go = story.wayTo(call).find((it) => it.kind === "go" && it.child === call.goroutine);
+    const key = `${methodOf({ call })} from ${framesOf(go ?? call)
+      .slice(0, 2)
+      .map(lineOf)
+      .join(", called at ")}`;
+    byLine.get(key)?.push(call) ?? byLine.set(key, [call]);
+  }
+  const [text, calls] = [...byLine].toSorted((a, b) => b[1].length - a[1].length)[0] ?? [];
+  return calls
+    ? together({ facts: [`the servers sent ${calls.length} ${text}`] }, from(calls.at(-1)))
+    : {};
+}
+
+/** Finds where Raft stands still by the notes alone: the trace may lack a lab's messages. */
+export function withoutTrace(story: Story): Clues {
+  const recent = story
+    .all("answer")
+    .filter(({ atMs }) => atMs > story.endMs - 2000)
+    .flatMap((answer) => story.rpcOf(answer) ?? [])
+    .filter((rpc) => isOfRaft(rpc.call) && rpc.return?.hasReply);
+  const flagsOf = ({ answer }: Rpc) => keysIn(answer!.message, (_, it) => typeof it === "boolean");
+  const isRefused = ({ answer }: Rpc) =>
+    fieldsOf(answer!.message).find(([, it]) => typeof it === "boolean")?.[1] === false;
+  const ofLeader = recent.filter(({ call }) => !/vote/i.test(call.method));
+  const rpc = ofLeader.findLast(isRefused) ?? ofLeader.at(-1) ?? recent.at(-1);
+  if (rpc === undefined) return {};
+  const after = story.wayFrom(rpc.return!);
+  const part = !ofLeader.includes(rpc) ? "role" : isRefused(rpc) ? "nextIndex" : "commitIndex";
+  const isWanted = (key: Key) => stateNames[part].test(partsOf(key)[1] ?? "");
+  const skips = skipsAmong(
+    story,
+    isRefused(rpc) ? after : lately(story, after.at(-1) ?? rpc.return!),
+    isWanted,
+  );
+  const distance = isRefused(rpc) ? 0.5 : 3;
+  return together(
+    from(
+      rpc.call,
+      keysIn(rpc.call.message, (name) => aboutLogs.test(name)),
+      distance,
+    ),
+    from(rpc.answer, flagsOf(rpc).slice(0, 1), distance),
+    from(skips[0] ?? after.findLast(({ kind }) => kind === "test" || kind === "set")),
+  );
+}
