@@ -130,6 +130,29 @@ it("follows a missing value through the request that has moved its shard", () =>
   `);
 });
 
+it("blames the Put that should have removed a value, if the tester uses log.Fatalf", () => {
+  const notes = `S0/a 0 boot null
+    clerk 0 begin "Append", "k", "(one)"${attempt(1, op("(one)"), write("(one)"))}
+    clerk 0 end
+    clerk 0 begin "Put", "k", "(two)"
+    ${attempt(2, op("(two)"), 'S0/a 4 false "op.Id > kv.seen", 7, 7, 7 | <- KV.seen ! KV.data')}
+    clerk 0 end${get("S0", "(one)")}`;
+  const output = "get wrong value, key k, wanted:\n(two)\n, got\n(two)(one)\n";
+  expect(
+    explained("(two)(one) in f (test_test.go:1)", notes.replace(/"\(one\)"$/, '"(two)(one)"'), {
+      output,
+    }),
+  ).toMatchInlineSnapshot(`
+    [
+      "Get returned "(two)(one)" instead of "(two)".",
+      "- Put("k", "(two)") was committed at index 2",
+      "S0 received index 2, and did not assign kv.data",
+      "S0 found \`op.Id > kv.seen\` false (7 and 7) at kv.go:4",
+      "S0 answered Append with {Err:"OK"} at kv.go:2",
+    ]
+  `);
+});
+
 it("finds a clerk that does not wait for its request", () => {
   const notes = `S0/a 0 boot null
     clerk 3 begin "Append", "k", "(one)"

@@ -272,14 +272,16 @@ function conditionsOf(story: Story, note: Note, distance: number): readonly Caus
 
 /** Returns an assignment by which another goroutine has changed what a condition had read. */
 function changeSince(story: Story, test: Note<"test">, use: Note, reads: readonly Key[]) {
-  for (const key of reads.filter((each) => isField(each) && !isPassing(each))) {
+  const isNamed = (key: Key) =>
+    isField(key) && !isPassing(key) && test.text.includes(`.${partsOf(key)[1]}`);
+  for (const key of reads.filter(isNamed)) {
     const history = historyOf(story, use, key);
     const from = countBefore(history, test);
     const then = history[from - 1];
     const change = history.slice(from).find((note) => {
       if (note.kind !== "set" || then?.kind !== "set" || note.indices.length > 0) return false;
       const isOwn = note.goroutine === use.goroutine || note.goroutine === test.goroutine;
-      return !isOwn && note.value !== null && !isEqual(note.value, then.value);
+      return !isOwn && typeof note.value !== "object" && !isEqual(note.value, then.value);
     });
     if (change) return change;
   }

@@ -17,7 +17,7 @@ import { divergence, erasedSnapshot } from "./damage.ts";
 import { explainMessages } from "./messages.ts";
 import { labelOf } from "./raft.ts";
 import { cluesFor } from "./starts.ts";
-import { savedBy } from "./state.ts";
+import { covers, savedBy } from "./state.ts";
 import { linesOf, nameOf, stepOf, targetOf } from "./steps.ts";
 import { frameOf, groupOf, isSame, Story } from "./story.ts";
 import { goBack, type Reached, type WayBack } from "./way-back.ts";
@@ -170,7 +170,7 @@ function remarksOn(story: Story, { note, keys, outdates }: Reached): readonly st
     return [`${name} checked ${targetOf(note)} at ${checked}, but it changed before ${name} acted`];
   if (note.kind !== "save" && note.kind !== "snapshot") return [];
   const saved = savedBy(story, note);
-  const lost = [...keys].filter((key) => isField(key) && !saved.some((it) => overlap(it, key)));
+  const lost = [...keys].filter((key) => isField(key) && !covers(story, note, saved, key));
   const what = note.kind === "save" ? "saves" : "puts into its snapshots";
   return saved.length > 0 && lost[0]
     ? [`${nameOf(story, note, lost[0])} is not among what ${name} ${what}`]

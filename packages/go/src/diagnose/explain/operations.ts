@@ -93,6 +93,8 @@ export function writeOf(story: Story, applied: Note<"apply">): Assignment | unde
       (note.owner === "object" || note.owner === "local") &&
       !isOfSnapshot(note) &&
       (texts.includes(note.indices.at(-1)!) ||
+        // An index with a call, as in `kv.data[shardOf(op.Key)][op.Key]`, is not noted.
+        /\.key\]$/i.test(note.target) ||
         (isLasting(note) && /\.val/i.test(note.target) && texts.includes(note.value))),
   );
   // The id of a clerk may be a text, too.

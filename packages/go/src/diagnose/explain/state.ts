@@ -52,6 +52,13 @@ function isDurable(story: Story, at: Note, key: Key): boolean {
   return occasions.includes("apply") && !occasions.includes("handle");
 }
 
+/** Reports whether some keys name a field or a part of it, as `Log.entries` does for `Raft.log`. */
+export function covers(story: Story, at: Note, keys: readonly Key[], key: Key): boolean {
+  const last = historyOf(story, at, key).findLast((note) => note.kind === "set");
+  const names = [key, ...(last ? keysOf(story, last) : [])];
+  return keys.some((each) => names.some((name) => overlap(each, name)));
+}
+
 const mostWriters = 3;
 
 /**

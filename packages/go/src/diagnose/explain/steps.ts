@@ -4,7 +4,7 @@ import { shownPath } from "@raft-stress/harness/results";
 import { isField, isPassing, type Key, overlap, partsOf } from "../../notes/code.ts";
 import type { Frame, Note, Value } from "../../notes/notes.ts";
 import { originOfPassing, siteFor } from "./causes.ts";
-import { type Assignment, keysOf } from "./state.ts";
+import { type Assignment, covers, keysOf } from "./state.ts";
 import { frameOf, framesOf, isSame, methodOf, type Story } from "./story.ts";
 import {
   contentOf,
@@ -64,7 +64,12 @@ export function linesOf(story: Story, note: Note, keys: readonly Key[]): readonl
 function did(story: Story, note: Note, keys: readonly Key[]): string {
   const rpc = story.rpcOf(note);
   const fields = keys.filter((key) => isField(key) && !isPassing(key));
-  const named = (some: readonly Key[]) => listed(some.map((key) => nameOf(story, note, key)));
+  const butNot = (verb: string) => {
+    const set = story.wayFrom(note).flatMap((it) => (it.kind === "set" ? keysOf(story, it) : []));
+    const lost = fields.filter((key) => !covers(story, note, set, key));
+    const names = listed(lost.map((key) => nameOf(story, note, key)));
+    return lost.length > 0 && story.isWhole(note) ? `, and did not ${verb} ${names}` : "";
+  };
   switch (note.kind) {
     case "set":
       return `${assignmentText(story, note)}${occasionText(story, note)}`;
@@ -79,19 +84,15 @@ function did(story: Story, note: Note, keys: readonly Key[]): string {
     case "offer":
       return `delivered ${applyText(note)}`;
     case "apply":
-      if (fields.length === 0) return `received ${applyText(note)}`;
-      return `received ${applyText(note)}, and did not assign ${named(fields)}`;
+      return `received ${applyText(note)}${butNot("assign")}`;
     case "start":
       return `got index ${note.index} in term ${note.term} from Start`;
     case "snapshot":
       return `made a snapshot up to index ${note.index}`;
     case "save":
       return fields.length > 0 ? "saved for the last time before its crash" : "saved its state";
-    case "boot": {
-      const set = story.wayFrom(note).flatMap((it) => (it.kind === "set" ? keysOf(story, it) : []));
-      const lost = fields.filter((key) => !set.some((it) => overlap(it, key)));
-      return lost.length > 0 ? `restarted, and did not restore ${named(lost)}` : "restarted";
-    }
+    case "boot":
+      return `restarted${butNot("restore")}`;
     default:
       return "reached this line";
   }

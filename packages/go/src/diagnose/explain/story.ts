@@ -122,6 +122,11 @@ export class Story {
     return end === -1 ? after : after.slice(0, end);
   }
 
+  /** Reports whether `wayFrom` a note has all that its goroutine has done. */
+  isWhole(note: Note): boolean {
+    return note.position >= this.detailsFrom && this.wayFrom(note).length < mostNear;
+  }
+
   /** Returns the message that a goroutine was dealing with, or the start of its server. */
   occasionOf(note: Note): Receipt | undefined {
     const last = this.wayTo(note).at(-1);

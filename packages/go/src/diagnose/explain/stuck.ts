@@ -22,7 +22,7 @@ export function whoIsStuck({ story, failure, processes, usual }: Evidence): Clue
   const isUnusual = (each: Goroutine) => {
     const { holders, frames, server, waitedMs } = each;
     if (holders.length > 0) return true;
-    if (server === undefined || server[3]) return false;
+    if (server === undefined || server[3]) return isLab && isCalledByTest(each);
     // The messages show something else, and many loops wait for work.
     if (failure.explanation?.steps.length && /receive|Cond|select/.test(each.state))
       return (
@@ -77,7 +77,7 @@ export function whoIsStuck({ story, failure, processes, usual }: Evidence): Clue
       .map((it) => (it ? story.name(it) : "a goroutine"));
     const verb = new Set(names).size > 1 ? "have" : "has";
     const time = seconds(Math.min(...same.map((it) => it.links.at(-1)!.waitedMs)));
-    const start = `${listed(names.toSorted())} ${verb} waited ${purposeOf(last)} for ${time}`;
+    const start = `${listed(names.toSorted())} ${verb} waited ${purposeOf(last)} for ${time}${same.length > 1 ? " or more" : ""}`;
     if (last.holders.length === 0)
       return end === "ended" ? `${start}; its last receiver has ended` : start;
     const taken = `took it at ${holderOf(last).line}`;
@@ -101,10 +101,18 @@ export function whoIsStuck({ story, failure, processes, usual }: Evidence): Clue
   return { facts, steps, shown: exits };
 }
 
-function isWaiting({ waitedMs, server, state, frames }: Goroutine): boolean {
-  const isInCall = frames.some(({ name }) => name.endsWith("(*ClientEnd).Call"));
-  const isOfTest = frames.some(({ file }) => /(?<!zz_raft_stress\w*)test\.go$/.test(file));
-  return waitedMs >= longMs && (!server?.[3] || isOfTest) && state !== "sleep" && !isInCall;
+/** The test has called the user's code, such as `Submit`, in a goroutine that it has started. */
+function isCalledByTest({ frames }: Goroutine): boolean {
+  const isOther = frames.some(({ name }) => name === "testing.tRunner" || name.includes("Clerk"));
+  return !isOther && frames.some(({ file }) => /(?<!zz_raft_stress\w*)test\.go$/.test(file));
+}
+
+function isWaiting(goroutine: Goroutine): boolean {
+  const { waitedMs, server, state, frames } = goroutine;
+  if (state === "sleep" || frames.some(({ name }) => name.endsWith("(*ClientEnd).Call")))
+    return false;
+  // Tests give such a call a second.
+  return isCalledByTest(goroutine) ? waitedMs >= longMs / 4 : waitedMs >= longMs && !server?.[3];
 }
 
 /**

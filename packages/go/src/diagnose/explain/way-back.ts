@@ -115,7 +115,8 @@ function ranked(story: Story, candidates: readonly Reached[]): readonly Reached[
     });
 }
 
-function isTelling(story: Story, { note, keys }: Reached): boolean {
+function isTelling(story: Story, { note, keys, isSkip }: Reached): boolean {
+  if (isSkip) return true;
   // That `ok` or `msg.CommandValid` is true says nothing.
   if (note.kind === "test" && !story.siteOf(note)?.reads.length) return false;
   if (note.kind === "test") return !/^\w+$|\.Call\(|Valid$|eply\)$/.test(note.text);

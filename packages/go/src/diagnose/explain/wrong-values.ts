@@ -47,7 +47,22 @@ export function wrongValue(story: Story, requests: Requests, wrong: WrongValue):
   const writes = requests.operations.filter(({ begin }) => begin.args.includes(part));
   const write =
     writes.findLast(({ begin }) => values.every((it) => begin.args.includes(it))) ?? writes.at(-1);
-  return together({ sentence: `${shown(part)} ${state}.` }, lifeOf(story, write, read));
+  // A Put should have removed what an earlier round has left.
+  const isLeftOver = ({ begin }: Operation) =>
+    begin.method === "Put" &&
+    count > 0 &&
+    begin.args[0] === values[0] &&
+    begin.position >
+      (writes.find((it) => it.begin.args[0] === values[0])?.begin.position ?? Infinity);
+  const put = requests.operations.findLast(isLeftOver);
+  const isOnce =
+    write &&
+    (write.begin.position < (put?.begin.position ?? 0) ||
+      new Set(appliesOf(story, write).map(indexOf)).size <= 1);
+  return together(
+    { sentence: `${shown(part)} ${state}.` },
+    lifeOf(story, put && isOnce ? put : write, read),
+  );
 }
 
 /** Returns the first text that a clerk was given and that is not in the value as it should be. */
@@ -117,27 +132,31 @@ export function answerTo(story: Story, operation: Operation | undefined, distanc
   return together({ results: told }, odd, stale, from(answer, keys, odd ? 0 : distance));
 }
 
+/** Returns where servers have received the commands of an operation. */
+function appliesOf(story: Story, write: Operation): readonly Note<"apply">[] {
+  const { begin, end, attempts } = write;
+  const commands = new Set(
+    attempts.flatMap(({ start }) => (start ? contentOf(start.message) : [])),
+  );
+  // A service may call Start in a goroutine that no handler has started. Then the texts must do.
+  const isUnknown = (start: Note<"start">) =>
+    start.position > begin.position &&
+    start.position < (end?.position ?? Infinity) &&
+    story.occasionOf(start)?.kind !== "handle" &&
+    begin.args.slice(0, 2).every((it) => leavesOf(start.message).includes(it));
+  if (commands.size === 0)
+    for (const start of story.all("start").filter(isUnknown))
+      commands.add(contentOf(start.message));
+  const isOwn = ({ message, server, position }: Note<"apply">) =>
+    server && position > begin.position && commands.has(contentOf(message.Command));
+  return story.all("apply").filter(isOwn);
+}
+
 /** Follows a write from its clerk to the state of the servers, and on to a later `read`. */
 export function lifeOf(story: Story, write: Operation | undefined, read?: Operation): Clues {
   if (write === undefined) return answerTo(story, read, 0);
   const values: readonly Value[] = write.begin.args;
-  const commands = new Set(
-    write.attempts.flatMap(({ start }) => (start ? contentOf(start.message) : [])),
-  );
-  // A service may call Start in another goroutine than that of the handler.
-  const isOwn = ({ message: { Command = null } }: Note<"apply">) =>
-    commands.size > 0
-      ? commands.has(contentOf(Command))
-      : values.every(
-          (it) =>
-            typeof it !== "string" ||
-            !it ||
-            values.indexOf(it) > 1 ||
-            leavesOf(Command).includes(it),
-        );
-  const applies = story
-    .all("apply")
-    .filter((note) => note.server && note.position > write.begin.position && isOwn(note));
+  const applies = appliesOf(story, write);
   const slotOf = (note: Note<"apply">) =>
     `${indexOf(note)}${story.hasGroups ? ` of ${groupOf(note.server!)}` : ""}`;
   const name = operationText(write);
@@ -156,7 +175,7 @@ export function lifeOf(story: Story, write: Operation | undefined, read?: Operat
     return together(
       { facts, values },
       from(applies[0], keys.slice(-1), 1),
-      near(skips),
+      { starts: skips.slice(0, 2).map((note) => ({ note, distance: 0, isSkip: true })) },
       answerTo(story, write, 1),
     );
   }
