@@ -220,7 +220,7 @@ func (w *flow) callee(call *ast.CallExpr) *ast.FuncDecl {
 
 // reads returns the keys that some expressions in a function depend on.
 func (w *flow) reads(function *ast.FuncDecl, expressions ...ast.Expr) keySet {
-	r := &reader{w, function, keySet{}, map[*definition]bool{}}
+	r := &reader{w, function, keySet{}, map[*definition]bool{}, map[*ast.FuncDecl]bool{}}
 	r.read(expressions...)
 	return r.keys
 }
@@ -230,6 +230,7 @@ type reader struct {
 	function *ast.FuncDecl
 	keys     keySet
 	seen     map[*definition]bool
+	encoders map[*ast.FuncDecl]bool
 }
 
 func (r *reader) read(expressions ...ast.Expr) {
@@ -264,8 +265,8 @@ func (r *reader) visit(node ast.Node) bool {
 		case isMethod && name == "Start":
 			r.keys["Start()"] = true
 			return false
-		case isMethod && (name == "Bytes" || name == "String") && callee == nil:
-			r.readEncoded()
+		case isMethod && name == "Bytes" && callee == nil:
+			r.readEncoded(r.function)
 		case isMethod && callee != nil:
 			r.readBelow(selector.X)
 		case isMethod:
@@ -316,16 +317,18 @@ func (r *reader) readVariable(name *ast.Ident) {
 	}
 }
 
-// readEncoded reads all that the function encodes.
-func (r *reader) readEncoded() {
-	if r.keys["encoded"] {
+// readEncoded reads all that a function encodes, also in the functions that it calls.
+func (r *reader) readEncoded(function *ast.FuncDecl) {
+	if r.encoders[function] {
 		return
 	}
-	r.keys["encoded"] = true
-	defer delete(r.keys, "encoded")
-	ast.Inspect(r.function, func(node ast.Node) bool {
+	r.encoders[function] = true
+	ast.Inspect(function, func(node ast.Node) bool {
 		if call, ok := node.(*ast.CallExpr); ok && lastName(call.Fun) == "Encode" {
 			r.read(call.Args...)
+		}
+		if call, ok := node.(*ast.CallExpr); ok && r.callee(call) != nil {
+			r.readEncoded(r.callee(call))
 		}
 		return true
 	})

@@ -86,12 +86,14 @@ describe.runIf(has("go"))("hooks", () => {
     ["r.last(r.n)", ": last$0 <- R.n"],
     ["r.log = nil", "r.log: L.*,R.log <- "],
     ["var x int; D{}.Decode(&x); r.n = x", "r.n: R.n <- saved"],
+    ["r.write(e); r.n = w.Bytes()", "r.n: R.n <- L.base"],
     ["_ = Reply{ok: r.n > 0}", ": ~Reply.ok <- R.n"],
     ["if !reply.ok { return }; r.n++", "reply.ok:  <- ~Reply.ok ! R.n / "],
     ["if r.n > 0 { r.cut() } else { r.next[0]++ }", "r.n > 0:  <- R.n ! L.base / R.next"],
   ])("describe what %j reads and writes", async (statements, site) => {
     const helpers =
-      "func (r *R) last(int) int { return r.log.base }; func (r *R) cut() { r.log.base = 0 }";
+      "func (r *R) last(int) int { return r.log.base }; func (r *R) cut() { r.log.base = 0 }; " +
+      "func (r *R) write(e any) { e.Encode(r.log.base) }";
     expect(await sitesOf(statements, helpers)).toContain(site);
   });
 

@@ -88,6 +88,15 @@ describe("a value that occurs twice", () => {
     `);
   });
 
+  it("does not miss a record in the snapshot if that has what holds it", () => {
+    const restart = `
+      S0/a 2 set "kv.all", {"#length": 1} | KV.all KV.* <-
+      S0/a 8 snapshot 1 | Snapshot$1 <- KV.all
+      S0/b 0 boot null
+      S0/b 3 set "kv.all", {"#length": 1} | KV.all KV.* <- saved`;
+    expect(twice(restart, check).join()).not.toMatch(/not among|did not restore/);
+  });
+
   it("goes back to a snapshot from which the record was not restored", () => {
     const snapshot = 'S0/a 0 apply T("ApplyMsg", {SnapshotValid: true, SnapshotIndex: 1})';
     expect(twice(snapshot, check)).toContain(
@@ -139,7 +148,7 @@ it("blames the Put that should have removed a value, if the tester uses log.Fata
     clerk 0 end${get("S0", "(one)")}`;
   const output = "get wrong value, key k, wanted:\n(two)\n, got\n(two)(one)\n";
   expect(
-    explained("(two)(one) in f (test_test.go:1)", notes.replace(/"\(one\)"$/, '"(two)(one)"'), {
+    explained("Get returned a wrong value", notes.replace(/"\(one\)"$/, '"(two)(one)"'), {
       output,
     }),
   ).toMatchInlineSnapshot(`

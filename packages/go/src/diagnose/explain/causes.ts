@@ -19,7 +19,10 @@ import { indexOf, isEqual, snapshotIndexOf, structsIn } from "./values.ts";
 export interface Cause {
   readonly note: Note;
   readonly key?: Key | undefined;
-  /** How far it is from its effect. The last assignment to a field that was read has 1. */
+  /**
+   * How far it is from its effect. The last assignment to a field that was read has 1, and so has
+   * the innermost condition. The other numbers were tuned on the faults of the tests.
+   */
   readonly distance: number;
   /** The condition whose result this assignment has outdated before the goroutine acted on it. */
   readonly outdates?: Note<"test">;
@@ -63,12 +66,11 @@ export function causesOf(question: Question, { note, key }: Cause): readonly Cau
       const reads = siteFor(story, note, key)?.reads ?? [];
       // Of course `x += y` depends on x.
       const own = note.kind === "set" ? keysOf(story, note) : [];
-      const [old, others] = [true, false].map((is) =>
-        reads.filter((it) => own.includes(it) === is),
-      );
+      const old = reads.filter((it) => own.includes(it));
+      const others = reads.filter((it) => !own.includes(it));
       return [
-        ...ofReads(question, note, old!, 1.6),
-        ...ofReads(question, note, others!),
+        ...ofReads(question, note, old, 1.6),
+        ...ofReads(question, note, others),
         ...conditionsOf(story, note, 1),
       ];
     }
@@ -102,17 +104,13 @@ export function ofReads(
 
 function originsOf(question: Question, note: Note, key: Key): readonly Cause[] {
   const { story } = question;
-  const own = (other: Note | undefined, distance = 0) => (other ? [{ note: other, distance }] : []);
-  if (key === "Start()")
-    return own(
-      story.wayTo(note).find(({ kind }) => kind === "start"),
-      2,
-    );
-  if (key === "saved")
-    return own(story.occasionOf(note))
-      .map((each) => ({ ...each, key: "~ApplyMsg.Snapshot" }))
-      .filter((each) => each.note.kind === "apply");
+  if (key === "Start()") {
+    // A service is rarely wrong because of the way in which Raft has chosen an index.
+    const start = story.wayTo(note).find(({ kind }) => kind === "start");
+    return start ? [{ note: start, distance: 2 }] : [];
+  }
   if (key.includes("$")) return argumentFor(question, note, key);
+  if (!isField(key)) return [];
   // A pointer such as `*Entry` may also lead to a passing value.
   const isState = !isPassing(key) && historyOf(story, note, key).some(({ kind }) => kind === "set");
   if (isState) return ofState(question, note, key);
@@ -164,16 +162,14 @@ function argumentFor(question: Question, note: Note, key: Key): readonly Cause[]
 export function originOfPassing(story: Story, note: Note, key: Key): Note | undefined {
   const [type, field] = partsOf(key);
   const gives = (each: Note) => {
-    if (each.kind === "make") return siteFor(story, each, `~${type}.${field}?`) !== undefined;
+    if (each.kind === "make")
+      return story.code.at(frameOf(each)).some(({ writes }) => writes?.includes(`~${type}.*`));
     if (each.kind === "set")
       return keysOf(story, each).some(
         (it) => overlap(it, key) && (field === "*" || !it.endsWith("*")),
       );
-    return (
-      isReceipt(each) &&
-      "message" in each &&
-      structsIn(each.message).some((struct) => struct["#type"] === type)
-    );
+    const received = isReceipt(each) && "message" in each ? structsIn(each.message) : [];
+    return received.some((struct) => struct["#type"] === type);
   };
   for (const each of story.before(note)) {
     if (gives(each)) return each;

@@ -44,11 +44,8 @@ export function complaintOf({ kind, reason }: RunFailure, output = ""): Complain
     const numbers = groups && { server: Number(groups.server), index: Number(groups.index) };
     if (match) return { kind, ...numbers } as Complaint;
   }
-  // Before 2022, the tester calls log.Fatalf, which does not indent the lines.
-  const wrong = wrongValueIn(output.replace(/^, got\n/m, "$&        "));
-  const isIt =
-    wrong && [differenceText(wrong), wrong.received].some((it) => it && reason.includes(it));
-  if (isIt) return { kind: "wrongValue", wrong };
+  const wrong = wrongValueIn(output);
+  if (wrong && reason.includes(differenceText(wrong))) return { kind: "wrongValue", wrong };
   if (kind === "panic") return { kind: "crash" };
   return { kind: "other" };
 }

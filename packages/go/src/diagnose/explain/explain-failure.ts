@@ -24,6 +24,7 @@ import { goBack, type Reached, type WayBack } from "./way-back.ts";
 
 /** A block has room for so many lines of facts and steps. A longer step takes two. */
 const mostLines = 8;
+const mostSteps = 6;
 const shortStep = 48;
 
 /**
@@ -88,7 +89,8 @@ function explained(evidence: Evidence, complaint: Complaint, output: string): Ru
   const remarks = remarked.flatMap((each) => remarksOn(story, each));
   const facts = [...(clues.facts ?? []), ...remarks.slice(0, 1), ...complaints];
   if (!clues.sentence && facts.length + steps.length === 0) return failure;
-  const { place: reported, reason, statements: [said, ...others] = [reason], ...rest } = failure;
+  const { place: reported, ...rest } = failure;
+  const [said, ...others] = failure.statements ?? [failure.reason];
   const known = failure.explanation ?? { sentence: said!, facts: others };
   const group = label && story.hasGroups ? `In ${groupOf(label)}, ` : "";
   const frame = failure.kind === "violation" ? frameOfViolation(evidence, clues, added) : undefined;
@@ -99,13 +101,7 @@ function explained(evidence: Evidence, complaint: Complaint, output: string): Ru
     facts: [...new Set([...facts, ...(clues.sentence && label ? [] : known.facts)])],
     steps,
   };
-  return {
-    ...rest,
-    reason,
-    ...(failure.statements && { statements: failure.statements }),
-    ...(place && { place }),
-    explanation,
-  };
+  return { ...rest, ...(place && { place }), explanation };
 }
 
 /** A violation is found where a request is sent, which is often a wrapper of `Call`. */
@@ -116,11 +112,8 @@ function frameOfViolation({ story, failure }: Evidence, clues: Clues, added: rea
   const isCommit =
     failure.symptom?.kind === "commitRule" || failure.symptom?.kind === "durableQuorum";
   const commit = added.find((it) => it.note.kind === "set" && /commit/i.test(it.note.target));
-  return isCommit && commit
-    ? frameOf(commit.note)
-    : keys.length > 0
-      ? linesOf(story, note, keys)[0]
-      : undefined;
+  if (isCommit && commit) return frameOf(commit.note);
+  return keys.length > 0 ? linesOf(story, note, keys)[0] : undefined;
 }
 
 function keysRead(story: Story, { reached }: WayBack): readonly Key[] {
@@ -134,7 +127,10 @@ function keysRead(story: Story, { reached }: WayBack): readonly Key[] {
 function chosen(story: Story, clues: Clues, { reached, telling }: WayBack) {
   const shown = [...new Map(clues.shown?.map((each) => [each.note, each])).values()];
   const rows = [
-    ...(clues.steps ?? []).map((step) => ({ step, position: Infinity })),
+    ...(clues.steps ?? []).map((step) => ({
+      step,
+      position: story.notes.find(({ event }) => event >= step.event)?.position ?? Infinity,
+    })),
     ...shown.map(({ note, keys = [], text }) => ({
       step: stepOf(story, note, [...keys, ...(reached.get(note)?.keys ?? [])], text),
       position: note.position,
@@ -145,8 +141,8 @@ function chosen(story: Story, clues: Clues, { reached, telling }: WayBack) {
     const { note, keys } = each;
     const used = rows.reduce((sum, { step }) => sum + (step.text.length > shortStep ? 2 : 1), 0);
     // The clues must not take all the room.
-    if (rows.length >= 6 || used + (clues.facts?.length ?? 0) >= mostLines)
-      if (added.length >= 2) break;
+    const isFull = rows.length >= mostSteps || used + (clues.facts?.length ?? 0) >= mostLines;
+    if (isFull && added.length >= 2) break;
     const step = stepOf(story, note, [...keys]);
     const isTold = rows.some(
       (row) =>

@@ -52,11 +52,21 @@ function isDurable(story: Story, at: Note, key: Key): boolean {
   return occasions.includes("apply") && !occasions.includes("handle");
 }
 
-/** Reports whether some keys name a field or a part of it, as `Log.entries` does for `Raft.log`. */
+/**
+ * Reports whether some keys name a field, a part of it or what holds it. `Server.shards` holds
+ * `Shard.seen` if an assignment to the former has also written `Shard.*`.
+ */
 export function covers(story: Story, at: Note, keys: readonly Key[], key: Key): boolean {
-  const last = historyOf(story, at, key).findLast((note) => note.kind === "set");
-  const names = [key, ...(last ? keysOf(story, last) : [])];
-  return keys.some((each) => names.some((name) => overlap(each, name)));
+  const names = new Set([key]);
+  // The loop visits what it adds.
+  for (const name of names) {
+    if (keys.some((each) => overlap(each, name))) return true;
+    const sets = name.endsWith("*") ? [] : historyOf(story, at, name).filter(isLasting);
+    for (const note of sets)
+      for (const each of keysOf(story, note))
+        if (name === key || !each.endsWith("*")) names.add(each);
+  }
+  return false;
 }
 
 const mostWriters = 3;

@@ -76,8 +76,9 @@ export function whoIsStuck({ story, failure, processes, usual }: Evidence): Clue
       .map((it) => it.links.at(-1)!.server)
       .map((it) => (it ? story.name(it) : "a goroutine"));
     const verb = new Set(names).size > 1 ? "have" : "has";
-    const time = seconds(Math.min(...same.map((it) => it.links.at(-1)!.waitedMs)));
-    const start = `${listed(names.toSorted())} ${verb} waited ${purposeOf(last)} for ${time}${same.length > 1 ? " or more" : ""}`;
+    const leastMs = Math.min(...same.map((it) => it.links.at(-1)!.waitedMs));
+    const time = `${seconds(leastMs)}${same.length > 1 ? " or more" : ""}`;
+    const start = `${listed(names.toSorted())} ${verb} waited ${purposeOf(last)} for ${time}`;
     if (last.holders.length === 0)
       return end === "ended" ? `${start}; its last receiver has ended` : start;
     const taken = `took it at ${holderOf(last).line}`;
