@@ -15,8 +15,14 @@ describe.runIf(has("go"))("a Go test on the virtual clock", { timeout: 240_000 }
   const scratch = mkdtempSync(join(tmpdir(), "go-runner-"));
   let runner: GoRunner;
   let count = 0;
-  const run = (test: string, runSeed = seed): Promise<GoRun> =>
-    runner.run({ test, seed: runSeed, isHarsh: false, outputFile: join(scratch, String(count++)) });
+  const run = (test: string, runSeed = seed, variation = {}): Promise<GoRun> =>
+    runner.run({
+      test,
+      seed: runSeed,
+      isHarsh: false,
+      variation,
+      outputFile: join(scratch, String(count++)),
+    });
 
   beforeAll(async () => {
     const tests = await compileTests({ directory, tags: undefined });
@@ -82,6 +88,22 @@ describe.runIf(has("go"))("a Go test on the virtual clock", { timeout: 240_000 }
     }
   });
 
+  it("makes the same run while it lists the switches", async () => {
+    for (const test of (await runner.list()).filter((name) => name.startsWith("TestOrder")))
+      for (const each of seeds.filter((_, i) => i % 3 === 1)) {
+        const listed = await run(test, each, { probe: { isListed: true } });
+        expect(listed.traceHash, `${test} ${each}`).toBe((await run(test, each)).traceHash);
+      }
+  });
+
+  it("delays no goroutine of the garbage collector", async () => {
+    for (const schedules of ["stalls", "starts"])
+      for (const each of seeds.slice(0, 8)) {
+        const { output } = await run("TestReservesMuchMemory", each, { schedules });
+        expect(output.toString()).toMatch(/^PASS/m);
+      }
+  });
+
   it("lets none be overtaken while it prints", async () => {
     const runs = await Promise.all(seeds.map((each) => run("TestPrintsInOneStep", each)));
     expect(runs.filter(({ exitCode }) => exitCode !== 0)).toEqual([]);
@@ -90,9 +112,10 @@ describe.runIf(has("go"))("a Go test on the virtual clock", { timeout: 240_000 }
   it("starts each run with the same files, and returns the files that it leaves", async () => {
     for (let i = 0; i < 2; i++) {
       const { output, written } = await run("TestFiles");
-      expect(output.toString()).toBe("--- FAIL: TestFiles (0.00s)\nFAIL\n");
+      const call = /^raft-stress: TestFiles calls t.Fail .*\n.*\n.*\n/;
+      expect(output.toString().replace(call, "")).toBe("--- FAIL: TestFiles (0.00s)\nFAIL\n");
       expect([...written!].map(([path, text]) => [path, Buffer.from(text).toString()])).toEqual([
-        ["work/left-by-a-run", "kept beside the log"],
+        ["left-by-a-run", "kept beside the log"],
       ]);
     }
   });
