@@ -139,22 +139,22 @@ it("follows a missing value through the request that has moved its shard", () =>
   `);
 });
 
-it("blames the Put that should have removed a value, if the tester uses log.Fatalf", () => {
+it("blames the Put that should have removed a value", () => {
   const notes = `S0/a 0 boot null
-    clerk 0 begin "Append", "k", "(one)"${attempt(1, op("(one)"), write("(one)"))}
+    clerk 0 begin "Append", "k", "wxyz"${attempt(1, op("wxyz"), write("wxyz"))}
     clerk 0 end
-    clerk 0 begin "Put", "k", "(two)"
-    ${attempt(2, op("(two)"), 'S0/a 4 false "op.Id > kv.seen", 7, 7, 7 | <- KV.seen ! KV.data')}
-    clerk 0 end${get("S0", "(one)")}`;
-  const output = "get wrong value, key k, wanted:\n(two)\n, got\n(two)(one)\n";
+    clerk 0 begin "Put", "k", "abcd"
+    ${attempt(2, op("abcd"), 'S0/a 4 false "op.Id > kv.seen", 7, 7, 7 | <- KV.seen ! KV.data')}
+    clerk 0 end${get("S0", "wxyz")}`;
+  const output = "get wrong value, key k, wanted:\nabcd\n, got\n        abcdwxyz\n";
   expect(
-    explained("Get returned a wrong value", notes.replace(/"\(one\)"$/, '"(two)(one)"'), {
+    explained("Get returned a wrong value", notes.replace(/"wxyz"$/, '"abcdwxyz"'), {
       output,
     }),
   ).toMatchInlineSnapshot(`
     [
-      "Get returned "(two)(one)" instead of "(two)".",
-      "- Put("k", "(two)") was committed at index 2",
+      ""wxyz" should not be in the value.",
+      "- Put("k", "abcd") was committed at index 2",
       "S0 received index 2, and did not assign kv.data",
       "S0 found \`op.Id > kv.seen\` false (7 and 7) at kv.go:4",
       "S0 answered Append with {Err:"OK"} at kv.go:2",
