@@ -19,7 +19,10 @@ import { indexOf, isEqual, snapshotIndexOf, structsIn } from "./values.ts";
 export interface Cause {
   readonly note: Note;
   readonly key?: Key | undefined;
-  /** How far it is from its effect. The last assignment to a field that was read has 1. */
+  /**
+   * How far it is from its effect. The last assignment to a field that was read has 1, and so has
+   * the innermost condition. The other numbers were tuned on the faults of the tests.
+   */
   readonly distance: number;
   /** The condition whose result this assignment has outdated before the goroutine acted on it. */
   readonly outdates?: Note<"test">;
@@ -63,12 +66,11 @@ export function causesOf(question: Question, { note, key }: Cause): readonly Cau
       const reads = siteFor(story, note, key)?.reads ?? [];
       // Of course `x += y` depends on x.
       const own = note.kind === "set" ? keysOf(story, note) : [];
-      const [old, others] = [true, false].map((is) =>
-        reads.filter((it) => own.includes(it) === is),
-      );
+      const old = reads.filter((it) => own.includes(it));
+      const others = reads.filter((it) => !own.includes(it));
       return [
-        ...ofReads(question, note, old!, 1.6),
-        ...ofReads(question, note, others!),
+        ...ofReads(question, note, old, 1.6),
+        ...ofReads(question, note, others),
         ...conditionsOf(story, note, 1),
       ];
     }
@@ -102,15 +104,20 @@ export function ofReads(
 
 function originsOf(question: Question, note: Note, key: Key): readonly Cause[] {
   const { story } = question;
-  const own = (other: Note | undefined) => (other ? [{ note: other, distance: 0 }] : []);
-  if (key === "Start()") return own(story.wayTo(note).find(({ kind }) => kind === "start"));
-  if (key === "saved")
-    return own(story.occasionOf(note))
-      .map((each) => ({ ...each, key: "~ApplyMsg.Snapshot" }))
-      .filter((each) => each.note.kind === "apply");
+  if (key === "Start()") {
+    // A service is rarely wrong because of the way in which Raft has chosen an index.
+    const start = story.wayTo(note).find(({ kind }) => kind === "start");
+    return start ? [{ note: start, distance: 2 }] : [];
+  }
   if (key.includes("$")) return argumentFor(question, note, key);
-  const passing = isPassing(key) ? undefined : ofState(question, note, key);
-  if (passing?.length) return passing;
+  if (!isField(key)) return [];
+  // A pointer such as `*Entry` may also lead to a passing value.
+  const isState = !isPassing(key) && historyOf(story, note, key).some(({ kind }) => kind === "set");
+  if (isState) return ofState(question, note, key);
+  // The literal in a case of select has no note of its own.
+  const inPlace =
+    note.kind === "offer" && story.code.at(frameOf(note)).find((it) => it.writes?.includes(key));
+  if (inPlace) return ofReads(question, note, inPlace.reads, 0.3);
   const origin = originOfPassing(story, note, `~${key.replace("~", "")}`);
   return origin ? [{ note: origin, key: `~${key.replace("~", "")}`, distance: 0 }] : [];
 }
@@ -155,16 +162,14 @@ function argumentFor(question: Question, note: Note, key: Key): readonly Cause[]
 export function originOfPassing(story: Story, note: Note, key: Key): Note | undefined {
   const [type, field] = partsOf(key);
   const gives = (each: Note) => {
-    if (each.kind === "make") return siteFor(story, each, `~${type}.${field}?`) !== undefined;
+    if (each.kind === "make")
+      return story.code.at(frameOf(each)).some(({ writes }) => writes?.includes(`~${type}.*`));
     if (each.kind === "set")
       return keysOf(story, each).some(
         (it) => overlap(it, key) && (field === "*" || !it.endsWith("*")),
       );
-    return (
-      isReceipt(each) &&
-      "message" in each &&
-      structsIn(each.message).some((struct) => struct["#type"] === type)
-    );
+    const received = isReceipt(each) && "message" in each ? structsIn(each.message) : [];
+    return received.some((struct) => struct["#type"] === type);
   };
   for (const each of story.before(note)) {
     if (gives(each)) return each;
@@ -248,7 +253,7 @@ function conditionsOf(story: Story, note: Note, distance: number): readonly Caus
       continue;
     }
     const isAround = frame.line <= each.lastLine;
-    const far = distance + (isAround ? 0.5 * around++ : 0.8 + 0.3 * past++);
+    const far = distance + (isAround ? 0.5 * around++ : 1.2 + 0.3 * past++);
     const reads = story.siteOf(each)?.reads.filter((key) => !checked.has(key)) ?? [];
     for (const key of reads) checked.add(key);
     const change =
@@ -263,14 +268,16 @@ function conditionsOf(story: Story, note: Note, distance: number): readonly Caus
 
 /** Returns an assignment by which another goroutine has changed what a condition had read. */
 function changeSince(story: Story, test: Note<"test">, use: Note, reads: readonly Key[]) {
-  for (const key of reads.filter((each) => isField(each) && !isPassing(each))) {
+  const isNamed = (key: Key) =>
+    isField(key) && !isPassing(key) && test.text.includes(`.${partsOf(key)[1]}`);
+  for (const key of reads.filter(isNamed)) {
     const history = historyOf(story, use, key);
     const from = countBefore(history, test);
     const then = history[from - 1];
     const change = history.slice(from).find((note) => {
       if (note.kind !== "set" || then?.kind !== "set" || note.indices.length > 0) return false;
       const isOwn = note.goroutine === use.goroutine || note.goroutine === test.goroutine;
-      return !isOwn && note.value !== null && !isEqual(note.value, then.value);
+      return !isOwn && typeof note.value !== "object" && !isEqual(note.value, then.value);
     });
     if (change) return change;
   }

@@ -17,13 +17,14 @@ import { divergence, erasedSnapshot } from "./damage.ts";
 import { explainMessages } from "./messages.ts";
 import { labelOf } from "./raft.ts";
 import { cluesFor } from "./starts.ts";
-import { savedBy } from "./state.ts";
-import { nameOf, stepOf, targetOf } from "./steps.ts";
+import { covers, savedBy } from "./state.ts";
+import { linesOf, nameOf, stepOf, targetOf } from "./steps.ts";
 import { frameOf, groupOf, isSame, Story } from "./story.ts";
 import { goBack, type Reached, type WayBack } from "./way-back.ts";
 
 /** A block has room for so many lines of facts and steps. A longer step takes two. */
 const mostLines = 8;
+const mostSteps = 6;
 const shortStep = 48;
 
 /**
@@ -32,7 +33,7 @@ const shortStep = 48;
  */
 export function explainFailure(
   verdict: TimedVerdict,
-  run: Pick<GoRun, "notes" | "stacks" | "entries" | "unreadable">,
+  run: Pick<GoRun, "notes" | "stacks" | "entries" | "unreadable" | "virtualMs">,
   output: string,
   usualStacks?: string,
 ): TimedVerdict {
@@ -44,9 +45,10 @@ export function explainFailure(
   // A run goes on for a moment after its violation.
   const last = failure.kind === "violation" ? failure.evidence?.at(-1)?.event : undefined;
   const notes = parseNotes(run.notes ?? "").filter(({ event }) => !last || event < last);
+  const hangs = failure.kind === "timeout" || failure.kind === "deadlock";
   const evidence = {
     failure,
-    story: new Story(notes, labels),
+    story: new Story(notes, labels, run.entries?.at(-1)?.atMs ?? (hangs ? run.virtualMs : 0)),
     entries: run.entries ?? [],
     crash: crashIn(output, failure.kind === "panic"),
     processes,
@@ -55,7 +57,7 @@ export function explainFailure(
   return { ...result, failure: explained(evidence, complaintOf(failure, output), output) };
 }
 
-export function explained(evidence: Evidence, complaint: Complaint, output = ""): RunFailure {
+function explained(evidence: Evidence, complaint: Complaint, output: string): RunFailure {
   const { story, failure } = evidence;
   const isStandstill = complaint.kind === "noProgress" || complaint.kind === "noAnswer";
   const follow = (clues: Clues) => goBack(story, clues, isStandstill);
@@ -87,31 +89,31 @@ export function explained(evidence: Evidence, complaint: Complaint, output = "")
   const remarks = remarked.flatMap((each) => remarksOn(story, each));
   const facts = [...(clues.facts ?? []), ...remarks.slice(0, 1), ...complaints];
   if (!clues.sentence && facts.length + steps.length === 0) return failure;
-  const { place: reported, reason, statements: [said, ...others] = [reason], ...rest } = failure;
+  const { place: reported, ...rest } = failure;
+  const [said, ...others] = failure.statements ?? [failure.reason];
   const known = failure.explanation ?? { sentence: said!, facts: others };
   const group = label && story.hasGroups ? `In ${groupOf(label)}, ` : "";
-  // A violation is found where a message is sent, which may be a wrapper or in the tester.
-  const isOfReply = clues.shown?.at(-1)?.note.kind === "answer";
-  const closest =
-    failure.kind === "violation" &&
-    !isOfReply &&
-    added.find((it) => it.note.kind === "set" && !it.outdates);
-  const frame = closest && frameOf(closest.note);
-  const place = frame
-    ? `${lineOf(frame)} (${basename(frame.name)})`
-    : !isTesterFile(reported?.split(":")[0] ?? "") && reported;
+  const frame = failure.kind === "violation" ? frameOfViolation(evidence, clues, added) : undefined;
+  const isOwn = !isTesterFile(reported?.split(":")[0] ?? "");
+  const place = frame ? `${lineOf(frame)} (${basename(frame.name)})` : isOwn && reported;
   const explanation = {
     sentence: group + (clues.sentence ?? known.sentence),
     facts: [...new Set([...facts, ...(clues.sentence && label ? [] : known.facts)])],
     steps,
   };
-  return {
-    ...rest,
-    reason,
-    ...(failure.statements && { statements: failure.statements }),
-    ...(place && { place }),
-    explanation,
-  };
+  return { ...rest, ...(place && { place }), explanation };
+}
+
+/** A violation is found where a request is sent, which is often a wrapper of `Call`. */
+function frameOfViolation({ story, failure }: Evidence, clues: Clues, added: readonly Reached[]) {
+  const { note, keys = [] } = clues.shown?.at(-1) ?? {};
+  if (note?.kind !== "call") return undefined;
+  // A request only tells of a commit, which has happened before.
+  const isCommit =
+    failure.symptom?.kind === "commitRule" || failure.symptom?.kind === "durableQuorum";
+  const commit = added.find((it) => it.note.kind === "set" && /commit/i.test(it.note.target));
+  if (isCommit && commit) return frameOf(commit.note);
+  return keys.length > 0 ? linesOf(story, note, keys)[0] : undefined;
 }
 
 function keysRead(story: Story, { reached }: WayBack): readonly Key[] {
@@ -125,7 +127,10 @@ function keysRead(story: Story, { reached }: WayBack): readonly Key[] {
 function chosen(story: Story, clues: Clues, { reached, telling }: WayBack) {
   const shown = [...new Map(clues.shown?.map((each) => [each.note, each])).values()];
   const rows = [
-    ...(clues.steps ?? []).map((step) => ({ step, position: Infinity })),
+    ...(clues.steps ?? []).map((step) => ({
+      step,
+      position: story.notes.find(({ event }) => event >= step.event)?.position ?? Infinity,
+    })),
     ...shown.map(({ note, keys = [], text }) => ({
       step: stepOf(story, note, [...keys, ...(reached.get(note)?.keys ?? [])], text),
       position: note.position,
@@ -136,8 +141,8 @@ function chosen(story: Story, clues: Clues, { reached, telling }: WayBack) {
     const { note, keys } = each;
     const used = rows.reduce((sum, { step }) => sum + (step.text.length > shortStep ? 2 : 1), 0);
     // The clues must not take all the room.
-    if (rows.length >= 6 || used + (clues.facts?.length ?? 0) >= mostLines)
-      if (added.length >= 2) break;
+    const isFull = rows.length >= mostSteps || used + (clues.facts?.length ?? 0) >= mostLines;
+    if (isFull && added.length >= 2) break;
     const step = stepOf(story, note, [...keys]);
     const isTold = rows.some(
       (row) =>
@@ -161,7 +166,7 @@ function remarksOn(story: Story, { note, keys, outdates }: Reached): readonly st
     return [`${name} checked ${targetOf(note)} at ${checked}, but it changed before ${name} acted`];
   if (note.kind !== "save" && note.kind !== "snapshot") return [];
   const saved = savedBy(story, note);
-  const lost = [...keys].filter((key) => isField(key) && !saved.some((it) => overlap(it, key)));
+  const lost = [...keys].filter((key) => isField(key) && !covers(story, note, saved, key));
   const what = note.kind === "save" ? "saves" : "puts into its snapshots";
   return saved.length > 0 && lost[0]
     ? [`${nameOf(story, note, lost[0])} is not among what ${name} ${what}`]
