@@ -30,6 +30,7 @@ const slow = [
   // They compile many Go packages, or Go's library for WebAssembly, the race detector or real time.
   "packages/cli/test/suites/{go,go-cache,go-engines,go-fallback,go-habits,go-processes,go-styles}",
   "packages/cli/test/{conformance/go-lab-page,debug/delve}",
+  "packages/cli/test/{reduce/lines-elsewhere,suites/go-limits}",
   "packages/go/test/bugs",
 ].map((pattern) => `${pattern}.test.ts`);
 
@@ -72,8 +73,11 @@ export default defineConfig({
     // as an error.
     disableConsoleIntercept: true,
     server: { deps: { external: [/\/packages\/\w+\/dist\//, /\/mutants\/.*\.mjs$/] } },
-    // Many tests wait for a command or for real time.
-    maxWorkers: availableParallelism() + 2,
+    // Many tests wait for a command or for real time. Projects would inherit this number, whatever
+    // the command line says.
+    ...(!process.argv.some((word) => word.startsWith("--maxWorkers")) && {
+      maxWorkers: availableParallelism() + 2,
+    }),
     testTimeout: 60_000,
     hookTimeout: 60_000,
   },
