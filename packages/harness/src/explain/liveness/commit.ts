@@ -7,7 +7,7 @@ import { fieldOf, numberOf, type TracedCall } from "../packets.ts";
 import { duration, entriesOnlyUpTo, stepAt } from "../texts.ts";
 import { acknowledgedFacts } from "../violations/commits.ts";
 import { restartedWith } from "../violations/restarts.ts";
-import { doubtsAbout, type Exchange, exchangesOf, nextIndexOf, stateFacts } from "./replication.ts";
+import { doubtsAbout, type Exchange, exchangesOf, nextIndexOf, stateFacts } from "./exchanges.ts";
 import { type Finding, type Leadership, type Standstill, usualDelayMs } from "./standstill.ts";
 
 /**
