@@ -45,11 +45,28 @@ export function changes(story: Story, at: Note, key: Key): boolean {
  * Reports whether a field should survive a restart: the persistent state of Figure 2, and what the
  * commands of a service assign. Its handlers assign tables such as that of waiting requests.
  */
-export function isDurable(story: Story, at: Note, key: Key): boolean {
+function isDurable(story: Story, at: Note, key: Key): boolean {
   const sets = historyOf(story, at, key).slice(-50).filter(isLasting);
   if (sets[0]?.owner === "raft") return /term|vote\w*for|log|entries|includ|snap|base/i.test(key);
   const occasions = sets.map((note) => story.occasionOf(note)?.kind);
   return occasions.includes("apply") && !occasions.includes("handle");
+}
+
+/**
+ * Reports whether some keys name a field, a part of it or what holds it. `Server.shards` holds
+ * `Shard.seen` if an assignment to the former has also written `Shard.*`.
+ */
+export function covers(story: Story, at: Note, keys: readonly Key[], key: Key): boolean {
+  const names = new Set([key]);
+  // The loop visits what it adds.
+  for (const name of names) {
+    if (keys.some((each) => overlap(each, name))) return true;
+    const sets = name.endsWith("*") ? [] : historyOf(story, at, name).filter(isLasting);
+    for (const note of sets)
+      for (const each of keysOf(story, note))
+        if (name === key || !each.endsWith("*")) names.add(each);
+  }
+  return false;
 }
 
 const mostWriters = 3;
