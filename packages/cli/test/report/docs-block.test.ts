@@ -20,7 +20,3 @@ it("the block in the manual is what its replay command prints", async () => {
 it("the README has the same block", () => {
   expect(blockIn("README.md")).toBe(blockIn("docs/reading-a-failure.md"));
 });
-
-it("the block in the README is that of the manual", () => {
-  expect(blockIn("README.md")).toBe(blockIn("docs/reading-a-failure.md"));
-});

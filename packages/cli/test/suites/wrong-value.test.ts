@@ -5,6 +5,7 @@ import { anyCause } from "../../src/suites/output/causes.ts";
 it.each([
   ["KGoQ2pLKx9", "KGoQ2KGoQ2pLKx9", "twice"],
   ["x 0 1 yx 0 2 y", "x 0 1 yx 0 2 yx 0 2 y", "twice"],
+  ["(two)", "(two)(one)", "other"],
   ["KGoQ2pLKx9", "pLKx9", "missing"],
   ["KGoQ2pLKx9", "", "missing"],
   ["KGoQ2pLKx9", "pLKx9KGoQ2", "order"],

@@ -50,7 +50,7 @@ function differenceOf(expected: string, received: string): Difference {
   while (expected[at] === received[at]) at++;
   const starts = Array.from({ length: 40 }, (_, i) => Math.max(0, at - 20 + i));
   const isRepeated = (part: string) =>
-    occurrences(expected, part) === 1 && occurrences(received, part) > 1;
+    part.length === 5 && occurrences(expected, part) === 1 && occurrences(received, part) > 1;
   return starts.some((start) => isRepeated(received.slice(start, start + 5))) ? "twice" : "other";
 }
 
