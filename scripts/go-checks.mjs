@@ -30,6 +30,13 @@ function expectSilence(command, args, folder, advice) {
 
 const listed = execFileSync("git", ["ls-files", "-z", "*.go"], { cwd: root, encoding: "utf8" });
 const files = listed.split("\0").filter((file) => file !== "");
+// Go does not skip node_modules, so the user's `go test ./...` would compile a file without a module.
+const modules = execFileSync("git", ["ls-files", "*/go.mod"], { cwd: root, encoding: "utf8" });
+const folders = modules.match(/^.*\/(?=go\.mod$)/gm) ?? [];
+for (const file of files.filter((each) => !folders.some((folder) => each.startsWith(folder)))) {
+  process.stderr.write(`${file} needs a go.mod in a folder above it\n`);
+  process.exitCode = 1;
+}
 const goRoot = execFileSync("go", ["env", "GOROOT"], { encoding: "utf8" }).trim();
 expectSilence(join(goRoot, "bin", "gofmt"), ["-l", ...files], ".", "run gofmt -w on");
 // Each program of packages/go is a module. The other fixtures have faults on purpose.

@@ -51,7 +51,7 @@ export async function findLines(trials: Trials, tested: Tested): Promise<Reducti
   const isOwn = (line: Line) =>
     isInModule(line) && !isTester(line) && !/_test\.go$/.test(line.file);
   const setting = { trials, base, isLab, isTester, virtualMs: trials.first.virtualMs };
-  const best = switches && (await searchLines(switches, setting, isOwn));
+  const best = switches?.count ? await searchLines(switches, setting, isOwn) : undefined;
   const isShown = (line: Line) =>
     isTester(line)
       ? line.file.endsWith("_test.go")

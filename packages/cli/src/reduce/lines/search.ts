@@ -1,6 +1,6 @@
 // Searches for the fewest lines at which goroutines must be late for most runs to fail.
 import type { SwitchedLine, Switches } from "@raft-stress/go";
-import { neededLines } from "./switches.ts";
+import { linesOfOtherRuns, neededLines } from "./switches.ts";
 import { type Candidate, goodScore, type Setting, tune } from "./tuning.ts";
 
 /** More lines than these explain nothing. */
@@ -35,26 +35,28 @@ export async function searchLines(
 
   trials.stage = "making the last lines slow";
   const [last, ...earlier] = switches.lines;
-  if (last === undefined) return undefined;
-  await attempt([last], tries);
+  if (last !== undefined) await attempt([last], tries);
   const others = [...earlier.filter(isOwn), ...earlier.filter((line) => !isOwn(line))];
   for (const line of others.slice(0, recentLines)) await attempt([line], tries);
   if ((best?.score ?? 0) >= goodScore) return best;
 
   // In a long run, each switch that is left out changes all that follows, so that leaving out lines
   // takes many seeds. Trying each line alone is quicker there.
-  const scan = async () => {
+  const scan = async (lines: readonly SwitchedLine[]) => {
     trials.stage = "making one line slow at a time";
-    for (const line of others.slice(recentLines, mostScanned))
+    for (const line of lines.slice(0, mostScanned))
       if (await attempt([line], Math.ceil(tries / 3), 2)) await attempt([line], tries);
   };
-  if (setting.isLab) await scan();
+  if (setting.isLab) await scan(others.slice(recentLines));
   if (earlier.length > 0 && (best?.score ?? 0) < goodScore && !trials.isSearchOver) {
     trials.stage = "leaving out lines";
     const needed = await neededLines(trials, base, switches, tries);
     trials.stage = "making the remaining lines slow";
     if (needed.length > 0 && needed.length <= mostLines) await attempt(needed, tries);
   }
-  if (!setting.isLab && (best?.score ?? 0) < goodScore) await scan();
+  if (setting.isLab || (best?.score ?? 0) >= goodScore) return best;
+  await scan(others.slice(recentLines));
+  // The failed run may have come to its state by a detour, such as the choice of a select.
+  if ((best?.score ?? 0) < goodScore) await scan(await linesOfOtherRuns(trials, base, switches));
   return best;
 }

@@ -1,6 +1,6 @@
 // Finds the switches of a schedule that one failed run needs.
 import type { Switches } from "@raft-stress/go";
-import type { Variation } from "@raft-stress/go/variation";
+import { isLine, type Variation } from "@raft-stress/go/variation";
 import { shrink, type Trials } from "../trials.ts";
 
 /**
@@ -48,4 +48,20 @@ export async function neededLines(
   const { kept, ...last } = await shrink(trials, all, { variationOf, seed, tries, noun: "lines" });
   const listed = await neededSwitches(trials, variationOf(kept), last.seed);
   return listed?.lines.length ? listed.lines : kept;
+}
+
+const otherRuns = 12;
+
+/** Returns the lines at which new runs switch, except those of the failed run. */
+export async function linesOfOtherRuns(
+  trials: Trials,
+  base: Variation,
+  { lines: known }: Switches,
+): Promise<Switches["lines"]> {
+  const variation = { ...base, schedules: "points,starts", probe: { isListed: true } };
+  const lines = [...known];
+  for (const seed of trials.newSeeds(otherRuns))
+    for (const line of (await trials.run(variation, seed))?.switches?.lines ?? [])
+      if (!lines.some((each) => isLine(each, line))) lines.push(line);
+  return lines.slice(known.length);
 }
