@@ -442,5 +442,7 @@ it("accepts a log that begins with a committed entry at index 1", () => {
     Int32Array.of(1, 2, endOf(0, 1), 2, 0, 1, 1, prevLogTerm, 1, 0);
   const elected = [...cluster(), ...election.slice(0, -1)];
   expect(findings([...elected, heartbeat(0)]).found).toEqual([]);
+  const counting = appends({ id: 2, from: 0, to: 1, term: 1 }, [], 1);
+  expect(findings([...elected, counting]).found).toEqual([]);
   expect(findings([...elected, heartbeat(1)]).found).toEqual([expect.stringMatching(/^Durable Q/)]);
 });

@@ -33,8 +33,9 @@ export class LeaderCommits {
   readonly #replicated: number[] = [];
   /** Whether indices begin at 0. Requests have index -1 for an empty log then. */
   #beginsAtZero = false;
-  /** 1 if LeaderCommit is the number of committed entries, in a log whose indices begin at 0. */
+  /** 1 if LeaderCommit is the number of committed entries, from index 0 on. */
   #shift: 0 | 1 | undefined;
+  #isFirst = true;
 
   constructor(servers: number, report: ViolationReport) {
     this.#servers = servers;
@@ -54,6 +55,9 @@ export class LeaderCommits {
     this.#beginsAtZero ||= index < 0;
     // Some logs begin with an entry without a term at index 1, which counts as committed.
     if (index === 1 && request.logTerm <= 0) this.#committed = Math.max(this.#committed, 1);
+    // Others count the entry at index 0, so that LeaderCommit is 1 before there is any command.
+    if (this.#isFirst && index === 0 && terms?.length === 0 && commit === 1) this.#shift = 1;
+    this.#isFirst = false;
     // Known terms stay valid, because a leader only appends to its log.
     const first = Math.max(0, leader.terms.length - index - 1);
     for (let i = first; i < (terms?.length ?? 0); i++) leader.terms[index + 1 + i] = terms![i]!;

@@ -61,6 +61,8 @@ export class ImpliedLogs {
   #accepted = 0;
   /** False after an entry without a command: env.apply() then has other indices than messages. */
   #hasOneNumbering = true;
+  /** 1 if leaderCommit counts an entry at index 0. The first request shows that. */
+  #commitShift: number | undefined;
   /** The event from which the trace of a Go test lacks messages, or has those of killed servers. */
   #completeUntil = Number.POSITIVE_INFINITY;
 
@@ -189,7 +191,8 @@ export class ImpliedLogs {
     if (end.lastTerm === term) this.#extend(own, call, "sent");
     const leaderCommit = this.#history.indexIn(call, "leaderCommit") ?? 0;
     // If the first entry has index 0, leaderCommit may be the number of committed entries.
-    if (leaderCommit - this.#history.indexShift <= own.committed) return;
+    this.#commitShift ??= end.lastIndex === 0 && leaderCommit === 1 ? 1 : this.#history.indexShift;
+    if (leaderCommit - this.#commitShift <= own.committed) return;
     const sent = numberOf(call.sent, "leaderCommit");
     const text = `sent leaderCommit ${sent}${this.#uncommitted(own, leaderCommit)}`;
     this.#mistakes.push({ ...stepAt(call.sent, text), request: call });

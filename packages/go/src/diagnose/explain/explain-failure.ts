@@ -17,9 +17,10 @@ import { divergence, erasedSnapshot } from "./damage.ts";
 import { explainMessages } from "./messages.ts";
 import { labelOf } from "./raft.ts";
 import { cluesFor } from "./starts.ts";
-import { covers, savedBy } from "./state.ts";
+import { covers, isLasting, keysOf, savedBy } from "./state.ts";
 import { linesOf, nameOf, stepOf, targetOf } from "./steps.ts";
 import { frameOf, groupOf, isSame, Story } from "./story.ts";
+import { lengthOf } from "./values.ts";
 import { goBack, type Reached, type WayBack } from "./way-back.ts";
 
 /** A block has room for so many lines of facts and steps. A longer step takes two. */
@@ -83,10 +84,18 @@ function explained(evidence: Evidence, complaint: Complaint, output: string): Ru
     return field === undefined || isRead(`${type}.${field}`);
   });
   // What a save lacks matters only for the fields that a restart has lost.
-  const lost = added.flatMap(({ note, keys }) => (note.kind === "boot" ? [...keys] : []));
+  const lost = added.flatMap(({ note, keys }) => {
+    if (note.kind !== "boot") return [];
+    const filled = story
+      .wayFrom(note)
+      .filter(isLasting)
+      .filter(({ value }) => lengthOf(value) !== 0);
+    const restored = filled.flatMap((each) => keysOf(story, each));
+    return [...keys].filter((key) => isField(key) && !covers(story, note, restored, key));
+  });
   const saves = [...way.reached.values()].filter(({ keys }) => lost.some((key) => keys.has(key)));
   const remarked = [...added.filter(({ outdates }) => outdates), ...saves];
-  const remarks = remarked.flatMap((each) => remarksOn(story, each));
+  const remarks = remarked.flatMap((each) => remarksOn(story, each, lost));
   const facts = [...(clues.facts ?? []), ...remarks.slice(0, 1), ...complaints];
   if (!clues.sentence && facts.length + steps.length === 0) return failure;
   const { place: reported, ...rest } = failure;
@@ -159,18 +168,17 @@ function chosen(story: Story, clues: Clues, { reached, telling }: WayBack) {
 }
 
 /** Returns what is odd about a note on the way back. */
-function remarksOn(story: Story, { note, keys, outdates }: Reached): readonly string[] {
+function remarksOn(story: Story, { note, keys, outdates }: Reached, lost: readonly Key[]) {
   const name = story.name(note.server);
   const checked = outdates && lineOf(frameOf(outdates)!);
   if (outdates && note.kind === "set")
     return [`${name} checked ${targetOf(note)} at ${checked}, but it changed before ${name} acted`];
   if (note.kind !== "save" && note.kind !== "snapshot") return [];
   const saved = savedBy(story, note);
-  const lost = [...keys].filter((key) => isField(key) && !covers(story, note, saved, key));
+  const key = lost.find((each) => keys.has(each) && !covers(story, note, saved, each));
   const what = note.kind === "save" ? "saves" : "puts into its snapshots";
-  return saved.length > 0 && lost[0]
-    ? [`${nameOf(story, note, lost[0])} is not among what ${name} ${what}`]
-    : [];
+  if (saved.length === 0 || key === undefined) return [];
+  return [`${nameOf(story, note, key)} is not among what ${name} ${what}`];
 }
 
 /** Returns the goroutines of each process whose stacks are in a text. */

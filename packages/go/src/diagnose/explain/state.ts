@@ -61,7 +61,9 @@ export function covers(story: Story, at: Note, keys: readonly Key[], key: Key): 
   // The loop visits what it adds.
   for (const name of names) {
     if (keys.some((each) => overlap(each, name))) return true;
-    const sets = name.endsWith("*") ? [] : historyOf(story, at, name).filter(isLasting);
+    const sets = name.endsWith("*")
+      ? []
+      : historyOf(story, story.of(at.server).at(-1)!, name).filter(isLasting);
     for (const note of sets)
       for (const each of keysOf(story, note))
         if (name === key || !each.endsWith("*")) names.add(each);
@@ -153,9 +155,11 @@ export function lately(story: Story, note: Note): readonly Note[] {
 
 /** Returns the fields that go into the arguments of a call of `Save` or `Snapshot`. */
 export function savedBy(story: Story, note: Note<"save" | "snapshot">): readonly Key[] {
-  const isArgument = (key: Key) => /^(?:Save\w*\$0|Snapshot\$1)$/.test(key);
+  const isArgument = (key: Key) => /^(?:Save\w*\$\d|Snapshot\$1)$/.test(key);
   const sites = framesOf(note).flatMap((frame) => story.code.at(frame));
-  const keys = new Set(sites.find(({ writes }) => writes?.some(isArgument))?.reads);
+  const keys = new Set(
+    sites.flatMap(({ writes, reads }) => (writes?.some(isArgument) ? reads : [])),
+  );
   // The loop visits what it adds.
   for (const key of keys)
     if (isPassing(key) || key.includes("$"))
