@@ -15,35 +15,48 @@ const compileMs = 240_000;
 
 /** Faults, a test that can expose each, and the first run that does. If not, others are tried. */
 const bugs = [
-  { name: "late-arguments", test: "TestRejoin2B", run: 4 },
-  { name: "stale-votes", test: "TestManyElections2A", run: 39 },
+  { name: "late-arguments", test: "TestRejoin2B", run: 10 },
+  { name: "stale-votes", test: "TestManyElections2A", run: 15 },
   { name: "locked-apply", test: "TestSnapshotBasic2D", run: 1 },
   { name: "early-index", test: "TestConcurrentStarts2B", run: 1 },
-  { name: "old-replies", test: "TestSnapshotInstallUnreliable2D", run: 22 },
-  { name: "late-refusals", test: "TestSnapshotInstallUnreliable2D", run: 71 },
+  { name: "old-replies", test: "TestSnapshotInstallUnreliable2D", run: 6 },
+  { name: "late-refusals", test: "TestSnapshotInstallUnreliable2D", run: 14 },
   { name: "no-back-up", test: "TestFailAgree2B", run: 1 },
   { name: "unsaved-term", test: "TestCandidateRestarts2C", run: 1 },
   { name: "longer-log", test: "TestRejoin2B", run: 1 },
   { name: "two-votes", test: "TestManyElections2A", run: 1 },
 ];
 
+/** Compiles a package. `with` returns its runner for a fault: each reads the variables once. */
+async function runnersOf(directory: string) {
+  const tests = await compileTests({ directory, tags: undefined });
+  const runners = new Map<string, GoRunner>();
+  return {
+    with(bug: string): GoRunner {
+      process.env.BUG = bug;
+      // In virtual time: the longest test takes 67 s, and a deadlock lasts until the timeout.
+      if (!runners.has(bug))
+        runners.set(bug, new GoRunner({ tests, directory, workers: 1, timeoutMs: 90_000 }));
+      return runners.get(bug)!;
+    },
+    close: () => Promise.all([...runners.values()].map((runner) => runner.close())),
+  };
+}
+
 describe.runIf(has("go"))("a Go lab with a mistake", { timeout: compileMs }, () => {
   const scratch = mkdtempSync(join(tmpdir(), "go-bugs-"));
-  let runner: GoRunner;
+  let runners: Awaited<ReturnType<typeof runnersOf>>;
 
   beforeAll(async () => {
-    const directory = join(faultyLab(), "raft");
-    const tests = await compileTests({ directory, tags: undefined });
-    // In virtual time: the longest test takes 67 s, and a deadlock lasts until the timeout.
-    runner = new GoRunner({ tests, directory, workers: 1, timeoutMs: 90_000 });
+    runners = await runnersOf(join(faultyLab(), "raft"));
   }, compileMs);
   afterAll(async () => {
-    await runner?.close();
+    await runners?.close();
     rmSync(scratch, { recursive: true, force: true });
   });
 
   async function fails(test: string, bug: string, run: number): Promise<boolean> {
-    process.env.BUG = bug;
+    const runner = runners.with(bug);
     const seed = run.toString(16).padStart(16, "5eed");
     const outputFile = join(scratch, "output");
     // Uses the four gentle and the four harsh schedules in turn.
@@ -59,7 +72,7 @@ describe.runIf(has("go"))("a Go lab with a mistake", { timeout: compileMs }, () 
   });
 
   it("is explained by the votes that a leader has received", async () => {
-    process.env.BUG = "stale-votes";
+    const runner = runners.with("stale-votes");
     const outputFile = join(scratch, "output");
     for (let run = 0; run < maxRuns; run++) {
       const seed = run.toString(16).padStart(16, "5eed");
@@ -83,7 +96,7 @@ describe.runIf(has("go"))("a Go lab with a mistake", { timeout: compileMs }, () 
   });
 
   it("has no contradictions without a mistake, although goroutines are late", async () => {
-    process.env.BUG = "none";
+    const runner = runners.with("none");
     const outputFile = join(scratch, "output");
     for (const test of ["TestPersist12C", "TestSnapshotBasic2D"])
       for (const seed of ["5eed000000000001", "5eed000000000002"]) {
@@ -106,11 +119,9 @@ it.runIf(has("go"))(
   "checks a lab without go.mod, with other names than the paper's",
   async () => {
     const scratch = mkdtempSync(join(tmpdir(), "go-old-"));
-    const directory = writeOldLab(scratch);
-    const tests = await compileTests({ directory, tags: undefined });
-    const runner = new GoRunner({ tests, directory, workers: 1, timeoutMs: 90_000 });
+    const runners = await runnersOf(writeOldLab(scratch));
     try {
-      process.env.BUG = "two-votes";
+      let runner = runners.with("two-votes");
       const job = { test: "TestManyElections2A", seed: "5eed000000000000", isHarsh: false };
       const outputFile = join(scratch, "output");
       let found = await runner.run({ ...job, outputFile });
@@ -123,10 +134,10 @@ it.runIf(has("go"))(
         });
       expect(found.violation?.property).toBe("One Vote per Term");
       expect(found.unreadable).toEqual([]);
-      process.env.BUG = "invalid-votes";
+      runner = runners.with("invalid-votes");
       const invalid = await runner.run({ ...job, outputFile: join(scratch, "output") });
       expect(invalid.violation?.property).toBe("Election Quorum");
-      process.env.BUG = "none";
+      runner = runners.with("none");
       const passed = await runner.run({
         ...job,
         test: "TestBackup2B",
@@ -134,7 +145,7 @@ it.runIf(has("go"))(
       });
       expect(passed.exitCode).toBe(0);
     } finally {
-      await runner.close();
+      await runners.close();
       rmSync(scratch, { recursive: true, force: true });
     }
   },
