@@ -6,7 +6,7 @@ import { lineOf } from "../output/frames.ts";
 import { type Clues, type Evidence, from, keysIn, near, together } from "./clues.ts";
 import { aboutLogs, labelOf } from "./raft.ts";
 import { isLasting, keysOf, lately, skipsAmong } from "./state.ts";
-import { framesOf, groupOf, isOfRaft, methodOf, type Rpc, type Story } from "./story.ts";
+import { frameOf, framesOf, groupOf, isOfRaft, methodOf, type Rpc, type Story } from "./story.ts";
 import { fieldsOf, seconds } from "./values.ts";
 
 type Part = NonNullable<Explanation["stalled"]>["part"];
@@ -74,8 +74,10 @@ export function silence(story: Story, steps: readonly Note[]): Clues {
     .ofGoroutine(go)
     .findLast((note) => note.position < campaign.position && senders.has(note.goroutine));
   const time = seconds(campaign.atMs - last.atMs);
-  const text = `${story.name(last.server)} began to wait, and sent no AppendEntries for ${time}`;
-  return wait?.kind === "wait" && wait.position > go.position ? from(wait, [], 1, text) : {};
+  if (wait?.kind !== "wait" || wait.position < go.position || !frameOf(wait)) return {};
+  const name = story.name(last.server);
+  const fact = `${name} waited at ${lineOf(frameOf(wait)!)}, and sent no AppendEntries for ${time}`;
+  return together({ facts: [fact] }, from(wait, [], 3, `${name} began to wait`));
 }
 
 /** Counts the requests of Raft by the line that has decided to send them. */

@@ -164,5 +164,5 @@ export function savedBy(story: Story, note: Note<"save" | "snapshot">): readonly
   for (const key of keys)
     if (isPassing(key) || key.includes("$"))
       for (const read of story.code.readsFor(key)) keys.add(read);
-  return [...keys].filter((key) => isField(key) && !isPassing(key));
+  return [...keys].filter((key) => isField(key) && !isPassing(key) && !overlap(key, "Persister.*"));
 }

@@ -44,7 +44,9 @@ export function linesOf(story: Story, note: Note, keys: readonly Key[]): readonl
   // These are noted within the function that was called.
   if (note.kind === "snapshot" || note.kind === "start")
     return framesOf(note).slice(framesOf(note).length > 1 ? 1 : 0);
-  const [{ key, origin } = {}] = ("message" in note ? keys.filter(isPassing) : [])
+  const [{ key, origin } = {}] = (
+    "message" in note ? keys.filter((it) => isPassing(it) && !it.endsWith("*")) : []
+  )
     .map((key) => ({ key, origin: originOfPassing(story, note, key) }))
     .toSorted((a, b) => (b.origin?.position ?? 0) - (a.origin?.position ?? 0));
   if (origin?.kind === "set" || origin?.kind === "make") {
