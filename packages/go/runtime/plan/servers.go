@@ -54,6 +54,8 @@ type instance struct {
 	isBusy, isSaving bool
 	// The index that its service has reached, and that of the last command that it delivered.
 	applied, delivered int
+	// A note on what its service began with, until that gets its first message.
+	origin string
 }
 
 func isClosed(channel chan struct{}) bool {

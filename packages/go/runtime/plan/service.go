@@ -28,11 +28,16 @@ const firstCommand = 101
 // a Raft may repeat commands, and need not repeat those from before its crash.
 func (c *cluster) isStrict() bool { return c.snapshotEvery > 0 && !c.IgnoresOldCommands }
 
+const originNote = "\nplan note: at its last start, S%d had %s in its Persister"
+
 // restore gives the service of a new instance the persisted snapshot.
 func (c *cluster) restore(in *instance) {
 	snapshot := c.ReadSnapshot(in.own)
 	if index, ok := c.indexOf[string(snapshot)]; ok {
 		in.applied = index
+		in.origin = fmt.Sprintf(originNote, in.id, fmt.Sprint("a snapshot up to index ", index))
+	} else if len(snapshot) == 0 && c.isStrict() && len(c.chosen) > 0 {
+		in.origin = fmt.Sprintf(originNote, in.id, "no snapshot")
 	} else if len(snapshot) > 0 && c.isStrict() {
 		c.fail("S%d has saved a snapshot that no service has taken", in.id)
 	} else if len(snapshot) > 0 {
@@ -83,7 +88,7 @@ func (c *cluster) install(in *instance, m Message) {
 		c.fail("S%d delivered a snapshot with index %d that was taken at index %d",
 			in.id, m.Index, index)
 	default:
-		in.applied, in.known = index, index
+		in.applied, in.known, in.origin = index, index, ""
 	}
 }
 
@@ -93,7 +98,8 @@ func (c *cluster) apply(in *instance, m Message) []byte {
 	switch promised := c.promiseOf(m.Command); {
 	case isClosed(in.crashed), index < 1 && !c.isStrict():
 	case index > in.known+1, index <= in.known && c.isStrict():
-		c.fail("server %d apply out of order, expected index %d, got %d", in.id, in.known+1, index)
+		c.fail("server %d apply out of order, expected index %d, got %d%s",
+			in.id, in.known+1, index, in.origin)
 	case index <= len(c.chosen) && !reflect.DeepEqual(c.chosen[index-1], m.Command):
 		c.fail("S%d applied %.20s at index %d, where another server applied %.20s",
 			in.id, fmt.Sprint(m.Command), index, fmt.Sprint(c.chosen[index-1]))
@@ -104,6 +110,7 @@ func (c *cluster) apply(in *instance, m Message) []byte {
 		if index > len(c.chosen) {
 			c.chosen = append(c.chosen, m.Command)
 		}
+		in.origin = ""
 		if in.applied, in.delivered = index, index; index > in.known {
 			in.known = index
 		}

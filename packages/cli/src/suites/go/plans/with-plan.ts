@@ -34,7 +34,8 @@ export function withPlan<T extends Verdict>(
 
 function failureOfPlan(failure: RunFailure, plan: string, output: string): RunFailure {
   const lines = planLines(plan, output);
-  const notes = [...(failure.notes ?? []), ...planNotes(plan, lines.length)];
+  const own = /^plan note: (.*)$/m.exec(output)?.slice(1) ?? [];
+  const notes = [...(failure.notes ?? []), ...own, ...planNotes(plan, lines.length)];
   const told = { ...failure, plan: lines, ...(notes.length > 0 && { notes }) };
   const reason = /^plan failed: (.*)$/m.exec(output)?.[1];
   if (failure.kind !== "failed" || reason === undefined) return told;
@@ -42,5 +43,6 @@ function failureOfPlan(failure: RunFailure, plan: string, output: string): RunFa
   const server = Number(message?.exec(reason)?.[1]);
   const index = /at index (\d+)/.exec(reason)?.[1];
   const symptom = kind && { kind, server, ...(index && { index: Number(index) }) };
-  return { ...told, cause, reason, ...(symptom && { symptom }) };
+  // The test has failed in code of raft-stress, which says nothing to the user.
+  return { ...told, sites: [], cause, reason, ...(symptom && { symptom }) };
 }
