@@ -7,6 +7,8 @@ import { spaceTimeDiagram } from "./space-time-diagram.ts";
 interface Row {
   readonly text: string;
   readonly place?: string | undefined;
+  /** The line that has called that of `place`. It is shown beside a second line of the text. */
+  readonly caller?: string | undefined;
   /** The code at that place, if the line is proven. */
   readonly below?: string | undefined;
 }
@@ -32,8 +34,20 @@ export function cut(source: string, width: number): string {
 const narrowestText = 34;
 const gap = "  ";
 
+/** Returns `from line 270`, or the whole place if the caller is in another file. */
+function callerText({ place = "", caller }: Omit<Row, "text">): string {
+  if (caller === undefined) return "";
+  const isInSameFile = caller.startsWith(place.replace(/\d+$/, ""));
+  return `from ${isInSameFile ? caller.replace(/.*:/, "line ") : caller}`;
+}
+
 const placesWidth = (rows: readonly Row[]) =>
-  Math.max(0, ...rows.map(({ place }) => (place ? gap.length + place.length : 0)));
+  Math.max(
+    0,
+    ...rows.map((row) =>
+      row.place ? gap.length + Math.max(row.place.length, callerText(row).length) : 0,
+    ),
+  );
 
 /** Returns the lines of each row, with the places in a column at the right if there is room. */
 export function rowLines(rows: readonly Row[], width: number): readonly (readonly string[])[] {
@@ -43,13 +57,16 @@ export function rowLines(rows: readonly Row[], width: number): readonly (readonl
   const column = Math.max(
     ...texts.flatMap((lines, i) => (rows[i]!.place ? lines.map(({ length }) => length) : [])),
   );
-  return rows.map(({ place, below }, i) => {
+  return rows.map(({ place, caller, below }, i) => {
     const [first, ...others] = texts[i]!;
     const code = below ? [cut(below, width)] : [];
     if (place === undefined) return [first!, ...others, ...code];
-    return hasColumn
-      ? [`${first!.padEnd(column)}${gap}${place}`, ...others, ...code]
-      : [first!, ...others, `  ${place}`, ...code];
+    if (!hasColumn) return [first!, ...others, `  ${place}`, ...code];
+    const places = caller && others.length > 0 ? [place, callerText({ place, caller })] : [place];
+    const lines = [first!, ...others].map((line, at) =>
+      at < places.length ? `${line.padEnd(column)}${gap}${places[at]}` : line,
+    );
+    return [...lines, ...code];
   });
 }
 
@@ -65,10 +82,10 @@ export function stepLines(
   remark: string,
   sources: Readonly<Record<string, string>> = {},
 ): readonly string[] {
-  const rows = steps.map(({ text, place, isCause }) => {
+  const rows = steps.map(({ text, place, caller, isCause }) => {
     const source = isCause && place ? sources[place] : undefined;
-    if (source !== undefined) return { text, place, below: `^ cause: ${source}` };
-    return { text: isCause ? `${text}  <-\u00a0cause` : text, place };
+    if (source !== undefined) return { text, place, caller, below: `^ cause: ${source}` };
+    return { text: isCause ? `${text}  <-\u00a0cause` : text, place, caller };
   });
   const numbers = padded(steps.map(({ event }) => `#${event}`));
   const times = padded(steps.map(({ atMs }) => seconds(atMs)));

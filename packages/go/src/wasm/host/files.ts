@@ -59,7 +59,7 @@ export class Files {
 export function makeFs(
   files: Files,
   later: (callback: () => void) => void,
-  print: (bytes: Uint8Array) => void,
+  print: (file: number, bytes: Uint8Array) => void,
 ): object {
   const call = (name: string, args: unknown[]): void => {
     const callback = args.pop() as (error: unknown, result?: unknown) => void;
@@ -75,7 +75,7 @@ export function makeFs(
     later(() => callback(failure, result));
   };
   return new Proxy(
-    { constants, writeSync: (_file: number, bytes: Uint8Array) => print(bytes) },
+    { constants, writeSync: print },
     {
       get: (target, name) =>
         Reflect.get(target, name) ?? ((...args: unknown[]) => call(String(name), args)),

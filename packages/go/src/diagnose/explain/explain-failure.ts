@@ -1,0 +1,185 @@
+// Explains the failure of a lab from its trace, its notes and its stacks. The complaint of the test
+// says where to begin; way-back.ts chooses the events from there.
+import { basename } from "node:path";
+import { isTesterFile } from "../../build/tester-files.ts";
+import { isField, type Key, overlap } from "../../notes/code.ts";
+import { type Note, parseNotes } from "../../notes/notes.ts";
+import type { GoRun } from "../../run/runner.ts";
+import { goPanicAt, hasFailed } from "../output/failure.ts";
+import { lineOf } from "../output/frames.ts";
+import { type Goroutine, parseGoroutines } from "../output/goroutines.ts";
+import { processStacks } from "../output/processes.ts";
+import type { RunFailure, TimedVerdict } from "../verdict.ts";
+import { siteFor } from "./causes.ts";
+import { type Clues, type Evidence, together } from "./clues.ts";
+import { type Complaint, complaintOf } from "./complaints.ts";
+import { divergence, erasedSnapshot } from "./damage.ts";
+import { explainMessages } from "./messages.ts";
+import { labelOf } from "./raft.ts";
+import { cluesFor } from "./starts.ts";
+import { savedBy } from "./state.ts";
+import { nameOf, stepOf, targetOf } from "./steps.ts";
+import { frameOf, groupOf, isSame, Story } from "./story.ts";
+import { goBack, type Reached, type WayBack } from "./way-back.ts";
+
+/** A block has room for so many lines of facts and steps. A longer step takes two. */
+const mostLines = 8;
+const shortStep = 48;
+
+/**
+ * `run` may lack notes. `output` is all that it has printed. `usualStacks` are those of a run of
+ * the same test that passes.
+ */
+export function explainFailure(
+  verdict: TimedVerdict,
+  run: Pick<GoRun, "notes" | "stacks" | "entries" | "unreadable">,
+  output: string,
+  usualStacks?: string,
+): TimedVerdict {
+  const result = explainMessages(verdict, run.entries ?? [], !run.unreadable?.length);
+  const { failure } = result;
+  if (failure === undefined || failure.kind === "race") return result;
+  const processes = goroutinesOf(run.stacks ?? output);
+  const labels = processes.flat().flatMap(({ server }) => (server ? [server] : []));
+  // A run goes on for a moment after its violation.
+  const last = failure.kind === "violation" ? failure.evidence?.at(-1)?.event : undefined;
+  const notes = parseNotes(run.notes ?? "").filter(({ event }) => !last || event < last);
+  const evidence = {
+    failure,
+    story: new Story(notes, labels),
+    entries: run.entries ?? [],
+    crash: crashIn(output, failure.kind === "panic"),
+    processes,
+    usual: usualStacks === undefined ? undefined : goroutinesOf(usualStacks).flat(),
+  };
+  return { ...result, failure: explained(evidence, complaintOf(failure, output), output) };
+}
+
+export function explained(evidence: Evidence, complaint: Complaint, output = ""): RunFailure {
+  const { story, failure } = evidence;
+  const isStandstill = complaint.kind === "noProgress" || complaint.kind === "noAnswer";
+  const follow = (clues: Clues) => goBack(story, clues, isStandstill);
+  const label =
+    failure.explanation || failure.kind === "violation" ? labelOf(evidence, 0) : undefined;
+  story.namedGroup = label && groupOf(label);
+  const seen = cluesFor(complaint, evidence);
+  // These count only if the failed check depends on what they have damaged.
+  const first = follow(seen);
+  const isRead = (key: Key) => keysRead(story, first).some((each) => overlap(each, key));
+  const isOnWay = ({ server }: Note) =>
+    seen.shown?.some(({ note }) => isSame(note.server, server)) ?? false;
+  const isOfState = !isStandstill && failure.kind !== "violation" && first.reached.size > 0;
+  const damage = together(
+    erasedSnapshot(story, isOnWay),
+    isOfState ? divergence(story, isRead) : {},
+  );
+  const clues = together(damage, seen);
+  const way = damage.starts?.length ? follow(clues) : first;
+  const { steps, added } = chosen(story, clues, way);
+  const complaints = [...new Set(output.match(/^labgob error: .*/gm))].filter((line) => {
+    const [, field, type] = /field (\w+) of (\w+)/.exec(line) ?? [];
+    return field === undefined || isRead(`${type}.${field}`);
+  });
+  // What a save lacks matters only for the fields that a restart has lost.
+  const lost = added.flatMap(({ note, keys }) => (note.kind === "boot" ? [...keys] : []));
+  const saves = [...way.reached.values()].filter(({ keys }) => lost.some((key) => keys.has(key)));
+  const remarked = [...added.filter(({ outdates }) => outdates), ...saves];
+  const remarks = remarked.flatMap((each) => remarksOn(story, each));
+  const facts = [...(clues.facts ?? []), ...remarks.slice(0, 1), ...complaints];
+  if (!clues.sentence && facts.length + steps.length === 0) return failure;
+  const { place: reported, reason, statements: [said, ...others] = [reason], ...rest } = failure;
+  const known = failure.explanation ?? { sentence: said!, facts: others };
+  const group = label && story.hasGroups ? `In ${groupOf(label)}, ` : "";
+  // A violation is found where a message is sent, which may be a wrapper or in the tester.
+  const isOfReply = clues.shown?.at(-1)?.note.kind === "answer";
+  const closest =
+    failure.kind === "violation" &&
+    !isOfReply &&
+    added.find((it) => it.note.kind === "set" && !it.outdates);
+  const frame = closest && frameOf(closest.note);
+  const place = frame
+    ? `${lineOf(frame)} (${basename(frame.name)})`
+    : !isTesterFile(reported?.split(":")[0] ?? "") && reported;
+  const explanation = {
+    sentence: group + (clues.sentence ?? known.sentence),
+    facts: [...new Set([...facts, ...(clues.sentence && label ? [] : known.facts)])],
+    steps,
+  };
+  return {
+    ...rest,
+    reason,
+    ...(failure.statements && { statements: failure.statements }),
+    ...(place && { place }),
+    explanation,
+  };
+}
+
+function keysRead(story: Story, { reached }: WayBack): readonly Key[] {
+  const all = [...reached.values()];
+  return all
+    .flatMap(({ note, keys }) => [...keys, ...(siteFor(story, note, undefined)?.reads ?? [])])
+    .filter(isField);
+}
+
+/** Returns the steps of the clues and of the most telling notes, which are `added`, in order. */
+function chosen(story: Story, clues: Clues, { reached, telling }: WayBack) {
+  const shown = [...new Map(clues.shown?.map((each) => [each.note, each])).values()];
+  const rows = [
+    ...(clues.steps ?? []).map((step) => ({ step, position: Infinity })),
+    ...shown.map(({ note, keys = [], text }) => ({
+      step: stepOf(story, note, [...keys, ...(reached.get(note)?.keys ?? [])], text),
+      position: note.position,
+    })),
+  ];
+  const added: Reached[] = [];
+  for (const each of telling) {
+    const { note, keys } = each;
+    const used = rows.reduce((sum, { step }) => sum + (step.text.length > shortStep ? 2 : 1), 0);
+    // The clues must not take all the room.
+    if (rows.length >= 6 || used + (clues.facts?.length ?? 0) >= mostLines)
+      if (added.length >= 2) break;
+    const step = stepOf(story, note, [...keys]);
+    const isTold = rows.some(
+      (row) =>
+        row.step.text === step.text ||
+        (note.kind === "set" && note.owner === "local" && row.step.place === step.place),
+    );
+    if (isTold || shown.some((it) => it.note === note)) continue;
+    rows.push({ step, position: note.position });
+    added.push(each);
+  }
+  // The note of a message comes before its event.
+  rows.sort((a, b) => a.step.atMs - b.step.atMs || a.position - b.position);
+  return { steps: rows.map(({ step }) => step), added };
+}
+
+/** Returns what is odd about a note on the way back. */
+function remarksOn(story: Story, { note, keys, outdates }: Reached): readonly string[] {
+  const name = story.name(note.server);
+  const checked = outdates && lineOf(frameOf(outdates)!);
+  if (outdates && note.kind === "set")
+    return [`${name} checked ${targetOf(note)} at ${checked}, but it changed before ${name} acted`];
+  if (note.kind !== "save" && note.kind !== "snapshot") return [];
+  const saved = savedBy(story, note);
+  const lost = [...keys].filter((key) => isField(key) && !saved.some((it) => overlap(it, key)));
+  const what = note.kind === "save" ? "saves" : "puts into its snapshots";
+  return saved.length > 0 && lost[0]
+    ? [`${nameOf(story, note, lost[0])} is not among what ${name} ${what}`]
+    : [];
+}
+
+/** Returns the goroutines of each process whose stacks are in a text. */
+function goroutinesOf(text: string): readonly (readonly Goroutine[])[] {
+  const all = processStacks(text).filter(({ kind }) => kind === "STACKS");
+  return [all[0]?.before ?? text, ...all.map((each) => each.text)].map(parseGoroutines);
+}
+
+/** Returns the process and the goroutine that has panicked or called log.Fatal. */
+function crashIn(output: string, hasPanicked: boolean): readonly [number, Goroutine] | undefined {
+  const crash = processStacks(output).find(
+    ({ kind, before }) => kind !== "STACKS" && !hasFailed(before),
+  );
+  const text = crash?.text ?? (hasPanicked ? output.slice(goPanicAt(output)) : "");
+  const [goroutine] = parseGoroutines(text);
+  return goroutine && [crash?.process ?? 0, goroutine];
+}
