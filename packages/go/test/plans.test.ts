@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
+  asTaken,
   BadPlan,
   formatPlan,
   meanings,
@@ -104,6 +105,12 @@ describe("smaller plans", () => {
         if (test !== "TestEqualHalves2X") expect(Number(size) % 2).toBe(1);
       }
     });
+  });
+
+  it("name the winners of a run's elections, and end where it did", () => {
+    const output = "=== PLAN 0.000 s: step 2, elect:all\n=== PLAN S1 leads\n";
+    const steps = asTaken(parsePlan("servers:3 elect:all heal"), output);
+    expect(formatPlan(steps)).toBe("servers:3 elect:1");
   });
 
   it("join equal steps and have fewer commands", () => {

@@ -63,7 +63,9 @@ func (c *cluster) agree(majority []*server) (leader state) {
 		if behind = c.without(commands, majority); len(behind) == 0 {
 			return true
 		}
-		now := newest(c.leaders())
+		leaders := c.leaders()
+		c.disconnectCandidates(majority, leaders)
+		now := newest(leaders)
 		if now.instance == nil {
 			return false
 		}
@@ -79,6 +81,21 @@ func (c *cluster) agree(majority []*server) (leader state) {
 		"failed to reach agreement: after %d s without faults, %s applied no new command",
 		progressMs/1000, names(behind))
 	return leader
+}
+
+// disconnectCandidates cuts off the servers outside a majority that do not lead. One that reaches
+// a part of it can get the vote of a server again and again, before that times out itself. The
+// paper does not prevent this.
+func (c *cluster) disconnectCandidates(majority []*server, leaders []state) {
+	kept := append([]*server(nil), majority...)
+	for _, leader := range leaders {
+		kept = append(kept, leader.server)
+	}
+	c.locked(func() {
+		c.mark(&c.cut, func(a, b int) bool {
+			return !contains(kept, c.servers[a]) || !contains(kept, c.servers[b])
+		})
+	})
 }
 
 // without returns the servers that have applied none of these commands.

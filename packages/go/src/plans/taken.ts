@@ -25,10 +25,11 @@ export function takenSteps(steps: readonly Step[], output: string): ReadonlyMap<
   return taken;
 }
 
-/** Returns a plan in which those servers win the elections that have won them in a run. */
-export function withWinners(steps: readonly Step[], output: string): readonly Step[] {
+/** Returns the steps that a run has begun, with the winners of its elections. */
+export function asTaken(steps: readonly Step[], output: string): readonly Step[] {
   const taken = takenSteps(steps, output);
-  return steps.map((step, at) => {
+  const begun = taken.size === 0 ? steps : steps.slice(0, Math.max(...taken.keys()) + 1);
+  return begun.map((step, at) => {
     const winner = taken.get(at)?.winner;
     return winner === undefined ? step : ["elect", winner];
   });

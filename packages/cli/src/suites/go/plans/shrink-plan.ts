@@ -1,12 +1,12 @@
 // Finds a small plan that fails with the same cause, and with many seeds: its replay is to show in
 // a few runs whether a fix works.
 import {
+  asTaken,
   formatPlan,
   parsePlan,
   type Step,
   withFewerServers,
   withSimplerStep,
-  withWinners,
 } from "@raft-stress/go/plans";
 import { leaveOut } from "../../../reduce/leave-out.ts";
 import { proofRuns, type Rate, type Reduction, type Trials } from "../../../reduce/trials.ts";
@@ -27,24 +27,27 @@ const sampleRuns = 8;
 
 export async function shrinkPlan(trials: Trials, plan: string): Promise<Reduction> {
   const first = parsePlan(plan);
-  let best: Failing = { steps: first, seed: trials.job.seed };
-  let rate = await rateOf(trials, first, sampleRuns);
-  if (rate.failed <= rate.runs / 2) {
-    const small = await withOneSeed(trials, best);
+  let best = await rated(trials, { steps: first, seed: trials.job.seed }, sampleRuns);
+  if (!mostlyFails(best.rate)) {
+    // The seed mostly fails again, so this takes one run for each try. What is left often fails
+    // with more seeds, because nothing disturbs it.
+    const small = await rated(trials, await pass(trials, best, failsOnce(trials, 1)), proofRuns);
     // It may fail only with that seed. But a long plan that fails rarely checks no fix either.
-    if (small.rate.failed > 1 || rate.failed < 2) [best, rate] = [small, small.rate];
+    if (small.rate.failed > 1 || best.rate.failed < 2) best = small;
   }
+  const { rate } = best;
   const judge = rate.failed < 2 ? failsOnce(trials, sampleRuns / 2) : failsAsOften(trials, rate);
-  best = await pass(trials, best, judge);
+  const { steps, seed } = await pass(trials, best, judge);
   const isUnfinished = trials.isSearchOver;
-  const { failed, runs } = await rateOf(trials, best.steps, proofRuns);
-  const { length } = best.steps;
+  const { failed, runs } = await rateOf(trials, steps, proofRuns);
+  const { length } = steps;
   const size = `${length} ${length === 1 ? "step" : "steps"}`;
   const sentence =
     `the plan has ${size}${length < first.length ? ` instead of ${first.length}` : ""}` +
-    (runs === 0 ? "" : `, and fails in ${failed} of ${runs} runs with new seeds`);
+    (runs === 0 ? "" : `, and fails in ${failed} of ${runs} runs with new seeds`) +
+    (runs > 0 && failed === 0 ? ": check a fix with the whole test" : "");
   const proof = { sentence, isUnfinished, ...(runs > 0 && { rate: { failed, runs } }) };
-  return { seed: best.seed, variation: { plan: formatPlan(best.steps) }, proof };
+  return { seed, variation: { plan: formatPlan(steps) }, proof };
 }
 
 function rateOf(trials: Trials, steps: Steps, runs: number): Promise<Rate> {
@@ -52,22 +55,25 @@ function rateOf(trials: Trials, steps: Steps, runs: number): Promise<Rate> {
   return trials.count({ plan: formatPlan(steps) }, trials.newSeeds(runs));
 }
 
+const mostlyFails = ({ failed, runs }: Rate) => failed > runs / 2;
+
 /**
- * Shrinks a plan that fails rarely. Its seed mostly fails again, so that takes one run for each
- * try. What is left often fails with more seeds, because nothing disturbs it.
+ * Returns a plan with its rate. With other seeds, other servers win its elections. So the result
+ * names the winners of the failed run, and ends where that did, if it then fails more often.
  */
-async function withOneSeed(trials: Trials, from: Failing): Promise<Failing & { rate: Rate }> {
-  const { steps, seed } = await pass(trials, from, failsOnce(trials, 1));
-  const rate = await rateOf(trials, steps, 2 * sampleRuns);
-  // With other seeds, other servers win the elections, unless the plan names the winners.
-  const { output = "" } = (await trials.run({ plan: formatPlan(steps) }, seed)) ?? {};
-  const named = withWinners(steps, output);
-  if (rate.failed > rate.runs / 2 || formatPlan(named) === formatPlan(steps))
-    return { steps, seed, rate };
-  const better = await rateOf(trials, named, 2 * sampleRuns);
-  return better.failed > rate.failed
-    ? { steps: named, seed: better.seeds[0]!, rate: better }
-    : { steps, seed, rate };
+async function rated(
+  trials: Trials,
+  own: Failing,
+  runs: number,
+): Promise<Failing & { rate: Rate }> {
+  const plan = formatPlan(own.steps);
+  const rate = await rateOf(trials, own.steps, runs);
+  if (mostlyFails(rate)) return { ...own, rate };
+  const steps = asTaken(own.steps, (await trials.run({ plan }, own.seed))?.output ?? "");
+  if (formatPlan(steps) === plan) return { ...own, rate };
+  const better = await rateOf(trials, steps, runs);
+  if (better.failed <= rate.failed) return { ...own, rate };
+  return { steps, seed: better.seeds[0]!, rate: better };
 }
 
 /** Takes a plan that fails with the last seed that failed, or with one of a few others. */

@@ -36,13 +36,25 @@ function failureOfPlan(failure: RunFailure, plan: string, output: string): RunFa
   const lines = planLines(plan, output);
   const own = /^plan note: (.*)$/m.exec(output)?.slice(1) ?? [];
   const notes = [...(failure.notes ?? []), ...own, ...planNotes(plan, lines.length)];
-  const told = { ...failure, plan: lines, ...(notes.length > 0 && { notes }) };
+  // The last line before a log.Fatal is taken for its message, but the lab may log to a file.
+  const [shown, grouped] = [failure.reason, failure.cause].map((text) =>
+    text.replace(/^=== PLAN .*? in /, "log.Fatal in "),
+  ) as [string, string];
+  // Code of raft-stress says nothing to the user.
+  const sites = failure.sites?.filter(({ place }) => !place.includes("zz_raft_stress")) ?? [];
+  const told = {
+    ...failure,
+    reason: shown,
+    cause: grouped,
+    sites,
+    plan: lines,
+    ...(notes.length > 0 && { notes }),
+  };
   const reason = /^plan failed: (.*)$/m.exec(output)?.[1];
   if (failure.kind !== "failed" || reason === undefined) return told;
   const [message, cause = reason, kind] = causes.find(([pattern]) => pattern.test(reason)) ?? [];
   const server = Number(message?.exec(reason)?.[1]);
   const index = /at index (\d+)/.exec(reason)?.[1];
   const symptom = kind && { kind, server, ...(index && { index: Number(index) }) };
-  // The test has failed in code of raft-stress, which says nothing to the user.
-  return { ...told, sites: [], cause, reason, ...(symptom && { symptom }) };
+  return { ...told, cause, reason, ...(symptom && { symptom }) };
 }
