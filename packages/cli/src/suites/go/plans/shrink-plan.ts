@@ -8,78 +8,95 @@ import {
   withFewerServers,
   withSimplerStep,
 } from "@raft-stress/go/plans";
+import type { ScheduleKind, Variation } from "@raft-stress/go/variation";
 import { leaveOut } from "../../../reduce/leave-out.ts";
 import { proofRuns, type Rate, type Reduction, type Trials } from "../../../reduce/trials.ts";
 
 type Steps = readonly Step[];
 
-/** A plan, and a seed with which it fails. */
-interface Failing {
+/** A plan, and a seed with which it fails or has failed before the last change. */
+interface Candidate {
   readonly steps: Steps;
   readonly seed: string;
+  /** The kind of schedule of all its runs, if it needs one. */
+  readonly schedules?: ScheduleKind;
 }
 
+type Rated = Candidate & { readonly rate: Rate };
+
 /** Returns a seed with which a smaller plan fails, if it fails well enough. */
-type Judge = (steps: Steps, from: Failing) => Promise<string | undefined>;
+type Judge = (smaller: Candidate) => Promise<string | undefined>;
 
 /** The runs with which the rate of a plan is estimated. */
 const sampleRuns = 8;
+/** The schedules that let goroutines of one server overtake each other. */
+const racyKinds: readonly ScheduleKind[] = ["starts", "locks", "stalls"];
 
 export async function shrinkPlan(trials: Trials, plan: string): Promise<Reduction> {
   const first = parsePlan(plan);
-  let best = await rated(trials, { steps: first, seed: trials.job.seed }, sampleRuns);
+  let best = await strengthened(trials, { steps: first, seed: trials.job.seed }, sampleRuns);
   if (!mostlyFails(best.rate)) {
     // The seed mostly fails again, so this takes one run for each try. What is left often fails
     // with more seeds, because nothing disturbs it.
-    const small = await rated(trials, await pass(trials, best, failsOnce(trials, 1)), proofRuns);
+    const lucky = await pass(trials, best, failsOnce(trials, 1));
+    const small = await strengthened(trials, lucky, 2 * sampleRuns);
     // It may fail only with that seed. But a long plan that fails rarely checks no fix either.
     if (small.rate.failed > 1 || best.rate.failed < 2) best = small;
   }
   const { rate } = best;
-  const judge = rate.failed < 2 ? failsOnce(trials, sampleRuns / 2) : failsAsOften(trials, rate);
-  const { steps, seed } = await pass(trials, best, judge);
+  const judge = rate.failed < 2 ? failsOnce(trials, sampleRuns) : failsAsOften(trials, rate);
+  const least = await pass(trials, best, judge);
   const isUnfinished = trials.isSearchOver;
-  const { failed, runs } = await rateOf(trials, steps, proofRuns);
-  const { length } = steps;
+  const { failed, runs } = await rateOf(trials, least, proofRuns);
+  const { length } = least.steps;
   const size = `${length} ${length === 1 ? "step" : "steps"}`;
+  const schedules = least.schedules === undefined ? "" : ` and --schedules ${least.schedules}`;
   const sentence =
     `the plan has ${size}${length < first.length ? ` instead of ${first.length}` : ""}` +
-    (runs === 0 ? "" : `, and fails in ${failed} of ${runs} runs with new seeds`) +
+    (runs === 0 ? "" : `, and fails in ${failed} of ${runs} runs with new seeds${schedules}`) +
     (runs > 0 && failed === 0 ? ": check a fix with the whole test" : "");
   const proof = { sentence, isUnfinished, ...(runs > 0 && { rate: { failed, runs } }) };
-  return { seed, variation: { plan: formatPlan(steps) }, proof };
+  return { seed: least.seed, variation: variationOf(least), proof };
 }
 
-function rateOf(trials: Trials, steps: Steps, runs: number): Promise<Rate> {
+function variationOf({ steps, schedules }: Candidate): Variation {
+  return { plan: formatPlan(steps), ...(schedules && { schedules }) };
+}
+
+function rateOf(trials: Trials, candidate: Candidate, runs: number): Promise<Rate> {
   trials.stage = "trying the plan with new seeds";
-  return trials.count({ plan: formatPlan(steps) }, trials.newSeeds(runs));
+  return trials.count(variationOf(candidate), trials.newSeeds(runs));
 }
 
 const mostlyFails = ({ failed, runs }: Rate) => failed > runs / 2;
 
 /**
- * Returns a plan with its rate. With other seeds, other servers win its elections. So the result
- * names the winners of the failed run, and ends where that did, if it then fails more often.
+ * Returns a plan with its rate. Other seeds give other schedules, and other winners of elections.
+ * The result keeps those of the failed run if it then fails more often.
  */
-async function rated(
-  trials: Trials,
-  own: Failing,
-  runs: number,
-): Promise<Failing & { rate: Rate }> {
-  const plan = formatPlan(own.steps);
-  const rate = await rateOf(trials, own.steps, runs);
-  if (mostlyFails(rate)) return { ...own, rate };
-  const steps = asTaken(own.steps, (await trials.run({ plan }, own.seed))?.output ?? "");
-  if (formatPlan(steps) === plan) return { ...own, rate };
-  const better = await rateOf(trials, steps, runs);
-  if (better.failed <= rate.failed) return { ...own, rate };
-  return { steps, seed: better.seeds[0]!, rate: better };
+async function strengthened(trials: Trials, own: Candidate, runs: number): Promise<Rated> {
+  let best: Rated = { ...own, rate: await rateOf(trials, own, runs) };
+  const consider = async (other: Candidate) => {
+    const rate = await rateOf(trials, other, runs);
+    if (rate.failed > best.rate.failed) best = { ...other, seed: rate.seeds[0]!, rate };
+  };
+  if (mostlyFails(best.rate)) return best;
+  const steps = asTaken(own.steps, (await trials.run(variationOf(own), own.seed))?.output ?? "");
+  if (formatPlan(steps) !== formatPlan(own.steps)) await consider({ ...own, steps });
+  if (own.schedules !== undefined || best.rate.failed > runs / 4) return best;
+  for (const schedules of racyKinds) {
+    if (!trials.hasCause(await trials.run(variationOf({ ...own, schedules }), own.seed))) continue;
+    await consider({ ...best, schedules });
+    // The runs of a sample are too few to tell low rates apart.
+    return best.rate.failed === 0 ? { ...own, schedules, rate: best.rate } : best;
+  }
+  return best;
 }
 
 /** Takes a plan that fails with the last seed that failed, or with one of a few others. */
 function failsOnce(trials: Trials, tries: number): Judge {
-  return (steps, { seed }) =>
-    trials.firstFailing({ plan: formatPlan(steps) }, [seed, ...trials.newSeeds(tries - 1)]);
+  return (smaller) =>
+    trials.firstFailing(variationOf(smaller), [smaller.seed, ...trials.newSeeds(tries - 1)]);
 }
 
 /**
@@ -92,19 +109,19 @@ function failsAsOften(trials: Trials, before: Rate): Judge {
   const isDecided = ({ failed, runs }: Rate) =>
     // Two passes in a row are enough against a plan that should mostly fail.
     failed >= needed || failed + tries - runs < needed || (share > 0.5 && runs - failed * 3 >= 2);
-  return async (steps) => {
-    const rate = await trials.count({ plan: formatPlan(steps) }, trials.newSeeds(tries), isDecided);
+  return async (smaller) => {
+    const rate = await trials.count(variationOf(smaller), trials.newSeeds(tries), isDecided);
     return rate.failed >= needed ? rate.seeds[0] : undefined;
   };
 }
 
 /** Leaves out steps, then servers, then commands. */
-async function pass(trials: Trials, from: Failing, judge: Judge): Promise<Failing> {
+async function pass(trials: Trials, from: Candidate, judge: Judge): Promise<Candidate> {
   let best = from;
   const takes = async (steps: Steps) => {
     trials.stage = `shrinking the plan, ${best.steps.length} steps remain`;
-    const seed = trials.isSearchOver ? undefined : await judge(steps, best);
-    if (seed !== undefined) best = { steps, seed };
+    const seed = trials.isSearchOver ? undefined : await judge({ ...best, steps });
+    if (seed !== undefined) best = { ...best, steps, seed };
     return seed !== undefined;
   };
   const descend = async (smaller: (steps: Steps) => readonly Steps[]): Promise<void> => {
