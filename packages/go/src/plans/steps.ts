@@ -11,7 +11,7 @@ export type Step = readonly [verb: Verb, ...values: string[]];
  * A set of servers is `all`, or their digits. L is the leader when the step begins, and F the
  * server after it. Groups are sets with slashes between them. A number has its least and most.
  */
-export type ValueKind = "servers" | "groups" | readonly [least: number, most: number];
+type ValueKind = "servers" | "groups" | readonly [least: number, most: number];
 
 interface Meaning {
   readonly values: readonly ValueKind[];

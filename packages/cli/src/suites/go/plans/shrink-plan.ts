@@ -29,6 +29,7 @@ type Judge = (smaller: Candidate) => Promise<string | undefined>;
 
 /** The runs with which the rate of a plan is estimated. */
 const sampleRuns = 8;
+const readableSteps = 10;
 /** The schedules that let goroutines of one server overtake each other. */
 const racyKinds: readonly ScheduleKind[] = ["starts", "locks", "stalls"];
 
@@ -45,7 +46,10 @@ export async function shrinkPlan(trials: Trials, plan: string): Promise<Reductio
   }
   const { rate } = best;
   const judge = rate.failed < 2 ? failsOnce(trials, sampleRuns) : failsAsOften(trials, rate);
-  const least = await pass(trials, best, judge);
+  let least = await pass(trials, best, judge);
+  // A few more runs to check a fix are a fair price for a plan that one can read.
+  if (mostlyFails(rate) && least.steps.length > readableSteps)
+    least = await pass(trials, least, failsAsOften(trials, { failed: 1, runs: 3 }));
   const isUnfinished = trials.isSearchOver;
   const { failed, runs } = await rateOf(trials, least, proofRuns);
   const { length } = least.steps;
@@ -103,7 +107,7 @@ function failsOnce(trials: Trials, tries: number): Judge {
  * Takes a plan that fails several times with new seeds. One failure would not do: among dozens of
  * smaller plans, some have that by luck.
  */
-function failsAsOften(trials: Trials, before: Rate): Judge {
+function failsAsOften(trials: Trials, before: Omit<Rate, "seeds">): Judge {
   const share = before.failed / before.runs;
   const [needed, tries] = share > 0.5 ? [3, 5] : [2, Math.min(12, Math.ceil(3 / share))];
   const isDecided = ({ failed, runs }: Rate) =>
