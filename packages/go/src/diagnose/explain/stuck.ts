@@ -6,6 +6,7 @@ import type { Goroutine } from "../output/goroutines.ts";
 import { followWaits, holderOf, type WaitChain } from "../output/waits.ts";
 import type { Clues, Evidence } from "./clues.ts";
 import { placeOf, type Step } from "./steps.ts";
+import { framesOf } from "./story.ts";
 import { addTo, listed, seconds } from "./values.ts";
 
 const longMs = 2000;
@@ -21,7 +22,7 @@ export function whoIsStuck({ story, failure, processes, usual }: Evidence): Clue
   const isUnusual = (each: Goroutine) => {
     const { holders, frames, server, waitedMs } = each;
     if (holders.length > 0) return true;
-    if (server === undefined || server[3]) return false;
+    if (server === undefined || server[3]) return isLab && isCalledByTest(each);
     // The messages show something else, and many loops wait for work.
     if (failure.explanation?.steps.length && /receive|Cond|select/.test(each.state))
       return (
@@ -39,7 +40,9 @@ export function whoIsStuck({ story, failure, processes, usual }: Evidence): Clue
     .toSorted((a, b) => b.links.length - a.links.length);
   // Many goroutines wait for the same one. The longest chain stands for them.
   const byRoot = new Map<string, WaitChain[]>();
-  for (const chain of chains) addTo(byRoot, lineOf(chain.links.at(-1)!), chain);
+  const rootOf = (last: Goroutine) =>
+    last.holders.length > 0 ? holderOf(last).line : lineOf(last);
+  for (const chain of chains) addTo(byRoot, rootOf(chain.links.at(-1)!), chain);
   const told = [...byRoot.values()]
     .slice(0, 2)
     .filter(([chain], i) => i === 0 || !chains[0]!.links.includes(chain!.links[0]!));
@@ -73,7 +76,8 @@ export function whoIsStuck({ story, failure, processes, usual }: Evidence): Clue
       .map((it) => it.links.at(-1)!.server)
       .map((it) => (it ? story.name(it) : "a goroutine"));
     const verb = new Set(names).size > 1 ? "have" : "has";
-    const time = seconds(Math.min(...same.map((it) => it.links.at(-1)!.waitedMs)));
+    const leastMs = Math.min(...same.map((it) => it.links.at(-1)!.waitedMs));
+    const time = `${seconds(leastMs)}${same.length > 1 ? " or more" : ""}`;
     const start = `${listed(names.toSorted())} ${verb} waited ${purposeOf(last)} for ${time}`;
     if (last.holders.length === 0)
       return end === "ended" ? `${start}; its last receiver has ended` : start;
@@ -83,13 +87,33 @@ export function whoIsStuck({ story, failure, processes, usual }: Evidence): Clue
     const now = other && frameOf(other)?.name.split(".").at(-1);
     return `${start}; a goroutine ${taken}${now ? `, and is now in ${now}` : ""}`;
   });
-  return { facts, steps };
+  const exits = told.flatMap((same) => {
+    const { links, end } = same.find((it) => it.links.at(-1)!.server) ?? same[0]!;
+    const waiter = links.at(-1)!;
+    if (end !== "ended" || waiter.holders.length === 0) return [];
+    const own = waiter.server ? story.of(waiter.server) : story.notes;
+    const note = own.findLast(
+      (it) => it.goroutine === holderOf(waiter).id && framesOf(it).length > 0,
+    );
+    return note
+      ? [{ note, text: `${story.name(note.server)} got this far in that goroutine` }]
+      : [];
+  });
+  return { facts, steps, shown: exits };
 }
 
-function isWaiting({ waitedMs, server, state, frames }: Goroutine): boolean {
-  const isInCall = frames.some(({ name }) => name.endsWith("(*ClientEnd).Call"));
-  const isOfTest = frames.some(({ file }) => /(?<!zz_raft_stress\w*)test\.go$/.test(file));
-  return waitedMs >= longMs && (!server?.[3] || isOfTest) && state !== "sleep" && !isInCall;
+/** The test has called the user's code, such as `Submit`, in a goroutine that it has started. */
+function isCalledByTest({ frames }: Goroutine): boolean {
+  const isOther = frames.some(({ name }) => name === "testing.tRunner" || name.includes("Clerk"));
+  return !isOther && frames.some(({ file }) => /(?<!zz_raft_stress\w*)test\.go$/.test(file));
+}
+
+function isWaiting(goroutine: Goroutine): boolean {
+  const { waitedMs, server, state, frames } = goroutine;
+  if (state === "sleep" || frames.some(({ name }) => name.endsWith("(*ClientEnd).Call")))
+    return false;
+  // Tests give such a call a second.
+  return isCalledByTest(goroutine) ? waitedMs >= longMs / 4 : waitedMs >= longMs && !server?.[3];
 }
 
 /**

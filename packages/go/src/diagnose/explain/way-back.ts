@@ -23,7 +23,7 @@ export interface WayBack {
 /** Beyond this, nearly the whole run would be reached. */
 const farthest = 5.5;
 /** Of what scores more, a reader would ask what it has to do with the failure. */
-const worthTelling = 4.5;
+const worthTelling = 4.2;
 const mostVisits = 300;
 
 export function goBack(story: Story, clues: Clues, isStandstill: boolean): WayBack {
@@ -115,7 +115,8 @@ function ranked(story: Story, candidates: readonly Reached[]): readonly Reached[
     });
 }
 
-function isTelling(story: Story, { note, keys }: Reached): boolean {
+function isTelling(story: Story, { note, keys, isSkip }: Reached): boolean {
+  if (isSkip) return true;
   // That `ok` or `msg.CommandValid` is true says nothing.
   if (note.kind === "test" && !story.siteOf(note)?.reads.length) return false;
   if (note.kind === "test") return !/^\w+$|\.Call\(|Valid$|eply\)$/.test(note.text);
@@ -127,6 +128,8 @@ function isTelling(story: Story, { note, keys }: Reached): boolean {
 }
 
 function dullness(story: Story, note: Note): number {
+  // These are reached only for a field that should have survived them.
+  if (note.kind === "boot" || note.kind === "apply") return -0.8;
   if (note.kind !== "test" && note.kind !== "set") return 0;
   const { reads = [], writes = [] } = story.siteOf(note) ?? {};
   // It only finds out what kind of message or peer it has, as `op.Kind == "Get"` does.

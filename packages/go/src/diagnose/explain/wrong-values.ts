@@ -23,13 +23,20 @@ export function wrongValue(story: Story, requests: Requests, wrong: WrongValue):
   const isOddRead = read && oddAnswer(story, acceptedBy(read)) !== undefined;
   const part = isOddRead ? undefined : (wrong.part ?? wrongPart(requests, wrong));
   if (part === undefined) {
+    const isShort = Math.max(expected.length, received.length) <= 20;
     let at = 0;
     while (at < expected.length && expected[at] === received[at]) at++;
     const [want, got] = [expected, received].map((text) => shown(text.slice(at)));
     const sentence = wrong.part
       ? `${differenceText(wrong)}: ${shown(wrong.part)}.`
-      : `From character ${at + 1} on, ${want} was expected and ${got} received.`;
-    return together({ sentence, values }, answerTo(story, read, 0));
+      : isShort
+        ? `Get returned ${shown(received)} instead of ${shown(expected)}.`
+        : `From character ${at + 1} on, ${want} was expected and ${got} received.`;
+    // A Put of the expected value has had no effect, or another one has come after it.
+    const put = requests.operations.findLast(
+      ({ begin }) => !isOddRead && [...values, expected].every((it) => begin.args.includes(it)),
+    );
+    return together({ sentence, values }, lifeOf(story, put, read));
   }
   const count = occurrences(received, part);
   const times = count > 2 ? `${count} times` : "twice";
@@ -40,7 +47,22 @@ export function wrongValue(story: Story, requests: Requests, wrong: WrongValue):
   const writes = requests.operations.filter(({ begin }) => begin.args.includes(part));
   const write =
     writes.findLast(({ begin }) => values.every((it) => begin.args.includes(it))) ?? writes.at(-1);
-  return together({ sentence: `${shown(part)} ${state}.` }, lifeOf(story, write, read));
+  // A Put should have removed what an earlier round has left.
+  const isLeftOver = ({ begin }: Operation) =>
+    begin.method === "Put" &&
+    count > 0 &&
+    begin.args[0] === values[0] &&
+    begin.position >
+      (writes.find((it) => it.begin.args[0] === values[0])?.begin.position ?? Infinity);
+  const put = requests.operations.findLast(isLeftOver);
+  const isOnce =
+    write &&
+    (write.begin.position < (put?.begin.position ?? 0) ||
+      new Set(appliesOf(story, write).map(indexOf)).size <= 1);
+  return together(
+    { sentence: `${shown(part)} ${state}.` },
+    lifeOf(story, put && isOnce ? put : write, read),
+  );
 }
 
 /** Returns the first text that a clerk was given and that is not in the value as it should be. */
@@ -62,8 +84,10 @@ function wrongPart({ operations }: Requests, { expected = "", received, differen
 }
 
 /** The last answer is the one with which the clerk was content. */
-const acceptedBy = ({ attempts }: Operation) =>
-  attempts.findLast(({ rpc }) => rpc.return?.hasReply);
+const acceptedBy = ({ attempts, end }: Operation) =>
+  attempts.findLast(
+    ({ rpc }) => rpc.return?.hasReply && rpc.return.position < (end?.position ?? Infinity),
+  );
 
 /** Says so if a server has answered without having applied the command that it had started. */
 function oddAnswer(story: Story, attempt: Attempt | undefined): Clues | undefined {
@@ -84,8 +108,11 @@ function oddAnswer(story: Story, attempt: Attempt | undefined): Clues | undefine
 export function answerTo(story: Story, operation: Operation | undefined, distance: number): Clues {
   const attempt = operation && acceptedBy(operation);
   const { answer, return: returned } = attempt?.rpc ?? {};
-  if (!operation || !answer || !returned)
-    return near(operation?.end ? story.wayTo(operation.end).slice(0, 1) : []);
+  if (!operation?.end) return {};
+  if (!answer || !returned) {
+    const text = `${operationText(operation)} returned before any reply had come`;
+    return returned ? {} : from(operation.end, [], distance, text);
+  }
   const results = (operation.end?.results ?? []).map(contentOf);
   const keys = keysIn(answer.message, (name, value) =>
     results.length === 0 ? isStatus(name) : results.includes(contentOf(value)),
@@ -105,33 +132,37 @@ export function answerTo(story: Story, operation: Operation | undefined, distanc
   return together({ results: told }, odd, stale, from(answer, keys, odd ? 0 : distance));
 }
 
+/** Returns where servers have received the commands of an operation. */
+function appliesOf(story: Story, write: Operation): readonly Note<"apply">[] {
+  const { begin, end, attempts } = write;
+  const commands = new Set(
+    attempts.flatMap(({ start }) => (start ? contentOf(start.message) : [])),
+  );
+  // A service may call Start in a goroutine that no handler has started. Then the texts must do.
+  const isUnknown = (start: Note<"start">) =>
+    start.position > begin.position &&
+    start.position < (end?.position ?? Infinity) &&
+    story.occasionOf(start)?.kind !== "handle" &&
+    begin.args.slice(0, 2).every((it) => leavesOf(start.message).includes(it));
+  if (commands.size === 0)
+    for (const start of story.all("start").filter(isUnknown))
+      commands.add(contentOf(start.message));
+  const isOwn = ({ message, server, position }: Note<"apply">) =>
+    server && position > begin.position && commands.has(contentOf(message.Command));
+  return story.all("apply").filter(isOwn);
+}
+
 /** Follows a write from its clerk to the state of the servers, and on to a later `read`. */
 export function lifeOf(story: Story, write: Operation | undefined, read?: Operation): Clues {
   if (write === undefined) return answerTo(story, read, 0);
   const values: readonly Value[] = write.begin.args;
-  const commands = new Set(
-    write.attempts.flatMap(({ start }) => (start ? contentOf(start.message) : [])),
-  );
-  // A service may call Start in another goroutine than that of the handler.
-  const isOwn = ({ message: { Command = null } }: Note<"apply">) =>
-    commands.size > 0
-      ? commands.has(contentOf(Command))
-      : values.every(
-          (it) =>
-            typeof it !== "string" ||
-            !it ||
-            values.indexOf(it) > 1 ||
-            leavesOf(Command).includes(it),
-        );
-  const applies = story
-    .all("apply")
-    .filter((note) => note.server && note.position > write.begin.position && isOwn(note));
+  const applies = appliesOf(story, write);
   const slotOf = (note: Note<"apply">) =>
     `${indexOf(note)}${story.hasGroups ? ` of ${groupOf(note.server!)}` : ""}`;
   const name = operationText(write);
   if (applies.length === 0) {
-    const facts = story.all("apply").length > 0 ? [`no server has received ${name} from Raft`] : [];
-    return together({ facts, values }, answerTo(story, write, 0), answerTo(story, read, 2));
+    const facts = story.all("boot").length > 0 ? [`no server has received ${name} from Raft`] : [];
+    return together({ facts, values }, answerTo(story, write, 0));
   }
   const executed = applies.filter((note) => writeOf(story, note));
   const [first] = executed;
@@ -144,7 +175,7 @@ export function lifeOf(story: Story, write: Operation | undefined, read?: Operat
     return together(
       { facts, values },
       from(applies[0], keys.slice(-1), 1),
-      near(skips),
+      { starts: skips.slice(0, 2).map((note) => ({ note, distance: 0, isSkip: true })) },
       answerTo(story, write, 1),
     );
   }
