@@ -107,7 +107,9 @@ export async function openVirtual(
           return suite.start(...started);
         });
         if (tests.startsPrograms && tests.engine === "wasm")
-          for (const name of names) realTime.add(name, "may start programs");
+          for (const name of names)
+            if (started[0].tests.some((test) => test.name.includes(name)))
+              realTime.add(name, "may start programs");
         return backend(options, tested, { runner, realTime, replaced, tests });
       },
       async close() {
