@@ -20,10 +20,13 @@ export interface Trial {
 /** Makes one run. Returns undefined if it was stopped, as it is when the signal is aborted. */
 export type Try = (job: Job, variation: Variation, end: AbortSignal) => Promise<Trial | undefined>;
 
-/** What a search has found: a run to show instead of the failed one, and the evidence. */
-export interface Reduction {
+export interface FailedRun {
   readonly seed: string;
   readonly variation: Variation;
+}
+
+/** What a search has found: a run to show instead of the failed one, and the evidence. */
+export interface Reduction extends FailedRun {
   readonly proof: Omit<Proof, "command">;
 }
 

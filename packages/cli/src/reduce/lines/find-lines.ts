@@ -8,7 +8,7 @@ import {
 } from "@raft-stress/go/variation";
 import { chanceOfRise } from "../../results/significance.ts";
 import { counted } from "../../terminal/text.ts";
-import { proofRuns, type Rate, type Reduction, type Trials } from "../trials.ts";
+import { type FailedRun, proofRuns, type Rate, type Reduction, type Trials } from "../trials.ts";
 import { searchLines } from "./search.ts";
 import { neededSwitches } from "./switches.ts";
 import { type Candidate, goodScore, type Setting, score } from "./tuning.ts";
@@ -26,31 +26,38 @@ const chance = 0.01;
 /** The runs of a proof whose rate is low. */
 const mostProofRuns = 100;
 
-export async function findLines(trials: Trials, tested: Tested): Promise<Reduction | undefined> {
-  const { seed } = trials.job;
+/** `from` is the failed run: that of the job, or one with a smaller plan. */
+export async function findLines(
+  trials: Trials,
+  tested: Tested,
+  from: FailedRun = { seed: trials.job.seed, variation: {} },
+): Promise<Reduction> {
+  const { seed } = from;
+  const { plan } = from.variation;
   const plainly = (sentence: string) => ({ seed, variation: {}, proof: { sentence } });
-  const base = await startIfNeeded(trials);
+  const base = plan === undefined ? await startIfNeeded(trials) : { plan };
+  const failed = { seed, variation: { ...from.variation, ...base } };
   // The seeds of the proof. No search uses them.
   const seeds = trials.newSeeds(mostProofRuns);
   const control = new Arm(trials, { ...base, ...inTurn }, seeds);
   trials.stage = "letting goroutines run in turn";
   await control.extend(proofRuns, ({ failed }) => trials.usedShare > (failed > 1 ? 0.05 : 0.2));
   const withoutSwitch = () => {
-    const { failed, runs } = control.rate;
-    const which = failed > 0 ? `${failed} of ${counted(runs, "new run")}` : "this run";
+    const { failed: count, runs } = control.rate;
+    const which = count > 0 ? `${count} of ${counted(runs, "new run")}` : "this run";
     return `needs no switch of goroutines: without any, it fails in ${which}`;
   };
   if (control.rate.failed > Math.min(1, control.rate.runs / 2))
     return (await proveStart(trials, control, seeds)) ?? plainly(withoutSwitch());
 
   trials.stage = "finding the last switch that it needs";
-  const switches = await neededSwitches(trials, base, seed);
+  const switches = await neededSwitches(trials, failed.variation, seed);
   const { isLab, root } = tested;
   const isTester = ({ file }: Line) => isLab && isTesterFile(file);
   const isInModule = ({ file }: Line) => file.startsWith(root.replaceAll("\\", "/"));
   const isOwn = (line: Line) =>
     isInModule(line) && !isTester(line) && !/_test\.go$/.test(line.file);
-  const setting = { trials, base, isLab, isTester, virtualMs: trials.first.virtualMs };
+  const setting = { trials, base, failed, isLab, isTester, virtualMs: trials.first.virtualMs };
   const best = switches?.count ? await searchLines(switches, setting, isOwn) : undefined;
   const isShown = (line: Line) =>
     isTester(line)
@@ -163,7 +170,7 @@ async function proveLines(
 /** Says where to put a sleep, if one that is executed every time makes most runs fail. */
 async function adviceFor(lines: Candidate["lines"], setting: Setting, { failed, runs }: Rate) {
   const [line, other] = lines;
-  if (other || line!.found.isInBubble || setting.base.startTime) return undefined;
+  if (other || line!.found.isInBubble || Object.keys(setting.base).length > 0) return undefined;
   const delayMs = Math.ceil(line!.delayMs || (setting.isLab ? 5 : 1));
   const always = { ...line!, delayMs, visit: undefined, rarity: undefined };
   const isTried = formatSlowLines([always]) === formatSlowLines(lines);

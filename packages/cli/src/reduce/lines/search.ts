@@ -50,7 +50,7 @@ export async function searchLines(
   if (setting.isLab) await scan(others.slice(recentLines));
   if (earlier.length > 0 && (best?.score ?? 0) < goodScore && !trials.isSearchOver) {
     trials.stage = "leaving out lines";
-    const needed = await neededLines(trials, base, switches, tries);
+    const needed = await neededLines(trials, setting.failed, switches, tries);
     trials.stage = "making the remaining lines slow";
     if (needed.length > 0 && needed.length <= mostLines) await attempt(needed, tries);
   }

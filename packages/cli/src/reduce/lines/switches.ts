@@ -1,7 +1,7 @@
 // Finds the switches of a schedule that one failed run needs.
 import type { Switches } from "@raft-stress/go";
 import { isLine, type Variation } from "@raft-stress/go/variation";
-import { shrink, type Trials } from "../trials.ts";
+import { type FailedRun, shrink, type Trials } from "../trials.ts";
 
 /**
  * Returns the switches of a failed run up to the last one that it needs: with one fewer, it passes.
@@ -37,12 +37,11 @@ const noSwitches: Switches = { count: 0, lines: [], slowed: [], meanwhile: [] };
  */
 export async function neededLines(
   trials: Trials,
-  base: Variation,
+  { seed, variation }: FailedRun,
   { lines }: Switches,
   tries: number,
 ): Promise<Switches["lines"]> {
-  const variationOf = (only: typeof lines) => ({ ...base, probe: { only } });
-  const { seed } = trials.job;
+  const variationOf = (only: typeof lines) => ({ ...variation, probe: { only } });
   // The oldest lines are left out first.
   const all = lines.toReversed();
   const { kept, ...last } = await shrink(trials, all, { variationOf, seed, tries, noun: "lines" });

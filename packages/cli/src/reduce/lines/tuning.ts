@@ -2,7 +2,7 @@
 import { basename } from "node:path";
 import type { SwitchedLine } from "@raft-stress/go";
 import { formatSlowLines, type SlowLine, type Variation } from "@raft-stress/go/variation";
-import type { Trials } from "../trials.ts";
+import type { FailedRun, Trials } from "../trials.ts";
 
 /** A slow line, with the switch of the failed run that has led to it. */
 export interface TunedLine extends SlowLine {
@@ -22,6 +22,7 @@ export interface Setting {
   readonly trials: Trials;
   /** What all runs have besides the slow lines. */
   readonly base: Variation;
+  readonly failed: FailedRun;
   readonly isLab: boolean;
   /** The virtual time of the failed run. */
   readonly virtualMs: number;

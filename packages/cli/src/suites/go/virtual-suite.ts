@@ -153,7 +153,9 @@ function backend(
       show: (...shown) => executor.show(...shown),
       reduce(trials) {
         const plan = executor.runs.planOf(trials.job);
-        return plan === undefined ? findLines(trials, tests) : shrinkPlan(trials, plan);
+        return plan === undefined
+          ? findLines(trials, tests)
+          : shrinkPlan(trials, plan, (from) => findLines(trials, tests, from));
       },
       command: ({ test, seed }, variation, runs) =>
         externalReplayFor({ ...options, ...variation, go, engine }, runs)(test, seed),

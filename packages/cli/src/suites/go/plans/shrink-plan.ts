@@ -10,7 +10,14 @@ import {
 } from "@raft-stress/go/plans";
 import type { ScheduleKind, Variation } from "@raft-stress/go/variation";
 import { leaveOut } from "../../../reduce/leave-out.ts";
-import { proofRuns, type Rate, type Reduction, type Trials } from "../../../reduce/trials.ts";
+import {
+  type FailedRun,
+  proofRuns,
+  type Rate,
+  type Reduction,
+  type Trials,
+} from "../../../reduce/trials.ts";
+import { counted } from "../../../terminal/text.ts";
 
 type Steps = readonly Step[];
 
@@ -20,6 +27,7 @@ interface Candidate {
   readonly seed: string;
   /** The kind of schedule of all its runs, if it needs one. */
   readonly schedules?: ScheduleKind;
+  readonly slowLines?: string;
 }
 
 type Rated = Candidate & { readonly rate: Rate };
@@ -33,7 +41,14 @@ const readableSteps = 10;
 /** The schedules that let goroutines of one server overtake each other. */
 const racyKinds: readonly ScheduleKind[] = ["starts", "locks", "stalls"];
 
-export async function shrinkPlan(trials: Trials, plan: string): Promise<Reduction> {
+/** Searches for the lines at which goroutines must be late in a run with a plan. */
+type FindLines = (run: FailedRun) => Promise<Reduction>;
+
+export async function shrinkPlan(
+  trials: Trials,
+  plan: string,
+  findLines: FindLines,
+): Promise<Reduction> {
   const first = parsePlan(plan);
   let best = await strengthened(trials, { steps: first, seed: trials.job.seed }, sampleRuns);
   if (!mostlyFails(best.rate)) {
@@ -51,20 +66,47 @@ export async function shrinkPlan(trials: Trials, plan: string): Promise<Reductio
   if (mostlyFails(rate) && least.steps.length > readableSteps)
     least = await pass(trials, least, failsAsOften(trials, { failed: 1, runs: 3 }));
   const isUnfinished = trials.isSearchOver;
-  const { failed, runs } = await rateOf(trials, least, proofRuns);
-  const { length } = least.steps;
-  const size = `${length} ${length === 1 ? "step" : "steps"}`;
+  const last = await rateOf(trials, least, proofRuns);
+  const sizeOf = ({ length }: Steps) =>
+    `the plan has ${counted(length, "step")}` +
+    (length < first.length ? ` instead of ${first.length}` : "");
+  const slow = mostlyFails(last) ? undefined : await withSlowLines(trials, least, findLines);
+  if (slow !== undefined) {
+    const sentence = `${sizeOf(slow.steps)}, and ${slow.reduction.proof.sentence}`;
+    return { ...slow.reduction, proof: { ...slow.reduction.proof, sentence } };
+  }
+  const { failed, runs } = last;
   const schedules = least.schedules === undefined ? "" : ` and --schedules ${least.schedules}`;
   const sentence =
-    `the plan has ${size}${length < first.length ? ` instead of ${first.length}` : ""}` +
+    sizeOf(least.steps) +
     (runs === 0 ? "" : `, and fails in ${failed} of ${runs} runs with new seeds${schedules}`) +
     (runs > 0 && failed === 0 ? ": check a fix with the whole test" : "");
   const proof = { sentence, isUnfinished, ...(runs > 0 && { rate: { failed, runs } }) };
   return { seed: least.seed, variation: variationOf(least), proof };
 }
 
-function variationOf({ steps, schedules }: Candidate): Variation {
-  return { plan: formatPlan(steps), ...(schedules && { schedules }) };
+/** A plan that fails seldom may need a late goroutine. With that, it may need fewer steps. */
+async function withSlowLines(trials: Trials, own: Candidate, findLines: FindLines) {
+  const proven = async (candidate: Candidate) => {
+    if (trials.isSearchOver) return undefined;
+    const reduction = await findLines({ seed: candidate.seed, variation: variationOf(candidate) });
+    return reduction.proof.lines && { steps: candidate.steps, reduction };
+  };
+  const found = await proven(own);
+  if (found === undefined || found.steps.length <= readableSteps) return found;
+  const { seed, variation, proof } = found.reduction;
+  const slow = { steps: own.steps, seed, slowLines: variation.slowLines! };
+  const smaller = await pass(trials, slow, failsAsOften(trials, proof.rate!));
+  // The counts of a proof hold only for its own plan.
+  return (smaller.steps.length < own.steps.length && (await proven(smaller))) || found;
+}
+
+function variationOf({ steps, schedules, slowLines }: Candidate): Variation {
+  return {
+    plan: formatPlan(steps),
+    ...(schedules && { schedules }),
+    ...(slowLines && { slowLines }),
+  };
 }
 
 function rateOf(trials: Trials, candidate: Candidate, runs: number): Promise<Rate> {
