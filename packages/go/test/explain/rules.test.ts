@@ -162,6 +162,18 @@ it("blames the Put that should have removed a value", () => {
   `);
 });
 
+it("does not count the Query of a sharded clerk as a part of its operation", () => {
+  const query = attempt(2, 'T("Query", {Num: 1})', "");
+  const notes = `S0/a 0 boot null
+    clerk 3 begin "Append", "k", "(one)"
+    clerk 100 begin "Query", -1${query}
+    clerk 100 end 1${attempt(3, op("(one)"), write("(one)"))}
+    clerk 3 end${get("S0", "")}`;
+  expect(wrongValue("(one)", "", "is missing", notes)).toContain(
+    '- Append("k", "(one)") was committed at index 3',
+  );
+});
+
 it("finds a clerk that does not wait for its request", () => {
   const notes = `S0/a 0 boot null
     clerk 3 begin "Append", "k", "(one)"

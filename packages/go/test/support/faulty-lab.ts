@@ -71,7 +71,7 @@ export function faultyLab(): string {
 }
 
 /** Writes a copy for a test that changes it. Returns the folder of its package raft. */
-export function writeFaultyLab(folder: string): string {
+function writeFaultyLab(folder: string): string {
   write(folder, sources());
   return join(folder, "raft");
 }

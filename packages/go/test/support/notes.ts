@@ -4,7 +4,7 @@
 //
 // WHO is `S1`, `2:S1` in group 2, or `clerk`, and may end with a goroutine, as in `S1/b`. `@50`
 // before it is the time. VALUES are those that the runtime writes, in JavaScript; `T("Args", {})`
-// is a struct. Line 0 is outside the user's code.
+// is a struct. Line 0 is outside the user's code, and line 100 in another file.
 // What follows the bar describes the statement, as hooks/code.go does.
 import { explainFailure } from "../../src/diagnose/explain/index.ts";
 import type { RunFailure } from "../../src/diagnose/verdict.ts";
@@ -33,7 +33,12 @@ function notesOf(text: string): string {
       0,
       id,
       label,
-      [[line, [line ? "lab/kv.f" : "testing.f", "/lab/kv.go", line]]],
+      [
+        [
+          line,
+          [line ? "lab/kv.f" : "testing.f", line < 100 ? "/lab/kv.go" : "/lab/other.go", line],
+        ],
+      ],
       ...values,
     ]);
   const lines = text.trim().split(/\n\s*/);

@@ -1,7 +1,7 @@
 // What clerks have asked for, and what became of their requests at the servers.
 import type { Note } from "../../notes/notes.ts";
 import { type Assignment, isLasting } from "./state.ts";
-import { goroutineOf, idOf, isOfRaft, type Rpc, type Story } from "./story.ts";
+import { frameOf, goroutineOf, idOf, isOfRaft, type Rpc, type Story } from "./story.ts";
 import { addTo, indexOf, leavesOf, shown } from "./values.ts";
 
 /** A call of a clerk's method. All requests that it sends belong to it, however they differ. */
@@ -28,9 +28,8 @@ export interface Requests {
 export function requestsIn(story: Story): Requests {
   const operations: Operation[] = [];
   const attempts = new Map<Rpc | undefined, Attempt>();
-  // By goroutine: the operation that it works for, the open methods of clerks, its request.
-  const current = new Map<string, Operation | undefined>();
-  const depths = new Map<string, number>();
+  // By goroutine: the operations of the clerks' methods that it is in, and its request.
+  const open = new Map<string, Operation[]>();
   const handled = new Map<string, Attempt | undefined>();
   const applies = new Map<string, Note<"apply">[]>();
   for (const note of story.notes) {
@@ -38,16 +37,17 @@ export function requestsIn(story: Story): Requests {
     const id = goroutineOf(note);
     if (note.kind === "go") {
       const child = goroutineOf({ ...note, goroutine: note.child });
-      current.set(child, current.get(id));
+      open.set(child, open.get(id)?.slice(-1) ?? []);
       handled.set(child, handled.get(id));
-    } else if (note.kind === "begin" || note.kind === "end") {
-      // Put calls PutAppend.
-      const depth = depths.get(id) ?? 0;
-      depths.set(id, Math.max(0, depth + (note.kind === "begin" ? 1 : -1)));
-      if (note.kind === "begin" && depth === 0)
-        current.set(id, operations[operations.push({ begin: note, attempts: [] }) - 1]);
-      if (note.kind === "end" && depth === 1) current.get(id)!.end = note;
-      if (note.kind === "end" && depth === 1) current.delete(id);
+    } else if (note.kind === "begin") {
+      // Put calls PutAppend, but also Query of the controller's clerk, which is another operation.
+      const outer = open.get(id)?.at(-1);
+      const isPart = outer && frameOf(outer.begin)?.file === frameOf(note)?.file;
+      if (!isPart) operations.push({ begin: note, attempts: [] });
+      addTo(open, id, isPart ? outer : operations.at(-1)!);
+    } else if (note.kind === "end") {
+      const operation = open.get(id)?.pop();
+      if (operation && operation !== open.get(id)!.at(-1)) operation.end = note;
     } else if (note.kind === "call" && !isOfRaft(note)) {
       const attempt = { rpc: story.rpcOf(note)! };
       attempts.set(attempt.rpc, attempt);
@@ -58,7 +58,7 @@ export function requestsIn(story: Story): Requests {
         !note.server &&
         begin.args.length > 0 &&
         begin.args.slice(0, 2).every((it) => texts.includes(it));
-      (current.get(id) ?? operations.slice(-50).findLast(isFor))?.attempts.push(attempt);
+      (open.get(id)?.at(-1) ?? operations.slice(-50).findLast(isFor))?.attempts.push(attempt);
     } else if (note.kind === "handle") handled.set(id, attempts.get(story.rpcOf(note)));
     else if (note.kind === "start" && note.leads && handled.get(id)) handled.get(id)!.start = note;
     else if (note.kind === "apply") addTo(applies, `${idOf(note.server)} ${indexOf(note)}`, note);

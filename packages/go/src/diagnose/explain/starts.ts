@@ -32,8 +32,8 @@ export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
       const traced = ofTrace(evidence);
       const waits = silence(story, traced.shown?.map(({ note }) => note) ?? []);
       if (waits.shown) return together(ofTrace(evidence, true), waits);
-      const stuck = whoIsStuck(evidence);
       const pending = unfinished(story, requests);
+      const stuck = whoIsStuck(evidence, !!pending.facts?.length);
       // Nothing else happens at a server that is stuck.
       if (stuck.steps?.length) return together(stuck, { facts: pending.facts?.slice(0, 1) ?? [] });
       const isKnown = evidence.failure.explanation || pending.facts?.length;

@@ -48,7 +48,10 @@ export function linesOf(story: Story, note: Note, keys: readonly Key[]): readonl
     "message" in note ? keys.filter((it) => isPassing(it) && !it.endsWith("*")) : []
   )
     .map((key) => ({ key, origin: originOfPassing(story, note, key) }))
-    .toSorted((a, b) => (b.origin?.position ?? 0) - (a.origin?.position ?? 0));
+    // A field that nothing has filled, such as Success, is decided by the last statement.
+    .toSorted(
+      (a, b) => (b.origin?.position ?? note.position) - (a.origin?.position ?? note.position),
+    );
   if (origin?.kind === "set" || origin?.kind === "make") {
     const [frame, ...callers] = framesOf(origin);
     const line = siteFor(story, origin, key)?.line;

@@ -13,7 +13,11 @@ const longMs = 2000;
 /** A leader without a majority keeps its clerks waiting for seconds in runs that pass, too. */
 const longInHandlerMs = 20_000;
 
-export function whoIsStuck({ story, failure, processes, usual }: Evidence): Clues {
+/** `hasOther`: whether a request is known that does not end. */
+export function whoIsStuck(
+  { story, failure, processes, usual }: Evidence,
+  hasOther = false,
+): Clues {
   const isLab = story.notes.length > 0 || processes.flat().some(({ server }) => server);
   const frameOf = ({ frames }: Goroutine) => ownFrames(frames, isLab)[0];
   const lineOf = (goroutine: Goroutine) => placeOf(frameOf(goroutine)!);
@@ -24,14 +28,15 @@ export function whoIsStuck({ story, failure, processes, usual }: Evidence): Clue
     if (holders.length > 0) return true;
     if (server === undefined || server[3]) return isLab && isCalledByTest(each);
     // The messages show something else, and many loops wait for work.
-    if (failure.explanation?.steps.length && /receive|Cond|select/.test(each.state))
+    const isIdle = /receive|Cond|select/.test(each.state) && !frames.some(isDispatch);
+    if (isIdle && hasOther && !usualLines) return false;
+    if (isIdle && failure.explanation?.steps.length)
       return (
         failure.explanation.stalled?.server === server[2] &&
         !!usualLines &&
         !usualLines.has(lineOf(each))
       );
-    if (frames.some(({ name }) => name.endsWith("(*Service).dispatch")))
-      return waitedMs >= longInHandlerMs;
+    if (frames.some(isDispatch)) return waitedMs >= longInHandlerMs;
     return usualLines ? !usualLines.has(lineOf(each)) : isUnusualKind(each, frameOf(each)!);
   };
   const chains = processes
@@ -101,6 +106,8 @@ export function whoIsStuck({ story, failure, processes, usual }: Evidence): Clue
   });
   return { facts, steps, shown: exits };
 }
+
+const isDispatch = ({ name }: Frame) => name.endsWith("(*Service).dispatch");
 
 /** The test has called the user's code, such as `Submit`, in a goroutine that it has started. */
 function isCalledByTest({ frames }: Goroutine): boolean {

@@ -116,9 +116,9 @@ function ranked(story: Story, candidates: readonly Reached[]): readonly Reached[
 }
 
 function isTelling(story: Story, { note, keys, isSkip }: Reached): boolean {
-  if (isSkip) return true;
   // That `ok` or `msg.CommandValid` is true says nothing.
   if (note.kind === "test" && !story.siteOf(note)?.reads.length) return false;
+  if (isSkip) return true;
   if (note.kind === "test") return !/^\w+$|\.Call\(|Valid$|eply\)$/.test(note.text);
   // The step of a message shows what was put into it.
   if (note.kind === "set") return note.owner !== "reply";
