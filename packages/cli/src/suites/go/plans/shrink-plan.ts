@@ -1,104 +1,131 @@
 // Finds a small plan that fails with the same cause, and with many seeds: its replay is to show in
 // a few runs whether a fix works.
 import {
+  asTaken,
   formatPlan,
   parsePlan,
   type Step,
   withFewerServers,
   withSimplerStep,
-  withWinners,
 } from "@raft-stress/go/plans";
+import type { ScheduleKind, Variation } from "@raft-stress/go/variation";
 import { leaveOut } from "../../../reduce/leave-out.ts";
 import { proofRuns, type Rate, type Reduction, type Trials } from "../../../reduce/trials.ts";
 
 type Steps = readonly Step[];
 
-/** A plan, and a seed with which it fails. */
-interface Failing {
+/** A plan, and a seed with which it fails or has failed before the last change. */
+interface Candidate {
   readonly steps: Steps;
   readonly seed: string;
+  /** The kind of schedule of all its runs, if it needs one. */
+  readonly schedules?: ScheduleKind;
 }
 
+type Rated = Candidate & { readonly rate: Rate };
+
 /** Returns a seed with which a smaller plan fails, if it fails well enough. */
-type Judge = (steps: Steps, from: Failing) => Promise<string | undefined>;
+type Judge = (smaller: Candidate) => Promise<string | undefined>;
 
 /** The runs with which the rate of a plan is estimated. */
 const sampleRuns = 8;
+const readableSteps = 10;
+/** The schedules that let goroutines of one server overtake each other. */
+const racyKinds: readonly ScheduleKind[] = ["starts", "locks", "stalls"];
 
 export async function shrinkPlan(trials: Trials, plan: string): Promise<Reduction> {
   const first = parsePlan(plan);
-  let best: Failing = { steps: first, seed: trials.job.seed };
-  let rate = await rateOf(trials, first, sampleRuns);
-  if (rate.failed <= rate.runs / 2) {
-    const small = await withOneSeed(trials, best);
+  let best = await strengthened(trials, { steps: first, seed: trials.job.seed }, sampleRuns);
+  if (!mostlyFails(best.rate)) {
+    // The seed mostly fails again, so this takes one run for each try. What is left often fails
+    // with more seeds, because nothing disturbs it.
+    const lucky = await pass(trials, best, failsOnce(trials, 1));
+    const small = await strengthened(trials, lucky, 2 * sampleRuns);
     // It may fail only with that seed. But a long plan that fails rarely checks no fix either.
-    if (small.rate.failed > 1 || rate.failed < 2) [best, rate] = [small, small.rate];
+    if (small.rate.failed > 1 || best.rate.failed < 2) best = small;
   }
-  const judge = rate.failed < 2 ? failsOnce(trials, sampleRuns / 2) : failsAsOften(trials, rate);
-  best = await pass(trials, best, judge);
+  const { rate } = best;
+  const judge = rate.failed < 2 ? failsOnce(trials, sampleRuns) : failsAsOften(trials, rate);
+  let least = await pass(trials, best, judge);
+  // A few more runs to check a fix are a fair price for a plan that one can read.
+  if (mostlyFails(rate) && least.steps.length > readableSteps)
+    least = await pass(trials, least, failsAsOften(trials, { failed: 1, runs: 3 }));
   const isUnfinished = trials.isSearchOver;
-  const { failed, runs } = await rateOf(trials, best.steps, proofRuns);
-  const { length } = best.steps;
+  const { failed, runs } = await rateOf(trials, least, proofRuns);
+  const { length } = least.steps;
   const size = `${length} ${length === 1 ? "step" : "steps"}`;
+  const schedules = least.schedules === undefined ? "" : ` and --schedules ${least.schedules}`;
   const sentence =
     `the plan has ${size}${length < first.length ? ` instead of ${first.length}` : ""}` +
-    (runs === 0 ? "" : `, and fails in ${failed} of ${runs} runs with new seeds`);
+    (runs === 0 ? "" : `, and fails in ${failed} of ${runs} runs with new seeds${schedules}`) +
+    (runs > 0 && failed === 0 ? ": check a fix with the whole test" : "");
   const proof = { sentence, isUnfinished, ...(runs > 0 && { rate: { failed, runs } }) };
-  return { seed: best.seed, variation: { plan: formatPlan(best.steps) }, proof };
+  return { seed: least.seed, variation: variationOf(least), proof };
 }
 
-function rateOf(trials: Trials, steps: Steps, runs: number): Promise<Rate> {
-  trials.stage = "trying the plan with new seeds";
-  return trials.count({ plan: formatPlan(steps) }, trials.newSeeds(runs));
+function variationOf({ steps, schedules }: Candidate): Variation {
+  return { plan: formatPlan(steps), ...(schedules && { schedules }) };
 }
+
+function rateOf(trials: Trials, candidate: Candidate, runs: number): Promise<Rate> {
+  trials.stage = "trying the plan with new seeds";
+  return trials.count(variationOf(candidate), trials.newSeeds(runs));
+}
+
+const mostlyFails = ({ failed, runs }: Rate) => failed > runs / 2;
 
 /**
- * Shrinks a plan that fails rarely. Its seed mostly fails again, so that takes one run for each
- * try. What is left often fails with more seeds, because nothing disturbs it.
+ * Returns a plan with its rate. Other seeds give other schedules, and other winners of elections.
+ * The result keeps those of the failed run if it then fails more often.
  */
-async function withOneSeed(trials: Trials, from: Failing): Promise<Failing & { rate: Rate }> {
-  const { steps, seed } = await pass(trials, from, failsOnce(trials, 1));
-  const rate = await rateOf(trials, steps, 2 * sampleRuns);
-  // With other seeds, other servers win the elections, unless the plan names the winners.
-  const { output = "" } = (await trials.run({ plan: formatPlan(steps) }, seed)) ?? {};
-  const named = withWinners(steps, output);
-  if (rate.failed > rate.runs / 2 || formatPlan(named) === formatPlan(steps))
-    return { steps, seed, rate };
-  const better = await rateOf(trials, named, 2 * sampleRuns);
-  return better.failed > rate.failed
-    ? { steps: named, seed: better.seeds[0]!, rate: better }
-    : { steps, seed, rate };
+async function strengthened(trials: Trials, own: Candidate, runs: number): Promise<Rated> {
+  let best: Rated = { ...own, rate: await rateOf(trials, own, runs) };
+  const consider = async (other: Candidate) => {
+    const rate = await rateOf(trials, other, runs);
+    if (rate.failed > best.rate.failed) best = { ...other, seed: rate.seeds[0]!, rate };
+  };
+  if (mostlyFails(best.rate)) return best;
+  const steps = asTaken(own.steps, (await trials.run(variationOf(own), own.seed))?.output ?? "");
+  if (formatPlan(steps) !== formatPlan(own.steps)) await consider({ ...own, steps });
+  if (own.schedules !== undefined || best.rate.failed > runs / 4) return best;
+  for (const schedules of racyKinds) {
+    if (!trials.hasCause(await trials.run(variationOf({ ...own, schedules }), own.seed))) continue;
+    await consider({ ...best, schedules });
+    // The runs of a sample are too few to tell low rates apart.
+    return best.rate.failed === 0 ? { ...own, schedules, rate: best.rate } : best;
+  }
+  return best;
 }
 
 /** Takes a plan that fails with the last seed that failed, or with one of a few others. */
 function failsOnce(trials: Trials, tries: number): Judge {
-  return (steps, { seed }) =>
-    trials.firstFailing({ plan: formatPlan(steps) }, [seed, ...trials.newSeeds(tries - 1)]);
+  return (smaller) =>
+    trials.firstFailing(variationOf(smaller), [smaller.seed, ...trials.newSeeds(tries - 1)]);
 }
 
 /**
  * Takes a plan that fails several times with new seeds. One failure would not do: among dozens of
  * smaller plans, some have that by luck.
  */
-function failsAsOften(trials: Trials, before: Rate): Judge {
+function failsAsOften(trials: Trials, before: Omit<Rate, "seeds">): Judge {
   const share = before.failed / before.runs;
   const [needed, tries] = share > 0.5 ? [3, 5] : [2, Math.min(12, Math.ceil(3 / share))];
   const isDecided = ({ failed, runs }: Rate) =>
     // Two passes in a row are enough against a plan that should mostly fail.
     failed >= needed || failed + tries - runs < needed || (share > 0.5 && runs - failed * 3 >= 2);
-  return async (steps) => {
-    const rate = await trials.count({ plan: formatPlan(steps) }, trials.newSeeds(tries), isDecided);
+  return async (smaller) => {
+    const rate = await trials.count(variationOf(smaller), trials.newSeeds(tries), isDecided);
     return rate.failed >= needed ? rate.seeds[0] : undefined;
   };
 }
 
 /** Leaves out steps, then servers, then commands. */
-async function pass(trials: Trials, from: Failing, judge: Judge): Promise<Failing> {
+async function pass(trials: Trials, from: Candidate, judge: Judge): Promise<Candidate> {
   let best = from;
   const takes = async (steps: Steps) => {
     trials.stage = `shrinking the plan, ${best.steps.length} steps remain`;
-    const seed = trials.isSearchOver ? undefined : await judge(steps, best);
-    if (seed !== undefined) best = { steps, seed };
+    const seed = trials.isSearchOver ? undefined : await judge({ ...best, steps });
+    if (seed !== undefined) best = { ...best, steps, seed };
     return seed !== undefined;
   };
   const descend = async (smaller: (steps: Steps) => readonly Steps[]): Promise<void> => {

@@ -34,8 +34,22 @@ export function withPlan<T extends Verdict>(
 
 function failureOfPlan(failure: RunFailure, plan: string, output: string): RunFailure {
   const lines = planLines(plan, output);
-  const notes = [...(failure.notes ?? []), ...planNotes(plan, lines.length)];
-  const told = { ...failure, plan: lines, ...(notes.length > 0 && { notes }) };
+  const own = /^plan note: (.*)$/m.exec(output)?.slice(1) ?? [];
+  const notes = [...(failure.notes ?? []), ...own, ...planNotes(plan, lines.length)];
+  // The last line before a log.Fatal is taken for its message, but the lab may log to a file.
+  const [shown, grouped] = [failure.reason, failure.cause].map((text) =>
+    text.replace(/^=== PLAN .*? in /, "log.Fatal in "),
+  ) as [string, string];
+  // Code of raft-stress says nothing to the user.
+  const sites = failure.sites?.filter(({ place }) => !place.includes("zz_raft_stress")) ?? [];
+  const told = {
+    ...failure,
+    reason: shown,
+    cause: grouped,
+    sites,
+    plan: lines,
+    ...(notes.length > 0 && { notes }),
+  };
   const reason = /^plan failed: (.*)$/m.exec(output)?.[1];
   if (failure.kind !== "failed" || reason === undefined) return told;
   const [message, cause = reason, kind] = causes.find(([pattern]) => pattern.test(reason)) ?? [];
