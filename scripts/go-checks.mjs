@@ -30,7 +30,7 @@ function expectSilence(command, args, folder, advice) {
 
 const listed = execFileSync("git", ["ls-files", "-z", "*.go"], { cwd: root, encoding: "utf8" });
 const files = listed.split("\0").filter((file) => file !== "");
-// Go does not skip node_modules, so the user's `go test ./...` would compile a file without a module.
+// Go does not skip node_modules: the user's `go test ./...` would compile a file without a module.
 const modules = execFileSync("git", ["ls-files", "*/go.mod"], { cwd: root, encoding: "utf8" });
 const folders = modules.match(/^.*\/(?=go\.mod$)/gm) ?? [];
 for (const file of files.filter((each) => !folders.some((folder) => each.startsWith(folder)))) {
