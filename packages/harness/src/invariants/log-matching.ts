@@ -173,11 +173,13 @@ export class LogMatching extends Check {
   private mismatch(known: EntryRecord, server: number, prevTerm: number, sign: EntrySign): void {
     const entry = `entry ${known.index} of term ${known.term}`;
     const former = known.prevSighting ?? known;
-    const textOf = (of: number) => (of === 0 ? "no entry" : `an entry of term ${of}`);
+    const textOf = (of: number) =>
+      of === 0 && known.index === 1 ? "no entry" : `an entry of term ${of}`;
     const [theirs, ours] = [textOf(known.prevTerm), textOf(prevTerm)];
+    const other = former.server === server ? `later ${ours}` : `${ours} on S${server}`;
     this.violated(
       server,
-      `${entry} follows ${theirs} on S${former.server}, but ${ours} on S${server}`,
+      `${entry} follows ${theirs} on S${former.server}, but ${other}`,
       [
         evidence(
           former,
