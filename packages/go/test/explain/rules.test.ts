@@ -304,7 +304,7 @@ it("shows what keeps a log from being trimmed", () => {
     'S0 8 snapshot 1\nS0 50 true "index <= rf.base", 52, 1, 4 | <- Raft.base ! Save()';
   expect(explained("logs were not trimmed", notes(refused))).toMatchInlineSnapshot(`
     [
-      "S0 made a snapshot up to index 1 at kv.go:8",
+      "S0 called Snapshot, and has saved no snapshot since at kv.go:8",
       "S0 found \`index <= rf.base\` true (1 and 4) at kv.go:50",
     ]
   `);

@@ -134,9 +134,10 @@ export function lastCompaction(story: Story): Clues {
   );
   const inRaft = made ? story.wayFrom(made) : [];
   const save = inRaft.find(({ kind }) => kind === "save");
+  const unsavedText = `${story.name(boot.server)} called Snapshot, and has saved no snapshot since`;
   return together(
     { facts: made ? [] : [`the service of ${story.name(boot.server)} has never called Snapshot`] },
-    made && { shown: [{ note: made }] },
+    made && { shown: [{ note: made, ...(!isSaved(story, made) && { text: unsavedText }) }] },
     near(
       skipsAmong(
         story,
@@ -150,4 +151,10 @@ export function lastCompaction(story: Story): Clues {
         : skipsAmong(story, inRaft, (key) => key === "Save()"),
     ),
   );
+}
+
+function isSaved(story: Story, made: Note): boolean {
+  const isLaterSave = (note: Note) =>
+    note.kind === "save" && note.position > made.position && !!lengthOf(note.snapshot ?? null);
+  return story.of(made.server).some(isLaterSave);
 }

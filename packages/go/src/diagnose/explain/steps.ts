@@ -96,8 +96,16 @@ function did(story: Story, note: Note, keys: readonly Key[]): string {
       return `made a snapshot up to index ${note.index}`;
     case "save":
       return fields.length > 0 ? "saved for the last time before its crash" : "saved its state";
-    case "boot":
-      return `restarted${butNot("restore")}`;
+    case "boot": {
+      // Without a snapshot, a service gets its state from the commands again.
+      const isRafts = (it: Note) =>
+        it.kind === "set" &&
+        it.owner === "raft" &&
+        fields.some((key) => keysOf(story, it).includes(key));
+      const mustRestore =
+        lengthOf(note.persister?.snapshot) !== 0 || story.of(note.server).some(isRafts);
+      return `restarted${mustRestore ? butNot("restore") : ""}`;
+    }
     default:
       return "reached this line";
   }
