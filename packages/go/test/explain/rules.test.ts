@@ -1,5 +1,6 @@
 // Each rule of the explanations, from a short text of notes; ../support/notes.ts has the format.
 import { describe, expect, it } from "vitest";
+import { messageText } from "../../src/diagnose/explain/steps.ts";
 import { explained } from "../support/notes.ts";
 
 const apply = (who: string, index: number, command: string) =>
@@ -308,6 +309,12 @@ it("shows what keeps a log from being trimmed", () => {
       "S0 found \`index <= rf.base\` true (1 and 4) at kv.go:50",
     ]
   `);
+});
+
+it("shows the error of a reply beside the field that was asked for", () => {
+  const reply = { "#type": "Reply", Err: "ErrNoKey", Value: "" };
+  expect(messageText(reply, ["~Reply.Value"])).toBe('{Err:"ErrNoKey" Value:""}');
+  expect(messageText({ ...reply, Err: "OK" }, ["~Reply.Value"])).toBe('{Value:""}');
 });
 
 it("counts the requests of Raft by the line that starts their goroutines", () => {

@@ -270,13 +270,15 @@ function conditionsOf(story: Story, note: Note, distance: number): readonly Caus
 function changeSince(story: Story, test: Note<"test">, use: Note, reads: readonly Key[]) {
   const isNamed = (key: Key) =>
     isField(key) && !isPassing(key) && test.text.includes(`.${partsOf(key)[1]}`);
+  // The goroutines between the check and the use have done what the check allowed.
+  const own = new Set([use, test, ...story.before(use)].map(({ goroutine }) => goroutine));
   for (const key of reads.filter(isNamed)) {
     const history = historyOf(story, use, key);
     const from = countBefore(history, test);
     const then = history[from - 1];
     const change = history.slice(from).find((note) => {
       if (note.kind !== "set" || then?.kind !== "set" || note.indices.length > 0) return false;
-      const isOwn = note.goroutine === use.goroutine || note.goroutine === test.goroutine;
+      const isOwn = own.has(note.goroutine);
       return !isOwn && typeof note.value !== "object" && !isEqual(note.value, then.value);
     });
     if (change) return change;

@@ -79,7 +79,8 @@ const mostWriters = 3;
  * come from this instance of the server alone, the start of the instance follows.
  */
 export function writersOf(story: Story, at: Note, key: Key, hints: Hints): readonly Note[] {
-  const history = historyOf(story, at, key);
+  const all = historyOf(story, at, key);
+  const history = at.server ? all : ofSameClerk(all, at);
   const found: Note[] = [];
   const isHinted = (note: Note) =>
     note.kind === "set" && note.indices.some((index) => hints.has(contentOf(index)));
@@ -95,6 +96,12 @@ export function writersOf(story: Story, at: Note, key: Key, hints: Hints): reado
     if (isWhole && story.occasionOf(note)?.kind !== "boot") break;
   }
   return found;
+}
+
+/** Notes do not tell clerks apart, so what other goroutines have assigned may be another's. */
+function ofSameClerk(history: readonly Note[], at: Note): readonly Note[] {
+  const own = history.filter(({ goroutine }) => goroutine === at.goroutine);
+  return history.length - own.length > 1 ? own : history;
 }
 
 /** Returns the last snapshot that a server has received if it has not set a field from it. */

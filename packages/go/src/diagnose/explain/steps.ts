@@ -176,6 +176,11 @@ export function messageText(message: Value, keys: readonly Key[]): string {
       asked.some(([type, field]) => type === struct["#type"] && field === name),
     ),
   );
-  if (fields.length > 0) return structText(fields);
+  // An error changes the meaning of the other fields.
+  const errors = fieldsOf(message).filter(
+    ([name, value]) =>
+      name === "Err" && value !== "OK" && value !== "" && !fields.some(([it]) => it === name),
+  );
+  if (fields.length > 0) return structText([...errors, ...fields]);
   return contentOf(message) === "" ? structText(fieldsOf(message)) : shown(message);
 }
