@@ -125,7 +125,9 @@ describe.runIf(process.platform === "linux" && has("go"))(
       const correct = await runLab("none", "-n", "2", "--check-determinism");
       expect(correct.stdout).toMatch(/\n13 invariants checked .*\n.*\n6 passed, 0 failed$/);
       const { stdout } = await runLab("two-votes", "3A", "-n", "100", "-x");
-      expect(stdout).toMatch(/\nOne Vote per Term is violated.*granted its vote.*\s+\S*election\.go:\d+\n/s);
+      expect(stdout).toMatch(
+        /\nOne Vote per Term is violated.*granted its vote.*\s+\S*election\.go:\d+\n/s,
+      );
     });
   },
 );
