@@ -89,6 +89,12 @@ describe("a value that occurs twice", () => {
     `);
   });
 
+  it("does not expect a service without a snapshot to restore anything", () => {
+    const lines = twice('S0/b 0 boot T("Persister", {snapshot: {"#length": 0}})', check);
+    expect(lines).toContain("S0 restarted");
+    expect(lines.join()).not.toContain("did not restore");
+  });
+
   it("does not miss a record in the snapshot if that has what holds it", () => {
     const restart = `
       S0/a 2 set "kv.all", {"#length": 1} | KV.all KV.* <-

@@ -1,0 +1,40 @@
+// go-plans.test.ts shrinks the plans of real labs. Here the runs are made up, so that a failure is
+// as rare as the test needs it.
+import { expect, it } from "vitest";
+import { Trials } from "../../src/reduce/trials.ts";
+import { shrinkPlan } from "../../src/suites/go/plans/shrink-plan.ts";
+
+const seed = "0000000000000001";
+const waits = Array.from({ length: 14 }, (_, i) => `crash:0 wait:${i + 1}`).join(" ");
+const plan = `servers:3 ${waits} crash:1`;
+const slowLines = "raft.go:7=0";
+
+it("a plan that fails with one seed only gets slow lines, and shrinks further with them", async () => {
+  const trials = new Trials({
+    job: { test: "TestPartitions2X", iteration: 0, seed },
+    cause: "fault",
+    capacity: 1,
+    budgetMs: 3_600_000,
+    cancelSignal: new AbortController().signal,
+    onProgress() {},
+    async try(job, { plan: tried = plan, slowLines }) {
+      const fails = slowLines ? tried.includes("crash:1") : job.seed === seed && tried === plan;
+      const causes = fails ? ["fault"] : [];
+      return { causes, virtualMs: 0, startOfDayMs: undefined, switches: undefined };
+    },
+  });
+  await trials.begin();
+  const { variation, proof } = await shrinkPlan(trials, plan, async (run) => ({
+    seed: run.seed,
+    variation: { plan: run.variation.plan, slowLines },
+    proof: {
+      sentence: `fails with ${run.variation.plan}`,
+      lines: [],
+      rate: { failed: 20, runs: 20 },
+    },
+  }));
+  expect(variation).toEqual({ plan: expect.stringMatching(/^servers:\d crash:1$/), slowLines });
+  expect(proof.sentence).toBe(
+    `the plan has 2 steps instead of 30, and fails with ${variation.plan}`,
+  );
+});
