@@ -9,7 +9,7 @@ const waits = Array.from({ length: 14 }, (_, i) => `crash:0 wait:${i + 1}`).join
 const plan = `servers:3 ${waits} crash:1`;
 const slowLines = "raft.go:7=0";
 
-it("a plan that fails with one seed only gets slow lines, and shrinks further with them", async () => {
+it("a plan that fails with one seed gets slow lines, and then shrinks", async () => {
   const trials = new Trials({
     job: { test: "TestPartitions2X", iteration: 0, seed },
     cause: "fault",

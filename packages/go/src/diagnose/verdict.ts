@@ -26,7 +26,7 @@ export interface RunFailure extends Omit<Failure, "atMs" | "event">, Details {
 }
 
 /** A line of the user's code with what happens there. */
-export interface ProvenLine {
+interface ProvenLine {
   /** `raft/raft.go:534`, relative to the directory in which the command was started. */
   readonly place: string;
   readonly text: string;

@@ -7,7 +7,7 @@
  * it is an RPC of a lab. The runtime numbers them in this order.
  */
 export const phases = ["before", "after", "start", "reply"] as const;
-export type Phase = (typeof phases)[number];
+type Phase = (typeof phases)[number];
 
 export interface Line {
   /** The path of the file, or its last names. */
