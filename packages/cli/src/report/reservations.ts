@@ -7,7 +7,7 @@ export interface Gaps {
   readonly skippedInvariants?: readonly string[] | undefined;
   /** The names of the tests without a finished run. */
   readonly unfinished?: readonly string[];
-  /** What the runs have done less than was asked. */
+  /** Sentences on what was asked for and not done, such as runs without the race detector. */
   readonly shortfalls?: readonly string[] | undefined;
   /** How far the runs got that the end of --for has stopped, by test. */
   readonly stoppedRuns?: ReadonlyMap<string, string> | undefined;

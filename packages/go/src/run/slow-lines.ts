@@ -22,7 +22,7 @@ export interface SlowLine extends Line {
    * time, for a time that the seed chooses.
    */
   readonly delayMs?: number | undefined;
-  /** Only the so-manieth time that a goroutine of the process gets there. */
+  /** Only at the nth visit of the line, counted over all goroutines of the process. */
   readonly visit?: number | undefined;
   /** Only at one in so many visits. */
   readonly rarity?: number | undefined;

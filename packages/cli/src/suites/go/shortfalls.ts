@@ -5,7 +5,7 @@ import { markIncomplete } from "../../terminal/output.ts";
 import { counted } from "../../terminal/text.ts";
 import type { VirtualExecutor } from "./virtual-executor.ts";
 
-/** Returns sentences on what the runs of a Go package have done less than was asked. */
+/** Returns sentences on what the options ask for and the runs of a Go package have not done. */
 export function shortfallsOf(
   executor: VirtualExecutor,
   options: Options,
