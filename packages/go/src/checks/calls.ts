@@ -1,7 +1,9 @@
 import {
   type GoInput,
+  type ImpliedCall,
   type InvariantViolation,
   type PaperCall,
+  type RequestNumbers,
   type RpcKind,
   rpcKinds,
 } from "@raft-stress/harness/invariants";
@@ -24,13 +26,8 @@ export const methodNames: Readonly<Record<RpcKind, string>> = {
 };
 
 /** A request, as the instrumented code reports it. Indices have the values of the message. */
-export interface Request {
-  readonly term: number;
-  readonly index: number;
-  readonly logTerm: number;
-  /** Terms of the entries; undefined if they are unreadable. */
+export interface Request extends RequestNumbers {
   readonly terms: Int32Array | undefined;
-  readonly commit: number | undefined;
   /** Whether it is a RequestVote with a flag that is not in the paper, such as a pre-vote. */
   readonly isOther: boolean;
 }
@@ -52,6 +49,7 @@ export interface Route {
 
 export interface SentCall extends Route {
   readonly paper: PaperCall;
+  readonly implied: ImpliedCall;
   readonly request: Request;
   /** The number of starts of the receiver when the request arrived; undefined before. */
   boots?: number;

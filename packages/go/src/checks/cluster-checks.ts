@@ -2,15 +2,13 @@ import {
   type CheckedRun,
   Checks,
   type Digest,
-  evidence,
   extentInGo,
   type GoInput,
+  ImpliedCall,
   InvariantViolation,
   invariantKeys,
   invariants,
   MessageMonitor,
-  type RpcKind,
-  rpcKinds,
 } from "@raft-stress/harness/invariants";
 import {
   fieldsOf,
@@ -20,26 +18,7 @@ import {
   type SentCall,
   type ViolationReport,
 } from "./calls.ts";
-import { LeaderCommits } from "./leader-commits.ts";
-
-interface Moment {
-  readonly event: number;
-  readonly atUs: number;
-}
-
-interface TermMessage extends Moment {
-  readonly term: number;
-  /** What the server did, such as `requested votes in term 3`. */
-  readonly text: string;
-  /** The number of its starts. */
-  readonly boots: number;
-}
-
-const sentTexts: Readonly<Record<RpcKind, string>> = {
-  [rpcKinds.requestVote]: "requested votes in",
-  [rpcKinds.appendEntries]: "sent AppendEntries of",
-  [rpcKinds.installSnapshot]: "sent InstallSnapshot of",
-};
+import { ImpliedChecks } from "./implied-checks.ts";
 
 const keysByName = new Map(invariantKeys.map((key) => [invariants[key].name, key]));
 
@@ -55,20 +34,13 @@ export class ClusterChecks implements CheckedRun {
   readonly #report: ViolationReport;
   readonly #checks: Checks;
   readonly #messages: MessageMonitor;
-  readonly #commits: LeaderCommits;
-  /** For each server, the message with the highest term that it has sent. */
-  readonly #latest: (TermMessage | undefined)[] = [];
-  /** For each server, its last crash and its last start. */
-  readonly #crashes: Moment[] = [];
-  readonly #starts: Moment[] = [];
+  readonly #implied: ImpliedChecks;
   /** For each pending call of GetState, the latest known term of the server before it. */
   readonly #termAtCall = new Map<number, number>();
   /** For each server whose method Kill was called since its last start, the event of that. */
   readonly #killEvents: (number | undefined)[] = [];
   /** The inputs that have turned out to be missing. */
   readonly #missing: GoInput[] = [];
-  /** The number of terms that were compared with one from before a crash. */
-  #termsAfterCrashes = 0;
   readonly servers: number;
 
   constructor(servers: number, report: ViolationReport) {
@@ -76,7 +48,7 @@ export class ClusterChecks implements CheckedRun {
     this.#report = report;
     this.#checks = new Checks(this, servers, true);
     this.#messages = new MessageMonitor(this.#checks, noDisks);
-    this.#commits = new LeaderCommits(servers, (violation) => this.fail(violation));
+    this.#implied = new ImpliedChecks(servers, (violation) => this.fail(violation));
   }
 
   /** Called by all checks for each violation. */
@@ -100,11 +72,7 @@ export class ClusterChecks implements CheckedRun {
 
   /** Returns how often each invariant was checked, in the order of `invariantKeys`. */
   checkCounts(): readonly number[] {
-    const own: Readonly<Record<string, number>> = {
-      durableQuorum: this.#commits.quorumsChecked,
-      commitRule: this.#commits.termsChecked,
-      stableStorage: this.#termsAfterCrashes,
-    };
+    const own: Readonly<Record<string, number>> = this.#implied.counts;
     const counts = this.#checks.checkCounts();
     return invariantKeys.map((key, i) =>
       extentInGo(key, this.#missing) === "none" ? 0 : (own[key] ?? counts[i]!),
@@ -113,7 +81,7 @@ export class ClusterChecks implements CheckedRun {
 
   booted(server: number): void {
     this.#checks.records[server]!.begin();
-    this.#starts[server] = this.#now();
+    this.#implied.booted(server, this.#now());
     this.#killEvents[server] = undefined;
   }
 
@@ -124,10 +92,10 @@ export class ClusterChecks implements CheckedRun {
 
   crashed(server: number): void {
     this.#checks.records[server]!.end();
-    this.#crashes[server] = this.#now();
+    this.#implied.crashed(server, this.#now());
   }
 
-  #now(): Moment {
+  #now() {
     return { event: this.events, atUs: this.nowUs };
   }
 
@@ -143,14 +111,14 @@ export class ClusterChecks implements CheckedRun {
   /** Returns undefined if the request does not fit the earlier ones in its numbers of entries. */
   sent(route: Route, request: Request): SentCall | undefined {
     const { from, kind } = route;
-    this.#sentTerm(from, request.term, sentTexts[kind]);
+    this.#implied.hasKeptTerm(from, request.term, this.#now());
     // A request that was not seen may have replaced the entry that the server has acknowledged.
     if (this.#checks.hasOtherRequests) this.#checks.records[from]!.durable.at = undefined;
     const paper = this.#messages.requestSent(from, kind, fieldsOf(kind, request));
-    if (paper === undefined) return undefined;
-    const call = { ...route, paper, request };
-    if (kind !== rpcKinds.requestVote) this.#commits.sent(call, this.events, this.nowUs);
-    return call;
+    const indexShift = paper === undefined ? 0 : paper.index - request.index;
+    const implied = new ImpliedCall(route, request, indexShift, this.#now());
+    this.#implied.sent(implied);
+    return paper && { ...route, paper, request, implied };
   }
 
   arrived(call: SentCall): void {
@@ -170,15 +138,13 @@ export class ClusterChecks implements CheckedRun {
     // A handler may still run after its server has crashed. The network drops its reply.
     if (!this.isHandledByRunning(call)) return;
     if (isGranted) {
-      const accepted = `accepted a request of term ${call.request.term}`;
-      if (term !== undefined) this.#sentTerm(call.to, term, "sent a reply of");
-      else this.#compareWithLastLife(call.to, call.request.term, accepted);
+      const accepted =
+        term === undefined ? `accepted a request of term ${call.request.term}` : undefined;
+      this.#implied.hasKeptTerm(call.to, term ?? call.request.term, this.#now(), accepted);
     }
     const fields = { term, voteGranted: isGranted, success: isGranted, matchIndex };
     this.#messages.replySent(call.to, call.paper, fields);
-    // InstallSnapshot has no Success in the paper, and labs that add one may not set it.
-    if (call.kind === rpcKinds.installSnapshot || (call.kind !== rpcKinds.requestVote && isGranted))
-      this.#commits.acknowledged(call);
+    this.#implied.answered(call.implied, term, isGranted === true, this.#now());
   }
 
   /** Called when GetState begins. The term may increase before it returns. */
@@ -189,40 +155,10 @@ export class ClusterChecks implements CheckedRun {
   getStateReturned(call: number, server: number, term: number, leads: boolean): void {
     const former = this.#termAtCall.get(call) ?? 0;
     this.#termAtCall.delete(call);
-    if (!this.#compareWithLastLife(server, term, `is in term ${term}`)) return;
+    if (!this.#implied.hasKeptTerm(server, term, this.#now())) return;
     // Before its first message, nothing is known of its term. In some labs it begins at -1.
     if (former > 0) this.#checks.monotoneTerm.compare(server, former, term, "GetState");
     if (leads) this.#checks.leads(server, term, "returned isLeader from GetState()");
-  }
-
-  /** The server sent a message of its current term. */
-  #sentTerm(server: number, term: number, text: string): void {
-    this.#compareWithLastLife(server, term, `is in term ${term}`);
-    if (term <= (this.#latest[server]?.term ?? 0)) return;
-    const { boots } = this.#checks.records[server]!;
-    this.#latest[server] = { ...this.#now(), term, text: `${text} term ${term}`, boots };
-  }
-
-  /**
-   * Returns false, after a report, if a term is lower than that of a message from before the last
-   * crash. `shown`: how the server shows the term.
-   */
-  #compareWithLastLife(server: number, term: number, shown: string): boolean {
-    const sent = this.#latest[server];
-    if (sent === undefined || sent.boots === this.#checks.records[server]!.boots) return true;
-    this.#termsAfterCrashes++;
-    if (term >= sent.term) return true;
-    const { name, source } = invariants.stableStorage;
-    const events = [
-      evidence(sent, server, `S${server} ${sent.text}`),
-      evidence(this.#crashes[server]!, server, `S${server} crashed`),
-      evidence(this.#starts[server]!, server, `S${server} restarted`),
-      evidence(this.#now(), server, `S${server} ${shown}`),
-    ];
-    const sentence = `S${server} ${shown} after a restart; before its crash it had ${sent.text}`;
-    const symptom = { kind: "stableStorage" } as const;
-    this.fail(new InvariantViolation(name, source, sentence, server, events, symptom));
-    return false;
   }
 
   applied(server: number, index: number, command: string | Digest): void {

@@ -2,7 +2,7 @@ import { Trace, type TraceEntry, testerEntry, tracePacket } from "@raft-stress/h
 import { type RpcKind, rpcKinds } from "@raft-stress/harness/invariants";
 import { fieldsOf, methodNames, type Reply, type SentCall } from "./calls.ts";
 
-type RecordedCall = Omit<SentCall, "paper">;
+type RecordedCall = Omit<SentCall, "paper" | "implied">;
 
 /**
  * Records the events of one cluster as a trace in the format of simulated runs, so that failures

@@ -1,9 +1,10 @@
 import { rpcKinds } from "../invariants/facts/figure2.ts";
+import { type Log, termOf } from "../invariants/facts/log.ts";
 import type { Detail, StateDetail, TraceEntry } from "../sim/trace.ts";
 import { ImpliedLogs } from "./implied-logs.ts";
-import { type Log, termOf } from "./log.ts";
 import {
   fieldOf,
+  indexShiftOf,
   isPacket,
   isReceived,
   numberOf,
@@ -46,7 +47,7 @@ export class History {
       1 + entries.reduce((highest, entry) => Math.max(highest, ...serversOf(entry)), 0);
     this.#byNumber = readCalls(entries);
     this.calls = [...this.#byNumber.values()];
-    this.indexShift = this.calls.some(isBelowLog) ? 1 : 0;
+    this.indexShift = indexShiftOf(this.calls);
     for (const [position, entry] of entries.entries())
       if (!this.#firstOf.has(entry.event)) this.#firstOf.set(entry.event, position);
     this.#changes = Array.from({ length: this.servers }, (_, server) => readChanges(this, server));
@@ -209,11 +210,4 @@ function hasReadableLog({ kind, method, sent, answer }: TracedCall): boolean {
   if (answer !== undefined && typeof fieldOf(answer, "success") !== "boolean") return false;
   const hasTerms = !fieldOf(sent, "entries") || sent.detail.entryTerms !== undefined;
   return hasTerms && numberOf(sent, "prevLogIndex") !== undefined;
-}
-
-/** An empty log ends at -1 in the messages of implementations whose first entry has index 0. */
-function isBelowLog({ kind, sent }: TracedCall): boolean {
-  return kind === rpcKinds.requestVote
-    ? numberOf(sent, "lastLogIndex") === -1
-    : numberOf(sent, "prevLogIndex") === -1 && (numberOf(sent, "entries") ?? 0) > 0;
 }

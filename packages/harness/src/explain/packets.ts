@@ -72,3 +72,12 @@ export function voteTermOf({ kind, from, sent }: TracedCall): number | undefined
   if (kind !== rpcKinds.requestVote) return undefined;
   return readRequest(kind, from, sent.detail.fields, sent.event, 0)?.term;
 }
+
+/** Returns 1 if the first entry of a log has index 0 in the messages: an empty log ends at -1. */
+export function indexShiftOf(calls: readonly TracedCall[]): 0 | 1 {
+  const isBelowLog = ({ kind, sent }: TracedCall) =>
+    kind === rpcKinds.requestVote
+      ? numberOf(sent, "lastLogIndex") === -1
+      : numberOf(sent, "prevLogIndex") === -1 && (numberOf(sent, "entries") ?? 0) > 0;
+  return calls.some(isBelowLog) ? 1 : 0;
+}

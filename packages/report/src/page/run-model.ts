@@ -1,6 +1,9 @@
-import type { PacketDetail, TraceEntry } from "@raft-stress/harness";
+import type { PacketDetail, StateDetail, TraceEntry } from "@raft-stress/harness";
+import { ImpliedTrace } from "@raft-stress/harness/implied";
 import type { CauseReport, ReportData, RunData } from "../data.ts";
-import { ImpliedState, type ShownState } from "./implied-state.ts";
+
+/** The state of a server, as far as it is known. */
+export type ShownState = Partial<StateDetail>;
 
 /** Kinds of messages. Each has its own colour. */
 export const messageKinds = ["vote", "heartbeat", "entries", "snapshot", "other"] as const;
@@ -62,7 +65,7 @@ function modelOf(entries: readonly TraceEntry[], servers: number): RunModel {
     servers,
     endMs: entries.at(-1)?.atMs ?? 0,
     messages: messagesOf(entries),
-    lanes: Array.from({ length: servers }, (_, server) => statesOf(entries, server, isImplied)),
+    lanes: lanesOf(entries, servers, isImplied),
   };
 }
 
@@ -76,28 +79,25 @@ const changes: Readonly<Record<string, Partial<LaneState>>> = {
   resume: { isPaused: false },
 };
 
-function statesOf(entries: readonly TraceEntry[], server: number, isImplied: boolean): LaneState[] {
-  const implied = isImplied ? new ImpliedState(server) : undefined;
-  const states: LaneState[] = [];
-  let state: Omit<LaneState, "entry" | "atMs"> = {
-    isUp: false,
-    isConnected: false,
-    isPaused: false,
-    shown: undefined,
-  };
-  for (const [entry, { atMs, detail, server: owner }] of entries.entries()) {
-    if (detail?.kind === "state" && owner === server) state = { ...state, shown: detail };
-    else if (implied && detail && "call" in detail && owner === server) {
-      const shown = implied.after(state.shown, detail);
-      if (JSON.stringify(shown) === JSON.stringify(state.shown)) continue;
-      state = { ...state, shown };
-    } else if (detail && "servers" in detail && detail.servers.includes(server)) {
-      const shown = implied && detail.kind === "start" && implied.restarted(state.shown);
-      state = { ...state, ...changes[detail.kind], ...(shown && { shown }) };
-    } else continue;
-    states.push({ ...state, entry, atMs });
+function lanesOf(entries: readonly TraceEntry[], servers: number, isImplied: boolean) {
+  const implied = isImplied ? new ImpliedTrace(entries, servers) : undefined;
+  const lanes = Array.from({ length: servers }, (): LaneState[] => []);
+  const down = { isUp: false, isConnected: false, isPaused: false, shown: undefined };
+  for (const [position, entry] of entries.entries()) {
+    const { atMs, detail, server } = entry;
+    const change = (each: number, changed: Partial<LaneState> | undefined) =>
+      lanes[each]?.push({ ...(lanes[each].at(-1) ?? down), ...changed, entry: position, atMs });
+    implied?.read(entry);
+    if (detail?.kind === "state") change(server, { shown: detail });
+    else if (detail && "servers" in detail)
+      for (const each of detail.servers) change(each, changes[detail.kind]);
+    else if (implied?.callOf(entry)) {
+      const shown = implied.stateOf(server);
+      if (JSON.stringify(shown) !== JSON.stringify(lanes[server]!.at(-1)?.shown))
+        change(server, { shown });
+    }
   }
-  return states;
+  return lanes;
 }
 
 function messagesOf(entries: readonly TraceEntry[]): readonly Message[] {

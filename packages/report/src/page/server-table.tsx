@@ -1,5 +1,4 @@
-import type { ShownState } from "./implied-state.ts";
-import type { LaneState, RunModel } from "./run-model.ts";
+import type { LaneState, RunModel, ShownState } from "./run-model.ts";
 
 interface TableProps {
   readonly model: RunModel;

@@ -1,5 +1,5 @@
+import { isAhead } from "../../invariants/facts/log.ts";
 import type { StateDetail, TraceEntry } from "../../sim/trace.ts";
-import { isAhead } from "../log.ts";
 import { fieldOf, numberOf, type TracedCall, voteTermOf } from "../packets.ts";
 import { logEnd } from "../texts.ts";
 import type { Standstill } from "./standstill.ts";

@@ -1,7 +1,6 @@
 import { sets } from "../../action.ts";
-
+import { isAhead } from "../../invariants/facts/log.ts";
 import type { History } from "../history.ts";
-import { isAhead } from "../log.ts";
 import { occasionOf } from "../occasion.ts";
 import { fieldOf, isPacket, methodOf, numberOf } from "../packets.ts";
 import { duration, seconds, stepAt } from "../texts.ts";

@@ -1,6 +1,6 @@
+import { termIn } from "../../invariants/facts/log.ts";
 import type { Step } from "../explanation.ts";
 import type { History } from "../history.ts";
-import { termIn } from "../log.ts";
 import { nextIndexOrigin } from "../next-index.ts";
 import { fieldOf, numberOf, type PacketEntry, type TracedCall } from "../packets.ts";
 import { duration, logEnd, median, seconds, stepAt, times } from "../texts.ts";

@@ -1,11 +1,11 @@
 import { sets } from "../../action.ts";
 import { rpcKindOf, rpcKinds } from "../../invariants/facts/figure2.ts";
+import { isAhead } from "../../invariants/facts/log.ts";
 import { type StateDetail, type TraceEntry, testerEntry } from "../../sim/trace.ts";
 import type { SymptomKind } from "../../symptom.ts";
 import type { Doubt, Fact } from "../draft.ts";
 import type { Stalled, Step } from "../explanation.ts";
 import type { History } from "../history.ts";
-import { isAhead } from "../log.ts";
 import { isPacket, numberOf, type TracedCall } from "../packets.ts";
 import { stepAt } from "../texts.ts";
 import type { Voters } from "../voters.ts";

@@ -1,10 +1,10 @@
 import { handles } from "../../action.ts";
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
+import { termIn } from "../../invariants/facts/log.ts";
 import { entriesText } from "../../invariants/violation.ts";
 import type { StateDetail } from "../../sim/trace.ts";
 import type { Suspect } from "../draft.ts";
 import type { History, StateChange } from "../history.ts";
-import { termIn } from "../log.ts";
 import { contentsText, occasionOf, whenText } from "../occasion.ts";
 import { fieldOf, numberOf, type TracedCall } from "../packets.ts";
 import { stepAt } from "../texts.ts";

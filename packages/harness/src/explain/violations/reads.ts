@@ -1,7 +1,7 @@
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
+import { termIn } from "../../invariants/facts/log.ts";
 import { serverNames } from "../../sim/sim-event.ts";
 import type { History } from "../history.ts";
-import { termIn } from "../log.ts";
 
 /**
  * Explains why readIndex() returned an old index in an event. §8: a leader must have committed an

@@ -1,8 +1,8 @@
 import { handles } from "../../action.ts";
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
+import { termIn } from "../../invariants/facts/log.ts";
 import type { Suspect } from "../draft.ts";
 import type { History } from "../history.ts";
-import { termIn } from "../log.ts";
 import { whenText } from "../occasion.ts";
 import { numberOf, type TracedCall } from "../packets.ts";
 import { seconds, stepAt } from "../texts.ts";

@@ -1,7 +1,7 @@
+import { termIn } from "../../invariants/facts/log.ts";
 import type { Failure } from "../../run-types.ts";
 import type { Findings } from "../draft.ts";
 import type { History } from "../history.ts";
-import { termIn } from "../log.ts";
 import { nextIndexOrigin } from "../next-index.ts";
 import { fieldOf, methodOf, numberOf, type TracedCall } from "../packets.ts";
 import { duration } from "../texts.ts";

@@ -1,4 +1,4 @@
-import type { StateDetail, TermRuns } from "../sim/trace.ts";
+import type { StateDetail, TermRuns } from "../../sim/trace.ts";
 
 /** Returns the term of the entry or snapshot at an index; undefined if it is not known. */
 export function termIn({ terms = [], lastIndex }: Log, index: number): number | undefined {
@@ -16,4 +16,17 @@ export function isAhead(a: Log, b: Log): boolean {
   return a.lastTerm > b.lastTerm || (a.lastTerm === b.lastTerm && a.lastIndex > b.lastIndex);
 }
 
+/**
+ * Returns the log that is `source` up to the index of `end`, and ends with that entry.
+ * `firstOfTerm`: where the term of that entry begins, if `source` lacks it.
+ */
+export function logUpTo({ terms: runs = [] }: Log, end: Log, firstOfTerm: number): Log {
+  const { lastIndex, lastTerm } = end;
+  const terms = runs.filter((_, i) => runs[i & ~1]! <= lastIndex && runs[i | 1]! <= lastTerm);
+  if (terms.at(-1) !== lastTerm) terms.push(Math.min(firstOfTerm, lastIndex), lastTerm);
+  return { lastIndex, lastTerm, terms };
+}
+
 export type Log = Pick<StateDetail, "lastIndex" | "lastTerm" | "terms">;
+
+export const emptyLog: Log = { lastIndex: 0, lastTerm: 0 };

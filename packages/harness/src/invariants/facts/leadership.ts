@@ -1,19 +1,32 @@
 /**
- * What the followers of a leader have acknowledged in one term, as their replies show it. Checks
- * and explanations that cannot inspect matchIndex count replicas with it (§5.3).
+ * What the leader of one term has sent, and what its followers have acknowledged. It stands in for
+ * matchIndex (§5.3).
  */
-export class Acknowledgements {
+export class Leadership {
   readonly term: number;
   readonly #servers: number;
   /** By follower: its log matches that of the leader up to this index. */
   readonly #matched: number[] = [];
+  /** By index: the terms of the entries that it has sent. */
+  readonly #terms: number[] = [];
 
   constructor(servers: number, term: number) {
     this.#servers = servers;
     this.term = term;
   }
 
-  add(follower: number, lastIndex: number): void {
+  /** It has sent entries with these terms after `index`. */
+  sent(index: number, terms: ArrayLike<number>): void {
+    // Known terms stay valid, because a leader only appends to its log.
+    for (let i = Math.max(0, this.#terms.length - index - 1); i < terms.length; i++)
+      this.#terms[index + 1 + i] = terms[i]!;
+  }
+
+  termSent(index: number): number | undefined {
+    return this.#terms[index];
+  }
+
+  acknowledged(follower: number, lastIndex: number): void {
     this.#matched[follower] = Math.max(this.#matched[follower] ?? 0, lastIndex);
   }
 

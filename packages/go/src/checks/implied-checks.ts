@@ -1,0 +1,106 @@
+import {
+  evidence,
+  type ImpliedCall,
+  ImpliedCluster,
+  InvariantViolation,
+  invariants,
+  type RpcKind,
+  rpcKinds,
+} from "@raft-stress/harness/invariants";
+import type { ViolationReport } from "./calls.ts";
+
+interface Moment {
+  readonly event: number;
+  readonly atUs: number;
+}
+
+const sentTexts: Readonly<Record<RpcKind, string>> = {
+  [rpcKinds.requestVote]: "requested votes in",
+  [rpcKinds.appendEntries]: "sent AppendEntries of",
+  [rpcKinds.installSnapshot]: "sent InstallSnapshot of",
+};
+
+/**
+ * Checks the invariants for which the harness reads inspect(), on the state that messages imply:
+ * Durable Quorum, Commit Rule, and the term in Stable Storage.
+ */
+export class ImpliedChecks {
+  /** How often each was checked. */
+  readonly counts = { durableQuorum: 0, commitRule: 0, stableStorage: 0 };
+  readonly #cluster: ImpliedCluster;
+  readonly #report: ViolationReport;
+  /** For each server, its last crash and its last start. */
+  readonly #crashes: Moment[] = [];
+  readonly #starts: Moment[] = [];
+
+  constructor(servers: number, report: ViolationReport) {
+    this.#cluster = new ImpliedCluster(servers);
+    this.#report = report;
+  }
+
+  booted(server: number, now: Moment): void {
+    this.#cluster.servers[server]!.restarted();
+    this.#starts[server] = now;
+  }
+
+  crashed(server: number, now: Moment): void {
+    this.#crashes[server] = now;
+  }
+
+  sent(call: ImpliedCall): void {
+    const cluster = this.#cluster;
+    const { announced } = cluster;
+    cluster.sent(call);
+    const isNew = call.kind === rpcKinds.appendEntries && cluster.announced > announced;
+    if (isNew && cluster.servers.length > 1) this.#committed(call, cluster.announced);
+  }
+
+  answered(call: ImpliedCall, term: number | undefined, accepts: boolean, now: Moment): void {
+    this.#cluster.answered(call, term, accepts, now);
+    // A reply counts before it arrives, which can only excuse a leader. InstallSnapshot has no
+    // Success in the paper, and labs that add one may not set it.
+    if (call.kind === rpcKinds.installSnapshot || (call.kind === rpcKinds.appendEntries && accepts))
+      this.#cluster.acknowledged(call);
+  }
+
+  /** A leader is the first to announce that an index is committed. */
+  #committed({ from, term, commit, sentAt }: ImpliedCall, index: number): void {
+    const { leadership, replicated, committable } = this.#cluster.servers[from]!;
+    this.counts.durableQuorum++;
+    if (leadership.termSent(index) !== undefined) this.counts.commitRule++;
+    if (index <= committable) return;
+    const isShort = index > replicated;
+    const symptom = { kind: isShort ? "durableQuorum" : "commitRule", index } as const;
+    const { name, source } = invariants[symptom.kind];
+    const holders = [from, ...leadership.holdersOf(index)].map((server) => `S${server}`);
+    const fault = isShort
+      ? `, which only ${holders.join(", ")} had acknowledged`
+      : ` of term ${leadership.termSent(index)} without an entry of its own term`;
+    const sentence = `S${from}, leader of term ${term}, committed entry ${index}${fault}`;
+    const seen = evidence(sentAt, from, `S${from} sent leaderCommit ${commit}`);
+    this.#report(new InvariantViolation(name, source, sentence, from, [seen], symptom));
+  }
+
+  /**
+   * Returns false, after a report, if a term is lower than that of a message from before the last
+   * crash. `shown`: how the server shows the term.
+   */
+  hasKeptTerm(server: number, term: number, now: Moment, shown = `is in term ${term}`): boolean {
+    const { bound, boots } = this.#cluster.servers[server]!;
+    if (bound === undefined || bound.boots === boots) return true;
+    this.counts.stableStorage++;
+    if (term >= bound.term) return true;
+    const { name, source } = invariants.stableStorage;
+    const sent = `${bound.kind ? sentTexts[bound.kind] : "sent a reply of"} term ${bound.term}`;
+    const events = [
+      evidence(bound, server, `S${server} ${sent}`),
+      evidence(this.#crashes[server]!, server, `S${server} crashed`),
+      evidence(this.#starts[server]!, server, `S${server} restarted`),
+      evidence(now, server, `S${server} ${shown}`),
+    ];
+    const sentence = `S${server} ${shown} after a restart; before its crash it had ${sent}`;
+    const symptom = { kind: "stableStorage" } as const;
+    this.#report(new InvariantViolation(name, source, sentence, server, events, symptom));
+    return false;
+  }
+}

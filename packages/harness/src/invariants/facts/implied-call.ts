@@ -1,0 +1,56 @@
+import type { Moment } from "../violation.ts";
+import type { RpcKind } from "./figure2.ts";
+import type { Log } from "./log.ts";
+
+/** The numbers in a request of Figure 2 or Figure 13, as its sender has written them. */
+export interface RequestNumbers {
+  readonly term: number;
+  /** lastLogIndex and lastLogTerm, prevLogIndex and prevLogTerm, or those of a snapshot. */
+  readonly index: number;
+  readonly logTerm: number;
+  /** The terms of the entries; undefined if they are unreadable. */
+  readonly terms: ArrayLike<number> | undefined;
+  /** leaderCommit. */
+  readonly commit: number | undefined;
+}
+
+/** A request with the indices of the paper, in which the first entry has index 1. */
+export class ImpliedCall {
+  readonly kind: RpcKind;
+  readonly from: number;
+  readonly to: number;
+  readonly sentAt: Moment;
+  readonly term: number;
+  /** The entry before those of an AppendEntries; the same as `end` for the other RPCs. */
+  readonly previous: Log;
+  readonly terms: ArrayLike<number>;
+  /** The last entry that the request names or contains. */
+  readonly end: Log;
+  /** leaderCommit as it was sent; see `ImpliedCluster.commitIn`. */
+  readonly commit: number | undefined;
+  /** What was added to the indices: 1 if the first entry has index 0 in the messages. */
+  readonly indexShift: number;
+  /** The log of the sender, as far as it had shown it with this request. */
+  senderLog: Log | undefined;
+
+  constructor(
+    { kind, from, to }: Pick<ImpliedCall, "kind" | "from" | "to">,
+    { term, index, logTerm, terms = [], commit }: RequestNumbers,
+    indexShift: number,
+    sentAt: Moment,
+  ) {
+    this.kind = kind;
+    this.from = from;
+    this.to = to;
+    this.sentAt = sentAt;
+    this.term = term;
+    // Implementations have different terms for no entry, and some heartbeats have no index.
+    const lastIndex = Math.max(0, index + indexShift);
+    this.previous = { lastIndex, lastTerm: lastIndex === 0 ? 0 : logTerm };
+    this.terms = terms;
+    const lastTerm = terms[terms.length - 1] ?? this.previous.lastTerm;
+    this.end = { lastIndex: lastIndex + terms.length, lastTerm };
+    this.commit = commit;
+    this.indexShift = indexShift;
+  }
+}
