@@ -64,18 +64,12 @@ func (set typeSet) add(t types.Type, in *types.Package) {
 // noteAssignments notes what the statements in a node assign or delete, and what a call decodes.
 func noteAssignments(f *File, node ast.Node, raft typeSet) {
 	for _, statement := range statementsIn(node) {
-		how, targets := "set", []ast.Expr(nil)
-		switch s := statement.(type) {
-		case *ast.AssignStmt:
-			targets = s.Lhs
-		case *ast.IncDecStmt:
-			targets = []ast.Expr{s.X}
-		case *ast.ExprStmt:
-			if call := callIn(s); call != nil && isBuiltIn(f, call, "delete") && len(call.Args) == 2 {
-				how, targets = "delete", []ast.Expr{&ast.IndexExpr{X: call.Args[0], Index: call.Args[1]}}
-			}
+		how, targets := "set", targetsOf(statement)
+		call := callIn(statement)
+		if call != nil && isBuiltIn(f, call, "delete") && len(call.Args) == 2 {
+			how, targets = "delete", []ast.Expr{&ast.IndexExpr{X: call.Args[0], Index: call.Args[1]}}
 		}
-		if target, value := storedBy(callIn(statement)); target != nil {
+		if target, value := storedBy(call); target != nil {
 			// To read it again would be a data race.
 			if owner := ownerOf(f, target, raft); owner != "" && isPure(f, target) {
 				text, indices := withoutIndices(target)

@@ -23,7 +23,7 @@ func placeNotes(p *Package) {
 		// Its notes are made by ../runtime/network.go.
 		return
 	}
-	raft := raftTypes(p)
+	raft, tables := raftTypes(p), tablesIn(p)
 	p.functions(func(f *File, function *ast.FuncDecl) {
 		if object := p.info.Defs[function.Name]; object != nil {
 			if signature, ok := object.Type().(*types.Signature); ok {
@@ -38,6 +38,7 @@ func placeNotes(p *Package) {
 			noteAssignments(f, node, raft)
 			notePath(f, node)
 			noteStatements(f, node)
+			noteElements(f, node, tables)
 			return true
 		})
 	})
@@ -61,9 +62,7 @@ func isNoted(t types.Type) bool {
 // noteStatements notes the statements in a node that make a struct, start a goroutine or wait.
 func noteStatements(f *File, node ast.Node) {
 	for _, statement := range statementsIn(node) {
-		// A label must stay with its statement.
-		if is[*ast.LabeledStmt](node) || is[*ast.CaseClause](statement) ||
-			is[*ast.CommClause](statement) {
+		if !canPrecede(node, statement) {
 			continue
 		}
 		makes, waits := false, false

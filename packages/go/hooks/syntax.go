@@ -19,6 +19,13 @@ func statementsIn(node ast.Node) []ast.Stmt {
 	return nil
 }
 
+// canPrecede reports whether another statement can be inserted before one in a node. A label must
+// stay with its statement.
+func canPrecede(node ast.Node, statement ast.Stmt) bool {
+	return !is[*ast.LabeledStmt](node) && !is[*ast.CaseClause](statement) &&
+		!is[*ast.CommClause](statement)
+}
+
 // callIn returns the call that a statement consists of or whose results it assigns, or nil.
 func callIn(statement ast.Stmt) (call *ast.CallExpr) {
 	switch s := statement.(type) {

@@ -4,6 +4,8 @@ package PACKAGE
 
 import "runtime"
 
+func raftStressHasNotes() bool { return runtime.RaftStressHasNotes() }
+
 func raftStressNote(kind string, values ...interface{}) {
 	runtime.RaftStressNote(kind, false, values)
 }

@@ -1,11 +1,12 @@
 /** More notes would take many seconds to read. This limits the early ones, and the late ones. */
-const mostBytes = 40 * 1024 ** 2;
+const mostBytes = 48 * 1024 ** 2;
 const newline = 10;
 
 /** Later notes refer to the places that a note describes. */
 const describesPlace = /\[\d+,\["/;
 /** Paths, and assignments that do not last. */
-const detail = /^\S+ \S+ \["(?:true|false|leave|make|wait|go|set.*?\],"\w+","(?:local|reply))"/;
+const detail =
+  /^\S+ \S+ \["(?:true|false|pick|leave|make|wait|go|set.*?\],"\w+","(?:local|reply))"/;
 /** What a service has become. In a run that hangs, that may have happened at any time. */
 const essential = /^\S+ \S+ \["(?:boot|code|set.*?\],"set","object)"/;
 

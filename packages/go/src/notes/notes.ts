@@ -62,6 +62,8 @@ interface Fields {
    * `return`. `operands` are the integers that it has compared.
    */
   test: { isTrue: boolean; text: string; lastLine: number; operands: readonly Value[] };
+  /** The next statement reads an element, such as `nextIndex[2]`. A null `index` is not known. */
+  pick: { field: string; index: Value };
   /** A branch ends with return, break, continue or goto. */
   leave: unknown;
   /** The next statement has a literal of a struct, waits, or starts the goroutine `child`. */
@@ -97,6 +99,7 @@ const names: { readonly [Each in Kind]: readonly string[] } = {
   load: [],
   set: ["how", "owner", "target", "value", "...indices"],
   test: ["text", "lastLine", "...operands"],
+  pick: ["field", "index"],
   leave: [],
   make: [],
   wait: [],

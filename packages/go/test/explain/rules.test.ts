@@ -2,38 +2,8 @@
 import { describe, expect, it } from "vitest";
 import { messageText } from "../../src/diagnose/explain/steps.ts";
 import { explained } from "../support/notes.ts";
+import { apply, attempt, get, op, write, wrongValue } from "../support/requests.ts";
 
-const apply = (who: string, index: number, command: string) =>
-  `${who} 0 apply T("ApplyMsg", {CommandIndex: ${index}, Command: ${command}})`;
-const op = (value: string, attempt = 1) =>
-  `T("Op", {Key: "k", Value: "${value}", Id: 7, Attempt: ${attempt}})`;
-const ok = 'T("Reply", {Err: "OK"})';
-
-/** A request that S0 accepts at an index, applies with `work`, and answers. */
-const attempt = (index: number, command: string, work: string, hasReply = true) => `
-  clerk 1 call -${index}, "KV.Append", ${command}
-  S0/h${index} 0 handle -${index}, ${command}
-  S0/h${index} 2 start ${command}, ${index}, 1, true
-  ${apply("S0/a", index, command)}
-  ${work}
-  S0/h${index} 0 answer -${index}, ${ok}
-  clerk 1 return -${index}, ${hasReply}, ${ok}`;
-
-const get = (who: string, value: string) => `
-  clerk 0 begin "Get", "k"
-  clerk 1 call -99, "KV.Get", T("GetArgs", {Key: "k"})
-  ${who}/get 0 handle -99, T("GetArgs", {Key: "k"})
-  ${who}/get 9 set "reply.Value", "${value}" | ~GetReply.Value <- KV.data
-  ${who}/get 0 answer -99, T("GetReply", {Value: "${value}"})
-  clerk 1 return -99, true, T("GetReply", {Value: "${value}"})
-  clerk 0 end "${value}"`;
-
-const wrongValue = (expected: string, received: string, what: string, notes: string) =>
-  explained(`Get returned a value in which a part ${what}`, notes, {
-    output: `Get(k): expected:\n        ${expected}\n        received:\n        ${received}\n`,
-  });
-
-const write = (value: string) => `S0/a 5 set "kv.data[]", "${value}", "k" | KV.data <- KV.data`;
 const record = 'S0/a 6 set "kv.seen[]", 1, 7 | KV.seen <- ~Op.Id';
 
 describe("a value that occurs twice", () => {
@@ -101,6 +71,14 @@ describe("a value that occurs twice", () => {
       S0/a 8 snapshot 1 | Snapshot$1 <- KV.all
       S0/b 0 boot null
       S0/b 3 set "kv.all", {"#length": 1} | KV.all KV.* <- saved`;
+    expect(twice(restart, check).join()).not.toMatch(/not among|did not restore/);
+  });
+
+  it("claims nothing of a struct that an interface may hold", () => {
+    const restart = `
+      S0/a 8 snapshot 1 | Snapshot$1 <- Server.store
+      S0/b 0 boot T("Persister", {snapshot: {"#length": 9}})
+      S0/b 3 set "kv.store", null | Server.store <- saved`;
     expect(twice(restart, check).join()).not.toMatch(/not among|did not restore/);
   });
 
@@ -281,6 +259,24 @@ describe("a request that does not end", () => {
     `);
   });
 
+  it("says so if a clerk never tries another server", () => {
+    const refused = (servers: number) => (i: number) =>
+      `
+      @${200 * i} clerk 1 call -${i}, "KV.Get", T("Args", {})
+      S${i % servers}/${i} 0 handle -${i}, T("Args", {})
+      S${i % servers}/${i} 2 start 1, -1, 1, false
+      S${i % servers}/${i} 0 answer -${i}, T("Reply", {Err: "no"})
+      clerk 1 return -${i}, true, T("Reply", {Err: "no"})`;
+    const first = (servers: number) => {
+      const attempts = [1, 2, 3, 4, 5, 6].map(refused(servers)).join("");
+      return explained("still running", `clerk 0 begin "Get", "k"${attempts}`, timeout)[0];
+    };
+    expect(first(1)).toMatch(
+      /^- a clerk has repeated Get\("k"\), always at S0, for 1.0 s: 6 times/,
+    );
+    expect(first(2)).not.toContain("always");
+  });
+
   it("or one whose handler polls for an index that does not come", () => {
     const notes = `
       clerk 0 begin "Append", "k", "v"
@@ -292,6 +288,7 @@ describe("a request that does not end", () => {
       [
         "- a clerk has waited for Append("k", "v") for 5.0 s",
         "- S0 got index 8 for it from Start, but has not received that index",
+        "S0 got this far with the request at kv.go:2",
         "S0 found \`rf.applied < rf.commit\` false (7 and 7) at kv.go:40",
       ]
     `);

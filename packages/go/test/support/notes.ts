@@ -4,7 +4,7 @@
 //
 // WHO is `S1`, `2:S1` in group 2, or `clerk`, and may end with a goroutine, as in `S1/b`. `@50`
 // before it is the time. VALUES are those that the runtime writes, in JavaScript; `T("Args", {})`
-// is a struct. Line 0 is outside the user's code, and line 100 in another file.
+// is a struct. Line 0 is outside the user's code, line 100 in another file, and line 200 in Raft.
 // What follows the bar describes the statement, as hooks/code.go does.
 import { explainFailure } from "../../src/diagnose/explain/index.ts";
 import type { RunFailure } from "../../src/diagnose/verdict.ts";
@@ -22,25 +22,18 @@ function valuesOf(kind: string, text: string): unknown[] {
   return kind === "set" ? ["set", owners[values[0].split(".")[0]] ?? "local", ...values] : values;
 }
 
+function frameAt(line: number) {
+  if (line >= 200) return ["lab/raft.f", "/lab/raft.go", line];
+  return [line ? "lab/kv.f" : "testing.f", line < 100 ? "/lab/kv.go" : "/lab/other.go", line];
+}
+
 /** Returns the text that the runtime would have written. The event of a note is its position. */
 function notesOf(text: string): string {
   const goroutines: string[] = [];
   const sites: object[] = [];
   let atMs = 0;
   const note = (kind: string, id: number, label: unknown, line: number, values: unknown[]) =>
-    JSON.stringify([
-      kind,
-      0,
-      id,
-      label,
-      [
-        [
-          line,
-          [line ? "lab/kv.f" : "testing.f", line < 100 ? "/lab/kv.go" : "/lab/other.go", line],
-        ],
-      ],
-      ...values,
-    ]);
+    JSON.stringify([kind, 0, id, label, [[line, frameAt(line)]], ...values]);
   const lines = text.trim().split(/\n\s*/);
   const notes = lines.map((each, event) => {
     const [, time, who, number, kind, rest, writes, reads, skips] = parts.exec(each)! as string[];
@@ -56,10 +49,13 @@ function notesOf(text: string): string {
     const label = me === undefined ? null : ["kv", Number(group), Number(me), false];
     return `${event} ${atMs} ${note(kind!, goroutines.indexOf(who!) + 1, label, line, values)}\n`;
   });
-  return `0 0 ${note("code", 0, null, 0, [JSON.stringify(sites)])}\n${notes.join("")}`;
+  const code = [0, 200].map(
+    (line) => `0 0 ${note("code", 0, null, line, [JSON.stringify(sites)])}\n`,
+  );
+  return [...code, ...notes].join("");
 }
 
-interface More extends Pick<GoRun, "stacks" | "entries"> {
+interface More extends Pick<GoRun, "stacks" | "entries" | "unreadable"> {
   readonly output?: string;
   readonly usual?: string;
   readonly failure?: Partial<RunFailure>;

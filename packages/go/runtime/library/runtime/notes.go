@@ -53,13 +53,16 @@ var (
 func (note *raftStressNote) isRepeated() bool {
 	gp := getg().m.curg
 	progress := &raftStressProgress[gp.goid%uint64(len(raftStressProgress))]
-	if note.kind != "true" && note.kind != "false" && note.kind != "leave" {
+	if note.kind != "true" && note.kind != "false" && note.kind != "leave" && note.kind != "pick" {
 		*progress++
 		return false
 	}
 	const prime = 0x9e3779b97f4a7c15
 	hash := (gp.goid<<32 | uint64(*progress)) * prime
 	hash = (hash + raftStressNotePeriod()<<8 + uint64(note.kind[0])) * prime
+	if note.kind == "pick" {
+		hash = (hash + uint64(nilinterhash(noescape(unsafe.Pointer(&note.values[1])), 0))) * prime
+	}
 	var pcs [3]uintptr
 	for _, pc := range pcs[:raftStressCallersOfNote(note, pcs[:])] {
 		hash = (hash + uint64(pc)) * prime

@@ -8,11 +8,20 @@ import {
   historyOf,
   keysOf,
   lately,
+  picksBefore,
   skipsAmong,
   snapshotWithout,
   writersOf,
 } from "./state.ts";
-import { countBefore, frameOf, framesOf, groupOf, isReceipt, type Story } from "./story.ts";
+import {
+  countBefore,
+  frameOf,
+  framesOf,
+  groupOf,
+  isReceipt,
+  outermostOf,
+  type Story,
+} from "./story.ts";
 import { indexOf, isEqual, snapshotIndexOf, structsIn } from "./values.ts";
 
 /** A note, or the part of it that `key` names, such as a field of its message. */
@@ -51,6 +60,8 @@ export function causesOf(question: Question, { note, key }: Cause): readonly Cau
       const sender = senderOf(story, note, key);
       return sender ? [{ note: sender, key, distance: sender.kind === "offer" ? 2 : 0.2 }] : [];
     }
+    case "pick":
+      return key ? ofReads(question, note, [key]) : [];
     case "boot":
       return key ? beforeCrash(question, note, key) : [];
     case "start":
@@ -61,7 +72,7 @@ export function causesOf(question: Question, { note, key }: Cause): readonly Cau
     case "offer":
       return [...ofReads(question, note, key ? [key] : [], 0), ...conditionsOf(story, note, 1.2)];
     case "answer":
-      return [...ofReads(question, note, key ? [key] : [], 0), ...lastDecision(story, note)];
+      return [...ofReads(question, note, key ? [key] : [], 0), ...lastDecision(question, note)];
     default: {
       const reads = siteFor(story, note, key)?.reads ?? [];
       // Of course `x += y` depends on x.
@@ -125,6 +136,14 @@ function originsOf(question: Question, note: Note, key: Key): readonly Cause[] {
 function ofState(question: Question, note: Note, key: Key): readonly Cause[] {
   const { story, hints, isStandstill } = question;
   const writers = writersOf(story, note, key, hints);
+  const [last] = writers;
+  const pick = last?.kind === "set" && picksBefore(story, note)(last);
+  // A local variable holds what an element was before another goroutine assigned it.
+  if (pick && pick.position < last.position && last.goroutine !== pick.goroutine) {
+    const [read, used] = [frameOf(pick), frameOf(note)];
+    if (read?.name === used?.name && read?.line !== used?.line)
+      return [pick, last].map((each) => ({ note: each, key, distance: 0 }));
+  }
   const snapshot = snapshotWithout(story, note, key);
   const since = isStandstill ? lately(story, note) : [];
   const [skip] = skipsAmong(
@@ -221,11 +240,16 @@ function beforeCrash(question: Question, boot: Note<"boot">, key: Key): readonly
 }
 
 /** Returns the last condition or early exit of a handler. */
-function lastDecision(story: Story, answer: Note<"answer">): readonly Cause[] {
+function lastDecision({ story, isStandstill }: Question, answer: Note<"answer">): readonly Cause[] {
   const way = story.wayTo(answer).filter(({ kind }) => kind === "test" || kind === "leave");
-  const outermost = Math.min(...way.map((note) => framesOf(note).length));
-  const last = way.find((note) => framesOf(note).length === outermost);
-  return last ? [{ note: last, distance: last.kind === "leave" ? 0 : 1 }] : [];
+  const last = outermostOf(way);
+  if (last?.kind !== "leave") return last ? [{ note: last, distance: 1 }] : [];
+  // A handler that refuses again and again does so for the same reason.
+  const reason = isStandstill && outermostOf(way.filter(({ kind }) => kind === "test"));
+  return [
+    { note: last, distance: 0 },
+    ...(reason ? [{ note: reason, distance: 0.9, isSkip: true }] : []),
+  ];
 }
 
 const isIn = (frame: Frame | undefined, frames: readonly Frame[]) =>
@@ -270,6 +294,8 @@ function conditionsOf(story: Story, note: Note, distance: number): readonly Caus
 function changeSince(story: Story, test: Note<"test">, use: Note, reads: readonly Key[]) {
   const isNamed = (key: Key) =>
     isField(key) && !isPassing(key) && test.text.includes(`.${partsOf(key)[1]}`);
+  // Values that differ will hardly become equal.
+  if (test.text.includes(test.isTrue ? " != " : " == ")) return undefined;
   // The goroutines between the check and the use have done what the check allowed.
   const own = new Set([use, test, ...story.before(use)].map(({ goroutine }) => goroutine));
   for (const key of reads.filter(isNamed)) {

@@ -4,6 +4,7 @@ import type { Note, Value } from "../../notes/notes.ts";
 import type { Goroutine } from "../output/goroutines.ts";
 import type { RunFailure } from "../verdict.ts";
 import type { Cause } from "./causes.ts";
+import { skipsAmong } from "./state.ts";
 import type { Step } from "./steps.ts";
 import type { Story } from "./story.ts";
 import { fieldsOf, isStruct } from "./values.ts";
@@ -72,6 +73,17 @@ export function from(
 /** Goes back from some notes, which get a step only if they are close enough. */
 export function near(notes: readonly Note[], distance = 0): Clues {
   return { starts: notes.map((note, i) => ({ note, distance: distance + 0.6 * i })) };
+}
+
+/** Goes back from the conditions among some notes that have kept one of the keys from happening. */
+export function skipping(
+  story: Story,
+  notes: readonly Note[],
+  keys: readonly Key[],
+  distance = 0,
+): Clues {
+  const skips = skipsAmong(story, notes, (key) => keys.includes(key)).slice(0, 2);
+  return { starts: skips.map((note, i) => ({ note, distance: distance + 0.6 * i, isSkip: true })) };
 }
 
 /** Returns the keys of some fields of a message. */

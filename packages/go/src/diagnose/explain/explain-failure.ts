@@ -2,7 +2,7 @@
 // says where to begin; way-back.ts chooses the events from there.
 import { basename } from "node:path";
 import { isTesterFile } from "../../build/tester-files.ts";
-import { isField, type Key, overlap } from "../../notes/code.ts";
+import { isField, type Key, overlap, partsOf } from "../../notes/code.ts";
 import { type Note, parseNotes } from "../../notes/notes.ts";
 import type { GoRun } from "../../run/runner.ts";
 import { goPanicAt, hasFailed } from "../output/failure.ts";
@@ -13,9 +13,10 @@ import type { RunFailure, TimedVerdict } from "../verdict.ts";
 import { siteFor } from "./causes.ts";
 import { type Clues, type Evidence, together } from "./clues.ts";
 import { type Complaint, complaintOf } from "./complaints.ts";
-import { divergence, erasedSnapshot } from "./damage.ts";
+import { divergence } from "./damage.ts";
 import { explainMessages } from "./messages.ts";
 import { labelOf } from "./raft.ts";
+import { erasedSnapshot } from "./snapshots.ts";
 import { cluesFor } from "./starts.ts";
 import { covers, isLasting, keysOf, savedBy } from "./state.ts";
 import { linesOf, nameOf, stepOf, targetOf } from "./steps.ts";
@@ -175,9 +176,11 @@ function remarksOn(story: Story, { note, keys, outdates }: Reached, lost: readon
     return [`${name} checked ${targetOf(note)} at ${checked}, but it changed before ${name} acted`];
   if (note.kind !== "save" && note.kind !== "snapshot") return [];
   const saved = savedBy(story, note);
-  const key = lost.find((each) => keys.has(each) && !covers(story, note, saved, each));
+  // The fields of other structs may be saved through a pointer or an interface.
+  const isBeside = (key: Key) => saved.some((it) => partsOf(it)[0] === partsOf(key)[0]);
+  const key = lost.find((it) => keys.has(it) && isBeside(it) && !covers(story, note, saved, it));
   const what = note.kind === "save" ? "saves" : "puts into its snapshots";
-  if (saved.length === 0 || key === undefined) return [];
+  if (key === undefined) return [];
   return [`${nameOf(story, note, key)} is not among what ${name} ${what}`];
 }
 

@@ -17,7 +17,7 @@ import { type Clues, together } from "./clues.ts";
 import type { Requests } from "./operations.ts";
 import type { Story } from "./story.ts";
 import { isStruct } from "./values.ts";
-import { lifeOf } from "./wrong-values.ts";
+import { lifeOf } from "./writes.ts";
 
 export function contradictionIn(story: Story, requests: Requests): Clues {
   const history = story.all("history").at(-1)?.operations;

@@ -79,13 +79,15 @@ export const operationText = ({ begin }: Operation): string =>
 
 /** Returns the assignment that has stored a command's value: it has the key or the value. */
 export function writeOf(story: Story, applied: Note<"apply">): Assignment | undefined {
-  const texts = leavesOf(applied.message.Command ?? null).filter(
-    (it) => typeof it === "string" && it,
-  );
+  const texts = leavesOf(applied.message.Command ?? null)
+    .flat()
+    .filter((it) => typeof it === "string" && it);
   const way = story.wayFrom(applied);
   // A service may copy its keys when it makes a snapshot.
   const isOfSnapshot = ({ callers }: Note) =>
-    callers.some(({ name }) => /snapshot|persist|encode/i.test(name.split(".").at(-1)!));
+    callers
+      .filter(({ name }) => !applied.callers.some((it) => it.name === name))
+      .some(({ name }) => /snapshot|persist|encode/i.test(name.split(".").at(-1)!));
   const writes = way.filter(
     (note): note is Assignment =>
       note.kind === "set" &&

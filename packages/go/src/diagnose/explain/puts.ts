@@ -3,7 +3,7 @@ import { type Clues, near, together } from "./clues.ts";
 import { type Operation, operationText, type Requests } from "./operations.ts";
 import type { Story } from "./story.ts";
 import { contentOf } from "./values.ts";
-import { lifeOf } from "./wrong-values.ts";
+import { lifeOf } from "./writes.ts";
 
 export function wrongCount(story: Story, { operations }: Requests): Clues {
   const puts = operations.filter(({ begin, end }) => begin.method === "Put" && end);

@@ -3,16 +3,8 @@ import type { Symptom } from "@raft-stress/harness/explain";
 import { overlap } from "../../notes/code.ts";
 import type { Note, ServerLabel, Value } from "../../notes/notes.ts";
 import { ofReads } from "./causes.ts";
-import { type Clues, type Evidence, from, keysIn, near, together } from "./clues.ts";
-import {
-  type Assignment,
-  isLasting,
-  keysOf,
-  lately,
-  savedBy,
-  skipsAmong,
-  writersOf,
-} from "./state.ts";
+import { type Clues, type Evidence, from, keysIn, near, skipping, together } from "./clues.ts";
+import { type Assignment, isLasting, keysOf, lately, savedBy, writersOf } from "./state.ts";
 import { type Step, targetOf } from "./steps.ts";
 import { groupOf, type Story } from "./story.ts";
 import { contentOf, fieldsOf, indexOf, isEqual, isStruct, listed, shown } from "./values.ts";
@@ -20,6 +12,7 @@ import { contentOf, fieldsOf, indexOf, isEqual, isStruct, listed, shown } from "
 /** The fields of a request that an invariant has read. Others concern its being sent at all. */
 const readByCheck: Partial<Record<Symptom["kind"], RegExp>> = {
   commitRule: /commit/i,
+  electionSafety: /^term$/i,
   durableQuorum: /commit/i,
   logMatching: /entr|^logs?$|^prev?/i,
   logTerms: /entr|^logs?$|^term$/i,
@@ -51,7 +44,8 @@ export function ofTrace(evidence: Evidence, isKnown = false): Clues {
   const { explanation, symptom } = failure;
   const all: readonly Step[] = explanation?.steps ?? failure.evidence ?? [];
   // Of the steps that are alike, the last one stands for the others.
-  const isLast = (step: Step) => all.findLast(({ text }) => text === step.text) === step;
+  const kindOf = ({ text }: Step) => (symptom ? text : text.replace(/^S\d+/, ""));
+  const isLast = (step: Step) => all.findLast((it) => kindOf(it) === kindOf(step)) === step;
   const steps = all.filter(isLast).slice(-4);
   return together(
     ...steps.map((step, i) => {
@@ -86,8 +80,11 @@ export function ofTrace(evidence: Evidence, isKnown = false): Clues {
         detail?.kind === "apply"
           ? own.findLast((it) => it.kind === "apply" && it.event < event)
           : undefined;
-      if (applied?.kind === "apply" && !(detail?.kind === "apply" && detail.isKilled))
-        return ofDelivery(story, applied, symptom, distance, step.text);
+      if (applied?.kind === "apply" && !(detail?.kind === "apply" && detail.isKilled)) {
+        const wanted = symptom?.kind === "stateMachineSafety" ? /^Command$/ : /Index$/;
+        const isGap = symptom?.kind === "appliedOutOfOrder" && distance === 0;
+        return ofDelivery(story, applied, wanted, distance, step.text, isGap);
+      }
       const group = label && story.hasGroups && { group: label[1] };
       const last = own.findLast((it) => it.event <= event);
       // A violation without a message has come from GetState.
@@ -112,27 +109,26 @@ function overwritten(story: Story, answer: Note, distance: number): Clues {
   return near(last ? [last, ...before] : [], distance + 0.6);
 }
 
-/** Shows the statement that has sent an ApplyMsg. */
+/** Shows the statement that has sent an ApplyMsg, and goes back from its `wanted` fields. */
 export function ofDelivery(
   story: Story,
   applied: Note<"apply">,
-  symptom: Symptom | undefined,
+  wanted: RegExp,
   distance: number,
   text?: string,
+  isGap = false,
 ): Clues {
   const isSame = (note: Note) =>
     note.kind === "offer" &&
     indexOf(note) === indexOf(applied) &&
     isEqual(note.message.SnapshotIndex, applied.message.SnapshotIndex);
-  const wanted = symptom?.kind === "stateMachineSafety" ? /^Command$/ : /Index$/;
   const keys = keysIn(applied.message, (name, value) => wanted.test(name) && !!contentOf(value));
   const recent = lately(story, applied);
   const offer = recent.findLast(isSame);
   // Between the last delivery and this one, the server has left one out.
   const since = recent.slice(recent.findLastIndex((it) => it.kind === "offer" && it !== offer) + 1);
-  const isGap = symptom?.kind === "appliedOutOfOrder" && distance === 0;
-  const skips = isGap ? skipsAmong(story, since, (key) => key === "apply()") : [];
-  return together(from(offer ?? applied, keys, distance, text), near(skips.slice(0, 2), 0.6));
+  const skips = isGap ? skipping(story, since, ["apply()"], 0.6) : {};
+  return together(from(offer ?? applied, keys, distance, text), skips);
 }
 
 /** Says how two commands with one index differ, and if `Start` gave one of them another index. */

@@ -1,8 +1,8 @@
 // Finds the request to a service that has not succeeded at the end of a run.
 import type { Note } from "../../notes/notes.ts";
-import { type Clues, from, isStatus, keysIn, near, together } from "./clues.ts";
+import { type Clues, from, isStatus, keysIn, near, skipping, together } from "./clues.ts";
 import { type Attempt, operationText, type Requests } from "./operations.ts";
-import { lately, skipsAmong } from "./state.ts";
+import { lately } from "./state.ts";
 import { messageText } from "./steps.ts";
 import { frameOf, idOf, isOfRaft, isSame, methodOf, type Story } from "./story.ts";
 import { addTo, contentOf, counted, isEqual, listed, seconds } from "./values.ts";
@@ -40,11 +40,15 @@ export function unfinished(story: Story, { operations, attempts }: Requests): Cl
   const results = [...replies]
     .toSorted((a, b) => b[1].length - a[1].length)
     .map(([reply, { length }]) => `${counted(length, "time")} ${reply}`);
-  const time = seconds(story.endMs - call.atMs);
+  const time = `${seconds(story.endMs - call.atMs)}${story.isCut ? " or more" : ""}`;
+  const servers = new Set(all.map(({ rpc }) => rpc.handle && story.name(rpc.handle.server)));
+  const [only] = servers.size === 1 && story.all("start").length > 0 ? servers : [];
+  const name = story.name(call.server);
+  const where = only ? `, always at ${only},` : "";
   const fact =
     all.length > 1
-      ? `${story.name(call.server)} has repeated ${text} for ${time}: ${listed(results)}`
-      : `${story.name(call.server)} has waited for ${text} for ${time}`;
+      ? `${name} has repeated ${text}${where} for ${time}: ${listed(results)}`
+      : `${name} has waited for ${text} for ${time}`;
   return together({ facts: [fact] }, atServer(story, all));
 }
 
@@ -84,11 +88,12 @@ function atServer(story: Story, all: readonly Attempt[]): Clues {
   const name = story.name(start.server);
   if (applied === undefined) {
     const last = story.notes.findLast(({ server }) => isSame(server, start.server))!;
-    const skips = skipsAmong(story, lately(story, last), (key) => key === "apply()");
     const facts = [
       `${name} got index ${start.index} for it from Start, but has not received that index`,
     ];
-    return together({ facts }, near(skips), near(rpc.answer ? [rpc.answer] : [], 2));
+    // A handler that still waits may have missed that its server no longer leads.
+    const handler = rpc.answer ? near([rpc.answer], 2) : end;
+    return together({ facts }, handler, skipping(story, lately(story, last), ["apply()"]));
   }
   const which = isEqual(applied.message.Command, start.message) ? "it" : "another command";
   const after = seconds(Math.max(0, applied.atMs - start.atMs));

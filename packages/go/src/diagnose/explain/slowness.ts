@@ -8,9 +8,9 @@ const leastOperations = 10;
 const phases = [
   "from the arrival of the request to the return of Start",
   "from Start to the first AppendEntries with the entry",
-  "from that AppendEntries until the leader's service receives the command",
-  "from there until the handler returns",
-  "from there until the next request arrives at the leader",
+  "from the first AppendEntries until the leader's service receives the command",
+  "from the receipt of the command until the handler returns",
+  "from the return of the handler until the next request arrives at the leader",
 ];
 
 export function whereTimeGoes({ attempts }: Requests, entries: readonly TraceEntry[]): Clues {

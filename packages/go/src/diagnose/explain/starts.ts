@@ -1,21 +1,24 @@
 // For each complaint of a test, what its check has seen.
 import type { Note } from "../../notes/notes.ts";
 import { ownFrames } from "../output/frames.ts";
+import { answerTo } from "./answers.ts";
 import { type Clues, type Evidence, from, together } from "./clues.ts";
 import type { Complaint } from "./complaints.ts";
-import { lastCompaction, sameIndex, unreadSnapshot } from "./damage.ts";
+import { sameIndex } from "./damage.ts";
 import { contradictionIn } from "./history.ts";
 import { requestsIn } from "./operations.ts";
 import { wrongCount } from "./puts.ts";
 import { labelOf, ofDelivery, ofTrace, otherCommand, unsaved } from "./raft.ts";
 import { unfinished } from "./retries.ts";
 import { whereTimeGoes } from "./slowness.ts";
+import { largestField, lastCompaction, unreadSnapshot } from "./snapshots.ts";
 import { senders, silence, stalled, withoutTrace } from "./standstill.ts";
 import { applyText } from "./steps.ts";
 import { methodOf } from "./story.ts";
 import { whoIsStuck } from "./stuck.ts";
 import { indexOf } from "./values.ts";
-import { answerTo, wrongValue } from "./wrong-values.ts";
+import { withoutEffect } from "./writes.ts";
+import { wrongValue } from "./wrong-values.ts";
 
 export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
   const { story, entries, crash } = evidence;
@@ -34,10 +37,14 @@ export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
       if (waits.shown) return together(ofTrace(evidence, true), waits);
       const pending = unfinished(story, requests);
       const stuck = whoIsStuck(evidence, !!pending.facts?.length);
+      const isKnown = evidence.failure.explanation || pending.facts?.length;
+      const seen = complaint.kind === "noProgress" && !isKnown ? withoutTrace(story) : {};
+      // Without progress, goroutines wait for work.
+      if (seen.shown?.length && stuck.isIdle) return seen;
       // Nothing else happens at a server that is stuck.
       if (stuck.steps?.length) return together(stuck, { facts: pending.facts?.slice(0, 1) ?? [] });
-      const isKnown = evidence.failure.explanation || pending.facts?.length;
-      if (complaint.kind === "noProgress" && !isKnown) return withoutTrace(story);
+      // The operations go on, so the test has only run out of time.
+      if (!isKnown) return whereTimeGoes(requests, entries);
       const { part } = evidence.failure.explanation?.stalled ?? {};
       // Then the requests are in order.
       const isBeyond = part === "commitIndex" || part === "lastApplied";
@@ -51,6 +58,10 @@ export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
       return whereTimeGoes(requests, entries);
     case "notTrimmed":
       return lastCompaction(story);
+    case "unwantedSnapshot":
+      return from(story.all("snapshot").at(-1));
+    case "largeSnapshot":
+      return largestField(story);
     case "notLinearizable":
       return together(damage(), contradictionIn(story, requests));
     case "wrongCount":
@@ -59,6 +70,9 @@ export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
       return together(damage(), wrongValue(story, requests, complaint.wrong));
   }
   if (crash && ownFrames(crash[1].frames).length > 0) return ofCrash(evidence, crash);
+  // The tester's goroutine that receives from applyCh has rejected a message.
+  const received = crash && story.ofGoroutine({ process: crash[0], goroutine: crash[1].id }).at(-1);
+  if (received?.kind === "apply") return ofDelivery(story, received, /^(?:Command|Snapshot)$/, 0);
   // Testers have many words for something that has not happened.
   const stuck = whoIsStuck(evidence);
   if (stuck.steps?.length) return stuck;
@@ -74,7 +88,12 @@ export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
   if (pending.facts?.length || last === undefined || last.atMs < story.endMs - 1000) return pending;
   if (last.kind === "start") return last.leads ? from(last) : {};
   const operation = requests.operations.findLast(({ end }) => end === last);
-  return together({ values: operation?.begin.args ?? [] }, answerTo(story, operation, 0));
+  const change = requests.operations.findLast(({ end }) => end?.results.length === 0);
+  return together(
+    { values: operation?.begin.args ?? [] },
+    change && change !== operation ? withoutEffect(story, change, operation) : {},
+    answerTo(story, operation, 0),
+  );
 }
 
 function ofViolation(evidence: Evidence): Clues {
@@ -99,7 +118,7 @@ function ofCommand(evidence: Evidence, me: number, index: number): Clues {
     .findLast((note): note is Note<"apply"> => note.kind === "apply" && indexOf(note) === index);
   return together(
     otherCommand(story, server, index),
-    applied && ofDelivery(story, applied, { kind: "stateMachineSafety" }, 0),
+    applied && ofDelivery(story, applied, /^Command$/, 0),
   );
 }
 

@@ -2,7 +2,7 @@
 import { isField, isPassing, type Key, overlap } from "../../notes/code.ts";
 import type { Note } from "../../notes/notes.ts";
 import { countBefore, frameOf, framesOf, type Story } from "./story.ts";
-import { contentOf, indexOf, snapshotIndexOf } from "./values.ts";
+import { contentOf, indexOf, isEqual, snapshotIndexOf } from "./values.ts";
 
 export type Assignment = Note<"set">;
 
@@ -45,7 +45,7 @@ export function changes(story: Story, at: Note, key: Key): boolean {
  * Reports whether a field should survive a restart: the persistent state of Figure 2, and what the
  * commands of a service assign. Its handlers assign tables such as that of waiting requests.
  */
-function isDurable(story: Story, at: Note, key: Key): boolean {
+export function isDurable(story: Story, at: Note, key: Key): boolean {
   const sets = historyOf(story, at, key).slice(-50).filter(isLasting);
   if (sets[0]?.owner === "raft") return /term|vote\w*for|log|entries|includ|snap|base/i.test(key);
   const occasions = sets.map((note) => story.occasionOf(note)?.kind);
@@ -79,11 +79,18 @@ const mostWriters = 3;
  * come from this instance of the server alone, the start of the instance follows.
  */
 export function writersOf(story: Story, at: Note, key: Key, hints: Hints): readonly Note[] {
-  const all = historyOf(story, at, key);
-  const history = at.server ? all : ofSameClerk(all, at);
+  const pickOf = picksBefore(story, at);
+  const isPicked = (note: Note) =>
+    note.kind === "set" && pickOf(note) ? isEqual(pickOf(note)!.index, note.indices[0]) : undefined;
+  // Notes do not tell clerks apart, so what other goroutines have assigned may be another's.
+  const history = historyOf(story, at, key).filter(
+    (note) => (at.server || note.goroutine === at.goroutine) && isPicked(note) !== false,
+  );
   const found: Note[] = [];
   const isHinted = (note: Note) =>
-    note.kind === "set" && note.indices.some((index) => hints.has(contentOf(index)));
+    note.kind === "set" &&
+    ((note.indices.length === 1 && isPicked(note)) ||
+      note.indices.some((index) => hints.has(contentOf(index))));
   const canSelect = history.some(isHinted);
   for (let i = history.length - 1; i >= 0 && found.length < mostWriters; i--) {
     const note = history[i]!;
@@ -98,10 +105,18 @@ export function writersOf(story: Story, at: Note, key: Key, hints: Hints): reado
   return found;
 }
 
-/** Notes do not tell clerks apart, so what other goroutines have assigned may be another's. */
-function ofSameClerk(history: readonly Note[], at: Note): readonly Note[] {
-  const own = history.filter(({ goroutine }) => goroutine === at.goroutine);
-  return history.length - own.length > 1 ? own : history;
+/** Returns where a goroutine has last read an element of the field that an assignment writes. */
+export function picksBefore(story: Story, at: Note): (set: Assignment) => Note<"pick"> | undefined {
+  const way = story.wayTo(at).filter((note) => note.kind === "pick" || note.kind === "go");
+  return ({ target }) => {
+    const field = /(\w+)\[/.exec(target)?.[1];
+    const own = way.filter((note) => note.kind === "go" || note.field === field);
+    const [pick, before] = own.slice(own.findIndex(({ kind }) => kind === "pick"));
+    if (pick?.kind !== "pick" || pick.index === null) return undefined;
+    // An earlier loop has read them all.
+    const isLoop = before && frameOf(before) === frameOf(pick);
+    return isLoop && frameOf(pick)?.line !== frameOf(at)?.line ? undefined : pick;
+  };
 }
 
 /** Returns the last snapshot that a server has received if it has not set a field from it. */

@@ -4,8 +4,8 @@ import { shownPath } from "@raft-stress/harness/results";
 import { isField, isPassing, type Key, overlap, partsOf } from "../../notes/code.ts";
 import type { Frame, Note, Value } from "../../notes/notes.ts";
 import { originOfPassing, siteFor } from "./causes.ts";
-import { type Assignment, covers, keysOf } from "./state.ts";
-import { frameOf, framesOf, isSame, methodOf, type Story } from "./story.ts";
+import { type Assignment, covers, isLasting, keysOf } from "./state.ts";
+import { framesOf, isInRaft, isSame, methodOf, outermostOf, type Story } from "./story.ts";
 import {
   contentOf,
   fieldsOf,
@@ -40,7 +40,13 @@ export function stepOf(story: Story, note: Note, keys: readonly Key[], text?: st
 
 /** The line of a message is that which has last filled a field that matters, not that of `Call`. */
 export function linesOf(story: Story, note: Note, keys: readonly Key[]): readonly Frame[] {
-  if (note.kind === "apply") return [];
+  if (note.kind === "apply") {
+    // What a service has left out for a message belongs into the function that does the work.
+    const sets = keys.some((key) => !isPassing(key))
+      ? story.wayFrom(note).filter((it) => isLasting(it) && !isInRaft(it))
+      : [];
+    return sets.map(framesOf).toSorted((a, b) => b.length - a.length)[0] ?? [];
+  }
   // These are noted within the function that was called.
   if (note.kind === "snapshot" || note.kind === "start")
     return framesOf(note).slice(framesOf(note).length > 1 ? 1 : 0);
@@ -52,26 +58,28 @@ export function linesOf(story: Story, note: Note, keys: readonly Key[]): readonl
     .toSorted(
       (a, b) => (b.origin?.position ?? note.position) - (a.origin?.position ?? note.position),
     );
-  if (origin?.kind === "set" || origin?.kind === "make") {
+  const last = note.kind === "answer" ? outermostOf(story.wayTo(note)) : undefined;
+  // A handler that begins with `reply.Success = false` decides that where it leaves.
+  const isDefault = last?.kind === "leave" && origin?.kind === "set" && origin.value === false;
+  if ((origin?.kind === "set" && !isDefault) || origin?.kind === "make") {
     const [frame, ...callers] = framesOf(origin);
     const line = siteFor(story, origin, key)?.line;
     if (frame) return [{ ...frame, line: line ?? frame.line }, ...callers];
   }
-  if (note.kind !== "answer") return framesOf(note);
-  const last = story.wayTo(note).filter(frameOf);
-  const outermost = Math.min(...last.map((each) => framesOf(each).length));
-  return last
-    .filter((each) => framesOf(each).length === outermost)
-    .map((each) => frameOf(each)!)
-    .slice(0, 1);
+  return note.kind === "answer" ? framesOf(last ?? note).slice(0, last ? 1 : 0) : framesOf(note);
 }
 
 function did(story: Story, note: Note, keys: readonly Key[]): string {
   const rpc = story.rpcOf(note);
   const fields = keys.filter((key) => isField(key) && !isPassing(key));
   const butNot = (verb: string) => {
-    const set = story.wayFrom(note).flatMap((it) => (it.kind === "set" ? keysOf(story, it) : []));
-    const lost = fields.filter((key) => !covers(story, note, set, key));
+    const sets = story.wayFrom(note).filter((it) => it.kind === "set");
+    const set = sets.flatMap((it) => keysOf(story, it));
+    // A new value of an interface or a pointer may hold the fields of any other struct.
+    const mayHold = (key: Key) =>
+      sets.some((it) => it.value === null && it.how === "set" && it.indices.length === 0) &&
+      !set.some((it) => partsOf(it)[0] === partsOf(key)[0]);
+    const lost = fields.filter((key) => !covers(story, note, set, key) && !mayHold(key));
     const names = listed(lost.map((key) => nameOf(story, note, key)));
     return lost.length > 0 && story.isWhole(note) ? `, and did not ${verb} ${names}` : "";
   };
@@ -80,6 +88,8 @@ function did(story: Story, note: Note, keys: readonly Key[]): string {
       return `${assignmentText(story, note)}${occasionText(story, note)}`;
     case "test":
       return `found ${conditionText(note)}`;
+    case "pick":
+      return `read ${note.field}[${shown(note.index)}]`;
     case "call": {
       const peer = rpc?.handle ? ` to ${nameBeside(story, rpc.handle, note)}` : "";
       return `sent ${methodOf(rpc!)} ${messageText(note.message, keys)}${peer}`;
@@ -122,7 +132,8 @@ function nameBeside(story: Story, { server }: Note, own: Note): string {
 export function nameOf(story: Story, note: Note, key: Key): string {
   const isOwn = (each: Note): each is Assignment =>
     each.kind === "set" && keysOf(story, each).some((it) => overlap(it, key));
-  const all = story.of(note.server).filter(isOwn);
+  const own = story.of(note.server).filter(isOwn);
+  const all = own.length > 0 ? own : story.all("set").filter(isOwn);
   const like = all.find((each) => keysOf(story, each).includes(key)) ?? all[0];
   return like?.target.replace(/(?:\[[^[]*\])+$/, "") ?? key;
 }

@@ -193,3 +193,13 @@ export function framesOf({ callers }: Note): readonly Frame[] {
 }
 
 export const frameOf = (note: Note): Frame | undefined => framesOf(note)[0];
+
+/** Returns the first of some notes that is in the outermost function, and not in a helper of it. */
+export function outermostOf(notes: readonly Note[]): Note | undefined {
+  const depth = Math.min(...notes.filter(frameOf).map((note) => framesOf(note).length));
+  return notes.find((note) => framesOf(note).length === depth);
+}
+
+/** Reports whether a note is of a statement in the package of Raft, not in that of a service. */
+export const isInRaft = (note: Note): boolean =>
+  /(?:^|\/)raft1?[./]/.test(frameOf(note)?.name ?? "");

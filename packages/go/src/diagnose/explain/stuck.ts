@@ -17,7 +17,7 @@ const longInHandlerMs = 20_000;
 export function whoIsStuck(
   { story, failure, processes, usual }: Evidence,
   hasOther = false,
-): Clues {
+): Clues & { readonly isIdle: boolean } {
   const isLab = story.notes.length > 0 || processes.flat().some(({ server }) => server);
   const frameOf = ({ frames }: Goroutine) => ownFrames(frames, isLab)[0];
   const lineOf = (goroutine: Goroutine) => placeOf(frameOf(goroutine)!);
@@ -28,9 +28,8 @@ export function whoIsStuck(
     if (holders.length > 0) return true;
     if (server === undefined || server[3]) return isLab && isCalledByTest(each);
     // The messages show something else, and many loops wait for work.
-    const isIdle = /receive|Cond|select/.test(each.state) && !frames.some(isDispatch);
-    if (isIdle && hasOther && !usualLines) return false;
-    if (isIdle && failure.explanation?.steps.length)
+    if (isIdle(each) && hasOther && !usualLines) return false;
+    if (isIdle(each) && failure.explanation?.steps.length)
       return (
         failure.explanation.stalled?.server === server[2] &&
         !!usualLines &&
@@ -104,10 +103,13 @@ export function whoIsStuck(
       ? [{ note, text: `${story.name(note.server)} got this far in that goroutine` }]
       : [];
   });
-  return { facts, steps, shown: exits };
+  return { facts, steps, shown: exits, isIdle: chains.every(({ links }) => links.every(isIdle)) };
 }
 
 const isDispatch = ({ name }: Frame) => name.endsWith("(*Service).dispatch");
+
+const isIdle = ({ state, frames }: Goroutine) =>
+  /receive|Cond|select/.test(state) && !frames.some(isDispatch);
 
 /** The test has called the user's code, such as `Submit`, in a goroutine that it has started. */
 function isCalledByTest({ frames }: Goroutine): boolean {

@@ -5,7 +5,7 @@ import type { Note, Value } from "../../notes/notes.ts";
 import { type Cause, causesOf } from "./causes.ts";
 import type { Clues } from "./clues.ts";
 import { changes, type Hints } from "./state.ts";
-import { frameOf, idOf, isOfRaft, type Story } from "./story.ts";
+import { frameOf, idOf, isInRaft, isOfRaft, type Story } from "./story.ts";
 import { contentOf, isStruct, leavesOf, structsIn } from "./values.ts";
 
 /** A note on the way back. Its distance is that from the failed check. */
@@ -51,7 +51,11 @@ export function goBack(story: Story, clues: Clues, isStandstill: boolean): WayBa
     const aside = causes.some((it) => isCopy(it.note)) ? 2 : 0;
     for (const next of causes) {
       const isValue = passesOn && next.note.kind !== "test";
-      const far = distance + next.distance * (isValue ? 0.3 : 1) + (isCopy(next.note) ? 0 : aside);
+      // A service is rarely wrong because of what Raft has told it.
+      const isAcross =
+        frameOf(note) && !isInRaft(note) && isInRaft(next.note) && next.note.kind !== "start";
+      const detour = (isCopy(next.note) ? 0 : aside) + (isAcross ? 2 : 0);
+      const far = distance + next.distance * (isValue ? 0.3 : 1) + detour;
       if (far <= farthest) open.push({ ...next, distance: far });
     }
   }
@@ -70,7 +74,9 @@ function outlineOf(value: Value): string {
 
 /** A statement reads the elements that it writes, and those of its peer or request. */
 function hintsAt(story: Story, note: Note, values: readonly Value[]): Hints {
-  const occasion = note.kind === "call" ? note : story.occasionOf(note);
+  const sent =
+    note.kind === "make" ? story.wayFrom(note).find(({ kind }) => kind === "call") : undefined;
+  const occasion = note.kind === "call" ? note : (sent ?? story.occasionOf(note));
   const rpc = story.rpcOf(occasion);
   const hints = [...values, ...(note.kind === "set" ? note.indices : [])];
   if (rpc && isOfRaft(rpc.call)) hints.push(rpc.handle?.server?.[2] ?? -1);
@@ -117,14 +123,16 @@ function ranked(story: Story, candidates: readonly Reached[]): readonly Reached[
 
 function isTelling(story: Story, { note, keys, isSkip }: Reached): boolean {
   // That `ok` or `msg.CommandValid` is true says nothing.
-  if (note.kind === "test" && !story.siteOf(note)?.reads.length) return false;
+  if (note.kind === "test" && !story.siteOf(note)?.reads.length)
+    return !!isSkip && !/^ok$|Valid$/.test(note.text);
   if (isSkip) return true;
   if (note.kind === "test") return !/^\w+$|\.Call\(|Valid$|eply\)$/.test(note.text);
   // The step of a message shows what was put into it.
-  if (note.kind === "set") return note.owner !== "reply";
+  if (note.kind === "set")
+    return note.owner !== "reply" && (note.owner !== "local" || !!note.server);
   if (note.kind === "boot") return story.of(note.server)[0] !== note;
   if (note.kind === "apply") return [...keys].some((key) => isField(key) && !isPassing(key));
-  return ["call", "answer", "save", "snapshot"].includes(note.kind);
+  return ["call", "answer", "save", "snapshot", "pick"].includes(note.kind);
 }
 
 function dullness(story: Story, note: Note): number {
@@ -136,8 +144,12 @@ function dullness(story: Story, note: Note): number {
   const isState = (key: Key) => isField(key) && !isPassing(key) && changes(story, note, key);
   if (note.kind === "test") return reads.some(isState) ? 0.3 : 1.5;
   const occasion = story.occasionOf(note);
-  if (occasion && occasion === story.of(note.server)[0]) return 1.5;
-  // It only counts, as `rf.lastApplied++` does, or fills the request of a clerk.
+  // A constructor only says that nothing else has assigned the field.
+  if (note.server ? occasion && occasion === story.of(note.server)[0] : !occasion) return 1.5;
+  // A handler registers the channel on which it waits for its result.
+  const isChannel = note.how === "set" && note.value === null && note.indices.length > 0;
+  if (isChannel && occasion?.kind === "handle") return 1.5;
+  // It only counts, as `rf.lastApplied++` does.
   const counts = typeof note.value === "number" && reads.every((key) => writes.includes(key));
-  return (counts && reads.length > 0) || (note.owner === "local" && !note.server) ? 1 : 0;
+  return counts && reads.length > 0 ? 1 : 0;
 }

@@ -38,16 +38,21 @@ export function explainNoLeader(standstill: Standstill): Finding | undefined {
     wrongClaim(campaigns, standstill) ??
     refused(campaigns, standstill);
   return {
-    ...(idle === undefined && { steps: stepsOf(campaigns, standstill) }),
+    ...(idle === undefined && { steps: stepsOf(campaigns, standstill, found.sentence) }),
     ...found,
-    facts: [...(found.facts ?? []), ...paceOf(standstill), ...lastCampaigns(campaigns, standstill)],
+    facts: [
+      ...(found.facts ?? []),
+      ...paceOf(standstill),
+      ...lastCampaigns(campaigns, standstill, found.sentence),
+    ],
   };
 }
 
 /** Explains the last election that was lost, such as one after a transfer of leadership. */
 export function lostElection(standstill: Standstill): Finding | undefined {
   const lost = campaignsOf(standstill).findLast(({ hasLed }) => !hasLed);
-  return lost && { ...refused([lost], standstill), steps: stepsOf([lost], standstill) };
+  const found = lost && refused([lost], standstill);
+  return found && { ...found, steps: stepsOf([lost], standstill, found.sentence) };
 }
 
 /** Returns undefined if the trace does not show which servers are candidates. */
@@ -301,8 +306,12 @@ function refused(campaigns: readonly Campaign[], standstill: Standstill): Findin
   };
 }
 
-/** Describes the last campaign of each candidate in a sentence. */
-function lastCampaigns(campaigns: readonly Campaign[], standstill: Standstill): string[] {
+/** Describes the last campaign of each candidate in a sentence. `said` is the first sentence. */
+function lastCampaigns(
+  campaigns: readonly Campaign[],
+  standstill: Standstill,
+  said: string,
+): string[] {
   const candidates = [...new Set(campaigns.map(({ candidate }) => candidate))].toSorted(
     (a, b) => a - b,
   );
@@ -314,7 +323,7 @@ function lastCampaigns(campaigns: readonly Campaign[], standstill: Standstill): 
       own.length === 1
         ? `an election in term ${term}`
         : `${own.length} elections, the last in term ${term}`;
-    const refusals = refusalsText(last, standstill);
+    const refusals = refusalsText(last, standstill, said);
     return `S${candidate} started ${elections}: votes from ${serverNames(votes)}${refusals}`;
   });
   const idle = standstill.voters.filter((server) => !candidates.includes(server));
@@ -322,7 +331,7 @@ function lastCampaigns(campaigns: readonly Campaign[], standstill: Standstill): 
 }
 
 /** Lists the servers that did not vote for a candidate, with their reasons. */
-function refusalsText(campaign: Campaign, standstill: Standstill): string {
+function refusalsText(campaign: Campaign, standstill: Standstill, said: string): string {
   const byReason = new Map<string, number[]>();
   for (const call of refusalsOf(campaign)) {
     const reason = refusalReason(call, standstill).text;
@@ -330,6 +339,8 @@ function refusalsText(campaign: Campaign, standstill: Standstill): string {
   }
   return [...byReason]
     .map(([reason, [first, ...others]]) => {
+      if (said.endsWith(reason))
+        return `; no vote from ${serverNames([first!, ...others])}, as above`;
       const same = others.length === 0 ? "" : `; the same for ${serverNames(others)}`;
       return `; no vote from S${first}, ${reason}${same}`;
     })
@@ -337,7 +348,7 @@ function refusalsText(campaign: Campaign, standstill: Standstill): string {
 }
 
 /** The campaigns of the last term, with the replies of the voters. */
-function stepsOf(campaigns: readonly Campaign[], standstill: Standstill): Step[] {
+function stepsOf(campaigns: readonly Campaign[], standstill: Standstill, said: string): Step[] {
   const { term } = campaigns.at(-1)!;
   return campaigns
     .filter((campaign) => campaign.term === term)
@@ -350,14 +361,14 @@ function stepsOf(campaigns: readonly Campaign[], standstill: Standstill): Step[]
             call.answer!,
             isGranted(call)
               ? `votes for S${candidate}`
-              : refusalText(candidate, refusalReason(call, standstill)),
+              : refusalText(candidate, refusalReason(call, standstill), said),
           ),
         ),
     ]);
 }
 
-/** Only a refusal that the rules of Raft do not explain is described. */
-function refusalText(candidate: number, { isLegal, text }: Refusal): string {
-  const remark = isLegal ? "" : `, ${text}`;
+/** Only a refusal that the rules of Raft do not explain is described, and only once. */
+function refusalText(candidate: number, { isLegal, text }: Refusal, said: string): string {
+  const remark = isLegal || said.endsWith(text) ? "" : `, ${text}`;
   return `does not vote for S${candidate}${remark}`;
 }

@@ -1,0 +1,141 @@
+// Failures that concern many operations; ../support/notes.ts has the format of the texts.
+import { Trace, tracePacket } from "@raft-stress/harness/explain";
+import { expect, it } from "vitest";
+import { explained } from "../support/notes.ts";
+import { apply, attempt, get, op, write, wrongValue } from "../support/requests.ts";
+
+it("finds the operations that a history cannot order, and follows them", () => {
+  const operation = (Op: number, value: string, got: string, fromMs: number) =>
+    `T("Operation", {ClientId: ${Op}, Input: T("In", {Op: ${Op}, Key: "k", Value: "${value}"}), ` +
+    `Output: T("Out", {Value: "${got}"}), Call: ${fromMs}e6, Return: ${fromMs + 9}e6})`;
+  const lines = (got: string) =>
+    explained(
+      "history is not linearizable",
+      `S0/a 0 boot null
+      clerk 0 begin "Put", "k", "one"${attempt(1, op("one"), write("one"))}
+      clerk 0 end${get("S1", got)}
+      clerk 0 history [${operation(1, "one", "", 2)}, ${operation(0, "", got, 12)}]`,
+    );
+  expect(lines("")).toMatchInlineSnapshot(`
+    [
+      "Get(k) returned "" at 0.02 s, but Put(k, one) had returned at 0.01 s.",
+      "- Put("k", "one") was committed at index 1",
+      "- S1 had not received index 1 when the Get arrived",
+      "- client 1, from 0.002 to 0.011 s: Put(k, one)",
+      "- client 0, from 0.012 to 0.021 s: Get(k) = """,
+      "S0 set kv.data["k"] to "one" for index 1 at kv.go:5",
+      "S1 answered Get with {Value:""} at kv.go:9",
+    ]
+  `);
+  expect(lines("one")).toEqual([]);
+});
+
+it("says in which phase slow operations spend their time", () => {
+  const lines = (count: number) => {
+    const indices = Array.from({ length: count }, (_, i) => i + 1);
+    const moment = { events: 0, nowMs: 0 };
+    const trace = new Trace("trace", moment);
+    // Each entry waits for the next heartbeat.
+    const notes = indices.map((index) => {
+      moment.nowMs = 100 * index + 90;
+      const request = { term: 1, prevLogIndex: index - 1, prevLogTerm: 1, entries: [{ term: 1 }] };
+      const packet = { from: 0, to: 1, call: index, method: "AppendEntries" };
+      tracePacket(trace, { ...packet, kind: "request" }, request);
+      return attempt(index, op("v"), "")
+        .replace("clerk", `@${100 * index} clerk`)
+        .replace("S0/a", `@${100 * index + 92} S0/a`);
+    });
+    return explained("Operations completed too slowly", notes.join(""), { entries: trace.entries });
+  };
+  expect(lines(12).slice(0, 2)).toEqual([
+    "- an operation takes 100.0 ms on average: " +
+      "88.0 ms from Start to the first AppendEntries with the entry",
+    "- 8.0 ms from the return of the handler until the next request arrives at the leader",
+  ]);
+  // So few say nothing of an average.
+  expect(lines(5)).toEqual([]);
+});
+
+it("shows the condition with which a clerk has accepted an error", () => {
+  const lines = (error: string) =>
+    wrongValue(
+      "(one)",
+      "",
+      "is missing",
+      `S0/a 0 boot null
+      clerk 0 begin "Append", "k", "(one)"
+      clerk 1 call -1, "KV.Append", ${op("(one)")}
+      S0/h 0 handle -1, ${op("(one)")}
+      S0/h 0 answer -1, T("Reply", {Err: "${error}"})
+      clerk 1 return -1, true, T("Reply", {Err: "${error}"})
+      clerk 2 false "reply.Err == ErrWrongLeader", 4 | <- ~Reply.Err
+      clerk 5 true "ck.isVerbose", 7 | <- Clerk.isVerbose
+      clerk 0 end${get("S0", "")}`,
+    );
+  const accepted = "a clerk found `reply.Err == ErrWrongLeader` false at kv.go:2";
+  expect(lines("ErrTimeout")).toContain(accepted);
+  expect(lines("OK")).not.toContain(accepted);
+});
+
+it("shows why another group has answered for a shard that it lacks", () => {
+  const owns = '2:S0/get 7 true "kv.owns(key)", 8 | <- KV.shards';
+  const read = get("2:S0", "").replace("2:S0/get 9", `${owns}\n$&`);
+  const notes = `1:S0/a 0 boot null
+    2:S0/a 0 boot null
+    clerk 0 begin "Append", "k", "(one)"
+    ${attempt(1, op("(one)"), write("(one)")).replaceAll("S0/", "1:S0/")}
+    clerk 0 end
+    ${apply("2:S0/a", 2, '"config"')}
+    2:S0/a 30 set "kv.shards[]", true, 3 | KV.shards <-${read}`;
+  expect(wrongValue("(one)", "", "is missing", notes)).toMatchInlineSnapshot(`
+    [
+      ""(one)" is missing.",
+      "- Append("k", "(one)") was committed at index 1 of group 1",
+      "S0 of group 1 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
+      "S0 of group 2 set kv.shards[3] to true for index 2 at kv.go:30",
+      "S0 of group 2 found \`kv.owns(key)\` true at kv.go:7",
+      "S0 of group 2 answered Get with {Value:""} at kv.go:9",
+    ]
+  `);
+});
+
+it("follows a change that a later query does not show", () => {
+  const lines = (work: string) =>
+    explained(
+      "wanted 2 groups, got 1",
+      `clerk 0 begin "Join", 1${attempt(1, op("first"), write("first"))}
+      clerk 0 end
+      clerk 0 begin "Join", 2${work}
+      clerk 0 end${get("S0", "first")}`,
+    );
+  const skip = 'S0/a 4 true "op.Id <= kv.seen", 7, 7, 7 | <- KV.seen ! KV.data';
+  expect(lines(attempt(2, op("second"), skip))).toContain(
+    "S0 found `op.Id <= kv.seen` true (7 and 7) at kv.go:4",
+  );
+  expect(lines("")[0]).toBe("- Join(2) returned, but no leader had called Start since it began");
+  expect(lines(attempt(2, op("second"), write("second"))).join()).not.toMatch(/found|Join/);
+});
+
+it("names the table that fills a snapshot", () => {
+  const seen = (id: number) => `S0 6 set "kv.seen[]", true, ${id} | KV.seen <-`;
+  const waits = (id: number) => `S0 7 set "kv.waiting[]", null, ${id} | KV.waiting <-`;
+  const notes = `${[1, 2, 3].map(seen).join("\n")}
+    ${[1, 2, 3, 4].map(waits).join("\n")}
+    S0 5 set "kv.data[]", "v", "k" | KV.data <-
+    S0 8 true "kv.size() > kv.limit", 10, 9, -1 | <- KV.limit
+    S0 9 snapshot 3 | Snapshot$1 <- KV.data KV.seen`;
+  expect(explained("snapshot too large (900 > 500)", notes)).toMatchInlineSnapshot(`
+    [
+      "- the snapshots of S0 contain kv.seen, of which it has assigned 3 elements",
+      "S0 set kv.seen[3] to true at kv.go:6",
+      "S0 made a snapshot up to index 3 at kv.go:9",
+    ]
+  `);
+  const unwanted = "snapshot too large (900), should not be used when maxraftstate = -1";
+  expect(explained(unwanted, notes)).toMatchInlineSnapshot(`
+    [
+      "S0 found \`kv.size() > kv.limit\` true (9 and -1) at kv.go:8",
+      "S0 made a snapshot up to index 3 at kv.go:9",
+    ]
+  `);
+});

@@ -1,0 +1,230 @@
+// Failures of Raft itself, from short texts of notes; ../support/notes.ts has the format.
+import { Trace, tracePacket } from "@raft-stress/harness/explain";
+import { describe, expect, it } from "vitest";
+import { explained } from "../support/notes.ts";
+import { apply } from "../support/requests.ts";
+
+type Packet = readonly [event: number, kind: "request" | "arrival" | "answer", fields: object];
+
+/** Returns the trace of call 1 from S0 to S1. Each event is the position of its note. */
+function traceOf(method: string, packets: readonly Packet[]) {
+  const moment = { events: 0, nowMs: 0 };
+  const trace = new Trace("trace", moment);
+  trace.test("start", { kind: "start", servers: [0, 1, 2] });
+  for (const [event, kind, fields] of packets) {
+    Object.assign(moment, { events: event, nowMs: event });
+    tracePacket(trace, { from: 0, to: 1, call: 1, method, kind }, fields);
+  }
+  return trace.entries;
+}
+
+/** The last packet violates an invariant. */
+function violated(symptom: object, method: string, packets: readonly Packet[], notes: string) {
+  const [event, kind] = packets.at(-1)!;
+  const server = kind === "request" ? 0 : 1;
+  const evidence = [{ event, atMs: event, server, text: `S${server} broke it` }];
+  const failure = { kind: "violation", server, symptom, evidence } as never;
+  return explained("broken", notes, { failure, entries: traceOf(method, packets) }).filter(
+    (line) => line !== "broken.",
+  );
+}
+
+const args = 'T("Args", {Term: 1, LeaderCommit: 1})';
+const entries = { term: 1, prevLogIndex: 0, prevLogTerm: 0, entries: [{ term: 1 }] };
+
+describe("an entry that is acknowledged before it is saved", () => {
+  const acknowledged = (work: string) =>
+    violated(
+      { kind: "writeAhead" },
+      "AppendEntries",
+      [
+        [2, "request", entries],
+        [3, "arrival", entries],
+        [9, "answer", { term: 1, success: true }],
+      ],
+      `S1/v 201 set "rf.term", 1 | Raft.term <-
+      S1/v 202 save | Save$0 <- Raft.term Raft.log
+      S0 210 call 1, "Raft.AppendEntries", ${args}
+      S1/h 0 handle 1, ${args}
+      ${work}
+      S1/h 0 answer 1, T("Reply", {Success: true})`,
+    );
+
+  it("shows only the persistent fields that were assigned since the last save", () => {
+    const work = `S1/h 220 set "rf.log", {"#length": 2} | Raft.log <-
+      S1/h 221 set "rf.heard", 5 | Raft.heard <-`;
+    expect(acknowledged(work)).toMatchInlineSnapshot(`
+      [
+        "- S1 has not saved since it set rf.log",
+        "S1 set rf.log to length 2 in AppendEntries at raft.go:220",
+        "S1 broke it at raft.go:221",
+      ]
+    `);
+  });
+
+  it("is said not to be in the log if the handler has assigned none", () => {
+    const work = `S1/h 215 true "args.Prev < rf.base", 217, 0, 4 | <- Raft.base
+      S1/h 216 leave`;
+    expect(acknowledged(work)).toMatchInlineSnapshot(`
+      [
+        "S1 acknowledged entry 1, but did not add it to its log.",
+        "S1 found \`args.Prev < rf.base\` true (0 and 4) at raft.go:215",
+        "S1 broke it at raft.go:216",
+      ]
+    `);
+  });
+});
+
+it("follows a leaderCommit to the assignment of commitIndex", () => {
+  const notes = `S0 205 true "count >= 1", 207, 1, 1 | <- Raft.match
+    S0 206 set "rf.commitIndex", 1 | Raft.commitIndex <-
+    S0 207 set "rf.heard", 5 | Raft.heard <-
+    S0 209 set "args.LeaderCommit", 1 | ~Args.LeaderCommit <- Raft.commitIndex
+    S0 210 call 1, "Raft.AppendEntries", ${args}`;
+  const request = [5, "request", { ...entries, leaderCommit: 1 }] as const;
+  expect(
+    violated({ kind: "durableQuorum", index: 1 }, "AppendEntries", [request], notes),
+  ).toMatchInlineSnapshot(`
+    [
+      "S0 set rf.commitIndex to 1 at raft.go:206",
+      "S0 broke it at raft.go:209",
+    ]
+  `);
+});
+
+it("shows the first vote that a second one overwrites", () => {
+  const request = { term: 1, lastLogIndex: 0, lastLogTerm: 0 };
+  const notes = `S1/first 220 set "rf.votedFor", 2 | Raft.votedFor <-
+    S0 210 call 1, "Raft.RequestVote", T("Args", {Term: 1})
+    S1/h 0 handle 1, T("Args", {Term: 1})
+    S1/h 221 set "rf.votedFor", 0 | Raft.votedFor <-
+    S1/h 0 answer 1, T("Reply", {VoteGranted: true})`;
+  const packets = [
+    [1, "request", request],
+    [2, "arrival", request],
+    [5, "answer", { term: 1, voteGranted: true }],
+  ] as const;
+  expect(violated({ kind: "oneVote" }, "RequestVote", packets, notes)).toMatchInlineSnapshot(`
+    [
+      "S1 set rf.votedFor to 2 at raft.go:220",
+      "S1 set rf.votedFor to 0 in RequestVote at raft.go:221",
+      "S1 broke it at raft.go:221",
+    ]
+  `);
+});
+
+it("names the field in which two commands differ, and the index that Start had given", () => {
+  const command = (key: string) => `T("Op", {Kind: "Put", Key: "${key}"})`;
+  const notes = `S0 0 boot null
+    S0 1 start ${command("b")}, 1, 1, true
+    ${apply("S0", 2, command("a"))}
+    ${apply("S1", 2, command("b"))}`;
+  expect(explained("commit index=2 server=1 x != server=0 y", notes)).toMatchInlineSnapshot(`
+    [
+      "- Command.Key is "a" at S0, but "b" at S1",
+      "- Start had given index 1 to the command that S1 applied",
+      "S1 received index 2",
+    ]
+  `);
+});
+
+describe("a restart", () => {
+  const boot = (length: number) => `S0/b 1 boot T("Persister", {snapshot: {"#length": ${length}}})`;
+
+  it("after which a service has not looked at its snapshot is found", () => {
+    const lines = (read: string) =>
+      explained(
+        "0 of 3 servers agree",
+        `S0 8 snapshot 18\n${boot(9)}\n${read}\n${apply("S0/b", 19, "1")}`,
+      );
+    expect(lines("S0/b 210 load")).toEqual([
+      "- S0 restarted with a snapshot up to index 18, " +
+        "but neither called ReadSnapshot nor received one",
+      "S0 restarted at kv.go:1",
+      "S0 began with index 19",
+    ]);
+    expect(lines("S0/b 3 load")).toEqual([]);
+  });
+
+  it("without the snapshot that a later save has erased is found", () => {
+    const lines = (second: number) =>
+      explained(
+        "commit index=19 server=0 x != server=1 y",
+        `S0 210 save {"#length": 9}
+        S0 211 save {"#length": ${second}}
+        ${boot(second)}
+        ${apply("S0/b", 19, "1")}`,
+      );
+    expect(lines(0)).toMatchInlineSnapshot(`
+      [
+        "- S0 saved an empty snapshot over its last one, and restarted without one",
+        "S0 saved an empty snapshot at raft.go:211",
+        "S0 received index 19",
+      ]
+    `);
+    expect(lines(9).join()).not.toContain("empty");
+  });
+});
+
+describe("a cluster without progress", () => {
+  const stalled = (explanation: object, notes: string, entries = traceOf("RequestVote", [])) =>
+    explained("expected one leader, got none", notes, {
+      failure: { explanation: { sentence: "no leader", facts: [], steps: [], ...explanation } },
+      entries: entries.slice(1),
+      unreadable: ["Other"],
+    });
+  const request = { term: 2, lastLogIndex: 0, lastLogTerm: 0 };
+
+  it("shows the condition that keeps the stalled field as it is", () => {
+    const notes = `S0 0 boot null
+      S0 205 set "rf.role", 1 | Raft.role <-
+      S0 206 false "rf.votes > 2", 208, 2, 2 | <- Raft.votes ! Raft.role
+      S0 209 false "rf.quiet", 211 | <- Raft.quiet ! Raft.timer`;
+    expect(stalled({ stalled: { server: 0, part: "role" } }, notes)).toMatchInlineSnapshot(`
+      [
+        "no leader",
+        "S0 set rf.role to 1 at its start at raft.go:205",
+        "S0 found \`rf.votes > 2\` false (2) at raft.go:206",
+      ]
+    `);
+  });
+
+  it("shows where a leader waited instead of sending heartbeats", () => {
+    const notes = (atMs: number) => `S2/loop 205 go 2
+      S2/send 206 call 2, "Raft.AppendEntries", ${args}
+      S2/loop 207 wait
+      @${atMs} S0 210 call 1, "Raft.RequestVote", T("Args", {Term: 2})`;
+    const steps = [{ event: 3, atMs: 900, server: 0, text: "S0 starts an election" }];
+    const trace = traceOf("RequestVote", [[3, "request", request]]);
+    expect(stalled({ steps }, notes(900), trace)).toMatchInlineSnapshot(`
+      [
+        "no leader",
+        "- S2 waited at raft.go:207, and sent no AppendEntries for 898 ms",
+        "S2 began to wait at raft.go:207",
+        "S0 starts an election at raft.go:210",
+      ]
+    `);
+    expect(stalled({ steps }, notes(100), trace).join()).not.toContain("waited");
+  });
+
+  it("shows where a vote is refused, and not where the reply got its default", () => {
+    const notes = `S0 210 call 1, "Raft.RequestVote", T("Args", {Term: 2})
+      S1/h 0 handle 1, T("Args", {Term: 2})
+      S1/h 220 set "reply.Granted", false | ~Reply.Granted <-
+      S1/h 221 true "rf.vote != -1", 223, 2, -1 | <- Raft.vote
+      S1/h 222 leave
+      S1/h 0 answer 1, T("Reply", {Granted: false})`;
+    const steps = [{ event: 5, atMs: 9, server: 1, text: "S1 does not vote for S0" }];
+    const trace = traceOf("RequestVote", [
+      [0, "request", request],
+      [5, "answer", { term: 1, voteGranted: false }],
+    ]);
+    expect(stalled({ steps }, notes, trace)).toMatchInlineSnapshot(`
+      [
+        "no leader",
+        "S1 found \`rf.vote != -1\` true (2) at raft.go:221",
+        "S1 does not vote for S0 at raft.go:222",
+      ]
+    `);
+  });
+});

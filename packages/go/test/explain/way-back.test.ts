@@ -1,0 +1,175 @@
+// Which notes the way back reaches; ../support/notes.ts has the format of the texts.
+import { describe, expect, it } from "vitest";
+import { explained } from "../support/notes.ts";
+import { apply, attempt, get, op, write, wrongValue } from "../support/requests.ts";
+
+/** The first goroutine of the notes panics in a line of S0. */
+const panicAt = (line: number, notes: string) =>
+  explained("panic: boom", notes, {
+    failure: { kind: "panic" },
+    output: `panic: boom\n\ngoroutine 1 [running]:\nlab/raft.f()\n\t/lab/raft.go:${line}\n`,
+  });
+
+describe("a panic", () => {
+  const next = (peer: number, value: number) =>
+    `S0/reply ${210 + peer} set "rf.next[]", ${value}, ${peer} | Raft.next <-`;
+  const pick = (index: number | null) => `S0/send 220 pick "next", ${index}`;
+  const after = (picks: string) =>
+    panicAt(
+      222,
+      `S0/send 200 leave
+      ${next(1, 0)}
+      ${next(2, 7)}
+      ${picks}
+      S0/send 222 make | <- Raft.next`,
+    );
+
+  it("goes back to the element that was read", () => {
+    expect(after(pick(1))).toMatchInlineSnapshot(`
+      [
+        "S0 set rf.next[1] to 0 at raft.go:211",
+        "S0 failed at raft.go:222",
+      ]
+    `);
+    expect(after(pick(2))).toMatchInlineSnapshot(`
+      [
+        "S0 set rf.next[2] to 7 at raft.go:212",
+        "S0 failed at raft.go:222",
+      ]
+    `);
+  });
+
+  it("shows several elements if the index is not known, or a loop has read them all", () => {
+    for (const picks of [pick(null), `${pick(1)}\n${pick(2)}`])
+      expect(after(picks).join()).toMatch(/rf.next\[1\].*rf.next\[2\]/);
+  });
+
+  it("names the message that was being handled, and the field of it that was read", () => {
+    const args = 'T("Args", {Term: 3, Prev: 9})';
+    const notes = `S0/h 0 wait
+      S1 230 call 1, "Raft.AppendEntries", ${args}
+      S0/h 0 handle 1, ${args}
+      S0/h 222 make | <- ~Args.Prev`;
+    expect(panicAt(222, notes)).toMatchInlineSnapshot(`
+      [
+        "S1 sent AppendEntries {Prev:9} to S0 at raft.go:230",
+        "S0 failed in AppendEntries at raft.go:222",
+      ]
+    `);
+  });
+
+  describe("after a check", () => {
+    const checked = (condition: string, changer: string) =>
+      panicAt(
+        222,
+        `S0/send 200 set "rf.role", 2 | Raft.role <-
+        S0/send 219 true "${condition}", 230, 2, 2 | <- Raft.role
+        S0/${changer} 240 set "rf.role", 0 | Raft.role <-
+        S0/send 221 set "rf.last", 5 | Raft.last <-
+        S0/send 222 make | <- Raft.last`,
+      )[0];
+
+    it("says that another goroutine has outdated it", () => {
+      expect(checked("rf.role == leader", "other")).toBe(
+        "- S0 checked rf.role at raft.go:219, but it changed before S0 acted",
+      );
+    });
+
+    it("does not say so of the goroutine's own change, nor of values that differed", () => {
+      expect(checked("rf.role == leader", "send")).not.toContain("checked");
+      expect(checked("rf.role != candidate", "other")).not.toContain("checked");
+    });
+  });
+});
+
+it("goes back from the message at which the tester has stopped", () => {
+  const message =
+    'T("ApplyMsg", {SnapshotValid: true, SnapshotIndex: 9, Snapshot: {"#length": 5}})';
+  const notes = `S0/tester 0 wait
+    S0/h 210 set "rf.snapshot", {"#length": 5} | Raft.snapshot <-
+    S0/r 220 offer ${message} | ~ApplyMsg.Snapshot <- Raft.snapshot
+    S0/tester 0 apply ${message}`;
+  const output =
+    "panic: no snapshot\n\ngoroutine 1 [running]:\nlab/raft.ingest()\n\t/lab/raft/config.go:9\n";
+  expect(
+    explained("panic: no snapshot", notes, { failure: { kind: "panic" }, output }),
+  ).toMatchInlineSnapshot(`
+    [
+      "S0 set rf.snapshot to length 5 at raft.go:210",
+      "S0 delivered a snapshot up to index 9 at raft.go:220",
+    ]
+  `);
+});
+
+describe("a missing value", () => {
+  const missing = (between: string, read = get("S1", "")) =>
+    wrongValue(
+      "(one)",
+      "",
+      "is missing",
+      `S0/a 0 boot null
+      S1/a 0 boot null
+      clerk 0 begin "Append", "k", "(one)"${attempt(1, op("(one)"), write("(one)"))}
+      clerk 0 end
+      ${between}${read}`,
+    );
+  const executed = `${apply("S1/a", 1, op("(one)"))}\n${write("(one)").replace("S0", "S1")}`;
+
+  it("was read from a server that had not got it yet", () => {
+    expect(missing("")).toContain("- S1 had not received index 1 when the Get arrived");
+    expect(missing(executed).join()).not.toContain("had not received");
+  });
+
+  it("was left out by the server that answered", () => {
+    const skipped = 'S1/a 4 true "kv.leads", 7 | <- KV.leads ! KV.data';
+    expect(missing(`${apply("S1/a", 1, op("(one)"))}\n${skipped}`)).toMatchInlineSnapshot(`
+      [
+        ""(one)" is missing.",
+        "- Append("k", "(one)") was committed at index 1",
+        "S1 received index 1, and did not assign kv.data",
+        "S1 found \`kv.leads\` true at kv.go:4",
+        "S1 answered Get with {Value:""} at kv.go:9",
+      ]
+    `);
+  });
+
+  it("was read into a variable before it was written", () => {
+    const early = get("S1", "").replace("S1/get 9", `S1/get 8 pick "data", "k"\n${executed}\n$&`);
+    expect(missing("", early)).toMatchInlineSnapshot(`
+      [
+        ""(one)" is missing.",
+        "- Append("k", "(one)") was committed at index 1",
+        "- S1 had not received index 1 when the Get arrived",
+        "S0 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
+        "S1 read data["k"] at kv.go:8",
+        "S1 set kv.data["k"] to "(one)" for index 1 at kv.go:5",
+        "S1 answered Get with {Value:""} at kv.go:9",
+      ]
+    `);
+  });
+
+  it("is not explained by the state of Raft while that of the service is closer", () => {
+    const read = get("S1", "").replace("<- KV.data", "<- KV.data Raft.role");
+    const role = 'S1/r 210 set "rf.role", 2 | Raft.role <- Raft.votes';
+    const votes = 'S1/r 209 set "rf.votes", 2 | Raft.votes <-';
+    expect(missing(`${votes}\n${role}`, read).join()).not.toContain("rf.votes");
+  });
+});
+
+it("shows no assignment of another clerk", () => {
+  const lines = (who: string) =>
+    explained(
+      "wrong answer",
+      `${who} 40 set "kv.id", 7 | Clerk.id <-
+      clerk 0 begin "Get", "k"
+      clerk 41 set "args.Id", 7 | ~Args.Id <- Clerk.id
+      clerk 42 call -1, "KV.Get", T("Args", {Id: 7})
+      S0 0 handle -1, T("Args", {Id: 7})
+      S0 9 set "reply.Value", "a" | ~Reply.Value <- ~Args.Id
+      S0 0 answer -1, T("Reply", {Value: "a"})
+      clerk 42 return -1, true, T("Reply", {Value: "a"})
+      clerk 0 end "a"`,
+    ).join();
+  expect(lines("clerk")).toContain("a clerk set kv.id to 7");
+  expect(lines("other")).not.toContain("kv.id");
+});
