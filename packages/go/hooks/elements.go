@@ -81,7 +81,13 @@ func noteElements(f *File, node ast.Node, tables map[types.Object]bool) {
 func isKnownAt(f *File, expression ast.Expr, statement ast.Stmt) bool {
 	if field, ok := expression.(*ast.SelectorExpr); ok {
 		t := f.pkg.info.TypeOf(field.X)
-		if t == nil || is[*types.Pointer](t) && !strings.HasSuffix(structName(t), "Args") {
+		isChecked := false
+		inspectOwn(statement, func(part ast.Node) {
+			name, ok := part.(*ast.Ident)
+			isChecked = isChecked || ok && name.Name == "nil"
+		})
+		isArgs := t != nil && strings.HasSuffix(structName(t), "Args") && !isChecked
+		if t == nil || is[*types.Pointer](t) && !isArgs {
 			return false
 		}
 		// An embedded pointer may be nil.

@@ -83,6 +83,8 @@ describe.runIf(has("go"))("hooks", () => {
     ["a := r.log.base; b := a + 1; r.n = b", "r.n: R.n <- L.base"],
     ["c := 0; for _, x := range r.next { if x > 0 { c++ } }; r.n = c", "r.n: R.n <- R.next"],
     ["r.n = r.last(m[0])", "r.n: R.n <- L.base,Start$1"],
+    ["var s interface{ base() int }; r.n = s.base()", "r.n: R.n <- L.base"],
+    ["c := make(chan int); go func() { c <- r.log.base }(); r.n = <-c", "r.n: R.n <- L.base"],
     ["r.last(r.n)", ": last$0 <- R.n"],
     ["r.log = nil", "r.log: L.*,R.log <- "],
     ["var x int; D{}.Decode(&x); r.n = x", "r.n: R.n <- saved"],
@@ -93,8 +95,25 @@ describe.runIf(has("go"))("hooks", () => {
   ])("describe what %j reads and writes", async (statements, site) => {
     const helpers =
       "func (r *R) last(int) int { return r.log.base }; func (r *R) cut() { r.log.base = 0 }; " +
+      "func (r *R) base() int { return r.log.base }; func (*Reply) base(int) {}; " +
       "func (r *R) write(e any) { e.Encode(r.log.base) }";
     expect(await sitesOf(statements, helpers)).toContain(site);
+  });
+
+  it.each([
+    ["i := 1; r.n = r.next[i]", '"next", i'],
+    ["var v struct{ i int }; if r.next[v.i] > 0 {}", '"next", v.i'],
+    ["type XArgs struct{ i int }; var a *XArgs; r.n = r.next[a.i]", '"next", a.i'],
+    // These may panic, or have no value yet, before the statement.
+    ["type XArgs struct{ i int }; var a *XArgs; if a != nil && r.next[a.i] > 0 {}", '"next", nil'],
+    ["r.n = r.next[r.n]", '"next", nil'],
+    ["r.n = r.next[f()]", '"next", nil'],
+    ["if i := 1; r.next[i] > 0 {}", '"next", nil'],
+    // The note of the assignment has the index, and no element of votes is ever assigned.
+    ["i := 1; r.next[i] = r.votes[i]", undefined],
+  ])("note the element that %s reads", async (statement, values) => {
+    const text = await noted(`r.next[0] = 1; ${statement}`);
+    expect(/raftStressNote\("pick", (.*?)\) \}/.exec(text)?.[1]).toBe(values);
   });
 
   it("note the fields and the local maps of a service", async () => {
