@@ -173,3 +173,26 @@ it("shows no assignment of another clerk", () => {
   expect(lines("clerk")).toContain("a clerk set kv.id to 7");
   expect(lines("other")).not.toContain("kv.id");
 });
+
+it("follows a reply that a handler has copied to the work for its own command", () => {
+  const done = (index: number, line: number) => `
+    ${apply("S0/a", index, op("v"))}
+    S0/a ${line} true "args.Version != ${index}", ${line + 2}, 0, ${index} | <- KV.versions
+    S0/a ${line + 1} make | ~Reply.* ~Reply.Err <-`;
+  const notes = `S0/b 30 set "kv.versions", 1 | KV.versions <-
+    clerk 0 begin "Put", "k", "v"
+    clerk 1 call -1, "KV.Put", ${op("v")}
+    S0/h 0 handle -1, ${op("v")}
+    S0/h 2 start ${op("v")}, 1, 1, true${done(1, 40)}${done(2, 50)}
+    S0/h 3 set "reply.all", null | ~Reply.* <-
+    S0/h 0 answer -1, T("Reply", {Err: "ErrVersion"})
+    clerk 1 return -1, true, T("Reply", {Err: "ErrVersion"})
+    clerk 0 end "ErrVersion"`;
+  expect(explained("Wrong error ErrVersion", notes)).toMatchInlineSnapshot(`
+    [
+      "S0 set kv.versions to 1 at kv.go:30",
+      "S0 found \`args.Version != 1\` true (0) at kv.go:40",
+      "S0 answered Put with {Err:"ErrVersion"} at kv.go:41",
+    ]
+  `);
+});

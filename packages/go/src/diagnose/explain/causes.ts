@@ -190,13 +190,25 @@ export function originOfPassing(story: Story, note: Note, key: Key): Note | unde
     const received = isReceipt(each) && "message" in each ? structsIn(each.message) : [];
     return received.some((struct) => struct["#type"] === type);
   };
+  let isCopied = false;
+  let index: number | undefined;
   for (const each of story.before(note)) {
     if (gives(each)) return each;
-    // A reply that its handler has not filled comes from nowhere else.
-    if (each.kind === "handle" && note.kind === "answer") return undefined;
+    isCopied ||= each.kind === "set" && keysOf(story, each).includes(`~${type}.*`);
+    if (each.kind === "start") index ??= each.index;
+    // A reply that its handler has neither filled nor copied comes from nowhere else.
+    if (each.kind === "handle" && note.kind === "answer" && !isCopied) return undefined;
   }
   // Another goroutine has handed it over, as an applier does with the result of a command.
-  return lately(story, note).findLast((each) => each.position < note.position && gives(each));
+  const given = lately(story, note)
+    .filter((each) => each.position < note.position && gives(each))
+    .slice(-50)
+    .map((each) => ({ each, occasion: story.occasionOf(each) }))
+    .filter(({ occasion }) => occasion?.kind !== "handle");
+  const own = given.findLast(
+    ({ occasion }) => occasion?.kind === "apply" && indexOf(occasion) === index,
+  );
+  return (own ?? given.at(-1))?.each;
 }
 
 /** The fields of an ApplyMsg come from the Raft of its server, those of a command from `Start`. */

@@ -17,7 +17,7 @@ const readByCheck: Partial<Record<Symptom["kind"], RegExp>> = {
   logMatching: /entr|^logs?$|^prev?/i,
   logTerms: /entr|^logs?$|^term$/i,
   monotoneTerm: /^term$/i,
-  stableStorage: /^term$/i,
+  stableStorage: /^term$|^last/i,
 };
 const ofTwo: readonly string[] = ["electionSafety", "logMatching", "stateMachineSafety"];
 /** The fields that the progress of Raft depends on. */

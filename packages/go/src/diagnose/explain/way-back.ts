@@ -123,10 +123,9 @@ function ranked(story: Story, candidates: readonly Reached[]): readonly Reached[
 
 function isTelling(story: Story, { note, keys, isSkip }: Reached): boolean {
   // That `ok` or `msg.CommandValid` is true says nothing.
-  if (note.kind === "test" && !story.siteOf(note)?.reads.length)
-    return !!isSkip && !/^ok$|Valid$/.test(note.text);
-  if (isSkip) return true;
-  if (note.kind === "test") return !/^\w+$|\.Call\(|Valid$|eply\)$/.test(note.text);
+  if (note.kind === "test" && isSkip) return !/^ok$|Valid$/.test(note.text);
+  if (note.kind === "test")
+    return !!story.siteOf(note)?.reads.length && !/^\w+$|\.Call\(|Valid$|eply\)$/.test(note.text);
   // The step of a message shows what was put into it.
   if (note.kind === "set")
     return note.owner !== "reply" && (note.owner !== "local" || !!note.server);

@@ -116,9 +116,11 @@ function wonWithoutLeading(
   if (gaveUp !== undefined) return gaveUp;
   const { candidate, term } = last;
   const terms = won.filter((other) => other.candidate === candidate).map((other) => other.term);
+  // Without inspect(), a leader that sends nothing looks like a candidate.
+  const lack = standstill.states[candidate] ? "did not become leader" : "sent no AppendEntries";
   const sentence =
     `S${candidate} received the votes of ${members.count(last.votes)} ` +
-    `in ${termList(terms)}, but did not become leader`;
+    `in ${termList(terms)}, but ${lack}`;
   const stalled = { server: candidate, part: "role" } as const;
   const vote = decisiveVote(last.requests, last.votes, standstill);
   const doubts = vote
