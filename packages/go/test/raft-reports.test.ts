@@ -435,6 +435,9 @@ it("compares the commands of a service by their digests", () => {
   expect(findings([...before, applied(1, "b2")]).found).toEqual([
     "State Machine Safety: S0 applied a command at index 1, but S1 applied another one",
   ]);
+  expect(findings([...before, applied(0, "b2")]).found).toEqual([
+    "State Machine Safety: S0 applied a command at index 1, but later another one",
+  ]);
 });
 
 it("accepts a log that begins with a committed entry at index 1", () => {

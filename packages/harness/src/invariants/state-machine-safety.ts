@@ -50,7 +50,8 @@ export class StateMachineSafety extends Check {
     const theirs = `S${former.server} applied a command at index ${index}`;
     const ours = `S${server} applied another one`;
     const events = [evidence(former, former.server, theirs), this.now(server, ours)];
-    this.violated(server, `${theirs}, but ${ours}`, events, { index });
+    const other = former.server === server ? "later another one" : ours;
+    this.violated(server, `${theirs}, but ${other}`, events, { index });
   }
 
   /** `server` committed an entry of `term` at an index that was committed before. */

@@ -23,6 +23,9 @@ const longRunMs = 5000;
 /** None is repeated that took longer than this. */
 const longestRunMs = 120_000;
 
+/** The summary waits so long for the rest of a run that a violation has ended, in real time. */
+const ownVerdictMs = 20_000;
+
 /** Repeats runs with notes, to check that a seed gives the same run and to explain a failure. */
 export class ExplainedRuns {
   readonly passed = new PassedRuns();
@@ -116,9 +119,14 @@ export class ExplainedRuns {
   /** Says how a run ends if its violation does not stop it: a grader sees only that. */
   async #ownVerdict(job: Job, variation: Variation, violated?: string): Promise<string> {
     const skippedInvariants = Object.values(invariants).map(({ name }) => name);
-    const judged = await this.#runs.fairly(job, { skippedInvariants, variation });
+    const signal = AbortSignal.timeout(ownVerdictMs);
+    const judged = await this.#runs.fairly(job, { skippedInvariants, variation, signal });
     discard(judged);
-    if (isVoid(judged)) return "it is not known whether the test itself fails in this run";
+    if (isVoid(judged) || signal.aborted)
+      return (
+        "it is not known whether the test itself fails in this run; " +
+        `--skip-invariants "${violated}" lets it go on`
+      );
     const { failure } = judged.result;
     const passes = this.#runs.planOf(job)
       ? "no service sees harm from that in this run"

@@ -6,7 +6,7 @@ import { ofReads } from "./causes.ts";
 import { type Clues, type Evidence, from, keysIn, near, skipping, together } from "./clues.ts";
 import { type Assignment, isLasting, keysOf, lately, savedBy, writersOf } from "./state.ts";
 import { type Step, targetOf } from "./steps.ts";
-import { groupOf, type Story } from "./story.ts";
+import { groupOf, isSame, type Story } from "./story.ts";
 import { contentOf, fieldsOf, indexOf, isEqual, isStruct, listed, shown } from "./values.ts";
 
 /** The fields of a request that an invariant has read. Others concern its being sent at all. */
@@ -118,13 +118,13 @@ export function ofDelivery(
   text?: string,
   isGap = false,
 ): Clues {
-  const isSame = (note: Note) =>
+  const isOffer = (note: Note) =>
     note.kind === "offer" &&
     indexOf(note) === indexOf(applied) &&
     isEqual(note.message.SnapshotIndex, applied.message.SnapshotIndex);
   const keys = keysIn(applied.message, (name, value) => wanted.test(name) && !!contentOf(value));
   const recent = lately(story, applied);
-  const offer = recent.findLast(isSame);
+  const offer = recent.findLast(isOffer);
   // Between the last delivery and this one, the server has left one out.
   const since = recent.slice(recent.findLastIndex((it) => it.kind === "offer" && it !== offer) + 1);
   const skips = isGap ? skipping(story, since, ["apply()"], 0.6) : {};
@@ -139,7 +139,9 @@ export function otherCommand(story: Story, server: ServerLabel, index: number): 
   const first = applies.find(({ message }) => !isEqual(message.Command, later?.message.Command));
   if (first === undefined || later === undefined) return {};
   const [path, a, b] = differenceOf(first.message.Command!, later.message.Command!);
-  const [name, otherName] = [first, later].map((note) => story.name(note.server));
+  const [before, after] = isSame(first.server, later.server)
+    ? ["at first", "later"]
+    : [first, later].map((note) => `at ${story.name(note.server)}`);
   const isShared =
     typeof a === "object" &&
     typeof b === "object" &&
@@ -147,8 +149,8 @@ export function otherCommand(story: Story, server: ServerLabel, index: number): 
     !isStruct(b) &&
     path !== "Command";
   const difference = isShared
-    ? `${path} has other elements at ${otherName} than it had at ${name}`
-    : `${path} is ${shown(a)} at ${name}, but ${shown(b)} at ${otherName}`;
+    ? `${path} has other elements ${after} than it had ${before}`
+    : `${path} is ${shown(a)} ${before}, but ${shown(b)} ${after}`;
   const moved = [later, first].flatMap(({ message, server }) => {
     const given = story
       .all("start")
