@@ -82,6 +82,13 @@ func noteAssignments(f *File, node ast.Node, raft typeSet) {
 					owner, text, strings.Join(append([]string{known}, indices...), ", "))
 			}
 		}
+		if list, field := appendedArray(f.pkg, statement); list != nil && isPure(f, list) {
+			if owner, text := ownerOf(f, list, raft), types.ExprString(list); owner == "object" {
+				f.insert(statement.End(), `; raftStressNoteWhole("set", "set", %q, %q, `,
+					owner, text+"[]."+field)
+				f.insert(statement.End(), "%[1]s[len(%[1]s)-1].%[2]s, len(%[1]s)-1)", text, field)
+			}
+		}
 		for _, target := range targets {
 			if owner := ownerOf(f, target, raft); owner != "" {
 				f.placed("noteSet", statement)
@@ -130,6 +137,27 @@ func wholeIfShort(t types.Type) string {
 		}
 	}
 	return ""
+}
+
+// appendedArray returns sc.configs and Shards for sc.configs = append(sc.configs, config), if that
+// field of the element is a short array. Replicas can be compared by it.
+func appendedArray(p *Package, statement ast.Stmt) (list ast.Expr, field string) {
+	call, targets := callIn(statement), targetsOf(statement)
+	if call == nil || lastName(call.Fun) != "append" || len(call.Args) != 2 || len(targets) != 1 ||
+		call.Ellipsis.IsValid() || !is[*ast.SelectorExpr](targets[0]) {
+		return nil, ""
+	}
+	t, isList := p.info.TypeOf(targets[0]).(*types.Slice)
+	if !isList {
+		return nil, ""
+	}
+	fields, ok := t.Elem().Underlying().(*types.Struct)
+	for i := 0; ok && i < fields.NumFields(); i++ {
+		if each := fields.Field(i); each.Exported() && wholeIfShort(each.Type()) != "" {
+			return targets[0], each.Name()
+		}
+	}
+	return nil, ""
 }
 
 // isDecode reports whether a call is x.Decode(y), with a parameter that takes any value.

@@ -125,6 +125,10 @@ func (d *describer) describeStatement(statement ast.Stmt, outer []ast.Node) {
 			}
 			d.describeWrite(target, values...)
 		}
+		if list, field := appendedArray(d.pkg, s); list != nil {
+			part := site{Text: types.ExprString(list) + "[]." + field, Writes: d.writtenBy(list).sorted()}
+			d.add(list, part, d.reads(d.function, s.Rhs...))
+		}
 	case *ast.IncDecStmt:
 		d.describeWrite(s.X, s.X, s.X)
 	case *ast.IfStmt:

@@ -84,6 +84,13 @@ func (r *reader) visit(node ast.Node) bool {
 func (r *reader) readBelow(expression ast.Expr) {
 	switch e := expression.(type) {
 	case *ast.SelectorExpr:
+		// A snapshot that lacks kv.config also lacks kv.config.Shards.
+		root, _ := rootOf(e)
+		holder, key := r.pkg.info.ObjectOf(root), r.fields[r.pkg.info.Uses[e.Sel]]
+		if holder != nil && key != "" && ownerOfType(holder.Type(), r.raft) == "object" &&
+			!is[*types.Pointer](r.pkg.info.TypeOf(e)) {
+			r.keys[key] = true
+		}
 		r.readBelow(e.X)
 	case *ast.IndexExpr:
 		r.read(e.X, e.Index)

@@ -116,6 +116,14 @@ describe.runIf(has("go"))("hooks", () => {
     expect(/raftStressNote\("pick", (.*?)\) \}/.exec(text)?.[1]).toBe(values);
   });
 
+  it("note the short array of an element that a service appends", async () => {
+    const types = "type C struct{ Shards [4]int }; type S struct{ all []C; last C; n int }";
+    const body = "s.all = append(s.all, C{}); s.n = s.last.Shards[0]";
+    const { text } = await placed(folder("kv", `${types}; func (s *S) f() { ${body} }`, ["notes"]));
+    expect(text).toContain('"s.all[].Shards", s.all[len(s.all)-1].Shards, len(s.all)-1)');
+    expect(text).toContain(String.raw`\"text\":\"s.n\",\"reads\":[\"C.Shards\",\"S.last\"]`);
+  });
+
   it("note the fields and the local maps of a service", async () => {
     expect(assignmentsIn(await noted("r.n = 1; m[2] = 3; m = nil", ""))).toBe(
       '"set", "object", "r.n", r.n and "set", "local", "m[]", m[2], 2',

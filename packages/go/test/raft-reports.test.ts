@@ -213,6 +213,24 @@ it("ignores messages whose fields have other names, and reports their method", (
   });
 });
 
+it("checks the votes of a lab whose RequestVote has no log yet", () => {
+  const asks = (id: number, from: number) =>
+    (requestsVote({ id, from, to: 1, term: 1 }) as Int32Array).with(6, missing).with(7, missing);
+  const once = [...cluster(), asks(1, 0), ...answers(1, 1, true), ...election.slice(-1)];
+  expect(findings(once)).toMatchObject({
+    found: [],
+    gaps: [
+      expect.stringMatching(/^RequestVote has no field LastLogIndex; checked in part: Stable/),
+    ],
+  });
+  expect(findings([...once, asks(3, 2), ...answers(3, 1, true)]).found).toEqual([
+    expect.stringMatching(/^One Vote per Term: S1 /),
+  ]);
+  const restarts = [...answers(2, 1, true), ["stop", "1"], ...starts(1, String, 100)];
+  const campaigns = Int32Array.of(1, 4, 100 + endOf(1, 0), 1, 0, 2, missing, missing, missing, 0);
+  expect(findings([...once, ...restarts, campaigns]).found).toEqual([]);
+});
+
 it("reports the methods of Raft that are not in the paper, but not those of other services", () => {
   const others = [
     ["other", "Raft.PreVote", endOf(0, 1)],
@@ -369,6 +387,21 @@ it("accepts the number of committed entries as LeaderCommit if indices begin at 
     checks.take(report instanceof Int32Array ? report : JSON.stringify(report), 0);
   expect(checks.fault).toBeUndefined();
   expect(new History(checks.entries(0)).implied?.mistakes).toEqual([]);
+});
+
+it("accepts such a number while a later acknowledgement is on its way", () => {
+  const [asks, ...granted] = election.slice(0, -1);
+  // From index 0 on, with `commit` as the number of committed entries.
+  const sends = (id: number, terms: number[], commit: number) =>
+    changed(appends({ id, from: 0, to: 1, term: 1 }, terms, commit), 6, -1);
+  const foundIf = (commit: number) =>
+    findings([
+      ...[...cluster(), changed(asks!, 6, -1), ...granted],
+      ...[sends(2, [1, 1], 0), ...answers(2, 1, true), sends(3, [1, 1], 1)],
+      sends(4, [1, 1, 1], commit),
+    ]).found;
+  expect(foundIf(2)).toEqual([]);
+  expect(foundIf(3)).toEqual([expect.stringMatching(/^Durable Quorum: .* committed entry 3,/)]);
 });
 
 it("still checks commits after a pre-vote", () => {

@@ -30,6 +30,8 @@ export interface Request extends RequestNumbers {
   readonly terms: Int32Array | undefined;
   /** Whether it is a RequestVote with a flag that is not in the paper, such as a pre-vote. */
   readonly isOther: boolean;
+  /** Whether it is a RequestVote without the end of the log. */
+  readonly lacksLog?: boolean;
 }
 
 /** A reply. Fields are undefined if the message does not have them. */

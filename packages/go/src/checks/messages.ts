@@ -35,17 +35,23 @@ export function readRequest(kind: RpcKind, numbers: Int32Array): { request?: Req
   const term = numbers[5]!;
   const index = numbers[6]!;
   const logTerm = numbers[7]!;
+  const isOther = kind === rpcKinds.requestVote && numbers[4] !== 0;
   if (term === missing || index === missing || logTerm === missing) {
     const { names, inputs } = heads[kind];
     const name = names[[term, index, logTerm].indexOf(missing)];
-    return {
-      gap: { inputs, reason: `${methodNames[kind]} has no field ${name}`, naming: `${name}=NAME` },
+    const gap = {
+      inputs,
+      reason: `${methodNames[kind]} has no field ${name}`,
+      naming: `${name}=NAME`,
     };
+    if (kind !== rpcKinds.requestVote || term === missing || isOther) return { gap };
+    // The first part of the lab needs no log. An entry of term -1 is one that is not known.
+    const request = { isOther, term, index: 1, logTerm: -1, commit: undefined, terms: undefined };
+    return { request: { ...request, lacksLog: true }, gap: { ...gap, inputs: ["logEnds"] } };
   }
   const count = numbers[9]!;
   const commit = orUndefined(numbers[8]!);
   const terms = count < 0 ? undefined : numbers.subarray(10);
-  const isOther = kind === rpcKinds.requestVote && numbers[4] !== 0;
   const request = { isOther, term, index, logTerm, commit, terms };
   if (isOther && numbers[4] === flags.other) {
     const reason = "a RequestVote has a flag set that is not in the paper";

@@ -111,7 +111,8 @@ export class Recording {
 }
 
 function requestValue(kind: RpcKind, request: SentCall["request"]): object {
-  const { commit } = request;
+  const { term, commit, lacksLog } = request;
+  if (lacksLog) return { term };
   return { ...fieldsOf(kind, request), ...(commit !== undefined && { leaderCommit: commit }) };
 }
 

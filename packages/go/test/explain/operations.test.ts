@@ -139,3 +139,21 @@ it("names the table that fills a snapshot", () => {
     ]
   `);
 });
+
+it("finds a service that has gone back to an old snapshot", () => {
+  const first = (restore: string, next: number) =>
+    explained(
+      "wrong",
+      `S0 0 boot null
+      ${apply("S0", 9, "1")}
+      S0 0 apply T("ApplyMsg", {CommandValid: false, SnapshotValid: true, SnapshotIndex: 7})
+      S0 3 ${restore}
+      ${apply("S0", next, "1")}`,
+    )[0];
+  const restore = 'set "kv.data", {"#length": 2} | KV.data <- saved';
+  expect(first(restore, 10)).toBe(
+    "- S0 restored a snapshot up to index 7 after index 9, and went on with 10",
+  );
+  expect(first(restore, 8)).toBeUndefined();
+  expect(first("leave", 10)).toBeUndefined();
+});

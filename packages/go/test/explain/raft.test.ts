@@ -1,7 +1,8 @@
 // Failures of Raft itself, from short texts of notes; ../support/notes.ts has the format.
 import { Trace, tracePacket } from "@raft-stress/harness/explain";
 import { describe, expect, it } from "vitest";
-import { explained } from "../support/notes.ts";
+import { hasNothingToApply } from "../../src/diagnose/explain/snapshots.ts";
+import { explained, storyOf } from "../support/notes.ts";
 import { apply } from "../support/requests.ts";
 
 type Packet = readonly [event: number, kind: "request" | "arrival" | "answer", fields: object];
@@ -187,6 +188,18 @@ describe("a cluster without progress", () => {
         "S0 found \`rf.votes > 2\` false (2) at raft.go:206",
       ]
     `);
+  });
+
+  it("does not take a server for late that has restarted from its snapshot", () => {
+    const evidence = (length: number) => ({
+      failure: { explanation: { stalled: { server: 0, part: "lastApplied" } } },
+      entries: [],
+      story: storyOf(`S0 1 boot T("Persister", {snapshot: {"#length": ${length}}})`),
+    });
+    expect([9, 0].map((length) => hasNothingToApply(evidence(length) as never))).toEqual([
+      true,
+      false,
+    ]);
   });
 
   it("shows where a leader waited instead of sending heartbeats", () => {

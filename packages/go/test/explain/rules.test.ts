@@ -74,6 +74,12 @@ describe("a value that occurs twice", () => {
     expect(twice(restart, check).join()).not.toMatch(/not among|did not restore/);
   });
 
+  it("names the field that a condition has read, and that differs between the attempts", () => {
+    const lines = twice("", check.replace("<- KV.seen", "<- KV.seen ~Op.Attempt"));
+    expect(lines).toContain("- Command.Attempt was 1 the first time, and 2 the second");
+    expect(twice("", check).join()).not.toContain("Attempt was");
+  });
+
   it("claims nothing of a struct that an interface may hold", () => {
     const restart = `
       S0/a 8 snapshot 1 | Snapshot$1 <- Server.store
@@ -83,10 +89,13 @@ describe("a value that occurs twice", () => {
   });
 
   it("goes back to a snapshot from which the record was not restored", () => {
-    const snapshot = 'S0/a 0 apply T("ApplyMsg", {SnapshotValid: true, SnapshotIndex: 1})';
-    expect(twice(snapshot, check)).toContain(
-      "S0 received a snapshot up to index 1, and did not assign kv.data and kv.seen",
+    const snapshot = (index: number) =>
+      `S0/a 0 apply T("ApplyMsg", {SnapshotValid: true, SnapshotIndex: ${index}})`;
+    expect(twice(snapshot(2), check)).toContain(
+      "S0 received a snapshot up to index 2, and did not assign kv.data and kv.seen",
     );
+    // It has index 1 already.
+    expect(twice(snapshot(1), check).join()).not.toContain("snapshot");
   });
 });
 
@@ -277,6 +286,17 @@ describe("a request that does not end", () => {
     expect(first(2)).not.toContain("always");
   });
 
+  it("is not said to be repeated if its last attempt has hung", () => {
+    const notes = `clerk 0 begin "Get", "k"
+      clerk 1 call -1, "KV.Get", T("Args", {})
+      clerk 1 return -1, false, null
+      @1000 clerk 1 call -2, "KV.Get", T("Args", {})
+      @9000 S0 1 leave`;
+    expect(explained("still running", notes, timeout)[0]).toBe(
+      '- a clerk has waited for Get("k") for 8.0 s',
+    );
+  });
+
   it("or one whose handler polls for an index that does not come", () => {
     const notes = `
       clerk 0 begin "Append", "k", "v"
@@ -359,6 +379,11 @@ describe("goroutines that wait", () => {
     expect(stuck(waiting(20, "sync.Mutex.Lock", lock(20)))[0]).toMatch(
       /the same goroutine took it/,
     );
+  });
+
+  it("explain a log that is not trimmed", () => {
+    const stacks = waiting(20, "sync.Mutex.Lock", lock(20));
+    expect(explained("logs were not trimmed", "", { stacks })[0]).toMatch(/waited for a lock/);
   });
 
   it("show how far the holder of their lock got before it ended", () => {

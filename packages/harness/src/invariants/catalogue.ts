@@ -234,6 +234,7 @@ export const invariantKeys: readonly InvariantKey[] = Object.keys(invariants) as
 /**
  * What a Go lab shows, unless it has other names than the paper and the course:
  * - `votes`: RequestVote and whether it is granted
+ * - `logEnds`: its lastLogIndex and lastLogTerm
  * - `appends`: AppendEntries; `entries`: the terms of its entries; `leaderCommit`: that field;
  *   `successes`: whether it is accepted
  * - `allRequests`: no other request changes a log or announces a commit
@@ -241,7 +242,8 @@ export const invariantKeys: readonly InvariantKey[] = Object.keys(invariants) as
  * - `commands`: the commands that the service receives
  */
 export const goInputs = [
-  ...(["votes", "appends", "entries", "leaderCommit", "successes", "allRequests"] as const),
+  ...(["votes", "logEnds"] as const),
+  ...(["appends", "entries", "leaderCommit", "successes", "allRequests"] as const),
   ...(["saves", "getState", "commands"] as const),
 ] as const;
 export type GoInput = (typeof goInputs)[number];
@@ -262,7 +264,7 @@ const checksInGo: Readonly<Partial<Record<InvariantKey, readonly (readonly GoInp
     ["saves", "votes"],
     ["saves", ...acknowledgements],
   ],
-  stableStorage: [["getState"], ["votes"], ["votes", ...acknowledgements]],
+  stableStorage: [["getState"], ["votes"], ["votes", "logEnds", ...acknowledgements]],
   logMatching: [["appends", "entries"]],
   logTerms: [["appends", "entries"]],
   commitRule: [[...acknowledgements, "leaderCommit"]],

@@ -16,7 +16,7 @@ import { type Complaint, complaintOf } from "./complaints.ts";
 import { divergence } from "./damage.ts";
 import { explainMessages } from "./messages.ts";
 import { labelOf } from "./raft.ts";
-import { erasedSnapshot } from "./snapshots.ts";
+import { erasedSnapshot, hasNothingToApply } from "./snapshots.ts";
 import { cluesFor } from "./starts.ts";
 import { covers, isLasting, keysOf, savedBy } from "./state.ts";
 import { linesOf, nameOf, stepOf, targetOf } from "./steps.ts";
@@ -56,7 +56,8 @@ export function explainFailure(
     processes,
     usual: usualStacks === undefined ? undefined : goroutinesOf(usualStacks).flat(),
   };
-  return { ...result, failure: explained(evidence, complaintOf(failure, output), output) };
+  const known = hasNothingToApply(evidence) ? { ...evidence, failure: verdict.failure! } : evidence;
+  return { ...result, failure: explained(known, complaintOf(failure, output), output) };
 }
 
 function explained(evidence: Evidence, complaint: Complaint, output: string): RunFailure {
@@ -159,13 +160,21 @@ function chosen(story: Story, clues: Clues, { reached, telling }: WayBack) {
         row.step.text === step.text ||
         (note.kind === "set" && note.owner === "local" && row.step.place === step.place),
     );
-    if (isTold || shown.some((it) => it.note === note)) continue;
+    if (isTold || [...shown, ...added].some((it) => standsFor(it.note, note))) continue;
     rows.push({ step, position: note.position });
     added.push(each);
   }
   // The note of a message comes before its event.
   rows.sort((a, b) => a.step.atMs - b.step.atMs || a.position - b.position);
   return { steps: rows.map(({ step }) => step), added };
+}
+
+/** An append has two notes, of which that of the new element says more. */
+function standsFor(told: Note, note: Note): boolean {
+  if (told.kind !== "set" || note.kind !== "set") return told === note;
+  const isOfAppend =
+    told.position === note.position - 1 && told.target.startsWith(`${note.target}[]`);
+  return told === note || isOfAppend;
 }
 
 /** Returns what is odd about a note on the way back. */

@@ -6,7 +6,7 @@ import { ofReads } from "./causes.ts";
 import { type Clues, type Evidence, from, keysIn, near, skipping, together } from "./clues.ts";
 import { type Assignment, isLasting, keysOf, lately, savedBy, writersOf } from "./state.ts";
 import { type Step, targetOf } from "./steps.ts";
-import { groupOf, isSame, type Story } from "./story.ts";
+import { groupOf, isSame, outermostOf, type Story } from "./story.ts";
 import { contentOf, fieldsOf, indexOf, isEqual, isStruct, listed, shown } from "./values.ts";
 
 /** The fields of a request that an invariant has read. Others concern its being sent at all. */
@@ -75,6 +75,10 @@ export function ofTrace(evidence: Evidence, isKnown = false): Clues {
           symptom?.kind === "oneVote" ? overwritten(story, rpc.answer, distance) : {},
         );
       }
+      const counted = detail?.kind === "reply" && rpc?.return && story.wayFrom(rpc.return);
+      const decision =
+        counted && outermostOf(counted.filter(({ kind }) => kind === "test").toReversed());
+      if (decision) return from(decision, [], distance, step.text);
       const own = label ? story.of(label) : [];
       const applied =
         detail?.kind === "apply"
@@ -171,7 +175,11 @@ export function otherCommand(story: Story, server: ServerLabel, index: number): 
 }
 
 /** Returns the innermost field in which two values differ, and its values. */
-function differenceOf(a: Value, b: Value, path = "Command"): readonly [string, Value, Value] {
+export function differenceOf(
+  a: Value,
+  b: Value,
+  path = "Command",
+): readonly [string, Value, Value] {
   const [name] =
     fieldsOf(a).find(
       ([it, value]) => /^\p{Lu}/u.test(it) && isStruct(b) && it in b && !isEqual(value, b[it]),

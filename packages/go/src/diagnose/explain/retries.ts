@@ -9,6 +9,8 @@ import { addTo, contentOf, counted, isEqual, listed, seconds } from "./values.ts
 
 /** Requests are also repeated for a while during an election. */
 const leastMs = 900;
+/** The network ends a lost call within this time. */
+const mostCallMs = 7000;
 
 export function unfinished(story: Story, { operations, attempts }: Requests): Clues {
   // A server sends a request of its own again because it was refused, whatever the reply says.
@@ -33,7 +35,9 @@ export function unfinished(story: Story, { operations, attempts }: Requests): Cl
     .filter(({ all }) => isAlive(story, all.at(-1)!.rpc.call));
   if (found === undefined) return {};
   const { all, text } = found;
-  const { call } = all[0]!.rpc;
+  const last = all.at(-1)!.rpc;
+  const isWaiting = all.length === 1 || (!last.return && last.call.atMs < story.endMs - mostCallMs);
+  const { call } = isWaiting ? last : all[0]!.rpc;
   const replies = new Map<string, unknown[]>();
   for (const { rpc } of all.filter(({ rpc }) => rpc.return))
     addTo(replies, rpc.return!.hasReply ? messageText(rpc.return!.message, []) : "no reply", rpc);
@@ -45,10 +49,9 @@ export function unfinished(story: Story, { operations, attempts }: Requests): Cl
   const [only] = servers.size === 1 && story.all("start").length > 0 ? servers : [];
   const name = story.name(call.server);
   const where = only ? `, always at ${only},` : "";
-  const fact =
-    all.length > 1
-      ? `${name} has repeated ${text}${where} for ${time}: ${listed(results)}`
-      : `${name} has waited for ${text} for ${time}`;
+  const fact = !isWaiting
+    ? `${name} has repeated ${text}${where} for ${time}: ${listed(results)}`
+    : `${name} has waited for ${text} for ${time}`;
   return together({ facts: [fact] }, atServer(story, all));
 }
 

@@ -1,9 +1,10 @@
 // Faults in how a server makes, keeps and reads its snapshots.
 import type { Note } from "../../notes/notes.ts";
-import { type Clues, from, near, skipping, together } from "./clues.ts";
+import { type Clues, type Evidence, from, near, skipping, together } from "./clues.ts";
+import { labelOf } from "./raft.ts";
 import { type Assignment, covers, isLasting, keysOf, lately, savedBy } from "./state.ts";
 import { frameOf, isInRaft, isSame, type Story } from "./story.ts";
-import { counted, indexOf, lengthOf } from "./values.ts";
+import { counted, indexOf, lengthOf, snapshotIndexOf } from "./values.ts";
 
 /** Returns the notes of the instance that begins with a start. */
 function lifeFrom(story: Story, boot: Note<"boot">): readonly Note[] {
@@ -34,6 +35,44 @@ export function unreadSnapshot(story: Story): Clues {
       facts: [`${name} restarted with ${what}, but neither called ReadSnapshot nor received one`],
       shown: [{ note: boot }, { note: first, text }],
     };
+  }
+  return {};
+}
+
+/** The trace lacks a server's own snapshots, so it seems late after a restart from one. */
+export function hasNothingToApply(evidence: Evidence): boolean {
+  const { server, part } = evidence.failure.explanation?.stalled ?? {};
+  const own = evidence.story.of(labelOf(evidence, server) ?? null);
+  const last = own.findLast(({ kind }) => kind === "boot" || kind === "apply");
+  return part === "lastApplied" && last?.kind === "boot" && !!lengthOf(last.persister?.snapshot);
+}
+
+/** Finds a service that has gone back to an old snapshot, and so has lost later commands. */
+export function rolledBack(story: Story): Clues {
+  const reached = (note: Note<"apply">) => snapshotIndexOf(note) ?? indexOf(note);
+  for (const boot of story.all("boot")) {
+    const applies = lifeFrom(story, boot).filter(
+      (it): it is Note<"apply"> => it.kind === "apply" && reached(it) !== undefined,
+    );
+    for (const [i, note] of applies.entries()) {
+      const [index, before, next] = [snapshotIndexOf(note), applies[i - 1], applies[i + 1]];
+      if (index === undefined || !before || !next || reached(before)! <= index) continue;
+      const restores = story
+        .wayFrom(note)
+        .filter(
+          (it) =>
+            isLasting(it) &&
+            it.indices.length === 0 &&
+            story.siteOf(it)?.reads.includes("saved") &&
+            !isInRaft(it),
+        );
+      if (restores.length === 0 || (indexOf(next) ?? 0) <= index + 1) continue;
+      const order = `after index ${reached(before)}, and went on with ${indexOf(next)}`;
+      const facts = [
+        `${story.name(note.server)} restored a snapshot up to index ${index} ${order}`,
+      ];
+      return { facts, shown: [{ note: restores[0]! }] };
+    }
   }
   return {};
 }

@@ -11,7 +11,7 @@ import { wrongCount } from "./puts.ts";
 import { labelOf, ofDelivery, ofTrace, otherCommand, unsaved } from "./raft.ts";
 import { unfinished } from "./retries.ts";
 import { whereTimeGoes } from "./slowness.ts";
-import { largestField, lastCompaction, unreadSnapshot } from "./snapshots.ts";
+import { largestField, lastCompaction, rolledBack, unreadSnapshot } from "./snapshots.ts";
 import { senders, silence, stalled, withoutTrace } from "./standstill.ts";
 import { applyText } from "./steps.ts";
 import { methodOf } from "./story.ts";
@@ -23,7 +23,7 @@ import { wrongValue } from "./wrong-values.ts";
 export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
   const { story, entries, crash } = evidence;
   const requests = requestsIn(story);
-  const damage = () => together(sameIndex(story), unreadSnapshot(story));
+  const damage = () => together(sameIndex(story), unreadSnapshot(story), rolledBack(story));
   switch (complaint.kind) {
     case "violation":
       return ofViolation(evidence);
@@ -56,8 +56,10 @@ export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
       return senders(story);
     case "tooSlow":
       return whereTimeGoes(requests, entries);
-    case "notTrimmed":
-      return lastCompaction(story);
+    case "notTrimmed": {
+      const stuck = whoIsStuck(evidence);
+      return stuck.steps?.length && !stuck.isIdle ? stuck : lastCompaction(story);
+    }
     case "unwantedSnapshot":
       return from(story.all("snapshot").at(-1));
     case "largeSnapshot":
@@ -124,7 +126,8 @@ function ofCommand(evidence: Evidence, me: number, index: number): Clues {
 
 /** The statement that has crashed has no note, so one is made up from its stack. */
 function ofCrash({ story }: Evidence, [process, crashed]: NonNullable<Evidence["crash"]>): Clues {
-  const end = story.notes.at(-1);
+  // The tester goes on for a while after the crash of a server's process.
+  const end = story.notes.findLast((note) => note.process === process);
   const last = story.ofGoroutine({ process, goroutine: crashed.id }).at(-1);
   const server = crashed.server ?? last?.server;
   if (end === undefined || !server) return {};

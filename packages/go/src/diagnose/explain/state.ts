@@ -2,7 +2,7 @@
 import { isField, isPassing, type Key, overlap } from "../../notes/code.ts";
 import type { Note } from "../../notes/notes.ts";
 import { countBefore, frameOf, framesOf, type Story } from "./story.ts";
-import { contentOf, indexOf, isEqual, snapshotIndexOf } from "./values.ts";
+import { contentOf, indexOf, isEqual, lengthOf, snapshotIndexOf } from "./values.ts";
 
 export type Assignment = Note<"set">;
 
@@ -27,8 +27,13 @@ export function historyOf(story: Story, before: Note, key: Key): readonly Note[]
       "",
       own.filter(({ kind }) => kind === "set" || kind === "boot"),
     );
+  // An empty list of structs has none of their fields.
   const writes = (note: Note) =>
-    note.kind !== "set" || keysOf(story, note).some((it) => !isPassing(it) && overlap(it, key));
+    note.kind !== "set" ||
+    keysOf(story, note).some(
+      (it) =>
+        !isPassing(it) && overlap(it, key) && !(it.endsWith("*") && lengthOf(note.value) === 0),
+    );
   if (!byKey.has(key)) byKey.set(key, byKey.get("")!.filter(writes));
   return byKey.get(key)!.slice(0, countBefore(byKey.get(key)!, before));
 }
@@ -129,7 +134,16 @@ export function snapshotWithout(story: Story, at: Note, key: Key): Note<"apply">
       (note): note is Note<"apply"> =>
         note.position < at.position && note.kind === "apply" && snapshotIndexOf(note) !== undefined,
     );
-  if (snapshot === undefined || snapshot.position < story.detailsFrom) return undefined;
+  if (snapshot === undefined) return undefined;
+  // A service does well to ignore a snapshot that has nothing new.
+  const before = own
+    .slice(0, countBefore(own, snapshot))
+    .findLast((it) => it.kind === "apply" || it.kind === "boot");
+  if (
+    before?.kind === "apply" &&
+    (snapshotIndexOf(before) ?? indexOf(before) ?? 0) >= snapshotIndexOf(snapshot)!
+  )
+    return undefined;
   // Another goroutine may restore it.
   const isRestore = (note: Note) => {
     const occasion = story.occasionOf(note);

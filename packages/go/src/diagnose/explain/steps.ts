@@ -81,7 +81,9 @@ function did(story: Story, note: Note, keys: readonly Key[]): string {
       !set.some((it) => partsOf(it)[0] === partsOf(key)[0]);
     const lost = fields.filter((key) => !covers(story, note, set, key) && !mayHold(key));
     const names = listed(lost.map((key) => nameOf(story, note, key)));
-    return lost.length > 0 && story.isWhole(note) ? `, and did not ${verb} ${names}` : "";
+    return lost.length > 0 && story.isWhole(note, "lasting")
+      ? `, and did not ${verb} ${names}`
+      : "";
   };
   switch (note.kind) {
     case "set":

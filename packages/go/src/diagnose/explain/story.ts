@@ -122,9 +122,10 @@ export class Story {
     return end === -1 ? after : after.slice(0, end);
   }
 
-  /** Reports whether `wayFrom` a note has all that its goroutine has done. */
-  isWhole(note: Note): boolean {
-    return note.position >= this.detailsFrom && this.wayFrom(note).length < mostNear;
+  /** Reports whether `wayFrom` a note has all that its goroutine has done, or all that lasts. */
+  isWhole(note: Note, part: "all" | "lasting" = "all"): boolean {
+    const isKept = note.position >= this.detailsFrom || (part === "lasting" && !this.isCut);
+    return isKept && this.wayFrom(note).length < mostNear;
   }
 
   /** Returns the message that a goroutine was dealing with, or the start of its server. */

@@ -2,11 +2,12 @@
 // it has read (a dynamic slice; Korel and Laski, 1988), and keeps the closest and rarest notes.
 import { isField, isPassing, type Key } from "../../notes/code.ts";
 import type { Note, Value } from "../../notes/notes.ts";
+import { isOfDependency } from "../output/frames.ts";
 import { type Cause, causesOf } from "./causes.ts";
 import type { Clues } from "./clues.ts";
 import { changes, type Hints } from "./state.ts";
 import { frameOf, idOf, isInRaft, isOfRaft, type Story } from "./story.ts";
-import { contentOf, isStruct, leavesOf, structsIn } from "./values.ts";
+import { contentOf, isStruct, leavesOf, snapshotIndexOf, structsIn } from "./values.ts";
 
 /** A note on the way back. Its distance is that from the failed check. */
 export interface Reached extends Cause {
@@ -92,6 +93,7 @@ function hintsAt(story: Story, note: Note, values: readonly Value[]): Hints {
 function ranked(story: Story, candidates: readonly Reached[]): readonly Reached[] {
   const partOf = (note: Note) => {
     const { file, line } = frameOf(note) ?? {};
+    if (note.kind === "apply" && snapshotIndexOf(note) !== undefined) return "snapshot";
     const text = note.kind === "test" ? note.text : note.kind === "set" && note.target;
     return `${note.kind} ${file} ${line} ${text || story.rpcOf(note)?.call.method}`;
   };
@@ -122,10 +124,20 @@ function ranked(story: Story, candidates: readonly Reached[]): readonly Reached[
 }
 
 function isTelling(story: Story, { note, keys, isSkip }: Reached): boolean {
+  // A library, such as a logger, has called back.
+  if (note.kind === "test" && note.callers.some(isOfDependency)) return false;
   // That `ok` or `msg.CommandValid` is true says nothing.
   if (note.kind === "test" && isSkip) return !/^ok$|Valid$/.test(note.text);
   if (note.kind === "test")
     return !!story.siteOf(note)?.reads.length && !/^\w+$|\.Call\(|Valid$|eply\)$/.test(note.text);
+  // That a constructor makes a Raft or a channel says nothing, either.
+  if (
+    note.kind === "set" &&
+    note.how === "set" &&
+    note.value === null &&
+    story.occasionOf(note)?.kind === "boot"
+  )
+    return false;
   // The step of a message shows what was put into it.
   if (note.kind === "set")
     return note.owner !== "reply" && (note.owner !== "local" || !!note.server);

@@ -1,9 +1,10 @@
 // Follows a write from its clerk to the state of the servers, and on to a later read.
-import { isPassing, type Key, overlap } from "../../notes/code.ts";
+import { isPassing, type Key, overlap, partsOf } from "../../notes/code.ts";
 import type { Note, Value } from "../../notes/notes.ts";
 import { acceptedBy, answerTo, fieldsRead } from "./answers.ts";
 import { type Clues, from, near, skipping, together } from "./clues.ts";
 import { type Operation, operationText, writeOf } from "./operations.ts";
+import { differenceOf } from "./raft.ts";
 import { type Assignment, isDurable, isLasting, keysOf } from "./state.ts";
 import { nameOf } from "./steps.ts";
 import { groupOf, isSame, type Story } from "./story.ts";
@@ -136,7 +137,7 @@ function missedBy(story: Story, server: Note["server"], applies: readonly Note<"
   return own.some((note) => writeOf(story, note) || !story.isWhole(note)) ? undefined : own[0];
 }
 
-/** Says so if a service has not looked at its record of a request before it executed it again. */
+/** Says so if a service has not looked at its record of a request, or could not find it there. */
 function unchecked(story: Story, first: Note<"apply">, second: Note<"apply">): Clues {
   const write = writeOf(story, second)!;
   const isRecord = (note: Note): note is Assignment =>
@@ -148,6 +149,13 @@ function unchecked(story: Story, first: Note<"apply">, second: Note<"apply">): C
   const keys = record ? keysOf(story, record) : [];
   const tests = story.wayTo(write).filter((note) => note.kind === "test");
   const reads = tests.flatMap((note) => story.siteOf(note)?.reads ?? []);
+  const [path, was, is] = differenceOf(first.message.Command!, second.message.Command!);
+  // Fields that no condition reads, such as a hint, may well differ from attempt to attempt.
+  const key = reads.find((it) => isPassing(it) && path.endsWith(`.${partsOf(it)[1]}`));
+  if (key !== undefined) {
+    const facts = [`${path} was ${shown(was)} the first time, and ${shown(is)} the second`];
+    return { facts, starts: [{ note: second, key, distance: 0 }] };
+  }
   if (keys.length === 0 || second.position < story.detailsFrom) return {};
   if (reads.some((read) => keys.some((key) => overlap(key, read)))) return near([record!], 1.5);
   const name = nameOf(story, write, keys.at(-1)!);

@@ -60,6 +60,8 @@ function findAuthor({ name, file }: Frame): Author {
 /** Reports whether a frame is in Go's own code, such as `log.Panicf`, or in that of raft-stress. */
 export const isOfGo = (frame: Frame): boolean => authorOf(frame) === "go";
 
+export const isOfDependency = (frame: Frame): boolean => authorOf(frame) === "dependency";
+
 /** The compiler makes these for `go f(x)` and `defer f(x)`. */
 const isWrapper = ({ name }: Frame) => /\.(?:defer|go)wrap/.test(name);
 

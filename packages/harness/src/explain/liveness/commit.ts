@@ -102,9 +102,12 @@ function explainByMessages(
   if (late === undefined) return undefined;
   const snapshot = snapshotAnsweredBy(late.server, delivered[late.server]!, standstill);
   if (snapshot !== undefined) return snapshot;
+  const isCrash = ({ detail }: TraceEntry) =>
+    detail?.kind === "crash" && detail.servers.includes(late.server);
+  const since = history.entries.some(isCrash) ? " since its restart" : "";
   const sentence =
-    `S${late.server} has applied ${entriesOnlyUpTo(delivered[late.server]!)}, although it ` +
-    `${late.source} ${late.index}`;
+    `S${late.server} has applied ${entriesOnlyUpTo(delivered[late.server]!)}${since}, ` +
+    `although it ${late.source} ${late.index}`;
   return { sentence, stalled: { server: late.server, part: "lastApplied" } };
 }
 

@@ -51,8 +51,7 @@ export function explainNoLeader(standstill: Standstill): Finding | undefined {
 /** Explains the last election that was lost, such as one after a transfer of leadership. */
 export function lostElection(standstill: Standstill): Finding | undefined {
   const lost = campaignsOf(standstill).findLast(({ hasLed }) => !hasLed);
-  const found = lost && refused([lost], standstill);
-  return found && { ...found, steps: stepsOf([lost], standstill, found.sentence) };
+  return lost && refused([lost], standstill);
 }
 
 /** Returns undefined if the trace does not show which servers are candidates. */
@@ -302,10 +301,12 @@ function refused(campaigns: readonly Campaign[], standstill: Standstill): Findin
       details: [],
       text: `it received the votes of ${standstill.members.count(votes)}`,
     };
-  return {
-    sentence: `S${refusal.candidate} was not elected in term ${refusal.term}: ${refusal.text}`,
-    facts: refusal.details,
-  };
+  const sentence = `S${refusal.candidate} was not elected in term ${refusal.term}: ${refusal.text}`;
+  const upToThen = campaigns.slice(
+    0,
+    campaigns.findLastIndex((it) => it.term === refusal.term) + 1,
+  );
+  return { sentence, facts: refusal.details, steps: stepsOf(upToThen, standstill, sentence) };
 }
 
 /** Describes the last campaign of each candidate in a sentence. `said` is the first sentence. */

@@ -94,7 +94,7 @@ export function electionOf(
       ...[electedText(history, entry) ?? []].flat(),
       ...(isVoter
         ? [
-            `S${server} had received the votes of ${voters.count(votes)}, but ` +
+            `the votes of ${voters.count(votes)} had reached S${server}, but ` +
               `a majority is ${voters.majority}`,
           ]
         : []),
