@@ -86,14 +86,15 @@ export class ImpliedChecks {
    * crash. `shown`: how the server shows the term.
    */
   hasKeptTerm(server: number, term: number, now: Moment, shown = `is in term ${term}`): boolean {
-    const { bound, boots } = this.#cluster.servers[server]!;
-    if (bound === undefined || bound.boots === boots) return true;
+    const { highestSent, boots } = this.#cluster.servers[server]!;
+    if (highestSent === undefined || highestSent.boots === boots) return true;
     this.counts.stableStorage++;
-    if (term >= bound.term) return true;
+    if (term >= highestSent.term) return true;
     const { name, source } = invariants.stableStorage;
-    const sent = `${bound.kind ? sentTexts[bound.kind] : "sent a reply of"} term ${bound.term}`;
+    const { kind, term: before } = highestSent;
+    const sent = `${kind ? sentTexts[kind] : "sent a reply of"} term ${before}`;
     const events = [
-      evidence(bound, server, `S${server} ${sent}`),
+      evidence(highestSent, server, `S${server} ${sent}`),
       evidence(this.#crashes[server]!, server, `S${server} crashed`),
       evidence(this.#starts[server]!, server, `S${server} restarted`),
       evidence(now, server, `S${server} ${shown}`),

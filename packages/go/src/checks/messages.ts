@@ -45,7 +45,7 @@ export function readRequest(kind: RpcKind, numbers: Int32Array): { request?: Req
       naming: `${name}=NAME`,
     };
     if (kind !== rpcKinds.requestVote || term === missing || isOther) return { gap };
-    // The first part of the lab needs no log. An entry of term -1 is one that is not known.
+    // Labs add these fields only after leader election works. For the checks, term -1 is unknown.
     const request = { isOther, term, index: 1, logTerm: -1, commit: undefined, terms: undefined };
     return { request: { ...request, lacksLog: true }, gap: { ...gap, inputs: ["logEnds"] } };
   }

@@ -432,6 +432,7 @@ it("finds a follower that stays behind with its deliveries, without the trace", 
   const notes = (index: number) => `
     ${apply("S0/a", 9, "1")}
     ${apply("S1/a", index, "1")}
+    S1/a 0 apply T("ApplyMsg", {CommandValid: false, TermChanged: true})
     @3000 S0/c 60 call 1, "Raft.Sync", T("Args", {PrevIndex: 9})
     S1 0 handle 1, T("Args", {PrevIndex: 9})
     S1 0 answer 1, T("Reply", {Done: true})

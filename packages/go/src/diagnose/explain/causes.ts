@@ -306,7 +306,7 @@ function conditionsOf(story: Story, note: Note, distance: number): readonly Caus
 function changeSince(story: Story, test: Note<"test">, use: Note, reads: readonly Key[]) {
   const isNamed = (key: Key) =>
     isField(key) && !isPassing(key) && test.text.includes(`.${partsOf(key)[1]}`);
-  // Values that differ will hardly become equal.
+  // Values that differed probably still do after a change, so the check still holds.
   if (test.text.includes(test.isTrue ? " != " : " == ")) return undefined;
   // The goroutines between the check and the use have done what the check allowed.
   const own = new Set([use, test, ...story.before(use)].map(({ goroutine }) => goroutine));

@@ -160,7 +160,7 @@ function chosen(story: Story, clues: Clues, { reached, telling }: WayBack) {
         row.step.text === step.text ||
         (note.kind === "set" && note.owner === "local" && row.step.place === step.place),
     );
-    if (isTold || [...shown, ...added].some((it) => standsFor(it.note, note))) continue;
+    if (isTold || [...shown, ...added].some((it) => repeats(note, it.note))) continue;
     rows.push({ step, position: note.position });
     added.push(each);
   }
@@ -169,12 +169,10 @@ function chosen(story: Story, clues: Clues, { reached, telling }: WayBack) {
   return { steps: rows.map(({ step }) => step), added };
 }
 
-/** An append has two notes, of which that of the new element says more. */
-function standsFor(told: Note, note: Note): boolean {
-  if (told.kind !== "set" || note.kind !== "set") return told === note;
-  const isOfAppend =
-    told.position === note.position - 1 && told.target.startsWith(`${note.target}[]`);
-  return told === note || isOfAppend;
+/** Reports whether a note needs no step beside `other`. An append is noted with its element. */
+function repeats(note: Note, other: Note): boolean {
+  if (note === other || note.kind !== "set" || other.kind !== "set") return note === other;
+  return other.position === note.position - 1 && other.target.startsWith(`${note.target}[]`);
 }
 
 /** Returns what is odd about a note on the way back. */

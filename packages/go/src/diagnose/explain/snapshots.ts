@@ -3,8 +3,8 @@ import type { Note } from "../../notes/notes.ts";
 import { type Clues, type Evidence, from, near, skipping, together } from "./clues.ts";
 import { labelOf } from "./raft.ts";
 import { type Assignment, covers, isLasting, keysOf, lately, savedBy } from "./state.ts";
-import { frameOf, isInRaft, isSame, type Story } from "./story.ts";
-import { counted, indexOf, lengthOf, snapshotIndexOf } from "./values.ts";
+import { frameOf, isInRaftPackage, isSame, type Story } from "./story.ts";
+import { counted, indexOf, lastIndexOf, lengthOf, snapshotIndexOf } from "./values.ts";
 
 /** Returns the notes of the instance that begins with a start. */
 function lifeFrom(story: Story, boot: Note<"boot">): readonly Note[] {
@@ -17,10 +17,10 @@ function lifeFrom(story: Story, boot: Note<"boot">): readonly Note[] {
 export function unreadSnapshot(story: Story): Clues {
   // It may have the snapshot from a method of its Raft.
   const isRead = (note: Note) =>
-    !isInRaft(note) &&
+    !isInRaftPackage(note) &&
     (note.kind === "load" || (note.kind === "set" && story.siteOf(note)?.reads.includes("saved")));
   for (const boot of story.all("boot").toReversed().slice(0, 20)) {
-    if (!lengthOf(boot.persister?.snapshot) || isInRaft(boot)) continue;
+    if (!lengthOf(boot.persister?.snapshot) || isInRaftPackage(boot)) continue;
     const life = lifeFrom(story, boot);
     const first = life.find((note) => note.kind === "apply");
     const index = first && indexOf(first);
@@ -39,7 +39,10 @@ export function unreadSnapshot(story: Story): Clues {
   return {};
 }
 
-/** The trace lacks a server's own snapshots, so it seems late after a restart from one. */
+/**
+ * Reports whether the server that seems not to apply entries has restarted from a snapshot, which
+ * may contain them all. The trace does not show the snapshots that a server makes itself.
+ */
 export function hasNothingToApply(evidence: Evidence): boolean {
   const { server, part } = evidence.failure.explanation?.stalled ?? {};
   const own = evidence.story.of(labelOf(evidence, server) ?? null);
@@ -49,14 +52,13 @@ export function hasNothingToApply(evidence: Evidence): boolean {
 
 /** Finds a service that has gone back to an old snapshot, and so has lost later commands. */
 export function rolledBack(story: Story): Clues {
-  const reached = (note: Note<"apply">) => snapshotIndexOf(note) ?? indexOf(note);
   for (const boot of story.all("boot")) {
     const applies = lifeFrom(story, boot).filter(
-      (it): it is Note<"apply"> => it.kind === "apply" && reached(it) !== undefined,
+      (it): it is Note<"apply"> => it.kind === "apply" && lastIndexOf(it) !== undefined,
     );
     for (const [i, note] of applies.entries()) {
       const [index, before, next] = [snapshotIndexOf(note), applies[i - 1], applies[i + 1]];
-      if (index === undefined || !before || !next || reached(before)! <= index) continue;
+      if (index === undefined || !before || !next || lastIndexOf(before)! <= index) continue;
       const restores = story
         .wayFrom(note)
         .filter(
@@ -64,10 +66,10 @@ export function rolledBack(story: Story): Clues {
             isLasting(it) &&
             it.indices.length === 0 &&
             story.siteOf(it)?.reads.includes("saved") &&
-            !isInRaft(it),
+            !isInRaftPackage(it),
         );
       if (restores.length === 0 || (indexOf(next) ?? 0) <= index + 1) continue;
-      const order = `after index ${reached(before)}, and went on with ${indexOf(next)}`;
+      const order = `after index ${lastIndexOf(before)}, and went on with ${indexOf(next)}`;
       const facts = [
         `${story.name(note.server)} restored a snapshot up to index ${index} ${order}`,
       ];

@@ -6,8 +6,17 @@ import { lineOf } from "../output/frames.ts";
 import { type Clues, type Evidence, from, keysIn, near, skipping, together } from "./clues.ts";
 import { aboutLogs, labelOf, ofDelivery } from "./raft.ts";
 import { isLasting, keysOf, lately, skipsAmong } from "./state.ts";
-import { frameOf, framesOf, groupOf, isOfRaft, methodOf, type Rpc, type Story } from "./story.ts";
-import { fieldsOf, indexOf, seconds, snapshotIndexOf } from "./values.ts";
+import {
+  frameOf,
+  framesOf,
+  groupOf,
+  isOfRaft,
+  isSame,
+  methodOf,
+  type Rpc,
+  type Story,
+} from "./story.ts";
+import { fieldsOf, lastIndexOf, seconds } from "./values.ts";
 
 type Part = NonNullable<Explanation["stalled"]>["part"];
 
@@ -135,8 +144,10 @@ export function withoutTrace(story: Story): Clues {
 /** Finds a follower that accepts requests, but has long delivered less than its leader. */
 function notApplying(story: Story, { server: leader }: Note, accepted: readonly Rpc[]) {
   const lastOf = (server: Note["server"]) => {
-    const note = story.of(server).findLast((it) => it.kind === "apply");
-    return note && { note, index: snapshotIndexOf(note) ?? indexOf(note) ?? 0 };
+    const note = story
+      .all("apply")
+      .findLast((it) => isSame(it.server, server) && lastIndexOf(it) !== undefined);
+    return note && { note, index: lastIndexOf(note)! };
   };
   const ahead = lastOf(leader);
   if (ahead === undefined || ahead.note.atMs > story.endMs - 1000) return undefined;

@@ -39,7 +39,7 @@ export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
       const stuck = whoIsStuck(evidence, !!pending.facts?.length);
       const isKnown = evidence.failure.explanation || pending.facts?.length;
       const seen = complaint.kind === "noProgress" && !isKnown ? withoutTrace(story) : {};
-      // Without progress, goroutines wait for work.
+      // An applier that waits for entries is a result of the standstill, not its cause.
       if (seen.shown?.length && stuck.isIdle) return seen;
       // Nothing else happens at a server that is stuck.
       if (stuck.steps?.length) return together(stuck, { facts: pending.facts?.slice(0, 1) ?? [] });

@@ -2,7 +2,7 @@
 import { isField, isPassing, type Key, overlap } from "../../notes/code.ts";
 import type { Note } from "../../notes/notes.ts";
 import { countBefore, frameOf, framesOf, type Story } from "./story.ts";
-import { contentOf, indexOf, isEqual, lengthOf, snapshotIndexOf } from "./values.ts";
+import { contentOf, indexOf, isEqual, lastIndexOf, lengthOf, snapshotIndexOf } from "./values.ts";
 
 export type Assignment = Note<"set">;
 
@@ -27,7 +27,7 @@ export function historyOf(story: Story, before: Note, key: Key): readonly Note[]
       "",
       own.filter(({ kind }) => kind === "set" || kind === "boot"),
     );
-  // An empty list of structs has none of their fields.
+  // `kv.configs = []Config{}` assigns no field of a Config.
   const writes = (note: Note) =>
     note.kind !== "set" ||
     keysOf(story, note).some(
@@ -87,7 +87,7 @@ export function writersOf(story: Story, at: Note, key: Key, hints: Hints): reado
   const pickOf = picksBefore(story, at);
   const isPicked = (note: Note) =>
     note.kind === "set" && pickOf(note) ? isEqual(pickOf(note)!.index, note.indices[0]) : undefined;
-  // Notes do not tell clerks apart, so what other goroutines have assigned may be another's.
+  // Notes do not identify clerks, so an assignment in another goroutine may be another clerk's.
   const history = historyOf(story, at, key).filter(
     (note) => (at.server || note.goroutine === at.goroutine) && isPicked(note) !== false,
   );
@@ -118,7 +118,7 @@ export function picksBefore(story: Story, at: Note): (set: Assignment) => Note<"
     const own = way.filter((note) => note.kind === "go" || note.field === field);
     const [pick, before] = own.slice(own.findIndex(({ kind }) => kind === "pick"));
     if (pick?.kind !== "pick" || pick.index === null) return undefined;
-    // An earlier loop has read them all.
+    // After a loop over all elements, the last index says nothing.
     const isLoop = before && frameOf(before) === frameOf(pick);
     return isLoop && frameOf(pick)?.line !== frameOf(at)?.line ? undefined : pick;
   };
@@ -135,14 +135,11 @@ export function snapshotWithout(story: Story, at: Note, key: Key): Note<"apply">
         note.position < at.position && note.kind === "apply" && snapshotIndexOf(note) !== undefined,
     );
   if (snapshot === undefined) return undefined;
-  // A service does well to ignore a snapshot that has nothing new.
+  // A correct service ignores a snapshot that ends at an index which it has applied.
   const before = own
     .slice(0, countBefore(own, snapshot))
     .findLast((it) => it.kind === "apply" || it.kind === "boot");
-  if (
-    before?.kind === "apply" &&
-    (snapshotIndexOf(before) ?? indexOf(before) ?? 0) >= snapshotIndexOf(snapshot)!
-  )
+  if (before?.kind === "apply" && (lastIndexOf(before) ?? 0) >= snapshotIndexOf(snapshot)!)
     return undefined;
   // Another goroutine may restore it.
   const isRestore = (note: Note) => {

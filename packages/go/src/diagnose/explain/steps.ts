@@ -5,7 +5,7 @@ import { isField, isPassing, type Key, overlap, partsOf } from "../../notes/code
 import type { Frame, Note, Value } from "../../notes/notes.ts";
 import { originOfPassing, siteFor } from "./causes.ts";
 import { type Assignment, covers, isLasting, keysOf } from "./state.ts";
-import { framesOf, isInRaft, isSame, methodOf, outermostOf, type Story } from "./story.ts";
+import { framesOf, isInRaftPackage, isSame, methodOf, outermostOf, type Story } from "./story.ts";
 import {
   contentOf,
   fieldsOf,
@@ -41,9 +41,9 @@ export function stepOf(story: Story, note: Note, keys: readonly Key[], text?: st
 /** The line of a message is that which has last filled a field that matters, not that of `Call`. */
 export function linesOf(story: Story, note: Note, keys: readonly Key[]): readonly Frame[] {
   if (note.kind === "apply") {
-    // What a service has left out for a message belongs into the function that does the work.
+    // A missing assignment has no line. The deepest one that was made is probably near it.
     const sets = keys.some((key) => !isPassing(key))
-      ? story.wayFrom(note).filter((it) => isLasting(it) && !isInRaft(it))
+      ? story.wayFrom(note).filter((it) => isLasting(it) && !isInRaftPackage(it))
       : [];
     return sets.map(framesOf).toSorted((a, b) => b.length - a.length)[0] ?? [];
   }

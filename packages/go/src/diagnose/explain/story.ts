@@ -202,5 +202,5 @@ export function outermostOf(notes: readonly Note[]): Note | undefined {
 }
 
 /** Reports whether a note is of a statement in the package of Raft, not in that of a service. */
-export const isInRaft = (note: Note): boolean =>
+export const isInRaftPackage = (note: Note): boolean =>
   /(?:^|\/)raft1?[./]/.test(frameOf(note)?.name ?? "");

@@ -72,6 +72,10 @@ export function snapshotIndexOf({ message }: Note<"apply" | "offer">): number | 
   return message.SnapshotValid === true ? Number(message.SnapshotIndex) : undefined;
 }
 
+/** Returns the last index that an ApplyMsg covers; undefined for a message of the lab's own. */
+export const lastIndexOf = (note: Note<"apply">): number | undefined =>
+  snapshotIndexOf(note) ?? indexOf(note);
+
 export const counted = (count: number, noun: string): string =>
   `${count} ${noun}${count === 1 ? "" : "s"}`;
 

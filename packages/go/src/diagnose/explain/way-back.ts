@@ -6,7 +6,7 @@ import { isOfDependency } from "../output/frames.ts";
 import { type Cause, causesOf } from "./causes.ts";
 import type { Clues } from "./clues.ts";
 import { changes, type Hints } from "./state.ts";
-import { frameOf, idOf, isInRaft, isOfRaft, type Story } from "./story.ts";
+import { frameOf, idOf, isInRaftPackage, isOfRaft, type Story } from "./story.ts";
 import { contentOf, isStruct, leavesOf, snapshotIndexOf, structsIn } from "./values.ts";
 
 /** A note on the way back. Its distance is that from the failed check. */
@@ -52,9 +52,12 @@ export function goBack(story: Story, clues: Clues, isStandstill: boolean): WayBa
     const aside = causes.some((it) => isCopy(it.note)) ? 2 : 0;
     for (const next of causes) {
       const isValue = passesOn && next.note.kind !== "test";
-      // A service is rarely wrong because of what Raft has told it.
+      // The fault of a service is rarely in Raft's package.
       const isAcross =
-        frameOf(note) && !isInRaft(note) && isInRaft(next.note) && next.note.kind !== "start";
+        frameOf(note) &&
+        !isInRaftPackage(note) &&
+        isInRaftPackage(next.note) &&
+        next.note.kind !== "start";
       const detour = (isCopy(next.note) ? 0 : aside) + (isAcross ? 2 : 0);
       const far = distance + next.distance * (isValue ? 0.3 : 1) + detour;
       if (far <= farthest) open.push({ ...next, distance: far });
@@ -130,7 +133,7 @@ function isTelling(story: Story, { note, keys, isSkip }: Reached): boolean {
   if (note.kind === "test" && isSkip) return !/^ok$|Valid$/.test(note.text);
   if (note.kind === "test")
     return !!story.siteOf(note)?.reads.length && !/^\w+$|\.Call\(|Valid$|eply\)$/.test(note.text);
-  // That a constructor makes a Raft or a channel says nothing, either.
+  // Every constructor assigns a Raft and channels, whose values are not noted.
   if (
     note.kind === "set" &&
     note.how === "set" &&

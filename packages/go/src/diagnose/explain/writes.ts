@@ -8,7 +8,7 @@ import { differenceOf } from "./raft.ts";
 import { type Assignment, isDurable, isLasting, keysOf } from "./state.ts";
 import { nameOf } from "./steps.ts";
 import { groupOf, isSame, type Story } from "./story.ts";
-import { contentOf, indexOf, leavesOf, listed, shown, snapshotIndexOf } from "./values.ts";
+import { contentOf, indexOf, lastIndexOf, leavesOf, listed, shown } from "./values.ts";
 
 /** Returns where servers have received the commands of an operation. */
 export function appliesOf(story: Story, write: Operation): readonly Note<"apply">[] {
@@ -30,6 +30,7 @@ export function appliesOf(story: Story, write: Operation): readonly Note<"apply"
   return story.all("apply").filter(isOwn);
 }
 
+/** Finds where a write was lost or executed twice. `read` is the operation that has shown that. */
 export function lifeOf(story: Story, write: Operation | undefined, read?: Operation): Clues {
   if (write === undefined) return answerTo(story, read, 0);
   const values: readonly Value[] = write.begin.args;
@@ -54,7 +55,8 @@ export function lifeOf(story: Story, write: Operation | undefined, read?: Operat
       { facts, values },
       from(missed, keys.slice(-1), 1),
       skipping(story, story.wayFrom(missed!), like ? keys : fieldsRead(story, read)),
-      answerTo(story, first || !like ? (read ?? write) : write, 1),
+      // If other writes work but no server has executed this one, its own reply is the wrong one.
+      answerTo(story, like && !first ? write : (read ?? write), 1),
     );
   }
   const others = executed.filter((note) => slotOf(note) !== slotOf(first));
@@ -96,18 +98,18 @@ export function withoutEffect(story: Story, change: Operation, read?: Operation)
   return together({ facts }, answerTo(story, change, 0));
 }
 
-/** Goes back from the table of a server that has answered without a write, which is `first`. */
+/** Finds why the reply to `read` lacks a write that a server has executed at `first`. */
 function lackOf(story: Story, first: Note<"apply">, read: Operation | undefined): Clues {
   const { rpc, applied } = (read && acceptedBy(read)) ?? {};
   const note = rpc?.answer;
   if (!note?.server) return {};
-  // A reply such as ErrNoKey has no value from which the way would lead there.
+  // A reply such as ErrNoKey has no value that leads to the table, so begin at the table.
   const known = fieldsRead(story, read);
   const starts = keysOf(story, writeOf(story, first)!)
     .filter((key) => !known.includes(key))
     .map((key) => ({ note, key, distance: 0.5 }));
   if (groupOf(note.server) === groupOf(first.server!)) return { starts };
-  // Another group has taken the shard for its own.
+  // The reader is in another group: show the check by which it owns the shard.
   const isOfShards = (key: Key) => !isPassing(key) && /\..*(?:shard|gid|group)/i.test(key);
   const checks = [...story.wayTo(note), ...(applied ? story.wayFrom(applied) : [])].filter(
     (it) => it.kind === "test" && story.siteOf(it)?.reads.some(isOfShards),
@@ -123,9 +125,7 @@ function staleRead(story: Story, read: Operation | undefined, applies: readonly 
   if (start || !server || groupOf(server) !== groupOf(first!.server!)) return [];
   const index = indexOf(first!)!;
   const isThere = (note: Note) =>
-    note.kind === "apply" &&
-    note.position < position! &&
-    (snapshotIndexOf(note) ?? indexOf(note) ?? 0) >= index;
+    note.kind === "apply" && note.position < position! && (lastIndexOf(note) ?? 0) >= index;
   if (story.of(server).some(isThere)) return [];
   return [`${story.name(server)} had not received index ${index} when the Get arrived`];
 }

@@ -8,7 +8,7 @@ import { Leadership } from "./leadership.ts";
 import { emptyLog, type Log, logUpTo, termIn } from "./log.ts";
 
 /** A message whose term the sender must have persisted: a request, or a reply that accepts one. */
-interface BindingMessage extends Moment {
+interface SentTerm extends Moment {
   readonly term: number;
   /** Undefined for a reply. */
   readonly kind: RpcKind | undefined;
@@ -20,13 +20,13 @@ export class ImpliedServer {
   boots = 0;
 
   // These hold for any correct Raft, so that a check may rest on them.
-  /** The first binding message of the highest term. */
-  bound: BindingMessage | undefined;
-  /** That of the last term that it has led. */
+  /** Its first message with its highest term. A restart must not lose that term. */
+  highestSent: SentTerm | undefined;
+  /** For the last term that it has led. */
   leadership = new Leadership(0, -Infinity);
   /** The last index that a majority has acknowledged to it, in any term. */
   replicated = 0;
-  /** It cannot have committed more as a leader. An entry of an unknown term counts as its own. */
+  /** The last index that it can have committed as leader. An unknown term counts as its own. */
   committable = 0;
 
   // These hold if it follows Figure 2 to the letter, so they are only for hints and diagrams.
@@ -43,9 +43,11 @@ export class ImpliedServer {
   knownCommitted = 0;
   /** The end of the latest snapshot that has arrived. */
   snapshotIndex = 0;
-  /** By term: the last index that it may have with that term, and may have accepted in the term. */
+  /** By the term of entries: the last index that it may have with that term. */
   readonly #held: number[] = [];
+  /** By the term of a leader: the last index that it may have accepted from that leader. */
   readonly #matched: number[] = [];
+  /** `boots` at its last message. */
   #termBoots = 0;
 
   restarted(): void {
@@ -76,8 +78,9 @@ export class ImpliedServer {
     return true;
   }
 
-  binds(term: number, kind: RpcKind | undefined, at: Moment): void {
-    if (term > (this.bound?.term ?? 0)) this.bound = { ...at, term, kind, boots: this.boots };
+  sentTerm(term: number, kind: RpcKind | undefined, at: Moment): void {
+    if (term > (this.highestSent?.term ?? 0))
+      this.highestSent = { ...at, term, kind, boots: this.boots };
   }
 
   leads(leadership: Leadership): void {
@@ -124,14 +127,14 @@ export class ImpliedCluster {
   commitIn({ commit, indexShift }: ImpliedCall): number | undefined {
     if (commit === undefined) return undefined;
     const { commit: none = 0, end } = this.#first ?? {};
-    // Some send the number of committed entries, and some of these count an entry at index 0.
+    // A Raft that begins with 1 counts its dummy entry. One that begins with -1 sends an index.
     if (none === 1 && end?.lastIndex === 0) return commit - 1;
     return none < 0 ? commit + indexShift : commit;
   }
 
   sent(call: ImpliedCall): void {
     const own = this.servers[call.from]!;
-    own.binds(call.term, call.kind, call.sentAt);
+    own.sentTerm(call.term, call.kind, call.sentAt);
     const isCurrent = own.showsTerm(call.term);
     if (call.kind === rpcKinds.requestVote) this.#votesRequested(own, call);
     else this.#entriesSent(own, call);
@@ -183,7 +186,7 @@ export class ImpliedCluster {
   /** The receiver sends a reply. `term` is undefined if the reply has none. */
   answered(call: ImpliedCall, term: number | undefined, accepts: boolean, at: Moment): void {
     const own = this.servers[call.to]!;
-    if (accepts && term !== undefined) own.binds(term, undefined, at);
+    if (accepts && term !== undefined) own.sentTerm(term, undefined, at);
     const shown = term ?? (accepts ? call.term : undefined);
     if (shown === undefined || !own.showsTerm(shown) || shown !== call.term) return;
     // A candidate yields to the leader of its term, even if their logs differ (§5.2).
