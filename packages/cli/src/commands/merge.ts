@@ -6,6 +6,7 @@ import type { Options } from "../options/table.ts";
 import { wordFor } from "../plan/select.ts";
 import { checkReportFiles, openReportFiles } from "../report/report-files.ts";
 import { printResults } from "../report/reporting.ts";
+import { warningsBeforeRuns, warningsOfRuns } from "../report/warnings.ts";
 import {
   readShard,
   replaySeed,
@@ -14,8 +15,9 @@ import {
   type ShardRecord,
 } from "../results/runs-record.ts";
 import { mergeTallies, type Tally } from "../results/tally.ts";
-import { exitCode, goalOf, unfinishedTests } from "../runner/goal.ts";
-import { exitCodes, UserError } from "../terminal/exit-codes.ts";
+import { exitStatus, shortfallsOf } from "../runner/conclusion.ts";
+import { goalOf } from "../runner/goal.ts";
+import { UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
 import { namesOf } from "../terminal/text.ts";
 
@@ -36,19 +38,27 @@ export async function run(directories: readonly string[], options: Options): Pro
   const { distinct, problems } = withoutDuplicates(shards);
   problems.push(...missingRuns(distinct));
   const tally = mergeTallies(distinct.map(withLogsIn));
+  const { facts } = tally;
+  for (const text of problems) facts.add({ kind: "missing", text });
   const { plan, seed, codeHash: code } = distinct[0]!;
-  const { testedAs: subject, commit } = plan;
+  const { testedAs: subject, commit, demands } = plan;
+  const evidence = options.require ?? options.until ?? demands?.evidence;
+  const shortfalls = shortfallsOf(tally, { ...demands, evidence });
   const night =
     options.history === undefined
       ? undefined
-      : recordNight(options.history, { subject, commit, code, seed }, tally);
+      : recordNight(options.history, { subject, commit, code, seed }, tally, shortfalls);
+  const status = exitStatus(tally, shortfalls, night);
+  for (const line of [...warningsBeforeRuns(facts), ...warningsOfRuns(facts)])
+    output.notify(`raft-stress: ${line}`);
   const ending = {
-    reason: "done",
+    reason: distinct.some((shard) => shard.plan.isEndedByFor) ? "deadline" : "done",
     wallSeconds: 0,
-    goal: goalOf(options),
+    goal: { ...goalOf(options), evidence },
     shards: distinct.length,
     night,
-    unfinished: unfinishedTests(tally),
+    shortfalls,
+    status,
     skippedInvariants: plan.skippedInvariants,
     replayCommand: (test: string, runSeed: string) => replayCommand(plan, test, runSeed),
   } as const;
@@ -59,8 +69,7 @@ export async function run(directories: readonly string[], options: Options): Pro
   const clock = isReal ? "real" : "virtual";
   await printResults(tally, ending, { options: { ...options, clock }, output }, files, heading);
   for (const problem of problems) output.notify(`raft-stress: merge: ${problem}`);
-  const status = exitCode(tally, goalOf(options), night);
-  return status === exitCodes.passed && problems.length > 0 ? exitCodes.noEvidence : status;
+  return status;
 }
 
 function replayCommand(plan: ShardedPlan, name: string, seed: string): string {
@@ -119,6 +128,7 @@ function missingRuns(shards: readonly FoundShard[]): readonly string[] {
     const name = showShard({ ...plan.shard, index });
     const found = shards.find((shard) => shard.plan.shard.index === index);
     if (!found) return [`shard ${name} is missing`];
+    if (found.plan.isEndedByFor) return [];
     const ranges = rangesOf({ ...plan.shard, index }, plan.tests.length, plan.iterations);
     const missing = found.before.reduce(
       (sum, runs, test) => sum + runs.missing.length + Math.max(0, ranges[test]!.end - runs.next),

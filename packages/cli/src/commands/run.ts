@@ -1,7 +1,6 @@
 import { statSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { selectsSubtests } from "@raft-stress/go/arguments";
 import type { Options } from "../options/table.ts";
 import { runTests } from "../session/run-tests.ts";
 import type { Finished, SessionRequest } from "../suites/request.ts";
@@ -16,18 +15,7 @@ const settleMs = 100;
 /** Runs `raft-stress TEST...`. Returns the exit status. Throws UserError. */
 export async function run(patterns: readonly string[], options: Options): Promise<number> {
   const request = { patterns, options, directory: process.cwd() };
-  if (options.watch) return watchTests(request);
-  let end: Finished | undefined;
-  const status = await runTests({ ...request, finished: (finished) => (end = finished) });
-  // Go finds subtests only when it runs their tests. Another shard may have a test that runs.
-  const mayBeEmpty =
-    options.go !== undefined && !options.shard && selectsSubtests(options.testArgs);
-  if (status === exitCodes.passed && end?.isAllSkipped && mayBeEmpty)
-    throw new UserError(
-      `-run and -skip leave no test to run: ${options.testArgs}`,
-      exitCodes.noTest,
-    );
-  return status;
+  return options.watch ? watchTests(request) : runTests(request);
 }
 
 /**

@@ -1,6 +1,8 @@
 import { type Counts, chanceOfRise } from "../results/significance.ts";
 import { formatPercent } from "../results/statistics.ts";
 import type { Tally } from "../results/tally.ts";
+import type { Shortfall } from "../runner/conclusion.ts";
+import { exitCodes } from "../terminal/exit-codes.ts";
 import { markUnwritten } from "../terminal/output.ts";
 import { counted, shortCommit } from "../terminal/text.ts";
 import {
@@ -110,7 +112,12 @@ export function pooled(nights: readonly Counts[]): Counts {
 }
 
 /** Describes the result of --history, with a sentence for each change. */
-export function nightLines({ isFirst, changes }: NightReport): readonly string[] {
+export function nightLines({ isFirst, isLeftOut, changes }: NightReport): readonly string[] {
+  if (isLeftOut)
+    return [
+      ...changes.map(changeLine),
+      "This night is incomplete, and is not added to the history",
+    ];
   if (isFirst) return ["First night in the history: later nights are compared with it"];
   if (changes.length === 0)
     return ["No new cause and no higher failure rate than in earlier nights"];
@@ -141,6 +148,8 @@ function rateOf({ failed, total }: Counts): string {
 export interface NightReport {
   /** Whether there is no earlier night. */
   readonly isFirst: boolean;
+  /** Whether the night is left out of the history, because the command is incomplete. */
+  readonly isLeftOut?: boolean;
   readonly changes: readonly Change[];
 }
 
@@ -148,16 +157,23 @@ export interface NightReport {
  * Adds the results of a command to a history file, and compares them with earlier nights. Throws
  * UserError if the file is not a history.
  */
-export function recordNight(file: string, night: Omit<Night, "at">, tally: Tally): NightReport {
+export function recordNight(
+  file: string,
+  night: Omit<Night, "at">,
+  tally: Tally,
+  shortfalls: readonly Shortfall[] = [],
+): NightReport {
+  const isLeftOut = shortfalls.some(({ status }) => status === exitCodes.incomplete);
   const history = readHistory(file);
   const tonight = linesOf({ at: new Date().toISOString(), ...night }, tally);
   try {
-    appendHistory(file, tonight);
+    if (!isLeftOut) appendHistory(file, tonight);
   } catch (error) {
     markUnwritten(file, error);
   }
   return {
     isFirst: !history.some(({ subject }) => subject === night.subject),
+    isLeftOut,
     changes: changesOf(history, tonight),
   };
 }

@@ -5,9 +5,9 @@ import { type NightReport, nightLines } from "../history/changes.ts";
 import type { Evidence } from "../options/table.ts";
 import type { Investigations } from "../reduce/investigate.ts";
 import type { EndReason } from "../results/run-result.ts";
-import { cleanBound, confidence, formatPercent, runsNeeded } from "../results/statistics.ts";
+import { cleanBound, confidence, formatPercent } from "../results/statistics.ts";
 import { causesOf, type Tally } from "../results/tally.ts";
-import { type Goal, isShown, isSkipped, testsShortOf } from "../runner/goal.ts";
+import { type Goal, isShown, isSkipped } from "../runner/goal.ts";
 import type { Paints } from "../terminal/output.ts";
 import { counted, grouped, wrap } from "../terminal/text.ts";
 import { blockWidth, causeBlock } from "./cause-block.ts";
@@ -27,6 +27,8 @@ export interface ClosingOptions extends Gaps {
   readonly night?: NightReport | undefined;
   readonly clock: ClockKind;
   readonly reason: EndReason;
+  /** The exit status; undefined while experiments may still follow. */
+  readonly status?: number;
   readonly wallSeconds: number;
   readonly goal: Goal;
   readonly isReplay?: boolean;
@@ -78,7 +80,7 @@ export function closing(tally: Tally, options: ClosingOptions, paint: Paints): r
     ...nightPart(options, paint),
     ...wrapped(speedLine(tally, options)),
     ...(options.isReplay ? [] : adviceLines(tally, options)),
-    tally.failed > 0 ? paint.red(count) : paint.green(count),
+    tally.failed > 0 || options.shortfalls?.length ? paint.red(count) : paint.green(count),
   ];
 }
 
@@ -131,22 +133,14 @@ function skippedLine({ tests }: Tally): readonly string[] {
   return names.length === 0 ? [] : [`Skipped in every run: ${names.join(", ")}`];
 }
 
-/** Returns whether the claim of --until or --require was shown. */
+/** Says that the claim of --until or --require was shown. If it was not, that is a shortfall. */
 function evidenceLine(tally: Tally, evidence: Evidence, scope: string): readonly string[] {
-  if (isShown(tally, evidence)) {
-    const [rate, confidence] = evidence.text.split("@");
-    const which = tally.tests.some(isSkipped) ? "every test that ran" : "every test";
-    return [
-      `Shown: the failure rate of ${which} is below ${rate} (${confidence} confidence)${scope}`,
-    ];
-  }
-  const needed = runsNeeded(evidence.rate, evidence.confidence);
-  const short = testsShortOf(tally, evidence).length;
-  const why =
-    short === 0
-      ? "all tests were skipped"
-      : `${short} of ${tally.tests.length} tests do not have them`;
-  return [`Not shown: ${evidence.text} needs ${needed} clean runs of each test; ${why}`];
+  if (!isShown(tally, evidence)) return [];
+  const [rate, confidence] = evidence.text.split("@");
+  const which = tally.tests.some(isSkipped) ? "every test that ran" : "every test";
+  return [
+    `Shown: the failure rate of ${which} is below ${rate} (${confidence} confidence)${scope}`,
+  ];
 }
 
 function invariantsLine(tally: Tally, skipped?: readonly string[]): readonly string[] {
@@ -172,12 +166,12 @@ function invariantsLine(tally: Tally, skipped?: readonly string[]): readonly str
 
 function speedLine(tally: Tally, { clock, wallSeconds, reason, shards }: ClosingOptions): string {
   const runs = tally.passed + tally.failed + tally.skipped - tally.before;
-  if (shards !== undefined) return `${counted(runs, "run")} in ${counted(shards, "shard")}`;
+  const ended =
+    reason === "interrupted" ? " (interrupted)" : reason === "deadline" ? " (ended by --for)" : "";
+  if (shards !== undefined) return `${counted(runs, "run")} in ${counted(shards, "shard")}${ended}`;
   const seconds =
     tally.tests.reduce((sum, test) => sum + test.seconds.sum, 0) - tally.secondsBefore;
   const earlier = tally.before > 0 ? ` after ${tally.before} earlier ones` : "";
-  const ended =
-    reason === "interrupted" ? " (interrupted)" : reason === "deadline" ? " (ended by --for)" : "";
   const speed = wallSeconds > 0 ? seconds / wallSeconds : 0;
   const pace =
     clock === "real"
@@ -189,8 +183,9 @@ function speedLine(tally: Tally, { clock, wallSeconds, reason, shards }: Closing
 }
 
 /** After clean runs, returns the number of tests that missed their purpose, or the next command. */
-function adviceLines(tally: Tally, { next, width, stats }: ClosingOptions): readonly string[] {
-  if (tally.failed > 0 || tally.passed === 0) return [];
+function adviceLines(tally: Tally, options: ClosingOptions): readonly string[] {
+  const { next, width, stats, shortfalls = [] } = options;
+  if (tally.failed > 0 || tally.passed === 0 || shortfalls.length > 0) return [];
   const idle = tally.tests.filter((test) => unreachedEvents(test).length > 0).length;
   if (idle > 0 && !stats) {
     const which = idle === 1 ? "it is" : "they are";

@@ -6,6 +6,7 @@ import { plainText } from "../terminal/plain-text.ts";
 import { causeBlock } from "./cause-block.ts";
 import type { ClosingOptions } from "./closing.ts";
 import { markdownSummary } from "./markdown.ts";
+import { sentenceOf } from "./reservations.ts";
 import { shownCause } from "./shown-cause.ts";
 
 /** GitHub shows at most this number of errors for one step. */
@@ -77,6 +78,8 @@ export function reportToGithub(
   const { GITHUB_STEP_SUMMARY: file, GITHUB_WORKSPACE: root = process.cwd() } = environment;
   for (const cause of causesOf(tally).slice(0, maxAnnotations))
     print(annotation(cause, root, options));
+  for (const shortfall of options.shortfalls ?? [])
+    print(`::error title=raft-stress::${message(sentenceOf(shortfall))}`);
   if (!file) return;
   try {
     const usedBytes = statSync(file, { throwIfNoEntry: false })?.size ?? 0;

@@ -1,10 +1,11 @@
 import { coverageKeys, invariantKeys, invariants } from "@raft-stress/harness/results";
 import { ownVersion } from "../options/invocation.ts";
-import type { EndReason, RunFailure, RunFinished } from "../results/run-result.ts";
+import type { RunFailure, RunFinished } from "../results/run-result.ts";
 import { causesOf, checkCountsOf, named, type Tally } from "../results/tally.ts";
 import type { Goal } from "../runner/goal.ts";
 import type { Session } from "../suites/request.ts";
 import { jsonLine } from "../terminal/plain-text.ts";
+import type { ClosingOptions } from "./closing.ts";
 
 /** The version of the format. Within a version, fields can be added but not renamed. */
 const v = 1;
@@ -92,12 +93,8 @@ function failureFields(failure: RunFailure | undefined): object {
 }
 
 /** Returns the line for the end of a command. */
-export function summaryLine(
-  tally: Tally,
-  reason: EndReason,
-  wallSeconds: number,
-  skippedInvariants?: readonly string[],
-): string {
+export function summaryLine(tally: Tally, ending: ClosingOptions): string {
+  const { reason, wallSeconds, skippedInvariants, status, shortfalls = [] } = ending;
   const checks = checkCountsOf(tally);
   return jsonLine({
     v,
@@ -106,6 +103,8 @@ export function summaryLine(
     failed: tally.failed,
     ...(tally.skipped > 0 && { skipped: tally.skipped }),
     interrupted: reason === "interrupted",
+    status,
+    ...(shortfalls.length > 0 && { shortfalls: shortfalls.map(({ text }) => text) }),
     ...(tally.before > 0 && { before: tally.before }),
     wallSeconds: rounded(wallSeconds, 3),
     virtualSeconds: rounded(

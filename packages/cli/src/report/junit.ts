@@ -1,43 +1,72 @@
 import { causesOf, type Tally, type TestTally } from "../results/tally.ts";
+import type { Shortfall } from "../runner/conclusion.ts";
+import { exitCodes } from "../terminal/exit-codes.ts";
 import { plainText } from "../terminal/plain-text.ts";
 import { causeBlock } from "./cause-block.ts";
 import type { ClosingOptions } from "./closing.ts";
+import { sentenceOf } from "./reservations.ts";
 
 /**
  * Formats the results as JUnit XML, in the subset that both Jenkins and GitLab read. Each test is a
- * test case. A failed one has one failure, which lists all causes.
+ * test case. A failed one has one failure, which lists all causes. What falls short is an error: of
+ * its tests, or else of a test case of its own.
  */
 export function junitReport(tally: Tally, options: ClosingOptions): string {
-  const failed = tally.tests.filter((test) => test.failed > 0).length;
-  // Without a failure, tests that never finished are why the command fails.
-  const unfinished = failed === 0 ? (options.unfinished ?? []) : [];
-  const skipped = tally.tests.filter(isSkipped).length - unfinished.length;
+  const errors = errorsOf(tally, options);
+  const errorOf = ({ test }: TestTally) => errors.find(({ tests }) => tests?.includes(test.name));
+  const cases = [
+    ...tally.tests.map((test) => testCase(test, errorOf(test), options)),
+    ...errors
+      .filter(({ tests }) => tests === undefined)
+      .map((error) => errorCase(caseStart("raft-stress", sentenceOf(error), 0), error)),
+  ];
+  const count = (kind: TestCase["kind"]) => cases.filter((each) => each.kind === kind).length;
   const totals =
-    `tests="${tally.tests.length}" failures="${failed}" errors="${unfinished.length}" ` +
+    `tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}" ` +
     `time="${options.wallSeconds.toFixed(3)}"`;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="raft-stress" ${totals}>`,
-    `  <testsuite name="raft-stress" ${totals} skipped="${skipped}">`,
-    ...tally.tests.flatMap((test) => testCase(test, { ...options, unfinished })),
+    `  <testsuite name="raft-stress" ${totals} skipped="${count("skipped")}">`,
+    ...cases.map(({ xml }) => xml),
     "  </testsuite>",
     "</testsuites>",
   ].join("\n");
 }
 
-function isSkipped({ total }: TestTally): boolean {
-  return total === 0;
+interface TestCase {
+  readonly kind: "pass" | "skipped" | "failure" | "error";
+  readonly xml: string;
 }
 
-function testCase(tally: TestTally, options: ClosingOptions): readonly string[] {
+function errorsOf({ failed }: Tally, { shortfalls = [], reason }: ClosingOptions) {
+  // A failure explains why runs or evidence are missing, as with --bail.
+  if (failed > 0) return shortfalls.filter(({ status }) => status !== exitCodes.noEvidence);
+  const interrupted: Shortfall = { status: exitCodes.interrupted, text: "interrupted" };
+  return shortfalls.length === 0 && reason === "interrupted" ? [interrupted] : shortfalls;
+}
+
+function caseStart(suite: string, name: string, seconds: number): string {
+  const names = `classname="${attribute(suite)}" name="${attribute(name)}"`;
+  return `    <testcase ${names} time="${seconds.toFixed(3)}"`;
+}
+
+function errorCase(start: string, error: Shortfall): TestCase {
+  const element = `<error message="${attribute(sentenceOf(error))}">${escaped(error.text)}</error>`;
+  return { kind: "error", xml: `${start}>${element}</testcase>` };
+}
+
+function testCase(
+  tally: TestTally,
+  error: Shortfall | undefined,
+  options: ClosingOptions,
+): TestCase {
   const { test, failed, total, real, causes } = tally;
   const suite = test.part === "" ? test.suite : `${test.suite}.${test.part}`;
-  const start =
-    `    <testcase classname="${attribute(suite)}" name="${attribute(test.name)}" ` +
-    `time="${real.sum.toFixed(3)}"`;
-  if (options.unfinished?.includes(test.name))
-    return [`${start}><error message="no run of this test has finished"/></testcase>`];
-  if (failed === 0) return [isSkipped(tally) ? `${start}><skipped/></testcase>` : `${start}/>`];
+  const start = caseStart(suite, test.name, real.sum);
+  if (error !== undefined) return errorCase(start, error);
+  if (total === 0) return { kind: "skipped", xml: `${start}><skipped/></testcase>` };
+  if (failed === 0) return { kind: "pass", xml: `${start}/>` };
   const found = [...causes.values()].toSorted((a, b) => b.count - a.count);
   const [main] = found;
   const message =
@@ -45,12 +74,13 @@ function testCase(tally: TestTally, options: ClosingOptions): readonly string[] 
   const blocks = causesOf({ tests: [tally] })
     .toSorted((a, b) => b.count - a.count)
     .map((cause) => causeBlock(cause, options).join("\n"));
-  return [
+  const lines = [
     `${start}>`,
     `      <failure message="${attribute(message)}" ` +
       `type="${main!.shortest.outcome}">${escaped(blocks.join("\n\n"))}</failure>`,
     "    </testcase>",
   ];
+  return { kind: "failure", xml: lines.join("\n") };
 }
 
 const entities: Readonly<Record<string, string>> = {

@@ -24,7 +24,9 @@ export function markdownSummary(
     failed === 0
       ? `${counted(passed, "run")} passed${skipped > 0 ? `, ${skipped} skipped` : ""}`
       : `${failed} of ${counted(passed + failed, "run")} failed`;
-  const title = `## raft-stress: ${result}`;
+  const isIncomplete = options.reason === "interrupted" || !!options.shortfalls?.length;
+  const reservation = failed === 0 && isIncomplete ? ", but incomplete" : "";
+  const title = `## raft-stress: ${result}${reservation}`;
   const head = ["| Test | Failed | Total | Rate (95%) |", "| :- | -: | -: | -: |"];
   let freeBytes = maxBytes - Buffer.byteLength([title, ...head].join("")) - noteBytes;
   const leftOut: string[] = [];

@@ -3,9 +3,10 @@ import { showShard } from "../options/shard.ts";
 import { isAdversarial, isExternal } from "../options/table.ts";
 import type { EndReason, RunFinished } from "../results/run-result.ts";
 import { count, type Tally } from "../results/tally.ts";
-import { type Goal, unfinishedTests } from "../runner/goal.ts";
+import type { Goal } from "../runner/goal.ts";
 import type { OpenRequest, Session } from "../suites/request.ts";
 import type { Command } from "../suites/suite.ts";
+import { exitCodes } from "../terminal/exit-codes.ts";
 import { createPaints } from "../terminal/output.ts";
 import { namesOf, textWidth, wrap } from "../terminal/text.ts";
 import type { ClosingOptions } from "./closing.ts";
@@ -20,7 +21,7 @@ export type Reporting = ReturnType<typeof startReporting>;
 
 type Ending = Pick<
   ClosingOptions,
-  "explained" | "packageDirectory" | "report" | "night" | "unreachedCode"
+  "explained" | "packageDirectory" | "report" | "night" | "unreachedCode" | "shortfalls" | "status"
 >;
 
 /** With --loop, minimum number of real milliseconds between two tables. */
@@ -79,9 +80,6 @@ export function startReporting(
         reason,
         wallSeconds: runsEndedMs / 1000,
         goal,
-        unfinished: unfinishedTests(tally, session.ranges),
-        shortfalls: backend.shortfalls?.(),
-        stoppedRuns: backend.executor.stoppedRuns,
         skippedInvariants: options.skipInvariants,
         isReplay: comment !== undefined,
         next: reason === "done" ? suggestion(session) : undefined,
@@ -105,11 +103,11 @@ export async function printResults(
   const { clock, stats } = options;
   const width = textWidth(output.columns);
   const ending = { ...results, clock, stats, width };
-  files.json?.write(
-    summaryLine(tally, ending.reason, ending.wallSeconds, ending.skippedInvariants),
-  );
+  files.json?.write(summaryLine(tally, ending));
   await writeReports(tally, ending, { options, output }, files);
   if (firstLine !== undefined) output.print(wrap(firstLine, width).join("\n"));
+  for (const { status, text } of ending.shortfalls ?? [])
+    if (status === exitCodes.noTest) output.notify(`raft-stress: ${text}`);
   output.print(await tableText(tally, ending.goal, { options, output }));
   const { closing } = await import("./closing.ts");
   output.print(closing(tally, ending, createPaints(output.colour.print)).join("\n"));

@@ -1,27 +1,29 @@
+import { distinct, runsOf } from "../results/facts.ts";
 import type { Tally } from "../results/tally.ts";
+import type { Shortfall } from "../runner/conclusion.ts";
 import { counted } from "../terminal/text.ts";
 
 /** What a command has left out. */
 export interface Gaps {
   /** The names in --skip-invariants. */
   readonly skippedInvariants?: readonly string[] | undefined;
-  /** The names of the tests without a finished run. */
-  readonly unfinished?: readonly string[];
-  /** Sentences on what was asked for and not done, such as runs without the race detector. */
-  readonly shortfalls?: readonly string[] | undefined;
-  /** How far the runs got that the end of --for has stopped, by test. */
-  readonly stoppedRuns?: ReadonlyMap<string, string> | undefined;
+  readonly shortfalls?: readonly Shortfall[] | undefined;
 }
 
 /** Returns sentences on what the number of passed runs does not show. */
 export function reservations(tally: Tally, gaps: Gaps): readonly string[] {
-  const { skippedInvariants: skipped } = gaps;
+  const { skippedInvariants: skipped, shortfalls = [] } = gaps;
   return [
     ...(skipped ? [`Turned off by --skip-invariants: ${skipped.join(", ")}`] : []),
     ...fastLine(tally),
-    ...(gaps.shortfalls ?? []),
-    ...unfinishedLines(gaps),
+    ...undetectedLine(tally),
+    ...distinct(tally.facts.of("slowed")).map(({ key, text }) => `Slow line ${key}: ${text}`),
+    ...shortfalls.map(sentenceOf),
   ];
+}
+
+export function sentenceOf({ text }: Shortfall): string {
+  return text.replace(/:?\n.*/s, "");
 }
 
 function fastLine({ tests }: Tally): readonly string[] {
@@ -35,13 +37,10 @@ function fastLine({ tests }: Tally): readonly string[] {
   ];
 }
 
-function unfinishedLines({ unfinished = [], stoppedRuns = new Map() }: Gaps): readonly string[] {
-  const stopped = unfinished.filter((test) => stoppedRuns.has(test));
-  const others = unfinished.filter((test) => !stoppedRuns.has(test));
-  return [
-    ...stopped.map(
-      (test) => `${test} has no finished run: --for stopped it ${stoppedRuns.get(test)}`,
-    ),
-    ...(others.length > 0 ? [`No finished run when the command ended: ${others.join(", ")}`] : []),
-  ];
+function undetectedLine({ facts }: Tally): readonly string[] {
+  const undetected = facts.of("undetected");
+  if (undetected.length === 0) return [];
+  const each = undetected.map(({ test, runs }) => `${test} ${runs}`).join(", ");
+  const why = "with which a run takes over 20 s";
+  return [`${counted(runsOf(undetected), "run")} lacked the race detector, ${why}: ${each}`];
 }

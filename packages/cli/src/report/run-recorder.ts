@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { ownVersion } from "../options/invocation.ts";
 import type { Shard } from "../options/shard.ts";
 import type { RunsBefore } from "../plan/plan.ts";
-import type { RunFinished } from "../results/run-result.ts";
+import type { EndReason, RunFinished } from "../results/run-result.ts";
 import {
   recordFileName,
   recordName,
@@ -47,6 +47,8 @@ export class RunRecorder {
   readonly #command: Command;
   readonly #finished: readonly FinishedIterations[];
   #writtenMs = Number.NEGATIVE_INFINITY;
+  /** Set when the runs have ended. */
+  reason: EndReason | undefined;
 
   constructor(command: Command) {
     this.#command = command;
@@ -77,12 +79,14 @@ export class RunRecorder {
       seed,
       codeHash: backend.origin.codeHash,
       tests: [...tests, ...before.others],
-      ...(options.shard && { plan: shardedPlan(this.#command, options.shard) }),
+      facts: [...tally.facts, ...before.factsOfOthers],
+      ...(options.shard && { plan: shardedPlan(this.#command, options.shard, this.reason) }),
     });
   }
 }
 
-function shardedPlan({ session, goal, backend }: Command, shard: Shard): ShardedPlan {
+function shardedPlan(command: Command, shard: Shard, reason?: EndReason): ShardedPlan {
+  const { session, goal, backend } = command;
   const { subject, testedAs, commit, tests } = session;
   const replayOf = (own: Backend) => own.replayCommand(replayTest, replaySeed);
   const parts = tests.map(({ name }) => backend.partOf?.(name));
@@ -90,7 +94,8 @@ function shardedPlan({ session, goal, backend }: Command, shard: Shard): Sharded
   const replays = parts.flatMap((part) =>
     part === undefined ? [] : { test: part.test, replay: replayOf(part.backend) },
   );
-  const { iterations } = goal;
+  const { iterations, evidence } = goal;
+  const { slowLines, testArgs } = session.options;
   const { skippedInvariants } = session.settings;
   const tested = { subject, testedAs, commit, tests, skippedInvariants };
   return {
@@ -98,6 +103,8 @@ function shardedPlan({ session, goal, backend }: Command, shard: Shard): Sharded
     version: ownVersion(),
     ...tested,
     iterations,
+    demands: { evidence, slowLines, testArgs },
+    ...(reason === "deadline" && { isEndedByFor: true }),
     replay,
     ...(replays.length > 0 && { replays }),
   };

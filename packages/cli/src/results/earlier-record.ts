@@ -1,6 +1,7 @@
 // The tests in runs.json, as this version and earlier ones store them.
 import { coverageKeys, invariantKeys } from "@raft-stress/harness/results";
 import type { RunsBefore } from "../plan/plan.ts";
+import type { Fact } from "./facts.ts";
 import type { Buckets, MomentsState } from "./statistics.ts";
 import type { CauseCount, Tally, TestTally } from "./tally.ts";
 
@@ -29,6 +30,7 @@ export interface EarlierRuns {
   readonly before: readonly RunsBefore[];
   /** Records of tests that this command does not run. They are kept in the file. */
   readonly others: readonly TestRecord[];
+  readonly factsOfOthers: readonly Fact[];
 }
 
 /** A test in a record of version 1. */

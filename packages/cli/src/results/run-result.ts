@@ -1,6 +1,7 @@
 import type { CodeBlock, Variation } from "@raft-stress/go";
 import type { RunFailure } from "@raft-stress/go/diagnose";
 import type { IterationResult } from "@raft-stress/harness";
+import type { Fact } from "./facts.ts";
 import type { LogContent } from "./log-store.ts";
 
 export type { RunFailure };
@@ -35,6 +36,9 @@ export interface RunResult
   readonly failure?: RunFailure;
   /** Whether the test skipped itself. Its outcome is `pass`. */
   readonly isSkipped?: boolean;
+  /** Whether it is skipped because the test has no subtest of this name. */
+  readonly isUnknown?: boolean;
+  readonly facts?: readonly Fact[];
   /** Whether a Go test failed for slowness, and this is its run on a faster machine. */
   readonly onFastMachine?: boolean;
   /** Whether a Go test lacked the race detector that --race asks for. */

@@ -2,6 +2,7 @@ import { existsSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { coverageKeys, invariantKeys } from "@raft-stress/harness/results";
 import { type Shard, showShard } from "../options/shard.ts";
+import type { Evidence } from "../options/table.ts";
 import type { RunsBefore } from "../plan/plan.ts";
 import type { TestInfo } from "../plan/select.ts";
 import { UserError } from "../terminal/exit-codes.ts";
@@ -14,6 +15,7 @@ import {
   type TestRecord,
   withShortestRuns,
 } from "./earlier-record.ts";
+import type { Fact } from "./facts.ts";
 import { orRemove } from "./log-store.ts";
 import { Moments, type MomentsState } from "./statistics.ts";
 import { emptyTestTally, momentsOf, named, type TestTally, tallyOf } from "./tally.ts";
@@ -30,6 +32,7 @@ interface RunsRecordFile {
   /** The hash of the code in the latest runs; absent if it is unknown. */
   readonly codeHash?: string | undefined;
   readonly tests: readonly TestRecord[];
+  readonly facts?: readonly Fact[] | undefined;
   /** Only with --shard. */
   readonly plan?: ShardedPlan;
 }
@@ -37,6 +40,14 @@ interface RunsRecordFile {
 interface RecordOfVersion1 extends Pick<RunsRecordFile, "subject" | "seed"> {
   readonly v: 1;
   readonly tests: readonly TestOfVersion1[];
+}
+
+/** What a command asks of its runs, besides that they pass. */
+export interface Demands {
+  /** The claim of --until or --require. */
+  readonly evidence?: Evidence | undefined;
+  readonly slowLines?: string | undefined;
+  readonly testArgs?: string | undefined;
 }
 
 /** The data of the whole command that `merge` needs from each shard. */
@@ -54,6 +65,9 @@ export interface ShardedPlan {
   /** With several Go packages: that command for each of `tests`, and its name in its package. */
   readonly replays?: readonly { readonly replay: string; readonly test: string }[];
   readonly skippedInvariants?: readonly string[] | undefined;
+  readonly demands?: Demands;
+  /** Whether --for has ended the shard, so that the runs that it lacks were not asked for. */
+  readonly isEndedByFor?: boolean;
 }
 
 export const replayTest = "__test__";
@@ -82,20 +96,31 @@ export function readCounts(
 
 /**
  * Reads the runs of earlier commands in a directory. There are none without a directory or without
- * a record in it. Throws UserError if the runs have another subject or cannot be read.
+ * a record in it. `iterations`: of each test in all shards. Throws UserError if the runs belong to
+ * another command or cannot be read.
  */
 export function readEarlierRuns(
   directory: string | undefined,
   subject: string,
   tests: readonly TestInfo[],
+  iterations?: number,
 ): EarlierRuns {
   const record = directory === undefined ? undefined : readRecord(directory);
-  if (record !== undefined && record.subject !== subject)
-    throw new UserError(
-      `--resume: '${join(directory!, recordFileName)}' records runs of '${record.subject}', ` +
-        `but this command runs '${subject}'`,
+  if (record === undefined) return restored({ seed: undefined, tests: [] }, tests);
+  const refusal = (recorded: string, given: string) =>
+    new UserError(
+      `--resume: '${join(directory!, recordFileName)}' records runs of '${recorded}', ` +
+        `but this command runs '${given}'`,
     );
-  return restored(record ?? { seed: undefined, codeHash: undefined, tests: [] }, tests);
+  if (record.subject !== subject) throw refusal(record.subject, subject);
+  // With other tests or another -n, the shard has another part of the runs.
+  const runs = (all: readonly TestInfo[], count?: number) =>
+    `${all.map(({ name }) => name).join(" ")} × ${count}`;
+  const { plan } = record;
+  if (plan && runs(plan.tests, plan.iterations) !== runs(tests, iterations))
+    throw refusal(runs(plan.tests, plan.iterations), runs(tests, iterations));
+  // What was known before the earlier runs is found anew, if it still holds.
+  return restored({ ...record, facts: record.facts?.filter(({ runs }) => runs !== 0) }, tests);
 }
 
 function readRecord(directory: string): RunsRecordFile | undefined {
@@ -114,7 +139,9 @@ function readRecord(directory: string): RunsRecordFile | undefined {
         : stored;
     const isNumber = ({ mean }: MomentsState) => typeof mean === "number";
     const isTest = ({ moments }: TestRecord) => Object.values(moments).every(isNumber);
-    if (record.v === version && record.tests.every(isTest)) return record;
+    const isFact = ({ text }: Fact) => typeof text === "string";
+    if (record.v === version && record.tests.every(isTest) && (record.facts ?? []).every(isFact))
+      return record;
   } catch {
     // Reported below.
   }
@@ -122,11 +149,14 @@ function readRecord(directory: string): RunsRecordFile | undefined {
 }
 
 function restored(
-  record: Pick<EarlierRuns, "seed"> & Pick<RunsRecordFile, "codeHash" | "tests">,
+  record: Pick<EarlierRuns, "seed"> & Pick<RunsRecordFile, "codeHash" | "tests" | "facts">,
   tests: readonly TestInfo[],
 ): EarlierRuns {
   const known = tests.map((test) => record.tests.find(({ name }) => name === test.name));
-  const tally = tallyOf(tests.map((test, index) => restoreTest(test, known[index])));
+  const { facts = [] } = record;
+  const isOwn = ({ test }: Fact) => test === undefined || tests.some(({ name }) => name === test);
+  const restoredTests = tests.map((test, index) => restoreTest(test, known[index]));
+  const tally = tallyOf(restoredTests, facts.filter(isOwn));
   return {
     seed: record.seed,
     codeHash: record.codeHash,
@@ -137,6 +167,7 @@ function restored(
     },
     before: known.map((test) => ({ next: test?.next ?? 0, missing: test?.missing ?? [] })),
     others: record.tests.filter(({ name }) => !tests.some((test) => test.name === name)),
+    factsOfOthers: facts.filter((fact) => !isOwn(fact)),
   };
 }
 

@@ -1,4 +1,5 @@
 import type { TestInfo } from "../plan/select.ts";
+import { type Fact, Facts } from "./facts.ts";
 import { provenSources } from "./proven-sources.ts";
 import type { RunFinished, RunResult } from "./run-result.ts";
 import { Moments, TimeHistogram } from "./statistics.ts";
@@ -71,6 +72,7 @@ export interface TestTally extends Readonly<Record<(typeof momentNames)[number],
 
 export interface Tally {
   readonly tests: readonly TestTally[];
+  readonly facts: Facts;
   passed: number;
   failed: number;
   skipped: number;
@@ -118,11 +120,12 @@ export function emptyTally(tests: readonly TestInfo[]): Tally {
 }
 
 /** Returns the tally of tests that have finished runs. */
-export function tallyOf(tests: readonly TestTally[]): Tally {
+export function tallyOf(tests: readonly TestTally[], facts: readonly Fact[] = []): Tally {
   const failed = tests.reduce((sum, test) => sum + test.failed, 0);
   const total = tests.reduce((sum, test) => sum + test.total, 0);
   const skipped = tests.reduce((sum, test) => sum + test.skipped, 0);
-  return { tests, passed: total - failed, failed, skipped, before: 0, secondsBefore: 0 };
+  const counts = { passed: total - failed, failed, skipped, before: 0, secondsBefore: 0 };
+  return { tests, facts: new Facts(facts), ...counts };
 }
 
 /**
@@ -138,6 +141,9 @@ export function checkCountsOf(tally: Tally): readonly number[] {
 /** Adds a finished run to the tally. */
 export function count(tally: Tally, { result, test: index, log }: RunFinished): void {
   const test = tally.tests[index]!;
+  const { name } = test.test;
+  for (const fact of result.facts ?? []) tally.facts.add({ ...fact, test: name });
+  if (result.isUnknown) tally.facts.add({ kind: "unknownTest", text: "", test: name });
   if (result.isSkipped) {
     test.skipped++;
     tally.skipped++;
@@ -248,7 +254,10 @@ export function mergeTallies(tallies: readonly Tally[]): Tally {
   const { tests } = emptyTally(tallies[0]!.tests.map(({ test }) => test));
   for (const tally of tallies)
     for (const [index, test] of tests.entries()) merge(test, tally.tests[index]!);
-  return tallyOf(tests);
+  return tallyOf(
+    tests,
+    tallies.flatMap(({ facts }) => [...facts]),
+  );
 }
 
 function merge(test: TestTally, more: TestTally): void {

@@ -1,4 +1,5 @@
 import type { Job, OptionalMethod, RunSettings } from "@raft-stress/harness";
+import type { Fact } from "../results/facts.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { isShortage, whyAndWhere } from "../terminal/exit-codes.ts";
 
@@ -95,8 +96,11 @@ export interface Executor {
   currentRuns(): readonly CurrentRun[];
   /** Ends the current runs without results, and returns them with where each one was. */
   stopAndLocate?(): Promise<readonly CurrentRun[]>;
-  /** Says how far the runs got that the end of --for has stopped, by test: `after 3.0 s`. */
-  readonly stoppedRuns?: ReadonlyMap<string, string>;
+  /**
+   * Returns the facts since the last call that no result has carried: those of runs without a
+   * result, and those that were found after it.
+   */
+  takeFacts?(): readonly Fact[];
   /** Resolves when all runs, threads and processes have been stopped. */
   close(): Promise<void>;
 }

@@ -1,10 +1,7 @@
-import type { NightReport } from "../history/changes.ts";
 import { runTimeoutMs } from "../options/settings.ts";
-import type { Range } from "../options/shard.ts";
 import type { Evidence, Options } from "../options/table.ts";
 import { runsNeeded } from "../results/statistics.ts";
 import type { Tally, TestTally } from "../results/tally.ts";
-import { exitCodes } from "../terminal/exit-codes.ts";
 
 /** How many runs a command makes, and what they should show. */
 export interface Goal {
@@ -45,32 +42,10 @@ export function isShown(tally: Tally, evidence: Evidence): boolean {
   return tally.passed > 0 && testsShortOf(tally, evidence).length === 0;
 }
 
-/** Returns the names of the tests that should have a finished run, and have none. */
-export function unfinishedTests({ tests }: Tally, ranges?: readonly Range[]): readonly string[] {
-  // A shard may have no runs of a test.
-  const isPlanned = (i: number) => ranges === undefined || ranges[i]!.start < ranges[i]!.end;
-  return tests
-    .filter(({ total, skipped }, i) => total + skipped === 0 && isPlanned(i))
-    .map(({ test }) => test.name);
-}
-
 /** Reports whether a test was stopped by its failures, so that its failure rate is biased. */
 export function stoppedByFailures(
   { failed }: Pick<TestTally, "failed">,
   maxFailures: number | undefined,
 ): boolean {
   return maxFailures !== undefined && failed >= maxFailures;
-}
-
-/** Returns the exit status of a command that was not interrupted. `ranges`: those of a shard. */
-export function exitCode(
-  tally: Tally,
-  { evidence }: Goal,
-  night?: NightReport,
-  ranges?: readonly Range[],
-): number {
-  if (night && night.changes.length > 0) return exitCodes.changed;
-  if (tally.failed > 0) return exitCodes.failed;
-  if (unfinishedTests(tally, ranges).length > 0) return exitCodes.noEvidence;
-  return evidence && !isShown(tally, evidence) ? exitCodes.noEvidence : exitCodes.passed;
 }

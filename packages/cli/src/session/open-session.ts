@@ -5,6 +5,7 @@ import { isAdversarial, variationOf } from "../options/table.ts";
 import { showSizes, type TestInfo } from "../plan/select.ts";
 import { checkReportFiles } from "../report/report-files.ts";
 import type { EarlierRuns } from "../results/earlier-record.ts";
+import { Facts } from "../results/facts.ts";
 import { checkWritable } from "../results/log-store.ts";
 import { goalOf } from "../runner/goal.ts";
 import type { OpenRequest, Session, SessionRequest } from "../suites/request.ts";
@@ -24,7 +25,11 @@ export async function openRequest(request: SessionRequest): Promise<OpenRequest>
     (await import("../history/file.ts")).checkHistory(options.history);
   // Worker threads and processes inherit the environment.
   if (options.verbose > 0) process.env.VERBOSE = String(options.verbose);
-  return { request, options, output, settings };
+  const facts = new Facts();
+  const warn: OpenRequest["warn"] = (text, kind = "warning") => {
+    if (facts.add({ kind, text, runs: 0 })) output.notify(`raft-stress: ${text}`);
+  };
+  return { request, options, output, settings, facts, warn };
 }
 
 /** Adds the tests, the seed and earlier runs to a request. Throws UserError. */
@@ -33,7 +38,8 @@ export async function openSession(
   tests: readonly TestInfo[],
   subject: string,
 ): Promise<Session> {
-  const { options, request } = opened;
+  const { options, request, facts } = opened;
+  if (tests.length === 0) throw new UserError("no test is selected", exitCodes.noTest);
   const { readEarlierRuns, recordName } = await import("../results/runs-record.ts");
   const { shard } = options;
   // --exec always uses the real clock.
@@ -46,8 +52,11 @@ export async function openSession(
     ...Object.values(variationOf(options)).filter((text) => typeof text === "string"),
     ...(options.skipInvariants ? [`without ${options.skipInvariants.join(" and ")}`] : []),
   ].join(", ");
-  const ranges = shard && rangesOf(shard, tests.length, goalOf(options).iterations);
-  const earlier = readEarlierRuns(options.resume, recordName(testedAs, shard), tests);
+  const { iterations } = goalOf(options);
+  const ranges = shard && rangesOf(shard, tests.length, iterations);
+  const recorded = readEarlierRuns(options.resume, recordName(testedAs, shard), tests, iterations);
+  for (const fact of recorded.tally.facts) facts.add(fact);
+  const earlier = { ...recorded, tally: { ...recorded.tally, facts } };
   if (options.resume !== undefined && earlier.seed === undefined)
     opened.output.notify(
       `raft-stress: --resume: '${options.resume}' has no earlier runs: starting from the beginning`,

@@ -5,17 +5,18 @@ import { logWriter } from "../report/log-writer.ts";
 import { openReportFiles } from "../report/report-files.ts";
 import { type Reporting, startReporting } from "../report/reporting.ts";
 import { RunRecorder } from "../report/run-recorder.ts";
+import { warningsOfRuns } from "../report/warnings.ts";
 import { directoryNameFor, LogStore } from "../results/log-store.ts";
 import type { EndReason } from "../results/run-result.ts";
+import { exitStatus, type Shortfall, shortfallsOf } from "../runner/conclusion.ts";
 import type { CurrentRun } from "../runner/executor.ts";
-import { exitCode, goalOf } from "../runner/goal.ts";
+import { goalOf } from "../runner/goal.ts";
 import { Runner } from "../runner/runner.ts";
 import { interruptedRuns, watchSlowRuns } from "../runner/slow-runs.ts";
 import type { OpenRequest, Session, SessionRequest } from "../suites/request.ts";
 import type { Command, Suite } from "../suites/suite.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { type Interruption, watchForInterrupts } from "../terminal/interrupt.ts";
-import { markIncomplete } from "../terminal/output.ts";
 import { dryRun, openRequest, openSession } from "./open-session.ts";
 
 /**
@@ -40,10 +41,11 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     const record = new RunRecorder(command);
     const reporting = startReporting(command, files, record);
     const reason = await makeRuns(command, reporting, interruption);
+    record.reason = reason;
     const cancel = new AbortController();
     interruption.onSignal(() => cancel.abort());
     const isInterrupted = reason === "interrupted";
-    const { backend, goal, tally } = command;
+    const { backend, tally } = command;
     const explained: Investigations =
       tally.failed === 0 || !backend.canRecord || isInterrupted
         ? new Map()
@@ -52,23 +54,30 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     const unreachedCode = isInterrupted ? undefined : await backend.unreachedCode?.();
     // The threads end while the files are written.
     const closed = backend.executor.close();
-    const night = isInterrupted ? undefined : await recordNight(command);
+    const shortfalls = shortfallsAfter(command);
+    const night = isInterrupted ? undefined : await recordNight(command, shortfalls);
     const report = await writeReport(command, explained);
     const { packageDirectory } = suite;
-    await reporting.finish(reason, { explained, report, night, unreachedCode, packageDirectory });
+    const status = interruption.exitCode ?? exitStatus(tally, shortfalls, night);
+    const ending = { explained, report, night, unreachedCode, packageDirectory };
+    await reporting.finish(reason, { ...ending, shortfalls, status });
     await closed;
     const failed = session.tests.filter((_, i) => tally.tests[i]!.failed > 0);
     finished?.({
       failed: new Set(failed.map(({ name }) => name)),
       seed: session.seed,
-      isAllSkipped: tally.skipped > 0 && tally.passed + tally.failed === 0,
       sources: suite.sources?.() ?? [],
     });
-    return interruption.exitCode ?? exitCode(tally, goal, night, session.ranges);
+    return interruption.exitCode ?? status;
   } finally {
     await suite.close();
     interruption.ignore();
   }
+}
+
+function shortfallsAfter({ session, goal, tally }: Command): readonly Shortfall[] {
+  const { options, ranges } = session;
+  return shortfallsOf(tally, { ...options, evidence: goal.evidence, ranges });
 }
 
 /** Loads what the options name. Throws UserError. */
@@ -97,9 +106,7 @@ async function startCommand(session: Session, suite: Suite): Promise<Command> {
   if (given !== undefined || options.shard) logs.claim(given !== undefined);
   const { codeHash } = backend.origin;
   if (codeHash !== undefined && before.codeHash !== undefined && codeHash !== before.codeHash)
-    session.output.notify(
-      "raft-stress: --resume: the code has changed since the earlier runs, which still count",
-    );
+    session.warn("--resume: the code has changed since the earlier runs, which still count");
   const saveLog = logWriter(session, backend, logs);
   return { session, goal, tally: before.tally, plan, backend, logs, saveLog };
 }
@@ -114,7 +121,8 @@ async function makeRuns(
   const { options, output } = session;
   const printed = new Set<string>();
   const printWarnings = () => {
-    for (const warning of backend.warnings?.() ?? []) {
+    for (const fact of backend.executor.takeFacts?.() ?? []) tally.facts.add(fact);
+    for (const warning of warningsOfRuns(tally.facts)) {
       if (!printed.has(warning)) output.notify(`raft-stress: ${warning}`);
       printed.add(warning);
     }
@@ -170,21 +178,23 @@ async function keepResults(
   { session, tally, backend }: Command,
 ): Promise<EndReason> {
   if (!(error instanceof UserError) || tally.passed + tally.failed === tally.before) throw error;
-  const { notify } = session.output;
-  notify(`raft-stress: ${error.message}; these are the results of the finished runs`);
-  markIncomplete();
+  session.warn(`${error.message}; these are the results of the finished runs`, "omission");
   // The files of the reports may need the descriptors of the current runs.
   await backend.executor.close();
   return "interrupted";
 }
 
 /** Adds the results to the file of --history. Returns undefined without --history. */
-async function recordNight({ session, tally, backend }: Command): Promise<NightReport | undefined> {
+async function recordNight(
+  { session, tally, backend }: Command,
+  shortfalls: readonly Shortfall[],
+): Promise<NightReport | undefined> {
   const { options, testedAs, commit, seed } = session;
   if (options.history === undefined) return undefined;
   const night = await import("../history/changes.ts");
   const { codeHash: code } = backend.origin;
-  return night.recordNight(options.history, { subject: testedAs, commit, code, seed }, tally);
+  const tested = { subject: testedAs, commit, code, seed };
+  return night.recordNight(options.history, tested, tally, shortfalls);
 }
 
 /** Returns the path of the report; undefined if there is none. */

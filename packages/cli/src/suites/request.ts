@@ -4,6 +4,7 @@ import type { Range } from "../options/shard.ts";
 import type { Options } from "../options/table.ts";
 import type { TestInfo } from "../plan/select.ts";
 import type { EarlierRuns } from "../results/earlier-record.ts";
+import type { Facts } from "../results/facts.ts";
 import type { RunFinished } from "../results/run-result.ts";
 import type { Output } from "../terminal/output.ts";
 
@@ -12,8 +13,6 @@ export interface Finished {
   /** The names of the tests that have failed. */
   readonly failed: ReadonlySet<string>;
   readonly seed: string;
-  /** Whether all runs were skipped. */
-  readonly isAllSkipped?: boolean;
   /** The files of the tested code. */
   readonly sources: readonly string[];
 }
@@ -41,6 +40,10 @@ export interface OpenRequest {
   readonly options: Options;
   readonly output: Output;
   readonly settings: RunSettings;
+  /** The facts of the command. Its tally has the same object. */
+  readonly facts: Facts;
+  /** Prints a sentence once, and records it. With an `omission`, the command cannot pass. */
+  warn(sentence: string, kind?: "warning" | "omission"): void;
 }
 
 /** A valid request with its tests and seed. */

@@ -57,10 +57,6 @@ export interface Backend {
   workerLines?(): readonly string[];
   /** With --coverage, returns the user's code that no run has executed. */
   unreachedCode?(): Promise<readonly UnreachedCode[]>;
-  /** Returns sentences for the summary on what the runs have done less than was asked. */
-  shortfalls?(): readonly string[];
-  /** Returns warnings to print after each round and at the end. */
-  warnings?(): readonly string[];
 }
 
 /** The parts of a command that makes runs. */

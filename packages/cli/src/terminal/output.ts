@@ -90,13 +90,6 @@ export function watchForClosedPipe(onClosed: () => void): void {
   process.stderr.on("error", onError);
 }
 
-let isIncomplete = false;
-
-/** Makes the command fail even if all its runs pass, because some of its results are missing. */
-export function markIncomplete(): void {
-  isIncomplete = true;
-}
-
 /** Files that could not be written, by the system's reason. */
 const unwritten = new Map<string, Set<string>>();
 /** The maximum number of them that are named. The reports come last. */
@@ -104,7 +97,6 @@ const maxNamed = 10;
 
 /** Makes the command fail, and names a missing or incomplete file when it ends. */
 export function markUnwritten(file: string, error: unknown): void {
-  markIncomplete();
   const why = whyNotWritten(error);
   unwritten.set(why, (unwritten.get(why) ?? new Set()).add(file));
 }
@@ -117,7 +109,7 @@ export function exit(status: number): void {
     const sentence = `raft-stress: ${why}; missing or incomplete: ${named}${others}`;
     write(process.stderr, harmless(sentence));
   }
-  const code = status === exitCodes.passed && isIncomplete ? exitCodes.incomplete : status;
+  const code = status === exitCodes.passed && unwritten.size > 0 ? exitCodes.incomplete : status;
   process.exitCode = code;
   process.stdout.write("", () => process.stderr.write("", () => process.exit(code)));
   setTimeout(() => process.exit(code === 0 ? exitCodes.brokenPipe : code), 10_000).unref();

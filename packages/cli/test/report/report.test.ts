@@ -9,7 +9,7 @@ import { renderTable } from "../../src/report/table.ts";
 import { count, emptyTally, type Tally } from "../../src/results/tally.ts";
 import { goalOf } from "../../src/runner/goal.ts";
 import { createPaints } from "../../src/terminal/output.ts";
-import { type FakeRun, finished, someTests } from "../support/tests.ts";
+import { ending, type FakeRun, finished, someTests } from "../support/tests.ts";
 
 const plain = createPaints(false);
 const coloured = createPaints(true);
@@ -169,7 +169,7 @@ describe("JSON lines", () => {
     const lines = [
       startLine(session, { ...goalOf(options), iterations: 2 }),
       ...runs.map(runLine),
-      summaryLine(tally, "done", 1.42),
+      summaryLine(tally, { ...ending, wallSeconds: 1.42 }),
     ];
     const run = {
       v: 1,

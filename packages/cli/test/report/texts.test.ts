@@ -6,6 +6,7 @@ import { junitReport } from "../../src/report/junit.ts";
 import { markdownSummary } from "../../src/report/markdown.ts";
 import { renderTable, type TableOptions } from "../../src/report/table.ts";
 import { count, emptyTally, type Tally } from "../../src/results/tally.ts";
+import { shortfallsOf } from "../../src/runner/conclusion.ts";
 import { createPaints } from "../../src/terminal/output.ts";
 import { ending, type FakeRun, finished, someTests } from "../support/tests.ts";
 
@@ -141,9 +142,12 @@ it("causes of failures", async () => {
 });
 
 it("JUnit has an error for a test without a finished run", () => {
-  const xml = junitReport(tallyOf(2, [{}]), { ...ending, unfinished: [someTests[1]!.name] });
+  const tally = tallyOf(2, [{}]);
+  const xml = junitReport(tally, { ...ending, shortfalls: shortfallsOf(tally, {}) });
   expect(xml).toMatch(/failures="0" errors="1" .* skipped="0"/);
-  expect(xml).toContain('<error message="no run of this test has finished"/>');
+  expect(xml).toContain(
+    `<error message="No finished run when the command ended: ${someTests[1]!.name}">`,
+  );
 });
 
 it("JUnit and Markdown", async () => {

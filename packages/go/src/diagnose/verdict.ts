@@ -56,6 +56,8 @@ export interface Verdict {
   readonly outcome: Outcome;
   /** Whether the test skipped itself. Its outcome is `pass`. */
   readonly isSkipped?: boolean;
+  /** Whether it is skipped because the test has no subtest of this name. */
+  readonly isUnknown?: boolean;
   /** Absent if the run passed. */
   readonly failure?: RunFailure;
 }

@@ -33,7 +33,7 @@ export async function openBuiltIn(opened: OpenRequest): Promise<BuiltInSuite> {
       if (pool === undefined || isBuiltIn) return selected;
       const { tests, leftOut } = await possibleTests(pool.executor, options, selected);
       if (tests.length === 0) throw new UserError(leftOut.join("; "), exitCodes.noTest);
-      for (const sentence of leftOut) opened.output.notify(`raft-stress: ${sentence}`);
+      for (const sentence of leftOut) opened.warn(sentence);
       return tests;
     },
     async start(session) {

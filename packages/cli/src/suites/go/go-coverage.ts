@@ -10,9 +10,11 @@ export function withCoverage(suite: Suite): Suite {
   const { codeBlocks = [], opened } = suite;
   const runs = new Map(codeBlocks.map((block) => [block, 0]));
   const uncounted = new Set<string>();
+  const warnOf = (tests: string) => opened.warn(`coverage is not measured in real time: ${tests}`);
   const unreachedCode = async () => {
     const { coverprofile } = opened.options;
     if (coverprofile !== undefined) writeProfile(coverprofile, runs);
+    if (uncounted.size > 0) warnOf([...uncounted].join(", "));
     return unreachedIn(runs);
   };
   return {
@@ -21,6 +23,7 @@ export function withCoverage(suite: Suite): Suite {
       const backend = await suite.start(...started);
       const isVirtual = opened.options.clock === "virtual";
       const { coverprofile } = opened.options;
+      if (!isVirtual) warnOf("use go test -cover");
       if (!isVirtual && coverprofile !== undefined)
         markUnwritten(coverprofile, "a profile needs the virtual clock");
       return {
@@ -29,11 +32,6 @@ export function withCoverage(suite: Suite): Suite {
         onRun({ job, reachedBlocks }) {
           if (reachedBlocks === undefined) uncounted.add(job.test);
           for (const block of reachedBlocks ?? []) runs.set(block, runs.get(block)! + 1);
-        },
-        warnings() {
-          const tests = isVirtual ? [...uncounted].join(", ") : "use go test -cover";
-          const line = tests && `coverage is not measured in real time: ${tests}`;
-          return [...(backend.warnings?.() ?? []), ...(line ? [line] : [])];
         },
       };
     },

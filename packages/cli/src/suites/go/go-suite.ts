@@ -11,7 +11,6 @@ import { fromGoFlags } from "../../options/go-test-flags.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
 import type { TestInfo } from "../../plan/select.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
-import { markIncomplete } from "../../terminal/output.ts";
 import { prepareProcesses, processSuite } from "../process/process-suite.ts";
 import { Scratch } from "../process/run-folder.ts";
 import type { OpenRequest } from "../request.ts";
@@ -55,13 +54,9 @@ async function openPackages(request: OpenRequest, given: string): Promise<Suite>
   const directories = packages.map(({ directory }) => directory);
   const chosen = await chosenBy(withFlags.options.testArgs, directories, settings);
   const opened = { ...withFlags, args: chosen.args };
-  const printed = new Set<string>();
   const select: Select = (names) => {
     const { tests, warnings } = selectGoTests(patterns, chosen, names);
-    for (const warning of warnings) {
-      if (!printed.has(warning)) opened.output.notify(`raft-stress: ${warning}`);
-      printed.add(warning);
-    }
+    for (const warning of warnings) opened.warn(warning);
     return tests;
   };
   if (packages.length > 1) return openSeveral(opened, packages, select);
@@ -79,7 +74,7 @@ async function openPackages(request: OpenRequest, given: string): Promise<Suite>
 /** Adds the flags for tests in GOFLAGS to the options, so that logs and replays have them. */
 function withGoFlags(opened: OpenRequest, settings: GoSettings): OpenRequest {
   const { args, warnings } = fromGoFlags(settings.flags);
-  for (const warning of warnings) opened.output.notify(`raft-stress: ${warning}`);
+  for (const warning of warnings) opened.warn(warning);
   const given = splitFlags(opened.options.testArgs ?? "");
   const testArgs = joinFlags([...args.filter((each) => !given.includes(each)), ...given]);
   return { ...opened, options: { ...opened.options, testArgs: testArgs || undefined } };
@@ -108,8 +103,8 @@ async function openSeveral(
       );
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
-      opened.output.notify(`raft-stress: ${prefix.slice(0, -1)} is left out: ${error.message}`);
-      if (!(error instanceof NoTests)) markIncomplete();
+      const kind = error instanceof NoTests ? "warning" : "omission";
+      opened.warn(`${prefix.slice(0, -1)} is left out: ${error.message}`, kind);
     }
   }
   if (suites.size === 0) throw unusable("--go: none of the packages can be tested");
@@ -128,7 +123,10 @@ async function openPackage(
   const { options, output, args } = opened;
   const { race, tags, testArgs, quiet } = options;
   const label = prefix.replace(/\.$/, ": ");
-  const notify = (line: string) => output.notify(`raft-stress: ${label}${line}`);
+  const notify = (line: string) => opened.warn(`${label}${line}`);
+  const announce = (line: string) => {
+    if (!quiet) output.notify(`raft-stress: ${label}${line}`);
+  };
   const printFindings = (findings: string) => {
     if (findings !== "")
       output.notify(`${findings}\nraft-stress: these are findings of go vet; the runs go on`);
@@ -139,7 +137,7 @@ async function openPackage(
     const build = { directory, race, tags, binary };
     const { findings, builtPrograms, whyNotFresh } = await (quiet
       ? compile(build, () => {})
-      : showingProgress(compile(build, output.notify), directory, notify));
+      : showingProgress(compile(build, output.notify), directory, announce));
     print(findings);
     if (whyNotFresh !== undefined) notify(oldProgramsLine(whyNotFresh));
     const names = await listTests(build, withoutFlag("run", args));
@@ -157,6 +155,7 @@ async function openPackage(
     scratch,
     select,
     notify,
+    announce,
     args,
     openReal: () => openReal(() => {}),
   };

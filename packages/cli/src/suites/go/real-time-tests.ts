@@ -1,4 +1,5 @@
 import type { Job } from "@raft-stress/harness";
+import type { Fact } from "../../results/facts.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import type { BatchEnd, CurrentRun } from "../../runner/executor.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
@@ -38,7 +39,8 @@ export class RealTimeTests {
       return { type: "notLoaded", why: error.message };
     }
     return this.#backend.executor.run({ jobs: [job] }, (results) => {
-      for (const [, result] of results) onResult(result);
+      const facts = [{ kind: "realTime", text: this.#reasons.get(job.test)! } as const];
+      for (const [, result] of results) onResult({ ...result, facts });
     });
   }
 
@@ -50,16 +52,8 @@ export class RealTimeTests {
     if (result.external !== undefined) this.#backend?.saved?.(result, directory);
   }
 
-  warnings(): readonly string[] {
-    const all = [...this.#reasons];
-    const testsWith = (reason: string) =>
-      all.flatMap(([test, its]) => (its === reason ? [test] : []));
-    return [
-      ...[...new Set(this.#reasons.values())].map(
-        (reason) => `in real time, because the test ${reason}: ${testsWith(reason).join(", ")}`,
-      ),
-      ...(this.#backend?.warnings?.() ?? []),
-    ];
+  takeFacts(): readonly Fact[] {
+    return this.#backend?.executor.takeFacts?.() ?? [];
   }
 
   async close(): Promise<void> {

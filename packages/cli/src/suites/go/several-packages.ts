@@ -1,6 +1,8 @@
 // Joins the suites of several Go packages, so that their tests are in one table.
 import { createHash } from "node:crypto";
 import type { Job } from "@raft-stress/harness";
+import type { Fact } from "../../results/facts.ts";
+import type { RunResult } from "../../results/run-result.ts";
 import { type Executor, oneRun } from "../../runner/executor.ts";
 import type { Backend, Suite } from "../suite.ts";
 
@@ -48,12 +50,14 @@ function joinBackends(backends: ReadonlyMap<string, Backend>): Backend {
       return backend.replayCommand(test, ...rest);
     },
     saved: (result, directory) => partOf(result.job.test).backend.saved?.(result, directory),
-    shortfalls: () => [...new Set(all.flatMap(({ shortfalls }) => shortfalls?.() ?? []))],
-    warnings: () =>
-      [...backends].flatMap(([prefix, { warnings }]) =>
-        (warnings?.() ?? []).map((line) => `${prefix.slice(0, -1)}: ${line}`),
-      ),
   };
+}
+
+function withPackage(fact: Fact, prefix: string): Fact {
+  const { kind, text, key, test } = fact;
+  const named = { ...fact, ...(test !== undefined && { test: prefix + test }) };
+  if (kind !== "warning") return named;
+  return { ...named, text: `${prefix.slice(0, -1)}: ${text}`, key: prefix + (key ?? text) };
 }
 
 function joinExecutors(
@@ -69,8 +73,14 @@ function joinExecutors(
       for (const [position, job] of jobs.entries()) {
         const { backend, test } = partOf(job.test);
         if (settings.record && !backend.canRecord) continue;
+        const prefix = job.test.slice(0, -test.length);
+        const inCommand = (result: RunResult) => ({
+          ...result,
+          job,
+          ...(result.facts && { facts: result.facts.map((fact) => withPackage(fact, prefix)) }),
+        });
         const end = await backend.executor.run({ jobs: [named(job, test)], settings }, (results) =>
-          onResults(results.map(([, result]) => [position, { ...result, job }])),
+          onResults(results.map(([, result]) => [position, inCommand(result)])),
         );
         if (end.type !== "done") return end;
       }
@@ -82,15 +92,10 @@ function joinExecutors(
           .currentRuns()
           .map((run) => ({ ...run, job: named(run.job, prefix + run.job.test) })),
       ),
-    get stoppedRuns() {
-      return new Map(
-        all.flatMap(({ prefix, executor }) =>
-          [...(executor.stoppedRuns ?? [])].map(
-            ([test, howFar]) => [prefix + test, howFar] as const,
-          ),
-        ),
-      );
-    },
+    takeFacts: () =>
+      all.flatMap(({ prefix, executor }) =>
+        (executor.takeFacts?.() ?? []).map((fact) => withPackage(fact, prefix)),
+      ),
     async close() {
       await Promise.all(all.map(({ executor }) => executor.close()));
     },

@@ -3,6 +3,7 @@ import { howFar, isUnfinished, whereStopped } from "@raft-stress/go/diagnose";
 import type { Variation } from "@raft-stress/go/variation";
 import type { Job } from "@raft-stress/harness";
 import type { Trial } from "../../reduce/trials.ts";
+import type { Fact } from "../../results/facts.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import {
   type Batch,
@@ -28,6 +29,8 @@ import {
 
 interface VirtualExecutorParts extends VirtualRunsParts {
   readonly realTime: RealTimeTests;
+  /** The facts for `takeFacts`, to which the runner adds, too. */
+  readonly pending: Fact[];
 }
 
 type OnResult = (result: RunResult) => void;
@@ -42,9 +45,6 @@ export class VirtualExecutor implements Executor {
   readonly capacity: number;
   readonly batchSize = oneRun;
   readonly runs: VirtualRuns;
-  readonly stoppedRuns = new Map<string, string>();
-  /** By test, the number of its runs that lacked the race detector. */
-  readonly undetected = new Map<string, number>();
   readonly #parts: VirtualExecutorParts;
   readonly #explained: ExplainedRuns;
   readonly #active = new Map<Job, number>();
@@ -105,12 +105,12 @@ export class VirtualExecutor implements Executor {
     const { run, result } = judged;
     const { test } = result.job;
     if (isUnfinished(test, run, this.#explained.passed.longestMs(test))) {
-      this.stoppedRuns.set(test, howFar(test, run, result.realMs));
+      const text = howFar(test, run, result.realMs);
+      this.#parts.pending.push({ kind: "stopped", test, key: "", text });
       return;
     }
     if (run.exitCode !== 0) checkSpace(this.#parts.scratch);
     else this.#explained.passed.add(result.job, run);
-    if (run.isUndetected) this.undetected.set(test, (this.undetected.get(test) ?? 0) + 1);
     const isRepeated = checkDeterminism || result.outcome !== "pass";
     const checked = isRepeated ? await this.#explained.checked(judged) : result;
     if (checked === undefined) return;
@@ -142,6 +142,11 @@ export class VirtualExecutor implements Executor {
     } finally {
       discard(judged);
     }
+  }
+
+  takeFacts(): readonly Fact[] {
+    const { pending, realTime } = this.#parts;
+    return [...pending.splice(0), ...realTime.takeFacts()];
   }
 
   currentRuns(): readonly CurrentRun[] {

@@ -1,10 +1,9 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Gap, GoJob, GoRun, GoRunner } from "@raft-stress/go";
+import type { GoJob, GoRun, GoRunner } from "@raft-stress/go";
 import { selectsSubtests } from "@raft-stress/go/arguments";
 import { type IsLog, judgeVirtualRun, wasOverloaded } from "@raft-stress/go/diagnose";
 import { planOf } from "@raft-stress/go/plans";
-import type { Line } from "@raft-stress/go/variation";
 import type { Job } from "@raft-stress/harness";
 import { explanationLines } from "@raft-stress/harness/explain";
 import { formatSeed, parseSeed, runSeed } from "@raft-stress/harness/seed";
@@ -17,6 +16,7 @@ import { RunLog } from "../output/run-log.ts";
 import { filesOf, type Scratch } from "../process/run-folder.ts";
 import { logCallsIn } from "./log-calls.ts";
 import { withPlan } from "./plans/with-plan.ts";
+import { factsOf } from "./run-facts.ts";
 
 /** How a run differs from the usual one of its job. */
 export type How = Omit<GoJob, keyof Job | "isHarsh" | "outputFile">;
@@ -44,12 +44,6 @@ const leastWorkMs = 1;
 
 /** Makes single runs of a Go package on the virtual clock, and judges them. */
 export class VirtualRuns {
-  /** Why invariants were left out, by reason. */
-  readonly gaps = new Map<string, Gap>();
-  /** The slow lines that have made a goroutine late, by their JSON. */
-  readonly slowed = new Map<string, Line>();
-  /** The first error of the checks themselves, with its stack. */
-  fault: string | undefined;
   readonly #runner: GoRunner;
   readonly #scratch: Scratch;
   readonly #options: Options;
@@ -81,7 +75,6 @@ export class VirtualRuns {
     const isHarsh = this.#options.race;
     const run = await this.#runner.run({ seed, test, isHarsh, ...how, variation, outputFile });
     await awaitInterrupt(run.signal);
-    this.#keepFacts(run);
     const judged = this.#judge(job, run, outputFile, performance.now() - startMs);
     const result = withPlan(judged, variation.plan, () => outputOf({ run, outputFile }));
     const isFast = how.machine === "fast";
@@ -136,15 +129,6 @@ export class VirtualRuns {
     return true;
   }
 
-  #keepFacts({ gaps = [], fault, switches }: GoRun): void {
-    // A run that ends early lacks more inputs.
-    for (const gap of gaps)
-      if (gap.inputs.length < (this.gaps.get(gap.reason)?.inputs.length ?? Infinity))
-        this.gaps.set(gap.reason, gap);
-    this.fault ??= fault;
-    for (const line of switches?.slowed ?? []) this.slowed.set(JSON.stringify(line), line);
-  }
-
   #judge(job: Job, run: GoRun, outputFile: string, realMs: number): RunResult {
     const { timeoutMs } = this.#runner;
     const judged = {
@@ -167,6 +151,7 @@ export class VirtualRuns {
       ...(run.traceHash !== undefined && { traceHash: run.traceHash }),
       ...(run.checkCounts?.length && { checkCounts: run.checkCounts }),
       ...(run.isUndetected && { isUndetected: true }),
+      facts: factsOf(run, this.#options.slowLines),
       schedule: run.schedule.name,
       fingerprints: run.fingerprints,
       reachedBlocks: run.reachedBlocks,

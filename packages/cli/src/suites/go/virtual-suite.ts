@@ -9,12 +9,14 @@ import {
   NeedsRealTime,
   whyNotCompiled,
 } from "@raft-stress/go";
+import { parseKinds } from "@raft-stress/go/variation";
 import { shownPath } from "@raft-stress/harness/results";
 import { externalReplayFor } from "../../options/invocation.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
 import { type Options, variationOf } from "../../options/table.ts";
 import type { TestInfo } from "../../plan/select.ts";
 import { findLines } from "../../reduce/lines/find-lines.ts";
+import type { Fact } from "../../results/facts.ts";
 import type { Scratch } from "../process/run-folder.ts";
 import type { OpenRequest } from "../request.ts";
 import type { Backend, Suite } from "../suite.ts";
@@ -22,7 +24,6 @@ import { builtAnew, showingProgress } from "./go-package.ts";
 import { namesPlans, selectWithPlans } from "./plans/select-plans.ts";
 import { shrinkPlan } from "./plans/shrink-plan.ts";
 import { RealTimeTests } from "./real-time-tests.ts";
-import { shortfallsOf } from "./shortfalls.ts";
 import { VirtualExecutor } from "./virtual-executor.ts";
 
 /** A Go package whose tests are to be run on the virtual clock. */
@@ -34,7 +35,10 @@ interface VirtualPackage {
   /** For the test binary. */
   readonly args: readonly string[];
   select(names: readonly string[]): readonly TestInfo[];
+  /** Prints and records a warning. */
   notify(line: string): void;
+  /** Prints what the command is doing. */
+  announce(line: string): void;
   /** Compiles the tests again, to run them in real time. */
   openReal(): Promise<Suite>;
 }
@@ -54,21 +58,26 @@ export async function openVirtual(
   tested: VirtualPackage,
 ): Promise<VirtualSuite | { readonly why: string; readonly hasFailedNatively?: boolean }> {
   const { options } = opened;
-  const { directory, scratch, notify } = tested;
+  const { directory, scratch, notify, announce } = tested;
   let realTime: RealTimeTests | undefined;
-  const { tags, quiet, race, workers, coverage: cover } = options;
+  const { tags, race, workers, coverage: cover } = options;
   const debug = opened.request.isDebugged;
   const onCompile = (name = basename(directory)) =>
-    quiet ? undefined : notify(`compiling ${name} for the virtual clock ...`);
-  const replaced = new Set<string>();
-  const onReplace = (path: string) => replaced.add(shownPath(path));
+    announce(`compiling ${name} for the virtual clock ...`);
+  const pending: Fact[] = [];
+  const onReplace = (path: string) => {
+    const text = builtAnew(shownPath(path));
+    if (!pending.some((fact) => fact.text === text)) pending.push({ kind: "warning", text });
+  };
   try {
     const engine = options.engine === "auto" ? undefined : options.engine;
     const hasPlans = namesPlans(opened, directory);
     const request = { directory, tags, race, engine, cover, debug, onCompile, hasPlans };
     const compiling = compileTests(request);
-    const tests = await showingProgress(compiling, directory, quiet ? () => {} : notify);
+    const tests = await showingProgress(compiling, directory, announce);
     for (const gap of gapsInHooks(tests.hooks)) notify(gapLine(gap));
+    if (!tests.isLab && parseKinds(options.schedules ?? "")?.some((kind) => /replies/.test(kind)))
+      notify("--schedules: no reply is delayed, as that needs labrpc");
     const timeoutMs = options.timeout ?? (tests.isLab ? labTimeoutMs : runTimeoutMs(options));
     const runner = new GoRunner({
       tests,
@@ -110,7 +119,7 @@ export async function openVirtual(
           for (const name of names)
             if (started[0].tests.some((test) => test.name.includes(name)))
               realTime.add(name, "may start programs");
-        return backend(options, tested, { runner, realTime, replaced, tests });
+        return backend(options, tested, { runner, realTime, pending, tests });
       },
       async close() {
         await Promise.all([runner.close(), realTime?.close()]);
@@ -127,22 +136,22 @@ export async function openVirtual(
 interface Runs {
   readonly runner: GoRunner;
   readonly realTime: RealTimeTests;
-  /** The user's binaries that the tests have not got, because they may be old. */
-  readonly replaced: ReadonlySet<string>;
+  readonly pending: Fact[];
   readonly tests: CompiledTests;
 }
 
 function backend(
   options: Options,
   { go, directory, scratch }: VirtualPackage,
-  { runner, realTime, replaced, tests }: Runs,
+  { runner, realTime, pending, tests }: Runs,
 ): Backend {
   const { tags, testArgs, goNames, race } = options;
   const coverage = options.coverage || undefined;
   const { codeHash, simulation, hooks } = tests;
   // The command then repeats the run of a Mac on Linux, too.
   const engine = tests.engine === "wasm" ? "wasm" : "auto";
-  const executor = new VirtualExecutor({ directory, runner, realTime, scratch, options, hooks });
+  const parts = { directory, runner, realTime, scratch, options, hooks, pending };
+  const executor = new VirtualExecutor(parts);
   return {
     executor,
     canRecord: true,
@@ -177,18 +186,5 @@ function backend(
     },
     replayCommand: externalReplayFor({ ...options, go, engine }),
     saved: (...saved) => realTime.saved(...saved),
-    shortfalls: () => shortfallsOf(executor, options, tests.isLab),
-    warnings() {
-      // The error, and the line that threw it.
-      const [error, place = ""] = executor.runs.fault?.split(/\n\s*/) ?? [];
-      return [
-        ...realTime.warnings(),
-        ...[...replaced].map(builtAnew),
-        ...[...executor.runs.gaps.values()].map(gapLine),
-        ...(error === undefined
-          ? []
-          : [`a fault of raft-stress: invariants were left out in some runs: ${error} ${place}`]),
-      ];
-    },
   };
 }

@@ -4,6 +4,7 @@ import type { Job } from "@raft-stress/harness";
 import { shellWord } from "../../options/invocation.ts";
 import { environmentName, type Options } from "../../options/table.ts";
 import type { Plan } from "../../plan/plan.ts";
+import type { Fact } from "../../results/facts.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import {
   type Batch,
@@ -173,9 +174,13 @@ export class ExternalExecutor implements Executor {
     }));
   }
 
-  /** The number of runs that left processes behind. These processes were killed. */
-  get leakingRuns(): number {
-    return this.#processes.leakingRuns;
+  takeFacts(): readonly Fact[] {
+    const runs = this.#processes.takeLeakingRuns();
+    const warnings = this.#parts.target.warnings?.() ?? [];
+    return [
+      ...(runs > 0 ? [{ kind: "leak", text: "", runs } as const] : []),
+      ...warnings.map((text) => ({ kind: "warning", text }) as const),
+    ];
   }
 
   async close(): Promise<void> {

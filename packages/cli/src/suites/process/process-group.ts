@@ -118,10 +118,12 @@ export class RunProcesses {
     process.off("exit", this.#onExit);
   }
 
-  /** The number of runs that left processes behind. */
-  get leakingRuns(): number {
+  /** Returns the number of runs since the last call that left processes behind. */
+  takeLeakingRuns(): number {
     this.#sweepEnded();
-    return this.#leaking.size;
+    const { size } = this.#leaking;
+    this.#leaking.clear();
+    return size;
   }
 
   #killAll(): void {

@@ -54,11 +54,7 @@ export function processSuite(
   };
 }
 
-function backend(
-  options: Options,
-  { origin, keep, warnings }: Target,
-  executor: ExternalExecutor,
-): Backend {
+function backend(options: Options, { origin, keep }: Target, executor: ExternalExecutor): Backend {
   let kept = false;
   return {
     executor,
@@ -78,12 +74,6 @@ function backend(
       } catch (error) {
         markUnwritten(copy, error);
       }
-    },
-    warnings() {
-      const { leakingRuns } = executor;
-      const runs = leakingRuns === 1 ? "1 run has" : `${leakingRuns} runs have`;
-      const leaks = leakingRuns === 0 ? [] : [`${runs} left processes behind, which were ended`];
-      return [...leaks, ...(warnings?.() ?? [])];
     },
   };
 }

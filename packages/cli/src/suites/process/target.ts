@@ -32,7 +32,7 @@ export interface Target {
   judge(job: Job, ending: Ending, log: RunLog, limits: TimeLimits): Verdict;
   /** A file that the user needs to start the process later. It is copied to `keepDirectory`. */
   readonly keep?: string;
-  /** Returns lines to print after each round and at the end. */
+  /** Returns sentences on what the runs so far have got in another way than usual. */
   warnings?(): readonly string[];
 }
 

@@ -99,11 +99,13 @@ const goOutOfMemory =
 /** Returns the verdict for exit status 0 of a Go test binary, which must also print PASS. */
 export function judgeGoPass(tail: string, test: string, selectsSubtests = false): Verdict {
   if (hasSkipped(tail, test)) return { outcome: "pass", isSkipped: true };
-  if (/^testing: warning: no tests to run/m.test(tail))
+  if (/^testing: warning: no tests to run/m.test(tail)) {
+    if (test.includes("/")) return { outcome: "pass", isSkipped: true, isUnknown: true };
     // Go says this also of a test none of whose subtests is selected.
-    return selectsSubtests && !test.includes("/")
+    return selectsSubtests
       ? { outcome: "pass", isSkipped: true }
       : verdict("no-test", "no test was run: the binary found none of this name");
+  }
   if (/PASS\r?$/m.test(tail)) return { outcome: "pass" };
   return verdict(
     "no-test",

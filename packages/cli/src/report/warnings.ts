@@ -1,0 +1,27 @@
+import { distinct, type Fact, type Facts, runsOf } from "../results/facts.ts";
+
+/** Returns the lines for stderr on what the runs have shown. */
+export function warningsOfRuns(facts: Facts): readonly string[] {
+  const realTime = facts.of("realTime");
+  const testsWith = (reason: string) =>
+    realTime.flatMap(({ text, test }) => (text === reason ? [test] : [])).join(", ");
+  const leaks = runsOf(facts.of("leak"));
+  const leaking = leaks === 1 ? "1 run has" : `${leaks} runs have`;
+  return [
+    ...distinct(realTime).map(
+      ({ text }) => `in real time, because the test ${text}: ${testsWith(text)}`,
+    ),
+    ...(leaks > 0 ? [`${leaking} left processes behind, which were ended`] : []),
+    ...sentences(facts, ({ runs }) => runs !== 0),
+  ];
+}
+
+/** Returns the lines that the shards have printed before their runs. */
+export function warningsBeforeRuns(facts: Facts): readonly string[] {
+  return sentences(facts, ({ runs }) => runs === 0);
+}
+
+function sentences(facts: Facts, isWanted: (fact: Fact) => boolean): readonly string[] {
+  const all = [...facts.of("warning"), ...facts.of("omission")];
+  return distinct(all.filter(isWanted)).map(({ text }) => text);
+}

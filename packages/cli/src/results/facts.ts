@@ -1,0 +1,79 @@
+// What a command learns besides the outcomes of its runs. Facts are part of the tally and of
+// runs.json, so that --resume, `merge` and `serve` know all that a local command knows.
+
+/**
+ * The kinds of facts, with the meaning of `text`:
+ *
+ * - `warning`: a sentence on something that the command does in another way than usual.
+ * - `omission`: a sentence on something that was asked for and not done. The command fails.
+ * - `missing`: a sentence on runs that `merge` lacks. The command fails.
+ * - `realTime`: what the test does that is not simulated, such as `opens a plugin`.
+ * - `slowed`: the code of a slow line that has made a goroutine late. `key` is that line.
+ * - `stopped`: how far a run got that the end of --for has stopped: `after 3.0 s`.
+ * - `unknownTest`, `undetected`, `leak`: nothing. The binary has no such subtest; the run lacked
+ *   the race detector; it left processes behind.
+ */
+export type FactKind =
+  | "warning"
+  | "omission"
+  | "missing"
+  | "realTime"
+  | "slowed"
+  | "stopped"
+  | "unknownTest"
+  | "undetected"
+  | "leak";
+
+export interface Fact {
+  readonly kind: FactKind;
+  readonly text: string;
+  /** Facts of one kind, test and key are one fact. The default is `text`. */
+  readonly key?: string;
+  /** Of such facts, the text with the lowest rank is kept. The default is 0. */
+  readonly rank?: number;
+  /** The test whose runs have shown it. */
+  readonly test?: string;
+  /** The number of runs that have shown it; 0 if it was known before the runs. The default is 1. */
+  readonly runs?: number;
+}
+
+export class Facts {
+  readonly #byKey = new Map<string, Fact>();
+
+  constructor(facts: Iterable<Fact> = []) {
+    for (const fact of facts) this.add(fact);
+  }
+
+  /** Reports whether the fact is new. The order in which facts arrive makes no difference. */
+  add(fact: Fact): boolean {
+    const key = JSON.stringify([fact.kind, fact.test, fact.key ?? fact.text]);
+    const known = this.#byKey.get(key);
+    const runs = (known?.runs ?? 0) + (fact.runs ?? 1);
+    this.#byKey.set(key, { ...(known && byRank(known, fact) <= 0 ? known : fact), runs });
+    return known === undefined;
+  }
+
+  /** Returns the facts of a kind, the lowest rank first. */
+  of(kind: FactKind): readonly Fact[] {
+    return [...this].filter((fact) => fact.kind === kind).toSorted(byRank);
+  }
+
+  [Symbol.iterator](): Iterator<Fact> {
+    return this.#byKey.values();
+  }
+}
+
+function byRank(a: Fact, b: Fact): number {
+  const order = (fact: Fact) => `${fact.test} ${fact.text}`;
+  return (a.rank ?? 0) - (b.rank ?? 0) || order(a).localeCompare(order(b), "en");
+}
+
+export function runsOf(facts: readonly Fact[]): number {
+  return facts.reduce((sum, { runs = 1 }) => sum + runs, 0);
+}
+
+/** Returns one fact for each key, whatever their tests are. */
+export function distinct(facts: readonly Fact[]): readonly Fact[] {
+  const keyOf = ({ key, text }: Fact) => key ?? text;
+  return facts.filter((fact, i) => facts.findIndex((each) => keyOf(each) === keyOf(fact)) === i);
+}

@@ -1,0 +1,119 @@
+// The one place that decides the exit status of a command that makes or merges runs. It reads only
+// what runs.json records, so a whole command, its shards and its resumed parts end alike.
+import { selectsSubtests } from "@raft-stress/go/arguments";
+import { formatSlowLines, parseSlowLines } from "@raft-stress/go/variation";
+import type { NightReport } from "../history/changes.ts";
+import type { Range } from "../options/shard.ts";
+import { distinct } from "../results/facts.ts";
+import type { Demands as Recorded } from "../results/runs-record.ts";
+import { runsNeeded } from "../results/statistics.ts";
+import type { Tally } from "../results/tally.ts";
+import { type ExitCode, exitCodes } from "../terminal/exit-codes.ts";
+import { isShown, testsShortOf } from "./goal.ts";
+
+interface Demands extends Recorded {
+  /** For each test, the iterations of a shard. Another shard may have what this one lacks. */
+  readonly ranges?: readonly Range[] | undefined;
+}
+
+/** Something that was asked for and not done. */
+export interface Shortfall {
+  /** The exit status that it gives the command, unless a run has failed. */
+  readonly status: ExitCode;
+  /** The first line is a sentence. Further lines have details, such as a compiler's errors. */
+  readonly text: string;
+  /** The tests that have no result because of it. */
+  readonly tests?: readonly string[];
+}
+
+/** Returns 0 only if a run has passed, none has failed, and nothing falls short. */
+export function exitStatus(
+  tally: Tally,
+  shortfalls: readonly Shortfall[],
+  night?: NightReport,
+): ExitCode {
+  if (night && night.changes.length > 0) return exitCodes.changed;
+  if (tally.failed > 0) return exitCodes.failed;
+  return shortfalls[0]?.status ?? exitCodes.passed;
+}
+
+/** Returns what falls short, the lowest exit status first. */
+export function shortfallsOf(tally: Tally, demands: Demands): readonly Shortfall[] {
+  const { noEvidence, incomplete } = exitCodes;
+  const withoutResult = [...unknownTests(tally), ...unfinishedTests(tally, demands)];
+  return [
+    ...withoutResult,
+    ...(withoutResult.length === 0 ? allSkipped(tally, demands) : []),
+    ...missingEvidence(tally, demands),
+    ...tally.facts.of("missing").map(({ text }) => ({ status: noEvidence, text })),
+    ...distinct(tally.facts.of("omission")).map(({ text }) => ({ status: incomplete, text })),
+    ...unreachedLines(tally, demands),
+  ].toSorted((a, b) => a.status - b.status);
+}
+
+/** Go finds subtests only when it runs their tests. */
+function unknownTests({ tests, facts }: Tally): readonly Shortfall[] {
+  const unknown = facts.of("unknownTest").map(({ test }) => test);
+  return tests
+    .filter(({ test, total }) => total === 0 && unknown.includes(test.name))
+    .map(({ test: { name } }) => ({
+      status: exitCodes.noTest,
+      text: `No subtest is named ${name}; go test -v prints the names`,
+      tests: [name],
+    }));
+}
+
+function unfinishedTests({ tests, facts }: Tally, { ranges }: Demands): readonly Shortfall[] {
+  const isPlanned = (i: number) => ranges === undefined || ranges[i]!.start < ranges[i]!.end;
+  const names = tests
+    .filter(({ total, skipped }, i) => total + skipped === 0 && isPlanned(i))
+    .map(({ test }) => test.name);
+  const stopped = facts.of("stopped").filter(({ test }) => names.includes(test!));
+  const others = names.filter((name) => !stopped.some(({ test }) => test === name));
+  const shortfall = (text: string, tests: readonly string[]) => ({
+    status: exitCodes.noEvidence,
+    text,
+    tests,
+  });
+  return [
+    ...stopped.map(({ test, text }) =>
+      shortfall(`${test} has no finished run: --for stopped it ${text}`, [test!]),
+    ),
+    ...(others.length > 0
+      ? [shortfall(`No finished run when the command ended: ${others.join(", ")}`, others)]
+      : []),
+  ];
+}
+
+function allSkipped({ passed, failed }: Tally, demands: Demands): readonly Shortfall[] {
+  const { ranges, testArgs } = demands;
+  if (passed + failed > 0 || ranges !== undefined) return [];
+  return selectsSubtests(testArgs)
+    ? [{ status: exitCodes.noTest, text: `-run and -skip leave no test to run: ${testArgs}` }]
+    : [{ status: exitCodes.noEvidence, text: "No test has run, so nothing has passed" }];
+}
+
+function missingEvidence(tally: Tally, { evidence }: Demands): readonly Shortfall[] {
+  if (evidence === undefined || isShown(tally, evidence)) return [];
+  const needed = runsNeeded(evidence.rate, evidence.confidence);
+  const short = testsShortOf(tally, evidence).length;
+  const why =
+    short === 0
+      ? "all tests were skipped"
+      : `${short} of ${tally.tests.length} tests do not have them`;
+  const text = `Not shown: ${evidence.text} needs ${needed} clean runs of each test; ${why}`;
+  return [{ status: exitCodes.noEvidence, text }];
+}
+
+/** After an edit, a number may name another line, and runs that pass would seem to show a fix. */
+function unreachedLines(tally: Tally, { slowLines = "" }: Demands): readonly Shortfall[] {
+  if (tally.passed + tally.failed === 0) return [];
+  const reached = tally.facts.of("slowed").map(({ key }) => key);
+  return (parseSlowLines(slowLines) ?? [])
+    .map((line) => formatSlowLines([line]))
+    .filter((name) => !reached.includes(name))
+    .map((name) => ({
+      status: exitCodes.incomplete,
+      text: `No goroutine was late at ${name}, so these runs show no fix: has the line moved?`,
+    }));
+}

@@ -1,0 +1,28 @@
+import { type GoRun, gapLine } from "@raft-stress/go";
+import { formatSlowLines, isLine, parseSlowLines } from "@raft-stress/go/variation";
+import { sourceOf } from "../../reduce/lines/wording.ts";
+import type { Fact } from "../../results/facts.ts";
+
+/** Returns what a run on the virtual clock has shown besides its outcome. */
+export function factsOf(run: GoRun, slowLines = ""): readonly Fact[] {
+  const { gaps = [], fault, switches, isUndetected } = run;
+  const facts: Fact[] = gaps.map((gap) => ({
+    kind: "warning",
+    text: gapLine(gap),
+    key: gap.reason,
+    // A run that ends early lacks more inputs.
+    rank: gap.inputs.length,
+  }));
+  if (fault !== undefined) {
+    // The error, and the line that threw it.
+    const [error, place = ""] = fault.split(/\n\s*/);
+    const key = "a fault of raft-stress: invariants were left out in some runs";
+    facts.push({ kind: "omission", key, text: `${key}: ${error} ${place}` });
+  }
+  if (isUndetected) facts.push({ kind: "undetected", text: "" });
+  for (const given of parseSlowLines(slowLines) ?? []) {
+    const found = switches?.slowed.find((line) => isLine(line, given));
+    if (found) facts.push({ kind: "slowed", key: formatSlowLines([given]), text: sourceOf(found) });
+  }
+  return facts;
+}
