@@ -32,6 +32,8 @@ type ChangedFile struct {
 	Package string `json:"package"`
 	Text    string `json:"text"`
 	Hooks   []Hook `json:"hooks"`
+	// Only of the file with the tests of part X, which may have no hook.
+	Plans *PlanSupport `json:"plans,omitempty"`
 }
 
 func main() {
@@ -64,7 +66,7 @@ func instrument(folders []Folder, planTests map[string][]string) []ChangedFile {
 		}
 		for _, f := range p.files {
 			if len(f.hooks) > 0 {
-				changed = append(changed, ChangedFile{f.Path, p.name, f.edited(), f.hooks})
+				changed = append(changed, ChangedFile{f.Path, p.name, f.edited(), f.hooks, nil})
 			}
 		}
 	}

@@ -26,6 +26,13 @@ type lab struct {
 	result, disk, msg types.Type
 }
 
+// PlanSupport says which plans a Raft can take; ../src/plans/tests.ts has the same type.
+type PlanSupport struct {
+	Tests   []string          `json:"tests"`
+	Lacks   map[string]string `json:"lacks"`
+	WhyNone string            `json:"whyNone,omitempty"`
+}
+
 // placePlan returns the file with the tests of part X, if a package has asked for them and is a
 // Raft. It runs before the other placers: a server that crashes before a save must not report it.
 func placePlan(all []*Package, tests map[string][]string) []ChangedFile {
@@ -47,23 +54,21 @@ func placePlan(all []*Package, tests map[string][]string) []ChangedFile {
 		Path:    filepath.Join(l.raft.Directory, "zz_raft_stress_plan_test.go"),
 		Package: l.raft.name,
 	}
-	var abilities []string
-	lacks := l.findConstructor()
-	if lacks == "" {
-		file.Text, abilities, lacks = l.adapter()
+	support := PlanSupport{Tests: l.tests, WhyNone: l.findConstructor()}
+	if support.WhyNone == "" {
+		file.Text, support.Lacks, support.WhyNone = l.adapter()
 	}
-	if lacks == "" {
-		lacks = l.placeCarry()
+	if support.WhyNone == "" {
+		support.WhyNone = l.placeCarry()
 	}
-	if lacks != "" {
-		file.Text, abilities = "package "+file.Package+"\n", []string{"no plans: " + lacks}
+	if support.WhyNone != "" {
+		file.Text = "package " + file.Package + "\n"
+		support.Tests, support.Lacks = []string{}, map[string]string{}
 	} else {
 		l.placeSaving(all)
 		l.raft.functions(l.placeGates)
 	}
-	for _, name := range abilities {
-		file.Hooks = append(file.Hooks, Hook{Helper: "plan", Name: name})
-	}
+	file.Hooks, file.Plans = []Hook{}, &support
 	return []ChangedFile{file}
 }
 

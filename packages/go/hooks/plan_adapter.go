@@ -17,7 +17,6 @@ const adapter = `package $package
 
 import (
 	raftStressBytes "bytes"
-	raftStressFmt "fmt"
 	raftStressTesting "testing"
 $imports)
 
@@ -29,8 +28,8 @@ func raftStressRunPlan(t *raftStressTesting.T) {
 		raftStressReport("[\"repeats\"]")
 	}
 	network := $labrpc.MakeNetwork()
-	failure := raftStressPlan.Run(raftStressPlan.Lab{
-		HasLog: $hasLog, IgnoresOldCommands: $ignoresOld,
+	hasPassed := raftStressPlan.Run(raftStressPlan.Lab{
+		HasLog: $hasLog, IgnoresOldCommands: $ignoresOld, Report: raftStressReport,
 		NewEnd: func(name string, to int) interface{} {
 			end := network.MakeEnd(name)
 			network.Connect(name, to)
@@ -56,8 +55,7 @@ func raftStressRunPlan(t *raftStressTesting.T) {
 		NewChannel: raftStressChannel,
 		Make:       raftStressNewRaft,
 	})
-	if failure != "" {
-		raftStressFmt.Println("\nplan failed:", failure)
+	if !hasPassed {
 		t.FailNow()
 	}
 }
@@ -106,8 +104,8 @@ const ifSnapshot = `if m.SnapshotValid {
 				}, ok
 			}`
 
-// adapter returns the source of the tests, and the names of the parts of Raft that are written.
-func (l *lab) adapter() (text string, abilities []string, lacks string) {
+// adapter returns the source of the tests, and by ability why the Raft lacks it.
+func (l *lab) adapter() (text string, lacks map[string]string, whyNone string) {
 	for _, field := range []string{"CommandValid", "Command", "CommandIndex"} {
 		if member(l.msg, field) == nil {
 			return "", nil, "ApplyMsg has no field " + field
@@ -151,22 +149,25 @@ func (l *lab) adapter() (text string, abilities []string, lacks string) {
 		"$make":         l.constructor.Name() + "(" + strings.Join(arguments, ", ") + ")",
 		"$readSnapshot": "nil", "$ifSnapshot": "", "$snapshot": "", "$accepts": "true",
 	}
-	abilities = []string{"plans"}
-	if hasLog {
-		abilities = append(abilities, "plans with commands")
-	}
-	if saves {
-		abilities = append(abilities, "plans with crashes")
+	lacks = map[string]string{}
+	if !saves {
+		lacks["crashes"] = "this Raft saves nothing yet"
 	}
 	if !tester.takesSnapshots || member(l.msg, "SnapshotValid") == nil {
-		abilities = append(abilities, "plans of 2020")
-	} else if l.usesParameter("Snapshot", 1) {
-		abilities = append(abilities, "plans with snapshots")
+		lacks["snapshots"] = "this lab's own tester takes none"
+	} else if !l.usesParameter("Snapshot", 1) {
+		lacks["snapshots"] = "Snapshot does not use its snapshot yet"
+	} else {
 		values["$readSnapshot"] = "disk.(" + disk + ").ReadSnapshot()"
 		values["$ifSnapshot"], values["$snapshot"] = ifSnapshot, "rf.Snapshot(index, snapshot)"
 		if tester.condition != "" {
 			values["$accepts"] = tester.condition
 		}
+	}
+	if !hasLog {
+		// Snapshots need a log, and crashes need the log to be saved.
+		const why = "Start does not use its command yet"
+		lacks = map[string]string{"commands": why, "crashes": why, "snapshots": why}
 	}
 
 	var lines, pairs []string
@@ -182,7 +183,7 @@ func (l *lab) adapter() (text string, abilities []string, lacks string) {
 	for _, test := range l.tests {
 		text += fmt.Sprintf("\nfunc %s(t *raftStressTesting.T) { raftStressRunPlan(t) }\n", test)
 	}
-	return text, abilities, ""
+	return text, lacks, ""
 }
 
 // tester is how a lab's own tester treats snapshots.

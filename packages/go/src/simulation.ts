@@ -8,24 +8,29 @@ import { orderChanges } from "./build/orders.ts";
 import type { Simulation, Target } from "./build/target.ts";
 import { libraryChanges } from "./native/library.ts";
 import { networkChanges } from "./native/network.ts";
+import { type PlanSupport, planOf } from "./plans/tests.ts";
 import { wasmChanges } from "./wasm/target.ts";
 
 /**
  * Increase this when a change of run/ or wasm/ gives a seed another run. Changes of the Go sources
- * of this package and of Go's library are noticed without it.
+ * of this package, of Go's library and of the generators of plans are noticed without it.
  */
 const revision = 1;
 
 /** Returns what decides the run of a seed, besides the user's code and options. */
-export function simulationOf({ engine, settings }: Target): Simulation {
+export function simulationOf({ engine, settings }: Target, support: PlanSupport): Simulation {
   const folder = fileURLToPath(new URL("../runtime", import.meta.url));
   const texts = readdirSync(folder, { encoding: "utf8", recursive: true })
     .filter((name) => name.endsWith(".go"))
     .map((name) => readFileSync(join(folder, name), "utf8"));
   const changes = [orderChanges, commonChanges, libraryChanges, networkChanges, wasmChanges];
+  // The installed command has no sources of the generators, so some of their plans stand for them.
+  const plans = support.tests.flatMap((test) =>
+    [..."12345678"].map((digit) => planOf(test, digit.repeat(16), support)),
+  );
   return {
     engine,
     go: `${settings.version} ${engine === "wasm" ? "js/wasm" : `linux/${settings.architecture}`}`,
-    version: hashOf([revision, texts.toSorted(), hookSources(), changes]).slice(0, 8),
+    version: hashOf([revision, texts.toSorted(), hookSources(), changes, plans]).slice(0, 8),
   };
 }

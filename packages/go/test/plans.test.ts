@@ -13,13 +13,20 @@ import {
   withSimplerStep,
 } from "../src/plans/index.ts";
 import { scenarios } from "../src/plans/scenarios.ts";
+import { PlanCollector } from "../src/plans/taken.ts";
 
-const hooksWith = (...abilities: string[]) => [
-  "plans",
-  ...abilities.map((ability) => `plans with ${ability}`),
-];
-const finished = hooksWith("commands", "crashes", "snapshots");
 const tests = Object.keys(scenarios).map((name) => `Test${name}2X`);
+const lacking = (...abilities: string[]) => ({
+  tests: tests.flatMap((test) => [test, test.replace("2X", "3X")]),
+  lacks: Object.fromEntries(abilities.map((ability) => [ability, "it is unfinished"])),
+});
+const finished = lacking();
+/** Returns what the host makes of reports, each with its time in milliseconds. */
+function runOf(...reports: [atMs: number, ...report: unknown[]][]) {
+  const collector = new PlanCollector();
+  for (const [atMs, ...report] of reports) collector.take(["plan", ...report] as never, atMs);
+  return collector.result();
+}
 const seeds = fc.stringMatching(/^[0-9a-f]{16}$/);
 const forRuns = (check: (test: string, seed: string) => void) =>
   fc.assert(fc.property(fc.constantFrom(...tests), seeds, check), { seed: 1, numRuns: 400 });
@@ -45,11 +52,15 @@ describe("the plan of a seed", () => {
 
   it("has only the steps that an unfinished Raft can take", () => {
     forRuns((test, seed) => {
-      const needs = (hooks: string[]) =>
-        new Set(verbsOf(planOf(test, seed, hooks)!).flatMap((verb) => meanings[verb].needs ?? []));
-      expect([...needs(hooksWith("crashes"))]).toEqual([]);
-      expect(needs(hooksWith("commands"))).not.toContain("crashes");
-      expect(needs(hooksWith("commands", "crashes"))).not.toContain("snapshots");
+      const needs = (...lacked: string[]) =>
+        new Set(
+          verbsOf(planOf(test, seed, lacking(...lacked))!).flatMap(
+            (verb) => meanings[verb].needs ?? [],
+          ),
+        );
+      expect([...needs("commands", "crashes", "snapshots")]).toEqual([]);
+      expect(needs("crashes")).not.toContain("crashes");
+      expect(needs("snapshots")).not.toContain("snapshots");
     });
   });
 
@@ -64,6 +75,8 @@ describe("the plan of a seed", () => {
   it("is absent for other tests", () => {
     for (const test of ["TestBackup2B", "TestMine2X", "Testconstructor2X"])
       expect(planOf(test, "0".repeat(16), finished)).toBeUndefined();
+    // The user has declared it.
+    expect(planOf(tests[0]!, "0".repeat(16), { tests: [], lacks: {} })).toBeUndefined();
   });
 });
 
@@ -83,8 +96,8 @@ describe("the text of a plan", () => {
   });
 
   it("is told with the times and the servers of a run, up to its end", () => {
-    const output = "=== PLAN 0.000 s: step 2, elect:all\nlog=== PLAN 10.400 s: step 3, split:23\n";
-    expect(planLines("servers:5 elect:all split:LF heal", output)).toEqual([
+    const { steps } = runOf([0, "step", 1, "elect:all"], [10_400, "step", 2, "split:23"]);
+    expect(planLines("servers:5 elect:all split:LF heal", steps)).toEqual([
       " 0.000 s  start 5 servers",
       " 0.000 s  wait for a leader",
       "10.400 s  split the network: the leader (S2) and a follower (S3) | the others",
@@ -108,8 +121,13 @@ describe("smaller plans", () => {
   });
 
   it("name the winners of a run's elections, and end where it did", () => {
-    const output = "=== PLAN 0.000 s: step 2, elect:all\n=== PLAN S1 leads\n";
-    const steps = asTaken(parsePlan("servers:3 elect:all heal"), output);
+    const run = runOf(
+      [0, "step", 1, "elect:all"],
+      [5, "winner", 1],
+      [6, "failure", "cause", "reason"],
+      [7, "step", 2, "heal"],
+    );
+    const steps = asTaken(parsePlan("servers:3 elect:all heal"), run.steps);
     expect(formatPlan(steps)).toBe("servers:3 elect:1");
   });
 

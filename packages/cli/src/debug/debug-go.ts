@@ -77,7 +77,7 @@ async function stopInDelve(
   const run = (more: Partial<GoJob>) => {
     const outputFile = scratch.newFolder().output;
     const { options } = opened;
-    const plan = options.plan ?? planOf(job.test, job.seed, tests.hooks);
+    const plan = options.plan ?? planOf(job.test, job.seed, tests.plans);
     const variation = { ...variationOf(options), plan };
     return runner.run({
       ...job,

@@ -2,6 +2,7 @@
 // little: a variation is tried with several seeds, and the runs with the cause are counted.
 import type { Switches, Variation } from "@raft-stress/go";
 import type { Proof } from "@raft-stress/go/diagnose";
+import type { TakenStep } from "@raft-stress/go/plans";
 import type { Job } from "@raft-stress/harness";
 import { formatSeed, parseSeed, runSeed } from "@raft-stress/harness/seed";
 import { leaveOut, type Reduced } from "./leave-out.ts";
@@ -13,8 +14,8 @@ export interface Trial {
   readonly virtualMs: number;
   readonly startOfDayMs: number | undefined;
   readonly switches: Switches | undefined;
-  /** Only of a failed run of part X, whose output says whom its steps have met. */
-  readonly output?: string | undefined;
+  /** The steps of its plan, with the servers that L and F stood for. */
+  readonly taken?: readonly TakenStep[] | undefined;
 }
 
 /** Makes one run. Returns undefined if it was stopped, as it is when the signal is aborted. */

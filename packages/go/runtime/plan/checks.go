@@ -25,9 +25,9 @@ func names(servers []*server) string {
 }
 
 // demand ends the plan with a failure unless a condition holds.
-func (c *cluster) demand(holds bool, format string, values ...interface{}) {
+func (c *cluster) demand(holds bool, cause, format string, values ...interface{}) {
 	if !holds {
-		c.fail(format, values...)
+		c.fail(cause, format, values...)
 		select {}
 	}
 }
@@ -75,9 +75,9 @@ func (c *cluster) agree(majority []*server) (leader state) {
 		leader = now
 		return !c.HasLog
 	})
-	c.demand(leader.instance != nil,
+	c.demand(leader.instance != nil, "a majority without faults elects no leader",
 		"expected one leader, got none: %s had no faults for %d s", names(majority), progressMs/1000)
-	c.demand(isAgreed,
+	c.demand(isAgreed, "a majority without faults does not agree on a new command",
 		"failed to reach agreement: after %d s without faults, %s applied no new command",
 		progressMs/1000, names(behind))
 	return leader
@@ -137,8 +137,9 @@ func (c *cluster) catchUp() {
 		return behind == nil
 	})
 	if !isDone && behind != nil {
-		c.demand(false, "failed to reach agreement without a new command: after %d s without "+
-			"faults, S%d has not applied index %d", progressMs/1000, behind.id, index)
+		c.demand(false, "a follower does not catch up without a new command",
+			"failed to reach agreement without a new command: after %d s without faults, "+
+				"S%d has not applied index %d", progressMs/1000, behind.id, index)
 	}
 }
 
@@ -160,9 +161,15 @@ func (c *cluster) stepDown() {
 				}
 				return true
 			})
-			c.demand(hasStepped, "a leader did not step down: S%d leads term %d, %d s after S%d, "+
-				"which it reaches, was in term %d",
-				leader.id, leader.term, progressMs/1000, other.id, other.term)
+			if !hasStepped {
+				found := failureOf("a leader does not step down in a later term",
+					"a leader did not step down: S%d leads term %d, %d s after S%d, which it "+
+						"reaches, was in term %d",
+					leader.id, leader.term, progressMs/1000, other.id, other.term)
+				found.symptom, found.server = "noStepDown", leader.id
+				c.finish(found)
+				select {}
+			}
 		}
 	}
 }
@@ -226,6 +233,7 @@ func (c *cluster) heartbeats() {
 	}
 	later, count := c.idleRequests()
 	c.demand(later.instance != first.instance || count <= 2*usual+len(c.servers),
+		"a leader that is elected again sends more heartbeats",
 		"too many RPCs in idleness: S%d sends %d requests in 2 s, and sent %d in an earlier term",
 		first.id, count, usual)
 }
@@ -255,6 +263,7 @@ func (c *cluster) economy() {
 	count(&after)
 	isJudged := isSuccessor && logBytes > 0 && c.snapshotEvery == 0
 	c.demand(!isJudged || after-before <= logBytes+10*bytesPerRequest,
+		"a new leader sends entries that its followers have",
 		"too many RPC bytes: a new leader sent %d to followers that had its whole log of %d bytes",
 		after-before, logBytes)
 }

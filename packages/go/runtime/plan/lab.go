@@ -14,6 +14,9 @@ type Lab struct {
 	// Whether the tester ignores commands that it has seen although it takes snapshots, as in 2021.
 	IgnoresOldCommands bool
 
+	// Report sends a report to the host.
+	Report func(list string)
+
 	// These call labrpc, from which the invariants learn of servers and links.
 	NewEnd       func(name string, to int) interface{}
 	Enable       func(name string, isEnabled bool)

@@ -9,8 +9,9 @@ import (
 
 type cluster struct {
 	Lab
-	// Receives the message of the first failure, or "" at the end of the plan.
-	verdict chan string
+	log reporter
+	// Receives the first failure, or nil at the end of the plan.
+	verdict chan *failure
 	// Tells the plan to look at the servers again.
 	changed chan struct{}
 	// Each service takes a snapshot after so many commands; 0 for never.

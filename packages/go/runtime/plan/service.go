@@ -6,6 +6,7 @@ package raftStressPlan
 import (
 	"fmt"
 	"reflect"
+	"strings"
 )
 
 // history is what the services have seen.
@@ -28,7 +29,7 @@ const firstCommand = 101
 // a Raft may repeat commands, and need not repeat those from before its crash.
 func (c *cluster) isStrict() bool { return c.snapshotEvery > 0 && !c.IgnoresOldCommands }
 
-const originNote = "\nplan note: at its last start, S%d had %s in its Persister"
+const originNote = "at its last start, S%d had %s in its Persister"
 
 // restore gives the service of a new instance the persisted snapshot.
 func (c *cluster) restore(in *instance) {
@@ -39,7 +40,8 @@ func (c *cluster) restore(in *instance) {
 	} else if len(snapshot) == 0 && c.isStrict() && len(c.chosen) > 0 {
 		in.origin = fmt.Sprintf(originNote, in.id, "no snapshot")
 	} else if len(snapshot) > 0 && c.isStrict() {
-		c.fail("S%d has saved a snapshot that no service has taken", in.id)
+		c.fail("a server saves a snapshot that no service has taken",
+			"S%d has saved a snapshot that no service has taken", in.id)
 	} else if len(snapshot) > 0 {
 		// The tester of 2021 never reads it, so a Raft may save it in a format of its own.
 		in.known = len(c.chosen)
@@ -81,12 +83,14 @@ func (c *cluster) install(in *instance, m Message) {
 	switch index, ok := c.indexOf[string(m.Snapshot)]; {
 	case isClosed(in.crashed):
 	case len(m.Snapshot) == 0:
-		c.fail("S%d delivered an empty snapshot with index %d", in.id, m.Index)
+		c.fail("a server delivers an empty snapshot",
+			"S%d delivered an empty snapshot with index %d", in.id, m.Index)
 	case !ok:
-		c.fail("S%d delivered a snapshot with index %d that no service has taken", in.id, m.Index)
+		c.fail("a server delivers a snapshot that no service has taken",
+			"S%d delivered a snapshot with index %d that no service has taken", in.id, m.Index)
 	case index != m.Index:
-		c.fail("S%d delivered a snapshot with index %d that was taken at index %d",
-			in.id, m.Index, index)
+		c.fail("a server delivers a snapshot with a wrong index",
+			"S%d delivered a snapshot with index %d that was taken at index %d", in.id, m.Index, index)
 	default:
 		in.applied, in.known, in.origin = index, index, ""
 	}
@@ -98,13 +102,19 @@ func (c *cluster) apply(in *instance, m Message) []byte {
 	switch promised := c.promiseOf(m.Command); {
 	case isClosed(in.crashed), index < 1 && !c.isStrict():
 	case index > in.known+1, index <= in.known && c.isStrict():
-		c.fail("server %d apply out of order, expected index %d, got %d%s",
-			in.id, in.known+1, index, in.origin)
+		found := failureOf("a server applies commands out of order",
+			"server %d apply out of order, expected index %d, got %d", in.id, in.known+1, index)
+		found.note = in.origin
+		c.finish(found)
 	case index <= len(c.chosen) && !reflect.DeepEqual(c.chosen[index-1], m.Command):
-		c.fail("S%d applied %.20s at index %d, where another server applied %.20s",
+		found := failureOf("servers apply different commands",
+			"S%d applied %.20s at index %d, where another server applied %.20s",
 			in.id, fmt.Sprint(m.Command), index, fmt.Sprint(c.chosen[index-1]))
+		found.symptom, found.server, found.index = "differentCommands", in.id, index
+		c.finish(found)
 	case promised != 0 && promised != index:
-		c.fail("S%d applied %.20s at index %d, but Start had returned index %d",
+		c.fail("a command is applied at another index than Start returned",
+			"S%d applied %.20s at index %d, but Start had returned index %d",
 			in.id, fmt.Sprint(m.Command), index, promised)
 	case index > in.applied:
 		if index > len(c.chosen) {
@@ -145,7 +155,7 @@ func (c *cluster) snapshotAt(index int) []byte {
 func (c *cluster) submit(in *instance, size int) (command interface{}) {
 	c.locked(func() {
 		if command = firstCommand + c.commands; size > 0 {
-			command = fmt.Sprintf("%-*d", size, command)
+			command = padded(fmt.Sprint(command), size)
 		}
 		c.commands++
 		c.logBytes += size
@@ -156,4 +166,12 @@ func (c *cluster) submit(in *instance, size int) (command interface{}) {
 		}
 	})
 	return command
+}
+
+// padded appends spaces to a text up to a size. Package fmt refuses widths above a million.
+func padded(text string, size int) string {
+	if len(text) >= size {
+		return text
+	}
+	return text + strings.Repeat(" ", size-len(text))
 }

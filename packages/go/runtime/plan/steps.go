@@ -21,11 +21,12 @@ func Repeats() bool {
 		strings.Contains(text, "flood")
 }
 
-// Run runs the plan, and returns the message of its failure or "".
-func Run(lab Lab) string {
+// Run runs the plan, and reports whether the Raft has passed it.
+func Run(lab Lab) bool {
 	seed := fnv.New64a()
 	seed.Write([]byte(os.Getenv("RAFT_STRESS_SEED")))
-	c := &cluster{Lab: lab, verdict: make(chan string, 1), changed: make(chan struct{}, 1)}
+	c := &cluster{Lab: lab, verdict: make(chan *failure, 1), changed: make(chan struct{}, 1)}
+	c.log = reporter{send: lab.Report, began: time.Now()}
 	c.network = network{seed: seed.Sum64(), ends: map[interface{}]*end{}}
 	c.released = make(chan struct{})
 	if Repeats() {
@@ -34,18 +35,30 @@ func Run(lab Lab) string {
 	c.promised, c.snapshots, c.indexOf = map[interface{}]int{}, map[int][]byte{}, map[string]int{}
 	current = c
 	go c.run(strings.Fields(Text()))
-	return <-c.verdict
+	found := <-c.verdict
+	if found != nil {
+		c.log.failed(*found)
+	}
+	return found == nil
 }
 
-func (c *cluster) fail(format string, values ...interface{}) {
+// finish ends the plan, with a failure or nil. Only the first call counts.
+func (c *cluster) finish(found *failure) {
 	select {
-	case c.verdict <- fmt.Sprintf(format, values...):
+	case c.verdict <- found:
 	default:
 	}
 }
 
+func failureOf(cause, format string, values ...interface{}) *failure {
+	return &failure{cause: cause, reason: fmt.Sprintf(format, values...)}
+}
+
+func (c *cluster) fail(cause, format string, values ...interface{}) {
+	c.finish(failureOf(cause, format, values...))
+}
+
 func (c *cluster) run(steps []string) {
-	began := time.Now()
 	for i, text := range steps {
 		s := step(strings.Split(text, ":"))
 		if s[0] == "servers" {
@@ -57,15 +70,14 @@ func (c *cluster) run(steps []string) {
 		} else {
 			c.startFirst()
 			s = c.withRoles(s)
-			fmt.Printf("=== PLAN %.3f s: step %d, %s\n",
-				time.Since(began).Seconds(), i+1, strings.Join(s, ":"))
+			c.log.step(i, strings.Join(s, ":"))
 			c.take(s)
 		}
 	}
 	c.startFirst()
-	fmt.Printf("=== PLAN %.3f s: all faults end\n", time.Since(began).Seconds())
+	c.log.end(len(steps))
 	c.agree(c.servers)
-	c.fail("")
+	c.finish(nil)
 }
 
 func (c *cluster) startFirst() {
@@ -130,7 +142,7 @@ func (c *cluster) take(s step) {
 		}
 	case "elect":
 		if winner := c.elect(c.named(s[1])); winner != nil {
-			fmt.Printf("=== PLAN S%d leads\n", winner.id)
+			c.log.winner(winner.id)
 		}
 	case "restart", "start":
 		if s[0] == "restart" {

@@ -36,12 +36,12 @@ export async function cachedBinary(binary: Binary): Promise<string> {
   await keepInCache(file, async (folder) => {
     const library = new Map([...target.settings.overlay, ...(await target.library())]);
     binary.onCompile?.();
-    const { result: findings, hooks } = await instrumentation.compiling(
+    const { result: findings, placed } = await instrumentation.compiling(
       target.settings,
       (overlay) => compile(binary, library, overlay, folder),
     );
     renameSync(join(folder, output), file);
-    writeFileSync(hooksFile(file), hooks.join("\n"));
+    writeFileSync(hooksFile(file), JSON.stringify(placed));
     writeFileSync(findingsFile(file), findings);
   });
   return file;

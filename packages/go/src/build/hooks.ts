@@ -1,5 +1,6 @@
 // Runs the Go program in ../../hooks, which places hooks with Go's own parser.
 import { execa } from "execa";
+import type { PlanSupport } from "../plans/tests.ts";
 import type { GoSettings } from "./go-tool.ts";
 import { ownProgram, programSources } from "./own-programs.ts";
 
@@ -36,6 +37,8 @@ export interface ChangedFile {
   readonly package: string;
   readonly text: string;
   readonly hooks: readonly Hook[];
+  /** Only of the file with the tests of part X, which has no hooks. */
+  readonly plans?: PlanSupport;
 }
 
 /** The checks would draw false conclusions from some of these hooks without the others. */

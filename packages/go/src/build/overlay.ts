@@ -10,7 +10,8 @@ import {
   placeHooks,
 } from "./hooks.ts";
 import type { GoPackage } from "./packages.ts";
-import { otherNetworks, planSources } from "./plan-sources.ts";
+import { otherNetwork, planSources } from "./plan-sources.ts";
+import type { Placed } from "./target.ts";
 import { isTesterFile } from "./tester-files.ts";
 
 /** Sources by path that replace or add files for the Go tool. The user's files do not change. */
@@ -23,7 +24,7 @@ export type Overlay = Map<string, string>;
 export interface Instrumentation {
   /** Differs if the result of `apply` differs. It is known without a start of Go's parser. */
   readonly identity: unknown;
-  /** Returns the changed and added sources, and the names of the hooks in them. */
+  /** Returns the changed and added sources, and what is in them. */
   apply(settings: GoSettings): Promise<Instrumented>;
   /**
    * Calls `compile` with these sources, and returns its result. If they do not compile with part X,
@@ -32,12 +33,12 @@ export interface Instrumentation {
   compiling<T>(
     settings: GoSettings,
     compile: (overlay: Overlay) => Promise<T>,
-  ): Promise<{ result: T; hooks: readonly string[] }>;
+  ): Promise<{ result: T; placed: Placed }>;
 }
 
 interface Instrumented {
   readonly overlay: Overlay;
-  readonly hooks: readonly string[];
+  readonly placed: Placed;
 }
 
 /** `tested`: the directory of the package whose tests are compiled. A lab's Raft gets part X. */
@@ -60,7 +61,7 @@ export function instrument(
     if (hasPlans && lacked.length > 0)
       return apply(settings, `labrpc differs from the course's in ${lacked.join(", ")}`);
     const files = found.filter(
-      ({ hooks }) => lacked.length === 0 || hooks[0]!.helper !== "network",
+      ({ hooks }) => lacked.length === 0 || hooks[0]?.helper !== "network",
     );
     const overlay: Overlay = new Map(files.map(({ path, text }) => [path, text]));
     for (const { path, package: name, hooks } of files)
@@ -71,17 +72,22 @@ export function instrument(
           overlay.set(join(dirname(path), file), own);
         }
     if (hasPlans) for (const [path, text] of plans.interpreter) overlay.set(path, text);
-    if (whyNoPlans !== undefined) names.push(`no plans: ${whyNoPlans}`);
-    return { overlay, hooks: [...new Set([...names, ...otherNetworks(packages)])].sort() };
+    const none = { tests: [], lacks: {}, ...(whyNoPlans && { whyNone: whyNoPlans }) };
+    const placed = {
+      hooks: [...new Set(names)].sort(),
+      plans: found.find((file) => file.plans)?.plans ?? none,
+      otherNetwork: otherNetwork(packages),
+    };
+    return { overlay, placed };
   }
 
   return {
     identity: [hookSources(), folders, ...texts, plans],
     apply,
     async compiling(settings, compile) {
-      const compiled = async ({ overlay, hooks }: Instrumented) => ({
+      const compiled = async ({ overlay, placed }: Instrumented) => ({
         result: await compile(overlay),
-        hooks,
+        placed,
       });
       try {
         return await compiled(await apply(settings));

@@ -43,13 +43,13 @@ export function planSources(
 }
 
 /**
- * Returns a pseudo-hook for a network that is like labrpc under another name, as in CMU's 15-440.
+ * Returns the name of a network that is like labrpc but is not called so, as in CMU's 15-440.
  * Its users would otherwise take a pass for one with invariants.
  */
-export function otherNetworks(packages: readonly GoPackage[]): readonly string[] {
-  if (packages.some(({ name }) => name === "labrpc")) return [];
+export function otherNetwork(packages: readonly GoPackage[]): string | undefined {
+  if (packages.some(({ name }) => name === "labrpc")) return undefined;
   const marks = [/^func \(\w+ \*\w+\) Call\(/m, /^func \(\w+ \*\w+\) MakeEnd\(/m];
-  return packages
-    .filter(({ sources }) => marks.every((mark) => mark.test([...sources.values()].join("\n"))))
-    .map(({ name }) => `other network: ${name}`);
+  return packages.find(({ sources }) =>
+    marks.every((mark) => mark.test([...sources.values()].join("\n"))),
+  )?.name;
 }

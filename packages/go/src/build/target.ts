@@ -1,3 +1,4 @@
+import type { PlanSupport } from "../plans/tests.ts";
 import type { GoSettings } from "./go-tool.ts";
 import type { Overlay } from "./overlay.ts";
 
@@ -59,7 +60,16 @@ export interface Simulation extends Pick<Target, "engine"> {
   readonly version: string;
 }
 
-export interface CompiledTests extends Pick<Target, "engine" | "wasmExec"> {
+/** What raft-stress has found in the sources of tests, and added to them. */
+export interface Placed {
+  /** The names of the hooks; see hooks.ts. */
+  readonly hooks: readonly string[];
+  readonly plans: PlanSupport;
+  /** The name of a package that is like labrpc, if there is no labrpc. */
+  readonly otherNetwork?: string | undefined;
+}
+
+export interface CompiledTests extends Placed, Pick<Target, "engine" | "wasmExec"> {
   readonly simulation: Simulation;
   /** Why they do not run natively, and what helps; undefined if WebAssembly was asked for. */
   readonly whyNotNative: string | undefined;
@@ -88,8 +98,6 @@ export interface CompiledTests extends Pick<Target, "engine" | "wasmExec"> {
   readonly hasDebugInformation: boolean;
   /** The import paths of the user's packages among those that they need. */
   readonly ownPackages: readonly string[];
-  /** The names of the hooks that were placed in their sources; see hooks.ts. */
-  readonly hooks: readonly string[];
   /** The output of `go vet`; empty if it finds nothing. */
   readonly findings: string;
 }

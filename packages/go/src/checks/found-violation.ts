@@ -31,6 +31,7 @@ export class RunChecks {
       gaps: this.reports.gaps(),
       reached: [...this.reports.reached],
       fault: this.reports.fault,
+      planRun: this.reports.plan.result(),
       entries: this.reports.entries(virtualMs),
     };
   }

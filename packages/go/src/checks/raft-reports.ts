@@ -10,6 +10,7 @@ import {
   rpcKinds,
 } from "@raft-stress/harness/invariants";
 import { isTesterFile } from "../build/tester-files.ts";
+import { PlanCollector, type PlanReport } from "../plans/taken.ts";
 import { type Gap, methodNames, type SentCall, type ViolationReport } from "./calls.ts";
 import { ClusterChecks } from "./cluster-checks.ts";
 import { readReply, readRequest } from "./messages.ts";
@@ -17,6 +18,7 @@ import { Recording } from "./recording.ts";
 
 /** The reports that the instrumented code sends as JSON. Frequent ones are sent as numbers. */
 type TextReport =
+  | PlanReport
   | readonly ["failed"]
   | readonly ["reached", block: number]
   | readonly ["service"]
@@ -125,6 +127,7 @@ export class RaftReports {
   readonly unreadable = new Set<string>();
   /** The numbers of the blocks of code that were reached; see build/coverage.ts. */
   readonly reached = new Set<number>();
+  readonly plan = new PlanCollector();
   /** The error of a check, after which nothing was checked; undefined if there was none. */
   fault: string | undefined;
 
@@ -176,17 +179,18 @@ export class RaftReports {
   take(report: string | Int32Array, nowMs: number): void {
     this.#reports++;
     this.#nowMs = nowMs;
-    if (this.fault !== undefined) return;
     try {
       if (typeof report === "string") this.#takeText(JSON.parse(report) as TextReport);
-      else this.#takeNumbers(report);
+      else if (this.fault === undefined) this.#takeNumbers(report);
     } catch (error) {
       // An error of ours must not fail the test.
-      this.fault = error instanceof Error ? String(error.stack) : String(error);
+      this.fault ??= error instanceof Error ? String(error.stack) : String(error);
     }
   }
 
   #takeText(report: TextReport): void {
+    if (report[0] === "plan") this.plan.take(report, this.#nowMs);
+    if (this.fault !== undefined) return;
     switch (report[0]) {
       case "failed":
         this.#failed ??= this.#latest;

@@ -1,36 +1,67 @@
-// What a run has made of the steps of its plan. runtime/plan/steps.go prints that.
+// What a run has made of its plan, from the reports of runtime/plan/report.go.
+import type { Symptom } from "@raft-stress/harness/explain";
 import type { Step } from "./steps.ts";
 
-interface Taken {
-  /** When the step began: `1.250 s`. */
-  readonly time: string;
+export type PlanReport =
+  | readonly ["plan", "step", position: number, text: string]
+  | readonly ["plan", "winner", server: number]
+  | readonly ["plan", "note", text: string]
+  | readonly ["plan", "failure", cause: string, reason: string, ...ReportedSymptom];
+
+type ReportedSymptom = [kind?: Symptom["kind"] | "", server?: number, index?: number];
+
+/** A step that a run has begun. */
+export interface TakenStep {
+  /** In the plan, from 0. The end of all faults follows the last step. */
+  readonly position: number;
+  readonly atMs: number;
   /** With digits for L and F. */
   readonly values: readonly string[];
   /** The server for which `elect` has waited. */
-  winner?: string;
+  readonly winner?: string;
 }
 
-const printed = /=== PLAN (?:([\d.]+ s): (?:step (\d+), (\S+)|all faults end)|S(\d) leads)$/gm;
+export interface PlanRun {
+  readonly steps: readonly TakenStep[];
+  readonly notes: readonly string[];
+  /** What a check of the plan has found. */
+  readonly failure?: {
+    readonly cause: string;
+    readonly reason: string;
+    readonly symptom?: Symptom;
+  };
+}
 
-/** Returns the steps that a run has begun, by position. The end of all faults follows the last. */
-export function takenSteps(steps: readonly Step[], output: string): ReadonlyMap<number, Taken> {
-  const taken = new Map<number, Taken>();
-  let last: Taken | undefined;
-  for (const [, time, number, text = "", winner] of output.matchAll(printed)) {
-    if (time !== undefined) {
-      last = { time, values: text.split(":").slice(1) };
-      taken.set(Number(number ?? steps.length + 1) - 1, last);
-    } else if (last !== undefined) last.winner = winner!;
+/** Collects the reports of one run's plan, up to its failure. */
+export class PlanCollector {
+  readonly #steps: TakenStep[] = [];
+  readonly #notes: string[] = [];
+  #failure: PlanRun["failure"];
+
+  take(report: PlanReport, atMs: number): void {
+    if (this.#failure !== undefined) return;
+    if (report[1] === "step")
+      this.#steps.push({ position: report[2], atMs, values: report[3].split(":").slice(1) });
+    else if (report[1] === "winner")
+      this.#steps.push({ ...this.#steps.pop()!, winner: String(report[2]) });
+    else if (report[1] === "note") this.#notes.push(report[2]);
+    else {
+      const [, , cause, reason, kind, server = 0, index] = report;
+      const symptom = kind && { kind, server, ...(index && { index }) };
+      this.#failure = { cause, reason, ...(symptom && { symptom }) };
+    }
   }
-  return taken;
+
+  result(): PlanRun {
+    const failure = this.#failure;
+    return { steps: this.#steps, notes: this.#notes, ...(failure && { failure }) };
+  }
 }
 
 /** Returns the steps that a run has begun, with the winners of its elections. */
-export function asTaken(steps: readonly Step[], output: string): readonly Step[] {
-  const taken = takenSteps(steps, output);
-  const begun = taken.size === 0 ? steps : steps.slice(0, Math.max(...taken.keys()) + 1);
-  return begun.map((step, at) => {
-    const winner = taken.get(at)?.winner;
+export function asTaken(steps: readonly Step[], taken: readonly TakenStep[]): readonly Step[] {
+  return steps.slice(0, (taken.at(-1)?.position ?? Infinity) + 1).map((step, at) => {
+    const winner = taken.find(({ position }) => position === at)?.winner;
     return winner === undefined ? step : ["elect", winner];
   });
 }

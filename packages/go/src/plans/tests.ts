@@ -43,17 +43,20 @@ function read(directory: string): readonly string[] {
   return Object.keys(scenarios).map((name) => `Test${name}${part}`);
 }
 
-/** `hooks`: those of the compiled tests. hooks/plan_adapter.go says there what a Raft has. */
-export function hasAbility(hooks: readonly string[], ability: Ability): boolean {
-  // Snapshots need a log, and crashes need the log to be saved.
-  const needed = ability === "commands" ? [ability] : ["commands", ability];
-  return needed.every((each) => hooks.includes(`plans with ${each}`));
+/** Which plans compiled tests can take. hooks/plan.go finds that out. */
+export interface PlanSupport {
+  /** The tests that raft-stress has added. */
+  readonly tests: readonly string[];
+  /** By ability, why the Raft lacks it: `this Raft saves nothing yet`. */
+  readonly lacks: Readonly<Partial<Record<Ability, string>>>;
+  /** Why there are no tests, although the package looks like a lab's Raft. */
+  readonly whyNone?: string;
 }
 
 /** Returns the plan of a run, or undefined for another test. The seed has 16 hexadecimal digits. */
-export function planOf(test: string, seed: string, hooks: readonly string[]): string | undefined {
+export function planOf(test: string, seed: string, support: PlanSupport): string | undefined {
   const scenario = scenarioOf(test);
-  if (scenario === undefined || !hooks.includes("plans")) return undefined;
+  if (scenario === undefined || !support.tests.includes(test)) return undefined;
   const half = (at: number) => Number.parseInt(seed.slice(at, at + 8), 16) | 0;
   // Both names of a test have the same plans.
   const w = new PlanWriter({ high: half(0), low: half(8) }, hashString32(test.slice(0, -2)));
@@ -66,7 +69,7 @@ export function planOf(test: string, seed: string, hooks: readonly string[]): st
   return formatPlan(
     w.steps.filter(([verb]) => {
       const { needs } = meanings[verb];
-      return needs === undefined || hasAbility(hooks, needs);
+      return needs === undefined || !(needs in support.lacks);
     }),
   );
 }

@@ -1,6 +1,6 @@
 // A plan in plain words.
 import { meanings, parsePlan, type Step, sizeOf } from "./steps.ts";
-import { takenSteps } from "./taken.ts";
+import type { TakenStep } from "./taken.ts";
 
 const roles: Readonly<Record<string, string>> = { L: "the leader", F: "a follower" };
 
@@ -33,26 +33,26 @@ function stepWords([verb, ...values]: Step, taken: readonly string[], size: numb
 }
 
 /**
- * Returns a line for each step. With the `output` of a run, the lines have its times and servers,
- * and end with the step in which it ended.
+ * Returns a line for each step. With the steps that a run has `taken`, the lines have its times and
+ * servers, and end with the step in which it ended.
  */
-export function planLines(plan: string, output = ""): readonly string[] {
+export function planLines(plan: string, taken: readonly TakenStep[] = []): readonly string[] {
   const steps = parsePlan(plan);
-  const taken = takenSteps(steps, output);
+  const byPosition = new Map(taken.map((step) => [step.position, step]));
   const lines = [
     ...steps.map((step, at) => {
-      const { values = [], winner } = taken.get(at) ?? {};
+      const { values = [], winner } = byPosition.get(at) ?? {};
       const end = winner === undefined || winner === step[1] ? "" : ` (S${winner})`;
       return stepWords(step, values, sizeOf(steps)) + end;
     }),
     "end all faults: all servers must agree",
   ];
-  if (taken.size === 0) return lines;
-  const last = Math.max(...taken.keys());
-  const width = taken.get(last)!.time.length;
+  const last = taken.at(-1)?.position;
+  if (last === undefined) return lines;
+  const timeOf = (at: number) => `${((byPosition.get(at)?.atMs ?? 0) / 1000).toFixed(3)} s`;
   return lines
     .slice(0, last + 1)
-    .map((line, at) => `${(taken.get(at)?.time ?? "0.000 s").padStart(width)}  ${line}`);
+    .map((line, at) => `${timeOf(at).padStart(timeOf(last).length)}  ${line}`);
 }
 
 /** Returns a sentence on the faults among the first steps that the course never causes, or none. */

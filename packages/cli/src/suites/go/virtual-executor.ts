@@ -21,7 +21,6 @@ import {
   discard,
   isVoid,
   type Judged,
-  outputOf,
   VirtualRuns,
   type VirtualRunsParts,
 } from "./virtual-runs.ts";
@@ -127,8 +126,8 @@ export class VirtualExecutor implements Executor {
       const { failure } = judged.result;
       const causes = failure ? [failure, ...(failure.further ?? [])].map(({ cause }) => cause) : [];
       const { startOfDayMs } = schedule;
-      const output = failure?.plan && outputOf(judged);
-      return isVoid(judged) ? undefined : { causes, switches, virtualMs, startOfDayMs, output };
+      const taken = judged.run.planRun?.steps;
+      return isVoid(judged) ? undefined : { causes, switches, virtualMs, startOfDayMs, taken };
     });
   }
 

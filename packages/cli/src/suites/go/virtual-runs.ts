@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import type { Gap, GoJob, GoRun, GoRunner } from "@raft-stress/go";
 import { selectsSubtests } from "@raft-stress/go/arguments";
 import { type IsLog, judgeVirtualRun, wasOverloaded } from "@raft-stress/go/diagnose";
-import { planOf } from "@raft-stress/go/plans";
+import { type PlanSupport, planOf } from "@raft-stress/go/plans";
 import type { Line } from "@raft-stress/go/variation";
 import type { Job } from "@raft-stress/harness";
 import { explanationLines } from "@raft-stress/harness/explain";
@@ -35,8 +35,7 @@ export interface VirtualRunsParts {
   readonly directory: string;
   readonly scratch: Scratch;
   readonly options: Options;
-  /** Those of the compiled tests. */
-  readonly hooks: readonly string[];
+  readonly plans: PlanSupport;
 }
 
 /** With less virtual time for work, the speed of the machine cannot have made a test fail. */
@@ -53,12 +52,12 @@ export class VirtualRuns {
   readonly #runner: GoRunner;
   readonly #scratch: Scratch;
   readonly #options: Options;
-  readonly #hooks: readonly string[];
+  readonly #plans: PlanSupport;
   readonly #isLog: IsLog;
   #lastNumber = 0;
 
-  constructor({ runner, directory, scratch, options, hooks }: VirtualRunsParts) {
-    this.#hooks = hooks;
+  constructor({ runner, directory, scratch, options, plans }: VirtualRunsParts) {
+    this.#plans = plans;
     this.#runner = runner;
     this.#scratch = scratch;
     this.#options = options;
@@ -67,7 +66,7 @@ export class VirtualRuns {
 
   /** Returns the plan of a job of part X; undefined for another test. */
   planOf({ test, seed }: Job): string | undefined {
-    const own = planOf(test, seed, this.#hooks);
+    const own = planOf(test, seed, this.#plans);
     return own && (this.#options.plan ?? own);
   }
 
@@ -83,7 +82,7 @@ export class VirtualRuns {
     await awaitInterrupt(run.signal);
     this.#keepFacts(run);
     const judged = this.#judge(job, run, outputFile, performance.now() - startMs);
-    const result = withPlan(judged, variation.plan, () => outputOf({ run, outputFile }));
+    const result = withPlan(judged, variation.plan, run.planRun);
     const isFast = how.machine === "fast";
     return { run, outputFile, result: isFast ? { ...result, onFastMachine: true } : result };
   }

@@ -100,7 +100,7 @@ export async function openVirtual(
       findings: tests.findings,
       goRuns: { runner, tests, scratch },
       codeBlocks: tests.coverage?.blocks,
-      select: async () => selectWithPlans(opened, tested, names, tests.hooks),
+      select: async () => selectWithPlans(opened, tested, names, tests),
       async start(...started) {
         realTime = new RealTimeTests(async () => {
           const suite = await tested.openReal();
@@ -139,10 +139,10 @@ function backend(
 ): Backend {
   const { tags, testArgs, goNames, race } = options;
   const coverage = options.coverage || undefined;
-  const { codeHash, simulation, hooks } = tests;
+  const { codeHash, simulation, plans } = tests;
   // The command then repeats the run of a Mac on Linux, too.
   const engine = tests.engine === "wasm" ? "wasm" : "auto";
-  const executor = new VirtualExecutor({ directory, runner, realTime, scratch, options, hooks });
+  const executor = new VirtualExecutor({ directory, runner, realTime, scratch, options, plans });
   return {
     executor,
     canRecord: true,

@@ -1,10 +1,10 @@
 // Selects the tests of part X that a lab can pass, and says why it does not get the others.
+import type { CompiledTests } from "@raft-stress/go";
 import { declaredTests } from "@raft-stress/go/arguments";
 import {
-  type Ability,
   BadPlan,
-  hasAbility,
   meanings,
+  type PlanSupport,
   parsePlan,
   planTestsIn,
   scenarioOf,
@@ -39,15 +39,14 @@ interface Package {
 
 /**
  * Returns the selected tests among `names`, which the package declares, and those of part X.
- * `hooks` are those of its compiled tests. Throws UserError.
+ * Throws UserError.
  */
 export function selectWithPlans(
   opened: OpenRequest,
   { directory, select, notify }: Package,
   names: readonly string[],
-  hooks: readonly string[],
+  { plans, otherNetwork: other }: CompiledTests,
 ): readonly TestInfo[] {
-  const other = hooks.find((hook) => hook.startsWith("other network: "))?.split(": ")[1];
   if (other !== undefined)
     notify(
       `no invariant is checked, and there is no part X: package ${other} is like the labrpc of ` +
@@ -55,15 +54,15 @@ export function selectWithPlans(
     );
   const selected = select([...names, ...planTestsIn(directory)]);
   const { plan } = opened.options;
-  if (plan !== undefined) checkPlan(plan, selected, hooks);
+  if (plan !== undefined) checkPlan(plan, selected, plans);
   const isPossible = ({ isBeyond, name }: TestInfo) =>
     !isBeyond ||
-    (hooks.includes("plans") &&
-      (plan !== undefined || scenarioOf(name)!.needs.every((each) => hasAbility(hooks, each))));
+    (plans.tests.includes(name) &&
+      (plan !== undefined || !scenarioOf(name)!.needs.some((each) => each in plans.lacks)));
   const possible = selected.filter(isPossible);
   if (!namesPlans(opened, directory)) return possible;
   const line = whatIsLeftOut(
-    hooks,
+    plans,
     selected.filter((test) => !isPossible(test)),
   );
   if (possible.length === 0) throw new UserError(line!, exitCodes.noTest);
@@ -71,36 +70,24 @@ export function selectWithPlans(
   return possible;
 }
 
-function whyWithout(ability: Ability, hooks: readonly string[]): string {
-  if (!hasAbility(hooks, "commands")) return "Start does not use its command yet";
-  if (ability === "crashes") return "this Raft saves nothing yet";
-  return hooks.includes("plans of 2020")
-    ? "this lab's own tester takes none"
-    : "Snapshot does not use its snapshot yet";
-}
-
-function whatIsLeftOut(hooks: readonly string[], tests: readonly TestInfo[]): string | undefined {
-  if (!hooks.includes("plans")) {
-    const why = hooks.find((hook) => hook.startsWith("no plans: "))?.replace("no plans: ", "");
-    return `part X cannot test this Raft: ${why ?? "it does not use the course's labrpc"}`;
-  }
-  const lacked = (["commands", "crashes", "snapshots"] as const).filter(
-    (ability) => !hasAbility(hooks, ability),
-  );
+function whatIsLeftOut(plans: PlanSupport, tests: readonly TestInfo[]): string | undefined {
+  const { lacks, whyNone = "it does not use the course's labrpc" } = plans;
+  if (plans.tests.length === 0) return `part X cannot test this Raft: ${whyNone}`;
+  const lacked = Object.keys(lacks);
   if (lacked.length === 0) return undefined;
-  const why = [...new Set(lacked.map((ability) => whyWithout(ability, hooks)))].join(", and ");
+  const why = [...new Set(Object.values(lacks))].join(", and ");
   const names = tests.map(({ name }) => name).join(", ");
   return `part X has no ${lacked.join(" or ")}, because ${why}${names && `; left out: ${names}`}`;
 }
 
-function checkPlan(plan: string, tests: readonly TestInfo[], hooks: readonly string[]): void {
+function checkPlan(plan: string, tests: readonly TestInfo[], { lacks }: PlanSupport): void {
   if (!tests.some(({ isBeyond }) => isBeyond))
     throw new UserError("--plan needs a test of part X: name one, such as TestRandomWeather2X");
   try {
     for (const [verb] of parsePlan(plan)) {
       const { needs } = meanings[verb];
-      if (needs !== undefined && hooks.includes("plans") && !hasAbility(hooks, needs))
-        throw new BadPlan(`the step ${verb} needs ${needs}, but ${whyWithout(needs, hooks)}`);
+      if (needs !== undefined && needs in lacks)
+        throw new BadPlan(`the step ${verb} needs ${needs}, but ${lacks[needs]}`);
     }
   } catch (error) {
     if (!(error instanceof BadPlan)) throw error;

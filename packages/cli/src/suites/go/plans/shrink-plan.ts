@@ -127,7 +127,7 @@ async function strengthened(trials: Trials, own: Candidate, runs: number): Promi
     if (rate.failed > best.rate.failed) best = { ...other, seed: rate.seeds[0]!, rate };
   };
   if (mostlyFails(best.rate)) return best;
-  const steps = asTaken(own.steps, (await trials.run(variationOf(own), own.seed))?.output ?? "");
+  const steps = asTaken(own.steps, (await trials.run(variationOf(own), own.seed))?.taken ?? []);
   if (formatPlan(steps) !== formatPlan(own.steps)) await consider({ ...own, steps });
   if (own.schedules !== undefined || best.rate.failed > runs / 4) return best;
   for (const schedules of racyKinds) {
