@@ -109,7 +109,7 @@ export async function openVirtual(
       findings: tests.findings,
       goRuns: { runner, tests, scratch },
       codeBlocks: tests.coverage?.blocks,
-      select: async () => selectWithPlans(opened, tested, names, tests.hooks),
+      select: async () => selectWithPlans(opened, tested, names, tests),
       async start(...started) {
         realTime = new RealTimeTests(async () => {
           const suite = await tested.openReal();
@@ -147,10 +147,10 @@ function backend(
 ): Backend {
   const { tags, testArgs, goNames, race } = options;
   const coverage = options.coverage || undefined;
-  const { codeHash, simulation, hooks } = tests;
+  const { codeHash, simulation, plans } = tests;
   // The command then repeats the run of a Mac on Linux, too.
   const engine = tests.engine === "wasm" ? "wasm" : "auto";
-  const parts = { directory, runner, realTime, scratch, options, hooks, pending };
+  const parts = { directory, runner, realTime, scratch, options, plans, pending };
   const executor = new VirtualExecutor(parts);
   return {
     executor,
