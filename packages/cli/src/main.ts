@@ -78,6 +78,8 @@ function addOption(program: Command, name: OptionName, group: string): void {
     return;
   }
   const option = add(flagsOf(name), sentence);
+  if (spec.isList)
+    option.argParser<string>((text, before) => (before === undefined ? text : `${before},${text}`));
   if (spec.isCounted) option.argParser<number>((_, count = 0) => count + 1);
   if (spec.oppositeLetter !== undefined)
     add(`-${spec.oppositeLetter}, --no-${long}`, `Turn --${long} off (default).`);

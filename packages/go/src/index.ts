@@ -5,7 +5,6 @@ export {
   NeedsRealTime as NeedsPrograms,
   whyNotCompiled,
 } from "./build/go-tool.ts";
-export { usualStartMs } from "./build/start-date.ts";
 export type { CodeBlock, CompiledTests, CompileRequest, Simulation } from "./build/target.ts";
 export { isTesterFile } from "./build/tester-files.ts";
 export type { Gap } from "./checks/calls.ts";

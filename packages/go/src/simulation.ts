@@ -15,7 +15,7 @@ import { wasmChanges } from "./wasm/target.ts";
  * Increase this when a change of run/ or wasm/ gives a seed another run. Changes of the Go sources
  * of this package, of Go's library and of the generators of plans are noticed without it.
  */
-const revision = 1;
+const revision = 2;
 
 /** Returns what decides the run of a seed, besides the user's code and options. */
 export function simulationOf({ engine, settings }: Target, support: PlanSupport): Simulation {

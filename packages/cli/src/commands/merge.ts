@@ -15,7 +15,7 @@ import {
   type ShardRecord,
 } from "../results/runs-record.ts";
 import { mergeTallies, type Tally } from "../results/tally.ts";
-import { exitStatus, shortfallsOf } from "../runner/conclusion.ts";
+import { exitStatus, isIncomplete, shortfallsOf } from "../runner/conclusion.ts";
 import { goalOf } from "../runner/goal.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
@@ -47,7 +47,12 @@ export async function run(directories: readonly string[], options: Options): Pro
   const night =
     options.history === undefined
       ? undefined
-      : recordNight(options.history, { subject, commit, code, seed }, tally, shortfalls);
+      : recordNight(
+          options.history,
+          { subject, commit, code, seed },
+          tally,
+          isIncomplete(shortfalls),
+        );
   const status = exitStatus(tally, shortfalls, night);
   for (const line of [...warningsBeforeRuns(facts), ...warningsOfRuns(facts)])
     output.notify(`raft-stress: ${line}`);

@@ -48,7 +48,7 @@ async function requestOf(
   if (existsSync(first)) {
     if (test !== undefined)
       throw new UserError(`replay: the log already contains its test, got '${test}'; ${usage}`);
-    return logRequest(readHeader(first), options, given);
+    return { ...(await logRequest(readHeader(first), options, given)), replayedLog: first };
   }
   if (!parseSeed(first))
     throw new UserError(`replay: '${first}' is neither a file nor a seed; ${usage}`);

@@ -1,8 +1,6 @@
 import { type Counts, chanceOfRise } from "../results/significance.ts";
 import { formatPercent } from "../results/statistics.ts";
 import type { Tally } from "../results/tally.ts";
-import type { Shortfall } from "../runner/conclusion.ts";
-import { exitCodes } from "../terminal/exit-codes.ts";
 import { markUnwritten } from "../terminal/output.ts";
 import { counted, shortCommit } from "../terminal/text.ts";
 import {
@@ -161,9 +159,8 @@ export function recordNight(
   file: string,
   night: Omit<Night, "at">,
   tally: Tally,
-  shortfalls: readonly Shortfall[] = [],
+  isLeftOut = false,
 ): NightReport {
-  const isLeftOut = shortfalls.some(({ status }) => status === exitCodes.incomplete);
   const history = readHistory(file);
   const tonight = linesOf({ at: new Date().toISOString(), ...night }, tally);
   try {

@@ -7,6 +7,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, resolve } from "node:path";
+import { withoutTimes } from "@raft-stress/go/diagnose";
 import { execa } from "execa";
 import type { Options } from "../options/table.ts";
 import { orRemove } from "../results/log-store.ts";
@@ -95,7 +96,7 @@ function parse(line: string): TestNight | "invalid" | undefined {
     const { v, at, test, failed, total, causes } = night;
     const areNumbers = [failed, total].every(Number.isInteger) && total > 0 && failed <= total;
     const isValid = v === version && areNumbers && at && test && Array.isArray(causes);
-    return isValid ? night : "invalid";
+    return isValid ? { ...night, causes: [...new Set(causes.map(withoutTimes))] } : "invalid";
   } catch {
     return "invalid";
   }

@@ -92,6 +92,8 @@ function isNested(value: unknown): boolean {
   return typeof value === "object" && value !== null && !(value instanceof URL);
 }
 
+const variations = "--plan, --schedules, --slow-lines, --max-stall and --start-time";
+
 /** Throws UserError for options that exclude each other, or that need another option. */
 function checkCombination(options: Options, given: ReadonlySet<OptionName>): void {
   const { exec, go, clock, until, loop, failFast, maxFailures, shard, history, resume, output } =
@@ -110,7 +112,7 @@ function checkCombination(options: Options, given: ReadonlySet<OptionName>): voi
     "--tags needs --go": options.tags !== undefined && go === undefined,
     "--test-args, and flags of go test such as -run and -short, need --go":
       options.testArgs !== undefined && go === undefined,
-    "--plan, --schedules, --slow-lines and --start-time need --go and the virtual clock":
+    [`${variations} need --go and the virtual clock`]:
       Object.values(variationOf(options)).some((text) => text !== undefined) &&
       (go === undefined || clock === "real"),
     "--coverprofile needs --go": options.coverprofile !== undefined && go === undefined,

@@ -115,6 +115,7 @@ export function externalReplayFor(
           "plan",
           "schedules",
           "slowLines",
+          "maxStall",
           "startTime",
           "skipInvariants",
         )

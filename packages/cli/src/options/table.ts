@@ -35,6 +35,8 @@ export interface OptionSpec<T, D = undefined> {
   readonly bare?: string;
   /** Whether the value is the number of times that the option is given. */
   readonly isCounted?: boolean;
+  /** Whether its values add up if it is given several times. Otherwise the last one counts. */
+  readonly isList?: boolean;
   /** Completes the message "must be ...". */
   readonly expected: string;
   /** Returns undefined for an invalid value. */
@@ -72,9 +74,13 @@ function text(
 function duration<D = undefined>(
   sentence: string,
   rest: Rest<number, D> = {},
+  allowsZero = false,
 ): OptionSpec<number, D> {
-  const expected = "a duration above zero with its unit, such as 90s, 2m or 8h";
-  return value({ argument: "D", expected, parse: parseDuration, sentence, ...rest });
+  const least = allowsZero ? "" : " above zero";
+  const expected = `a duration${least} with its unit, such as 90s, 2m or 8h`;
+  const parse = (given: string) =>
+    allowsZero && /^0(?:m?s)?$/.test(given) ? 0 : parseDuration(given);
+  return value({ argument: "D", expected, parse, sentence, ...rest });
 }
 
 function wholeNumber<D = undefined>(
@@ -220,6 +226,7 @@ const implementation = {
   skipInvariants: value<readonly string[]>({
     argument: "LIST",
     expected: "names of invariants, separated by commas",
+    isList: true,
     parse: parseInvariants,
     hint: invariantsHint,
     sentence:
@@ -262,6 +269,7 @@ const external = {
   goNames: value<string>({
     argument: "LIST",
     expected: "pairs of a name of the paper and an exported one of the lab, such as Term=Epoch",
+    isList: true,
     parse: (text) => (areNames(text) ? text : undefined),
     hint: () => `the names of the paper are ${paperNames.join(", ")}`,
     sentence:
@@ -317,18 +325,33 @@ const reproduce = {
     argument: "LIST",
     defaultText: "a mix",
     expected: `a list of ${scheduleKinds.join(", ")}`,
-    parse: (text) => parseKinds(text) && text,
+    isList: true,
+    parse: (text) => parseKinds(text)?.join(","),
     sentence:
       `With --go: the kinds of schedules, of ${scheduleKinds.join(", ")}. plain has all orders ` +
       "of goroutines, but no delays.",
   }),
   slowLines: value<string>({
     argument: "LIST",
+    isList: true,
     expected: "lines such as raft.go:534, raft.go:534=5ms or start:raft.go:533=20ms@1/4",
+    hint: () => "a delay is 0, or has the unit ms or s",
     parse: (text) => parseSlowLines(text) && text,
     sentence:
       "With --go: make goroutines late at these lines, such as raft.go:534=5ms, and let them run " +
       "in turn everywhere else.",
+  }),
+  maxStall: value<string>({
+    argument: "D",
+    defaultText: "50ms",
+    expected: "a duration from 1ms to 1m, such as 500ms",
+    parse(text) {
+      const ms = Math.round(parseDuration(text) ?? 0);
+      return ms >= 1 && ms <= 60_000 ? `${ms}ms` : undefined;
+    },
+    sentence:
+      "With --go: the longest stall of a goroutine, as on a busy machine. With it, labs get " +
+      "stalls, too.",
   }),
   startTime: value<string>({
     argument: "TIME",
@@ -395,9 +418,11 @@ const output = {
   ),
   report: toggle("Do not write report.html beside the logs of failures.", { default: true }),
   explainBudget: duration(
-    "Real time spent on each cause to reduce it: to a shorter run, and with --go to the lines " +
-      "at which goroutines must be late, or to a small plan.",
+    "Real time spent on each of the five most frequent causes to reduce it: to a shorter run, " +
+      "and with --go to the lines at which goroutines must be late, or to a small plan. 0 turns " +
+      "that off.",
     { defaultText: "2s, with --go 20s" },
+    true,
   ),
   json: text(
     "FILE",
@@ -516,6 +541,7 @@ export function isExternal({ exec, go }: Pick<Options, "exec" | "go">): boolean 
 }
 
 /** Returns the options that change what the seed of a Go test does. */
-export function variationOf({ plan, schedules, slowLines, startTime }: Variation): Variation {
-  return { plan, schedules, slowLines, startTime };
+export function variationOf(given: Variation) {
+  const { plan, schedules, slowLines, startTime, maxStall } = given;
+  return { plan, schedules, slowLines, startTime, maxStall };
 }

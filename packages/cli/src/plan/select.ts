@@ -9,6 +9,8 @@ export interface TestInfo {
   /** The edition of the suite: `kv2025` of `kv`. */
   readonly edition?: string;
   readonly name: string;
+  /** With several Go packages, what its name begins with: `election.` */
+  readonly prefix?: string;
   readonly alias: string;
   readonly part: string;
   /** The number of the part in newer years of the course. */

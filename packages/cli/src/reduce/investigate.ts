@@ -1,32 +1,12 @@
+// `Backend.reduce` for the built-in tests. It repeats a failed run with changes: with other random
+// numbers from some of its events on, and with fewer calls, commands and faults.
 import type { RunSettings } from "@raft-stress/harness";
 import { formatSeed, parseSeed } from "@raft-stress/harness/seed";
 import type { RunResult } from "../results/run-result.ts";
-import type { Executor } from "../runner/executor.ts";
+import type { BatchEnd, Executor } from "../runner/executor.ts";
 import { leaveOut, type Reduced } from "./leave-out.ts";
+import { failureFor, type Investigation, type ReduceRequest, type Reduction } from "./reduction.ts";
 import { describeSteps, type Step, stepsOf, withSteps } from "./steps.ts";
-
-/**
- * The results of repeating a failed run with changes: with other random numbers from some of its
- * events on, and with fewer calls, commands and faults.
- */
-export interface Investigation {
-  /** Recordings of the shortest failing run, and of the original one if that is another. */
-  readonly failing: readonly RunResult[];
-  /** Recording of the passing run that differs from the original one at the latest event. */
-  readonly passing: RunResult | undefined;
-  /** For some events of the original run, the failure rate of runs that differ only after them. */
-  readonly failureRates: readonly { readonly event: number; readonly rate: number }[];
-  /**
-   * For a safety failure, the remaining steps of the shortest run. `isMinimal`: whether the failure
-   * needs each of them.
-   */
-  readonly steps?: { readonly count: number; readonly text: string; readonly isMinimal: boolean };
-  /** The log of the shortest run, if it was saved. */
-  readonly log?: string | undefined;
-}
-
-/** Investigations by the text of their causes. */
-export type Investigations = ReadonlyMap<string, Investigation>;
 
 type Job = RunResult["job"];
 
@@ -54,7 +34,7 @@ const longRunEvents = 10_000;
 /** The search for a shorter run ends after this number of batches without one. */
 const maxFruitlessBatches = 40;
 
-export interface InvestigatedRun {
+interface InvestigatedRun {
   readonly job: Job;
   readonly cause: string;
   readonly events: number;
@@ -62,7 +42,36 @@ export interface InvestigatedRun {
   readonly isSafety: boolean;
 }
 
-export type RunExecutor = Pick<Executor, "capacity" | "run">;
+type RunExecutor = Pick<Executor, "capacity" | "run">;
+
+export async function reduceBuiltIn(
+  executor: RunExecutor,
+  { run, cause, cancelSignal, saveLog }: ReduceRequest,
+  budgetMs: number,
+): Promise<Reduction> {
+  const { job, length: events, failure, outcome } = run;
+  // A run whose thread was lost has no events.
+  if (events === 0 || failure === undefined || !["fail", "stuck", "crash"].includes(outcome))
+    return { type: "unrecorded" };
+  const failed = { job, events, cause, isSafety: failure.aspect === "safety" };
+  const found = await investigate(untilCancelled(executor, cancelSignal), failed, budgetMs);
+  const [shortest, original] = found.failing;
+  if (shortest === undefined || cancelSignal.aborted) return { type: "unrecorded" };
+  if (failureFor(shortest, cause) === undefined) return { type: "notRepeated" };
+  return { type: "recorded", ...found, log: original === undefined ? run.log : saveLog(shortest) };
+}
+
+/** Returns an executor whose runs end without a result when the signal is aborted. */
+function untilCancelled(executor: RunExecutor, signal: AbortSignal): RunExecutor {
+  const cancelled = new Promise<BatchEnd>((resolve) => {
+    signal.addEventListener("abort", () => resolve({ type: "done" }));
+  });
+  return {
+    capacity: executor.capacity,
+    run: (batch, onResults) =>
+      signal.aborted ? cancelled : Promise.race([cancelled, executor.run(batch, onResults)]),
+  };
+}
 
 /**
  * Repeats a failed run with changes for up to `budgetMs` of real time. With 0, only records it. The
@@ -191,7 +200,7 @@ class Search {
     return reduced;
   }
 
-  failureRates(): Investigation["failureRates"] {
+  failureRates(): NonNullable<Investigation["failureRates"]> {
     return [...this.counts].map(([event, { failed, total }]) => ({ event, rate: failed / total }));
   }
 

@@ -1,7 +1,7 @@
 // Experiments with a failure of a Go test. A changed run is another run, so that one seed says
 // little: a variation is tried with several seeds, and the runs with the cause are counted.
+import { setMaxListeners } from "node:events";
 import type { Switches, Variation } from "@raft-stress/go";
-import type { Proof } from "@raft-stress/go/diagnose";
 import type { TakenStep } from "@raft-stress/go/plans";
 import type { Job } from "@raft-stress/harness";
 import { formatSeed, parseSeed, runSeed } from "@raft-stress/harness/seed";
@@ -16,6 +16,8 @@ export interface Trial {
   readonly switches: Switches | undefined;
   /** The steps of its plan, with the servers that L and F stood for. */
   readonly taken?: readonly TakenStep[] | undefined;
+  /** Short hashes of the variables that it has read, by name. */
+  readonly fingerprints?: Readonly<Record<string, string>> | undefined;
 }
 
 /** Makes one run. Returns undefined if it was stopped, as it is when the signal is aborted. */
@@ -26,18 +28,30 @@ export interface FailedRun {
   readonly variation: Variation;
 }
 
-/** What a search has found: a run to show instead of the failed one, and the evidence. */
-export interface Reduction extends FailedRun {
-  readonly proof: Omit<Proof, "command">;
-}
-
 /** How often a variation has failed with the cause. */
 export interface Rate {
   readonly runs: number;
   readonly failed: number;
   /** The seeds of these runs. */
   readonly seeds: readonly string[];
+  /** The runs that have failed with another cause, and those of them at the same line. */
+  readonly others: number;
+  readonly nearby: number;
 }
+
+export const noRuns: Rate = { runs: 0, failed: 0, seeds: [], others: 0, nearby: 0 };
+
+export function sumOf(first: Rate, second: Rate): Rate {
+  return {
+    runs: first.runs + second.runs,
+    failed: first.failed + second.failed,
+    seeds: [...first.seeds, ...second.seeds],
+    others: first.others + second.others,
+    nearby: first.nearby + second.nearby,
+  };
+}
+
+const placeIn = (cause: string) => /[^\s(]+\.go:\d+/.exec(cause)?.[0];
 
 export interface TrialsOptions {
   readonly try: Try;
@@ -49,12 +63,16 @@ export interface TrialsOptions {
   /** Real time for all runs. */
   readonly budgetMs: number;
   readonly cancelSignal: AbortSignal;
+  /** The trials so far, by variation and seed. Those of an earlier search are not made again. */
+  readonly known?: Map<string, Trial>;
   /** Called after each run, with the latest `stage`. */
   onProgress(stage: string, runs: number): void;
 }
 
 /** The runs of a proof, and of its control, if there is time for them. */
 export const proofRuns = 20;
+/** Their runs if the rates are close. */
+export const mostProofRuns = 100;
 
 export class Trials {
   readonly job: Job;
@@ -63,13 +81,14 @@ export class Trials {
   first!: Trial;
   /** What the search does now, for the user: `leaving out steps, 12 remain`. */
   stage = "repeating the run";
-  /** The number of finished runs. */
+  /** The number of runs that this search has made. */
   runs = 0;
   readonly #options: TrialsOptions;
   readonly #startMs = performance.now();
   readonly #end: AbortSignal;
   #cause: string;
   #seeds = 0;
+  #countsPasses = false;
 
   constructor(options: TrialsOptions) {
     this.#options = options;
@@ -80,12 +99,15 @@ export class Trials {
     const budgetMs = Math.min(options.budgetMs, 2 ** 31 - 1);
     setTimeout(() => end.abort(), budgetMs).unref();
     options.cancelSignal.addEventListener("abort", () => end.abort());
+    if (options.cancelSignal.aborted) end.abort();
+    // Each parallel run listens to it.
+    setMaxListeners(0, end.signal);
     this.#end = end.signal;
   }
 
   /** Repeats the failed run, and reports whether it fails again. */
   async begin(): Promise<boolean> {
-    const first = await this.run({}, this.job.seed);
+    const first = await this.#make({}, this.job.seed);
     if (!first?.causes.length) return false;
     this.first = first;
     // An explanation may have added to the cause, and trials have none.
@@ -95,7 +117,18 @@ export class Trials {
   }
 
   hasCause(trial: Trial | undefined): trial is Trial {
+    if (this.#countsPasses) return trial?.causes.length === 0;
     return trial?.causes.includes(this.#cause) ?? false;
+  }
+
+  /** Lets a search look for what makes runs pass: meanwhile, a pass counts as the cause. */
+  async forPasses<T>(search: () => Promise<T>): Promise<T> {
+    this.#countsPasses = true;
+    try {
+      return await search();
+    } finally {
+      this.#countsPasses = false;
+    }
   }
 
   /** The share of the budget that is used. */
@@ -125,8 +158,20 @@ export class Trials {
     return Array.from({ length: count }, next);
   }
 
-  /** Makes one run. Returns undefined if the budget has ended. */
+  newProofSeeds(): readonly string[] {
+    return this.newSeeds(mostProofRuns);
+  }
+
+  /** Makes one run, unless it is known. Returns undefined if the budget has ended. */
   async run(variation: Variation, seed: string): Promise<Trial | undefined> {
+    const { known } = this.#options;
+    const key = `${seed} ${JSON.stringify(variation)}`;
+    const trial = known?.get(key) ?? (await this.#make(variation, seed));
+    if (trial !== undefined) known?.set(key, trial);
+    return trial;
+  }
+
+  async #make(variation: Variation, seed: string): Promise<Trial | undefined> {
     if (this.isOver) return undefined;
     const trial = await this.#options.try({ ...this.job, seed }, variation, this.#end);
     if (trial !== undefined) this.#options.onProgress(this.stage, ++this.runs);
@@ -142,19 +187,26 @@ export class Trials {
     seeds: readonly string[],
     isEnough: (rate: Rate) => boolean = () => false,
   ): Promise<Rate> {
-    let rate: Rate = { runs: 0, failed: 0, seeds: [] };
+    let rate = noRuns;
     const started: Promise<Trial | undefined>[] = [];
     for (const [i, seed] of seeds.entries()) {
       for (const next of seeds.slice(started.length, i + this.capacity))
         started.push(this.run(variation, next));
       const trial = await started[i];
       if (trial === undefined) break;
-      const failing = this.hasCause(trial) ? [...rate.seeds, seed] : rate.seeds;
-      rate = { runs: i + 1, failed: failing.length, seeds: failing };
+      rate = sumOf(rate, this.#rateOf(trial, seed));
       if (isEnough(rate)) break;
     }
     await Promise.all(started);
     return rate;
+  }
+
+  #rateOf(trial: Trial, seed: string): Rate {
+    const { causes } = trial;
+    if (this.hasCause(trial)) return { ...noRuns, runs: 1, failed: 1, seeds: [seed] };
+    const place = placeIn(this.#cause);
+    const isNearby = place !== undefined && causes.some((cause) => placeIn(cause) === place);
+    return { ...noRuns, runs: 1, others: Number(causes.length > 0), nearby: Number(isNearby) };
   }
 
   /** Returns the first of the seeds with which a variation fails. */

@@ -83,7 +83,6 @@ export class RemoteExecutor implements Executor {
   }
 
   async run(batch: Batch, onResults: OnResults): Promise<BatchEnd> {
-    if (batch.settings !== undefined) return this.#options.local.run(batch, onResults);
     const end = this.#runUnit(batch, [...batch.jobs.keys()], onResults);
     return Promise.race([end, this.#options.broker.refused]);
   }

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import type { Step } from "@raft-stress/harness";
-import type { Investigation } from "../reduce/investigate.ts";
+import type { Investigation } from "../reduce/reduction.ts";
 import { cleanRunsToShowFix, formatInterval, wilsonInterval } from "../results/statistics.ts";
 import type { Cause, FailedRun } from "../results/tally.ts";
 import { stoppedByFailures } from "../runner/goal.ts";
@@ -47,6 +47,7 @@ export function causeBlock(cause: Cause, options: ClosingOptions): readonly stri
     ...remarks(cause, shown, options).flatMap(([label, text]) => labelled(label, text, width)),
     ...(log === undefined ? [] : [`  log:    ${log}`, ...filesBeside(log)]),
     `  replay: ${proof?.command ?? options.replayCommand(job.test, job.seed, log)}`,
+    ...(proof?.goOn ? [`  go on:  ${proof.goOn}`] : []),
     ...(external ? [`  exact:  ${external.command}`] : []),
     ...(fix === undefined ? [] : labelled("fixed", fix, width)),
   ];
@@ -152,7 +153,7 @@ type Remark = readonly [label: string, text: string];
 
 function remarks(cause: Cause, shown: ShownCause, options: ClosingOptions): readonly Remark[] {
   const { proof } = shown.failure;
-  const size = sizeText(options.explained?.get(cause.text));
+  const size = sizeText(options.explained?.get(cause.key));
   return [
     ...alsoTexts(cause, shown).map((text) => ["also", text] as const),
     ...notesOf(cause, shown).map((text) => ["note", text] as const),
@@ -251,18 +252,25 @@ function loadLine({ count, underLoad, shortest }: Cause): string {
   );
 }
 
+/** A fix of one way to a failure lowers its rate. So many runs show the other ways, down to 3%. */
+const runsForOtherWays = 100;
+
 /** Says how many clean runs show a fix with 95% confidence, in the test that needs the fewest. */
 function fixLine({ tests }: Cause, { failure }: ShownCause, maxFailures: number | undefined) {
-  if (failure.proof?.rate?.failed) return "when the replay command passes";
-  const [best] = tests
-    .filter(({ tally }) => tally.total > 1 && !stoppedByFailures(tally, maxFailures))
+  const all = tests
     .map((each) => ({ ...each, runs: cleanRunsToShowFix(each.found.count, each.tally.total) }))
     .toSorted((a, b) => a.runs - b.runs);
+  // The replay command takes one way to the failure, and a fix may close only that.
+  if (failure.proof?.rate?.failed) {
+    const runs = counted(Math.max(all[0]!.runs, runsForOtherWays), "new run");
+    return `when the replay command and ${runs} of ${all[0]!.tally.test.name} pass`;
+  }
+  const best = all.find(({ tally }) => tally.total > 1 && !stoppedByFailures(tally, maxFailures));
   if (best === undefined) return undefined;
-  const { tally, found, runs } = best;
-  const verb = runs === 1 ? "passes" : "pass";
-  const when = `when ${counted(runs, "new run")} of ${tally.test.name} ${verb}`;
-  if (runs === 1) return when;
+  const { tally, found } = best;
+  const runs = Math.max(best.runs, Math.min(tally.total, runsForOtherWays));
+  const when = `when ${counted(runs, "new run")} of ${tally.test.name} pass`;
+  if (runs > best.runs) return `${when}; fewer could miss a partial fix`;
   // One would expect that 600 clean runs are enough after 1 failure in 200, and not 3,801.
   if (runs < 100 || runs <= 2 * tally.total) return `${when}; fewer could be luck`;
   const seen = `${found.count} in ${tally.total}`;

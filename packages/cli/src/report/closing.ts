@@ -3,11 +3,12 @@ import { shownPath } from "@raft-stress/harness/results";
 import type { UnreachedCode } from "../code-coverage/coverage.ts";
 import { type NightReport, nightLines } from "../history/changes.ts";
 import type { Evidence } from "../options/table.ts";
-import type { Investigations } from "../reduce/investigate.ts";
+import type { Investigations } from "../reduce/reduction.ts";
 import type { EndReason } from "../results/run-result.ts";
 import { cleanBound, confidence, formatPercent } from "../results/statistics.ts";
-import { causesOf, type Tally } from "../results/tally.ts";
+import { causesOf, explainedCauses, type Tally } from "../results/tally.ts";
 import { type Goal, isShown, isSkipped } from "../runner/goal.ts";
+import { exitCodes } from "../terminal/exit-codes.ts";
 import type { Paints } from "../terminal/output.ts";
 import { counted, grouped, wrap } from "../terminal/text.ts";
 import { blockWidth, causeBlock } from "./cause-block.ts";
@@ -65,6 +66,8 @@ export function closing(tally: Tally, options: ClosingOptions, paint: Paints): r
   // A real machine has schedules that the simulation does not make, and at other rates.
   const scope = options.clock === "virtual" ? " on simulated schedules" : "";
   const proof = goal.evidence ? evidenceLine(tally, goal.evidence, scope) : proofLine(tally, scope);
+  // Like other errors of the selection, these are on stderr.
+  const shortfalls = options.shortfalls?.filter(({ status }) => status !== exitCodes.noTest);
   const skipped = tally.skipped > 0 ? `, ${tally.skipped} skipped` : "";
   const count = `${tally.passed} passed, ${tally.failed} failed${skipped}`;
   return [
@@ -76,7 +79,7 @@ export function closing(tally: Tally, options: ClosingOptions, paint: Paints): r
     ...proof.flatMap(wrapped),
     ...skippedLine(tally).flatMap(wrapped),
     ...invariantsLine(tally, skippedInvariants).flatMap(wrapped),
-    ...reservations(tally, options).flatMap(wrapped),
+    ...reservations(tally, { skippedInvariants, shortfalls }).flatMap(wrapped),
     ...nightPart(options, paint),
     ...wrapped(speedLine(tally, options)),
     ...(options.isReplay ? [] : adviceLines(tally, options)),
@@ -90,24 +93,21 @@ function nightPart({ night, width }: ClosingOptions, paint: Paints): readonly st
   return night.changes.length > 0 ? lines.map(paint.red) : lines;
 }
 
-/** Number of causes that are explained in a block. Further ones get two lines each. */
-const maxBlocks = 5;
-
 function causeLines(tally: Tally, options: ClosingOptions, paint: Paints): readonly string[] {
   const width = blockWidth(options);
   const causes = causesOf(tally);
-  const blocks = causes.slice(0, maxBlocks).flatMap((cause) => {
+  const blocks = causes.slice(0, explainedCauses).flatMap((cause) => {
     const [title, ...lines] = causeBlock(cause, options);
     return ["", ...fitted(title!, width, "    ").map(paint.red), ...lines];
   });
-  const others = causes.slice(maxBlocks).flatMap((cause) => {
+  const others = causes.slice(explainedCauses).flatMap((cause) => {
     const { log, job } = cause.shortest;
     const where = log ?? options.replayCommand(job.test, job.seed);
     const { headline } = shownCause(cause, options);
     return [...fitted(`  ${headline}: ${counted(cause.count, "run")}`, width), `    ${where}`];
   });
   if (others.length === 0) return blocks;
-  return [...blocks, "", `${counted(causes.length - maxBlocks, "more cause")}:`, ...others];
+  return [...blocks, "", `${counted(causes.length - explainedCauses, "more cause")}:`, ...others];
 }
 
 /**

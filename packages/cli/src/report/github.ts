@@ -12,6 +12,8 @@ import { shownCause } from "./shown-cause.ts";
 /** GitHub shows at most this number of errors for one step. */
 const maxAnnotations = 10;
 
+const maxMessageLength = 4096;
+
 /** GitHub drops the whole summary of a step if it is larger. */
 const maxSummaryBytes = 1024 ** 2;
 
@@ -22,7 +24,15 @@ function annotation(cause: Cause, root: string, options: ClosingOptions): string
   const [title, ...lines] = causeBlock(cause, options);
   const properties = { ...placeOf(cause, root, options), title: title! };
   const list = Object.entries(properties).map(([name, value]) => `${name}=${property(value)}`);
-  return `::error ${list.join(",")}::${message(lines.map((line) => line.trim()).join("\n"))}`;
+  return `::error ${list.join(",")}::${message(withinLimit(lines.map((line) => line.trim())))}`;
+}
+
+/** Leaves out lines before `log:` or `replay:`, because the runner would cut off the end. */
+function withinLimit(lines: readonly string[]): string {
+  const text = lines.join("\n");
+  const at = lines.findIndex((line) => /^(?:log|replay):/.test(line));
+  if (text.length <= maxMessageLength || at < 2) return text;
+  return withinLimit([...lines.slice(0, at - 2), "...", ...lines.slice(at)]);
 }
 
 /** Returns the properties for a place such as `src/raft.ts:12:34 (campaign)`, if there is one. */
@@ -31,23 +41,29 @@ function placeOf(
   root: string,
   options: ClosingOptions,
 ): Readonly<Record<string, string>> {
-  const { packageDirectory = "." } = options;
   const { failure, steps } = shownCause(cause, options);
-  const place =
-    failure.proof?.lines?.[0]?.place ??
-    steps.find(({ isCause }) => isCause)?.place ??
-    failure.place ??
-    failure.sites?.[0]?.place ??
+  const { lines = [], meanwhile = [] } = failure.proof ?? {};
+  const places = [
+    ...[...lines, ...meanwhile, ...steps.filter(({ isCause }) => isCause)],
+    ...[failure, ...(failure.sites ?? [])],
     // For Go code, the text contains the place: `lab_test.go:17: ...` or `... (raft.go:33)`.
-    /[\p{L}\w.-]+\.go:\d+/u.exec(cause.text)?.[0];
-  const [, file, line, col] = /^(.+?):(\d+)(?::(\d+))?/.exec(place ?? "") ?? [];
-  if (file === undefined) return {};
+    { place: /[\p{L}\w.-]+\.go:\d+/u.exec(cause.text)?.[0] },
+    ...steps.toReversed(),
+  ];
+  const found = places.flatMap(({ place = "" }) => fromRoot(place, root, options) ?? []);
+  // A line of a dependency cannot be annotated.
+  return found.find(({ file }) => !file.startsWith("../")) ?? found[0] ?? {};
+}
+
+function fromRoot(place: string, root: string, { packageDirectory = "." }: ClosingOptions) {
+  const [, file, line, col] = /^(.+?):(\d+)(?::(\d+))?/.exec(place) ?? [];
+  if (file === undefined) return undefined;
   const near = [resolve(packageDirectory, file), file].find((path) => existsSync(path));
   const path = /[\\/]/.test(file) ? file : (near ?? inRepository(file, root));
-  if (path === undefined) return {};
+  if (path === undefined) return undefined;
   // GitHub expects a path relative to the root of the repository.
-  const fromRoot = relative(root, resolve(path)).replaceAll(sep, "/");
-  return { file: fromRoot, line: line!, ...(col !== undefined && { col }) };
+  const inRoot = relative(root, resolve(path)).replaceAll(sep, "/");
+  return { file: inRoot, line: line!, ...(col !== undefined && { col }) };
 }
 
 /** Returns the path of a file given by its name alone, if the repository contains exactly one. */

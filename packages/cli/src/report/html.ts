@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { ReportData, RunData } from "@raft-stress/report";
 import type { TestRates } from "../history/rates.ts";
 import { ownVersion, shellWord } from "../options/invocation.ts";
-import type { Investigation, Investigations } from "../reduce/investigate.ts";
+import type { Investigation, Investigations } from "../reduce/reduction.ts";
 import { orRemove } from "../results/log-store.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { type Cause, causesOf, type Tally } from "../results/tally.ts";
@@ -51,7 +51,7 @@ function reportData(parts: ReportParts): ReportData {
 }
 
 function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][number] {
-  const investigation = parts.investigations.get(cause.text);
+  const investigation = parts.investigations.get(cause.key);
   const shown = shownCause(cause, { explained: parts.investigations });
   const { failure, run, headline, sentences, steps, place } = shown;
   const { proof, plan, excerpt, timeline, property } = failure;
@@ -92,6 +92,7 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
     isAboutProgress: failure.aspect === "progress",
     commands: [
       { label: "replay", line: proof?.command ?? parts.replayCommand(job.test, job.seed) },
+      ...(proof?.goOn ? [{ label: "go on", line: proof.goOn }] : []),
       ...log,
     ],
     runs: investigation === undefined ? [] : runsOf(investigation),

@@ -24,6 +24,8 @@ type ReportKind = "json" | "junit" | "summary";
 interface ReportFile {
   /** Writes a text and a line break. */
   write(text: string): void;
+  /** Removes what was written. Only a regular file can do that. */
+  clear?(): void;
   close(): void;
 }
 
@@ -97,14 +99,15 @@ export function openReportFiles(
  * a `stat` of a pipe without `bigint`, Node 20 finds no modules behind links.
  */
 function reportFile(name: string, descriptor: number): ReportFile {
+  const isFile = fstatSync(descriptor, { bigint: true }).isFile();
   return {
+    ...(isFile && { clear: () => ftruncateSync(descriptor, 0) }),
     write(text) {
       const { size } = fstatSync(descriptor, { bigint: true });
       try {
         writeFileSync(descriptor, `${text}\n`);
       } catch (error) {
         markUnwritten(name, error);
-        const isFile = fstatSync(descriptor, { bigint: true }).isFile();
         if (isFile) ftruncateSync(descriptor, Number(size));
       }
     },
@@ -120,6 +123,24 @@ function orReject<T>(kind: ReportKind, name: string, open: () => T): T {
   }
 }
 
+async function writeWhole(tally: Tally, ending: ClosingOptions, { junit, summary }: ReportFiles) {
+  const write = (file: ReportFile, text: string) => {
+    file.clear?.();
+    file.write(text);
+  };
+  const block = { ...ending, width: Number.POSITIVE_INFINITY };
+  if (junit) write(junit, (await import("./junit.ts")).junitReport(tally, block));
+  if (summary) write(summary, (await import("./markdown.ts")).markdownSummary(tally, block));
+}
+
+/** Writes the reports that `writeReports` can replace later. */
+export function writeDrafts(tally: Tally, ending: ClosingOptions, { junit, summary }: ReportFiles) {
+  return writeWhole(tally, ending, {
+    ...(junit?.clear && { junit }),
+    ...(summary?.clear && { summary }),
+  });
+}
+
 /** Writes the reports for other programs, and closes the files. */
 export async function writeReports(
   tally: Tally,
@@ -128,9 +149,7 @@ export async function writeReports(
   files: ReportFiles,
 ): Promise<void> {
   const block = { ...ending, width: Number.POSITIVE_INFINITY };
-  if (files.junit) files.junit.write((await import("./junit.ts")).junitReport(tally, block));
-  if (files.summary)
-    files.summary.write((await import("./markdown.ts")).markdownSummary(tally, block));
+  await writeWhole(tally, ending, files);
   if (options.reporter?.includes("github") ?? isGithubActions())
     (await import("./github.ts")).reportToGithub(tally, block, output.printCommand);
   for (const file of Object.values(files)) file.close();

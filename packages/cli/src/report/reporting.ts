@@ -12,7 +12,7 @@ import { namesOf, textWidth, wrap } from "../terminal/text.ts";
 import type { ClosingOptions } from "./closing.ts";
 import { runLine, startLine, summaryLine } from "./json-lines.ts";
 import { failureLine, startProgress } from "./progress.ts";
-import { type ReportFiles, writeReports } from "./report-files.ts";
+import { type ReportFiles, writeDrafts, writeReports } from "./report-files.ts";
 import type { RunRecorder } from "./run-recorder.ts";
 import { suggestion } from "./suggestion.ts";
 
@@ -53,6 +53,16 @@ export function startReporting(
   let comment: string | undefined;
   let runsEndedMs = 0;
   let tableMs = startedMs;
+  const endingOf = (reason: EndReason, outcome: Ending) => ({
+    ...outcome,
+    reason,
+    wallSeconds: runsEndedMs / 1000,
+    goal,
+    skippedInvariants: options.skipInvariants,
+    isReplay: comment !== undefined,
+    next: reason === "done" ? suggestion(session) : undefined,
+    replayCommand: backend.replayCommand,
+  });
   return {
     onRun(run: RunFinished) {
       count(tally, run);
@@ -72,20 +82,13 @@ export function startReporting(
       runsEndedMs = view.elapsedMs();
       stopProgress();
     },
+    /** Writes the reports that `finish` replaces. */
+    writeDrafts: (reason: EndReason, outcome: Ending) =>
+      writeDrafts(tally, { ...endingOf(reason, outcome), clock: options.clock, width }, files),
     /** Prints the table and the lines below it. */
     async finish(reason: EndReason, outcome: Ending) {
       record.end();
-      const ending = {
-        ...outcome,
-        reason,
-        wallSeconds: runsEndedMs / 1000,
-        goal,
-        skippedInvariants: options.skipInvariants,
-        isReplay: comment !== undefined,
-        next: reason === "done" ? suggestion(session) : undefined,
-        replayCommand: backend.replayCommand,
-      };
-      await printResults(tally, ending, session, files, comment);
+      await printResults(tally, endingOf(reason, outcome), session, files, comment);
     },
   };
 }

@@ -17,6 +17,7 @@ export function reservations(tally: Tally, gaps: Gaps): readonly string[] {
     ...(skipped ? [`Turned off by --skip-invariants: ${skipped.join(", ")}`] : []),
     ...fastLine(tally),
     ...undetectedLine(tally),
+    ...busyLine(tally),
     ...distinct(tally.facts.of("slowed")).map(({ key, text }) => `Slow line ${key}: ${text}`),
     ...shortfalls.map(sentenceOf),
   ];
@@ -34,6 +35,16 @@ function fastLine({ tests }: Tally): readonly string[] {
   return [
     `${counted(runs, "run")} failed for slowness, and passed only when repeated on a faster ` +
       `simulated machine: ${each.join(", ")}`,
+  ];
+}
+
+function busyLine({ facts }: Tally): readonly string[] {
+  const [slowest, ...others] = facts.of("busy");
+  if (slowest === undefined) return [];
+  const more = others.length > 0 ? `, and so do ${counted(others.length, "more test")}` : "";
+  return [
+    `${slowest.test} takes ${slowest.text}${more}: busy goroutines hardly advance the clock. If ` +
+      "a test works until a timer ends, shorten that time, or give it --clock real",
   ];
 }
 

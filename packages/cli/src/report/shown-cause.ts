@@ -5,7 +5,7 @@ import { basename, isAbsolute, resolve } from "node:path";
 import type { Site } from "@raft-stress/go/diagnose";
 import type { Step } from "@raft-stress/harness";
 import { shownPath } from "@raft-stress/harness/results";
-import type { Investigations } from "../reduce/investigate.ts";
+import type { Investigations } from "../reduce/reduction.ts";
 import type { RunFailure } from "../results/run-result.ts";
 import { type Cause, type FailedRun, failedRun, sumOf } from "../results/tally.ts";
 
@@ -35,7 +35,7 @@ interface Context {
 }
 
 export function shownCause(cause: Cause, { explained, packageDirectory }: Context): ShownCause {
-  const investigation = explained?.get(cause.text);
+  const investigation = explained?.get(cause.key);
   const [recorded] = investigation?.failing ?? [];
   const run = recorded?.failure ? failedRun(recorded, investigation!.log) : cause.shortest;
   const failure = failureOf(run, cause.text);

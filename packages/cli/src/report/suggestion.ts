@@ -47,6 +47,27 @@ function partXOfGo({
   return { why: "faults that the lab never causes", command };
 }
 
+/** Suggests the runs that a Go command has left out by its options, or by their defaults. */
+function otherSchedules({
+  options,
+  request,
+  tests,
+}: Pick<Session, "options" | "request" | "tests">): Suggestion | undefined {
+  const { go, tags, testArgs, plan, slowLines, schedules, startTime, maxStall, iter } = options;
+  const given = Object.entries({ "--go": go, "--tags": tags, "--test-args": testArgs });
+  const words = given.flatMap(([name, value]) => (value === undefined ? [] : [name, value]));
+  const command = (more: readonly string[], runs: number) =>
+    runCommand([...words, ...request.patterns, ...more], { ...options, iter: runs });
+  if (plan ?? slowLines ?? startTime ?? (schedules === "in-turn" || undefined))
+    return {
+      why: "other runs before you call it fixed",
+      command: command([], Math.max(100, iter)),
+    };
+  if ((schedules ?? maxStall) !== undefined || tests.some(({ part }) => part !== "")) return;
+  const why = "stalls longer than 50 ms, as on a busy machine";
+  return { why, command: command(["--max-stall", "500ms"], iter) };
+}
+
 /**
  * Returns the command that is most likely to find a failure after clean runs: for a user's Raft the
  * next part of the lab, then the tests beyond the lab, adversarial scheduling, and more runs.
@@ -59,7 +80,8 @@ export function suggestion({
   const { iter, race, clock, loop, seed, shard } = options;
   const isReplay = seed !== undefined && iter === 1;
   if (clock === "real" || loop || shard || isReplay) return undefined;
-  if (isExternal(options)) return partXOfGo({ options, request, tests });
+  if (isExternal(options))
+    return otherSchedules({ options, request, tests }) ?? partXOfGo({ options, request, tests });
   const part = options.raft === undefined ? undefined : nextPart(tests, catalogue);
   if (part !== undefined)
     return { why: "the next tests of the lab", command: runCommand([part], options) };

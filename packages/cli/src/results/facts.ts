@@ -9,6 +9,7 @@
  * - `missing`: a sentence on runs that `merge` lacks. The command fails.
  * - `realTime`: what the test does that is not simulated, such as `opens a plugin`.
  * - `slowed`: the code of a slow line that has made a goroutine late. `key` is that line.
+ * - `busy`: the times of a run that is slower than in real time.
  * - `stopped`: how far a run got that the end of --for has stopped: `after 3.0 s`.
  * - `unknownTest`, `undetected`, `leak`: nothing. The binary has no such subtest; the run lacked
  *   the race detector; it left processes behind.
@@ -19,6 +20,7 @@ export type FactKind =
   | "missing"
   | "realTime"
   | "slowed"
+  | "busy"
   | "stopped"
   | "unknownTest"
   | "undetected"

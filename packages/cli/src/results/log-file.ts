@@ -162,6 +162,7 @@ const externalTypes = {
   schedules: "string",
   slowLines: "string",
   startTime: "string",
+  maxStall: "string",
 };
 
 /** Throws SyntaxError if the text is not what `formatLogHeader` writes. */

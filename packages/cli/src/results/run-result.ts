@@ -43,6 +43,8 @@ export interface RunResult
   readonly onFastMachine?: boolean;
   /** Whether a Go test lacked the race detector that --race asks for. */
   readonly isUndetected?: boolean;
+  /** See `GoRun`. */
+  readonly violationAt?: number;
   /** What an experiment has changed in this run of a Go test. */
   readonly variation?: Variation;
   /** Short hashes of the user's variables that a Go test has read, by name. */

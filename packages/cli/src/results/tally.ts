@@ -18,7 +18,11 @@ export interface CauseCount {
 }
 
 /** The shortest failed run with a cause. */
-export interface FailedRun extends Pick<RunResult, "job" | "outcome" | "failure" | "external"> {
+export interface FailedRun
+  extends Pick<
+    RunResult,
+    "job" | "outcome" | "failure" | "external" | "variation" | "violationAt"
+  > {
   /** Number of events. 0 for external and lost runs, which cannot be shortened. */
   readonly length: number;
   readonly log: string | undefined;
@@ -194,7 +198,7 @@ function countRun(test: TestTally, result: RunResult, log: string | undefined): 
 }
 
 export function failedRun(result: RunResult, log: string | undefined): FailedRun {
-  const { job, outcome, failure, external, events = 0, traceHash } = result;
+  const { job, outcome, failure, external, events = 0, traceHash, variation, violationAt } = result;
   const sources = failure && provenSources(failure);
   return {
     job,
@@ -203,6 +207,8 @@ export function failedRun(result: RunResult, log: string | undefined): FailedRun
     log,
     ...(failure && { failure }),
     ...(external && { external }),
+    ...(variation && { variation }),
+    ...(violationAt && { violationAt }),
     ...(sources && { sources }),
   };
 }
@@ -276,6 +282,8 @@ function merge(test: TestTally, more: TestTally): void {
 
 /** Failures with one cause, over all tests. */
 export interface Cause {
+  /** Differs for all causes of a command, which their texts need not. */
+  readonly key: string;
   readonly text: string;
   readonly count: number;
   /** The number of these failures that started while threads were waiting for a processor. */
@@ -290,7 +298,13 @@ export interface Cause {
 /** Matches the line of a Go test at the start of a cause. */
 const testLine = /^[^\s:]+\.go:\d+(?=: )/;
 
-/** Returns the causes of all failures. The cause with the shortest failed run is first. */
+/** The number of causes that are reduced, and get a block. */
+export const explainedCauses = 5;
+
+/**
+ * Returns the causes of all failures, the most frequent first. Among those that get a block, the
+ * one with the shortest failed run is first: it is the easiest to read, and may lead to the others.
+ */
 export function causesOf({ tests }: Pick<Tally, "tests">): readonly Cause[] {
   // One fault of a Raft makes the same check fail wherever a test calls it. In other packages,
   // equal messages such as "unexpected error" have little in common.
@@ -298,16 +312,20 @@ export function causesOf({ tests }: Pick<Tally, "tests">): readonly Cause[] {
   const groups = new Map<string, Cause["tests"]>();
   for (const tally of tests) {
     for (const found of tally.causes.values()) {
-      const key = isLab ? found.cause.replace(testLine, "") : found.cause;
+      const text = isLab ? found.cause.replace(testLine, "") : found.cause;
+      // Test files of two packages may have one name.
+      const key = text.includes("_test.go:") ? `${tally.test.prefix ?? ""}${text}` : text;
       groups.set(key, [...(groups.get(key) ?? []), { tally, found }]);
     }
   }
-  return [...groups.values()]
-    .map(combined)
-    .toSorted((a, b) => a.shortest.length - b.shortest.length);
+  const causes = [...groups]
+    .map(([key, group]) => combined(key, group))
+    .toSorted((a, b) => b.count - a.count || a.key.localeCompare(b.key, "en"));
+  const explained = causes.splice(0, explainedCauses);
+  return [...explained.toSorted((a, b) => a.shortest.length - b.shortest.length), ...causes];
 }
 
-function combined(all: Cause["tests"]): Cause {
+function combined(key: string, all: Cause["tests"]): Cause {
   const of = (text: string) => all.map(({ found }) => found).filter(({ cause }) => cause === text);
   const [main, ...others] = [...new Set(all.map(({ found }) => found.cause))]
     .map((text) => of(text).reduce(sumOf))
@@ -319,6 +337,7 @@ function combined(all: Cause["tests"]): Cause {
   const rate = ({ tally, found }: Cause["tests"][number]) => found.count / tally.total;
   const { count, underLoad } = others.reduce(sumOf, main!);
   return {
+    key,
     text: main!.cause,
     count,
     underLoad,

@@ -37,6 +37,11 @@ export function exitStatus(
   return shortfalls[0]?.status ?? exitCodes.passed;
 }
 
+/** Reports whether tests or checks are missing, so that a night is no measure for later ones. */
+export function isIncomplete(shortfalls: readonly Shortfall[]): boolean {
+  return shortfalls.some(({ status }) => status === exitCodes.incomplete);
+}
+
 /** Returns what falls short, the lowest exit status first. */
 export function shortfallsOf(tally: Tally, demands: Demands): readonly Shortfall[] {
   const { noEvidence, incomplete } = exitCodes;

@@ -1,47 +1,53 @@
-import { formatDuration } from "../options/durations.ts";
-import { replayOfLog } from "../options/invocation.ts";
-import { explainCauses } from "../reduce/explain-causes.ts";
-import type { Investigations } from "../reduce/investigate.ts";
-import { prove } from "../reduce/prove.ts";
-import { startSearchProgress } from "../report/search-progress.ts";
+import type { Investigation, Investigations, Reduction } from "../reduce/reduction.ts";
+import {
+  type Cause,
+  causesOf,
+  explainedCauses,
+  type FailedRun,
+  failedRun,
+  type Tally,
+} from "../results/tally.ts";
 import type { Command } from "../suites/suite.ts";
 
-/** The defaults of --explain-budget. A Go test needs a process for each run. */
-const builtInBudgetMs = 2000;
-const goBudgetMs = 20_000;
-/** No experiment with a Go test ends within less. */
-const leastGoBudgetMs = 100;
-
-/** Repeats failed runs to explain their causes. */
+/**
+ * Reduces the failures of the causes that get a block. The reduced runs replace those in the tally,
+ * so that `merge` can show them. `onReduced` is called after each cause.
+ */
 export async function explain(
-  { session, tally, backend, saveLog }: Command,
+  { tally, backend, saveLog }: Command,
   cancelSignal: AbortSignal,
+  onReduced: () => void,
 ): Promise<Investigations> {
-  const { options, output, request } = session;
-  const { explainBudget, plan, slowLines } = options;
-  const isReplay = request.comment !== undefined;
-  // A command with --plan or --slow-lines repeats what an earlier one has reduced.
-  const budgetMs = slowLines ? 0 : (explainBudget ?? (plan ? 0 : goBudgetMs));
-  return explainCauses(tally, {
-    executor: backend.executor,
-    budgetMs: isReplay || !backend.canContinue ? 0 : (explainBudget ?? builtInBudgetMs),
-    cancelSignal,
-    saveLog,
-    async prove({ text, shortest: { job, log } }, name) {
-      const { backend: own, test } = backend.partOf?.(job.test) ?? { backend, test: job.test };
-      if (own.experiments === undefined || budgetMs < leastGoBudgetMs) return undefined;
-      const progress = await startSearchProgress(job.test, budgetMs, options, output);
-      const again = log === undefined ? own.replayCommand(test, job.seed) : replayOfLog(log);
-      return prove(own.experiments, {
-        job: { ...job, test },
-        cause: text,
-        budgetMs,
-        cancelSignal,
-        fullName: job.test,
-        withMoreTime: `${again} --explain-budget ${formatDuration(Math.max(6 * budgetMs, 60_000))}`,
-        onProgress: progress.update,
-        saveLog: (result) => saveLog(result, name),
-      }).finally(progress.stop);
-    },
-  });
+  const found = new Map<string, Investigation>();
+  for (const [i, cause] of causesOf(tally).slice(0, explainedCauses).entries()) {
+    if (cancelSignal.aborted) break;
+    const reduction = await backend.reduce!({
+      cause: cause.text,
+      run: cause.shortest,
+      cancelSignal,
+      saveLog: (result) => saveLog(result, i === 0 ? "shortest" : `shortest-${i + 1}`),
+    });
+    if (reduction.type === "recorded") found.set(cause.key, reduction);
+    replaceShortest(tally, cause, runAfter(reduction, cause.shortest));
+    onReduced();
+  }
+  return found;
+}
+
+function runAfter(reduction: Reduction, run: FailedRun): FailedRun {
+  if (reduction.type === "recorded") return failedRun(reduction.failing[0]!, reduction.log);
+  const { failure } = run;
+  if (failure === undefined) return run;
+  if (reduction.type === "unrecorded")
+    return reduction.proof ? { ...run, failure: { ...failure, proof: reduction.proof } } : run;
+  const note = "its seed no longer fails in this way: the code or raft-stress has changed";
+  return { ...run, failure: { ...failure, notes: [...new Set([...(failure.notes ?? []), note])] } };
+}
+
+/** A run with several data races is the shortest of several causes. Only this one gets another. */
+function replaceShortest({ tests }: Tally, { text, shortest: former }: Cause, shortest: FailedRun) {
+  for (const { causes } of tests) {
+    const cause = causes.get(text);
+    if (cause?.shortest === former) cause.shortest = shortest;
+  }
 }

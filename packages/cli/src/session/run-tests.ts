@@ -1,6 +1,6 @@
 import type { NightReport } from "../history/changes.ts";
 import { Plan } from "../plan/plan.ts";
-import type { Investigations } from "../reduce/investigate.ts";
+import type { Investigations } from "../reduce/reduction.ts";
 import { logWriter } from "../report/log-writer.ts";
 import { openReportFiles } from "../report/report-files.ts";
 import { type Reporting, startReporting } from "../report/reporting.ts";
@@ -8,7 +8,7 @@ import { RunRecorder } from "../report/run-recorder.ts";
 import { warningsOfRuns } from "../report/warnings.ts";
 import { directoryNameFor, LogStore } from "../results/log-store.ts";
 import type { EndReason } from "../results/run-result.ts";
-import { exitStatus, type Shortfall, shortfallsOf } from "../runner/conclusion.ts";
+import { exitStatus, isIncomplete, type Shortfall, shortfallsOf } from "../runner/conclusion.ts";
 import type { CurrentRun } from "../runner/executor.ts";
 import { goalOf } from "../runner/goal.ts";
 import { Runner } from "../runner/runner.ts";
@@ -46,18 +46,22 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     interruption.onSignal(() => cancel.abort());
     const isInterrupted = reason === "interrupted";
     const { backend, tally } = command;
-    const explained: Investigations =
-      tally.failed === 0 || !backend.canRecord || isInterrupted
-        ? new Map()
-        : await (await import("./explain.ts")).explain(command, cancel.signal);
-    if (tally.failed > 0 && !isInterrupted) record.write();
+    const shortfalls = shortfallsAfter(command);
+    const { packageDirectory } = suite;
+    let explained: Investigations = new Map();
+    if (tally.failed > 0 && backend.reduce && !isInterrupted) {
+      // The experiments may take minutes, during which the command may be killed.
+      record.write();
+      await reporting.writeDrafts(reason, { shortfalls, packageDirectory });
+      if (options.go !== undefined) await writeReport(command, explained);
+      const { explain } = await import("./explain.ts");
+      explained = await explain(command, cancel.signal, () => record.write());
+    }
     const unreachedCode = isInterrupted ? undefined : await backend.unreachedCode?.();
     // The threads end while the files are written.
     const closed = backend.executor.close();
-    const shortfalls = shortfallsAfter(command);
     const night = isInterrupted ? undefined : await recordNight(command, shortfalls);
     const report = await writeReport(command, explained);
-    const { packageDirectory } = suite;
     const status = interruption.exitCode ?? exitStatus(tally, shortfalls, night);
     const ending = { explained, report, night, unreachedCode, packageDirectory };
     await reporting.finish(reason, { ...ending, shortfalls, status });
@@ -194,7 +198,7 @@ async function recordNight(
   const night = await import("../history/changes.ts");
   const { codeHash: code } = backend.origin;
   const tested = { subject: testedAs, commit, code, seed };
-  return night.recordNight(options.history, tested, tally, shortfalls);
+  return night.recordNight(options.history, tested, tally, isIncomplete(shortfalls));
 }
 
 /** Returns the path of the report; undefined if there is none. */

@@ -24,6 +24,8 @@ export interface SessionRequest {
   readonly directory: string;
   /** For `replay` of an external test, the number of the run; otherwise 0. */
   readonly iteration?: number;
+  /** The path of the log that `replay` repeats. */
+  readonly replayedLog?: string;
   /** Whether Go tests keep the information for a debugger. */
   readonly isDebugged?: boolean;
   /** The names of the tests to run first. */

@@ -2,7 +2,7 @@ import type { CodeBlock, CompiledTests, GoRunner } from "@raft-stress/go";
 import type { UnreachedCode } from "../code-coverage/coverage.ts";
 import type { Plan } from "../plan/plan.ts";
 import type { TestInfo } from "../plan/select.ts";
-import type { Experiments } from "../reduce/experiments.ts";
+import type { ReduceRequest, Reduction } from "../reduce/reduction.ts";
 import type { LogOrigin } from "../results/log-file.ts";
 import type { LogStore } from "../results/log-store.ts";
 import type { RunResult, SaveLog } from "../results/run-result.ts";
@@ -37,12 +37,8 @@ export interface Suite {
 /** Makes the runs of a suite. */
 export interface Backend {
   readonly executor: Executor;
-  /** Whether the executor can record the events of a run. */
-  readonly canRecord: boolean;
-  /** Whether it can continue a run from an event with other random numbers. */
-  readonly canContinue: boolean;
-  /** Only for one Go package on the virtual clock. */
-  readonly experiments?: Experiments;
+  /** Reduces a failure, and records the run to show. Absent if runs do not repeat. */
+  reduce?(request: ReduceRequest): Promise<Reduction>;
   /** The lines in the header of a log that identify the tested code. */
   readonly origin: LogOrigin;
   /** With several Go packages: the backend of a test's package, and the name of the test there. */

@@ -77,8 +77,11 @@ describe.runIf(has("go") && process.platform === "linux")("a proof", { timeout: 
     ["TestInChild", atWill(overtaken)],
     ["TestListens", atWill(`the goroutine from ${placeOf("starts")} starts 2 ms late`)],
     ["TestDeadline", / 20 of 20 runs if the goroutine at flaky_test.go:\d+ is 10 ms late/],
-    ["TestHour", / 20 of 20 runs if the test starts at 23:\S+ UTC, and in 0 of 20 at /],
-    ["TestDice", /needs no switch of goroutines: without any, it fails in \d+ of 20 new runs/],
+    [
+      "TestHour",
+      / 20 of 20 runs if the test starts from 23:00:00.000 to 23:59:59.999 UTC, and in 0 of 20 /,
+    ],
+    ["TestDice", /also fails if no goroutine is ever preempted \(\d+ of 20 new runs\)/],
   ])("is found for %s", async (test, sentence) => {
     expect((await runFlaky([test, "-n", "400", "-x"])).text).toMatch(sentence);
   });

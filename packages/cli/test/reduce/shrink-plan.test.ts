@@ -1,8 +1,8 @@
 // go-plans.test.ts shrinks the plans of real labs. Here the runs are made up, so that a failure is
 // as rare as the test needs it.
 import { expect, it } from "vitest";
-import { Trials } from "../../src/reduce/trials.ts";
-import { shrinkPlan } from "../../src/suites/go/plans/shrink-plan.ts";
+import { shrinkPlan } from "../../src/reduce/shrink-plan.ts";
+import { noRuns, Trials } from "../../src/reduce/trials.ts";
 
 const seed = "0000000000000001";
 const waits = Array.from({ length: 14 }, (_, i) => `crash:0 wait:${i + 1}`).join(" ");
@@ -24,17 +24,18 @@ it("a plan that fails with one seed gets slow lines, and then shrinks", async ()
     },
   });
   await trials.begin();
-  const { variation, proof } = await shrinkPlan(trials, plan, async (run) => ({
-    seed: run.seed,
-    variation: { plan: run.variation.plan, slowLines },
-    proof: {
-      sentence: `fails with ${run.variation.plan}`,
-      lines: [],
-      rate: { failed: 20, runs: 20 },
-    },
+  const rate = { ...noRuns, failed: 20, runs: 20 };
+  const finding = await shrinkPlan(trials, plan, async (run) => ({
+    type: "slowLines",
+    replay: { seeds: [run.seed], variation: { plan: run.variation.plan, slowLines } },
+    lines: [],
+    meanwhile: [],
+    rate,
+    control: { ...rate, failed: 0 },
   }));
-  expect(variation).toEqual({ plan: expect.stringMatching(/^servers:\d crash:1$/), slowLines });
-  expect(proof.sentence).toBe(
-    `the plan has 2 steps instead of 30, and fails with ${variation.plan}`,
-  );
+  expect(finding).toMatchObject({
+    type: "slowLines",
+    replay: { variation: { plan: expect.stringMatching(/^servers:\d crash:1$/), slowLines } },
+    size: { steps: 2, stepsBefore: 30 },
+  });
 });

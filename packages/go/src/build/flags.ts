@@ -54,14 +54,28 @@ export function buildArguments(
   return [...flags].map(([name, value]) => (value === "true" ? `-${name}` : `-${name}=${value}`));
 }
 
-/**
- * Returns the flags without -buildmode=pie. With it, types have other addresses in each process,
- * and a seed would not repeat its run. WebAssembly does not have that mode.
- */
-export function withoutPie(given: Flags, defaults: Flags): Map<string, string> {
+/** The flags that a simulation cannot have, each with the value that turns it off. */
+const unsuitable = [
+  // With it, types have other addresses in each process. WebAssembly does not have that mode.
+  { name: "buildmode", on: "pie", off: "default", why: "a seed would not repeat its run" },
+  { name: "trimpath", on: "true", off: "false", why: "a failure could not be traced to its files" },
+];
+
+export function withoutUnsuitable(given: Flags, defaults: Flags): Map<string, string> {
   const flags = new Map(given);
-  const isPie = (given.get("buildmode") ?? defaults.get("buildmode")) === "pie";
-  return isPie ? flags.set("buildmode", "default") : flags;
+  for (const { name, on, off } of unsuitable)
+    if ((given.get(name) ?? defaults.get(name)) === on) flags.set(name, off);
+  return flags;
+}
+
+/** Returns a sentence for each flag in GOFLAGS that `withoutUnsuitable` leaves out. */
+export function unsuitableIn(defaults: Flags): readonly string[] {
+  return unsuitable
+    .filter(({ name, on }) => defaults.get(name) === on)
+    .map(({ name, on, why }) => {
+      const flag = on === "true" ? `-${name}` : `-${name}=${on}`;
+      return `${flag} in GOFLAGS is left out, because with it ${why}`;
+    });
 }
 
 /** Returns the flags for the options of a compilation. */

@@ -73,7 +73,7 @@ export interface CompiledTests extends Placed, Pick<Target, "engine" | "wasmExec
   readonly simulation: Simulation;
   /** Why they do not run natively, and what helps; undefined if WebAssembly was asked for. */
   readonly whyNotNative: string | undefined;
-  /** The flags in GOFLAGS with which a seed would not repeat its run. */
+  /** A sentence for each flag in GOFLAGS that is left out. */
   readonly ignoredFlags: readonly string[];
   /** The program that starts native runs. */
   readonly launcher?: string;

@@ -34,6 +34,8 @@ interface ProvenLine {
 
 /** What experiments have shown about a failure of a Go test. */
 export interface Proof {
+  /** How they have ended: a case of `Finding` in the command. Absent in results before 1.2. */
+  readonly type?: string;
   /** `fails in 20 of 20 runs if the goroutine at raft.go:534 is 5 ms late, and in 0 of 20 ...` */
   readonly sentence: string;
   /** The lines at which goroutines are late. */
@@ -49,6 +51,8 @@ export interface Proof {
   readonly withGoTest?: string;
   /** Whether --explain-budget has ended the search. */
   readonly isUnfinished?: boolean;
+  /** The command that continues such a search. */
+  readonly goOn?: string;
 }
 
 /** The result of a run. */

@@ -58,10 +58,11 @@ export class NativeRunner extends BaseRunner {
       isRecorded: job.isRecorded ?? false,
       skippedInvariants: job.skippedInvariants ?? this.options.skippedInvariants,
       isTrial: job.isTrial ?? false,
+      violationAt: job.violationAt,
       breakAt: job.breakAt,
       isRace: tests.hasRaceDetector,
     };
-    if (this.#isClosed) return closed(schedule);
+    if (this.#isClosed || job.signal?.aborted) return closed(schedule);
     const { port1, port2 } = new MessageChannel();
     this.#active.add(port1);
     const abort = () => port1.postMessage("closed" satisfies Order);

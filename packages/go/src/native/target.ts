@@ -1,6 +1,6 @@
 import { addedFiles } from "../build/added-files.ts";
 import { commonChanges } from "../build/changes.ts";
-import { buildArguments, type Flags, withoutPie } from "../build/flags.ts";
+import { buildArguments, type Flags, withoutUnsuitable } from "../build/flags.ts";
 import { type GoSettings, NotSupported, replaceableRoot } from "../build/go-tool.ts";
 import { orderChanges } from "../build/orders.ts";
 import { programSources } from "../build/own-programs.ts";
@@ -23,7 +23,7 @@ export function nativeTarget(settings: GoSettings, given: Flags): Target {
   const goRoot = replaceableRoot(settings);
   const environment = { ...settings.variables, GOROOT: goRoot, GOTOOLCHAIN: "local" };
   const isRace = (given.get("race") ?? settings.flags.get("race")) === "true" && settings.hasCgo;
-  const flags = withoutPie(given, settings.flags).set("race", String(isRace));
+  const flags = withoutUnsuitable(given, settings.flags).set("race", String(isRace));
   const changes = [orderChanges, commonChanges, libraryChanges, hidingFromDetector, networkChanges];
   return {
     engine: "native",

@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { runArguments, testNames } from "../arguments.ts";
 import { type FolderPlan, planFolder } from "./run-folder.ts";
 import type { GoJob, GoRun, GoRunnerOptions } from "./runner.ts";
-import { dayMs, type Schedule, scheduleOf, scheduleVariables } from "./schedule.ts";
+import { type Schedule, scheduleOf, scheduleVariables } from "./schedule.ts";
+import { startDateOf } from "./start-time.ts";
 import { fingerprintsOf, inheriting, userVariables, type Variables } from "./variables.ts";
 
 /** How to run a test binary, with the part of its environment that both engines need. */
@@ -60,13 +61,11 @@ export abstract class BaseRunner {
     const { seed, variation } = job;
     const { isLab, startMs } = this.options.tests;
     const schedule = scheduleOf(job, isLab);
-    // Certificates are valid from `startMs` on.
-    const laterMs = ((schedule.startOfDayMs ?? startMs) - (startMs % dayMs) + dayMs) % dayMs;
     const variables = this.#variables;
     const environment = {
       RAFT_STRESS: "1",
       RAFT_STRESS_SEED: seed,
-      RAFT_STRESS_START_MS: String(startMs + laterMs),
+      RAFT_STRESS_START_MS: String(startDateOf(seed, schedule.startOfDayMs, startMs)),
       ...(variation?.plan !== undefined && { RAFT_STRESS_PLAN: variation.plan }),
       RAFT_STRESS_NAMES: this.options.names ?? "",
       ...inheriting(variables),

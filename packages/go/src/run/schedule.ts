@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { testerEndings } from "../build/tester-files.ts";
 import { encodeLines, parseSlowLines } from "./slow-lines.ts";
+import { anyTimeOfDay, timeIn } from "./start-time.ts";
 import { parseKinds, parseTimeOfDay, type ScheduleKind, type Variation } from "./variation.ts";
 
 /** Which goroutine runs next; see runtime/library/runtime/orders.go. */
@@ -24,7 +25,7 @@ export interface Schedule {
    */
   readonly rate: number;
   readonly maxMs: number;
-  /** Milliseconds since midnight in UTC; undefined for the usual start. */
+  /** Milliseconds since midnight in UTC, also of a later day; undefined for the usual start. */
   readonly startOfDayMs?: number | undefined;
   /** Default: in turn. */
   readonly order?: Order;
@@ -42,7 +43,7 @@ export interface Schedule {
 
 const plain: Schedule = { name: "plain", rate: 0, maxMs: 0, hasTicks: true };
 const points: Schedule = { name: "points", rate: 12, maxMs: 3 };
-const stalls: Schedule = { name: "stalls", rate: 1, maxMs: 0 };
+const stalls: Schedule = { name: "stalls", rate: 1, maxMs: 50 };
 const slowLine: Schedule = { name: "slow line", rate: 1, maxMs: 0 };
 const heldReplies: Schedule = { name: "held replies", rate: 8, maxMs: 2000 };
 /** A goroutine that starts 5 ms late, as on a busy machine, misses all that a short test does. */
@@ -106,17 +107,19 @@ interface ScheduledRun {
 
 export function scheduleOf(run: ScheduledRun, isLab: boolean): Schedule {
   const { test, seed, isHarsh, variation = {} } = run;
-  const { schedules = variation.slowLines && "in-turn", startTime } = variation;
+  const { schedules = variation.slowLines && "in-turn", maxStall } = variation;
   const kinds = schedules ? parseKinds(schedules) : undefined;
   const bits = Number.parseInt(seed.slice(-2), 16);
   const random = createHash("sha256").update(seed).digest();
-  const mix = mixOf(kinds, isHarsh, isLab);
+  // Who asks for stalls gets them in a third of the runs of the usual mix.
+  const stallsNow = !kinds && maxStall !== undefined && random[14]! % 3 === 0;
+  const mix = stallsNow ? [stalls] : mixOf(kinds, isHarsh, isLab);
   const chosen: Schedule =
     mix[(kinds ? random.readUInt16LE(12) : (bits % 4) + 4 * (bits >> 7)) % mix.length]!;
   const hasTimes = kinds?.includes("times") ?? !isLab;
   const common = {
     order: chosen.order ?? orders[(bits >> 2) % orders.length]!,
-    startOfDayMs: startTime ? parseTimeOfDay(startTime) : hasTimes ? startOf(random) : undefined,
+    startOfDayMs: startOf(seed, variation, hasTimes ? anyTimeOfDay(random) : undefined),
   };
   if (isLab && timedTests.test(test))
     return {
@@ -126,18 +129,17 @@ export function scheduleOf(run: ScheduledRun, isLab: boolean): Schedule {
     };
   // A short test has a handful of lines, and a lab a hundred.
   const rank = 1 + (random[1]! % (isLab ? 128 : 8 << (random[2]! % 4)));
-  return { ...chosen, ...common, ...(chosen === slowLine && { rate: rank }) };
+  return {
+    ...chosen,
+    ...common,
+    ...(chosen === slowLine && { rate: rank }),
+    ...(chosen === stalls && maxStall && { maxMs: Number.parseInt(maxStall, 10) }),
+  };
 }
 
-export const dayMs = 86_400_000;
-
-/** Returns any time of day, and for one seed in four one shortly before the end of a period. */
-function startOf(random: Buffer): number {
-  const anyMs = random.readUInt32LE(4) % dayMs;
-  const periodMs = [1000, 1000, 1000, 1000, 60_000, 60_000, 3_600_000, dayMs][random[8]! % 32];
-  if (periodMs === undefined) return anyMs;
-  const beforeMs = 1 + (random.readUInt16LE(10) % (2 << (random[9]! % 9)));
-  return anyMs - (anyMs % periodMs) + periodMs - beforeMs;
+function startOf(seed: string, { starts, startTime }: Variation, ownMs: number | undefined) {
+  if (starts !== undefined) return starts === "usual" ? undefined : timeIn(starts, seed);
+  return startTime ? parseTimeOfDay(startTime) : ownMs;
 }
 
 /**

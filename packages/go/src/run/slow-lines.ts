@@ -26,12 +26,14 @@ export interface SlowLine extends Line {
   readonly visit?: number | undefined;
   /** Only at one in so many visits. */
   readonly rarity?: number | undefined;
+  /** A hash of the line's code, by which the command finds the line after an edit. */
+  readonly anchor?: string | undefined;
 }
 
 const pattern = new RegExp(
-  `^(?:(?<phase>${phases.join("|")}):)?(?<file>[^,;=@]+\\.go):(?<line>[1-9]\\d{0,6})` +
+  `^(?:(?<phase>${phases.join("|")}):)?(?<file>[^,;=]+\\.go):(?<line>[1-9]\\d{0,6})` +
     "(?:=(?:0|(?<delay>\\d{1,5}(?:\\.\\d{1,3})?)(?<unit>m?s)))?" +
-    "(?:@(?:1/(?<rarity>[1-9]\\d{0,8})|(?<visit>[1-9]\\d{0,8})))?$",
+    "(?:@(?:1/(?<rarity>[1-9]\\d{0,8})|(?<visit>[1-9]\\d{0,8})))?(?:\\+(?<anchor>[\\da-f]{6}))?$",
 );
 
 /** Returns undefined if the text is not a list of slow lines. */
@@ -43,7 +45,7 @@ export function parseSlowLines(text: string): readonly SlowLine[] | undefined {
 function parseSlowLine(word: string): SlowLine | undefined {
   const found = pattern.exec(word)?.groups;
   if (found === undefined) return undefined;
-  const { phase = "before", file, line, delay = 0, unit, rarity, visit } = found;
+  const { phase = "before", file, line, delay = 0, unit, rarity, visit, anchor } = found;
   return {
     file: file!.replaceAll("\\", "/").replace(/^(?:\.\.?\/)+/, ""),
     line: Number(line),
@@ -51,14 +53,16 @@ function parseSlowLine(word: string): SlowLine | undefined {
     ...(word.includes("=") && { delayMs: Number(delay) * (unit === "s" ? 1000 : 1) }),
     ...(visit && { visit: Number(visit) }),
     ...(rarity && { rarity: Number(rarity) }),
+    ...(anchor && { anchor }),
   };
 }
 
 export function formatSlowLines(lines: readonly SlowLine[]): string {
-  const words = lines.map(({ file, line, phase, delayMs, visit, rarity }) => {
+  const words = lines.map(({ file, line, phase, delayMs, visit, rarity, anchor }) => {
     const delay = delayMs === undefined ? "" : delayMs === 0 ? "=0" : `=${delayMs}ms`;
     const when = visit ? `@${visit}` : rarity ? `@1/${rarity}` : "";
-    return `${phase === "before" ? "" : `${phase}:`}${file}:${line}${delay}${when}`;
+    const start = phase === "before" ? "" : `${phase}:`;
+    return `${start}${file}:${line}${delay}${when}${anchor ? `+${anchor}` : ""}`;
   });
   return words.join(",");
 }

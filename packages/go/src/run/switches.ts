@@ -25,6 +25,7 @@ export interface SwitchedLine extends Line {
 
 /** A line that another goroutine reached during the last switch. */
 export interface GapLine extends Line {
+  readonly visit: number;
   /** Whether it took the lock that the late goroutine had taken last, or was about to take. */
   readonly isSameLock: boolean;
 }
@@ -37,8 +38,8 @@ export interface Switches {
   /** The slow lines that have made a goroutine late. */
   readonly slowed: readonly Line[];
   readonly meanwhile: readonly GapLine[];
-  /** The line that has called the function in which the last switch took place. */
-  readonly caller?: Line | undefined;
+  /** The lines from which the last switch was reached, innermost first. */
+  readonly callers: readonly Line[];
 }
 
 const kinds = { switched: "s", slowed: "l", meanwhile: "m", sharedLock: "k", caller: "c" } as const;
@@ -48,15 +49,17 @@ export class SwitchCollector {
   readonly #lines = new Map<string, SwitchedLine>();
   readonly #slowed: Line[] = [];
   readonly #meanwhile: GapLine[] = [];
-  #caller: Line | undefined;
+  /** By the visit of the slow line. */
+  readonly #callers = new Map<number, Line[]>();
 
   add(report: string): void {
     const [kind, number, visit, ns, isLock, isInBubble, phase, line, ...path] = report.split(",");
     const at = { file: path.join(","), line: Number(line), phase: phases[Number(phase)]! };
     if (kind === kinds.slowed) this.#slowed.push(at);
-    else if (kind === kinds.caller) this.#caller = at;
+    else if (kind === kinds.caller)
+      this.#callers.set(Number(visit), [...(this.#callers.get(Number(visit)) ?? []), at]);
     else if (kind !== kinds.switched)
-      this.#meanwhile.push({ ...at, isSameLock: kind === kinds.sharedLock });
+      this.#meanwhile.push({ ...at, visit: Number(visit), isSameLock: kind === kinds.sharedLock });
     else this.#count = Number(number);
     // A goroutine without any code of the user has no line.
     if (kind !== kinds.switched || at.line === 0) return;
@@ -82,7 +85,7 @@ export class SwitchCollector {
       lines,
       slowed: this.#slowed,
       meanwhile: this.#meanwhile,
-      caller: this.#caller,
+      callers: this.#callers.get(lines[0]?.visit ?? 0) ?? [],
     };
     return { switches };
   }

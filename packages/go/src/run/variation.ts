@@ -13,8 +13,24 @@ export interface Variation {
   readonly slowLines?: string | undefined;
   /** The time of day at which the run starts, in UTC. */
   readonly startTime?: string | undefined;
+  /** The longest stall, such as `200ms`. */
+  readonly maxStall?: string | undefined;
+  /** Only for experiments. It replaces `startTime` and the schedule `times`. */
+  readonly starts?: StartWindow | "usual";
   /** Only for experiments. */
   readonly probe?: Probe;
+}
+
+export const dayMs = 86_400_000;
+
+/** A part of each period, such as the last 2 s of a minute. The seed chooses a time in one. */
+export interface StartWindow {
+  readonly fromMs: number;
+  readonly widthMs: number;
+  /** A day, or a part of one. */
+  readonly periodMs: number;
+  /** Lets the same seed choose again. */
+  readonly variant?: number;
 }
 
 /** The values of --schedules; docs/go-simulation.md describes them. */
@@ -25,14 +41,15 @@ export const scheduleKinds = [
 export type ScheduleKind = (typeof scheduleKinds)[number];
 
 export function parseKinds(text: string): readonly ScheduleKind[] | undefined {
-  const kinds = text.split(",").map((word) => scheduleKinds.find((kind) => kind === word.trim()));
+  const words = text.split(",").map((word) => word.trim().toLowerCase());
+  const kinds = words.map((word) => scheduleKinds.find((kind) => kind === word));
   return kinds.every((kind) => kind !== undefined) ? kinds : undefined;
 }
 
-/** Parses `23:59`, `23:59:58` or `23:59:58.250` into milliseconds since midnight. */
+/** Parses `9:05`, `23:59:58` or `23:59:58.250` into milliseconds since midnight. */
 export function parseTimeOfDay(text: string): number | undefined {
-  if (!/^(?:[01]\d|2[0-3]):[0-5]\d(?::[0-5]\d(?:\.\d{1,3})?)?$/.test(text)) return undefined;
-  return Date.parse(`1970-01-01T${text}Z`);
+  if (!/^(?:[01]?\d|2[0-3]):[0-5]\d(?::[0-5]\d(?:\.\d{1,3})?)?$/.test(text)) return undefined;
+  return Date.parse(`1970-01-01T${text.replace(/^\d:/, "0$&")}Z`);
 }
 
 export function formatTimeOfDay(ms: number): string {

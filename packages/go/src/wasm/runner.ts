@@ -75,6 +75,7 @@ export class WasmRunner extends BaseRunner {
     }, 250);
     const close = () => abort.abort("closed");
     job.signal?.addEventListener("abort", close);
+    if (job.signal?.aborted) close();
     this.#active.add(abort);
     makeOwnFolder(folder, this.folder);
     writeFileSync(outputFile, "");

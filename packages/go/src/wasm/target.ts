@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { addedFiles } from "../build/added-files.ts";
 import { type Changes, changedSources, commonChanges } from "../build/changes.ts";
-import { buildArguments, type Flags, withoutPie } from "../build/flags.ts";
+import { buildArguments, type Flags, withoutUnsuitable } from "../build/flags.ts";
 import { type GoSettings, NotSupported, replaceableRoot } from "../build/go-tool.ts";
 import { orderChanges } from "../build/orders.ts";
 import { programSources } from "../build/own-programs.ts";
@@ -41,7 +41,10 @@ export function wasmTarget(settings: GoSettings, given: Flags): Target {
     wasmExec: readFileSync(wasmExec, "utf8"),
     settings,
     environment: { GOOS: "js", GOARCH: "wasm", GOROOT: goRoot, GOTOOLCHAIN: "local" },
-    flags: buildArguments(withoutPie(given, settings.flags).set("race", "false"), settings.flags),
+    flags: buildArguments(
+      withoutUnsuitable(given, settings.flags).set("race", "false"),
+      settings.flags,
+    ),
     library: async () =>
       new Map([...added, ...(await changedSources(settings, platform, ...changes))]),
     identity: [changes, programSources("patcher"), ...added],

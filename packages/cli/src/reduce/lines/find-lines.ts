@@ -1,190 +1,162 @@
 // Shows by experiment what the schedule has to do with a failure of a Go test.
-import { isTesterFile, type Switches, usualStartMs } from "@raft-stress/go";
+import { isTesterFile, type Switches } from "@raft-stress/go";
 import {
   formatSlowLines,
   formatTimeOfDay,
   type Line,
   type Variation,
 } from "@raft-stress/go/variation";
-import { chanceOfRise } from "../../results/significance.ts";
-import { counted } from "../../terminal/text.ts";
-import { type FailedRun, proofRuns, type Rate, type Reduction, type Trials } from "../trials.ts";
+import { Arm, failsMore } from "../arms.ts";
+import type { Finding } from "../finding.ts";
+import { findTimeOfDay, startOf } from "../time-of-day.ts";
+import { type FailedRun, proofRuns, type Trials } from "../trials.ts";
+import { gapRows } from "./gap.ts";
 import { searchLines } from "./search.ts";
-import { neededSwitches } from "./switches.ts";
-import { type Candidate, goodScore, type Setting, score } from "./tuning.ts";
-import { callerRows, clauseOf, meanwhileRows, rowOf, shortPlace, sleepAdvice } from "./wording.ts";
+import { linesOfOtherRuns, neededSwitches } from "./switches.ts";
+import { type Candidate, goodScore, type Setting, score, slowAt } from "./tuning.ts";
+import { sleepAdvice } from "./wording.ts";
 
-/** The tested package. `root` is the folder of its module. */
-interface Tested {
-  readonly isLab: boolean;
+/** The tested package. */
+export interface Tested extends Pick<Setting, "isLab" | "nameOf"> {
+  /** The folder of its module. */
   readonly root: string;
 }
-
-const inTurn: Variation = { schedules: "in-turn" };
-/** A rate is evidence if chance would put it so far above its control less often than this. */
-const chance = 0.01;
-/** The runs of a proof whose rate is low. */
-const mostProofRuns = 100;
 
 /** `from` is the failed run: that of the job, or one with a smaller plan. */
 export async function findLines(
   trials: Trials,
   tested: Tested,
   from: FailedRun = { seed: trials.job.seed, variation: {} },
-): Promise<Reduction> {
-  const { seed } = from;
+): Promise<Finding> {
   const { plan } = from.variation;
-  const plainly = (sentence: string) => ({ seed, variation: {}, proof: { sentence } });
-  const base = plan === undefined ? await startIfNeeded(trials) : { plan };
-  const failed = { seed, variation: { ...from.variation, ...base } };
-  // The seeds of the proof. No search uses them.
-  const seeds = trials.newSeeds(mostProofRuns);
-  const control = new Arm(trials, { ...base, ...inTurn }, seeds);
+  const start = plan === undefined ? await startOf(trials) : ({ type: "any" } as const);
+  const starts = start.type === "timeOfDay" ? start.starts : "usual";
+  // Both arms have all of this, whatever --schedules and --start-time the user has given.
+  const base: Variation = { ...(plan && { plan }), schedules: "in-turn", starts };
+  const setting = settingOf(trials, tested, base, from);
+  const control = new Arm(trials, base, trials.newProofSeeds());
   trials.stage = "letting goroutines run in turn";
   await control.extend(proofRuns, ({ failed }) => trials.usedShare > (failed > 1 ? 0.05 : 0.2));
-  const withoutSwitch = () => {
-    const { failed: count, runs } = control.rate;
-    const which = count > 0 ? `${count} of ${counted(runs, "new run")}` : "this run";
-    return `needs no switch of goroutines: without any, it fails in ${which}`;
-  };
-  if (control.rate.failed > Math.min(1, control.rate.runs / 2))
-    return (await proveStart(trials, control, seeds)) ?? plainly(withoutSwitch());
+  const isClockSeeded = start.type === "clockSeed";
+  const noPreemption = () =>
+    ({ type: "noPreemption", control: control.asControl, isClockSeeded }) as const;
+  const { failed, runs } = control.asControl;
+  if (failed > Math.min(1, runs / 2)) return (await whyInTurn(control, setting)) ?? noPreemption();
 
-  trials.stage = "finding the last switch that it needs";
-  const switches = await neededSwitches(trials, failed.variation, seed);
-  const { isLab, root } = tested;
-  const isTester = ({ file }: Line) => isLab && isTesterFile(file);
-  const isInModule = ({ file }: Line) => file.startsWith(root.replaceAll("\\", "/"));
-  const isOwn = (line: Line) =>
-    isInModule(line) && !isTester(line) && !/_test\.go$/.test(line.file);
-  const setting = { trials, base, failed, isLab, isTester, virtualMs: trials.first.virtualMs };
-  const best = switches?.count ? await searchLines(switches, setting, isOwn) : undefined;
-  const isShown = (line: Line) =>
-    isTester(line)
-      ? line.file.endsWith("_test.go")
-      : isInModule(line) || best!.lines.some(({ found }) => found.file === line.file);
-  const proven = best && (await proveLines(best, setting, control, seeds, isShown));
+  trials.stage = "finding the last preemption that it needs";
+  const switches = await neededSwitches(trials, from.variation, from.seed);
+  const best = switches?.count ? await searchLines(switches, setting) : undefined;
+  const proven = best && (await proveLines(best, setting, control));
   if (proven) return proven;
-  if (control.rate.failed > 0 || switches?.count === 0) return plainly(withoutSwitch());
-  const isUnfinished = trials.isSearchOver;
-  const sentence = unproven(switches, control.rate, isUnfinished);
-  return { seed, variation: {}, proof: { sentence, isUnfinished } };
+  if (control.asControl.failed > 0 || switches?.count === 0) return noPreemption();
+  const last = switches?.lines.find(({ lastSwitch }) => lastSwitch === switches.count);
+  return { type: "unproven", control: control.rate, last, isUnfinished: trials.isSearchOver };
 }
 
-/** The runs of one variation with the seeds of a proof. */
-class Arm {
-  readonly variation: Variation;
-  rate: Rate = { runs: 0, failed: 0, seeds: [] };
-  readonly #trials: Trials;
-  readonly #seeds: readonly string[];
-
-  constructor(trials: Trials, variation: Variation, seeds: readonly string[]) {
-    this.#trials = trials;
-    this.variation = variation;
-    this.#seeds = seeds;
-  }
-
-  /** Makes runs until there are so many, or enough. */
-  async extend(runs: number, isEnough: (rate: Rate) => boolean = () => false): Promise<void> {
-    const before = this.rate;
-    const sum = (more: Rate) => ({
-      runs: before.runs + more.runs,
-      failed: before.failed + more.failed,
-      seeds: [...before.seeds, ...more.seeds],
-    });
-    const seeds = this.#seeds.slice(before.runs, runs);
-    this.rate = sum(await this.#trials.count(this.variation, seeds, (more) => isEnough(sum(more))));
-  }
-}
-
-function isEvidence({ rate }: Arm, { rate: control }: Arm): boolean {
-  const counts = ({ failed, runs }: Rate) => ({ failed, total: runs });
-  return rate.failed > 0 && chanceOfRise(counts(control), counts(rate)) < chance;
-}
-
-/** Returns the reduction for a condition, such as `the goroutine at raft.go:534 is 5 ms late`. */
-function reductionOf(condition: string, { variation, rate }: Arm, { rate: control }: Arm) {
-  const { failed, runs, seeds } = rate;
-  const sentence =
-    `fails in ${failed} of ${runs} runs if ${condition}, and in ${control.failed} of ` +
-    `${control.runs} otherwise`;
-  const counts = {
-    rate: { failed, runs },
-    control: { failed: control.failed, runs: control.runs },
+function settingOf(trials: Trials, tested: Tested, base: Variation, failed: FailedRun): Setting {
+  const { isLab, root, nameOf } = tested;
+  return {
+    trials,
+    base,
+    failed,
+    isLab,
+    nameOf,
+    virtualMs: trials.first.virtualMs,
+    isTester: ({ file }: Line) => isLab && isTesterFile(file),
+    isInModule: ({ file }: Line) => file.startsWith(root.replaceAll("\\", "/")),
   };
-  return { seed: seeds[0]!, variation, proof: { sentence, ...counts } };
 }
 
-const usualStart = formatTimeOfDay(usualStartMs);
-
-/** Returns the start of the failed run, if that passes with the usual one. */
-async function startIfNeeded(trials: Trials): Promise<Variation> {
-  const { startOfDayMs } = trials.first;
-  if (startOfDayMs === undefined) return {};
-  const isSame = await trials.firstFailing({ startTime: usualStart }, [trials.job.seed]);
-  return isSame ? {} : { startTime: formatTimeOfDay(startOfDayMs) };
-}
-
-async function proveStart(trials: Trials, started: Arm, seeds: readonly string[]) {
-  const { startTime } = started.variation;
-  if (startTime === undefined) return undefined;
-  const control = new Arm(trials, { ...inTurn, startTime: usualStart }, seeds);
-  for (const arm of [started, control]) await arm.extend(proofRuns);
-  if (!isEvidence(started, control)) return undefined;
-  const { proof, ...run } = reductionOf(`the test starts at ${startTime} UTC`, started, control);
-  const sentence = proof.sentence.replace(/otherwise$/, `at ${usualStart.slice(0, 8)}`);
-  return { ...run, proof: { ...proof, sentence } };
+/** Returns the options for runs like those of an arm. They all start on the usual day. */
+function optionsOf({ starts, ...others }: Variation): Variation {
+  const startTime = typeof starts === "object" ? formatTimeOfDay(starts.fromMs) : undefined;
+  return { ...others, startTime, maxStall: undefined };
 }
 
 async function proveLines(
   { lines }: Candidate,
   setting: Setting,
   control: Arm,
-  seeds: readonly string[],
-  isShown: (line: Line) => boolean,
-): Promise<Reduction | undefined> {
-  const { trials, base } = setting;
+): Promise<Finding | undefined> {
+  const { trials } = setting;
   trials.stage = "proving it with new seeds";
-  const slow = new Arm(trials, { ...base, slowLines: formatSlowLines(lines) }, seeds);
-  // In small rounds, so that both have about as many runs when the time ends.
-  for (let runs = 5; runs <= mostProofRuns && !trials.isOver; runs += 5) {
-    for (const arm of [slow, control]) await arm.extend(runs);
-    const isDecided = runs === proofRuns && (slow.rate.failed === 0 || isEvidence(slow, control));
-    if (isDecided || (trials.isSearchOver && isEvidence(slow, control))) break;
-  }
-  if (!isEvidence(slow, control)) return undefined;
-  const start = base.startTime ? [`the test starts at ${base.startTime} UTC`] : [];
-  const condition = new Intl.ListFormat("en-GB").format([...lines.map(clauseOf), ...start]);
-  const { proof, ...run } = reductionOf(condition, slow, control);
+  const slow = control.with({ slowLines: formatSlowLines(lines) });
+  if (!(await failsMore(trials, slow, control))) return undefined;
+  const { rate } = slow;
   trials.stage = "finding out who acts meanwhile";
-  const withGoTest = await adviceFor(lines, setting, slow.rate);
-  const gap = await neededSwitches(trials, run.variation, run.seed);
-  const caller = gap && lines.length === 1 ? callerRows(gap, isShown) : [];
-  const meanwhile = gap ? [...caller, ...meanwhileRows(gap, isShown)] : [];
   return {
-    ...run,
-    proof: { ...proof, lines: lines.map(rowOf), meanwhile, ...(withGoTest && { withGoTest }) },
+    type: "slowLines",
+    lines,
+    rate,
+    control: control.asControl,
+    replay: { variation: optionsOf(slow.variation), seeds: rate.seeds },
+    withGoTest: await adviceFor(lines, setting, rate.failed / rate.runs),
+    meanwhile: await gapRows(lines, setting, rate.seeds[0]!),
   };
 }
 
 /** Says where to put a sleep, if one that is executed every time makes most runs fail. */
-async function adviceFor(lines: Candidate["lines"], setting: Setting, { failed, runs }: Rate) {
+async function adviceFor(lines: Candidate["lines"], setting: Setting, provenShare: number) {
   const [line, other] = lines;
-  if (other || line!.found.isInBubble || Object.keys(setting.base).length > 0) return undefined;
+  const { plan, starts } = setting.base;
+  if (other || line!.found.isInBubble || plan || starts !== "usual") return undefined;
+  // The user cannot edit a dependency.
+  if (!setting.isInModule(line!.found)) return undefined;
   const delayMs = Math.ceil(line!.delayMs || (setting.isLab ? 5 : 1));
   const always = { ...line!, delayMs, visit: undefined, rarity: undefined };
   const isTried = formatSlowLines([always]) === formatSlowLines(lines);
-  const share = isTried ? failed / runs : (await score([always], setting, 3)).score;
+  const share = isTried ? provenShare : (await score([always], setting, 3)).score;
   return share >= goodScore / 2 ? sleepAdvice(always, delayMs) : undefined;
 }
 
-/** Says what is known if no line is proven. */
-function unproven(switches: Switches | undefined, { runs }: Rate, isUnfinished: boolean): string {
-  const last = switches?.lines.find(({ lastSwitch }) => lastSwitch === switches.count);
-  const facts = [
-    ...(runs > 0 ? [`${counted(runs, "run")} without switches of goroutines do not fail so`] : []),
-    ...(last ? [`this one needs a switch at ${shortPlace(last)}`] : []),
-  ];
-  const result = isUnfinished ? "no line is proven yet" : "no slow line makes it fail at will";
-  return facts.length === 0 ? result : `${result}: ${facts.join(", and ")}`;
+/** Explains a failure that occurs in turn by the time of day, or by orders with which it passes. */
+async function whyInTurn(inTurn: Arm, setting: Setting): Promise<Finding | undefined> {
+  const { trials, base, isLab } = setting;
+  const { failed, runs } = inTurn.rate;
+  if (typeof base.starts === "object" && failed > 1)
+    return findTimeOfDay(trials, inTurn, base.starts.fromMs);
+  // A Raft that mostly fails does so for more than one decision of the scheduler.
+  if (isLab || failed <= runs / 2) return undefined;
+  trials.stage = "trying other orders";
+  const others = { ...base, schedules: "plain,points" };
+  const passing = await trials.forPasses(() =>
+    trials.count(
+      others,
+      trials.newSeeds(proofRuns),
+      (rate) => rate.failed > 0 || trials.usedShare > 0.15,
+    ),
+  );
+  const [seed] = passing.seeds;
+  // The runs so far have led here by their failures, so the experiment needs new ones.
+  const failing = new Arm(trials, base, trials.newProofSeeds());
+  const anyOrder = failing.with(others);
+  if (seed === undefined || !(await failsMore(trials, failing, anyOrder))) return undefined;
+  const findingOf = ({ asControl: control }: Arm, lines: Candidate["lines"]): Finding => {
+    const { rate } = failing;
+    const replay = { variation: optionsOf(base), seeds: rate.seeds };
+    return { type: "inTurn", lines, rate, control, replay };
+  };
+  const withoutLine = findingOf(anyOrder, []);
+  const passed = { ...setting, failed: { seed, variation: others } };
+  const best = await trials.forPasses(() => linesToPass(passed));
+  const slow = best && failing.with({ slowLines: formatSlowLines(best.lines) });
+  return slow && (await failsMore(trials, failing, slow))
+    ? findingOf(slow, best.lines)
+    : withoutLine;
+}
+
+const mostStarts = 10;
+
+/** Most often a goroutine has not run yet when its starter goes on, so go statements come first. */
+async function linesToPass(setting: Setting): Promise<Candidate | undefined> {
+  const { trials, base, failed, isInModule } = setting;
+  const switched: Switches["lines"] = await linesOfOtherRuns(trials, base, []);
+  const starts = switched.filter((line) => line.phase === "start" && isInModule(line));
+  for (const start of starts.slice(0, mostStarts)) {
+    const line = { ...slowAt({ ...start, phase: "after" }, setting), delayMs: 0, isGo: true };
+    const candidate = await score([line], setting, 3);
+    if (candidate.score >= goodScore) return candidate;
+  }
+  const switches = await neededSwitches(trials, failed.variation, failed.seed);
+  return switches?.count ? searchLines(switches, setting) : undefined;
 }

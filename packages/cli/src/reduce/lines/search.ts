@@ -9,18 +9,31 @@ const mostLines = 5;
 const recentLines = 4;
 const mostScanned = 60;
 
-/**
- * `switches` are those that the failed run needs. `isOwn` reports whether a line is in the code
- * under test, and neither in a test nor in a dependency.
- */
+/** The seeds that a way to be slow gets before it is given up: in a quick pass, and in a second. */
+const triesOfPasses = [3, 12];
+
+/** `switches` are those that the failed run needs. */
 export async function searchLines(
   switches: Switches,
   setting: Setting,
-  isOwn: (line: SwitchedLine) => boolean,
 ): Promise<Candidate | undefined> {
-  const { trials, base } = setting;
-  const tries = Math.max(3, Math.min(12, Math.floor(trials.runsLeft / 100)));
   let best: Candidate | undefined;
+  for (const tries of triesOfPasses)
+    if ((best?.score ?? 0) < goodScore) best = await searchWith(tries, switches, setting, best);
+  return best;
+}
+
+async function searchWith(
+  tries: number,
+  switches: Switches,
+  setting: Setting,
+  bestBefore: Candidate | undefined,
+): Promise<Candidate | undefined> {
+  const { trials, base, isInModule, isTester } = setting;
+  // In the code under test, and neither in a test nor in a dependency.
+  const isOwn = (line: SwitchedLine) =>
+    isInModule(line) && !isTester(line) && !line.file.endsWith("_test.go");
+  let best = bestBefore;
   // Of two lines that are each enough, the user would sooner change the one in the package.
   const worth = (candidate: Candidate | undefined) =>
     (candidate?.score ?? 0) * (candidate?.lines.every(({ found }) => isOwn(found)) ? 1 : goodScore);
@@ -57,6 +70,7 @@ export async function searchLines(
   if (setting.isLab || (best?.score ?? 0) >= goodScore) return best;
   await scan(others.slice(recentLines));
   // The failed run may have come to its state by a detour, such as the choice of a select.
-  if ((best?.score ?? 0) < goodScore) await scan(await linesOfOtherRuns(trials, base, switches));
+  if ((best?.score ?? 0) < goodScore)
+    await scan(await linesOfOtherRuns(trials, base, switches.lines));
   return best;
 }

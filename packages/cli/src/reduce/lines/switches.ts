@@ -29,7 +29,7 @@ export async function neededSwitches(
   return failsWith({ lastSwitch: enough, isListed: true });
 }
 
-const noSwitches: Switches = { count: 0, lines: [], slowed: [], meanwhile: [] };
+const noSwitches: Switches = { count: 0, lines: [], slowed: [], meanwhile: [], callers: [] };
 
 /**
  * Returns the fewest lines at which the schedule of a failed run must switch. `switches` are those
@@ -51,11 +51,11 @@ export async function neededLines(
 
 const otherRuns = 12;
 
-/** Returns the lines at which new runs switch, except those of the failed run. */
+/** Returns the lines at which new runs switch, except the known ones. */
 export async function linesOfOtherRuns(
   trials: Trials,
   base: Variation,
-  { lines: known }: Switches,
+  known: Switches["lines"],
 ): Promise<Switches["lines"]> {
   const variation = { ...base, schedules: "points,starts", probe: { isListed: true } };
   const lines = [...known];

@@ -1,12 +1,18 @@
 // Finds out how late goroutines must be at some lines, and at which visits, for most runs to fail.
-import { basename } from "node:path";
 import type { SwitchedLine } from "@raft-stress/go";
-import { formatSlowLines, type SlowLine, type Variation } from "@raft-stress/go/variation";
+import {
+  formatSlowLines,
+  type Line,
+  type SlowLine,
+  type Variation,
+} from "@raft-stress/go/variation";
 import type { FailedRun, Trials } from "../trials.ts";
 
 /** A slow line, with the switch of the failed run that has led to it. */
 export interface TunedLine extends SlowLine {
   readonly found: SwitchedLine;
+  /** Whether it is a go statement after which the starter is late. */
+  readonly isGo?: boolean;
 }
 
 export interface Candidate {
@@ -27,21 +33,23 @@ export interface Setting {
   /** The virtual time of the failed run. */
   readonly virtualMs: number;
   /** Reports whether a line is in a lab's tester, where a delay would slow down the network. */
-  isTester(line: SwitchedLine): boolean;
+  isTester(line: Line): boolean;
+  isInModule(line: Line): boolean;
+  /** Returns how --slow-lines names the line, and no other. */
+  nameOf(line: Line): Pick<SlowLine, "file" | "anchor">;
+}
+
+export function slowAt<Found extends Line>(found: Found, { nameOf }: Setting) {
+  return { ...nameOf(found), line: found.line, phase: found.phase, found };
 }
 
 const roundMs = [1, 2, 3, 5, 10, 20, 30, 50, 100, 200, 500, 1000, 2000];
 
 /** Returns the ways to make a line slow, the simplest first. */
-function waysFor(found: SwitchedLine, { isLab, virtualMs, isTester }: Setting): TunedLine[] {
-  const { line, phase, visit, longestMs } = found;
-  const way = (how: Partial<SlowLine>) => ({
-    file: basename(found.file),
-    line,
-    phase,
-    found,
-    ...how,
-  });
+function waysFor(found: SwitchedLine, setting: Setting): TunedLine[] {
+  const { isLab, virtualMs, isTester } = setting;
+  const { phase, visit, longestMs } = found;
+  const way = (how: Partial<SlowLine>) => ({ ...slowAt(found, setting), ...how });
   const yields = [{}, { visit }, { rarity: 2 }].map((when) => way({ delayMs: 0, ...when }));
   if (found.isInBubble) return [...yields, way({})];
   if (isTester(found)) return yields;

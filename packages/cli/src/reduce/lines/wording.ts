@@ -1,16 +1,15 @@
 // Says in words at which lines goroutines are late.
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
-import type { Switches } from "@raft-stress/go";
 import type { Proof } from "@raft-stress/go/diagnose";
 import type { Line, SlowLine } from "@raft-stress/go/variation";
 import { shownPath } from "@raft-stress/harness/results";
 import type { TunedLine } from "./tuning.ts";
 
-type Row = NonNullable<Proof["lines"]>[number];
+export type Row = NonNullable<Proof["lines"]>[number];
 
 export const shortPlace = ({ file, line }: Line) => `${basename(file)}:${line}`;
-const placeOf = ({ file, line }: Line) => `${shownPath(file)}:${line}`;
+export const placeOf = ({ file, line }: Line) => `${shownPath(file)}:${line}`;
 
 function linesUpTo({ file, line }: Line): readonly string[] {
   try {
@@ -38,8 +37,9 @@ function late({ delayMs }: SlowLine): string {
 }
 
 /** Returns a clause such as `the goroutine at raft.go:534 is 5 ms late`. */
-export function clauseOf(slow: SlowLine): string {
-  const place = shortPlace(slow);
+export function clauseOf(slow: TunedLine): string {
+  const place = `${slow.file}:${slow.line}`;
+  if (slow.isGo) return `the goroutine from ${place} runs before its starter goes on`;
   const clause = {
     before: `the goroutine at ${place} is ${late(slow)}`,
     after: `the goroutine is ${late(slow)} after ${place}`,
@@ -59,30 +59,9 @@ export function rowOf(slow: TunedLine): Row {
   return { place: placeOf(slow.found), text };
 }
 
-/** Returns the line from which the late goroutine came, if the user knows it. */
-export function callerRows({ caller }: Switches, isShown: (line: Line) => boolean): readonly Row[] {
-  if (!caller || !isShown(caller) || sourceOf(caller) === "") return [];
-  return [{ place: placeOf(caller), text: `called by: ${actAt(caller)}` }];
-}
-
-const mostMeanwhile = 3;
-
-/**
- * Returns what other goroutines did during a switch: where they took the same lock, or else their
- * last lines.
- */
-export function meanwhileRows(
-  { meanwhile }: Switches,
-  isShown: (line: Line) => boolean,
-): readonly Row[] {
-  const all = meanwhile.filter((line) => isShown(line) && sourceOf(line) !== "");
-  const sharing = all.filter(({ isSameLock }) => isSameLock);
-  // An unlock or the end of a wait says less than what the goroutine did next.
-  const acts = all.filter(({ phase }) => phase !== "after");
-  const chosen = [sharing, acts, all].find(({ length }) => length > 0) ?? [];
-  const lines = [...new Map(chosen.map((line) => [placeOf(line), line])).values()];
-  const shown = chosen === sharing ? lines.slice(0, mostMeanwhile) : lines.slice(-mostMeanwhile);
-  return shown.map((line) => ({ place: placeOf(line), text: `meanwhile: ${actAt(line)}` }));
+/** Returns a row such as `meanwhile: left takes s.mu`. */
+export function actRow(role: string, line: Line): Row {
+  return { place: placeOf(line), text: `${role}: ${actAt(line)}` };
 }
 
 const longestAct = 44;

@@ -101,16 +101,22 @@ function goHint(
   return hasGo ? "this directory has Go code: raft-stress --go runs its tests" : undefined;
 }
 
+/** The default of --explain-budget. */
+const usualBudgetMs = 2000;
+
 function backend(
   executor: Executor,
   setup: WorkerSetup,
-  { options, settings, tests }: Session,
+  { options, settings, tests, request }: Session,
 ): Backend {
+  const isReplay = request.comment !== undefined;
+  const budgetMs = isReplay ? 0 : (options.explainBudget ?? usualBudgetMs);
+  const reduce: Backend["reduce"] = async (failure) =>
+    (await import("../../reduce/investigate.ts")).reduceBuiltIn(executor, failure, budgetMs);
   const replayCommand = replayCommandFor(options);
   return {
     executor,
-    canRecord: settings.clock === "virtual",
-    canContinue: settings.clock === "virtual",
+    ...(settings.clock === "virtual" && { reduce }),
     origin: { raft: options.raft ?? "built-in", kv: options.kv, codeHash: codeHash(setup) },
     replayCommand: (test, seed) => replayCommand(wordFor(test, tests), seed),
   };

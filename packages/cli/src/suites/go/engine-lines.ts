@@ -7,9 +7,7 @@ export function engineLines(
   { engine, whyNotNative, hasRaceDetector, ignoredFlags }: CompiledTests,
   { race }: Pick<Options, "race">,
 ): readonly string[] {
-  const lines = ignoredFlags.map(
-    (flag) => `${flag} in GOFLAGS is left out, because with it a seed would not repeat its run`,
-  );
+  const lines = [...ignoredFlags];
   if (whyNotNative !== undefined)
     lines.push(
       "the tests run as WebAssembly, which is slower, has no race detector and no debugger, and " +

@@ -1,22 +1,10 @@
 import { explainFailure } from "@raft-stress/go/explain";
-import type { Variation } from "@raft-stress/go/variation";
 import type { Job } from "@raft-stress/harness";
 import { invariants } from "@raft-stress/harness/results";
+import type { Recording } from "../../reduce/experiments.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import { PassedRuns } from "./passed-runs.ts";
-import {
-  discard,
-  type How,
-  isVoid,
-  type Judged,
-  outputOf,
-  type VirtualRuns,
-} from "./virtual-runs.ts";
-
-interface Repeated {
-  readonly result: RunResult;
-  readonly entries?: RunResult["entries"] | undefined;
-}
+import { discard, isVoid, type Judged, outputOf, type VirtualRuns } from "./virtual-runs.ts";
 
 /** Few failed runs that took longer than this are repeated, in processor milliseconds. */
 const longRunMs = 5000;
@@ -43,40 +31,42 @@ export class ExplainedRuns {
   async checked(first: Judged): Promise<RunResult | undefined> {
     const isRace = first.result.failure?.kind === "race";
     const isWorthIt = this.#checksDeterminism || (!isRace && this.#isWorthRepeating(first));
-    return isWorthIt ? (await this.#repeated(first, {}))?.result : this.#explained(first, first);
+    return isWorthIt ? this.#repeated(first) : this.#explained(first, first);
   }
 
   /**
    * Makes a run for a report, with the messages between its servers. Returns undefined if it was
    * stopped. The caller must `discard` it.
    */
-  async recorded(job: Job, variation: Variation): Promise<Judged | undefined> {
-    const first = await this.#runs.fairly(job, { variation });
-    const repeated = isVoid(first) ? undefined : await this.#repeated(first, { variation });
-    if (repeated === undefined) return void discard(first);
-    const { entries = [], result } = repeated;
+  async recorded(job: Job, { isRace, ...how }: Recording): Promise<Judged | undefined> {
+    const judged = await this.#runs.fairly(job, { ...how, isRecorded: !isRace });
+    if (isVoid(judged)) return void discard(judged);
+    // Notes change what the race detector remembers, and so which races it reports.
+    if (!isRace && judged.result.failure?.kind === "race") {
+      discard(judged);
+      return this.recorded(job, { ...how, isRace: true });
+    }
+    const result = await this.#explained(judged, judged);
+    const { entries = [] } = judged.run;
     const servers = 1 + entries.reduce((highest, { server }) => Math.max(highest, server), -1);
     const { failure } = result;
     const noted = failure?.kind === "violation" && {
       ...failure,
-      notes: [...(failure.notes ?? []), await this.#ownVerdict(job, variation, failure.property)],
+      notes: [...(failure.notes ?? []), await this.#ownVerdict(job, how, failure.property)],
     };
-    return { ...first, result: { ...result, ...(noted && { failure: noted }), entries, servers } };
+    return { ...judged, result: { ...result, ...(noted && { failure: noted }), entries, servers } };
   }
 
-  async #repeated(first: Judged, how: How): Promise<Repeated | undefined> {
+  async #repeated(first: Judged): Promise<RunResult | undefined> {
     const { run, result } = first;
-    const by = async (other: Judged) => ({
-      result: await this.#explained(first, other),
-      entries: other.run.entries,
-    });
+    const by = (other: Judged) => this.#explained(first, other);
     // A run that was stopped in real time cannot be compared, and memory depends on threads.
     const { kind } = result.failure ?? {};
     if (run.traceHash === undefined || run.stopped !== undefined || kind === "memory")
       return by(first);
-    // Notes change what the race detector remembers, and so which races it reports.
     const machine = result.onFastMachine ? "fast" : undefined;
-    const repetition = { ...how, machine, isRecorded: kind !== "race" } as const;
+    const { violationAt } = run;
+    const repetition = { machine, violationAt, isRecorded: kind !== "race" } as const;
     const again = await this.#runs.briefly(result.job, repetition, (judged) => judged);
     if (again.run.stopped === "closed") return undefined;
     if (again.run.traceHash === run.traceHash) return by(again);
@@ -88,10 +78,10 @@ export class ExplainedRuns {
     const reason =
       `${cause}: trace hash ${run.traceHash} after ${run.wakeUps} events, then ` +
       `${again.run.traceHash} after ${again.run.wakeUps}`;
-    const own = (await by(first)).result.failure;
+    const own = (await by(first)).failure;
     const failure =
       own === undefined ? { cause, reason } : { ...own, notes: [...(own.notes ?? []), reason] };
-    return { result: { ...result, outcome: "nondeterministic", failure } };
+    return { ...result, outcome: "nondeterministic", failure };
   }
 
   /** `noted` is the same run as `first`, with notes if it could be repeated. */
@@ -117,8 +107,9 @@ export class ExplainedRuns {
   }
 
   /** Says how a run ends if its violation does not stop it: a grader sees only that. */
-  async #ownVerdict(job: Job, variation: Variation, violated?: string): Promise<string> {
+  async #ownVerdict(job: Job, how: Omit<Recording, "isRace">, violated?: string): Promise<string> {
     const skippedInvariants = Object.values(invariants).map(({ name }) => name);
+    const { variation } = how;
     const signal = AbortSignal.timeout(ownVerdictMs);
     const judged = await this.#runs.fairly(job, { skippedInvariants, variation, signal });
     discard(judged);

@@ -52,7 +52,7 @@ export function selectGoTests(
   const catalogue = goTests(all.map(({ name }) => name)).flatMap((test, i) => {
     const { prefix, name } = all[i]!;
     if (!isSelected(name)) return [];
-    return prefix === "" ? test : { ...test, name: prefix + name, alias: name };
+    return prefix === "" ? test : { ...test, prefix, name: prefix + name, alias: name };
   });
   if (catalogue.length === 0 && all.length > 0)
     throw new UserError(`-run and -skip leave no test to run: ${testArgs}`, exitCodes.noTest);

@@ -15,6 +15,7 @@ import { prepareProcesses, processSuite } from "../process/process-suite.ts";
 import { Scratch } from "../process/run-folder.ts";
 import type { OpenRequest } from "../request.ts";
 import type { Suite } from "../suite.ts";
+import { followAnchors } from "./anchors.ts";
 import { engineLines, oldProgramsLine, realTimeLine } from "./engine-lines.ts";
 import { withCoverage } from "./go-coverage.ts";
 import {
@@ -50,8 +51,8 @@ async function openPackages(request: OpenRequest, given: string): Promise<Suite>
   const settings = await goSettings(first.directory).catch((error) => {
     throw error instanceof CannotCompile ? unusable(whyNoGo(error)) : error;
   });
-  const withFlags = withGoFlags(request, settings);
   const directories = packages.map(({ directory }) => directory);
+  const withFlags = withMovedLines(withGoFlags(request, settings), directories);
   const chosen = await chosenBy(withFlags.options.testArgs, directories, settings);
   const opened = { ...withFlags, args: chosen.args };
   const select: Select = (names) => {
@@ -78,6 +79,14 @@ function withGoFlags(opened: OpenRequest, settings: GoSettings): OpenRequest {
   const given = splitFlags(opened.options.testArgs ?? "");
   const testArgs = joinFlags([...args.filter((each) => !given.includes(each)), ...given]);
   return { ...opened, options: { ...opened.options, testArgs: testArgs || undefined } };
+}
+
+function withMovedLines(opened: OpenRequest, directories: readonly string[]): OpenRequest {
+  const { options, warn } = opened;
+  if (options.slowLines === undefined) return opened;
+  const sources = () => [...new Set(directories.flatMap(sourcesOfModule))];
+  const slowLines = followAnchors(options.slowLines, sources, warn);
+  return { ...opened, options: { ...options, slowLines } };
 }
 
 /** As with `go test`, a package that cannot be tested does not stop the others. */
@@ -153,6 +162,7 @@ async function openPackage(
     go,
     directory,
     scratch,
+    sources: own.sources,
     select,
     notify,
     announce,

@@ -3,6 +3,11 @@ import { formatSlowLines, isLine, parseSlowLines } from "@raft-stress/go/variati
 import { sourceOf } from "../../reduce/lines/wording.ts";
 import type { Fact } from "../../results/facts.ts";
 
+/** Only native runs know their idle time, and measure processor time. */
+function isBusy({ exitCode, cpuMs, virtualMs = 0, idleMs }: GoRun): boolean {
+  return exitCode === 0 && idleMs !== undefined && cpuMs > Math.max(500, 3 * virtualMs);
+}
+
 /** Returns what a run on the virtual clock has shown besides its outcome. */
 export function factsOf(run: GoRun, slowLines = ""): readonly Fact[] {
   const { gaps = [], fault, switches, isUndetected } = run;
@@ -20,6 +25,11 @@ export function factsOf(run: GoRun, slowLines = ""): readonly Fact[] {
     facts.push({ kind: "omission", key, text: `${key}: ${error} ${place}` });
   }
   if (isUndetected) facts.push({ kind: "undetected", text: "" });
+  if (isBusy(run)) {
+    const [cpu, virtual] = [run.cpuMs, run.virtualMs!].map((ms) => (ms / 1000).toFixed(1));
+    const text = `${cpu} s of processor time for ${virtual} s of virtual time`;
+    facts.push({ kind: "busy", key: "", text, rank: -run.cpuMs });
+  }
   for (const given of parseSlowLines(slowLines) ?? []) {
     const found = switches?.slowed.find((line) => isLine(line, given));
     if (found) facts.push({ kind: "slowed", key: formatSlowLines([given]), text: sourceOf(found) });

@@ -38,8 +38,21 @@ function joinBackends(backends: ReadonlyMap<string, Backend>): Backend {
   const hashes = JSON.stringify(all.map(({ origin }) => origin.codeHash));
   return {
     executor: joinExecutors(backends, partOf),
-    canRecord: all.some(({ canRecord }) => canRecord),
-    canContinue: false,
+    async reduce(request) {
+      const { run, saveLog } = request;
+      const { backend, test } = partOf(run.job.test);
+      const inCommand = (result: RunResult) => ({
+        ...result,
+        job: named(result.job, run.job.test),
+      });
+      const reduction = await backend.reduce?.({
+        ...request,
+        run: { ...run, job: named(run.job, test) },
+        saveLog: (result) => saveLog(inCommand(result)),
+      });
+      if (reduction?.type !== "recorded") return reduction ?? { type: "unrecorded" };
+      return { ...reduction, failing: reduction.failing.map(inCommand) };
+    },
     origin: {
       raft: undefined,
       codeHash: createHash("sha256").update(hashes).digest("hex").slice(0, 16),
@@ -53,11 +66,13 @@ function joinBackends(backends: ReadonlyMap<string, Backend>): Backend {
   };
 }
 
+const named = (job: Job, test: string) => ({ ...job, test });
+
 function withPackage(fact: Fact, prefix: string): Fact {
   const { kind, text, key, test } = fact;
-  const named = { ...fact, ...(test !== undefined && { test: prefix + test }) };
-  if (kind !== "warning") return named;
-  return { ...named, text: `${prefix.slice(0, -1)}: ${text}`, key: prefix + (key ?? text) };
+  const own = { ...fact, ...(test !== undefined && { test: prefix + test }) };
+  if (kind !== "warning") return own;
+  return { ...own, text: `${prefix.slice(0, -1)}: ${text}`, key: prefix + (key ?? text) };
 }
 
 function joinExecutors(
@@ -65,21 +80,19 @@ function joinExecutors(
   partOf: NonNullable<Backend["partOf"]>,
 ): Executor {
   const all = [...backends].map(([prefix, { executor }]) => ({ prefix, executor }));
-  const named = (job: Job, test: string) => ({ ...job, test });
   return {
     capacity: all[0]!.executor.capacity,
     batchSize: oneRun,
-    async run({ jobs, settings = {} }, onResults) {
+    async run({ jobs }, onResults) {
       for (const [position, job] of jobs.entries()) {
         const { backend, test } = partOf(job.test);
-        if (settings.record && !backend.canRecord) continue;
         const prefix = job.test.slice(0, -test.length);
         const inCommand = (result: RunResult) => ({
           ...result,
           job,
           ...(result.facts && { facts: result.facts.map((fact) => withPackage(fact, prefix)) }),
         });
-        const end = await backend.executor.run({ jobs: [named(job, test)], settings }, (results) =>
+        const end = await backend.executor.run({ jobs: [named(job, test)] }, (results) =>
           onResults(results.map(([, result]) => [position, inCommand(result)])),
         );
         if (end.type !== "done") return end;

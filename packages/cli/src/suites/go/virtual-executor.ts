@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { howFar, isUnfinished, whereStopped } from "@raft-stress/go/diagnose";
 import type { Variation } from "@raft-stress/go/variation";
 import type { Job } from "@raft-stress/harness";
+import type { Recording } from "../../reduce/experiments.ts";
 import type { Trial } from "../../reduce/trials.ts";
 import type { Fact } from "../../results/facts.ts";
 import type { RunResult } from "../../results/run-result.ts";
@@ -65,14 +66,11 @@ export class VirtualExecutor implements Executor {
     return this.#runBatch(batch, onResults).catch(endForSystemError);
   }
 
-  async #runBatch({ jobs, settings }: Batch, onResults: OnResults): Promise<BatchEnd> {
+  async #runBatch({ jobs }: Batch, onResults: OnResults): Promise<BatchEnd> {
     const { realTime } = this.#parts;
     for (const [position, job] of jobs.entries()) {
       const onResult = (result: RunResult) => onResults([[position, result]]);
-      if (settings?.record) {
-        // In real time, runs are not recorded.
-        if (!realTime.has(job.test)) await this.show(job, {}, onResult);
-      } else if (realTime.has(job.test) || !(await this.#runJob(job, onResult))) {
+      if (realTime.has(job.test) || !(await this.#runJob(job, onResult))) {
         const end = await realTime.run(job, onResult);
         if (end.type !== "done") return end;
       }
@@ -119,25 +117,26 @@ export class VirtualExecutor implements Executor {
 
   /** Makes a run only for its cause; see `Experiments`. */
   try(job: Job, variation: Variation, signal: AbortSignal): Promise<Trial | undefined> {
-    // The runs of the command are over. One that is stopped would be explained by its middle.
+    // Cancel the timer of --for: it would cut a trial short.
     this.#cancelStop?.();
     return this.runs.briefly(job, { variation, signal, isTrial: true }, (judged) => {
-      const { switches, schedule, virtualMs = 0 } = judged.run;
+      const { switches, schedule, virtualMs = 0, fingerprints } = judged.run;
       const { failure } = judged.result;
       const causes = failure ? [failure, ...(failure.further ?? [])].map(({ cause }) => cause) : [];
       const { startOfDayMs } = schedule;
       const taken = judged.run.planRun?.steps;
-      return isVoid(judged) ? undefined : { causes, switches, virtualMs, startOfDayMs, taken };
+      const trial = { causes, switches, virtualMs, startOfDayMs, taken, fingerprints };
+      return isVoid(judged) ? undefined : trial;
     });
   }
 
   /** Makes a run with its explanation and its files; see `Experiments`. */
-  async show(job: Job, variation: Variation, onResult: OnResult): Promise<void> {
+  async record(job: Job, how: Recording, onResult: OnResult): Promise<void> {
     this.#cancelStop?.();
-    const judged = await this.#explained.recorded(job, variation);
+    const judged = await this.#explained.recorded(job, how);
     if (judged === undefined) return;
     try {
-      this.runs.withFiles(judged, { ...judged.result, variation }, onResult);
+      this.runs.withFiles(judged, judged.result, onResult);
     } finally {
       discard(judged);
     }

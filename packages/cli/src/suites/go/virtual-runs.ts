@@ -108,8 +108,7 @@ export class VirtualRuns {
   }
 
   /**
-   * At another speed a run is another run, which passes if the fault is a rare one. But what fails
-   * for slowness fails with any seed on a machine that is slower still.
+   * A pass on the fast machine may be luck, so check that other seeds fail on a slow one.
    */
   async #failsWhenSlow(job: Job, how: How, cause: string | undefined): Promise<boolean> {
     const variation = {
@@ -118,7 +117,8 @@ export class VirtualRuns {
       schedules: "in-turn",
       slowLines: undefined,
     };
-    const slow = { ...how, variation, machine: "slow", isTrial: true, isRecorded: false } as const;
+    const { signal, skippedInvariants } = how;
+    const slow = { signal, skippedInvariants, variation, machine: "slow", isTrial: true } as const;
     for (const iteration of [1, 2]) {
       const seed = formatSeed(runSeed(parseSeed(job.seed)!, "on the slow machine", iteration));
       const { failure } = await this.briefly({ ...job, seed }, slow, ({ result }) => result);
@@ -151,6 +151,7 @@ export class VirtualRuns {
       ...(run.checkCounts?.length && { checkCounts: run.checkCounts }),
       ...(run.isUndetected && { isUndetected: true }),
       facts: factsOf(run, this.#options.slowLines),
+      ...(run.violationAt !== undefined && { violationAt: run.violationAt }),
       schedule: run.schedule.name,
       fingerprints: run.fingerprints,
       reachedBlocks: run.reachedBlocks,

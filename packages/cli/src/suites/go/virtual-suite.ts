@@ -9,20 +9,19 @@ import {
   NeedsRealTime,
   whyNotCompiled,
 } from "@raft-stress/go";
-import { parseKinds } from "@raft-stress/go/variation";
 import { shownPath } from "@raft-stress/harness/results";
 import { externalReplayFor } from "../../options/invocation.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
 import { type Options, variationOf } from "../../options/table.ts";
 import type { TestInfo } from "../../plan/select.ts";
-import { findLines } from "../../reduce/lines/find-lines.ts";
+import type { Experiments } from "../../reduce/experiments.ts";
 import type { Fact } from "../../results/facts.ts";
 import type { Scratch } from "../process/run-folder.ts";
-import type { OpenRequest } from "../request.ts";
+import type { OpenRequest, Session } from "../request.ts";
 import type { Backend, Suite } from "../suite.ts";
+import { lineNamer } from "./anchors.ts";
 import { builtAnew, showingProgress } from "./go-package.ts";
 import { namesPlans, selectWithPlans } from "./plans/select-plans.ts";
-import { shrinkPlan } from "./plans/shrink-plan.ts";
 import { RealTimeTests } from "./real-time-tests.ts";
 import { VirtualExecutor } from "./virtual-executor.ts";
 
@@ -34,6 +33,8 @@ interface VirtualPackage {
   readonly scratch: Scratch;
   /** For the test binary. */
   readonly args: readonly string[];
+  /** Returns the Go files of its module. */
+  sources(): readonly string[];
   select(names: readonly string[]): readonly TestInfo[];
   /** Prints and records a warning. */
   notify(line: string): void;
@@ -76,8 +77,7 @@ export async function openVirtual(
     const compiling = compileTests(request);
     const tests = await showingProgress(compiling, directory, announce);
     for (const gap of gapsInHooks(tests.hooks)) notify(gapLine(gap));
-    if (!tests.isLab && parseKinds(options.schedules ?? "")?.some((kind) => /replies/.test(kind)))
-      notify("--schedules: no reply is delayed, as that needs labrpc");
+    for (const line of uselessSchedules(options, tests.isLab)) notify(line);
     const timeoutMs = options.timeout ?? (tests.isLab ? labTimeoutMs : runTimeoutMs(options));
     const runner = new GoRunner({
       tests,
@@ -119,7 +119,7 @@ export async function openVirtual(
           for (const name of names)
             if (started[0].tests.some((test) => test.name.includes(name)))
               realTime.add(name, "may start programs");
-        return backend(options, tested, { runner, realTime, pending, tests });
+        return backend({ ...started[0], options }, tested, { runner, realTime, pending, tests });
       },
       async close() {
         await Promise.all([runner.close(), realTime?.close()]);
@@ -133,6 +133,18 @@ export async function openVirtual(
   }
 }
 
+function uselessSchedules({ schedules, slowLines, maxStall }: Options, isLab: boolean) {
+  const kinds = schedules ?? (slowLines && "in-turn");
+  return [
+    !isLab &&
+      kinds?.includes("replies") &&
+      "--schedules: no reply is delayed, as that needs labrpc",
+    maxStall &&
+      kinds?.includes("stalls") === false &&
+      "--max-stall: these schedules have no stalls",
+  ].filter((line) => typeof line === "string");
+}
+
 interface Runs {
   readonly runner: GoRunner;
   readonly realTime: RealTimeTests;
@@ -141,49 +153,40 @@ interface Runs {
 }
 
 function backend(
-  options: Options,
-  { go, directory, scratch }: VirtualPackage,
+  session: Session,
+  { go, directory, scratch, sources }: VirtualPackage,
   { runner, realTime, pending, tests }: Runs,
 ): Backend {
-  const { tags, testArgs, goNames, race } = options;
+  const { options } = session;
+  const { tags, testArgs, goNames, race, timeout: timeoutMs } = options;
   const coverage = options.coverage || undefined;
   const { codeHash, simulation, plans } = tests;
   // The command then repeats the run of a Mac on Linux, too.
   const engine = tests.engine === "wasm" ? "wasm" : "auto";
   const parts = { directory, runner, realTime, scratch, options, plans, pending };
   const executor = new VirtualExecutor(parts);
+  const given = { tags, testArgs, goNames, race, coverage, timeoutMs, ...variationOf(options) };
+  const experiments: Experiments = {
+    capacity: executor.capacity,
+    isLab: tests.isLab,
+    root: tests.root,
+    nameOf: lineNamer(sources),
+    identity: JSON.stringify([codeHash, simulation, given, options.skipInvariants]),
+    try: (...trial) => executor.try(...trial),
+    record: (...shown) => executor.record(...shown),
+    planOf: (job) => executor.runs.planOf(job),
+    command({ test, seed }, variation, runs) {
+      const all = { ...options, ...variation, go, engine } as const;
+      // With --slow-lines, that is the default.
+      const schedules = all.slowLines && all.schedules === "in-turn" ? undefined : all.schedules;
+      return externalReplayFor({ ...all, schedules }, runs)(test, seed);
+    },
+  };
   return {
     executor,
-    canRecord: true,
-    canContinue: false,
-    experiments: {
-      capacity: executor.capacity,
-      try: (...trial) => executor.try(...trial),
-      show: (...shown) => executor.show(...shown),
-      reduce(trials) {
-        const plan = executor.runs.planOf(trials.job);
-        return plan === undefined
-          ? findLines(trials, tests)
-          : shrinkPlan(trials, plan, (from) => findLines(trials, tests, from));
-      },
-      command: ({ test, seed }, variation, runs) =>
-        externalReplayFor({ ...options, ...variation, go, engine }, runs)(test, seed),
-    },
-    origin: {
-      raft: undefined,
-      codeHash,
-      simulation,
-      external: {
-        go,
-        tags,
-        testArgs,
-        goNames,
-        race,
-        coverage,
-        timeoutMs: options.timeout,
-        ...variationOf(options),
-      },
-    },
+    reduce: async (request) =>
+      (await import("./reduce-go.ts")).reduceGo(experiments, request, session),
+    origin: { raft: undefined, codeHash, simulation, external: { go, ...given } },
     replayCommand: externalReplayFor({ ...options, go, engine }),
     saved: (...saved) => realTime.saved(...saved),
   };

@@ -58,8 +58,6 @@ function backend(options: Options, { origin, keep }: Target, executor: ExternalE
   let kept = false;
   return {
     executor,
-    canRecord: false,
-    canContinue: false,
     origin: { raft: undefined, external: { ...origin, timeoutMs: options.timeout } },
     replayCommand: externalReplayFor({
       ...options,

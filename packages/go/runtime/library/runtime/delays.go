@@ -29,14 +29,16 @@ const (
 	raftStressNoDelay = -1
 	// Delays may exceed their share of the time by so many units.
 	raftStressBurstUnits = 1000
-	raftStressStallNs    = 50_000_000
 )
 
 var raftStressDelays struct {
 	// The time until which earlier delays have used up their share.
 	usedUntil int64
-	// The points and go statements so far at which a stall was possible.
-	points, starts uint64
+	// For points and for go statements: the operations so far at which a stall was possible, and
+	// those of them with a stack that none before had.
+	operations, stacks [2]uint64
+	// The hashes of these stacks, by open addressing. The table is never more than half full.
+	known [1 << 12]uint64
 	// The lines so far that could be the slow one.
 	lines uint64
 }
@@ -86,19 +88,37 @@ func (own *raftStressGoroutine) delayNs(at raftStressPosition, phase raftStressP
 }
 
 // stallNs makes a stall less likely at each operation. So a run has a few of them, whether it has
-// ten operations or a million.
+// ten operations or a million. An operation with a new stack counts only among those, so that a
+// loop over a busy line does not make a later call of it from elsewhere safe.
 func (own *raftStressGoroutine) stallNs(phase raftStressPhase) int64 {
-	state := &raftStressDelays
-	rarity := &state.points
-	if phase == raftStressAtStart {
-		rarity = &state.starts
+	state, kind := &raftStressDelays, raftStressBit(phase == raftStressAtStart)
+	state.operations[kind]++
+	rarity := 2 * state.operations[kind]
+	if raftStressIsNewStack() {
+		state.stacks[kind]++
+		rarity = 2 + state.stacks[kind]
 	}
-	*rarity += 2
 	word := own.draw()
-	if word%*rarity != 0 {
+	if word%rarity != 0 {
 		return raftStressNoDelay
 	}
-	return int64(1+word>>32%(raftStressStallNs/1e6)) * 1e6
+	return int64(1+word>>32%raftStressSchedule.maxUnits) * 1e6
+}
+
+func raftStressIsNewStack() bool {
+	state := &raftStressDelays
+	const size = uint64(len(state.known))
+	if state.stacks[0]+state.stacks[1] == size/2 {
+		return false
+	}
+	hash := raftStressStackHash() | 1
+	for at := hash >> 1 % size; state.known[at] != hash; at = (at + 1) % size {
+		if state.known[at] == 0 {
+			state.known[at] = hash
+			return true
+		}
+	}
+	return false
 }
 
 // randomDelayNs returns a delay of up to 32 units every second time, mostly a short one.

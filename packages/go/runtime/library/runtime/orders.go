@@ -205,6 +205,10 @@ func raftStressEntryOf(fn *funcval) *funcval {
 	code, pc := raftStressCaller(raftStressQuietCode)
 	if code != raftStressQuietCode && s.isWatched != 0 {
 		own.childAt = raftStressVisit(raftStressLineOf(pc, raftStressAtStart))
+		// The new goroutine will not know them.
+		if s.isListed != 0 && raftStressLines.all[own.childAt.line].isSlow {
+			raftStressTellCallers(getg(), own.childAt)
+		}
 	}
 	if code == raftStressUserCode {
 		own.startDelayNs = own.delayNs(own.childAt, raftStressAtStart)

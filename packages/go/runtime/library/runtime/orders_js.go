@@ -19,6 +19,14 @@ func raftStressCaller(least raftStressCode) (raftStressCode, uintptr) {
 	return raftStressQuietCode, 0
 }
 
+func raftStressStackHash() (hash uint64) {
+	var pcs [2 * raftStressDepth]uintptr
+	for _, pc := range pcs[:callers(1, pcs[:])] {
+		hash = (hash ^ uint64(pc)) * raftStressGolden
+	}
+	return raftStressMix(hash)
+}
+
 // raftStressSourceAt returns the line of a return address on the stack, outside the functions of
 // Go's library that are inlined there. `callers` has an address for each of these.
 func raftStressSourceAt(pc uintptr) (file string, line int) {

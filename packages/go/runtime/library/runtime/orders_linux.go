@@ -47,3 +47,15 @@ func raftStressCaller(least raftStressCode) (raftStressCode, uintptr) {
 	}
 	return raftStressQuietCode, 0
 }
+
+// raftStressStackHash returns a hash of the innermost return addresses.
+//
+//go:noinline
+func raftStressStackHash() (hash uint64) {
+	gp, fp := getg(), getfp()
+	for depth := 0; depth < 2*raftStressDepth && gp.stack.lo <= fp && fp < gp.stack.hi; depth++ {
+		frame := (*[2]uintptr)(unsafe.Pointer(fp))
+		fp, hash = frame[0], (hash^uint64(frame[1]))*raftStressGolden
+	}
+	return raftStressMix(hash)
+}

@@ -66,7 +66,9 @@ func raftStressStart(seed []byte) {
 			}
 		}
 	}
-	faketime = max(faketime, int64(startMs)*1e6)
+	// With their own nanoseconds, runs differ whichever digits of the clock a test uses as a seed.
+	startNs := raftStressMix(*(*uint64)(unsafe.Pointer(&seed[8]))) % 1000
+	faketime = max(faketime, int64(startMs*1e6+startNs))
 	s.start = faketime
 	raftStressJoin(uint32(slot))
 	if notes != 0 {

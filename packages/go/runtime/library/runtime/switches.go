@@ -17,7 +17,7 @@ const (
 	// Another goroutine has reached a line during the last switch, or has taken the same lock there.
 	raftStressMeanwhile  = 'm'
 	raftStressSharedLock = 'k'
-	// The line that has called the function of the last switch.
+	// A line from which a visit of a slow line was reached.
 	raftStressCalledFrom  = 'c'
 	raftStressMostInGap   = 200
 	raftStressMostYields  = 1000
@@ -89,7 +89,7 @@ func raftStressBeSlow(gp *g) {
 	gap := &raftStressGap
 	if s := &raftStressSchedule; s.isListed != 0 && *raftStressSwitches() == s.lastSwitch {
 		gap.goid, gap.server, gap.lock = gp.goid, own.server, own.lock
-		raftStressTellCaller(gp, line)
+		raftStressTellCallers(gp, own.at)
 	}
 	if ns != 0 && !raftStressIsInBubble(gp) {
 		raftStressSleep(gp, ns)
@@ -103,18 +103,17 @@ func raftStressBeSlow(gp *g) {
 	}
 }
 
-// raftStressTellCaller helps if the slow line is in a helper, such as a counter or a lock.
-func raftStressTellCaller(gp *g, line *raftStressLine) {
+// raftStressTellCallers helps if the slow line is in a helper or a dependency.
+func raftStressTellCallers(gp *g, visit raftStressPosition) {
 	var pcs [2 * raftStressDepth]uintptr
-	isCaller := false
+	line, isCaller := &raftStressLines.all[visit.line], false
 	for _, pc := range pcs[:callers(1, pcs[:])] {
 		file, number := funcline1(findfunc(pc-1), pc-1, false)
 		if isCaller {
-			at := raftStressPosition{line: raftStressAddLine(file, int(number), raftStressBefore)}
-			raftStressTell(raftStressCalledFrom, gp, at, 0)
-			return
+			caller := raftStressAddLine(file, int(number), raftStressBefore)
+			raftStressTell(raftStressCalledFrom, gp, raftStressPosition{caller, visit.visit}, 0)
 		}
-		isCaller = file == line.file() && int(number) == line.number
+		isCaller = isCaller || file == line.file() && int(number) == line.number
 	}
 }
 

@@ -31,7 +31,7 @@ function ownTemporaryPaths(): RegExp {
 /** Replaces addresses, ids, times, numbers and temporary paths, which vary between runs. */
 export function normalised(message: string): string {
   ownPaths ??= ownTemporaryPaths();
-  return (
+  return withoutTimes(
     stripVTControlCharacters(message)
       .replace(ownPaths, "/tmp/#")
       .replace(/\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b/gi, "#")
@@ -43,8 +43,32 @@ export function normalised(message: string): string {
       // Digits at the end of a word are part of a name: `TestBackup2B`, `S2`, `http2`.
       .replace(/(?<![A-Za-z_\d])\d+/g, "#")
       .replace(/\s+/g, " ")
-      .trim()
+      .trim(),
   );
+}
+
+const month =
+  "(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)(?:uary|ruary|ch|il|e|y|ust|t?ember|ober)?";
+const weekday = "(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)(?:(?:s|nes|rs|ur)?day)?";
+
+/** What is left of dates, times and durations when their numbers are masked, with its mask. */
+const timeParts: readonly (readonly [RegExp, string])[] = [
+  // `2027-01-01T15:04:05.250Z`, `20270101T150405Z`. Go leaves out a fraction of 0.
+  [/#T\d+/g, "#T#"],
+  [/(?<=#:#:#)\.#/g, ""],
+  // `Fri, 01 Jan 2027`, `January 1`, `01-Jan-27`, `3:04PM`
+  [new RegExp(`(?<=#[ /-])${month}\\b|\\b${month}(?=[ /-]#)`, "g"), "#"],
+  [new RegExp(`\\b${weekday}(?=,? #)`, "g"), "#"],
+  [/(?<=#:# ?)[AP]M\b/gi, ""],
+  // The header of glog and klog: `E0101 15:04:05`.
+  [/(?<=\b[IWEF])\d{4}(?= #:#)/g, "#"],
+  // `1h2m3.5s`
+  [/#(?:\.#)?[hm](?:\d+m)?\d+(?:\.#)?s?/g, "#"],
+];
+
+/** Masks times in a message whose numbers are masked. It also updates the causes stored by 1.1. */
+export function withoutTimes(masked: string): string {
+  return timeParts.reduce((text, [pattern, mask]) => text.replace(pattern, mask), masked);
 }
 
 /** `frame`: the position in the code. */

@@ -38,7 +38,7 @@ export function makeWorld(
       getTimezoneOffset = () => 0;
       getTime(): number {
         program.chargeClockRead(true);
-        return program.startMs + Math.floor(clock.nowNs / 1e6);
+        return program.startMs + Math.floor(clock.elapsedMs);
       }
     },
     performance: {

@@ -9,15 +9,9 @@ import {
   withSimplerStep,
 } from "@raft-stress/go/plans";
 import type { ScheduleKind, Variation } from "@raft-stress/go/variation";
-import { leaveOut } from "../../../reduce/leave-out.ts";
-import {
-  type FailedRun,
-  proofRuns,
-  type Rate,
-  type Reduction,
-  type Trials,
-} from "../../../reduce/trials.ts";
-import { counted } from "../../../terminal/text.ts";
+import type { Finding } from "./finding.ts";
+import { leaveOut } from "./leave-out.ts";
+import { type FailedRun, proofRuns, type Rate, type Trials } from "./trials.ts";
 
 type Steps = readonly Step[];
 
@@ -42,13 +36,13 @@ const readableSteps = 10;
 const racyKinds: readonly ScheduleKind[] = ["starts", "locks", "stalls"];
 
 /** Searches for the lines at which goroutines must be late in a run with a plan. */
-type FindLines = (run: FailedRun) => Promise<Reduction>;
+type FindLines = (run: FailedRun) => Promise<Finding>;
 
 export async function shrinkPlan(
   trials: Trials,
   plan: string,
   findLines: FindLines,
-): Promise<Reduction> {
+): Promise<Finding> {
   const first = parsePlan(plan);
   let best = await strengthened(trials, { steps: first, seed: trials.job.seed }, sampleRuns);
   if (!mostlyFails(best.rate)) {
@@ -56,7 +50,7 @@ export async function shrinkPlan(
     // with more seeds, because nothing disturbs it.
     const lucky = await pass(trials, best, failsOnce(trials, 1));
     const small = await strengthened(trials, lucky, 2 * sampleRuns);
-    // It may fail only with that seed. But a long plan that fails rarely checks no fix either.
+    // If both plans rarely fail, take the shorter one.
     if (small.rate.failed > 1 || best.rate.failed < 2) best = small;
   }
   const { rate } = best;
@@ -67,36 +61,25 @@ export async function shrinkPlan(
     least = await pass(trials, least, failsAsOften(trials, { failed: 1, runs: 3 }));
   const isUnfinished = trials.isSearchOver;
   const last = await rateOf(trials, least, proofRuns);
-  const sizeOf = ({ length }: Steps) =>
-    `the plan has ${counted(length, "step")}` +
-    (length < first.length ? ` instead of ${first.length}` : "");
+  const sizeOf = ({ length }: Steps) => ({ steps: length, stepsBefore: first.length });
   const slow = mostlyFails(last) ? undefined : await withSlowLines(trials, least, findLines);
-  if (slow !== undefined) {
-    const sentence = `${sizeOf(slow.steps)}, and ${slow.reduction.proof.sentence}`;
-    return { ...slow.reduction, proof: { ...slow.reduction.proof, sentence } };
-  }
-  const { failed, runs } = last;
-  const schedules = least.schedules === undefined ? "" : ` and --schedules ${least.schedules}`;
-  const sentence =
-    sizeOf(least.steps) +
-    (runs === 0 ? "" : `, and fails in ${failed} of ${runs} runs with new seeds${schedules}`) +
-    (runs > 0 && failed === 0 ? ": check a fix with the whole test" : "");
-  const proof = { sentence, isUnfinished, ...(runs > 0 && { rate: { failed, runs } }) };
-  return { seed: least.seed, variation: variationOf(least), proof };
+  if (slow !== undefined) return { ...slow.finding, size: sizeOf(slow.steps) };
+  const replay = { variation: variationOf(least), seeds: [least.seed, ...last.seeds] };
+  return { type: "plan", replay, size: sizeOf(least.steps), rate: last, isUnfinished };
 }
 
 /** A plan that fails seldom may need a late goroutine. With that, it may need fewer steps. */
 async function withSlowLines(trials: Trials, own: Candidate, findLines: FindLines) {
   const proven = async (candidate: Candidate) => {
     if (trials.isSearchOver) return undefined;
-    const reduction = await findLines({ seed: candidate.seed, variation: variationOf(candidate) });
-    return reduction.proof.lines && { steps: candidate.steps, reduction };
+    const finding = await findLines({ seed: candidate.seed, variation: variationOf(candidate) });
+    return finding.type === "slowLines" ? { steps: candidate.steps, finding } : undefined;
   };
   const found = await proven(own);
   if (found === undefined || found.steps.length <= readableSteps) return found;
-  const { seed, variation, proof } = found.reduction;
-  const slow = { steps: own.steps, seed, slowLines: variation.slowLines! };
-  const smaller = await pass(trials, slow, failsAsOften(trials, proof.rate!));
+  const { replay, rate } = found.finding;
+  const slow = { steps: own.steps, seed: replay.seeds[0]!, slowLines: replay.variation.slowLines! };
+  const smaller = await pass(trials, slow, failsAsOften(trials, rate));
   // The counts of a proof hold only for its own plan.
   return (smaller.steps.length < own.steps.length && (await proven(smaller))) || found;
 }
@@ -105,7 +88,7 @@ function variationOf({ steps, schedules, slowLines }: Candidate): Variation {
   return {
     plan: formatPlan(steps),
     ...(schedules && { schedules }),
-    ...(slowLines && { slowLines }),
+    ...(slowLines && { slowLines, schedules: "in-turn" }),
   };
 }
 
@@ -149,7 +132,7 @@ function failsOnce(trials: Trials, tries: number): Judge {
  * Takes a plan that fails several times with new seeds. One failure would not do: among dozens of
  * smaller plans, some have that by luck.
  */
-function failsAsOften(trials: Trials, before: Omit<Rate, "seeds">): Judge {
+function failsAsOften(trials: Trials, before: Pick<Rate, "failed" | "runs">): Judge {
   const share = before.failed / before.runs;
   const [needed, tries] = share > 0.5 ? [3, 5] : [2, Math.min(12, Math.ceil(3 / share))];
   const isDecided = ({ failed, runs }: Rate) =>

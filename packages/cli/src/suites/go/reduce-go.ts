@@ -1,0 +1,34 @@
+import { formatDuration } from "../../options/durations.ts";
+import { replayOfLog } from "../../options/invocation.ts";
+import type { Experiments } from "../../reduce/experiments.ts";
+import { prove } from "../../reduce/prove.ts";
+import type { ReduceRequest, Reduction } from "../../reduce/reduction.ts";
+import { startSearchProgress } from "../../report/search-progress.ts";
+import type { Session } from "../request.ts";
+
+/** The default of --explain-budget. Each run needs a process. */
+const usualBudgetMs = 20_000;
+/** With --for, the time after the budget for the run that is shown. */
+const recordingWithForMs = 10_000;
+
+/** Reduces a failure as the options say, and shows the progress. */
+export async function reduceGo(
+  experiments: Experiments,
+  request: ReduceRequest,
+  { options, output, request: { replayedLog } }: Session,
+): Promise<Reduction> {
+  const { explainBudget, plan, slowLines } = options;
+  const { job, log } = request.run;
+  // A command with --plan or --slow-lines repeats what an earlier one has reduced.
+  const budgetMs = slowLines ? 0 : (explainBudget ?? (plan ? 0 : usualBudgetMs));
+  const progress = await startSearchProgress(job.test, budgetMs, options, output);
+  const again = log === undefined ? experiments.command(job, {}, 1) : replayOfLog(log);
+  return prove(experiments, request, {
+    budgetMs,
+    recordingMs: options.for === undefined ? Number.POSITIVE_INFINITY : recordingWithForMs,
+    replayedLog,
+    withMoreTime: `${again} --explain-budget ${formatDuration(Math.max(6 * budgetMs, 60_000))}`,
+    onProgress: progress.update,
+    notify: (line) => output.notify(`raft-stress: ${line}`),
+  }).finally(progress.stop);
+}

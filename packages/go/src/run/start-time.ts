@@ -1,0 +1,41 @@
+// The time at which a run starts. Many tests seed random numbers from the clock, so runs that start
+// at one instant would be one run. The runtime adds up to 999 ns, which the seed chooses, too.
+import { createHash } from "node:crypto";
+import { dayMs, type StartWindow } from "./variation.ts";
+
+/** Experiments start on one of so many days. Later, certificates of tests may have expired. */
+const days = 100;
+
+function randomOf(seed: string, purpose: string): Buffer {
+  return createHash("sha256").update(`${seed} ${purpose}`).digest();
+}
+
+/** Returns any time of day, and for one seed in four one shortly before the end of a period. */
+export function anyTimeOfDay(random: Buffer): number {
+  const anyMs = random.readUInt32LE(4) % dayMs;
+  const periodMs = [1000, 1000, 1000, 1000, 60_000, 60_000, 3_600_000, dayMs][random[8]! % 32];
+  if (periodMs === undefined) return anyMs;
+  const beforeMs = 1 + (random.readUInt16LE(10) % (2 << (random[9]! % 9)));
+  return anyMs - (anyMs % periodMs) + periodMs - beforeMs;
+}
+
+/** Returns a time in the window, as milliseconds since the first midnight. */
+export function timeIn({ fromMs, widthMs, periodMs, variant }: StartWindow, seed: string): number {
+  const random = randomOf(seed, `window ${variant}`);
+  const period = random.readUInt32LE(0) % ((days * dayMs) / periodMs);
+  return period * periodMs + fromMs + (random.readUInt32LE(4) % widthMs);
+}
+
+/**
+ * Returns the start of a run as a date. `firstMs` is the earliest one, from which certificates are
+ * valid. Without a time of day, a run starts a little after that: for the usual 10:17:23, far from
+ * the end of any second, minute or hour.
+ */
+export function startDateOf(seed: string, startOfDayMs: number | undefined, firstMs: number) {
+  if (startOfDayMs === undefined) {
+    const random = randomOf(seed, "start");
+    return firstMs + (random[0]! % 30) * 60_000 + (random[1]! % 10) * 1000 + (random[2]! % 50);
+  }
+  const sameDayMs = firstMs - (firstMs % dayMs) + startOfDayMs;
+  return sameDayMs < firstMs ? sameDayMs + dayMs : sameDayMs;
+}
