@@ -4,6 +4,7 @@ import { shownPath } from "@raft-stress/harness/results";
 import type { BuildFailure, BuildOptions, Message, Metafile } from "esbuild";
 import { builtFile } from "../bundles.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
+import { withClassNames } from "./class-names.ts";
 import type { BundledRaft } from "./load.ts";
 import { loaderFor, placesOfModules } from "./module-place.ts";
 import { isStateless } from "./stateless.ts";
@@ -22,7 +23,7 @@ export async function bundleRaft(
   const [map, script] = outputFiles.map(({ text }) => text) as [string, string];
   // The files of a Raft and of a service may have the same name.
   const prefix = option === "--kv" ? "kv-" : "";
-  const code = withClassNames(withModuleRequire(script.replace(/^#!/, "//")));
+  const code = withClassNames(withModuleRequire(script).replace(/^#!/, "//"));
   return {
     scriptName: `raft-stress:/${prefix}${basename(file).replaceAll(/[^\w.-]/g, "_")}`,
     code,
@@ -95,20 +96,10 @@ function ownPackages(): Record<string, string> {
 
 /** Adds `module.require`, which packages such as lodash use and esbuild leaves out. */
 function withModuleRequire(code: string): string {
-  return code.replace(
-    /^(var __commonJS = .*\n.*)\{ exports: \{\} \}/m,
-    "$1{ exports: {}, require }",
-  );
-}
-
-/**
- * esbuild writes a class that refers to itself as `var Vote = class _Vote`. This restores the name
- * in stacks and in `constructor.name`. A space keeps the columns.
- */
-function withClassNames(code: string): string {
-  const names = [...code.matchAll(/^\s*var (\w+) = class _\1\b/gm)].map(([, name]) => name);
-  if (names.length === 0) return code;
-  return code.replace(new RegExp(`(?<![.\\w$])_(${names.join("|")})\\b`, "g"), " $1");
+  // esbuild's helpers precede the first file, which begins with a comment with its name.
+  const end = Math.max(0, code.search(/^\/\/ /m));
+  const helper = /^(var __commonJS = .*\n.*)\{ exports: \{\} \}/m;
+  return code.slice(0, end).replace(helper, "$1{ exports: {}, require }") + code.slice(end);
 }
 
 /**

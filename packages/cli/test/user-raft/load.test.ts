@@ -227,6 +227,22 @@ export class Vote { static make() { return new Vote(); } fail(): never { throw n
     );
   });
 
+  it("without a change of what the code does", async () => {
+    const [log] = await logsOf({
+      "raft.mjs": `${importBuiltIn}
+        class Vote {
+          static usual = { _Vote: "_Vote" };
+          static with(own) { return { ...Vote.usual, ...own, name: Vote.name }; }
+        }
+        const text = \`\nvar __commonJS = 1\n{ exports: {} }\`;
+        export const makeRaft = (env) => {
+          env.log("INFO", JSON.stringify(Vote.with({ end: text.slice(-15) })));
+          return builtIn(env);
+        };`,
+    });
+    expect(log).toContain('{"_Vote":"_Vote","end":"{ exports: {} }","name":"Vote"}');
+  });
+
   it("in code", async () => {
     const [log] = await logsOf({
       "raft.mjs": `${importBuiltIn}

@@ -1,0 +1,40 @@
+import { type AnyNode, parse } from "acorn";
+import { childrenOf } from "./stateless.ts";
+
+/**
+ * esbuild writes a class that refers to itself as `var Vote = class _Vote`. This restores the name
+ * in stacks and in `constructor.name`. A space keeps the columns.
+ */
+export function withClassNames(code: string): string {
+  if (!code.includes(" = class _")) return code;
+  let program: AnyNode;
+  try {
+    program = parse(code, { ecmaVersion: "latest", allowReturnOutsideFunction: true });
+  } catch {
+    // Only V8 can parse it. The classes work with their underscores, too.
+    return code;
+  }
+  const characters = code.split("");
+  for (const node of nodesIn(program))
+    for (const { start } of innerNames(node)) characters[start] = " ";
+  return characters.join("");
+}
+
+function nodesIn(node: AnyNode): readonly AnyNode[] {
+  const nodes = [node];
+  // The loop visits what it adds.
+  for (const each of nodes) for (const child of childrenOf(each)) nodes.push(child);
+  return nodes;
+}
+
+/** Returns the identifiers `_Vote` in `Vote = class _Vote`; none if to rename them is not safe. */
+function innerNames(node: AnyNode): readonly AnyNode[] {
+  if (node.type !== "VariableDeclarator" || node.id.type !== "Identifier") return [];
+  const [name, inner] = [node.id.name, `_${node.id.name}`];
+  if (node.init?.type !== "ClassExpression" || node.init.id?.name !== inner) return [];
+  const nodes = nodesIn(node.init);
+  const isCalled = (text: string) => (it: AnyNode) => it.type === "Identifier" && it.name === text;
+  // The user may have written such a class, with `{ _Vote }` or another `Vote` in it.
+  const isKey = (it: AnyNode) => it.type === "Property" && it.shorthand && isCalled(inner)(it.key);
+  return nodes.some(isKey) || nodes.some(isCalled(name)) ? [] : nodes.filter(isCalled(inner));
+}
