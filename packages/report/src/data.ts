@@ -74,6 +74,8 @@ export interface CauseReport {
   readonly commands: readonly { readonly label: string; readonly line: string }[];
   /** Recorded runs. The first one is shown when the cause is opened, and has the key events. */
   readonly runs: readonly RunData[];
+  /** What the test has printed, if no run has events. */
+  readonly output?: string;
 }
 
 /** A recorded run. */

@@ -38,6 +38,7 @@ beforeAll(async () => {
     .slice(0, 3)
     .map(({ event, atMs, server, text }, i) => ({ event, atMs, server, text, isCause: i === 1 }));
   const tests = [{ test: "TestReElection2A", failed: 1, total: 50 }];
+  const output = "--- FAIL: TestQueue";
   const data = {
     command: "raft-stress TestReElection2A -n 50",
     version: "raft-stress 0.0.0, Node 20",
@@ -58,7 +59,7 @@ beforeAll(async () => {
         commands: [{ label: "replay", line: "raft-stress TestReElection2A --seed a1 -n 1" }],
         runs,
       },
-      { sentence: "another", facts: [], tests, keyEvents: [], commands: [], runs: [] },
+      { sentence: "another", facts: [], tests, keyEvents: [], commands: [], runs: [], output },
     ],
     history: [
       {
@@ -138,6 +139,13 @@ describe.runIf(has("chromium"))("the report", () => {
     await page.getByRole("button", { name: "S1", exact: true }).click();
     for (const row of await page.locator(".events button").allInnerTexts())
       expect(row).not.toMatch(/ #\d+ S1 /);
+  });
+
+  it("shows the output instead of a diagram if there are no events", async () => {
+    const page = await open();
+    await page.locator("nav").getByText("another").click();
+    await expect.poll(() => page.locator("article pre").textContent()).toBe("--- FAIL: TestQueue");
+    expect(await page.locator("canvas").count()).toBe(0);
   });
 
   it("draws another run below the first", async () => {

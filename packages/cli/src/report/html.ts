@@ -4,6 +4,7 @@ import type { ReportData, RunData } from "@raft-stress/report";
 import type { TestRates } from "../history/rates.ts";
 import { ownVersion, shellWord } from "../options/invocation.ts";
 import type { Investigation, Investigations } from "../reduce/investigate.ts";
+import { endOfLog } from "../results/log-end.ts";
 import { orRemove } from "../results/log-store.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { type Cause, causesOf, type Tally } from "../results/tally.ts";
@@ -56,6 +57,9 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
   const { failure, run, headline, sentences, steps, place } = shown;
   const { proof, plan, excerpt, timeline, property } = failure;
   const { job, log: path, sources = {} } = run;
+  // A run without events has no diagram.
+  const runs = (investigation ? runsOf(investigation) : []).filter((it) => it.entries.length);
+  const output = runs.length === 0 && path !== undefined && endOfLog(path);
   const log = path === undefined ? [] : [{ label: "log", line: path }];
   const [sentence = headline, ...others] = sentences;
   const title = property === undefined ? headline : `${property}, ${failure.source}`;
@@ -94,7 +98,8 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
       { label: "replay", line: proof?.command ?? parts.replayCommand(job.test, job.seed) },
       ...log,
     ],
-    runs: investigation === undefined ? [] : runsOf(investigation),
+    runs,
+    ...(output && { output }),
   };
 }
 

@@ -43,6 +43,12 @@ export function CauseView({ cause, place, goTo }: CauseProps) {
       )}
       <KeyEvents cause={cause} selected={place.event} select={(event) => goTo({ event, run: 1 })} />
       <Commands commands={cause.commands} />
+      {cause.output !== undefined && (
+        <figure class="plan">
+          <figcaption>output</figcaption>
+          <pre>{cause.output}</pre>
+        </figure>
+      )}
       {run !== undefined && (
         <>
           <div class="bar">
