@@ -7,7 +7,7 @@ import { planOf } from "@raft-stress/go/plans";
 import { shownPath } from "@raft-stress/harness/results";
 import { execa } from "execa";
 import { variationOf } from "../options/table.ts";
-import type { RunResult } from "../results/run-result.ts";
+import type { RunFailure, RunResult } from "../results/run-result.ts";
 import { openRequest } from "../session/open-session.ts";
 import { openGo } from "../suites/go/go-suite.ts";
 import type { SessionRequest } from "../suites/request.ts";
@@ -96,8 +96,9 @@ async function stopInDelve(
     onAttached = resolve;
   });
   const isReported = ["violation", "failed", "race"].includes(failure?.kind ?? "");
+  const delivery = event === undefined ? failure?.delivery : undefined;
   const ended = run({
-    breakAt: event ?? (isReported ? "failure" : "end"),
+    breakAt: event ?? delivery?.event ?? (isReported ? "failure" : "end"),
     async onBreak(point) {
       delve = await Delve.attach(point.pid);
       onAttached(point);
@@ -112,7 +113,7 @@ async function stopInDelve(
           ? "replay: this failure has no place to stop at: give --break-at an earlier event"
           : `replay: the run has ended before event ${event}`,
       );
-    const stop = await findUsersCode(delve!, point, tests);
+    const stop = await findUsersCode(delve!, point, tests, delivery);
     notify(stoppedText(point, stop));
     const hasClient = process.stdin.isTTY && process.stdout.isTTY;
     notify(attachText(delve!.address, stop.number, hasClient));
@@ -131,9 +132,18 @@ interface Stop {
 }
 
 /** Lets the process run into its breakpoint, and selects a goroutine in the user's code. */
-async function findUsersCode(delve: Delve, point: BreakPoint, tests: CompiledTests): Promise<Stop> {
-  const current = await delve.continue();
-  if (point.isBeforeHandler) {
+async function findUsersCode(
+  delve: Delve,
+  point: BreakPoint,
+  tests: CompiledTests,
+  delivery: RunFailure["delivery"],
+): Promise<Stop> {
+  let current = await delve.continue();
+  if (delivery !== undefined) {
+    const { file, line, goroutine } = delivery;
+    await delve.continueTo([{ file, line }], goroutine);
+    current = goroutine;
+  } else if (point.isBeforeHandler) {
     const own = tests.ownPackages.filter((path) => !isTesterFile(`${path}/file.go`));
     const names = own.map((path) => basename(path).replaceAll(".", "%2e")).join("|");
     await delve.continueInto(`(^|/)(${names})\\.\\(\\*\\w+\\)\\.[A-Z]\\w*$`, current);

@@ -77,9 +77,17 @@ export class Delve {
   /** Continues until a goroutine enters a function whose name matches a regular expression. */
   async continueInto(pattern: string, goroutine: number): Promise<void> {
     const { Funcs } = await this.#call<{ Funcs: string[] }>("ListFunctions", { Filter: pattern });
+    await this.continueTo(
+      Funcs.map((functionName) => ({ functionName })),
+      goroutine,
+    );
+  }
+
+  /** Continues until a goroutine reaches one of some functions or lines. */
+  async continueTo(places: readonly ({ functionName: string } | Frame)[], goroutine: number) {
     const made: number[] = [];
-    for (const functionName of Funcs) {
-      const Breakpoint = { functionName, Cond: `runtime.curg.goid == ${goroutine}` };
+    for (const place of places) {
+      const Breakpoint = { ...place, Cond: `runtime.curg.goid == ${goroutine}` };
       await this.#call<{ Breakpoint: { id: number } }>("CreateBreakpoint", { Breakpoint }).then(
         (result) => made.push(result.Breakpoint.id),
         // An inlined function may have the address of another. A handler is never inlined.

@@ -8,6 +8,7 @@ import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
 import { newDirectory, printed, runLines, start, until } from "../support/command.ts";
+import { writeLabWithPlanFaults } from "../support/plan-faults.ts";
 
 const outcomes = fileURLToPath(new URL("../../../go/test/fixtures/outcomes", import.meta.url));
 /** On a new machine, the standard library is compiled first. */
@@ -42,6 +43,20 @@ describe.runIf(canDebug)("replay --break-at for Go", { timeout: 2 * timeoutMs },
     expect(end.stderr).toMatch(/Stopped at event \d+, .* in raft\.\(\*Raft\)\.RequestVote /);
     expect(end.client.match(/^-?\d+$/gm)).toEqual([voter, first, second]);
     expect(end.exitCode).toBe(1);
+  });
+
+  it("stops where Raft delivers what the service of a plan rejects", async () => {
+    const env = { BUG: "saves-snapshot-in-two-steps" };
+    const plan = "servers:3 snapshots:1 elect:all wait:200 restartBeforeSave:F:3 submit:1 wait:400";
+    const lab = writeLabWithPlanFaults(newDirectory());
+    const args = ["--go", lab, "TestEconomy2X", "--plan", plan, "-n", "1", "--seed", "1"];
+    const rest = ["--explain-budget", "1ms", "--json", "-", "-o", newDirectory()];
+    const { log, reason } = runLines(
+      (await start([...args, ...rest], { env, timeoutMs })).stdout,
+    )[0]!;
+    const end = await debug([log!, "--break-at"], ["print rf.me"], env);
+    expect(end.stderr).toMatch(/Stopped at .*\n(?:.*\n)*?.*>.*rf\.applyOut <- message/);
+    expect(end.client.match(/^\d+$/gm)).toEqual([/^server (\d)/.exec(reason!)![1]]);
   });
 
   it.each(["TestFails", "TestDeadlock"])("stops in the frame of %s", async (test) => {

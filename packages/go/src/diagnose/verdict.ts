@@ -23,6 +23,13 @@ export interface RunFailure extends Omit<Failure, "atMs" | "event">, Details {
   /** For a test of part X, its plan in plain words, a step to a line. */
   readonly plan?: readonly string[];
   readonly proof?: Proof;
+  /** If a service has rejected an ApplyMsg: where its Raft has sent that, after which event. */
+  readonly delivery?: {
+    readonly event: number;
+    readonly goroutine: number;
+    readonly file: string;
+    readonly line: number;
+  };
 }
 
 /** A line of the user's code with what happens there. */

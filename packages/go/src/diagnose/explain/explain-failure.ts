@@ -112,7 +112,16 @@ function explained(evidence: Evidence, complaint: Complaint, output: string): Ru
     facts: [...new Set([...facts, ...(clues.sentence && label ? [] : known.facts)])],
     steps,
   };
-  return { ...rest, ...(place && { place }), explanation };
+  const delivery = failure.plan && failure.kind === "failed" && deliveryOf(story, seen);
+  return { ...rest, ...(place && { place }), ...(delivery && { delivery }), explanation };
+}
+
+/** The service of a plan is not the user's code, so a debugger stops where Raft has sent. */
+function deliveryOf(story: Story, { shown = [] }: Clues): RunFailure["delivery"] {
+  const note = shown.at(-1)?.note;
+  const frame = note?.kind === "offer" && note.atMs > story.endMs - 1000 && frameOf(note);
+  if (!frame) return undefined;
+  return { event: note.event, goroutine: note.goroutine, file: frame.file, line: frame.line };
 }
 
 /** A violation is found where a request is sent, which is often a wrapper of `Call`. */
