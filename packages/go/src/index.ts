@@ -9,7 +9,7 @@ export { usualStartMs } from "./build/start-date.ts";
 export type { CodeBlock, CompiledTests, CompileRequest, Simulation } from "./build/target.ts";
 export { isTesterFile } from "./build/tester-files.ts";
 export type { Gap } from "./checks/calls.ts";
-export { gapLine, gapsInHooks } from "./checks/gaps.ts";
+export { gapLine, gapsInHooks, unknownNames } from "./checks/gaps.ts";
 export { compileTests } from "./compile.ts";
 export { GoRunner } from "./go-runner.ts";
 export {

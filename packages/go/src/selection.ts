@@ -11,6 +11,8 @@ export class InvalidPattern extends Error {}
 export interface GoSelection {
   /** Reports whether a test binary with the user's arguments runs a test. */
   isSelected(test: string): boolean;
+  /** Reports whether -run is given and matches a test, which -skip may still leave out. */
+  isNamed(test: string): boolean;
   /** The arguments for `runArguments`: their -test.run names each test that it selects. */
   readonly args: readonly string[];
 }
@@ -23,7 +25,7 @@ export async function selectionOf(
 ): Promise<GoSelection> {
   const run = alternativesOf("run", args);
   const skip = alternativesOf("skip", args);
-  if (run.length + skip.length === 0) return { isSelected: () => true, args };
+  if (run.length + skip.length === 0) return { isSelected: () => true, isNamed: () => false, args };
   const { stdout, stderr, exitCode } = await execa(await ownProgram("matcher", settings), {
     input: JSON.stringify({ expressions: [...run, ...skip].flat(), names }),
     reject: false,
@@ -31,7 +33,8 @@ export async function selectionOf(
   if (exitCode !== 0) throw exitCode === 2 ? new InvalidPattern(stderr) : new Error(stderr);
   const matches = new Map(Object.entries(JSON.parse(stdout) as Record<string, string[]>));
   const testsOf = ([top]: readonly string[]) => matches.get(top!)!;
-  const selected = new Set(run.length === 0 ? names : run.flatMap(testsOf));
+  const matched = new Set(run.flatMap(testsOf));
+  const selected = new Set(run.length === 0 ? names : matched);
   for (const name of skip.filter((levels) => levels.length === 1).flatMap(testsOf))
     selected.delete(name);
   const named = run.flatMap((levels) =>
@@ -39,6 +42,7 @@ export async function selectionOf(
   );
   return {
     isSelected: (test) => selected.has(test.split("/")[0]!),
+    isNamed: (test) => matched.has(test),
     args: [`-test.run=${named.join("|")}`, ...withoutFlag("run", args)],
   };
 }

@@ -18,14 +18,13 @@ const headings: Readonly<Record<string, string>> = {
 export async function run(patterns: readonly string[], options: Options): Promise<number> {
   const output = createOutput(options);
   if (options.go !== undefined) {
-    const tests = await declaredGoTests(options.go, patterns, options);
+    const { tests, unnamed } = await declaredGoTests(options.go, patterns, options);
     for (const { name } of tests.filter(({ isBeyond }) => !isBeyond)) output.print(name);
-    const ofPlans = tests.filter(({ isBeyond }) => isBeyond);
-    if (patterns.length > 0) for (const line of tableLines(ofPlans)) output.print(line);
-    else if (ofPlans.length > 0) {
+    for (const line of tableLines(tests.filter(({ isBeyond }) => isBeyond))) output.print(line);
+    if (unnamed.length > 0) {
       // Scripts take what is printed for the names of the default tests.
-      output.notify(`\nBeyond the lab (run only if named: ${ofPlans[0]!.part}, or a name)`);
-      for (const line of tableLines(ofPlans)) output.notify(line);
+      output.notify(`\nBeyond the lab (run only if named: ${unnamed[0]!.part}, or a name)`);
+      for (const line of tableLines(unnamed)) output.notify(line);
     }
     return exitCodes.passed;
   }
@@ -53,24 +52,18 @@ export async function run(patterns: readonly string[], options: Options): Promis
 
 /** Reads the tests from the sources, which is quicker than to compile them. */
 async function declaredGoTests(go: string, words: readonly string[], options: Options) {
-  const { declaredTests } = await import("@raft-stress/go/arguments");
-  const { planTestsIn, scenarioOf } = await import("@raft-stress/go/plans");
   const { findPackages } = await import("../suites/go/go-packages.ts");
-  const { chosenBy, selectGoTests } = await import("../suites/go/go-select.ts");
+  const { chosenBy, selectGoTests, testsIn } = await import("../suites/go/go-select.ts");
   const request = { patterns: words, options, directory: process.cwd() };
   const { packages, patterns } = await findPackages(go, request);
-  const names = packages.map((each) => {
-    const tests = declaredTests(each.directory).filter((name) => name.startsWith("Test"));
-    return [each.prefix, [...tests, ...planTestsIn(each.directory)]] as const;
+  const names = packages.map(({ prefix, directory }) => {
+    return [prefix, testsIn(directory).filter((name) => name.startsWith("Test"))] as const;
   });
-  const directories = packages.map(({ directory }) => directory);
-  const chosen = await chosenBy(options.testArgs, directories);
-  const select = (given: readonly string[]) => selectGoTests(given, chosen, new Map(names)).tests;
-  const tests = select(patterns);
-  const hasPlans = names.some(([, own]) => own.some(scenarioOf));
-  return patterns.length === 0 && hasPlans && !options.testArgs
-    ? [...tests, ...select(["2X"])]
-    : tests;
+  const chosen = await chosenBy(options.testArgs, packages);
+  const { tests } = selectGoTests(patterns, chosen, new Map(names));
+  const isAll = patterns.length === 0 && !options.testArgs;
+  const added = [...chosen.added].map(([name, test]) => ({ ...test, name }));
+  return { tests, unnamed: isAll ? added : [] };
 }
 
 /** Returns the tests that the Raft of --raft can run, and why it cannot run the others. */

@@ -92,7 +92,11 @@ function expand(word: string, catalogue: readonly TestInfo[]): readonly TestInfo
     // And what selects a Go package's own tests selects none of part X.
     for (const each of [ofRaft, tests]) {
       const found = find(pattern, each);
-      if (found.length > 0) return found;
+      if (found.length === 0) continue;
+      const isPartX =
+        find === byPart && found.some(({ suite, isBeyond }) => suite === "go" && isBeyond);
+      // A lab may have tests of its own that end in 2X or 3X.
+      return isPartX ? [...ofRaft.filter(({ name }) => /[23]X$/.test(name)), ...found] : found;
     }
   }
   throw noTest(word, tests);

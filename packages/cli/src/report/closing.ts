@@ -150,10 +150,11 @@ function invariantsLine(tally: Tally, skipped?: readonly string[]): readonly str
   const excused = tally.tests.reduce((sum, test) => sum + test.excused, 0);
   const causes = tally.tests.flatMap(({ causes }) => [...causes.values()]);
   const violated = new Set(causes.flatMap(({ shortest }) => shortest.failure?.property ?? []));
+  const none = tally.failed === 0 ? "none violated" : "but no failure is a violation of them";
   return [
     [
       `${counted(checked.length, "invariant")} checked at every event, ` +
-        `${violated.size === 0 ? "none" : violated.size} violated`,
+        (violated.size === 0 ? none : `${violated.size} violated`),
       ...(notVisible.length > 0
         ? [`${notVisible.length} not checked, because they need ${missing.join(" and ")}`]
         : []),

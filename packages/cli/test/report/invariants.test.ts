@@ -49,6 +49,13 @@ describe("the line about invariants", () => {
     );
   });
 
+  it("does not read like a pass below other failures", () => {
+    const checks = numbers(invariantKeys, {}, 2);
+    expect(closingText(tallyOf([{ outcome: "fail" }], { checks }))).toContain(
+      " invariants checked at every event, but no failure is a violation of them\n",
+    );
+  });
+
   it("names what the others need", () => {
     expect(closingText(tallyOf([{}], { checks: blackBox }))).toMatch(
       new RegExp(

@@ -42,6 +42,11 @@ describe.runIf(has("go"))("--go", { timeout: 2 * timeoutMs }, () => {
     });
   });
 
+  it("selects a subtest by a pattern with anchors", async () => {
+    const { runs } = await outcomes("a", "TestTable/^small$", "^TestTable$/^large$");
+    expect(runs.toSorted()).toEqual(["TestTable/large fail", "TestTable/small pass"]);
+  });
+
   it("ends with status 4 if no subtest is selected", async () => {
     const { stderr, exitCode } = await outcomes("b", "-run", "Leader/nothing");
     expect(stderr).toContain("-run and -skip leave no test to run");

@@ -1,17 +1,26 @@
-// Short plans of part X, for every day. go-plans.test.ts searches and shrinks.
-import { readFileSync } from "node:fs";
+// Part X with short plans, for every day. go-plans.test.ts searches and shrinks.
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { newDirectory, start } from "../support/command.ts";
+import { newDirectory, runLines, start } from "../support/command.ts";
 import { writeLabWithPlanFaults } from "../support/plan-faults.ts";
 
 const timeoutMs = 600_000;
 
-describe.runIf(has("go"))("a short plan", { timeout: timeoutMs }, () => {
+const ownTests = `package raft
+
+import "testing"
+
+func TestPartitions2X(t *testing.T) { t.Fatal("my own test fails") }
+func TestMine2X(t *testing.T)       {}
+`;
+
+describe.runIf(has("go"))("part X", { timeout: timeoutMs }, () => {
   let lab = "";
   beforeAll(() => {
     lab = writeLabWithPlanFaults(newDirectory());
+    writeFileSync(join(lab, "own_test.go"), ownTests);
   });
   const run = async (plan: string, BUG = "", ...more: string[]) => {
     const cwd = newDirectory();
@@ -30,7 +39,64 @@ describe.runIf(has("go"))("a short plan", { timeout: timeoutMs }, () => {
     expect(stdout).toMatch(/just before save 3 of a follower \(S\d\)/);
     expect(stdout).toMatch(/note: +at its last start, S\d had no snapshot in its Persister/);
     expect(log()).toMatch(/^=== PLAN 0\.000 s: step 3, elect:all$/m);
+    expect(stdout).toContain("but no failure is a violation of them");
     expect(exitCode).toBe(1);
     expect((await run(plan)).exitCode).toBe(0);
+  });
+
+  it("passes a plan of more than three minutes", async () => {
+    expect((await run(`servers:3 ${"wait:20000 ".repeat(10)}`)).exitCode).toBe(0);
+  });
+
+  it("sends a command of the largest size", async () => {
+    // The faulty leader sends the log again, and the failure tells how large that is.
+    const plan = "servers:3 elect:all submitLarge:1:1048576 economy";
+    expect((await run(plan, "nextIndex-starts-at-1")).stdout).toMatch(/log of 1048576\s+bytes/);
+    const large = "servers:3 elect:all submitLarge:3:1048576 wait:1000";
+    expect((await run(large, "", "-n", "6")).exitCode).toBe(0);
+  });
+
+  it("says so if the lab lacks a name of --go-names", async () => {
+    const { stderr } = await run("servers:3", "", "--go-names", "RequestVote=Nowhere,Term=Term");
+    expect(stderr.match(/--go-names .*/g)).toEqual([
+      "--go-names RequestVote=Nowhere has no effect: the lab has no method or field Nowhere",
+    ]);
+  });
+
+  it.each([
+    [["TestPartitions2X"], ["TestPartitions2X fail"]],
+    [["-run", "Economy"], ["TestEconomy2X pass"]],
+  ])("runs %j", async (words, expected) => {
+    const args = ["--go", lab, ...words, "-n", "1", "--json", "-", "--explain-budget", "1ms"];
+    const { stdout } = await start(args, { timeoutMs });
+    expect(runLines(stdout).map(({ test, outcome }) => `${test} ${outcome}`)).toEqual(expected);
+  });
+
+  it("has no diagram in the report of a test without servers, but its output", async () => {
+    const logs = newDirectory();
+    await start(["--go", lab, "TestPartitions2X", "-n", "1", "-o", logs, "--report"], {
+      timeoutMs,
+    });
+    const page = readFileSync(join(logs, "report.html"), "utf8");
+    const { causes } = JSON.parse(/id="report">(.*?)<\/script>/.exec(page)![1]!);
+    expect(causes).toMatchObject([{ runs: [], output: expect.stringContaining("--- FAIL") }]);
+  });
+
+  const listed = async (...words: string[]) => {
+    const { stdout, exitCode } = await start(["list", "--go", lab, ...words]);
+    return exitCode === 0 ? stdout.match(/^\w+/gm)! : exitCode;
+  };
+
+  it("leaves a lab its own tests, also as a part", async () => {
+    expect(await listed()).toEqual(expect.arrayContaining(["TestPartitions2X", "TestMine2X"]));
+    expect(await listed("2X")).toHaveLength(25);
+    expect(await listed("3X")).toEqual(expect.arrayContaining(["TestMine2X", "TestBridges2X"]));
+  });
+
+  it("is named by -run only if that matches no test of the lab", async () => {
+    expect(await listed("-run", "2X")).toEqual(["TestPartitions2X", "TestMine2X"]);
+    expect(await listed("-run", "Slow")).toEqual(["TestSlowServices2X", "TestSlowDisks2X"]);
+    expect(await listed("-run", "Snapshot", "-skip", "2D")).toBe(4);
+    expect(await listed("-skip", "2[A-D]|Mine|Partitions")).toBe(4);
   });
 });

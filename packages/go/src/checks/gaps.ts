@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import {
   extentInGo,
   type GoInput,
@@ -5,6 +6,7 @@ import {
   invariantKeys,
   invariants,
 } from "@raft-stress/harness/results";
+import { sourcesBelow } from "../arguments.ts";
 import { missingNetworkHooks } from "../build/hooks.ts";
 import type { Gap } from "./calls.ts";
 
@@ -25,6 +27,18 @@ export function gapsInHooks(hooks: readonly string[]): readonly Gap[] {
   if (hooks.includes("make")) return serverHooks.filter(({ hook }) => !hooks.includes(hook));
   const parameters = "[]*labrpc.ClientEnd, int, *Persister and chan ApplyMsg";
   return [{ inputs: goInputs, reason: `no function has the parameters of Make: ${parameters}` }];
+}
+
+/** Returns a line for each pair of --go-names whose name no source below `root` has. */
+export function unknownNames(list: string | undefined, root: string): readonly string[] {
+  if (!list) return [];
+  const text = sourcesBelow(root).map((path) => readFileSync(path, "utf8"));
+  const words = new Set(text.join("\n").match(/[\p{L}\d_]+/gu));
+  return list.split(",").flatMap((pair) => {
+    const name = pair.split("=")[1]!.trim();
+    if (words.has(name)) return [];
+    return `--go-names ${pair.trim()} has no effect: the lab has no method or field ${name}`;
+  });
 }
 
 /** Returns a line that names the invariants that a gap concerns, and its reason. */

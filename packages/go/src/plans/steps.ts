@@ -179,13 +179,23 @@ export function sizeOf(steps: readonly Step[]): number {
   return Number(steps[0]![1]);
 }
 
+/** Returns the size of all large commands in the text of a plan. */
+export function largeBytesOf(plan: string): number {
+  const steps = [...plan.matchAll(/\bsubmitLarge:(\d+):(\d+)/g)];
+  return steps.reduce((sum, [, count, bytes]) => sum + Number(count) * Number(bytes), 0);
+}
+
 /** Returns the steps in a text. Throws BadPlan. */
 export function parsePlan(text: string): readonly Step[] {
   const steps = text
     .trim()
     .split(/\s+/)
     .map((word) => word.split(":")) as unknown as Step[];
-  if (steps[0]![0] !== "servers")
+  if (/[,;]/.test(text))
+    throw new BadPlan(
+      "it must have no commas or semicolons: spaces separate the steps, as in 'servers:3 crash:02'",
+    );
+  if (steps[0]![0].toLowerCase() !== "servers")
     throw new BadPlan(
       `it must begin with a step such as servers:3, not with '${steps[0]!.join(":")}'`,
     );
@@ -197,8 +207,11 @@ export function parsePlan(text: string): readonly Step[] {
 }
 
 function faultOf([verb, ...values]: Step, at: number, size: number): string | undefined {
-  if (!Object.hasOwn(meanings, verb))
-    return `the verb must be one of ${Object.keys(meanings).join(", ")}`;
+  if (!Object.hasOwn(meanings, verb)) {
+    const verbs = Object.keys(meanings);
+    const meant = verbs.find((each) => each.toLowerCase() === verb.toLowerCase());
+    return meant ? `the verb is written ${meant}` : `the verb must be one of ${verbs.join(", ")}`;
+  }
   if (at !== ({ servers: 0, snapshots: 1 }[verb as string] ?? at))
     return "the place is wrong: servers must be the first step, and snapshots the second";
   const kinds = meanings[verb].values;

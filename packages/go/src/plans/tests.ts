@@ -15,7 +15,7 @@ export function scenarioOf(test: string): Scenario | undefined {
 
 /**
  * Returns the names of the tests of part X if a directory looks like a lab's Raft; hooks/plan.go
- * knows for sure. A lab that has a test of such a name keeps its own, and gets none.
+ * knows for sure. A lab that declares a test of such a name keeps its own.
  */
 export function planTestsIn(directory: string): readonly string[] {
   // A command asks several times for each package. With --watch, the sources may change.
@@ -38,9 +38,9 @@ function read(directory: string): readonly string[] {
   if (!text.match(/^func \w+\([^{]*/gm)?.some(isConstructor) || !/\) GetState\(/.test(text))
     return [];
   const declared = declaredTests(directory);
-  if (declared.some(scenarioOf)) return [];
   const part = declared.some((name) => /3[A-D]$/.test(name)) ? "3X" : "2X";
-  return Object.keys(scenarios).map((name) => `Test${name}${part}`);
+  const names = Object.keys(scenarios).map((name) => `Test${name}${part}`);
+  return names.filter((name) => !declared.includes(name));
 }
 
 /** Which plans compiled tests can take. hooks/plan.go finds that out. */

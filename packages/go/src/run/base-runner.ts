@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runArguments, testNames } from "../arguments.ts";
+import { largeBytesOf } from "../plans/steps.ts";
 import { type FolderPlan, planFolder } from "./run-folder.ts";
 import type { GoJob, GoRun, GoRunnerOptions } from "./runner.ts";
 import { dayMs, type Schedule, scheduleOf, scheduleVariables } from "./schedule.ts";
@@ -59,7 +60,7 @@ export abstract class BaseRunner {
   async #launch(args: readonly string[], job: GoJob): Promise<GoRun> {
     const { seed, variation } = job;
     const { isLab, startMs } = this.options.tests;
-    const schedule = scheduleOf(job, isLab);
+    const schedule = withTimeForLog(scheduleOf(job, isLab), variation?.plan);
     // Certificates are valid from `startMs` on.
     const laterMs = ((schedule.startOfDayMs ?? startMs) - (startMs % dayMs) + dayMs) % dayMs;
     const variables = this.#variables;
@@ -79,4 +80,14 @@ export abstract class BaseRunner {
   protected abstract start(launch: Launch, job: GoJob): Promise<GoRun>;
   abstract stopLate(): void;
   abstract close(): Promise<void>;
+}
+
+/** If to encode its log took longer, a server would miss its heartbeats at each save. */
+const mostEncodingNs = 40e6;
+
+/** Gives a plan with megabytes of commands a machine on which a correct Raft can pass it. */
+function withTimeForLog(schedule: Schedule, plan = ""): Schedule {
+  const mostNs = Math.floor(mostEncodingNs / largeBytesOf(plan));
+  const { perEncodedByteNs = 100 } = schedule;
+  return perEncodedByteNs <= mostNs ? schedule : { ...schedule, perEncodedByteNs: mostNs };
 }

@@ -1,31 +1,42 @@
 import { declaredTests, splitFlags } from "@raft-stress/go/arguments";
 import { CannotCompile, type GoSettings, goSettings } from "@raft-stress/go/go-tool";
-import { planTestsIn } from "@raft-stress/go/plans";
 import { type GoSelection, InvalidPattern, selectionOf } from "@raft-stress/go/selection";
-import { type Selection, selectTests } from "../../plan/select.ts";
+import { type Selection, selectTests, type TestInfo } from "../../plan/select.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { unusable } from "./go-package.ts";
+import type { NamedPackage } from "./go-packages.ts";
 import { goTests } from "./go-target.ts";
+import { addedTests } from "./plans/plan-tests.ts";
 
 /** Returns the tests that the binary of a package may have. */
 export function testsIn(directory: string): readonly string[] {
-  return [...declaredTests(directory), ...planTestsIn(directory)];
+  return [...declaredTests(directory), ...addedTests(directory).map(({ name }) => name)];
 }
 
-/** What -run and -skip select in some packages, and the text of the arguments. */
-export type Chosen = GoSelection & { readonly testArgs: string | undefined };
+/** What -run and -skip select in some packages. */
+export interface Chosen extends GoSelection {
+  readonly testArgs: string | undefined;
+  /** The tests that raft-stress adds, by name with the prefix of their package. */
+  readonly added: ReadonlyMap<string, TestInfo>;
+}
 
-/** Lets Go match the tests in these folders. Throws UserError. */
+/** Lets Go match the tests of these packages. Throws UserError. */
 export async function chosenBy(
   testArgs: string | undefined,
-  directories: readonly string[],
+  packages: readonly NamedPackage[],
   settings?: GoSettings,
 ): Promise<Chosen> {
-  const names = [...new Set(directories.flatMap(testsIn))];
+  const names = [...new Set(packages.flatMap(({ directory }) => testsIn(directory)))];
+  const added = new Map(
+    packages.flatMap(({ prefix, directory }) =>
+      addedTests(directory).map((test) => [prefix + test.name, test] as const),
+    ),
+  );
   try {
-    if (testArgs === undefined) return { isSelected: () => true, args: [], testArgs };
-    const known = settings ?? (await goSettings(directories[0]!));
-    return { ...(await selectionOf(splitFlags(testArgs), names, known)), testArgs };
+    if (testArgs === undefined)
+      return { isSelected: () => true, isNamed: () => false, args: [], testArgs, added };
+    const known = settings ?? (await goSettings(packages[0]!.directory));
+    return { ...(await selectionOf(splitFlags(testArgs), names, known)), testArgs, added };
   } catch (error) {
     if (error instanceof InvalidPattern)
       throw new UserError(`-run and -skip need regular expressions: ${error.message}`);
@@ -34,14 +45,15 @@ export async function chosenBy(
 }
 
 /**
- * Returns the tests that the patterns, -run and -skip select. `names`: the tests of each package,
- * by its prefix. Throws UserError if there are none.
+ * Returns the tests that the words, -run and -skip select. `names`: the tests of each package, by
+ * its prefix. Throws UserError if there are none.
  */
 export function selectGoTests(
-  patterns: readonly string[],
-  { isSelected, testArgs }: Chosen,
+  words: readonly string[],
+  { isSelected, isNamed, testArgs, added }: Chosen,
   names: ReadonlyMap<string, readonly string[]>,
 ): Selection {
+  const patterns = words.map(withoutAnchors);
   const all = [...names].flatMap(([prefix, own]) => {
     // Go finds subtests only when it runs them.
     const subtests = patterns
@@ -49,12 +61,45 @@ export function selectGoTests(
       .filter((word) => own.includes(/^([^/]+)\/./.exec(word)?.[1] ?? ""));
     return [...new Set([...own, ...subtests])].map((name) => ({ prefix, name }));
   });
-  const catalogue = goTests(all.map(({ name }) => name)).flatMap((test, i) => {
+  const catalogue = goTests(all.map(({ name }) => name)).flatMap((declared, i) => {
     const { prefix, name } = all[i]!;
     if (!isSelected(name)) return [];
+    const test = added.get(prefix + name) ?? declared;
     return prefix === "" ? test : { ...test, name: prefix + name, alias: name };
   });
-  if (catalogue.length === 0 && all.length > 0)
-    throw new UserError(`-run and -skip leave no test to run: ${testArgs}`, exitCodes.noTest);
-  return selectTests(patterns, catalogue);
+  // As a word does, -run names added tests only if it matches no other one.
+  const named = all.filter(({ name }) => isNamed(name));
+  const namesAdded = named.length > 0 && named.every((it) => added.has(it.prefix + it.name));
+  const isWhole = catalogue.length === 0 || (namesAdded && patterns.length === 0);
+  const selection =
+    isWhole && all.length > 0
+      ? { tests: catalogue, warnings: [] }
+      : selectTests(patterns, catalogue);
+  if (selection.tests.length > 0) return selection;
+  const why = testArgs
+    ? `-run and -skip leave no test to run: ${testArgs}`
+    : "there is no test to run";
+  throw new UserError(why, exitCodes.noTest);
+}
+
+/**
+ * Returns what one of several packages offers of its tests: those that it declares, and the added
+ * ones that are among the `wanted` tests of all packages.
+ */
+export function ownAndWanted(
+  { prefix, directory }: NamedPackage,
+  names: readonly string[],
+  wanted: readonly TestInfo[],
+): readonly TestInfo[] {
+  const added = addedTests(directory).filter(({ name }) => names.includes(name));
+  return [
+    ...goTests(names.filter((name) => !added.some((test) => test.name === name))),
+    ...added.filter(({ name }) => wanted.some((test) => test.name === prefix + name)),
+  ];
+}
+
+/** Editors name a subtest by a pattern with anchors: `^TestStore$/^Put$` is `TestStore/Put`. */
+function withoutAnchors(word: string): string {
+  const plain = (level: string) => /^\^(.*)\$$/.exec(level)?.[1]?.replace(/\\(\W)/g, "$1") ?? level;
+  return /\b(?:Test|Fuzz)[\p{L}\w]*\$?\//u.test(word) ? word.split("/").map(plain).join("/") : word;
 }

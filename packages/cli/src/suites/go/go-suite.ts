@@ -27,8 +27,8 @@ import {
   whyNoGo,
 } from "./go-package.ts";
 import { findPackages, type NamedPackage } from "./go-packages.ts";
-import { chosenBy, selectGoTests, testsIn } from "./go-select.ts";
-import { goTarget, goTests } from "./go-target.ts";
+import { chosenBy, ownAndWanted, selectGoTests, testsIn } from "./go-select.ts";
+import { goTarget } from "./go-target.ts";
 import { joinSuites } from "./several-packages.ts";
 
 /** Returns the selected tests. `names`: the tests of each package, by its prefix. */
@@ -51,8 +51,7 @@ async function openPackages(request: OpenRequest, given: string): Promise<Suite>
     throw error instanceof CannotCompile ? unusable(whyNoGo(error)) : error;
   });
   const withFlags = withGoFlags(request, settings);
-  const directories = packages.map(({ directory }) => directory);
-  const chosen = await chosenBy(withFlags.options.testArgs, directories, settings);
+  const chosen = await chosenBy(withFlags.options.testArgs, packages, settings);
   const opened = { ...withFlags, args: chosen.args };
   const select: Select = (names) => {
     const { tests, warnings } = selectGoTests(patterns, chosen, names);
@@ -95,7 +94,7 @@ async function openSeveral(
     const { prefix } = each;
     if (!wanted.some(({ name }) => name.startsWith(prefix))) continue;
     try {
-      const suite = await openPackage(opened, each, goTests);
+      const suite = await openPackage(opened, each, (all) => ownAndWanted(each, all, wanted));
       suites.set(prefix, suite);
       names.set(
         prefix,

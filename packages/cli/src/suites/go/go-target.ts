@@ -5,7 +5,6 @@ import type { TestInfo } from "../../plan/select.ts";
 import { judgeProcess } from "../output/outcome.ts";
 import { namedTest, type Target } from "../process/target.ts";
 import { logCallsIn } from "./log-calls.ts";
-import { planTestInfo } from "./plans/plan-tests.ts";
 
 export interface GoTargetOptions {
   /** The directory as the user gave it. */
@@ -79,7 +78,6 @@ export function goTests(names: readonly string[]): readonly TestInfo[] {
       part,
       alias: names.includes(otherName) ? name : otherName,
       aliasPart: parts.has(otherPart) ? "" : otherPart,
-      ...planTestInfo(name),
     };
   });
 }

@@ -7,6 +7,7 @@ import {
   gapLine,
   gapsInHooks,
   NeedsRealTime,
+  unknownNames,
   whyNotCompiled,
 } from "@raft-stress/go";
 import { parseKinds } from "@raft-stress/go/variation";
@@ -21,7 +22,7 @@ import type { Scratch } from "../process/run-folder.ts";
 import type { OpenRequest } from "../request.ts";
 import type { Backend, Suite } from "../suite.ts";
 import { builtAnew, showingProgress } from "./go-package.ts";
-import { namesPlans, selectWithPlans } from "./plans/select-plans.ts";
+import { namesPlans, selectWithPlans, timeOfPlanMs } from "./plans/select-plans.ts";
 import { shrinkPlan } from "./plans/shrink-plan.ts";
 import { RealTimeTests } from "./real-time-tests.ts";
 import { VirtualExecutor } from "./virtual-executor.ts";
@@ -71,14 +72,16 @@ export async function openVirtual(
   };
   try {
     const engine = options.engine === "auto" ? undefined : options.engine;
-    const hasPlans = namesPlans(opened, directory);
+    const hasPlans = namesPlans(tested);
     const request = { directory, tags, race, engine, cover, debug, onCompile, hasPlans };
     const compiling = compileTests(request);
     const tests = await showingProgress(compiling, directory, announce);
     for (const gap of gapsInHooks(tests.hooks)) notify(gapLine(gap));
     if (!tests.isLab && parseKinds(options.schedules ?? "")?.some((kind) => /replies/.test(kind)))
       notify("--schedules: no reply is delayed, as that needs labrpc");
-    const timeoutMs = options.timeout ?? (tests.isLab ? labTimeoutMs : runTimeoutMs(options));
+    for (const line of unknownNames(options.goNames, tests.root)) notify(line);
+    const labMs = Math.max(labTimeoutMs, labTimeoutMs / 3 + timeOfPlanMs(options.plan));
+    const timeoutMs = options.timeout ?? (tests.isLab ? labMs : runTimeoutMs(options));
     const runner = new GoRunner({
       tests,
       directory,

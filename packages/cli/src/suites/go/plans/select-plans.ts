@@ -1,6 +1,5 @@
 // Selects the tests of part X that a lab can pass, and says why it does not get the others.
 import type { CompiledTests } from "@raft-stress/go";
-import { declaredTests } from "@raft-stress/go/arguments";
 import {
   BadPlan,
   meanings,
@@ -9,32 +8,34 @@ import {
   planTestsIn,
   scenarioOf,
 } from "@raft-stress/go/plans";
-import { selectTests, type TestInfo } from "../../../plan/select.ts";
+import type { TestInfo } from "../../../plan/select.ts";
 import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
 import type { OpenRequest } from "../../request.ts";
-import { goTests } from "../go-target.ts";
-
-/** Reports whether the command names a test of part X of the package in a directory. */
-export function namesPlans({ request }: OpenRequest, directory: string): boolean {
-  const planTests = planTestsIn(directory);
-  if (planTests.length === 0) return false;
-  const catalogue = goTests([...declaredTests(directory), ...planTests]);
-  return request.patterns.some((pattern) => {
-    try {
-      // With several packages, a name may begin with that of its package.
-      const { tests } = selectTests([pattern.replace(/^.*\.(?=Test\w+$)/, "")], catalogue);
-      return tests.some(({ isBeyond }) => isBeyond);
-    } catch (error) {
-      if (error instanceof UserError) return false;
-      throw error;
-    }
-  });
-}
+import { testsIn } from "../go-select.ts";
 
 interface Package {
   readonly directory: string;
   select(names: readonly string[]): readonly TestInfo[];
   notify(line: string): void;
+}
+
+/** Reports whether the command names a test of part X of a package. */
+export function namesPlans({ directory, select }: Package): boolean {
+  if (planTestsIn(directory).length === 0) return false;
+  try {
+    return select(testsIn(directory)).some(({ isBeyond }) => isBeyond);
+  } catch (error) {
+    // The selection after the compilation says so.
+    if (error instanceof UserError) return false;
+    throw error;
+  }
+}
+
+/** Returns the virtual time that a correct Raft may need for the plan of --plan. */
+export function timeOfPlanMs(plan = ""): number {
+  // The slowest other step, `heartbeats`, has four elections and waits for 5 s.
+  const msOf = (step: string) => Number(/^wait:(\d{1,5})$/.exec(step)?.[1] ?? 10_000);
+  return plan.split(/\s+/).reduce((sum, step) => sum + msOf(step), 0);
 }
 
 /**
@@ -60,7 +61,7 @@ export function selectWithPlans(
     (plans.tests.includes(name) &&
       (plan !== undefined || !scenarioOf(name)!.needs.some((each) => each in plans.lacks)));
   const possible = selected.filter(isPossible);
-  if (!namesPlans(opened, directory)) return possible;
+  if (!selected.some(({ isBeyond }) => isBeyond)) return possible;
   const line = whatIsLeftOut(
     plans,
     selected.filter((test) => !isPossible(test)),
