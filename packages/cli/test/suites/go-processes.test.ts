@@ -46,11 +46,21 @@ describe.runIf(process.platform === "linux" && has("go"))(
       expect(existsSync(join(fixture, "bin"))).toBe(false);
     });
 
+    it("suffer the faults of their machines' network and disk, and repeat", async () => {
+      const args = ["--go", join(fixture, "../crashes"), "-p", "2", "-n", "1", "--seed", "1"];
+      const { stdout } = await start([...args, "--check-determinism", "--json", "-"], {
+        timeoutMs,
+      });
+      const runs = runLines(stdout);
+      expect(runs.filter(({ outcome, traceHash }) => outcome !== "pass" || !traceHash)).toEqual([]);
+      expect(runs).toHaveLength(16);
+    });
+
     it("use real time beside a foreign program, and say why", async () => {
       const { stderr, exitCode } = await run(["TestRealForeign", "-n", "1"]);
-      expect(stderr).toContain(
+      expect(stderr.replace(/:\d+\)/g, ")")).toContain(
         "in real time, because the test starts servers beside sh, which is no program of the " +
-          "module: TestRealForeign",
+          "module (roles_test.go): TestRealForeign",
       );
       expect(exitCode).toBe(0);
     });

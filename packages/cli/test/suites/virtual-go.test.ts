@@ -127,6 +127,8 @@ describe.skipIf(!hasGo)("--go on the virtual clock", { timeout: 2 * compileMs },
     expect(runs).toHaveLength(4 * runLines(real.stdout).length);
     for (const { test, traceHash } of runs)
       expect(Boolean(traceHash), test).toBe(!test.startsWith("TestReal"));
+    expect(virtual.stderr).toMatch(/compiling again for real time, because TestReal/);
+    expect(virtual.stderr).toMatch(/the kernel \(network_test\.go:\d+\): TestRealSocketAsFile/);
   });
 
   it.runIf(process.platform === "linux")("reports too few descriptors in a sentence", async () => {

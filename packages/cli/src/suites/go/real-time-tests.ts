@@ -10,14 +10,14 @@ import type { Backend } from "../suite.ts";
  * They are found when they run on the virtual clock.
  */
 export class RealTimeTests {
-  readonly #open: () => Promise<Backend>;
+  readonly #open: (why: string) => Promise<Backend>;
   /** By test, what it does that is not simulated. */
   readonly #reasons = new Map<string, string>();
   #opening: Promise<Backend> | undefined;
   #backend: Backend | undefined;
 
-  /** `open` is called when the first test needs it. */
-  constructor(open: () => Promise<Backend>) {
+  /** `open` is called when the first test needs it, with that test's name and reason. */
+  constructor(open: (why: string) => Promise<Backend>) {
     this.#open = open;
   }
 
@@ -32,7 +32,7 @@ export class RealTimeTests {
 
   async run(job: Job, onResult: (result: RunResult) => void): Promise<BatchEnd> {
     try {
-      this.#opening ??= this.#open();
+      this.#opening ??= this.#open(`${job.test} ${this.#reasons.get(job.test)}`);
       this.#backend = await this.#opening;
     } catch (error) {
       if (!(error instanceof UserError)) throw error;

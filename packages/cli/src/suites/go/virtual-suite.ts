@@ -114,7 +114,8 @@ export async function openVirtual(
       codeBlocks: tests.coverage?.blocks,
       select: async () => selectWithPlans(opened, tested, names, tests),
       async start(...started) {
-        realTime = new RealTimeTests(async () => {
+        realTime = new RealTimeTests(async (why) => {
+          notify(`compiling again for real time, because ${why} ...`);
           const suite = await tested.openReal();
           return suite.start(...started);
         });

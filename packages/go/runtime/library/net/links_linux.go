@@ -6,6 +6,7 @@
 package net
 
 import (
+	"context"
 	"internal/bytealg"
 	"internal/stringslite"
 	"net/netip"
@@ -37,6 +38,8 @@ func raftStressCount(counter int) int32
 // The kinds of mail.
 const (
 	raftStressEnded = iota
+	// From syscall.RaftStressReset. The number of the link is that of the other machine.
+	raftStressResetAll
 	raftStressConnect
 	raftStressBytes
 	raftStressShutdown
@@ -60,6 +63,8 @@ type raftStressLink struct {
 	isShut, isClosed, isReset atomic.Bool
 	// The bytes that were written and not confirmed, and those that were read and not confirmed.
 	unread, read atomic.Int64
+	// The time of the latest write.
+	wroteNs atomic.Int64
 	// Has a value when a writer that waits should check again.
 	changed chan struct{}
 }
@@ -75,16 +80,18 @@ func init() { raftStressStartReceiver(raftStressDeliver) }
 func raftStressNextPort() int32 { return 32768 + (raftStressCount(raftStressPorts)-1)%32768 }
 
 // raftStressOther returns the other process that has a socket at an address, or on all addresses.
-func raftStressOther(at fakeSockAddr) int32 {
-	owner := raftStressOwner(at.address)
-	if owner >= 0 || at.family == syscall.AF_UNIX {
-		return owner
+func raftStressOther(at fakeSockAddr) int32 { return raftStressLookUp(at, raftStressOwner) }
+
+func raftStressLookUp(at fakeSockAddr, find func(address string) int32) int32 {
+	found := find(at.address)
+	if found >= 0 || at.family == syscall.AF_UNIX {
+		return found
 	}
 	network, port := at.address[:3], at.address[bytealg.LastIndexByteString(at.address, ':'):]
-	if owner = raftStressOwner(network + "[::]" + port); owner < 0 {
-		owner = raftStressOwner(network + "0.0.0.0" + port)
+	if found = find(network + "[::]" + port); found < 0 {
+		found = find(network + "0.0.0.0" + port)
 	}
-	return owner
+	return found
 }
 
 // raftStressEnvelope returns two addresses as the beginning of mail.
@@ -121,16 +128,20 @@ func raftStressJoin(fd *netFD, process, number int32) {
 	raftStressLinks = append(raftStressLinks, link)
 }
 
-// raftStressDialOther connects to a listener of another process, if there is one.
-func raftStressDialOther(fd *netFD, at fakeSockAddr) bool {
+// raftStressDialOther connects to a listener of another process.
+func raftStressDialOther(ctx context.Context, fd *netFD, at fakeSockAddr) error {
+	if err := raftStressShakeHands(ctx, at); err != nil {
+		return err
+	}
 	owner := raftStressOther(at)
 	if owner < 0 {
-		return false
+		return os.NewSyscallError("connect", syscall.ECONNREFUSED)
 	}
 	number := raftStressCount(raftStressLinkNumbers)
 	raftStressJoin(fd, owner, number)
+	raftStressExpect(owner, number)
 	raftStressPost(owner, raftStressConnect, number, raftStressEnvelope(fd.raddr, fd.laddr))
-	return true
+	return nil
 }
 
 // raftStressSendOther sends a packet to a socket of another process, if there is one.
@@ -153,11 +164,14 @@ func (link *raftStressLink) write(deadline *deadlineTimer, p []byte) (written in
 		if link.isShut.Load() {
 			return written, ErrClosed
 		}
-		// With TCP, only the second write to a closed connection fails.
-		if link.isClosed.Load() && (link.isReset.Swap(true) || link.fd.family == syscall.AF_UNIX) {
+		// With TCP, the first write to a closed connection succeeds if it need not wait.
+		room := min(defaultBuffer-int(link.unread.Load()), len(p)-written)
+		isLate := room < len(p) || link.fd.family == syscall.AF_UNIX
+		if link.isClosed.Load() && (link.isReset.Swap(true) || isLate) {
 			return written, os.NewSyscallError("write", syscall.EPIPE)
 		}
-		if room := min(defaultBuffer-int(link.unread.Load()), len(p)-written); room > 0 {
+		if room > 0 {
+			link.wroteNs.Store(raftStressNow())
 			link.unread.Add(int64(room))
 			raftStressPost(link.process, raftStressBytes, link.number, p[written:written+room])
 			written += room
@@ -235,43 +249,61 @@ func raftStressLinksOf(process, number int32, remove bool) (found []*raftStressL
 	return found
 }
 
-// raftStressDeliver passes the mail of other processes to the sockets.
+// raftStressHead is raftStressMailHead of package runtime.
+type raftStressHead struct {
+	kind, from, link, length, machine, latencyNs int32
+	sentNs                                       int64
+}
+
+// raftStressNever is the deadline of the writes that pass mail to sockets.
+var raftStressNever *deadlineTimer
+
+// raftStressDeliver reads the mail of other processes.
 func raftStressDeliver() {
-	never, buffer := newDeadlineTimer(noDeadline), []byte(nil)
-	for {
-		var head struct{ kind, from, link, length int32 }
-		raftStressReadMail(unsafe.Slice((*byte)(unsafe.Pointer(&head)), 16))
+	raftStressNever = newDeadlineTimer(noDeadline)
+	for buffer := []byte(nil); ; {
+		var head raftStressHead
+		raftStressReadMail(unsafe.Slice((*byte)(unsafe.Pointer(&head)), unsafe.Sizeof(head)))
 		if cap(buffer) < int(head.length) || cap(buffer) > 1<<17 {
 			buffer = make([]byte, head.length)
 		}
 		content := buffer[:head.length]
 		raftStressReadMail(content)
-		switch head.kind {
-		case raftStressConnect:
-			if !raftStressAccept(head.from, head.link, content) {
-				raftStressPost(head.from, raftStressClose, head.link, nil)
-			}
-		case raftStressPacket:
-			to, from, packet := raftStressOpenEnvelope(content)
-			if fd, ok := raftStressSocket(fakeAddr(to)); ok && fd.(*netFD).queue != nil {
-				fd.(*netFD).queue.send(never, packet, from, false)
-			}
-		case raftStressBytes:
-			if link := raftStressLinkOf(head.from, head.link); link != nil {
-				link.fd.queue.write(never, content, link.fd.raddr.(sockaddr))
-			}
-		case raftStressRead:
-			if link := raftStressLinkOf(head.from, head.link); link != nil {
-				link.unread.Add(-raftStressStepBytes)
-				link.notify()
-			}
-		default:
-			isOver := head.kind == raftStressClose || head.kind == raftStressEnded
-			for _, link := range raftStressLinksOf(head.from, head.link, isOver) {
-				link.isClosed.Store(isOver)
-				link.fd.queue.closeWrite()
-				link.notify()
-			}
+		if head.machine == raftStressOwnMachine && head.kind != raftStressResetAll {
+			raftStressTake(head, content)
+		} else {
+			raftStressCarry(head, content)
+		}
+	}
+}
+
+// raftStressTake passes mail that has arrived to its socket.
+func raftStressTake(head raftStressHead, content []byte) {
+	switch head.kind {
+	case raftStressConnect:
+		if !raftStressAccept(head.from, head.link, content) {
+			raftStressPost(head.from, raftStressClose, head.link, nil)
+		}
+	case raftStressPacket:
+		to, from, packet := raftStressOpenEnvelope(content)
+		if fd, ok := raftStressSocket(fakeAddr(to)); ok && fd.(*netFD).queue != nil {
+			fd.(*netFD).queue.send(raftStressNever, packet, from, false)
+		}
+	case raftStressBytes:
+		if link := raftStressLinkOf(head.from, head.link); link != nil {
+			link.fd.queue.write(raftStressNever, content, link.fd.raddr.(sockaddr))
+		}
+	case raftStressRead:
+		if link := raftStressLinkOf(head.from, head.link); link != nil {
+			link.unread.Add(-raftStressStepBytes)
+			link.notify()
+		}
+	default:
+		isOver := head.kind == raftStressClose || head.kind == raftStressEnded
+		for _, link := range raftStressLinksOf(head.from, head.link, isOver) {
+			link.isClosed.Store(isOver)
+			link.fd.queue.closeWrite()
+			link.notify()
 		}
 	}
 }

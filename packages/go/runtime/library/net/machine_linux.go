@@ -192,22 +192,6 @@ func (q *packetQueueState) raftStressReadMore(rest []byte) (length int) {
 	return length
 }
 
-// raftStressControl lets the program set options, as gRPC does, on a socket of the kernel that is
-// not used otherwise. Sockets in memory cannot share a port.
-func (fd *netFD) raftStressControl(control func(uintptr)) error {
-	const reusePort = 15
-	unused, err := syscall.Socket(fd.family, fd.sotype|syscall.SOCK_CLOEXEC, 0)
-	if err != nil {
-		raftStressNeedKernel()
-		return err
-	}
-	control(uintptr(unused))
-	if isShared, _ := syscall.GetsockoptInt(unused, syscall.SOL_SOCKET, reusePort); isShared > 0 {
-		raftStressNeedKernel()
-	}
-	return syscall.Close(unused)
-}
-
 // raftStressPrepare calls the function Control of a Dialer or a ListenConfig, if it has one.
 func raftStressPrepare(
 	ctx context.Context, network string, family, kind int, local, remote sockaddr,
@@ -225,7 +209,10 @@ func raftStressPrepare(
 	if network == "tcp" || network == "udp" {
 		network += map[int]string{syscall.AF_INET: "4", syscall.AF_INET6: "6"}[family]
 	}
-	return control(ctx, network, local.String(), &rawConn{&netFD{family: family, sotype: kind}})
+	fd := &netFD{family: family, sotype: kind}
+	fd.fakeNetFD = newFakeNetFD(fd)
+	defer fd.Close()
+	return control(ctx, network, local.String(), &rawConn{fd})
 }
 
 // raftStressSender returns the address that the receiver of a packet sees.

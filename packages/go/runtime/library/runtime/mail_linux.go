@@ -5,7 +5,12 @@ package runtime
 import "unsafe"
 
 // raftStressMailHead precedes the content of each message.
-type raftStressMailHead struct{ kind, from, link, length int32 }
+type raftStressMailHead struct {
+	kind, from, link, length int32
+	// The sender's machine, and how long a healthy network takes from there.
+	machine, latencyNs int32
+	sentNs             int64
+}
 
 // The kind of mail that announces the end of a process. Package net defines the others.
 const raftStressMailEnded = 0
@@ -66,7 +71,7 @@ func raftStressWakeReceiver() bool {
 func raftStressPost(number, kind, link int32, content []byte) {
 	mp := acquirem()
 	if to := raftStressFind(number); to != nil && to.state == raftStressAlive {
-		to.deliver(raftStressMailHead{kind, raftStressSelf.number, link, int32(len(content))}, content)
+		to.deliver(&raftStressShared.processes[raftStressSelf.slot], kind, link, content)
 	}
 	releasem(mp)
 }
@@ -79,13 +84,17 @@ func raftStressAnnounceEnd(dead *raftStressProcess) {
 	}
 	for i := range shared.processes[:shared.usedSlots] {
 		if each := &shared.processes[i]; each.state == raftStressAlive && each.inbox.hasReceiver {
-			each.deliver(raftStressMailHead{kind: raftStressMailEnded, from: dead.number}, nil)
+			each.deliver(dead, raftStressMailEnded, 0, nil)
 		}
 	}
 }
 
-func (p *raftStressProcess) deliver(head raftStressMailHead, content []byte) {
-	p.due = min(p.due, faketime)
+func (p *raftStressProcess) deliver(from *raftStressProcess, kind, link int32, content []byte) {
+	head := raftStressMailHead{kind, from.number, link, int32(len(content)), from.machine, 0, faketime}
+	if from.machine != p.machine {
+		head.latencyNs = raftStressLatency()
+	}
+	p.due = min(p.due, faketime+int64(head.latencyNs))
 	p.inbox.append(unsafe.Slice((*byte)(unsafe.Pointer(&head)), unsafe.Sizeof(head)))
 	p.inbox.append(content)
 }
@@ -116,7 +125,7 @@ func (mail *raftStressMailBlocks) allocate() uint32 {
 		return block
 	}
 	if mail.made++; int(mail.made) == len(mail.blocks) {
-		raftStressNeedRealTime("has more than 128 MB on their way between processes")
+		raftStressEndForRealTime("has more than 128 MB on their way between processes")
 	}
 	return mail.made
 }

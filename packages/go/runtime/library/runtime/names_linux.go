@@ -56,6 +56,7 @@ func raftStressPublish(address string, isBound bool) {
 	}
 	names.bound[names.boundCount] = own
 	names.boundCount++
+	raftStressSettle(address)
 }
 
 func (names *raftStressNames) unbindAll(process int32) {

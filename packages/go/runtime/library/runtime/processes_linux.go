@@ -26,6 +26,8 @@ type raftStressProcess struct {
 	number, parent, group int32
 	// The kernel's number of the process.
 	pid int32
+	// See machines_linux.go.
+	machine int32
 	// When it needs the baton: at its next timer, or when something has arrived for it.
 	due int64
 	// A bit for each signal that it has to handle.
@@ -37,10 +39,10 @@ type raftStressProcess struct {
 	isSuspended bool
 }
 
-// raftStressReserve returns the slot for a child process.
+// raftStressReserve returns the slot for a child process. The machine -1 is that of its parent.
 //
 //go:linkname raftStressReserve
-func raftStressReserve(leadsGroup bool) int {
+func raftStressReserve(leadsGroup bool, machine int) int {
 	shared, self := raftStressShared, &raftStressSelf
 	if shared.started == 0 && (!self.canShare || raftStressIsDead(shared.pids[0], 0)) {
 		raftStressNeedRealTime("starts programs, which needs Linux 5.3 on the virtual clock")
@@ -57,6 +59,9 @@ func raftStressReserve(leadsGroup bool) int {
 		child := raftStressProcess{state: raftStressEnded, number: shared.started, parent: self.number}
 		if child.group = shared.processes[self.slot].group; leadsGroup {
 			child.group = child.number
+		}
+		if child.machine = int32(machine); machine < 0 {
+			child.machine = shared.processes[self.slot].machine
 		}
 		shared.processes[i] = child
 		shared.usedSlots = max(shared.usedSlots, uint32(i+1))

@@ -119,12 +119,19 @@ func raftStressExit() {
 }
 
 // raftStressNeedRealTime ends a run that does what is not simulated. The host then runs the test in
-// real time, and prints the reason, which continues the sentence "The test ...".
+// real time, and prints the reason, which continues the sentence "The test ...". The stack
+// follows on the next lines.
 //
 //go:linkname raftStressNeedRealTime
 func raftStressNeedRealTime(reason string) {
+	stack := make([]byte, 1<<16)
+	raftStressEndForRealTime(reason + "\n" + string(stack[:Stack(stack, false)]))
+}
+
+// raftStressEndForRealTime does that without a stack, so the scheduler may call it.
+func raftStressEndForRealTime(report string) {
 	if raftStress.hasHost != 0 {
-		raftStressSendText(raftStressRealTime, reason)
+		raftStressSendText(raftStressRealTime, report)
 		raftStressFlush()
 		exit(0)
 	}

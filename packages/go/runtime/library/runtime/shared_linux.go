@@ -63,6 +63,7 @@ type raftStressSharedMemory struct {
 	processes [raftStressSlots]raftStressProcess
 	buffer    raftStressReportBuffer
 	names     raftStressNames
+	machines  raftStressMachines
 	mail      raftStressMailBlocks
 }
 

@@ -1,6 +1,6 @@
-// No system call waits for the real disk, because the machine does not crash during a run. Each
-// that would do so takes virtual time instead. Syscall and Syscall6 call these functions, so they
-// also see what golang.org/x/sys/unix calls by number.
+// No system call waits for the real disk, because the real machine does not crash during a run.
+// Each that would do so takes virtual time instead. Syscall and Syscall6 call these functions, so
+// they also see what golang.org/x/sys/unix calls by number.
 
 package syscall
 
@@ -24,6 +24,7 @@ var raftStressIsSynced [1 << 14]bool
 //go:norace
 func raftStressWithoutDisk(trap, a1, a2, a3 uintptr) (_, _, _ uintptr, isSync bool) {
 	const syncFlags = O_SYNC | O_DSYNC | O_DIRECT
+	trap &^= raftStressToKernel
 	switch trap {
 	case SYS_FSYNC, SYS_FDATASYNC, SYS_SYNC_FILE_RANGE, raftStressSyncfs:
 		// This only checks the descriptor, and returns 0 for a file.
@@ -48,9 +49,9 @@ func raftStressWithoutDisk(trap, a1, a2, a3 uintptr) (_, _, _ uintptr, isSync bo
 //
 //go:norace
 func raftStressSynced(trap, result uintptr) {
-	if trap != SYS_OPENAT {
-		raftStressAwaitDisk()
-	} else if result < uintptr(len(raftStressIsSynced)) {
+	if trap == SYS_OPENAT && result < uintptr(len(raftStressIsSynced)) {
 		raftStressIsSynced[result] = true
+	} else if trap != SYS_OPENAT && !raftStressJournal.isBusy {
+		raftStressAwaitDisk()
 	}
 }

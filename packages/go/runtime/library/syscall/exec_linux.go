@@ -11,7 +11,7 @@ import (
 func raftStressAsk(question string) [2]int32
 
 //go:linkname raftStressReserve runtime.raftStressReserve
-func raftStressReserve(leadsGroup bool) int
+func raftStressReserve(leadsGroup bool, machine int) int
 
 //go:linkname raftStressEnter runtime.raftStressEnter
 func raftStressEnter(slot, pid int) int
@@ -57,7 +57,7 @@ func forkExec(path string, args []string, attr *ProcAttr) (int, error) {
 		sys.Credential != nil || sys.Setctty || sys.Pgid != 0 {
 		raftStressNeedRealTime("starts a program with attributes that are not simulated")
 	}
-	slot := raftStressReserve(sys.Setpgid || sys.Setsid)
+	slot := raftStressReserve(sys.Setpgid || sys.Setsid, raftStressMachineIn(child.Env))
 	// Groups are simulated. For the kernel the run is one group, so that it ends as a whole.
 	sys.Setpgid, sys.Setsid = false, false
 	child.Files = raftStressWithFiles(child.Files, raftStressFiles)

@@ -1,0 +1,264 @@
+// The network between machines; see machines_linux.go in package syscall. Mail reaches the inbox of
+// its process at once, with the time of its sending. That process works out when TCP would have
+// brought it, by the states that the path has had since.
+
+package net
+
+import (
+	"context"
+	"os"
+	"slices"
+	"sync"
+	"syscall"
+	"time"
+	_ "unsafe"
+)
+
+//go:linkname raftStressNow runtime.nanotime
+func raftStressNow() int64
+
+//go:linkname raftStressMachineOf runtime.raftStressMachineOf
+func raftStressMachineOf(process int32) int32
+
+//go:linkname raftStressHome runtime.raftStressHome
+func raftStressHome(address string) int32
+
+//go:linkname raftStressLatency runtime.raftStressLatency
+func raftStressLatency() int32
+
+const (
+	// Linux first retransmits after 200 ms, and doubles the time. Here that ends at 1 s, as with
+	// the least tcp_rto_max_ms, so that a test knows when a healed network works again.
+	raftStressLeastRetryNs, raftStressMostRetryNs = 200e6, 1e9
+	// The default of package net.
+	raftStressKeepAliveNs = 15e9
+	raftStressDialLimitNs = 120e9
+)
+
+var raftStressOwnMachine = raftStressMachineOf(int32(syscall.RaftStressProcess()))
+
+type raftStressLetter struct {
+	raftStressHead
+	content []byte
+}
+
+// raftStressFlow is what a process on another machine sends through one connection.
+type raftStressFlow struct {
+	process, link, machine int32
+	openedNs               int64
+	// What has not arrived, in its order.
+	queue []raftStressLetter
+	// The time of the latest retransmission or of the next, and the longest time between two.
+	retryNs, mostRetryNs int64
+	// Since when the sender has had no acknowledgement, and when it has lost power; or 0.
+	unconfirmedNs, lostNs int64
+	timer                 *time.Timer
+}
+
+var (
+	raftStressFlowsLock sync.Mutex
+	raftStressFlows     []*raftStressFlow
+)
+
+// raftStressRoundTrip reports whether a machine can answer now, and the delays on both ways.
+func raftStressRoundTrip(machine int32) (isOpen bool, delayNs int64) {
+	there, thereNs := syscall.RaftStressPath(raftStressOwnMachine, machine, raftStressNow())
+	back, backNs := syscall.RaftStressPath(machine, raftStressOwnMachine, raftStressNow())
+	return there && back, thereNs + backNs
+}
+
+// raftStressShakeHands waits until the machine of an address has answered, if that is another one.
+func raftStressShakeHands(ctx context.Context, at fakeSockAddr) error {
+	machine := raftStressLookUp(at, raftStressHome)
+	if owner := raftStressOther(at); owner >= 0 {
+		machine = raftStressMachineOf(owner)
+	}
+	if machine < 0 || machine == raftStressOwnMachine {
+		return nil
+	}
+	for startNs := raftStressNow(); raftStressNow()-startNs < raftStressDialLimitNs; {
+		wasOpen, waitNs := raftStressRoundTrip(machine)
+		if waitNs += 2 * int64(raftStressLatency()); !wasOpen {
+			waitNs = raftStressMostRetryNs
+		}
+		select {
+		case <-ctx.Done():
+			return mapErr(ctx.Err())
+		case <-time.After(time.Duration(waitNs)):
+		}
+		if isOpen, _ := raftStressRoundTrip(machine); wasOpen && isOpen {
+			return nil
+		}
+	}
+	return os.NewSyscallError("connect", syscall.ETIMEDOUT)
+}
+
+// raftStressExpect is called for a connection that this process has dialed.
+func raftStressExpect(process, link int32) {
+	if machine := raftStressMachineOf(process); machine != raftStressOwnMachine {
+		raftStressFlowsLock.Lock()
+		defer raftStressFlowsLock.Unlock()
+		raftStressAddFlow(process, link, machine, raftStressNow())
+	}
+}
+
+func raftStressAddFlow(process, link, machine int32, openedNs int64) {
+	flow := &raftStressFlow{process: process, link: link, machine: machine, openedNs: openedNs}
+	// Half of the connections do not back off, as with tcp_thin_linear_timeouts. Their old
+	// messages are the ones that come in the middle of what happens after a heal.
+	flow.mostRetryNs = [...]int64{raftStressLeastRetryNs, raftStressMostRetryNs}[randIntn(2)]
+	raftStressFlows = append(raftStressFlows, flow)
+}
+
+// raftStressCarry takes mail from another machine. The content is valid only during the call.
+func raftStressCarry(head raftStressHead, content []byte) {
+	raftStressFlowsLock.Lock()
+	defer raftStressFlowsLock.Unlock()
+	switch head.kind {
+	case raftStressPacket:
+		raftStressCarryPacket(head, slices.Clone(content))
+	case raftStressConnect:
+		raftStressAddFlow(head.from, head.link, head.machine, head.sentNs)
+		fallthrough
+	default:
+		for _, flow := range raftStressFlows {
+			if flow.process == head.from && flow.link == head.link {
+				flow.add(head, slices.Clone(content))
+				break
+			}
+		}
+	case raftStressEnded:
+		// The kernel of a dead process still sends what that has written, and then closes.
+		for _, flow := range slices.Clone(raftStressFlows) {
+			if flow.process == head.from {
+				head.kind, head.link = raftStressClose, flow.link
+				flow.add(head, nil)
+			}
+		}
+	case raftStressResetAll:
+		for _, flow := range slices.Clone(raftStressFlows) {
+			if flow.machine == head.link && flow.openedNs <= head.sentNs {
+				flow.reset()
+			}
+		}
+	}
+}
+
+func raftStressCarryPacket(head raftStressHead, content []byte) {
+	isOpen, delayNs := syscall.RaftStressPath(head.machine, raftStressOwnMachine, head.sentNs)
+	leftNs := head.sentNs + int64(head.latencyNs) + delayNs - raftStressNow()
+	if isOpen && leftNs <= 0 {
+		raftStressTake(head, content)
+	} else if isOpen {
+		time.AfterFunc(time.Duration(leftNs), func() { raftStressTake(head, content) })
+	}
+}
+
+func (flow *raftStressFlow) add(head raftStressHead, content []byte) {
+	if flow.queue = append(flow.queue, raftStressLetter{head, content}); len(flow.queue) == 1 {
+		flow.advance()
+	}
+}
+
+// advance passes on what has arrived by now, and sets the timer for the rest.
+func (flow *raftStressFlow) advance() {
+	for len(flow.queue) > 0 {
+		first := flow.queue[0]
+		sentNs := max(first.sentNs, flow.retryNs)
+		if flow.waitsUntil(sentNs) {
+			return
+		}
+		if syscall.RaftStressWasOff(flow.machine, flow.openedNs, sentNs) {
+			flow.probe(sentNs)
+			return
+		}
+		passes, delayNs := flow.passes(sentNs)
+		if !passes {
+			flow.retryNs = sentNs + flow.backOff(sentNs-first.sentNs)
+			continue
+		}
+		if flow.waitsUntil(sentNs + int64(first.latencyNs) + delayNs) {
+			return
+		}
+		flow.queue[0].content, flow.queue = nil, flow.queue[1:]
+		if raftStressTake(first.raftStressHead, first.content); first.kind == raftStressClose {
+			flow.remove()
+		}
+	}
+}
+
+// passes reports whether bytes that are sent at some time arrive, and their delay. If only the way
+// back is cut, they do until the sender misses its acknowledgements.
+func (flow *raftStressFlow) passes(sentNs int64) (bool, int64) {
+	isOpen, delayNs := syscall.RaftStressPath(flow.machine, raftStressOwnMachine, sentNs)
+	isBackOpen, _ := syscall.RaftStressPath(raftStressOwnMachine, flow.machine, sentNs)
+	if isBackOpen {
+		flow.unconfirmedNs = 0
+		return isOpen, delayNs
+	}
+	if flow.unconfirmedNs == 0 {
+		flow.unconfirmedNs = sentNs
+	}
+	return isOpen && sentNs-flow.unconfirmedNs < raftStressLeastRetryNs, delayNs
+}
+
+// backOff returns the time until the next retransmission. It varies a little, so that connections
+// which have stalled together go on in any order.
+func (flow *raftStressFlow) backOff(stalledNs int64) int64 {
+	ns := min(max(stalledNs, raftStressLeastRetryNs), flow.mostRetryNs)
+	return ns - int64(randIntn(int(ns/4)))
+}
+
+// probe stands for this machine's attempts to reach one that has lost power, and with it the
+// connection. When that is back, it answers a retransmission or a keep-alive with a reset.
+func (flow *raftStressFlow) probe(noticedNs int64) {
+	link := raftStressLinkOf(flow.process, flow.link)
+	if link == nil {
+		flow.remove()
+		return
+	}
+	if flow.lostNs == 0 {
+		flow.lostNs = noticedNs
+	}
+	nowNs, wroteNs := raftStressNow(), link.wroteNs.Load()
+	hasPassed, _ := syscall.RaftStressPath(raftStressOwnMachine, flow.machine, wroteNs)
+	sends := !hasPassed || wroteNs >= flow.lostNs || nowNs-flow.lostNs >= raftStressKeepAliveNs
+	if isOpen, _ := raftStressRoundTrip(flow.machine); isOpen && sends {
+		flow.reset()
+	} else {
+		flow.waitsUntil(nowNs + flow.backOff(nowNs-max(wroteNs, flow.lostNs)))
+	}
+}
+
+// waitsUntil reports whether a time is still to come, and then sets the timer.
+func (flow *raftStressFlow) waitsUntil(atNs int64) bool {
+	left := time.Duration(atNs - raftStressNow())
+	if left > 0 && flow.timer != nil {
+		flow.timer.Reset(left)
+	} else if left > 0 {
+		flow.timer = time.AfterFunc(left, func() {
+			raftStressFlowsLock.Lock()
+			defer raftStressFlowsLock.Unlock()
+			flow.advance()
+		})
+	}
+	return left > 0
+}
+
+func (flow *raftStressFlow) reset() {
+	flow.remove()
+	for _, link := range raftStressLinksOf(flow.process, flow.link, true) {
+		link.isClosed.Store(true)
+		link.isReset.Store(true)
+		link.fd.queue.setLinger(false)
+		link.fd.queue.closeWrite()
+		link.notify()
+	}
+}
+
+func (flow *raftStressFlow) remove() {
+	flow.queue = nil
+	raftStressFlows = slices.DeleteFunc(raftStressFlows, func(f *raftStressFlow) bool {
+		return f == flow
+	})
+}

@@ -1,0 +1,128 @@
+// The system calls that are simulated: those on the sockets of package net, and on a server's
+// machine those on files. Syscall and Syscall6 hand them over, so it does not matter whether
+// package os makes them or golang.org/x/sys/unix.
+
+package syscall
+
+import (
+	"internal/goarch"
+	"unsafe"
+)
+
+const (
+	raftStressSendmmsg  = goarch.IsAmd64*307 + goarch.IsArm64*269
+	raftStressRenameat2 = goarch.IsAmd64*316 + goarch.IsArm64*276
+	raftStressCopyRange = goarch.IsAmd64*326 + goarch.IsArm64*285
+	raftStressPwritev2  = goarch.IsAmd64*328 + goarch.IsArm64*287
+)
+
+// What a call can act on.
+const raftStressOnSocket, raftStressOnFile = 1, 2
+
+// raftStressCalls says by its number what a call can act on, and has a bit for each argument that
+// is an address, the lowest for the first.
+var raftStressCalls = [...]struct{ on, addresses uint8 }{
+	SYS_READ:           {raftStressOnSocket, 0b10},
+	SYS_READV:          {raftStressOnSocket, 0b10},
+	SYS_RECVFROM:       {raftStressOnSocket, 0b110010},
+	SYS_RECVMSG:        {raftStressOnSocket, 0b10},
+	SYS_RECVMMSG:       {raftStressOnSocket, 0b10010},
+	SYS_SENDTO:         {raftStressOnSocket, 0b10010},
+	SYS_SENDMSG:        {raftStressOnSocket, 0b10},
+	raftStressSendmmsg: {raftStressOnSocket, 0b10},
+	SYS_SETSOCKOPT:     {raftStressOnSocket, 0b1000},
+	SYS_GETSOCKOPT:     {raftStressOnSocket, 0b11000},
+	SYS_IOCTL:          {raftStressOnSocket, 0b100},
+
+	SYS_WRITE:    {raftStressOnSocket | raftStressOnFile, 0b10},
+	SYS_WRITEV:   {raftStressOnSocket | raftStressOnFile, 0b10},
+	SYS_SENDFILE: {raftStressOnSocket | raftStressOnFile, 0b100},
+	SYS_SPLICE:   {raftStressOnSocket | raftStressOnFile, 0b1010},
+
+	SYS_PWRITE64:        {raftStressOnFile, 0b10},
+	SYS_PWRITEV:         {raftStressOnFile, 0b10},
+	raftStressPwritev2:  {raftStressOnFile, 0b10},
+	raftStressCopyRange: {raftStressOnFile, 0b1010},
+	SYS_FTRUNCATE:       {raftStressOnFile, 0},
+	SYS_TRUNCATE:        {raftStressOnFile, 0b1},
+	SYS_FALLOCATE:       {raftStressOnFile, 0},
+	SYS_MMAP:            {raftStressOnFile, 0},
+	SYS_OPENAT:          {raftStressOnFile, 0b10},
+	SYS_MKDIRAT:         {raftStressOnFile, 0b10},
+	SYS_MKNODAT:         {raftStressOnFile, 0b10},
+	SYS_LINKAT:          {raftStressOnFile, 0b1010},
+	SYS_SYMLINKAT:       {raftStressOnFile, 0b101},
+	SYS_UNLINKAT:        {raftStressOnFile, 0b10},
+	SYS_RENAMEAT:        {raftStressOnFile, 0b1010},
+	raftStressRenameat2: {raftStressOnFile, 0b1010},
+	SYS_FSYNC:           {raftStressOnFile, 0},
+	SYS_FDATASYNC:       {raftStressOnFile, 0},
+	SYS_MSYNC:           {raftStressOnFile, 0},
+	SYS_SYNC:            {raftStressOnFile, 0},
+	raftStressSyncfs:    {raftStressOnFile, 0},
+}
+
+// raftStressCall is a system call whose addresses are pointers, so that they stay right when the
+// stack moves. For that reason it must not get into the heap. Each argument is in one of the lists.
+type raftStressCall struct {
+	trap     uintptr
+	numbers  [6]uintptr
+	pointers [6]unsafe.Pointer
+}
+
+// Set in the number of a call that is to reach the kernel.
+const raftStressToKernel = 1 << 20
+
+//go:nosplit
+//go:norace
+func raftStressIsSimulated(trap, a1 uintptr) bool {
+	if trap >= uintptr(len(raftStressCalls)) {
+		return false
+	}
+	on := raftStressCalls[trap].on
+	return on&raftStressOnSocket != 0 && raftStressSocketAt(a1) != nil ||
+		on&raftStressOnFile != 0 && raftStressOwnMachine != 0 && !raftStressJournal.isBusy
+}
+
+//go:nosplit
+//go:norace
+//go:noinline
+func raftStressIntercept(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {
+	call := raftStressCall{trap: trap, numbers: [...]uintptr{a1, a2, a3, a4, a5, a6}}
+	for i := range call.numbers {
+		if raftStressCalls[trap].addresses>>i&1 != 0 {
+			*(*uintptr)(unsafe.Pointer(&call.pointers[i])), call.numbers[i] = call.numbers[i], 0
+		}
+	}
+	if raftStressCalls[trap].on&raftStressOnSocket != 0 && raftStressSocketAt(a1) != nil {
+		r1, err = call.onSocket()
+	} else {
+		r1, err = call.onFile()
+	}
+	if err != 0 {
+		r1 = ^uintptr(0)
+	}
+	return r1, 0, err
+}
+
+// perform hands the call to the kernel.
+func (c *raftStressCall) perform() (uintptr, Errno) {
+	n, p := &c.numbers, &c.pointers
+	// Nothing from here to the kernel lets the stack grow.
+	result, _, err := Syscall6(c.trap|raftStressToKernel,
+		n[0]+uintptr(p[0]), n[1]+uintptr(p[1]), n[2]+uintptr(p[2]),
+		n[3]+uintptr(p[3]), n[4]+uintptr(p[4]), n[5]+uintptr(p[5]))
+	return result, err
+}
+
+// vectors returns the buffers of a call such as writev.
+func (c *raftStressCall) vectors() []Iovec {
+	return unsafe.Slice((*Iovec)(c.pointers[1]), c.numbers[2])
+}
+
+func raftStressLengthOf(vectors []Iovec) (length int) {
+	for _, each := range vectors {
+		length += int(each.Len)
+	}
+	return length
+}

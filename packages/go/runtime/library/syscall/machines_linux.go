@@ -1,0 +1,205 @@
+// The faults that a test can give to the machines of its servers. They last through restarts.
+// flows_linux.go in package net applies those of the network, journal_linux.go those of the disk.
+
+package syscall
+
+import (
+	"internal/stringslite"
+	"unsafe"
+)
+
+//go:linkname raftStressFaultMemory runtime.raftStressFaultMemory
+func raftStressFaultMemory() unsafe.Pointer
+
+//go:linkname raftStressMachineOf runtime.raftStressMachineOf
+func raftStressMachineOf(number int32) int32
+
+//go:linkname raftStressProcessesOn runtime.raftStressProcessesOn
+func raftStressProcessesOn(machine int) []int32
+
+//go:linkname raftStressPost runtime.raftStressPost
+func raftStressPost(process, kind, link int32, content []byte)
+
+const raftStressMachines, raftStressMachineVariable = 32, "RAFT_STRESS_MACHINE="
+
+// raftStressPathState is the state of the path from one machine to another since some time. Earlier
+// states are kept, because a process that was paused must learn what became of its mail meanwhile.
+// The path from a machine to itself is cut while its power is off.
+type raftStressPathState struct {
+	sinceNs, delayNs int64
+	previous         int32
+	isCut            bool
+}
+
+type raftStressMachine struct {
+	// By the machine at its other end, the latest state of a path. State 0 is that of a healthy one.
+	paths     [raftStressMachines]int32
+	isStalled bool
+	// See RaftStressCrashAt.
+	crashCalls RaftStressCalls
+	callsLeft  int
+	losesPower bool
+	// The part of the journal that was written since the machine has booted.
+	journalStart, journalEnd int64
+}
+
+// raftStressFaults lies in the memory that all processes share, and has at most 2 MB.
+var raftStressFaults = (*struct {
+	machines   [raftStressMachines]raftStressMachine
+	stateCount int32
+	states     [1 << 16]raftStressPathState
+})(raftStressFaultMemory())
+
+var raftStressOwnMachine = int(raftStressMachineOf(int32(raftStressOwnNumber())))
+
+func raftStressOwn() *raftStressMachine { return &raftStressFaults.machines[raftStressOwnMachine] }
+
+// RaftStressOn returns the variable that starts a process on one of the machines 1 to 31.
+func RaftStressOn(machine int) string {
+	if machine < 1 || machine >= raftStressMachines {
+		panic("raft-stress: a server needs one of the machines 1 to 31")
+	}
+	return raftStressMachineVariable + raftStressDecimal(int64(machine))
+}
+
+// raftStressMachineIn returns the machine that an environment names, or -1.
+func raftStressMachineIn(environment []string) int {
+	machine := -1
+	for _, each := range environment {
+		if digits, ok := stringslite.CutPrefix(each, raftStressMachineVariable); ok {
+			machine = 0
+			for _, digit := range digits {
+				machine = 10*machine + int(digit-'0')
+			}
+		}
+	}
+	return machine
+}
+
+func raftStressDecimal(number int64) string {
+	last := string(rune('0' + number%10))
+	if number < 10 {
+		return last
+	}
+	return raftStressDecimal(number/10) + last
+}
+
+// raftStressChangePath returns a new state for a path, which so far equals the one before.
+func raftStressChangePath(from, to int) *raftStressPathState {
+	faults, latest := raftStressFaults, &raftStressFaults.machines[from].paths[to]
+	if faults.stateCount++; int(faults.stateCount) == len(faults.states) {
+		panic("raft-stress: a run can change its network only 65,535 times")
+	}
+	state := &faults.states[faults.stateCount]
+	*state = faults.states[*latest]
+	state.sinceNs, state.previous, *latest = raftStressNow(), *latest, faults.stateCount
+	return state
+}
+
+func raftStressPathAt(from, to int, atNs int64) *raftStressPathState {
+	state := &raftStressFaults.states[raftStressFaults.machines[from].paths[to]]
+	for state.sinceNs > atNs {
+		state = &raftStressFaults.states[state.previous]
+	}
+	return state
+}
+
+// RaftStressPath reports whether a packet that was sent at some time gets through, and how much
+// later than on a healthy network.
+func RaftStressPath(from, to int32, atNs int64) (isOpen bool, delayNs int64) {
+	isOff := func(machine int32) bool { return RaftStressWasOff(machine, atNs, atNs) }
+	state := raftStressPathAt(int(from), int(to), atNs)
+	return !state.isCut && !isOff(from) && !isOff(to), state.delayNs
+}
+
+// RaftStressWasOff reports whether a machine had no power at any moment between two times.
+func RaftStressWasOff(machine int32, sinceNs, untilNs int64) bool {
+	state := raftStressPathAt(int(machine), int(machine), untilNs)
+	for !state.isCut && state.sinceNs > sinceNs {
+		state = &raftStressFaults.states[state.previous]
+	}
+	return state.isCut
+}
+
+// RaftStressCut drops the packets from one machine to another, or no longer does.
+func RaftStressCut(from, to int, isCut bool) {
+	if from != to && raftStressPathAt(from, to, raftStressNow()).isCut != isCut {
+		raftStressChangePath(from, to).isCut = isCut
+	}
+}
+
+// RaftStressDelay makes the packets from one machine to another take so much longer.
+func RaftStressDelay(from, to int, ns int64) {
+	if from != to && raftStressPathAt(from, to, raftStressNow()).delayNs != ns {
+		raftStressChangePath(from, to).delayNs = ns
+	}
+}
+
+// RaftStressReset resets the connections between two machines.
+func RaftStressReset(a, b int) {
+	const resetAll = 1 // a kind of mail in package net
+	raftStressHoldOthers(true)
+	defer raftStressHoldOthers(false)
+	for _, ends := range [...][2]int{{a, b}, {b, a}} {
+		for _, process := range raftStressProcessesOn(ends[0]) {
+			raftStressPost(process, resetAll, int32(ends[1]), nil)
+		}
+	}
+}
+
+// RaftStressSignal sends a signal to all processes of a machine.
+func RaftStressSignal(machine int, signal Signal) {
+	raftStressHoldOthers(true)
+	for _, process := range raftStressProcessesOn(machine) {
+		raftStressSendSignal(int(process), false, int(signal))
+	}
+	raftStressHoldOthers(false)
+	if machine == raftStressOwnMachine {
+		Kill(Getpid(), signal)
+	}
+}
+
+// RaftStressPowerOff kills the processes of a machine, which is silent until RaftStressBoot.
+func RaftStressPowerOff(machine int) {
+	raftStressHoldOthers(true)
+	raftStressChangePath(machine, machine).isCut = true
+	RaftStressSignal(machine, SIGKILL)
+	raftStressHoldOthers(false)
+}
+
+// RaftStressStallDisk makes the syncs of a machine wait, or lets them go on.
+func RaftStressStallDisk(machine int, isStalled bool) {
+	raftStressFaults.machines[machine].isStalled = isStalled
+}
+
+// RaftStressCalls is a set of kinds of system calls.
+type RaftStressCalls int
+
+const (
+	// All that change a file or a folder.
+	RaftStressWrites RaftStressCalls = 1 << iota
+	RaftStressSyncs
+)
+
+// RaftStressCrashAt kills the processes of a machine just before the nth of their next calls of
+// some kinds. With 0 it takes that back.
+func RaftStressCrashAt(machine int, calls RaftStressCalls, n int, losesPower bool) {
+	m := &raftStressFaults.machines[machine]
+	m.crashCalls, m.callsLeft, m.losesPower = calls, n, losesPower
+}
+
+// RaftStressIsArmed reports whether the crash of RaftStressCrashAt is still to come.
+func RaftStressIsArmed(machine int) bool { return raftStressFaults.machines[machine].callsLeft > 0 }
+
+// raftStressMayCrash is called before a process of a machine makes such a call.
+func raftStressMayCrash(call RaftStressCalls) {
+	m := raftStressOwn()
+	if m.callsLeft <= 0 || m.crashCalls&call == 0 {
+		return
+	}
+	if m.callsLeft--; m.callsLeft == 0 && m.losesPower {
+		RaftStressPowerOff(raftStressOwnMachine)
+	} else if m.callsLeft == 0 {
+		RaftStressSignal(raftStressOwnMachine, SIGKILL)
+	}
+}

@@ -1,0 +1,317 @@
+// What a power loss leaves of a machine's files. The records of journal_linux.go are taken from the
+// last to the first. Each is kept if it was synced, if a later one that is kept needs it, or by
+// chance, as if the kernel had written it in time. The others are undone.
+
+package syscall
+
+import (
+	"slices"
+	_ "unsafe"
+)
+
+//go:linkname raftStressRandom runtime.fastrand64
+func raftStressRandom() uint64
+
+func raftStressOneIn(n uint64) bool { return n != 0 && raftStressRandom()%n == 0 }
+
+// RaftStressDisk says what a disk may do beyond this: a write survives whole or not at all, and
+// changes of folders and sizes survive in their order, and before any later write that does. The
+// journals of ext4 and xfs work so.
+type RaftStressDisk int
+
+const (
+	// Any sectors of a write survive.
+	RaftStressTornWrites RaftStressDisk = 1 << iota
+	// Changes of different names survive independently, which is all that POSIX promises.
+	RaftStressLooseFolders
+)
+
+const raftStressPageBytes, raftStressSectorBytes = 4096, 512
+
+// raftStressFile is a file or folder that the journal names.
+type raftStressFile struct {
+	identity uint64
+	// Its records before this position are durable.
+	syncedUpTo int64
+	// Where it was when the power went, and a descriptor. Empty if it is not in the run's folder.
+	path string
+	fd   int
+	// What later records need: its creation, its size, all its writes, some pages or sectors of
+	// it, and some names in it.
+	needsCreation, needsSize, needsAll bool
+	neededBlocks                       map[int64]bool
+	neededNames                        map[string]bool
+	// The numbers of its writes that were not synced, and of those that are not whole.
+	unsynced, lost int64
+	// Why they cannot be undone.
+	err error
+}
+
+// raftStressChange is a record with its files. Those that it lacks are raftStressLoss.none.
+type raftStressChange struct {
+	raftStressRecord
+	position           int64
+	subject, out, into *raftStressFile
+}
+
+type raftStressLoss struct {
+	disk            RaftStressDisk
+	folder, journal int
+	files           []*raftStressFile
+	// Its syncedUpTo holds for all files.
+	none *raftStressFile
+	// One in so many changes survives by chance; none with 0.
+	odds uint64
+	// Whether a later record needs all changes of folders and sizes.
+	needsOrder bool
+	lines      []string
+}
+
+// RaftStressBoot gives a machine its power back, and returns a line for each loss.
+func RaftStressBoot(machine int, disk RaftStressDisk) []string {
+	if !raftStressPathAt(machine, machine, raftStressNow()).isCut {
+		return nil
+	}
+	raftStressChangePath(machine, machine).isCut = false
+	m, odds := &raftStressFaults.machines[machine], [...]uint64{0, 0, 0, 1, 2, 2, 8, 64}
+	loss := raftStressLoss{disk: disk, none: new(raftStressFile), odds: odds[raftStressRandom()%8]}
+	if m.journalStart == m.journalEnd {
+		return nil
+	}
+	loss.folder = raftStressMust(Open(raftStressDiskFolder(machine), O_CLOEXEC, 0))
+	defer Close(loss.folder)
+	loss.journal = raftStressMust(Openat(loss.folder, "journal", O_RDWR|O_CLOEXEC, 0))
+	defer Close(loss.journal)
+	changes := loss.read(m.journalStart, m.journalEnd)
+	loss.locate(raftStressFolder)
+	for i := len(changes) - 1; i >= 0; i-- {
+		loss.decide(&changes[i])
+	}
+	for _, file := range loss.files {
+		loss.finish(file)
+	}
+	Ftruncate(loss.journal, 0)
+	m.journalStart = m.journalEnd
+	slices.Reverse(loss.lines)
+	return loss.lines
+}
+
+func (loss *raftStressLoss) find(identity uint64) *raftStressFile {
+	for i := len(loss.files) - 1; i >= 0 && identity != 0; i-- {
+		if loss.files[i].identity == identity {
+			return loss.files[i]
+		}
+	}
+	return loss.none
+}
+
+func (loss *raftStressLoss) file(identity uint64) *raftStressFile {
+	if identity != 0 && loss.find(identity) == loss.none {
+		loss.files = append(loss.files, &raftStressFile{
+			identity: identity, fd: -1, neededBlocks: map[int64]bool{}, neededNames: map[string]bool{},
+		})
+	}
+	return loss.find(identity)
+}
+
+func (loss *raftStressLoss) read(position, end int64) (changes []raftStressChange) {
+	for position < end {
+		c := raftStressChange{position: position}
+		raftStressMust(Pread(loss.journal, c.bytes(), position))
+		position += raftStressRecordBytes + c.followingBytes
+		c.subject, c.out, c.into = loss.file(c.file), loss.file(c.from), loss.file(c.to)
+		if c.removed != 0 {
+			// The kernel may give the number of a removed folder to another file.
+			loss.file(c.removed).identity = c.kept
+		}
+		if c.kind == raftStressSyncedUpTo {
+			c.subject.syncedUpTo = max(c.subject.syncedUpTo, c.end)
+		} else {
+			changes = append(changes, c)
+		}
+	}
+	return changes
+}
+
+// locate finds the paths of the files, in and below a folder.
+func (loss *raftStressLoss) locate(path string) {
+	var stat Stat_t
+	if Lstat(path, &stat) != nil {
+		return
+	}
+	if file := loss.find(raftStressIdentity(&stat)); file != loss.none {
+		file.path = path
+		// Now, because undoing a rename changes paths.
+		if stat.Mode&S_IFMT == S_IFDIR || stat.Mode&S_IFMT == S_IFREG {
+			const pathOnly = 0x200000
+			file.fd = raftStressMust(raftStressOpenat(_AT_FDCWD, path, pathOnly|O_CLOEXEC, 0))
+		}
+	}
+	// Only the run's folder itself may be a link: the others lead to the user's files.
+	flags := O_DIRECTORY | O_CLOEXEC
+	if path != raftStressFolder {
+		flags |= O_NOFOLLOW
+	}
+	folder, err := raftStressOpenat(_AT_FDCWD, path, flags, 0)
+	if err != nil {
+		return
+	}
+	var names []string
+	for buffer := make([]byte, 4096); ; {
+		length, _ := ReadDirent(folder, buffer)
+		if length <= 0 {
+			break
+		}
+		_, _, names = ParseDirent(buffer[:length], -1, names)
+	}
+	Close(folder)
+	slices.Sort(names)
+	for _, name := range names {
+		loss.locate(path + "/" + name)
+	}
+}
+
+func (loss *raftStressLoss) decide(c *raftStressChange) {
+	isSynced := c.position < max(
+		c.subject.syncedUpTo, c.out.syncedUpTo, c.into.syncedUpTo, loss.none.syncedUpTo)
+	var isKept bool
+	switch {
+	case c.kind == raftStressMoved:
+		isKept = loss.decideMove(c, isSynced)
+	case c.kind == raftStressResized:
+		isKept = loss.decideResize(c, isSynced)
+	case isSynced:
+		isKept, c.subject.needsSize = true, true
+	default:
+		isKept = loss.decideWrite(c)
+	}
+	loss.needsOrder = loss.needsOrder || isKept && loss.disk&RaftStressLooseFolders == 0
+}
+
+// following returns a part of the bytes that follow a record, filled up with zeros.
+func (loss *raftStressLoss) following(c *raftStressChange, start, end int64) []byte {
+	bytes := make([]byte, end-start)
+	saved := bytes[:max(min(end, c.followingBytes)-start, 0)]
+	raftStressMust(Pread(loss.journal, saved, c.position+raftStressRecordBytes+start))
+	return bytes
+}
+
+func (loss *raftStressLoss) decideMove(c *raftStressChange, isKept bool) bool {
+	names := string(loss.following(c, 0, c.followingBytes))
+	from, to := names[:c.fromLength], names[c.fromLength:]
+	if isKept || loss.needsOrder || c.out.neededNames[from] || c.into.neededNames[to] ||
+		c.from == 0 && c.subject.needsCreation || raftStressOneIn(loss.odds) {
+		if c.from != 0 {
+			c.out.neededNames[from], c.out.needsCreation = true, true
+		}
+		if c.to != 0 {
+			c.into.neededNames[to], c.into.needsCreation = true, true
+		}
+		return true
+	}
+	old, given := c.out.name()+"/"+from, c.into.name()+"/"+to
+	kept, what := raftStressDecimal(c.position), "the rename of "+old+" to "+given
+	var err error
+	switch {
+	case c.from == 0:
+		what, err = "the creation of "+given, Renameat(c.into.fd, to, loss.folder, kept)
+	case c.to == 0:
+		what, err = "the removal of "+old, Renameat(loss.folder, kept, c.out.fd, from)
+	default:
+		if err = Renameat(c.into.fd, to, c.out.fd, from); err == nil && c.removed != 0 {
+			err = Renameat(loss.folder, kept, c.into.fd, to)
+		}
+	}
+	loss.say(what, err)
+	return false
+}
+
+func (loss *raftStressLoss) decideResize(c *raftStressChange, isKept bool) bool {
+	file := c.subject
+	if isKept || loss.needsOrder || file.needsSize || raftStressOneIn(loss.odds) {
+		// Undoing an earlier write would bring back bytes that are gone.
+		file.needsSize, file.needsAll = true, file.needsAll || c.start < c.end
+		return true
+	}
+	loss.say("a change of the size of "+file.name(), loss.restore(c, c.oldSize, c.start, c.end))
+	return false
+}
+
+// decideWrite reports whether any part of a write is kept. A page or sector on the disk is as it
+// was in the cache at some moment, so it has all writes before the latest that it has.
+func (loss *raftStressLoss) decideWrite(c *raftStressChange) (isKept bool) {
+	file, blockBytes := c.subject, int64(raftStressPageBytes)
+	mayTear := loss.disk&RaftStressTornWrites != 0
+	if mayTear {
+		blockBytes = raftStressSectorBytes
+	}
+	first, last := c.start/blockBytes, (c.end-1)/blockBytes
+	isWritten := file.needsAll || raftStressOneIn(loss.odds)
+	for block := first; block <= last && !mayTear; block++ {
+		isWritten = isWritten || file.neededBlocks[block]
+	}
+	isTorn, isWhole, size := mayTear && !file.needsAll && raftStressOneIn(2), true, c.oldSize
+	for block := first; block <= last; block++ {
+		start, end := max(block*blockBytes, c.start), min((block+1)*blockBytes, c.end)
+		if file.neededBlocks[block] || isWritten && !(isTorn && raftStressOneIn(2)) {
+			// The size grows by whole pages.
+			pageEnd := (end + raftStressPageBytes - 1) &^ (raftStressPageBytes - 1)
+			file.neededBlocks[block], isKept, size = true, true, max(size, min(pageEnd, c.end))
+		} else if isWhole = false; start < c.oldSize || isWritten || file.needsSize {
+			loss.restore(c, -1, start, end)
+		}
+	}
+	if !isWhole {
+		if file.lost++; !file.needsSize {
+			loss.restore(c, size, 0, 0)
+		}
+	}
+	file.unsynced++
+	file.needsSize = file.needsSize || isKept
+	return isKept
+}
+
+// restore gives a file a size, unless that is -1, and the old bytes of a range.
+func (loss *raftStressLoss) restore(c *raftStressChange, size, start, end int64) error {
+	fd, err := raftStressOpenat(_AT_FDCWD, raftStressPathOf(c.subject.fd), O_WRONLY|O_CLOEXEC, 0)
+	if c.subject.err = err; err != nil {
+		return err
+	}
+	defer Close(fd)
+	if size >= 0 {
+		raftStressMust(0, Ftruncate(fd, size))
+	}
+	if c.kind == raftStressResized {
+		end = min(end, start+c.followingBytes)
+	}
+	if start < end {
+		raftStressMust(raftStressPwrite(fd, loss.following(c, start-c.start, end-c.start), start))
+	}
+	now := NsecToTimespec(raftStressNow())
+	return utimensat(_AT_FDCWD, raftStressPathOf(fd), &[2]Timespec{now, now}, 0)
+}
+
+func (loss *raftStressLoss) finish(file *raftStressFile) {
+	if file.lost > 0 {
+		of := raftStressDecimal(file.lost) + " of " + raftStressDecimal(file.unsynced)
+		loss.say(of+" unsynced writes to "+file.name(), file.err)
+	}
+	if file.fd >= 0 {
+		Close(file.fd)
+	}
+}
+
+func (file *raftStressFile) name() string {
+	if file.path == "" {
+		return "(outside the folder of the run)"
+	}
+	return file.path
+}
+
+func (loss *raftStressLoss) say(what string, err error) {
+	if err == nil {
+		loss.lines = append(loss.lines, "lost: "+what)
+	} else {
+		loss.lines = append(loss.lines, "kept, because it cannot be undone: "+what)
+	}
+}
