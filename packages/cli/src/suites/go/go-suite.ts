@@ -28,8 +28,8 @@ import {
   whyNoGo,
 } from "./go-package.ts";
 import { findPackages, type NamedPackage } from "./go-packages.ts";
-import { chosenBy, selectGoTests, testsIn } from "./go-select.ts";
-import { goTarget, goTests } from "./go-target.ts";
+import { chosenBy, ownAndWanted, selectGoTests, testsIn } from "./go-select.ts";
+import { goTarget } from "./go-target.ts";
 import { joinSuites } from "./several-packages.ts";
 
 /** Returns the selected tests. `names`: the tests of each package, by its prefix. */
@@ -53,7 +53,7 @@ async function openPackages(request: OpenRequest, given: string): Promise<Suite>
   });
   const directories = packages.map(({ directory }) => directory);
   const withFlags = withMovedLines(withGoFlags(request, settings), directories);
-  const chosen = await chosenBy(withFlags.options.testArgs, directories, settings);
+  const chosen = await chosenBy(withFlags.options.testArgs, packages, settings);
   const opened = { ...withFlags, args: chosen.args };
   const select: Select = (names) => {
     const { tests, warnings } = selectGoTests(patterns, chosen, names);
@@ -104,7 +104,7 @@ async function openSeveral(
     const { prefix } = each;
     if (!wanted.some(({ name }) => name.startsWith(prefix))) continue;
     try {
-      const suite = await openPackage(opened, each, goTests);
+      const suite = await openPackage(opened, each, (all) => ownAndWanted(each, all, wanted));
       suites.set(prefix, suite);
       names.set(
         prefix,

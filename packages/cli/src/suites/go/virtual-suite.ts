@@ -7,6 +7,7 @@ import {
   gapLine,
   gapsInHooks,
   NeedsRealTime,
+  unknownNames,
   whyNotCompiled,
 } from "@raft-stress/go";
 import { shownPath } from "@raft-stress/harness/results";
@@ -21,7 +22,7 @@ import type { OpenRequest, Session } from "../request.ts";
 import type { Backend, Suite } from "../suite.ts";
 import { lineNamer } from "./anchors.ts";
 import { builtAnew, showingProgress } from "./go-package.ts";
-import { namesPlans, selectWithPlans } from "./plans/select-plans.ts";
+import { namesPlans, selectWithPlans, timeOfPlanMs } from "./plans/select-plans.ts";
 import { RealTimeTests } from "./real-time-tests.ts";
 import { VirtualExecutor } from "./virtual-executor.ts";
 
@@ -72,13 +73,15 @@ export async function openVirtual(
   };
   try {
     const engine = options.engine === "auto" ? undefined : options.engine;
-    const hasPlans = namesPlans(opened, directory);
+    const hasPlans = namesPlans(tested);
     const request = { directory, tags, race, engine, cover, debug, onCompile, hasPlans };
     const compiling = compileTests(request);
     const tests = await showingProgress(compiling, directory, announce);
     for (const gap of gapsInHooks(tests.hooks)) notify(gapLine(gap));
     for (const line of uselessSchedules(options, tests.isLab)) notify(line);
-    const timeoutMs = options.timeout ?? (tests.isLab ? labTimeoutMs : runTimeoutMs(options));
+    for (const line of unknownNames(options.goNames, tests.root)) notify(line);
+    const labMs = Math.max(labTimeoutMs, labTimeoutMs / 3 + timeOfPlanMs(options.plan));
+    const timeoutMs = options.timeout ?? (tests.isLab ? labMs : runTimeoutMs(options));
     const runner = new GoRunner({
       tests,
       directory,
@@ -111,7 +114,8 @@ export async function openVirtual(
       codeBlocks: tests.coverage?.blocks,
       select: async () => selectWithPlans(opened, tested, names, tests),
       async start(...started) {
-        realTime = new RealTimeTests(async () => {
+        realTime = new RealTimeTests(async (why) => {
+          notify(`compiling again for real time, because ${why} ...`);
           const suite = await tested.openReal();
           return suite.start(...started);
         });
