@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Options } from "../options/table.ts";
-import { readCounts } from "../results/runs-record.ts";
+import { readTests } from "../results/runs-record.ts";
 import { type Counts, chanceOfDifference, chanceOfRise } from "../results/significance.ts";
 import { formatPercent } from "../results/statistics.ts";
 import {
@@ -67,7 +67,7 @@ function isResults(word: string): boolean {
 }
 
 function readResults(directory: string): Results {
-  const tests = readCounts(directory);
+  const tests = readTests(directory)!;
   return new Map(tests.map(({ name, ...counts }) => [name, { ...counts, failures: undefined }]));
 }
 

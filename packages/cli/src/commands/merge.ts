@@ -1,4 +1,5 @@
 import { basename, join } from "node:path";
+import { Acceptance } from "../accepted/acceptance.ts";
 import { recordNight } from "../history/changes.ts";
 import { withTest } from "../options/invocation.ts";
 import { rangesOf, showShard } from "../options/shard.ts";
@@ -32,12 +33,14 @@ interface FoundShard extends ShardRecord {
  */
 export async function run(directories: readonly string[], options: Options): Promise<number> {
   const output = createOutput(options, checkReportFiles(options));
+  const acceptance = Acceptance.of(options);
   const shards = directories.map(read);
   const [first] = shards;
   for (const shard of shards) checkSamePlan(first!, shard);
   const { distinct, problems } = withoutDuplicates(shards);
   problems.push(...missingRuns(distinct));
   const tally = mergeTallies(distinct.map(withLogsIn));
+  acceptance?.mark(tally);
   const { facts } = tally;
   for (const text of problems) facts.add({ kind: "missing", text });
   const { plan, seed, codeHash: code } = distinct[0]!;
@@ -62,6 +65,7 @@ export async function run(directories: readonly string[], options: Options): Pro
     goal: { ...goalOf(options), evidence },
     shards: distinct.length,
     night,
+    accepted: acceptance && { file: acceptance.file, unused: acceptance.unused(tally, false) },
     shortfalls,
     status,
     skippedInvariants: plan.skippedInvariants,

@@ -70,11 +70,22 @@ export const commands: readonly CommandSpec[] = [
       timing: "Add real, user and system time to the table.",
       require: "Exit with status 5 unless the failure rates are shown to be below P.",
       history: "Add the results to this file, and compare them with its last 14 nights.",
+      accepted: "The file of known failures.",
       junit: "Write JUnit XML.",
       summary: "Write the table and the causes as Markdown.",
       json: "Write the totals as a JSON line.",
     },
     load: () => import("./merge.ts"),
+  },
+  {
+    syntax: "accept DIR...",
+    sentence: "Add the failures in these --output directories to the file of known failures.",
+    flags: {
+      "--reason <TEXT>": "Why the new entries are accepted, such as the link to an issue.",
+      "--prune": "Remove the entries whose tests ran there without that failure.",
+    },
+    options: { accepted: "The file (default: raft-stress.accepted.json)." },
+    load: () => import("./accept.ts"),
   },
   {
     syntax: "serve [TEST...]",

@@ -11,7 +11,7 @@ import { withoutTimes } from "@raft-stress/go/diagnose";
 import { execa } from "execa";
 import type { Options } from "../options/table.ts";
 import { orRemove } from "../results/log-store.ts";
-import type { Tally } from "../results/tally.ts";
+import { type Tally, unacceptedRuns } from "../results/tally.ts";
 import { UserError, whyNotWritten } from "../terminal/exit-codes.ts";
 import { withoutRepository } from "../terminal/git.ts";
 import { decode, encodingOf, parseJson, readText } from "../terminal/text-file.ts";
@@ -30,7 +30,9 @@ export interface TestNight {
   /** The command's seed. */
   readonly seed: string;
   readonly test: string;
+  /** Without the accepted failures, whose causes are left out, too. */
   readonly failed: number;
+  readonly accepted?: number;
   readonly total: number;
   /** The causes of the failures. */
   readonly causes: readonly string[];
@@ -44,14 +46,19 @@ export type Night = Pick<TestNight, "at" | "subject" | "commit" | "code" | "seed
 export function linesOf(night: Night, { tests }: Pick<Tally, "tests">): readonly TestNight[] {
   return tests
     .filter(({ total }) => total > 0)
-    .map(({ test, failed, total, causes }) => ({
-      v: version,
-      ...night,
-      test: test.name,
-      failed,
-      total,
-      causes: [...causes.keys()],
-    }));
+    .map((tally) => {
+      const failed = unacceptedRuns(tally);
+      const found = [...tally.causes.values()];
+      return {
+        v: version,
+        ...night,
+        test: tally.test.name,
+        failed,
+        ...(failed < tally.failed && { accepted: tally.failed - failed }),
+        total: tally.total,
+        causes: found.flatMap(({ cause, acceptedFor }) => (acceptedFor ? [] : [cause])),
+      };
+    });
 }
 
 /**

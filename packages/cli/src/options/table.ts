@@ -366,7 +366,10 @@ const stop = {
   failFast: toggle("Stop a test after its first failure.", { letter: "x" }),
   bail: toggle("Stop all tests after the first failure."),
   maxFailures: wholeNumber("Stop a test after N failures."),
-  for: duration("Start no more runs after this time. For a whole night: -l --for 8h."),
+  for: duration(
+    "Start no more runs after this time. For a whole night: -l --for 8h. The tests of --go and " +
+      "--exec get equal parts of it.",
+  ),
   until: evidence(
     "Repeat each test until it fails, or until its runs show a failure rate below P with " +
       "confidence C, such as 1%@95%.",
@@ -435,6 +438,12 @@ const output = {
     "FILE",
     "For nightly runs: add the results to this file, and compare them with its last 14 nights. " +
       "Exit with status 6 for a new cause or a higher failure rate.",
+  ),
+  accepted: text(
+    "FILE",
+    "Known failures, as `raft-stress accept DIR` writes them, or none. They are counted and " +
+      "named, but do not fail the command.",
+    { defaultText: "raft-stress.accepted.json, if it exists" },
   ),
   reporter: value<readonly ReporterName[]>({
     argument: "LIST",

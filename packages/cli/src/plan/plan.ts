@@ -31,7 +31,12 @@ export interface PlannedRun {
 }
 
 /** The part of a plan that a runner needs. */
-export type RunSource = Pick<Plan, "remaining" | "next" | "drop" | "isDropped" | "startRound">;
+export interface RunSource
+  extends Pick<Plan, "remaining" | "next" | "drop" | "isDropped" | "startRound"> {
+  /** See `TimeShares`. */
+  signalFor?(run: PlannedRun): AbortSignal | undefined;
+  ended?(run: PlannedRun, realMs: number | undefined): void;
+}
 
 /** Produces all runs in order, one at a time, so that an endless plan needs no memory. */
 export class Plan {
@@ -76,14 +81,29 @@ export class Plan {
     const { tests, sequential } = this.#options;
     for (let tried = 0; tried < tests; tried++) {
       const test = this.#cursor;
-      const due = this.#left(test) > 0;
+      const due = this.left(test) > 0;
       if (!sequential || !due) this.#cursor = (test + 1) % tests;
-      if (!due) continue;
-      this.#issued[test]! += 1;
-      this.#remaining--;
-      return { test, iteration: this.#missing[test]!.shift() ?? this.#next[test]!++ };
+      if (due) return this.nextOf(test);
     }
     return undefined;
+  }
+
+  /** Issues the next run of a test that has runs left. */
+  nextOf(test: number): PlannedRun {
+    this.#issued[test]! += 1;
+    this.#remaining--;
+    return { test, iteration: this.#missing[test]!.shift() ?? this.#next[test]!++ };
+  }
+
+  /** Lets a run be issued again. */
+  giveBack({ test, iteration }: PlannedRun): void {
+    this.#issued[test]! -= 1;
+    this.#missing[test]!.push(iteration);
+    this.#remaining = this.#countRemaining();
+  }
+
+  get tests(): number {
+    return this.#options.tests;
   }
 
   /** Returns the number of a test's runs in this shard up to the end of this round. */
@@ -94,7 +114,7 @@ export class Plan {
 
   /** Stops issuing runs of a test. */
   drop(test: number): void {
-    this.#remaining -= this.#left(test);
+    this.#remaining -= this.left(test);
     this.#dropped[test] = 1;
   }
 
@@ -115,14 +135,14 @@ export class Plan {
   }
 
   /** Returns the number of a test's runs in this round that have not been issued. */
-  #left(test: number): number {
+  left(test: number): number {
     const end = this.#options.ranges?.[test]?.end ?? this.#throughRound;
     return this.#dropped[test] === 1 ? 0 : Math.max(0, end - this.#issued[test]!);
   }
 
   #countRemaining(): number {
     let remaining = 0;
-    for (let test = 0; test < this.#options.tests; test++) remaining += this.#left(test);
+    for (let test = 0; test < this.#options.tests; test++) remaining += this.left(test);
     return remaining;
   }
 }

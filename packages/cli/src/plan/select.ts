@@ -10,7 +10,9 @@ export interface TestInfo {
   readonly edition?: string;
   readonly name: string;
   /** With several Go packages, what its name begins with: `election.` */
-  readonly prefix?: string;
+  readonly prefix?: string | undefined;
+  /** The folder of a Go test within its module: `.`, `raft/election`. */
+  readonly package?: string | undefined;
   readonly alias: string;
   readonly part: string;
   /** The number of the part in newer years of the course. */

@@ -91,9 +91,9 @@ function sentenceOf(finding: Finding): string {
   switch (finding.type) {
     case "slowLines": {
       const { startTime } = finding.replay.variation;
-      const start = startTime ? ` when the test starts at ${startTime} UTC` : "";
+      const start = startTime ? `; all of them start at ${startTime} UTC` : "";
       const size = finding.size ? `${sizeOf(finding.size, false)}, and ` : "";
-      return `${size}${compared(finding, list(finding.lines.map(clauseOf)))}${start && `,${start}`}`;
+      return `${size}${compared(finding, list(finding.lines.map(clauseOf)))}${start}`;
     }
     case "timeOfDay":
       return compared(finding, `the test starts ${within(finding.window)}`) + realRate(finding);

@@ -9,6 +9,10 @@ export interface ReduceRequest {
   readonly run: FailedRun;
   /** Ends the reduction, which returns what it has found so far. */
   readonly cancelSignal: AbortSignal;
+  /** Shows the progress of a search that may take so many real milliseconds. */
+  startProgress(
+    budgetMs: number,
+  ): Promise<{ update(stage: string, runs: number): void; stop(): void }>;
   /** Saves the log of the run that is shown instead of `run`, and returns its path. */
   saveLog(result: RunResult): string | undefined;
 }

@@ -189,7 +189,12 @@ export function notesOf({ tests }: Cause, { failure }: ShownCause): readonly str
   const { notes = [], proof, waitedSinceMs } = failure;
   const isNote = proof !== undefined && proof.lines === undefined && proof.rate === undefined;
   const hint = waitedSinceMs === undefined ? [] : shorterLimit(tests, waitedSinceMs / 1000);
-  return [...notes, ...hint, ...(isNote ? [proof.sentence] : [])];
+  const exceeded = tests.flatMap(({ tally, found: { exceededRate } }) =>
+    exceededRate
+      ? [`it is accepted in up to ${exceededRate} of the runs of ${tally.test.name}`]
+      : [],
+  );
+  return [...exceeded, ...notes, ...hint, ...(isNote ? [proof.sentence] : [])];
 }
 
 /** A run that hangs beside heartbeats simulates them up to its limit, which takes long. */

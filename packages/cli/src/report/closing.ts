@@ -6,11 +6,12 @@ import type { Evidence } from "../options/table.ts";
 import type { Investigations } from "../reduce/reduction.ts";
 import type { EndReason } from "../results/run-result.ts";
 import { cleanBound, confidence, formatPercent } from "../results/statistics.ts";
-import { causesOf, explainedCauses, type Tally } from "../results/tally.ts";
+import { causesOf, explainedCauses, hasFailed, type Tally } from "../results/tally.ts";
 import { type Goal, isShown, isSkipped } from "../runner/goal.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import type { Paints } from "../terminal/output.ts";
 import { counted, grouped, wrap } from "../terminal/text.ts";
+import { type AcceptedReport, acceptedLists } from "./accepted-lines.ts";
 import { blockWidth, causeBlock } from "./cause-block.ts";
 import { type Gaps, reservations } from "./reservations.ts";
 import { fitted } from "./rows.ts";
@@ -24,6 +25,8 @@ export interface ClosingOptions extends Gaps {
   /** Returns the command line that repeats one run. `log`: the path of its log, if it was saved. */
   replayCommand(test: string, seed: string, log?: string): string;
   readonly explained?: Investigations | undefined;
+  /** Only if there is a file of accepted failures. */
+  readonly accepted?: AcceptedReport | undefined;
   /** Only with --history. */
   readonly night?: NightReport | undefined;
   readonly clock: ClockKind;
@@ -60,7 +63,11 @@ export interface Suggestion {
 export function closing(tally: Tally, options: ClosingOptions, paint: Paints): readonly string[] {
   const { goal, width, stats, skippedInvariants } = options;
   const wrapped = (line: string) => wrap(line, width);
-  const blocks = causeLines(tally, options, paint);
+  const accepted = acceptedLists(tally, options.accepted).flatMap(({ heading, items }) => [
+    "",
+    ...[heading, ...items.map((item) => `  ${item}`)].flatMap(wrapped),
+  ]);
+  const blocks = [...causeLines(tally, options, paint), ...accepted];
   const numbers = stats ? statsLines(tally, skippedInvariants).flatMap(wrapped) : [];
   const unreached = unreachedLines(options.unreachedCode, width);
   // A real machine has schedules that the simulation does not make, and at other rates.
@@ -83,7 +90,7 @@ export function closing(tally: Tally, options: ClosingOptions, paint: Paints): r
     ...nightPart(options, paint),
     ...wrapped(speedLine(tally, options)),
     ...(options.isReplay ? [] : adviceLines(tally, options)),
-    tally.failed > 0 || options.shortfalls?.length ? paint.red(count) : paint.green(count),
+    hasFailed(tally) || options.shortfalls?.length ? paint.red(count) : paint.green(count),
   ];
 }
 

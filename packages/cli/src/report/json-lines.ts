@@ -1,7 +1,7 @@
 import { coverageKeys, invariantKeys, invariants } from "@raft-stress/harness/results";
 import { ownVersion } from "../options/invocation.ts";
 import type { RunFailure, RunFinished } from "../results/run-result.ts";
-import { causesOf, checkCountsOf, named, type Tally } from "../results/tally.ts";
+import { acceptedOf, causesOf, checkCountsOf, named, type Tally } from "../results/tally.ts";
 import type { Goal } from "../runner/goal.ts";
 import type { Session } from "../suites/request.ts";
 import { jsonLine } from "../terminal/plain-text.ts";
@@ -34,7 +34,11 @@ export function startLine(
 }
 
 /** Returns the line for a run. JSON.stringify omits the fields that are undefined. */
-export function runLine({ result, log }: RunFinished): string {
+export function runLine({
+  result,
+  log,
+  isAccepted,
+}: RunFinished & { isAccepted?: boolean }): string {
   const { job, outcome, failure, external } = result;
   return jsonLine({
     v,
@@ -44,6 +48,7 @@ export function runLine({ result, log }: RunFinished): string {
     seed: job.seed,
     outcome: result.isSkipped ? "skip" : outcome,
     ...failureFields(failure),
+    accepted: isAccepted || undefined,
     schedule: result.schedule,
     excused: result.excused,
     onFastMachine: result.onFastMachine,
@@ -114,6 +119,7 @@ export function summaryLine(tally: Tally, ending: ClosingOptions): string {
     ...(checks.length > 0 && checksAndLooks(checks, skippedInvariants)),
     skippedInvariants,
     ...proofsOf(tally),
+    ...(ending.accepted && { accepted: acceptedFailures(tally) }),
     tests: tally.tests.map(({ test, failed, total, skipped, seconds, coverage }) => ({
       test: test.name,
       failed,
@@ -124,6 +130,17 @@ export function summaryLine(tally: Tally, ending: ClosingOptions): string {
       ...(coverage.length > 0 && { reached: named(coverageKeys, coverage) }),
     })),
   });
+}
+
+function acceptedFailures({ tests }: Tally): readonly object[] {
+  return tests.flatMap((tally) =>
+    acceptedOf(tally).map(({ cause, count, acceptedFor: reason }) => ({
+      test: tally.test.name,
+      cause,
+      failed: count,
+      reason,
+    })),
+  );
 }
 
 /** Experiments follow the runs, so that the lines of the runs cannot have their results. */

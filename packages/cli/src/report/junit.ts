@@ -1,4 +1,11 @@
-import { causesOf, type Tally, type TestTally } from "../results/tally.ts";
+import {
+  acceptedOf,
+  causesOf,
+  hasFailed,
+  type Tally,
+  type TestTally,
+  unacceptedRuns,
+} from "../results/tally.ts";
 import type { Shortfall } from "../runner/conclusion.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import { plainText } from "../terminal/plain-text.ts";
@@ -39,9 +46,9 @@ interface TestCase {
   readonly xml: string;
 }
 
-function errorsOf({ failed }: Tally, { shortfalls = [], reason }: ClosingOptions) {
+function errorsOf(tally: Tally, { shortfalls = [], reason }: ClosingOptions) {
   // A failure explains why runs or evidence are missing, as with --bail.
-  if (failed > 0) return shortfalls.filter(({ status }) => status !== exitCodes.noEvidence);
+  if (hasFailed(tally)) return shortfalls.filter(({ status }) => status !== exitCodes.noEvidence);
   const interrupted: Shortfall = { status: exitCodes.interrupted, text: "interrupted" };
   return shortfalls.length === 0 && reason === "interrupted" ? [interrupted] : shortfalls;
 }
@@ -61,13 +68,23 @@ function testCase(
   error: Shortfall | undefined,
   options: ClosingOptions,
 ): TestCase {
-  const { test, failed, total, real, causes } = tally;
+  const { test, total, real, causes } = tally;
+  const failed = unacceptedRuns(tally);
   const suite = test.part === "" ? test.suite : `${test.suite}.${test.part}`;
   const start = caseStart(suite, test.name, real.sum);
   if (error !== undefined) return errorCase(start, error);
   if (total === 0) return { kind: "skipped", xml: `${start}><skipped/></testcase>` };
-  if (failed === 0) return { kind: "pass", xml: `${start}/>` };
-  const found = [...causes.values()].toSorted((a, b) => b.count - a.count);
+  if (tally.failed === 0) return { kind: "pass", xml: `${start}/>` };
+  // As Surefire and nextest report a test that passes in the end.
+  const accepted = acceptedOf(tally).map(({ cause, count, acceptedFor }) => {
+    const message = attribute(`${count} of ${total} runs failed: ${cause} (${acceptedFor})`);
+    return `      <flakyFailure message="${message}" type="accepted"/>`;
+  });
+  const end = [...accepted, "    </testcase>"];
+  if (failed === 0) return { kind: "pass", xml: [`${start}>`, ...end].join("\n") };
+  const found = [...causes.values()]
+    .filter(({ acceptedFor }) => acceptedFor === undefined)
+    .toSorted((a, b) => b.count - a.count);
   const [main] = found;
   const message =
     `${failed} of ${total} runs failed: ` + `${found.map(({ cause }) => cause).join("; ")}`;
@@ -78,7 +95,7 @@ function testCase(
     `${start}>`,
     `      <failure message="${attribute(message)}" ` +
       `type="${main!.shortest.outcome}">${escaped(blocks.join("\n\n"))}</failure>`,
-    "    </testcase>",
+    ...end,
   ];
   return { kind: "failure", xml: lines.join("\n") };
 }

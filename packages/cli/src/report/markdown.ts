@@ -1,8 +1,9 @@
 import { nightLines } from "../history/changes.ts";
 import { formatRate } from "../results/statistics.ts";
-import { type Cause, causesOf, type Tally, type TestTally } from "../results/tally.ts";
+import { type Cause, causesOf, hasFailed, type Tally, type TestTally } from "../results/tally.ts";
 import { plainText } from "../terminal/plain-text.ts";
 import { counted } from "../terminal/text.ts";
+import { acceptedLists } from "./accepted-lines.ts";
 import { causeBlock } from "./cause-block.ts";
 import type { ClosingOptions } from "./closing.ts";
 import { reservations } from "./reservations.ts";
@@ -25,8 +26,9 @@ export function markdownSummary(
       ? `${counted(passed, "run")} passed${skipped > 0 ? `, ${skipped} skipped` : ""}`
       : `${failed} of ${counted(passed + failed, "run")} failed`;
   const isIncomplete = options.reason === "interrupted" || !!options.shortfalls?.length;
-  const reservation = failed === 0 && isIncomplete ? ", but incomplete" : "";
-  const title = `## raft-stress: ${result}${reservation}`;
+  const accepted = failed > 0 && !hasFailed(tally) ? ", all accepted" : "";
+  const reservation = !hasFailed(tally) && isIncomplete ? ", but incomplete" : "";
+  const title = `## raft-stress: ${result}${accepted}${reservation}`;
   const head = ["| Test | Failed | Total | Rate (95%) |", "| :- | -: | -: | -: |"];
   let freeBytes = maxBytes - Buffer.byteLength([title, ...head].join("")) - noteBytes;
   const leftOut: string[] = [];
@@ -47,6 +49,12 @@ export function markdownSummary(
     changes.map((line) => `- ${literal(line)}`),
     "change",
   );
+  const lists = fitting(
+    acceptedLists(tally, options.accepted).map(({ heading, items }) =>
+      [`${literal(heading)}\n`, ...items.map((item) => `- ${literal(item)}`)].join("\n"),
+    ),
+    "list",
+  );
   const causes = fitting(
     causesOf(tally).map((cause) => causeSection(cause, options)),
     "cause",
@@ -56,6 +64,7 @@ export function markdownSummary(
     ...notes,
     ...(night.length > 0 ? [night.join("\n")] : []),
     ...causes,
+    ...lists,
     ...(leftOut.length > 0
       ? [`Left out for lack of space: ${leftOut.join(", ")}. \`--summary FILE\` writes all.`]
       : []),

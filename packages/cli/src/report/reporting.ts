@@ -29,11 +29,13 @@ const roundTableEveryMs = 5_000;
 
 /** Prints the header and starts the progress display. */
 export function startReporting(
-  { session, goal, tally, plan, backend }: Command,
+  { session, goal, tally, plan, backend, known }: Command,
   files: ReportFiles,
   record: RunRecorder,
 ) {
-  const { options, output, request } = session;
+  const { options, output, request, acceptance } = session;
+  const hasAllTests =
+    options.go !== undefined && request.patterns.length === 0 && !options.testArgs;
   const paint = createPaints(output.colour.print);
   const width = textWidth(output.columns);
   if (!options.quiet) output.print(wrap(header(session, goal), width).join("\n"));
@@ -59,6 +61,11 @@ export function startReporting(
     wallSeconds: runsEndedMs / 1000,
     goal,
     skippedInvariants: options.skipInvariants,
+    accepted: acceptance && {
+      file: acceptance.file,
+      // Another shard may have the failure.
+      unused: options.shard ? [] : acceptance.unused(tally, hasAllTests),
+    },
     isReplay: comment !== undefined,
     next: reason === "done" ? suggestion(session) : undefined,
     replayCommand: backend.replayCommand,
@@ -66,10 +73,13 @@ export function startReporting(
   return {
     onRun(run: RunFinished) {
       count(tally, run);
+      const isAccepted = run.result.outcome !== "pass" && known.isAccepted(run.test, run.result);
+      if (run.result.outcome !== "pass")
+        known.addCode(run.test, run.result, tally.tests[run.test]!);
       comment = request.comment?.(run, backend.origin.simulation) ?? comment;
       record.add(run);
-      files.json?.write(runLine(run));
-      const line = options.quiet ? undefined : failureLine(tally, run, paint.red);
+      files.json?.write(runLine({ ...run, isAccepted }));
+      const line = options.quiet || isAccepted ? undefined : failureLine(tally, run, paint.red);
       if (line !== undefined) output.print(line);
     },
     onRound() {

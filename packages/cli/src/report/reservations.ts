@@ -2,6 +2,7 @@ import { distinct, runsOf } from "../results/facts.ts";
 import type { Tally } from "../results/tally.ts";
 import type { Shortfall } from "../runner/conclusion.ts";
 import { counted } from "../terminal/text.ts";
+import { longRunLines } from "./long-runs.ts";
 
 /** What a command has left out. */
 export interface Gaps {
@@ -18,6 +19,7 @@ export function reservations(tally: Tally, gaps: Gaps): readonly string[] {
     ...fastLine(tally),
     ...undetectedLine(tally),
     ...busyLine(tally),
+    ...longRunLines(tally),
     ...distinct(tally.facts.of("slowed")).map(({ key, text }) => `Slow line ${key}: ${text}`),
     ...shortfalls.map(sentenceOf),
   ];

@@ -2,7 +2,13 @@ import { stripVTControlCharacters } from "node:util";
 import Table from "cli-table3";
 import { isExternal, type Options } from "../options/table.ts";
 import { formatRate, type Moments } from "../results/statistics.ts";
-import { type LabCount, labCounts, type Tally, type TestTally } from "../results/tally.ts";
+import {
+  type LabCount,
+  labCounts,
+  type Tally,
+  type TestTally,
+  unacceptedRuns,
+} from "../results/tally.ts";
 import { stoppedByFailures } from "../runner/goal.ts";
 import type { Paints } from "../terminal/output.ts";
 import { wrap } from "../terminal/text.ts";
@@ -115,8 +121,10 @@ function meanAlone({ count, mean }: Moments): string {
   return count === 0 ? nothing : String(Number(mean.toFixed(1)));
 }
 
-function paintName({ test, failed, total }: TestTally, paint: Paints): string {
+function paintName(tally: TestTally, paint: Paints): string {
+  const { test, failed, total } = tally;
   if (total === 0) return test.name;
+  if (failed > 0 && unacceptedRuns(tally) === 0) return paint.yellow(test.name);
   return failed > 0 ? paint.red(test.name) : paint.green(test.name);
 }
 

@@ -9,6 +9,9 @@ export interface TestRecord
   extends RunsBefore,
     Pick<TestTally, "excused" | "failed" | "largest" | "total"> {
   readonly name: string;
+  /** See `TestInfo`. */
+  readonly prefix?: string | undefined;
+  readonly package?: string | undefined;
   readonly skipped?: number;
   readonly passedFast?: number;
   readonly moments: Readonly<Record<string, MomentsState>>;

@@ -10,6 +10,7 @@
  * - `realTime`: what the test does that is not simulated, such as `opens a plugin`.
  * - `slowed`: the code of a slow line that has made a goroutine late. `key` is that line.
  * - `busy`: the times of a run that is slower than in real time.
+ * - `longRun`: what the longest run of a test has done. `rank` is minus its real milliseconds.
  * - `stopped`: how far a run got that the end of --for has stopped: `after 3.0 s`.
  * - `unknownTest`, `undetected`, `leak`: nothing. The binary has no such subtest; the run lacked
  *   the race detector; it left processes behind.
@@ -21,6 +22,7 @@ export type FactKind =
   | "realTime"
   | "slowed"
   | "busy"
+  | "longRun"
   | "stopped"
   | "unknownTest"
   | "undetected"

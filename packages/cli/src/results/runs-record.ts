@@ -87,11 +87,9 @@ export function readShard(directory: string): ShardRecord | undefined {
   return { ...restored(record, plan.tests), plan, seed };
 }
 
-/** Reads the numbers of runs and failures of each test in a directory. Throws UserError. */
-export function readCounts(
-  directory: string,
-): readonly Pick<TestRecord, "name" | "total" | "failed">[] {
-  return readRecord(directory)!.tests.filter(({ total }) => total > 0);
+/** Reads the tests with runs in a directory; undefined without a record. Throws UserError. */
+export function readTests(directory: string): readonly TestRecord[] | undefined {
+  return readRecord(directory)?.tests.filter(({ total }) => total > 0);
 }
 
 /**
@@ -217,6 +215,8 @@ export function testRecord(test: TestTally, { next, missing }: RunsBefore): Test
   const { passedFast, checkCounts, coverage } = test;
   return {
     name: test.test.name,
+    prefix: test.test.prefix,
+    package: test.test.package,
     next,
     missing,
     total,
@@ -227,7 +227,8 @@ export function testRecord(test: TestTally, { next, missing }: RunsBefore): Test
     moments: momentsOf((name) => test[name]),
     histogram: { buckets: [...histogram.buckets] },
     largest,
-    causes: [...causes.values()],
+    // The next command may have another file of accepted failures.
+    causes: [...causes.values()].map(({ acceptedFor, exceededRate, ...cause }) => cause),
     ...(checkCounts.length > 0 && {
       checkCounts: named(invariantKeys, checkCounts),
       coverage: named(coverageKeys, coverage),

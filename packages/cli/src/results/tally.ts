@@ -15,6 +15,11 @@ export interface CauseCount {
   shortest: FailedRun;
   /** How many of these failures each subtest of a Go test had. */
   subtests?: Readonly<Record<string, number>>;
+  /** For a Go test, the code at the place of the cause, and a hash that survives moves of it. */
+  code?: { readonly text: string; readonly anchor: string } | undefined;
+  /** The reason of its entry in --accepted, or else the rate of that entry, which it exceeds. */
+  acceptedFor?: string | undefined;
+  exceededRate?: string | undefined;
 }
 
 /** The shortest failed run with a cause. */
@@ -88,7 +93,7 @@ export interface Tally {
 
 /** Causes of a test that are counted separately. Further ones are counted as `otherCauses`. */
 const maxCauses = 100;
-const otherCauses = "other causes";
+export const otherCauses = "other causes";
 
 export function emptyTestTally(test: TestInfo): TestTally {
   return {
@@ -142,11 +147,32 @@ export function checkCountsOf(tally: Tally): readonly number[] {
   return sums;
 }
 
+export function acceptedOf({ causes }: TestTally): readonly CauseCount[] {
+  return [...causes.values()].filter(({ acceptedFor }) => acceptedFor !== undefined);
+}
+
+/** Returns the failed runs of a test, less the accepted ones. A run may have several causes. */
+export function unacceptedRuns(test: TestTally): number {
+  const accepted = acceptedOf(test);
+  if (accepted.length === 0) return test.failed;
+  const others = [...test.causes.values()].filter((cause) => !accepted.includes(cause));
+  return Math.min(
+    test.failed,
+    others.reduce((sum, { count }) => sum + count, 0),
+  );
+}
+
+/** Reports whether a run has failed with a cause that is not accepted. */
+export function hasFailed({ tests }: Tally): boolean {
+  return tests.some((test) => unacceptedRuns(test) > 0);
+}
+
 /** Adds a finished run to the tally. */
 export function count(tally: Tally, { result, test: index, log }: RunFinished): void {
   const test = tally.tests[index]!;
   const { name } = test.test;
   for (const fact of result.facts ?? []) tally.facts.add({ ...fact, test: name });
+  if (result.realMs >= longRunMs) tally.facts.add({ ...longRunFact(result), test: name });
   if (result.isUnknown) tally.facts.add({ kind: "unknownTest", text: "", test: name });
   if (result.isSkipped) {
     test.skipped++;
@@ -156,6 +182,17 @@ export function count(tally: Tally, { result, test: index, log }: RunFinished): 
   countRun(test, result, log);
   if (result.outcome === "pass") tally.passed++;
   else tally.failed++;
+}
+
+/** Shorter runs are never named as long ones. */
+const longRunMs = 2000;
+
+function longRunFact({ job, realMs, seconds, events, outcome, external }: RunResult): Fact {
+  const end = outcome === "timeout" ? ", up to its time limit" : "";
+  const work = external
+    ? `ran in real time${end}`
+    : `simulated ${seconds.toFixed(1)} s${events ? ` with ${events} events` : ""}${end}`;
+  return { kind: "longRun", key: "", rank: -realMs, text: `seed ${job.seed} ${work}` };
 }
 
 function add(sums: number[], values: readonly number[]): void {
@@ -302,8 +339,8 @@ const testLine = /^[^\s:]+\.go:\d+(?=: )/;
 export const explainedCauses = 5;
 
 /**
- * Returns the causes of all failures, the most frequent first. Among those that get a block, the
- * one with the shortest failed run is first: it is the easiest to read, and may lead to the others.
+ * Returns the causes that are not accepted, the most frequent first. Among those that get a block,
+ * the shortest failed run is first: it is the easiest to read, and may lead to the others.
  */
 export function causesOf({ tests }: Pick<Tally, "tests">): readonly Cause[] {
   // One fault of a Raft makes the same check fail wherever a test calls it. In other packages,
@@ -312,15 +349,18 @@ export function causesOf({ tests }: Pick<Tally, "tests">): readonly Cause[] {
   const groups = new Map<string, Cause["tests"]>();
   for (const tally of tests) {
     for (const found of tally.causes.values()) {
+      if (found.acceptedFor !== undefined) continue;
       const text = isLab ? found.cause.replace(testLine, "") : found.cause;
       // Test files of two packages may have one name.
       const key = text.includes("_test.go:") ? `${tally.test.prefix ?? ""}${text}` : text;
       groups.set(key, [...(groups.get(key) ?? []), { tally, found }]);
     }
   }
+  // The order in which runs end must not decide which causes get a block.
+  const at = (cause: Cause) => tests.indexOf(cause.tests[0]!.tally);
   const causes = [...groups]
     .map(([key, group]) => combined(key, group))
-    .toSorted((a, b) => b.count - a.count || a.key.localeCompare(b.key, "en"));
+    .toSorted((a, b) => b.count - a.count || at(a) - at(b) || a.key.localeCompare(b.key, "en"));
   const explained = causes.splice(0, explainedCauses);
   return [...explained.toSorted((a, b) => a.shortest.length - b.shortest.length), ...causes];
 }

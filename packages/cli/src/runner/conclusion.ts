@@ -7,7 +7,7 @@ import type { Range } from "../options/shard.ts";
 import { distinct } from "../results/facts.ts";
 import type { Demands as Recorded } from "../results/runs-record.ts";
 import { runsNeeded } from "../results/statistics.ts";
-import type { Tally } from "../results/tally.ts";
+import { hasFailed, type Tally } from "../results/tally.ts";
 import { type ExitCode, exitCodes } from "../terminal/exit-codes.ts";
 import { isShown, testsShortOf } from "./goal.ts";
 
@@ -26,14 +26,14 @@ export interface Shortfall {
   readonly tests?: readonly string[];
 }
 
-/** Returns 0 only if a run has passed, none has failed, and nothing falls short. */
+/** Returns 0 only if a test has run, all failures are accepted, and nothing falls short. */
 export function exitStatus(
   tally: Tally,
   shortfalls: readonly Shortfall[],
   night?: NightReport,
 ): ExitCode {
   if (night && night.changes.length > 0) return exitCodes.changed;
-  if (tally.failed > 0) return exitCodes.failed;
+  if (hasFailed(tally)) return exitCodes.failed;
   return shortfalls[0]?.status ?? exitCodes.passed;
 }
 

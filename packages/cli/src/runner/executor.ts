@@ -13,6 +13,8 @@ export interface Batch {
   readonly settings?: Partial<RunSettings>;
   /** Whether the batch has a thread of its own, so that a lost thread identifies the run. */
   readonly alone?: boolean;
+  /** Asks the executor to stop its only run, without a result. Not every executor can. */
+  readonly signal?: AbortSignal;
   /** If set, the batch only loads the implementation and checks that it supports these tests. */
   readonly loadFor?: readonly string[];
 }

@@ -23,6 +23,8 @@ interface RunnerOptions {
   readonly timeoutMs: number;
   /** The number of failures of each test in earlier commands (--resume). */
   readonly failedBefore: readonly number[];
+  /** Reports whether a failure does not count towards `maxFailures` and --bail. */
+  isAccepted?(test: number, result: RunResult): boolean;
   /** Saves the log of a run, if it has one, and returns its path. */
   save?(result: RunResult): string | undefined;
   onRun(run: RunFinished): void;
@@ -167,7 +169,10 @@ export class Runner {
         this.#finish(runs[position]!, result);
       }
     };
-    const end = await this.#options.executor.run(this.#batch(jobs, runs, alone), onResults);
+    const { executor, plan } = this.#options;
+    const signal = runs.length === 1 ? plan.signalFor?.(runs[0]!) : undefined;
+    const batch = { ...this.#batch(jobs, runs, alone), ...(signal && { signal }) };
+    const end = await executor.run(batch, onResults);
     if (this.#ended) return;
     if (end.type === "lost") {
       await this.#afterLoss(end, runs, waiting);
@@ -179,6 +184,7 @@ export class Runner {
         end.isRefused ? exitCodes.incomplete : exitCodes.notLoaded,
       );
     if (end.type === "fault") throw Object.assign(new Error(), { stack: end.stack });
+    if (signal?.aborted && waiting.delete(0)) plan.ended!(runs[0]!, undefined);
     // These runs were skipped because their test had reached its limit of failures. They are run
     // later if the test is below the limit after all.
     for (const position of waiting) this.#batches.putBack(runs[position]!);
@@ -200,9 +206,10 @@ export class Runner {
 
   #finish(run: PlannedRun, result: RunResult): void {
     if (this.#ended) return;
-    const { save, onRun, options, tests, plan } = this.#options;
+    const { save, onRun, isAccepted, options, tests, plan } = this.#options;
     this.#batches.recordCost(run.test, result.realMs);
-    if (result.outcome !== "pass") {
+    plan.ended?.(run, result.realMs);
+    if (result.outcome !== "pass" && !isAccepted?.(run.test, result)) {
       this.#failures[run.test]! += 1;
       this.#dropIfFailedEnough(run.test);
       if (options.bail) for (const test of tests.keys()) plan.drop(test);

@@ -37,6 +37,33 @@ export function reportSlowRuns(
   for (const line of listed(due, "still running", others)) notify(line);
 }
 
+/** A run is never reported as unusual before it has taken so many real milliseconds. */
+const leastUnusualMs = 10_000;
+
+/**
+ * Reports each run that takes longer than `unusualMs` for its test, and again whenever its time has
+ * doubled. `why` says what it is compared with.
+ */
+export function watchUnusualRuns(
+  executor: Pick<Executor, "currentRuns">,
+  limitOf: (test: string) => { readonly unusualMs: number; readonly why: string } | undefined,
+  notify: (line: string) => void,
+): NodeJS.Timeout {
+  const reportedMs = new Map<string, number>();
+  return setInterval(() => {
+    const long = executor.currentRuns().filter(({ runMs }) => runMs >= leastUnusualMs);
+    const due = long.flatMap((run) => {
+      const limit = limitOf(run.job.test);
+      const name = `${run.job.test} ${run.job.iteration}`;
+      if (!limit || run.runMs < Math.max(limit.unusualMs, 2 * (reportedMs.get(name) ?? 0)))
+        return [];
+      reportedMs.set(name, run.runMs);
+      return { ...run, where: limit.why };
+    });
+    for (const line of listed(due, "still running", "more runs")) notify(line);
+  }, 1000);
+}
+
 /** Interrupted runs that took less real time are not listed. */
 const leastMs = 1000;
 

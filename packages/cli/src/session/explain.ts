@@ -1,4 +1,5 @@
 import type { Investigation, Investigations, Reduction } from "../reduce/reduction.ts";
+import { startSearchProgress } from "../report/search-progress.ts";
 import {
   type Cause,
   causesOf,
@@ -14,7 +15,7 @@ import type { Command } from "../suites/suite.ts";
  * so that `merge` can show them. `onReduced` is called after each cause.
  */
 export async function explain(
-  { tally, backend, saveLog }: Command,
+  { session: { options, output }, tally, backend, saveLog }: Command,
   cancelSignal: AbortSignal,
   onReduced: () => void,
 ): Promise<Investigations> {
@@ -25,6 +26,7 @@ export async function explain(
       cause: cause.text,
       run: cause.shortest,
       cancelSignal,
+      startProgress: (ms) => startSearchProgress(cause.shortest.job.test, ms, options, output),
       saveLog: (result) => saveLog(result, i === 0 ? "shortest" : `shortest-${i + 1}`),
     });
     if (reduction.type === "recorded") found.set(cause.key, reduction);

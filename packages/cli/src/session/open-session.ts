@@ -1,4 +1,5 @@
 import { formatSeed, parseSeed } from "@raft-stress/harness/seed";
+import { Acceptance } from "../accepted/acceptance.ts";
 import { runSettings } from "../options/settings.ts";
 import { type Range, rangesOf } from "../options/shard.ts";
 import { isAdversarial, variationOf } from "../options/table.ts";
@@ -29,7 +30,15 @@ export async function openRequest(request: SessionRequest): Promise<OpenRequest>
   const warn: OpenRequest["warn"] = (text, kind = "warning") => {
     if (facts.add({ kind, text, runs: 0 })) output.notify(`raft-stress: ${text}`);
   };
-  return { request, options, output, settings, facts, warn };
+  const acceptance = Acceptance.of(options);
+  const { plan, slowLines, startTime } = options;
+  const [test = ".", ...others] = request.patterns;
+  const isOneRun = options.iter === 1 && !!options.seed && !test.startsWith(".") && !others[0];
+  // With such a command, the user checks whether a failure is fixed.
+  const isCheck = isOneRun || (plan ?? slowLines ?? startTime) !== undefined;
+  if (acceptance && isCheck)
+    output.notify(`raft-stress: ${acceptance.file} does not apply: these runs repeat a failure`);
+  return { request, options, output, settings, facts, warn, ...(!isCheck && { acceptance }) };
 }
 
 /** Adds the tests, the seed and earlier runs to a request. Throws UserError. */

@@ -1,18 +1,23 @@
+import { KnownCauses } from "../accepted/known-causes.ts";
 import type { NightReport } from "../history/changes.ts";
+import { isExternal } from "../options/table.ts";
 import { Plan } from "../plan/plan.ts";
+import { TimeShares } from "../plan/time-shares.ts";
 import type { Investigations } from "../reduce/reduction.ts";
 import { logWriter } from "../report/log-writer.ts";
+import { limitOf } from "../report/long-runs.ts";
 import { openReportFiles } from "../report/report-files.ts";
 import { type Reporting, startReporting } from "../report/reporting.ts";
 import { RunRecorder } from "../report/run-recorder.ts";
 import { warningsOfRuns } from "../report/warnings.ts";
 import { directoryNameFor, LogStore } from "../results/log-store.ts";
 import type { EndReason } from "../results/run-result.ts";
+import { hasFailed } from "../results/tally.ts";
 import { exitStatus, isIncomplete, type Shortfall, shortfallsOf } from "../runner/conclusion.ts";
 import type { CurrentRun } from "../runner/executor.ts";
 import { goalOf } from "../runner/goal.ts";
 import { Runner } from "../runner/runner.ts";
-import { interruptedRuns, watchSlowRuns } from "../runner/slow-runs.ts";
+import { interruptedRuns, watchSlowRuns, watchUnusualRuns } from "../runner/slow-runs.ts";
 import type { OpenRequest, Session, SessionRequest } from "../suites/request.ts";
 import type { Command, Suite } from "../suites/suite.ts";
 import { UserError } from "../terminal/exit-codes.ts";
@@ -41,6 +46,7 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     const record = new RunRecorder(command);
     const reporting = startReporting(command, files, record);
     const reason = await makeRuns(command, reporting, interruption);
+    session.acceptance?.mark(command.tally);
     record.reason = reason;
     const cancel = new AbortController();
     interruption.onSignal(() => cancel.abort());
@@ -49,7 +55,7 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     const shortfalls = shortfallsAfter(command);
     const { packageDirectory } = suite;
     let explained: Investigations = new Map();
-    if (tally.failed > 0 && backend.reduce && !isInterrupted) {
+    if (hasFailed(tally) && backend.reduce && !isInterrupted) {
       // The experiments may take minutes, during which the command may be killed.
       record.write();
       await reporting.writeDrafts(reason, { shortfalls, packageDirectory });
@@ -112,7 +118,8 @@ async function startCommand(session: Session, suite: Suite): Promise<Command> {
   if (codeHash !== undefined && before.codeHash !== undefined && codeHash !== before.codeHash)
     session.warn("--resume: the code has changed since the earlier runs, which still count");
   const saveLog = logWriter(session, backend, logs);
-  return { session, goal, tally: before.tally, plan, backend, logs, saveLog };
+  const known = new KnownCauses(tests, session.acceptance, suite.codeOf);
+  return { session, goal, tally: before.tally, plan, backend, logs, saveLog, known };
 }
 
 /** Makes the runs of the plan, until a signal arrives or a limit is reached. */
@@ -121,7 +128,7 @@ async function makeRuns(
   reporting: Reporting,
   interruption: Interruption,
 ): Promise<EndReason> {
-  const { session, goal, tally, plan, backend, logs, saveLog } = command;
+  const { session, goal, tally, plan, backend, logs, saveLog, known } = command;
   const { options, output } = session;
   const printed = new Set<string>();
   const printWarnings = () => {
@@ -131,12 +138,18 @@ async function makeRuns(
       printed.add(warning);
     }
   };
+  const onRound = () => {
+    reporting.onRound();
+    printWarnings();
+  };
+  const isShared = options.for !== undefined && isExternal(options) && !options.sequential;
   const runner = new Runner({
     ...session,
     ...goal,
     executor: backend.executor,
-    plan,
-    failedBefore: tally.tests.map(({ failed }) => failed),
+    plan: isShared ? new TimeShares(plan, options.for!, options.loop ? onRound : undefined) : plan,
+    failedBefore: tally.tests.map((test) => known.unacceptedBefore(test)),
+    isAccepted: (test, result) => known.isAccepted(test, result),
     save(result) {
       const finishedBefore = tally.passed + tally.failed;
       const path = saveLog(result, `${finishedBefore}`);
@@ -147,10 +160,7 @@ async function makeRuns(
       backend.onRun?.(run.result);
       reporting.onRun(run);
     },
-    onRound() {
-      reporting.onRound();
-      printWarnings();
-    },
+    onRound,
   });
   let located: Promise<readonly CurrentRun[]> | undefined;
   interruption.onSignal(() => {
@@ -162,8 +172,11 @@ async function makeRuns(
     runner.interrupt();
   });
   const slowMs = options.slow ?? (options.keepHung ? goal.timeoutMs : undefined);
+  const notify = options.quiet ? () => {} : output.notify;
   const slow =
-    slowMs === undefined ? undefined : watchSlowRuns(backend.executor, slowMs, output.notify);
+    slowMs === undefined
+      ? watchUnusualRuns(backend.executor, (test) => limitOf(tally, test), notify)
+      : watchSlowRuns(backend.executor, slowMs, output.notify);
   const reason = await runner
     .run()
     .catch((error: unknown) => keepResults(error, command))
@@ -206,7 +219,7 @@ async function writeReport(
   { session, tally, backend, logs }: Command,
   investigations: Investigations,
 ): Promise<string | undefined> {
-  if (tally.failed === 0 || !session.options.report || !logs.isMade) return undefined;
+  if (!hasFailed(tally) || !session.options.report || !logs.isMade) return undefined;
   const { writeReportFile } = await import("../report/html.ts");
   return writeReportFile({
     session,

@@ -1,5 +1,6 @@
 import type { Simulation } from "@raft-stress/go";
 import type { RunSettings } from "@raft-stress/harness";
+import type { Acceptance } from "../accepted/acceptance.ts";
 import type { Range } from "../options/shard.ts";
 import type { Options } from "../options/table.ts";
 import type { TestInfo } from "../plan/select.ts";
@@ -42,6 +43,8 @@ export interface OpenRequest {
   readonly options: Options;
   readonly output: Output;
   readonly settings: RunSettings;
+  /** Undefined if no failure is accepted. */
+  readonly acceptance?: Acceptance | undefined;
   /** The facts of the command. Its tally has the same object. */
   readonly facts: Facts;
   /** Prints a sentence once, and records it. With an `omission`, the command cannot pass. */

@@ -1,4 +1,5 @@
 import type { CodeBlock, CompiledTests, GoRunner } from "@raft-stress/go";
+import type { KnownCauses } from "../accepted/known-causes.ts";
 import type { UnreachedCode } from "../code-coverage/coverage.ts";
 import type { Plan } from "../plan/plan.ts";
 import type { TestInfo } from "../plan/select.ts";
@@ -6,7 +7,7 @@ import type { ReduceRequest, Reduction } from "../reduce/reduction.ts";
 import type { LogOrigin } from "../results/log-file.ts";
 import type { LogStore } from "../results/log-store.ts";
 import type { RunResult, SaveLog } from "../results/run-result.ts";
-import type { Tally } from "../results/tally.ts";
+import type { CauseCount, Tally } from "../results/tally.ts";
 import type { Executor } from "../runner/executor.ts";
 import type { Goal } from "../runner/goal.ts";
 import type { Scratch } from "./process/run-folder.ts";
@@ -28,6 +29,8 @@ export interface Suite {
   select(): Promise<readonly TestInfo[]>;
   /** Prepares the runs. Throws UserError if the tested code cannot be used. */
   start(session: Session, plan: Plan, logDirectory: string): Promise<Backend>;
+  /** Returns the code at the place of a cause; undefined if that is not known. */
+  codeOf?(test: TestInfo, cause: string): CauseCount["code"];
   /** Returns the files of the tested code, for --watch. */
   sources?(): readonly string[];
   /** Ends what the suite has started, and removes its temporary files. */
@@ -64,4 +67,5 @@ export interface Command {
   readonly backend: Backend;
   readonly logs: LogStore;
   readonly saveLog: SaveLog;
+  readonly known: KnownCauses;
 }

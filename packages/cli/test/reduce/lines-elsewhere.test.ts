@@ -19,6 +19,17 @@ describe.runIf(has("go") && process.platform === "linux")("a proof", { timeout: 
     const args = ["--go", ".", "TestTickets", ...firstFailure, "--engine", "wasm"];
     const { stdout } = await start(args, { cwd, env: unhurried, timeoutMs });
     expect(stdout.replaceAll(/\s+/g, " ")).toContain(uses);
+    // A stall before Go's library has started must not crash the test.
+    const stalls = [
+      "TestHour",
+      "--start-time",
+      "9:05",
+      "--schedules",
+      "stalls",
+      "--engine",
+      "wasm",
+    ];
+    expect((await start(["--go", ".", ...stalls], { cwd, timeoutMs })).exitCode).toBe(0);
   });
 
   it.runIf(has("cc"))("is found with the race detector", async () => {

@@ -84,7 +84,7 @@ it("a proof stands first, with the code of its line, in every report and after m
           wait
   try:  with plain go test: ${proof.withGoTest}
   replay: ${proof.command}
-  fixed:  when the replay command passes`,
+  fixed:  when the replay command and 100 new runs of TestInitialElection2A pass`,
   );
   for (const report of [junitReport(tally, ending), markdownSummary(tally, ending)])
     for (const part of [proof.sentence, "saved.Add(1)", "S0 crashes", proof.command])
@@ -128,7 +128,7 @@ it("each data race of a run is a cause, and counts the run once", () => {
     `${access("Previous write", write)}${access("Goroutine 7 created", 99)}==================\n`;
   const outputs = [race(1, 2) + race(3, 4) + race(4, 3), race(3, 4), race(1, 2) + race(3, 4)];
   const tally = tallyOf(outputs.map((output) => anyCause(output)!));
-  const [first, second] = blocksOf(tally);
+  const [second, first] = blocksOf(tally);
   expect(tally.failed).toBe(3);
   expect(first).toMatch(/^data race in raft.f1 \(r.go:1\) and raft.f2 \(r.go:2\)\n {2}2 of 3 runs/);
   expect(second).toMatch(/^data race in raft.f3 .*\n {2}3 of 3 runs/);

@@ -57,7 +57,11 @@ it("tables", async () => {
 
 it("the lines below the table", async () => {
   const lines = (tally: Tally, more: Partial<ClosingOptions> = {}) =>
-    closing(tally, { ...ending, ...more }, plain).join("\n");
+    closing(
+      tally,
+      { ...ending, shortfalls: shortfallsOf(tally, more.goal ?? {}), ...more },
+      plain,
+    ).join("\n");
   const next = { why: "faults that the lab never causes", command: "raft-stress 2X" };
   const evidence = { rate: 0.05, confidence: 0.95, text: "5%@95%" };
   const claimed = { goal: { ...goal, evidence } };

@@ -63,7 +63,7 @@ function settingOf(trials: Trials, tested: Tested, base: Variation, failed: Fail
     nameOf,
     virtualMs: trials.first.virtualMs,
     isTester: ({ file }: Line) => isLab && isTesterFile(file),
-    isInModule: ({ file }: Line) => file.startsWith(root.replaceAll("\\", "/")),
+    isInModule: ({ file }: Line) => file.startsWith(`${root.replaceAll("\\", "/")}/`),
   };
 }
 

@@ -1,14 +1,16 @@
 // An edit above a slow line changes its number, and runs would pass with another line slow. So the
 // command of a proof has an anchor, `queue.go:11=0+3fa9c2`: a hash of the line's text, the name of
-// its function, and its position among equal lines there.
+// its function, and its position among equal lines there. Accepted failures have anchors, too.
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
+import { dirname } from "node:path";
 import {
   formatSlowLines,
   type Line,
   parseSlowLines,
   type SlowLine,
 } from "@raft-stress/go/variation";
+import { sourceOf } from "../../reduce/lines/wording.ts";
 
 /** Returns the anchor of each line of a file; none if it cannot be read. */
 function anchorsIn(file: string): readonly string[] {
@@ -57,6 +59,19 @@ export function lineNamer(sourcesOfModule: () => readonly string[]) {
     const { file, anchors } = byFile.get(path)!;
     return { file, anchor: anchors[line - 1] };
   };
+}
+
+/** Returns the code at the places in a cause of the package in a directory, with one anchor. */
+export function codeOfCause(cause: string, directory: string, sources: readonly string[]) {
+  const places = [...cause.matchAll(/([^\s(:]+\.go):(\d+)/g)].flatMap(([, name, line]) => {
+    const files = sources.filter((path) => hasEnd(path, name!));
+    const file =
+      files.find((path) => dirname(path) === directory) ?? (files[1] ? undefined : files[0]);
+    return file === undefined ? [] : { file, line: Number(line), phase: "before" as const };
+  });
+  if (places.length === 0) return undefined;
+  const anchor = places.map(({ file, line }) => anchorsIn(file)[line - 1]).join("+");
+  return { text: sourceOf(places[0]!).slice(0, 200), anchor };
 }
 
 /** Returns the value of --slow-lines with the numbers that its anchors have in today's sources. */

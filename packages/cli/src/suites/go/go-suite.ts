@@ -1,4 +1,4 @@
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, join, relative, sep } from "node:path";
 import {
   joinFlags,
   moduleFile,
@@ -15,7 +15,7 @@ import { prepareProcesses, processSuite } from "../process/process-suite.ts";
 import { Scratch } from "../process/run-folder.ts";
 import type { OpenRequest } from "../request.ts";
 import type { Suite } from "../suite.ts";
-import { followAnchors } from "./anchors.ts";
+import { codeOfCause, followAnchors } from "./anchors.ts";
 import { engineLines, oldProgramsLine, realTimeLine } from "./engine-lines.ts";
 import { withCoverage } from "./go-coverage.ts";
 import {
@@ -60,7 +60,25 @@ async function openPackages(request: OpenRequest, given: string): Promise<Suite>
     for (const warning of warnings) opened.warn(warning);
     return tests;
   };
-  if (packages.length > 1) return openSeveral(opened, packages, select);
+  const suite = await (packages.length > 1 ? openSeveral : openOnly)(opened, packages, select);
+  const directoryOf = ({ prefix = "" }: TestInfo) =>
+    packages.find((each) => each.prefix === prefix)!.directory;
+  return {
+    ...suite,
+    select: async () =>
+      (await suite.select()).map((test) => ({ ...test, package: inModule(directoryOf(test)) })),
+    codeOf: (test, cause) =>
+      codeOfCause(cause, directoryOf(test), sourcesOfModule(directoryOf(test))),
+  };
+}
+
+function inModule(directory: string): string {
+  const root = dirname(moduleFile(directory) ?? directory);
+  return relative(root, directory).replaceAll(sep, "/") || ".";
+}
+
+function openOnly(opened: GoRequest, packages: readonly NamedPackage[], select: Select) {
+  const first = packages[0]!;
   return openPackage(opened, first, (names) => {
     try {
       return select(new Map([["", names]]));

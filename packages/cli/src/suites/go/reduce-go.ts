@@ -3,7 +3,6 @@ import { replayOfLog } from "../../options/invocation.ts";
 import type { Experiments } from "../../reduce/experiments.ts";
 import { prove } from "../../reduce/prove.ts";
 import type { ReduceRequest, Reduction } from "../../reduce/reduction.ts";
-import { startSearchProgress } from "../../report/search-progress.ts";
 import type { Session } from "../request.ts";
 
 /** The default of --explain-budget. Each run needs a process. */
@@ -21,7 +20,7 @@ export async function reduceGo(
   const { job, log } = request.run;
   // A command with --plan or --slow-lines repeats what an earlier one has reduced.
   const budgetMs = slowLines ? 0 : (explainBudget ?? (plan ? 0 : usualBudgetMs));
-  const progress = await startSearchProgress(job.test, budgetMs, options, output);
+  const progress = await request.startProgress(budgetMs);
   const again = log === undefined ? experiments.command(job, {}, 1) : replayOfLog(log);
   return prove(experiments, request, {
     budgetMs,

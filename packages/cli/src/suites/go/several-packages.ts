@@ -83,7 +83,7 @@ function joinExecutors(
   return {
     capacity: all[0]!.executor.capacity,
     batchSize: oneRun,
-    async run({ jobs }, onResults) {
+    async run({ jobs, ...batch }, onResults) {
       for (const [position, job] of jobs.entries()) {
         const { backend, test } = partOf(job.test);
         const prefix = job.test.slice(0, -test.length);
@@ -92,7 +92,7 @@ function joinExecutors(
           job,
           ...(result.facts && { facts: result.facts.map((fact) => withPackage(fact, prefix)) }),
         });
-        const end = await backend.executor.run({ jobs: [named(job, test)] }, (results) =>
+        const end = await backend.executor.run({ ...batch, jobs: [named(job, test)] }, (results) =>
           onResults(results.map(([, result]) => [position, inCommand(result)])),
         );
         if (end.type !== "done") return end;

@@ -66,11 +66,11 @@ export class VirtualExecutor implements Executor {
     return this.#runBatch(batch, onResults).catch(endForSystemError);
   }
 
-  async #runBatch({ jobs }: Batch, onResults: OnResults): Promise<BatchEnd> {
+  async #runBatch({ jobs, signal }: Batch, onResults: OnResults): Promise<BatchEnd> {
     const { realTime } = this.#parts;
     for (const [position, job] of jobs.entries()) {
       const onResult = (result: RunResult) => onResults([[position, result]]);
-      if (realTime.has(job.test) || !(await this.#runJob(job, onResult))) {
+      if (realTime.has(job.test) || !(await this.#runJob(job, onResult, signal))) {
         const end = await realTime.run(job, onResult);
         if (end.type !== "done") return end;
       }
@@ -79,11 +79,11 @@ export class VirtualExecutor implements Executor {
   }
 
   /** Returns false if the test needs real time. */
-  async #runJob(job: Job, onResult: OnResult): Promise<boolean> {
+  async #runJob(job: Job, onResult: OnResult, signal?: AbortSignal): Promise<boolean> {
     this.#active.set(job, performance.now());
     let judged: Judged | undefined;
     try {
-      judged = await this.runs.fairly(job);
+      judged = await this.runs.fairly(job, { signal });
       const { whyRealTime, stopped } = judged.run;
       const tellPlace = this.#locating.get(job);
       tellPlace?.(whereStopped(job.test, judged.run));

@@ -115,7 +115,7 @@ export async function openVirtual(
       select: async () => selectWithPlans(opened, tested, names, tests),
       async start(...started) {
         realTime = new RealTimeTests(async (why) => {
-          notify(`compiling again for real time, because ${why} ...`);
+          opened.output.notify(`raft-stress: compiling again for real time, because ${why} ...`);
           const suite = await tested.openReal();
           return suite.start(...started);
         });

@@ -6,8 +6,10 @@ import "unsafe"
 
 func raftStressOwnNumber() int     { return 0 }
 func raftStressIsCollecting() bool { return gcphase != _GCoff }
-func raftStressIsHidden(*g) bool   { return gcphase != _GCoff }
 func raftStressUse(*hchan, bool)   {}
+
+// Until package syscall/js has set eventHandler, the end of a sleep would crash the program.
+func raftStressIsHidden(*g) bool { return gcphase != _GCoff || eventHandler == nil }
 
 func raftStressCaller(least raftStressCode) (raftStressCode, uintptr) {
 	var pcs [raftStressDepth]uintptr

@@ -1,0 +1,75 @@
+import { existsSync } from "node:fs";
+import { identityOf, isOfTest, isTooFrequent, matches } from "../accepted/acceptance.ts";
+import {
+  type AcceptedFailure,
+  readAccepted,
+  usualAcceptedFile,
+  writeAccepted,
+} from "../accepted/file.ts";
+import type { Options } from "../options/table.ts";
+import type { TestRecord } from "../results/earlier-record.ts";
+import { readTests } from "../results/runs-record.ts";
+import { formatPercent, wilsonInterval } from "../results/statistics.ts";
+import { otherCauses } from "../results/tally.ts";
+import { exitCodes, UserError } from "../terminal/exit-codes.ts";
+import { createOutput } from "../terminal/output.ts";
+import { counted } from "../terminal/text.ts";
+
+interface Flags {
+  readonly reason?: string;
+  readonly prune?: boolean;
+}
+
+/** Adds the failures in some output directories to the file of --accepted. Throws UserError. */
+export async function run(
+  directories: readonly string[],
+  options: Options,
+  { reason, prune }: Flags,
+): Promise<number> {
+  const { print } = createOutput(options);
+  const { accepted: file = usualAcceptedFile } = options;
+  if (file === "none") throw new UserError("accept: --accepted must name a file, got 'none'");
+  const tests = directories.flatMap((directory) => {
+    const found = readTests(directory);
+    if (found === undefined)
+      throw new UserError(`accept: '${directory}' has no runs.json: give the directory of -o`);
+    return found;
+  });
+  let entries = existsSync(file) ? readAccepted(file) : [];
+  const say = (verb: string, { test, cause }: AcceptedFailure) =>
+    print(`${verb} ${test}: ${cause}`);
+  for (const test of tests)
+    for (const found of test.causes.filter(({ cause }) => cause !== otherCauses)) {
+      const known = entries.find((entry) => matches(entry, test, found));
+      const entry = known ?? { ...identityOf(test, found), reason: reason || "not investigated" };
+      const { failed, total } = countsOf(entry, tests);
+      if (known !== undefined && !isTooFrequent(known, failed, total)) continue;
+      const maxRate = generousRate(failed, total);
+      entries = [...entries.filter((each) => each !== known), { ...entry, maxRate }];
+      say(known === undefined ? "accepted" : `raised to ${maxRate}`, entry);
+    }
+  const unused = entries.filter((entry) => {
+    const { failed, total } = countsOf(entry, tests);
+    return prune && failed === 0 && total > 0;
+  });
+  for (const entry of unused) say("removed", entry);
+  const kept = entries.filter((entry) => !unused.includes(entry));
+  writeAccepted(file, kept);
+  print(`${file} has ${counted(kept.length, "accepted failure")}`);
+  return exitCodes.passed;
+}
+
+function countsOf(entry: AcceptedFailure, tests: readonly TestRecord[]) {
+  const own = tests.filter((test) => isOfTest(entry, test));
+  const found = own.flatMap((test) => test.causes.filter((each) => matches(entry, test, each)));
+  return {
+    failed: found.reduce((sum, { count }) => sum + count, 0),
+    total: own.reduce((sum, { total }) => sum + total, 0),
+  };
+}
+
+/** Other options, and other code around a fault, change its rate. So this leaves room. */
+function generousRate(failed: number, total: number): string {
+  const { high } = wilsonInterval(failed, total);
+  return formatPercent(Math.ceil(100 * Math.min(2 * high, (1 + high) / 2)) / 100);
+}

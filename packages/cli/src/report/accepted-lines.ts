@@ -1,0 +1,28 @@
+import type { UnusedEntries } from "../accepted/acceptance.ts";
+import { acceptedOf, hasFailed, type Tally } from "../results/tally.ts";
+import { counted } from "../terminal/text.ts";
+
+export interface AcceptedReport {
+  readonly file: string;
+  readonly unused: UnusedEntries;
+}
+
+/** Returns paragraphs, each a heading and its items, on the entries that occurred and did not. */
+export function acceptedLists(tally: Tally, report: AcceptedReport | undefined) {
+  if (report === undefined) return [];
+  const occurred = tally.tests.flatMap((test) =>
+    acceptedOf(test).map(
+      ({ cause, count, acceptedFor }) =>
+        `${test.test.name}, ${count} of ${counted(test.total, "run")}: ${cause} (${acceptedFor})`,
+    ),
+  );
+  const unused = report.unused.map(({ entry: { test, cause }, runs }) => {
+    const how = runs === undefined ? "which no longer exists" : `in ${counted(runs, "run")}`;
+    return `${test}, ${how}: ${cause}`;
+  });
+  const which = hasFailed(tally) ? "These failures" : "All failures";
+  return [
+    { heading: `${which} are accepted by ${report.file}:`, items: occurred },
+    { heading: "Accepted, but did not occur; accept --prune removes such entries:", items: unused },
+  ].filter(({ items }) => items.length > 0);
+}
