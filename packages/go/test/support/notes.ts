@@ -7,7 +7,7 @@
 // is a struct. Line 0 is outside the user's code, line 100 in another file, and line 200 in Raft.
 // What follows the bar describes the statement, as hooks/code.go does.
 import { explainFailure } from "../../src/diagnose/explain/index.ts";
-import { Story } from "../../src/diagnose/explain/story.ts";
+import { Story } from "../../src/diagnose/explain/slice/story.ts";
 import type { RunFailure } from "../../src/diagnose/verdict.ts";
 import { parseNotes } from "../../src/notes/notes.ts";
 import type { GoRun } from "../../src/run/runner.ts";

@@ -1,12 +1,12 @@
 // Goes back from the reply with which a clerk's operation has ended.
-import { isField, isPassing, type Key } from "../../notes/code.ts";
-import type { Note } from "../../notes/notes.ts";
-import { siteFor } from "./causes.ts";
-import { type Clues, from, isStatus, keysIn, together } from "./clues.ts";
+import { isField, isPassing, type Key } from "../../../notes/code.ts";
+import type { Note } from "../../../notes/notes.ts";
+import { siteFor } from "../slice/causes.ts";
+import { type Clues, from, isStatus, keysIn, together } from "../slice/clues.ts";
+import type { Story } from "../slice/story.ts";
+import { contentOf, isEqual, isStruct, shown } from "../slice/values.ts";
+import { goBack } from "../slice/way-back.ts";
 import { type Attempt, type Operation, operationText } from "./operations.ts";
-import type { Story } from "./story.ts";
-import { contentOf, isEqual, isStruct, shown } from "./values.ts";
-import { goBack } from "./way-back.ts";
 
 /** The last answer is the one with which the clerk was content. */
 export const acceptedBy = ({ attempts, end }: Operation) =>

@@ -1,6 +1,6 @@
 // Says where the time of a service's operations goes.
 import type { TraceEntry } from "@raft-stress/harness/explain";
-import type { Clues } from "./clues.ts";
+import type { Clues } from "../slice/clues.ts";
 import type { Attempt, Requests } from "./operations.ts";
 
 const leastOperations = 10;

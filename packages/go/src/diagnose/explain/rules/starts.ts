@@ -1,8 +1,11 @@
 // For each complaint of a test, what its check has seen.
-import type { Note } from "../../notes/notes.ts";
-import { ownFrames } from "../output/frames.ts";
+import type { Note } from "../../../notes/notes.ts";
+import { ownFrames } from "../../output/frames.ts";
+import { type Clues, type Evidence, from, together } from "../slice/clues.ts";
+import { methodOf } from "../slice/story.ts";
+import { indexOf } from "../slice/values.ts";
+import { applyText } from "../words/steps.ts";
 import { answerTo } from "./answers.ts";
-import { type Clues, type Evidence, from, together } from "./clues.ts";
 import type { Complaint } from "./complaints.ts";
 import { sameIndex } from "./damage.ts";
 import { contradictionIn } from "./history.ts";
@@ -13,10 +16,7 @@ import { unfinished } from "./retries.ts";
 import { whereTimeGoes } from "./slowness.ts";
 import { largestField, lastCompaction, rolledBack, unreadSnapshot } from "./snapshots.ts";
 import { senders, silence, stalled, withoutTrace } from "./standstill.ts";
-import { applyText } from "./steps.ts";
-import { methodOf } from "./story.ts";
 import { whoIsStuck } from "./stuck.ts";
-import { indexOf } from "./values.ts";
 import { withoutEffect } from "./writes.ts";
 import { wrongValue } from "./wrong-values.ts";
 

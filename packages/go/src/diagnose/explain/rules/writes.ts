@@ -1,14 +1,14 @@
 // Follows a write from its clerk to the state of the servers, and on to a later read.
-import { isPassing, type Key, overlap, partsOf } from "../../notes/code.ts";
-import type { Note, Value } from "../../notes/notes.ts";
+import { isPassing, type Key, overlap, partsOf } from "../../../notes/code.ts";
+import type { Note, Value } from "../../../notes/notes.ts";
+import { type Clues, from, near, skipping, together } from "../slice/clues.ts";
+import { type Assignment, isDurable, isLasting, keysOf } from "../slice/state.ts";
+import { groupOf, isSame, type Story } from "../slice/story.ts";
+import { contentOf, indexOf, lastIndexOf, leavesOf, listed, shown } from "../slice/values.ts";
+import { nameOf } from "../words/steps.ts";
 import { acceptedBy, answerTo, fieldsRead } from "./answers.ts";
-import { type Clues, from, near, skipping, together } from "./clues.ts";
 import { type Operation, operationText, writeOf } from "./operations.ts";
 import { differenceOf } from "./raft.ts";
-import { type Assignment, isDurable, isLasting, keysOf } from "./state.ts";
-import { nameOf } from "./steps.ts";
-import { groupOf, isSame, type Story } from "./story.ts";
-import { contentOf, indexOf, lastIndexOf, leavesOf, listed, shown } from "./values.ts";
 
 /** Returns where servers have received the commands of an operation. */
 export function appliesOf(story: Story, write: Operation): readonly Note<"apply">[] {

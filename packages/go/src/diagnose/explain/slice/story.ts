@@ -1,7 +1,7 @@
 // The notes of a failed run, with what belongs together: a goroutine, a server, an RPC.
-import { Code, type Site } from "../../notes/code.ts";
-import type { Frame, Kind, Note, ServerLabel } from "../../notes/notes.ts";
-import { ownFrames } from "../output/frames.ts";
+import { Code, type Site } from "../../../notes/code.ts";
+import type { Frame, Kind, Note, ServerLabel } from "../../../notes/notes.ts";
+import { ownFrames } from "../../output/frames.ts";
 import { addTo, isEqual } from "./values.ts";
 
 export interface Rpc {

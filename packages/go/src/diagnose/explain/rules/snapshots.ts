@@ -1,10 +1,10 @@
 // Faults in how a server makes, keeps and reads its snapshots.
-import type { Note } from "../../notes/notes.ts";
-import { type Clues, type Evidence, from, near, skipping, together } from "./clues.ts";
+import type { Note } from "../../../notes/notes.ts";
+import { type Clues, type Evidence, from, near, skipping, together } from "../slice/clues.ts";
+import { type Assignment, covers, isLasting, keysOf, lately, savedBy } from "../slice/state.ts";
+import { frameOf, isInRaftPackage, isSame, type Story } from "../slice/story.ts";
+import { counted, indexOf, lastIndexOf, lengthOf, snapshotIndexOf } from "../slice/values.ts";
 import { labelOf } from "./raft.ts";
-import { type Assignment, covers, isLasting, keysOf, lately, savedBy } from "./state.ts";
-import { frameOf, isInRaftPackage, isSame, type Story } from "./story.ts";
-import { counted, indexOf, lastIndexOf, lengthOf, snapshotIndexOf } from "./values.ts";
 
 /** Returns the notes of the instance that begins with a start. */
 function lifeFrom(story: Story, boot: Note<"boot">): readonly Note[] {

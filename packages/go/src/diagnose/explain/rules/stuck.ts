@@ -1,13 +1,13 @@
 // Names the goroutines of servers that have waited for long, and those that they wait for.
 import { readFileSync } from "node:fs";
-import type { Frame } from "../../notes/notes.ts";
-import { ownFrames } from "../output/frames.ts";
-import type { Goroutine } from "../output/goroutines.ts";
-import { followWaits, holderOf, type WaitChain } from "../output/waits.ts";
-import type { Clues, Evidence } from "./clues.ts";
-import { placeOf, type Step } from "./steps.ts";
-import { framesOf } from "./story.ts";
-import { addTo, listed, seconds } from "./values.ts";
+import type { Frame } from "../../../notes/notes.ts";
+import { ownFrames } from "../../output/frames.ts";
+import type { Goroutine } from "../../output/goroutines.ts";
+import { followWaits, holderOf, type WaitChain } from "../../output/waits.ts";
+import type { Clues, Evidence, Step } from "../slice/clues.ts";
+import { framesOf } from "../slice/story.ts";
+import { addTo, listed, seconds } from "../slice/values.ts";
+import { placeOf } from "../words/steps.ts";
 
 const longMs = 2000;
 /** A leader without a majority keeps its clerks waiting for seconds in runs that pass, too. */

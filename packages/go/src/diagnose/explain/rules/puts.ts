@@ -1,8 +1,8 @@
 // Explains why a key's version is not the number of Puts that clerks have reported as done.
-import { type Clues, near, together } from "./clues.ts";
+import { type Clues, near, together } from "../slice/clues.ts";
+import type { Story } from "../slice/story.ts";
+import { contentOf } from "../slice/values.ts";
 import { type Operation, operationText, type Requests } from "./operations.ts";
-import type { Story } from "./story.ts";
-import { contentOf } from "./values.ts";
 import { lifeOf } from "./writes.ts";
 
 export function wrongCount(story: Story, { operations }: Requests): Clues {

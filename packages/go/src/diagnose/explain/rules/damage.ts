@@ -1,10 +1,10 @@
 // Faults after which a service can fail in any way. Each is a fact that no correct lab shows.
-import type { Note } from "../../notes/notes.ts";
-import { type Clues, from, together } from "./clues.ts";
-import type { Assignment } from "./state.ts";
-import { targetOf } from "./steps.ts";
-import { groupOf, idOf, isSame, type Story } from "./story.ts";
-import { indexOf, isEqual, shown } from "./values.ts";
+import type { Note } from "../../../notes/notes.ts";
+import { type Clues, from, together } from "../slice/clues.ts";
+import type { Assignment } from "../slice/state.ts";
+import { groupOf, idOf, isSame, type Story } from "../slice/story.ts";
+import { indexOf, isEqual, shown } from "../slice/values.ts";
+import { targetOf } from "../words/steps.ts";
 
 /** Finds two calls of Start that a server has answered with the same index in one term. */
 export function sameIndex(story: Story): Clues {

@@ -1,6 +1,6 @@
 // Reads the message of a failed test. No other part of an explanation looks at its words.
-import { differenceText, type WrongValue, wrongValueIn } from "../output/wrong-value.ts";
-import type { RunFailure } from "../verdict.ts";
+import { differenceText, type WrongValue, wrongValueIn } from "../../output/wrong-value.ts";
+import type { RunFailure } from "../../verdict.ts";
 
 /** What a run has failed at. */
 export type Complaint =

@@ -11,12 +11,12 @@ import {
   type VersionedStoreInput,
   versionedStore,
 } from "@raft-stress/harness/linearizability";
-import { usualStartMs } from "../../build/start-date.ts";
-import type { Struct, Value } from "../../notes/notes.ts";
-import { type Clues, together } from "./clues.ts";
+import { usualStartMs } from "../../../build/start-date.ts";
+import type { Struct, Value } from "../../../notes/notes.ts";
+import { type Clues, together } from "../slice/clues.ts";
+import type { Story } from "../slice/story.ts";
+import { isStruct } from "../slice/values.ts";
 import type { Requests } from "./operations.ts";
-import type { Story } from "./story.ts";
-import { isStruct } from "./values.ts";
 import { lifeOf } from "./writes.ts";
 
 export function contradictionIn(story: Story, requests: Requests): Clues {

@@ -1,11 +1,18 @@
 // Finds where a cluster stands still, or sends too much.
 import type { Explanation } from "@raft-stress/harness/explain";
-import { type Key, partsOf } from "../../notes/code.ts";
-import type { Note } from "../../notes/notes.ts";
-import { lineOf } from "../output/frames.ts";
-import { type Clues, type Evidence, from, keysIn, near, skipping, together } from "./clues.ts";
-import { aboutLogs, labelOf, ofDelivery } from "./raft.ts";
-import { isLasting, keysOf, lately, skipsAmong } from "./state.ts";
+import { type Key, partsOf } from "../../../notes/code.ts";
+import type { Note } from "../../../notes/notes.ts";
+import { lineOf } from "../../output/frames.ts";
+import {
+  type Clues,
+  type Evidence,
+  from,
+  keysIn,
+  near,
+  skipping,
+  together,
+} from "../slice/clues.ts";
+import { isLasting, keysOf, lately, skipsAmong } from "../slice/state.ts";
 import {
   frameOf,
   framesOf,
@@ -15,8 +22,9 @@ import {
   methodOf,
   type Rpc,
   type Story,
-} from "./story.ts";
-import { fieldsOf, lastIndexOf, seconds } from "./values.ts";
+} from "../slice/story.ts";
+import { fieldsOf, lastIndexOf, seconds } from "../slice/values.ts";
+import { aboutLogs, labelOf, ofDelivery } from "./raft.ts";
 
 type Part = NonNullable<Explanation["stalled"]>["part"];
 

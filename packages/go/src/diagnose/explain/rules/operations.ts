@@ -1,8 +1,8 @@
 // What clerks have asked for, and what became of their requests at the servers.
-import type { Note } from "../../notes/notes.ts";
-import { type Assignment, isLasting } from "./state.ts";
-import { frameOf, goroutineOf, idOf, isOfRaft, type Rpc, type Story } from "./story.ts";
-import { addTo, indexOf, leavesOf, shown } from "./values.ts";
+import type { Note } from "../../../notes/notes.ts";
+import { type Assignment, isLasting } from "../slice/state.ts";
+import { frameOf, goroutineOf, idOf, isOfRaft, type Rpc, type Story } from "../slice/story.ts";
+import { addTo, indexOf, leavesOf, shown } from "../slice/values.ts";
 
 /** A call of a clerk's method. All requests that it sends belong to it, however they differ. */
 export interface Operation {

@@ -1,4 +1,4 @@
-import type { Note, Struct, Value } from "../../notes/notes.ts";
+import type { Note, Struct, Value } from "../../../notes/notes.ts";
 
 const longestText = 20;
 const mostFields = 4;

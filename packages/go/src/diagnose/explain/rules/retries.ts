@@ -1,11 +1,11 @@
 // Finds the request to a service that has not succeeded at the end of a run.
-import type { Note } from "../../notes/notes.ts";
-import { type Clues, from, isStatus, keysIn, near, skipping, together } from "./clues.ts";
+import type { Note } from "../../../notes/notes.ts";
+import { type Clues, from, isStatus, keysIn, near, skipping, together } from "../slice/clues.ts";
+import { lately } from "../slice/state.ts";
+import { frameOf, idOf, isOfRaft, isSame, methodOf, type Story } from "../slice/story.ts";
+import { addTo, contentOf, counted, isEqual, listed, seconds } from "../slice/values.ts";
+import { messageText } from "../words/steps.ts";
 import { type Attempt, operationText, type Requests } from "./operations.ts";
-import { lately } from "./state.ts";
-import { messageText } from "./steps.ts";
-import { frameOf, idOf, isOfRaft, isSame, methodOf, type Story } from "./story.ts";
-import { addTo, contentOf, counted, isEqual, listed, seconds } from "./values.ts";
 
 /** Requests are also repeated for a while during an election. */
 const leastMs = 900;

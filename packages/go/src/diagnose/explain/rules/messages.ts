@@ -1,6 +1,6 @@
 // Explains a failure by the trace of Raft's messages, as the harness does for its own runs.
 import { type Explanation, explain, type TraceEntry } from "@raft-stress/harness/explain";
-import type { RunFailure, TimedVerdict } from "../verdict.ts";
+import type { RunFailure, TimedVerdict } from "../../verdict.ts";
 import { complaintOf } from "./complaints.ts";
 
 /**

@@ -1,11 +1,18 @@
 // Words for notes. A step has one clause, and its place apart from it.
-import type { Explanation } from "@raft-stress/harness/explain";
 import { shownPath } from "@raft-stress/harness/results";
-import { isField, isPassing, type Key, overlap, partsOf } from "../../notes/code.ts";
-import type { Frame, Note, Value } from "../../notes/notes.ts";
-import { originOfPassing, siteFor } from "./causes.ts";
-import { type Assignment, covers, isLasting, keysOf } from "./state.ts";
-import { framesOf, isInRaftPackage, isSame, methodOf, outermostOf, type Story } from "./story.ts";
+import { isField, isPassing, type Key, overlap, partsOf } from "../../../notes/code.ts";
+import type { Frame, Note, Value } from "../../../notes/notes.ts";
+import { originOfPassing, siteFor } from "../slice/causes.ts";
+import type { Step } from "../slice/clues.ts";
+import { type Assignment, covers, isLasting, keysOf } from "../slice/state.ts";
+import {
+  framesOf,
+  isInRaftPackage,
+  isSame,
+  methodOf,
+  outermostOf,
+  type Story,
+} from "../slice/story.ts";
 import {
   contentOf,
   fieldsOf,
@@ -16,9 +23,7 @@ import {
   snapshotIndexOf,
   structsIn,
   structText,
-} from "./values.ts";
-
-export type Step = Explanation["steps"][number];
+} from "../slice/values.ts";
 
 export const placeOf = ({ file, line }: Pick<Frame, "file" | "line">): string =>
   `${shownPath(file)}:${line}`;

@@ -1,13 +1,14 @@
-import type { TraceEntry } from "@raft-stress/harness/explain";
-import type { Key } from "../../notes/code.ts";
-import type { Note, Value } from "../../notes/notes.ts";
-import type { Goroutine } from "../output/goroutines.ts";
-import type { RunFailure } from "../verdict.ts";
+import type { Explanation, TraceEntry } from "@raft-stress/harness/explain";
+import type { Key } from "../../../notes/code.ts";
+import type { Note, Value } from "../../../notes/notes.ts";
+import type { Goroutine } from "../../output/goroutines.ts";
+import type { RunFailure } from "../../verdict.ts";
 import type { Cause } from "./causes.ts";
 import { skipsAmong } from "./state.ts";
-import type { Step } from "./steps.ts";
 import type { Story } from "./story.ts";
 import { fieldsOf, isStruct } from "./values.ts";
+
+export type Step = Explanation["steps"][number];
 
 /** All that is known of a failed run. */
 export interface Evidence {

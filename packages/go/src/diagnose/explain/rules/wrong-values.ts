@@ -1,10 +1,10 @@
 // Finds the operation whose value a Get has returned twice or not at all.
-import { differenceText, occurrences, type WrongValue } from "../output/wrong-value.ts";
+import { differenceText, occurrences, type WrongValue } from "../../output/wrong-value.ts";
+import { type Clues, together } from "../slice/clues.ts";
+import type { Story } from "../slice/story.ts";
+import { indexOf, shown } from "../slice/values.ts";
 import { acceptedBy, oddAnswer } from "./answers.ts";
-import { type Clues, together } from "./clues.ts";
 import type { Operation, Requests } from "./operations.ts";
-import type { Story } from "./story.ts";
-import { indexOf, shown } from "./values.ts";
 import { appliesOf, lifeOf } from "./writes.ts";
 
 export function wrongValue(story: Story, requests: Requests, wrong: WrongValue): Clues {

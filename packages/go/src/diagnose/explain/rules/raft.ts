@@ -1,13 +1,22 @@
 // Finds the notes of what a check of Raft has seen: messages, commands and saves.
 import type { Symptom } from "@raft-stress/harness/explain";
-import { overlap } from "../../notes/code.ts";
-import type { Note, ServerLabel, Value } from "../../notes/notes.ts";
-import { ofReads } from "./causes.ts";
-import { type Clues, type Evidence, from, keysIn, near, skipping, together } from "./clues.ts";
-import { type Assignment, isLasting, keysOf, lately, savedBy, writersOf } from "./state.ts";
-import { type Step, targetOf } from "./steps.ts";
-import { groupOf, isSame, outermostOf, type Story } from "./story.ts";
-import { contentOf, fieldsOf, indexOf, isEqual, isStruct, listed, shown } from "./values.ts";
+import { overlap } from "../../../notes/code.ts";
+import type { Note, ServerLabel, Value } from "../../../notes/notes.ts";
+import { ofReads } from "../slice/causes.ts";
+import {
+  type Clues,
+  type Evidence,
+  from,
+  keysIn,
+  near,
+  type Step,
+  skipping,
+  together,
+} from "../slice/clues.ts";
+import { type Assignment, isLasting, keysOf, lately, savedBy, writersOf } from "../slice/state.ts";
+import { groupOf, isSame, outermostOf, type Story } from "../slice/story.ts";
+import { contentOf, fieldsOf, indexOf, isEqual, isStruct, listed, shown } from "../slice/values.ts";
+import { targetOf } from "../words/steps.ts";
 
 /** The fields of a request that an invariant has read. Others concern its being sent at all. */
 const readByCheck: Partial<Record<Symptom["kind"], RegExp>> = {

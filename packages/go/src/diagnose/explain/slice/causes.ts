@@ -1,7 +1,7 @@
 // One step back from a note: to the assignments, messages, saves and restarts that gave it the
 // values that it has read, and to the conditions that let it happen.
-import { isField, isPassing, type Key, overlap, partsOf, type Site } from "../../notes/code.ts";
-import type { Frame, Note } from "../../notes/notes.ts";
+import { isField, isPassing, type Key, overlap, partsOf, type Site } from "../../../notes/code.ts";
+import type { Frame, Note } from "../../../notes/notes.ts";
 import {
   changes,
   type Hints,

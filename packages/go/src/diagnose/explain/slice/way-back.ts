@@ -1,8 +1,8 @@
 // Chooses the events of an explanation. It goes back from the failed check along the values that
 // it has read (a dynamic slice; Korel and Laski, 1988), and keeps the closest and rarest notes.
-import { isField, isPassing, type Key } from "../../notes/code.ts";
-import type { Note, Value } from "../../notes/notes.ts";
-import { isOfDependency } from "../output/frames.ts";
+import { isField, isPassing, type Key } from "../../../notes/code.ts";
+import type { Note, Value } from "../../../notes/notes.ts";
+import { isOfDependency } from "../../output/frames.ts";
 import { type Cause, causesOf } from "./causes.ts";
 import type { Clues } from "./clues.ts";
 import { changes, type Hints } from "./state.ts";

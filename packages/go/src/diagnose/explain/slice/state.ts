@@ -1,6 +1,6 @@
 // Finds the statements that have given a field of a server its value, or could have.
-import { isField, isPassing, type Key, overlap } from "../../notes/code.ts";
-import type { Note } from "../../notes/notes.ts";
+import { isField, isPassing, type Key, overlap } from "../../../notes/code.ts";
+import type { Note } from "../../../notes/notes.ts";
 import { countBefore, frameOf, framesOf, type Story } from "./story.ts";
 import { contentOf, indexOf, isEqual, lastIndexOf, lengthOf, snapshotIndexOf } from "./values.ts";
 
