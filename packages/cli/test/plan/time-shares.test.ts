@@ -58,8 +58,14 @@ it("with one worker, a long first run is put off, and made later", () => {
   ]);
 });
 
-it("the command gives a quick test more runs than a slow one", async () => {
-  const args = ["--exec", "case {test} in slow) sleep 60;; esac", "--shell", "slow", "quick"];
+it("a slow test of a command holds only one of its workers", async () => {
+  const args = [
+    "--exec",
+    "case {test} in slow) node -e 'setTimeout(Date, 60000)';; esac",
+    "--shell",
+    "slow",
+    "quick",
+  ];
   const options = ["-p", "2", "-l", "--for", "1s", "-T", "2s", "--json", "-"];
   const runs = runLines((await start([...args, ...options])).stdout);
   expect(runs.filter(({ test }) => test === "slow")).toHaveLength(1);
