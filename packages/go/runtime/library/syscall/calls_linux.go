@@ -32,6 +32,7 @@ var raftStressCalls = [...]struct{ on, addresses uint8 }{
 	raftStressSendmmsg: {raftStressOnSocket, 0b10},
 	SYS_SETSOCKOPT:     {raftStressOnSocket, 0b1000},
 	SYS_GETSOCKOPT:     {raftStressOnSocket, 0b11000},
+	SYS_PPOLL:          {raftStressOnSocket, 0b1101},
 	SYS_IOCTL:          {raftStressOnSocket, 0b100},
 
 	SYS_WRITE:    {raftStressOnSocket | raftStressOnFile, 0b10},
@@ -79,9 +80,17 @@ func raftStressIsSimulated(trap, a1 uintptr) bool {
 	if trap >= uintptr(len(raftStressCalls)) {
 		return false
 	}
-	on := raftStressCalls[trap].on
-	return on&raftStressOnSocket != 0 && raftStressSocketAt(a1) != nil ||
-		on&raftStressOnFile != 0 && raftStressOwnMachine != 0 && !raftStressJournal.isBusy
+	return raftStressIsOnSocket(trap, a1) || raftStressCalls[trap].on&raftStressOnFile != 0 &&
+		raftStressOwnMachine != 0 && !raftStressJournal.isBusy
+}
+
+//go:nosplit
+//go:norace
+func raftStressIsOnSocket(trap, a1 uintptr) bool {
+	if trap == SYS_PPOLL && a1 != 0 {
+		a1 = uintptr(**(**int32)(unsafe.Pointer(&a1)))
+	}
+	return raftStressCalls[trap].on&raftStressOnSocket != 0 && raftStressSocketAt(a1) != nil
 }
 
 //go:nosplit
@@ -94,7 +103,7 @@ func raftStressIntercept(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, 
 			*(*uintptr)(unsafe.Pointer(&call.pointers[i])), call.numbers[i] = call.numbers[i], 0
 		}
 	}
-	if raftStressCalls[trap].on&raftStressOnSocket != 0 && raftStressSocketAt(a1) != nil {
+	if raftStressIsOnSocket(trap, a1) {
 		r1, err = call.onSocket()
 	} else {
 		r1, err = call.onFile()

@@ -22,8 +22,8 @@ const (
 
 // raftStressRecord names files and folders as raftStressIdentity does, because paths change.
 type raftStressRecord struct {
-	kind, followingBytes int64
-	file                 uint64
+	kind, atNs, followingBytes int64
+	file                       uint64
 	// The range of bytes that has changed, and the size before.
 	start, end, oldSize int64
 	// The folders of a move, and the length of the first name.
@@ -96,6 +96,7 @@ func (r *raftStressRecord) bytes() []byte {
 }
 
 func (r *raftStressRecord) commit() {
+	r.atNs = raftStressNow()
 	r.put(r.bytes(), -raftStressRecordBytes)
 	raftStressOwn().journalEnd += raftStressRecordBytes + r.followingBytes
 }

@@ -28,6 +28,9 @@ const (
 
 const raftStressPageBytes, raftStressSectorBytes = 4096, 512
 
+// By default, Linux writes after this time what nobody has synced.
+const raftStressWritebackNs = 35e9
+
 // raftStressFile is a file or folder that the journal names.
 type raftStressFile struct {
 	identity uint64
@@ -36,6 +39,8 @@ type raftStressFile struct {
 	// Where it was when the power went, and a descriptor. Empty if it is not in the run's folder.
 	path string
 	fd   int
+	// Whether it has no name after the loss, so that nobody cares for its bytes.
+	isGone bool
 	// What later records need: its creation, its size, all its writes, some pages or sectors of
 	// it, and some names in it.
 	needsCreation, needsSize, needsAll bool
@@ -47,11 +52,12 @@ type raftStressFile struct {
 	err error
 }
 
-// raftStressChange is a record with its files. Those that it lacks are raftStressLoss.none.
+// raftStressChange is a record with its files. Those that it lacks are raftStressLoss.none, but
+// the victim, which it has removed or replaced, is nil.
 type raftStressChange struct {
 	raftStressRecord
-	position           int64
-	subject, out, into *raftStressFile
+	position                   int64
+	subject, out, into, victim *raftStressFile
 }
 
 type raftStressLoss struct {
@@ -59,7 +65,8 @@ type raftStressLoss struct {
 	folder, journal int
 	files           []*raftStressFile
 	// Its syncedUpTo holds for all files.
-	none *raftStressFile
+	none  *raftStressFile
+	offNs int64
 	// One in so many changes survives by chance; none with 0.
 	odds uint64
 	// Whether a later record needs all changes of folders and sizes.
@@ -69,15 +76,17 @@ type raftStressLoss struct {
 
 // RaftStressBoot gives a machine its power back, and returns a line for each loss.
 func RaftStressBoot(machine int, disk RaftStressDisk) []string {
-	if !raftStressPathAt(machine, machine, raftStressNow()).isCut {
+	power := raftStressPathAt(machine, machine, raftStressNow())
+	if !power.isCut {
 		return nil
 	}
 	raftStressChangePath(machine, machine).isCut = false
 	m, odds := &raftStressFaults.machines[machine], [...]uint64{0, 0, 0, 1, 2, 2, 8, 64}
-	loss := raftStressLoss{disk: disk, none: new(raftStressFile), odds: odds[raftStressRandom()%8]}
 	if m.journalStart == m.journalEnd {
 		return nil
 	}
+	loss := raftStressLoss{disk: disk, none: new(raftStressFile), offNs: power.sinceNs}
+	loss.odds = odds[raftStressRandom()%uint64(len(odds))]
 	loss.folder = raftStressMust(Open(raftStressDiskFolder(machine), O_CLOEXEC, 0))
 	defer Close(loss.folder)
 	loss.journal = raftStressMust(Openat(loss.folder, "journal", O_RDWR|O_CLOEXEC, 0))
@@ -122,7 +131,8 @@ func (loss *raftStressLoss) read(position, end int64) (changes []raftStressChang
 		c.subject, c.out, c.into = loss.file(c.file), loss.file(c.from), loss.file(c.to)
 		if c.removed != 0 {
 			// The kernel may give the number of a removed folder to another file.
-			loss.file(c.removed).identity = c.kept
+			c.victim = loss.file(c.removed)
+			c.victim.identity = c.kept
 		}
 		if c.kind == raftStressSyncedUpTo {
 			c.subject.syncedUpTo = max(c.subject.syncedUpTo, c.end)
@@ -172,7 +182,7 @@ func (loss *raftStressLoss) locate(path string) {
 }
 
 func (loss *raftStressLoss) decide(c *raftStressChange) {
-	isSynced := c.position < max(
+	isSynced := loss.offNs-c.atNs > raftStressWritebackNs || c.position < max(
 		c.subject.syncedUpTo, c.out.syncedUpTo, c.into.syncedUpTo, loss.none.syncedUpTo)
 	var isKept bool
 	switch {
@@ -199,8 +209,15 @@ func (loss *raftStressLoss) following(c *raftStressChange, start, end int64) []b
 func (loss *raftStressLoss) decideMove(c *raftStressChange, isKept bool) bool {
 	names := string(loss.following(c, 0, c.followingBytes))
 	from, to := names[:c.fromLength], names[c.fromLength:]
-	if isKept || loss.needsOrder || c.out.neededNames[from] || c.into.neededNames[to] ||
-		c.from == 0 && c.subject.needsCreation || raftStressOneIn(loss.odds) {
+	old, given := c.out.name()+"/"+from, c.into.name()+"/"+to
+	isKept = isKept || loss.needsOrder || c.out.neededNames[from] || c.into.neededNames[to] ||
+		c.from == 0 && c.subject.needsCreation || raftStressOneIn(loss.odds)
+	if c.victim != nil {
+		if c.victim.path, c.victim.isGone = given, isKept; c.to == 0 {
+			c.victim.path = old
+		}
+	}
+	if isKept {
 		if c.from != 0 {
 			c.out.neededNames[from], c.out.needsCreation = true, true
 		}
@@ -209,11 +226,11 @@ func (loss *raftStressLoss) decideMove(c *raftStressChange, isKept bool) bool {
 		}
 		return true
 	}
-	old, given := c.out.name()+"/"+from, c.into.name()+"/"+to
 	kept, what := raftStressDecimal(c.position), "the rename of "+old+" to "+given
 	var err error
 	switch {
 	case c.from == 0:
+		c.subject.isGone = true
 		what, err = "the creation of "+given, Renameat(c.into.fd, to, loss.folder, kept)
 	case c.to == 0:
 		what, err = "the removal of "+old, Renameat(loss.folder, kept, c.out.fd, from)
@@ -292,7 +309,7 @@ func (loss *raftStressLoss) restore(c *raftStressChange, size, start, end int64)
 }
 
 func (loss *raftStressLoss) finish(file *raftStressFile) {
-	if file.lost > 0 {
+	if file.lost > 0 && !file.isGone {
 		of := raftStressDecimal(file.lost) + " of " + raftStressDecimal(file.unsynced)
 		loss.say(of+" unsynced writes to "+file.name(), file.err)
 	}
