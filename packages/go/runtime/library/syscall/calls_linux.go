@@ -80,33 +80,42 @@ func raftStressIsSimulated(trap, a1 uintptr) bool {
 	if trap >= uintptr(len(raftStressCalls)) {
 		return false
 	}
-	return raftStressIsOnSocket(trap, a1) || raftStressCalls[trap].on&raftStressOnFile != 0 &&
-		raftStressOwnMachine != 0 && !raftStressJournal.isBusy
-}
-
-//go:nosplit
-//go:norace
-func raftStressIsOnSocket(trap, a1 uintptr) bool {
 	if trap == SYS_PPOLL && a1 != 0 {
 		a1 = uintptr(**(**int32)(unsafe.Pointer(&a1)))
 	}
-	return raftStressCalls[trap].on&raftStressOnSocket != 0 && raftStressSocketAt(a1) != nil
+	on := raftStressCalls[trap].on
+	return on&raftStressOnSocket != 0 && raftStressSocketAt(a1) != nil ||
+		on&raftStressOnFile != 0 && raftStressOwnMachine != 0 && !raftStressJournal.isBusy
 }
 
+// raftStressIntercept must stay small: without optimizations, the stack has hardly room for it.
+//
 //go:nosplit
 //go:norace
 //go:noinline
 func raftStressIntercept(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {
-	call := raftStressCall{trap: trap, numbers: [...]uintptr{a1, a2, a3, a4, a5, a6}}
-	for i := range call.numbers {
-		if raftStressCalls[trap].addresses>>i&1 != 0 {
-			*(*uintptr)(unsafe.Pointer(&call.pointers[i])), call.numbers[i] = call.numbers[i], 0
+	var call raftStressCall
+	call.trap, call.numbers = trap, [...]uintptr{a1, a2, a3, a4, a5, a6}
+	call.findAddresses()
+	return call.simulate()
+}
+
+//go:nosplit
+//go:norace
+func (c *raftStressCall) findAddresses() {
+	for i := range c.numbers {
+		if raftStressCalls[c.trap].addresses>>i&1 != 0 {
+			*(*uintptr)(unsafe.Pointer(&c.pointers[i])), c.numbers[i] = c.numbers[i], 0
 		}
 	}
-	if raftStressIsOnSocket(trap, a1) {
-		r1, err = call.onSocket()
+}
+
+func (c *raftStressCall) simulate() (r1, r2 uintptr, err Errno) {
+	on := raftStressCalls[c.trap].on
+	if on == raftStressOnSocket || on != raftStressOnFile && raftStressSocketAt(c.numbers[0]) != nil {
+		r1, err = c.onSocket()
 	} else {
-		r1, err = call.onFile()
+		r1, err = c.onFile()
 	}
 	if err != 0 {
 		r1 = ^uintptr(0)
