@@ -29,7 +29,8 @@ const slow = [
   "packages/cli/test/user-raft/{containment,lost-threads}",
   // They compile many Go packages, or Go's library for WebAssembly, the race detector or real time.
   "packages/cli/test/suites/{go,go-cache,go-engines,go-fallback,go-habits,go-processes,go-styles}",
-  "packages/cli/test/{reduce/lines-elsewhere,reduce/true-proofs,runner/conclusion,suites/go-limits}",
+  "packages/cli/test/{reduce/lines-elsewhere,suites/go-limits}",
+  "packages/cli/test/{reduce/true-proofs,runner/conclusion}",
   "packages/cli/test/{conformance/go-lab-page,debug/delve,suites/go-plans}",
   "packages/go/test/bugs",
 ].map((pattern) => `${pattern}.test.ts`);

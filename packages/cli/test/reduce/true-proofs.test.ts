@@ -26,8 +26,8 @@ describe.runIf(isNative())("a proof", { timeout: timeoutMs }, () => {
   it("names the go statement if running in turn is the bad order", async () => {
     expect((await run("something", ["TestStopsEarly", ...first])).text).toMatch(
       new RegExp(
-        "fails in (\\d+) of \\1 runs if each goroutine runs until it waits, and in 0 of 20 if the " +
-          `goroutine from ${placeOf("has not run")} runs before its starter goes on`,
+        "fails in (\\d+) of \\1 runs if each goroutine runs until it waits, and in 0 of 20 " +
+          `if the goroutine from ${placeOf("has not run")} runs before its starter goes on`,
       ),
     );
   });

@@ -13,7 +13,7 @@ const spellings: Record<string, (date: Date) => string> = {
   compact: (date) => iso(date).replaceAll(/[-:]|\.\d+/g, ""),
   RFC1123: (date) => date.toUTCString(),
   ANSIC: (date) =>
-    `${names(date, { weekday: "short" })} ${names(date, { month: "short", day: "numeric" })} ${clock(date)}`,
+    `${names(date, { weekday: "short", month: "short", day: "numeric" })} ${clock(date)}`,
   RFC850: (date) => `${names(date, { weekday: "long" })}, 01-${names(date, { month: "short" })}-27`,
   long: (date) => names(date, { month: "long", day: "numeric", year: "numeric" }),
   Kitchen: (date) => names(date, { timeStyle: "short" }).replace(/\s/, ""),
