@@ -21,21 +21,21 @@ What to test (default: the built-in Raft):
 
 Example: raft-stress --go src/raft1 3A 3B -n 50 -p 4
 
-Commands: list replay report logs init history bisect compare merge serve worker
+Commands: list replay report logs init history bisect compare merge accept serve worker
 --help lists all options, and COMMAND --help those of a command.
 `;
 
 /** The exit statuses, for --help and docs/options.md. */
 export const exitStatuses = [
-  ["0", "all runs passed"],
+  ["0", "a test ran, all that was asked for was done, and no run failed unless it is accepted"],
   ["1", "a run failed"],
   ["2", "wrong usage"],
   ["3", "the implementation or command cannot be loaded, compiled or started"],
   ["4", "no test matched"],
-  ["5", "a test has no finished run, or --until or --require was not reached"],
+  ["5", "a test has no finished run, all were skipped, or --until or --require was not reached"],
   ["6", "--history or compare: a new cause, or a higher failure rate"],
   ["70", "a bug in raft-stress"],
-  ["74", "a result could not be written, or not all runs could be made"],
+  ["74", "a package, a check or a slow line was left out, or a result could not be written"],
   ["130", "interrupted (143 after SIGTERM)"],
 ] as const;
 
