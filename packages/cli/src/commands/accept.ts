@@ -56,6 +56,11 @@ export async function run(
   const kept = entries.filter((entry) => !unused.includes(entry));
   writeAccepted(file, kept);
   print(`${file} has ${counted(kept.length, "accepted failure")}`);
+  // Good and Turing: as many runs again have about as many new causes as were seen only once.
+  const rare = kept.filter((entry) => countsOf(entry, tests).failed === 1);
+  const names = [...new Set(rare.map(({ test }) => test))].join(", ");
+  if (rare.length > 0)
+    print(`${rare.length} of them occurred only once, so more runs may find other causes: ${names}`);
   return exitCodes.passed;
 }
 
