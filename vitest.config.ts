@@ -24,7 +24,7 @@ const slow = [
   "packages/harness/test/invariants/random-histories",
   "packages/harness/test/scenarios/{beyond/scenarios,paper/paper}",
   // They start many commands.
-  "packages/cli/test/{clone,install,released,bisect/bisect,remote/serve,options/skip-invariants}",
+  "packages/cli/test/{clone,install,released,bisect/bisect,remote/*,options/skip-invariants}",
   "packages/cli/test/{conformance/nightly-examples,suites/resume}",
   "packages/cli/test/user-raft/{containment,lost-threads}",
   // They compile many Go packages, or Go's library for WebAssembly, the race detector or real time.

@@ -78,6 +78,7 @@ await Promise.all([
   build({
     ...shared,
     entryPoints: {
+      "cli/dist/checkout": `${dist}remote/checkout-child.js`,
       "cli/dist/child": `${dist}workers/child.js`,
       "cli/dist/debugged": `${dist}debug/debugged.js`,
       "cli/dist/session": `${dist}session/child.js`,

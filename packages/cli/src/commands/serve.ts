@@ -1,15 +1,18 @@
 import { randomUUID } from "node:crypto";
 import { isExternal, type Options } from "../options/table.ts";
-import { connectOrStart, hidePassword } from "../remote/broker.ts";
-import { ownBuild } from "../remote/protocol.ts";
-import { RemoteExecutor } from "../remote/remote-executor.ts";
-import type { Executor } from "../runner/executor.ts";
+import { Arrivals } from "../remote/arrivals.ts";
+import { connectOrStart, hidePassword, redisTimeMs } from "../remote/broker.ts";
+import { ownBuild, type RemoteCommand, unpack } from "../remote/protocol.ts";
+import { type Receiver, RemoteExecutor } from "../remote/remote-executor.ts";
+import { served, simulationsOf, subjectOf, workerWords } from "../remote/subject.ts";
+import type { Results } from "../runner/executor.ts";
 import { goalOf } from "../runner/goal.ts";
-import { runTests } from "../session/run-tests.ts";
+import { lostProcess, lostResult } from "../runner/lost-run.ts";
+import { openSuite, runTests } from "../session/run-tests.ts";
 import { coverageError, openBuiltIn } from "../suites/built-in/built-in-suite.ts";
-import type { Session } from "../suites/request.ts";
+import type { OpenRequest, Session } from "../suites/request.ts";
+import type { Backend, Suite } from "../suites/suite.ts";
 import { UserError } from "../terminal/exit-codes.ts";
-import type { WorkerSetup } from "../workers/task.ts";
 
 /**
  * Runs `raft-stress serve TEST...`: like `raft-stress TEST...`, but workers on other machines make
@@ -17,51 +20,85 @@ import type { WorkerSetup } from "../workers/task.ts";
  */
 export async function run(patterns: readonly string[], options: Options): Promise<number> {
   hidePassword(options.redis);
-  if (isExternal(options))
-    throw new UserError(
-      "serve: --go and --exec run only on this machine: use --shard to divide their runs",
-    );
+  const request = { patterns, options, directory: process.cwd() };
+  if (isExternal(options)) return runTests(request, serveExternal);
   if (options.clock === "real")
     throw new UserError(
       "serve needs the virtual clock: with --clock real, use a larger -p on one machine",
     );
   if (options.coverage) throw coverageError();
-  const request = { patterns, options, directory: process.cwd() };
-  return runTests(request, async (opened) => {
-    const suite = await openBuiltIn(opened);
-    let remote: RemoteExecutor | undefined;
+  return runTests(request, serveBuiltIn);
+}
+
+/** What workers get, how their results arrive, and what their command line needs. */
+interface Work extends Pick<RemoteCommand, "setup" | "subject"> {
+  readonly receiver: Receiver;
+  readonly words: string;
+}
+
+async function serveBuiltIn(opened: OpenRequest): Promise<Suite> {
+  const suite = await openBuiltIn(opened);
+  const loss = lostProcess("its worker ended during the run, more than once", "culprit");
+  const receiver: Receiver = {
+    // Units take more than ten seconds, so that the cost of sending them is negligible.
+    batchSize: { targetMs: 15_000, maxRuns: 5000 },
+    tries: 1,
+    receive: (packed, onResults) => onResults(unpack<Results>(packed)),
+    lost: (job) => lostResult(job, loss, goalOf(opened.options).timeoutMs),
+  };
+  return withWorkers(suite, async () => ({ setup: suite.setup!, receiver, words: "" }));
+}
+
+async function serveExternal(opened: OpenRequest): Promise<Suite> {
+  const { request } = opened;
+  const suite = await openSuite(opened);
+  return withWorkers(suite, async (session, backend, logs) => {
+    const subject = await subjectOf(request);
+    if (request.options.exec !== undefined && subject.tracked === undefined)
+      opened.output.notify(
+        "raft-stress: Git tracks no file here, so of the workers' files only the scripts in the " +
+          "command are compared",
+      );
     return {
-      ...suite,
-      async start(session) {
-        const backend = await suite.start(session);
-        const executor = await startRemote(session, suite.setup!, backend.executor);
-        remote = executor;
-        return { ...backend, executor, workerLines: () => executor.workerLines() };
-      },
-      async close() {
-        await remote?.close();
-        await suite.close();
-      },
+      subject: served(subject, request.options, simulationsOf(backend, session.tests)),
+      receiver: new Arrivals(session, subject, suite.codeBlocks ?? [], logs),
+      words: workerWords(request),
     };
   });
 }
 
-/** Sends the runs of a session to the workers. `local` makes the runs that explain failures. */
-async function startRemote(
-  { options, output, tests, seed }: Session,
-  setup: WorkerSetup,
-  local: Executor,
-): Promise<RemoteExecutor> {
-  const { notify } = output;
-  const broker = await connectOrStart(options.redis, notify);
-  const url = broker.isOwn ? "" : ` --redis ${broker.url}`;
-  notify(`raft-stress: start workers with: raft-stress worker${url} -p N`);
-  const { timeoutMs, maxFailures } = goalOf(options);
-  const { Queue } = await import("bullmq");
-  return new RemoteExecutor(new Queue(randomUUID(), { connection: broker.redis }), {
-    broker,
-    local,
-    notify,
-    command: { build: ownBuild(), setup, tests, seed, timeoutMs, maxFailures },
-  });
+/** Returns a suite whose runs are made by workers. Its own backend still explains failures. */
+function withWorkers(
+  suite: Suite,
+  describe: (session: Session, backend: Backend, logs: string) => Promise<Work>,
+): Suite {
+  let remote: RemoteExecutor | undefined;
+  return {
+    ...suite,
+    async start(session, plan, logs) {
+      const { options, output, tests, seed } = session;
+      const { notify } = output;
+      const backend = await suite.start(session, plan, logs);
+      const { receiver, words, ...work } = await describe(session, backend, logs);
+      const broker = await connectOrStart(options.redis, notify);
+      const url = broker.isOwn ? "" : ` --redis ${broker.url}`;
+      notify(`raft-stress: start workers with: raft-stress worker${words}${url} -p N`);
+      const { Queue } = await import("bullmq");
+      const { timeoutMs, maxFailures } = goalOf(options);
+      const forMs = options.for;
+      const endMs =
+        forMs && forMs + (await Promise.race([redisTimeMs(broker.redis), broker.refused]));
+      const build = ownBuild(isExternal(options));
+      const command = { ...work, build, tests, seed, timeoutMs, maxFailures, endMs };
+      const parts = { broker, local: backend.executor, notify, command, receiver, plan, forMs };
+      const queue = new Queue(randomUUID(), { connection: broker.redis });
+      const executor = new RemoteExecutor(queue, parts);
+      remote = executor;
+      return { ...backend, executor, workerLines: () => executor.workerLines() };
+    },
+    async close() {
+      await remote?.close();
+      await suite.close();
+    },
+  };
 }

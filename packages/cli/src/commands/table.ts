@@ -95,9 +95,15 @@ export const commands: readonly CommandSpec[] = [
     load: () => import("./serve.ts"),
   },
   {
-    syntax: "worker",
+    syntax: "worker [TEST...]",
     sentence: "Make runs for `raft-stress serve`, -p at a time, until interrupted.",
-    options: { redis: "The server that `serve` uses.", workers: "Number of parallel runs." },
+    options: {
+      redis: "The server that `serve` uses.",
+      workers: "Number of parallel runs.",
+      go: "Run only these packages of this checkout. Give --tags and --test-args as for `serve`.",
+      exec: "Run only this command. Give --shell and TEST... as for `serve`.",
+      before: "Run this shell command before the runs of each `serve`.",
+    },
     load: () => import("./worker.ts"),
   },
   {

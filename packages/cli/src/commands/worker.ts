@@ -1,8 +1,11 @@
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Worker } from "bullmq";
 import type { Redis } from "ioredis";
-import type { Options } from "../options/table.ts";
-import { type Broker, connect, hidePassword, withTimeout } from "../remote/broker.ts";
+import { completeOptions } from "../options/complete.ts";
+import { isExternal, type Options } from "../options/table.ts";
+import { type Broker, connect, hidePassword, redisTimeMs, withTimeout } from "../remote/broker.ts";
+import { Checkout, type Units } from "../remote/checkout.ts";
 import {
   commandKey,
   commandsKey,
@@ -14,16 +17,20 @@ import {
   type WorkerStatus,
   workersKey,
 } from "../remote/protocol.ts";
-import { UnitRunner } from "../remote/unit-runner.ts";
+import { builtInUnits } from "../remote/unit-runner.ts";
+import { findPackages } from "../suites/go/go-packages.ts";
+import type { SessionRequest } from "../suites/request.ts";
+import { UserError } from "../terminal/exit-codes.ts";
 import { watchForInterrupts } from "../terminal/interrupt.ts";
 import { createOutput, harmless } from "../terminal/output.ts";
 import { namesOf } from "../terminal/text.ts";
 
 /** Makes runs for `raft-stress serve` until it is interrupted. Returns the exit status. */
-export async function run(_: readonly string[], options: Options): Promise<number> {
+export async function run(patterns: readonly string[], options: Options): Promise<number> {
   hidePassword(options.redis);
   const { notify, colour } = createOutput(options);
-  const build = ownBuild();
+  const build = ownBuild(isExternal(options));
+  const own = await ownRequest(patterns, options);
   const interruption = watchForInterrupts();
   const broker = await connect(options.redis, notify);
   notify(`raft-stress: worker: waiting for commands at ${broker.url}`);
@@ -38,16 +45,29 @@ export async function run(_: readonly string[], options: Options): Promise<numbe
     refusal = error;
   });
   const print = (text: string) => void process.stderr.write(harmless(text, colour.notify));
-  const parts = { broker, build, parallelRuns: options.workers, notify, print };
   const refused = new Set<string>();
+  const parts = { broker, build, own, parallelRuns: options.workers, notify, print, refused };
   while (!isStopped) {
-    const command = await withReplyTimeout(findCommand(parts, refused));
+    const command = await withReplyTimeout(findCommand(parts));
     if (command === undefined) await sleep(500);
     else await workFor(command, parts, () => isStopped);
   }
   await broker.close();
   if (refusal !== undefined) throw refusal;
   return interruption.exitCode!;
+}
+
+/** Returns the worker's command line. Throws UserError if it names nothing that can be run. */
+async function ownRequest(patterns: readonly string[], options: Options): Promise<SessionRequest> {
+  if (!isExternal(options) && patterns.length > 0)
+    throw new UserError(`worker: only serve names built-in tests, got '${patterns.join(" ")}'`);
+  // A configuration file may be that of `serve`, too, with files that only `serve` is to use.
+  const { go, tags, testArgs, exec, shell, before, workers, color, quiet } = options;
+  const named = { go, tags, testArgs, exec, shell, before, workers, color, quiet };
+  const { options: defaults } = completeOptions([]);
+  const request = { patterns, options: { ...defaults, ...named }, directory: process.cwd() };
+  if (options.go !== undefined) await findPackages(options.go, request);
+  return request;
 }
 
 /** Real milliseconds after which the units of a lost worker are given to others. */
@@ -62,6 +82,9 @@ const maxStalls = 1;
 interface WorkerParts {
   readonly broker: Broker;
   readonly build: string;
+  readonly own: SessionRequest;
+  /** The ids of the commands that it has refused. */
+  readonly refused: Set<string>;
   readonly parallelRuns: number;
   notify(line: string): void;
   /** Prints the output of a user's Raft. */
@@ -75,82 +98,105 @@ function withReplyTimeout<T>(reply: Promise<T>): Promise<T | undefined> {
   return withTimeout(replyTimeoutMs, reply);
 }
 
-/** Returns the first command of the same build. Other commands are refused. */
-async function findCommand(
-  { broker: { redis }, build, parallelRuns, notify }: WorkerParts,
-  refused: Set<string>,
-): Promise<RemoteCommand | undefined> {
+/** Returns the first command of the same build and kind. Other commands are refused. */
+async function findCommand(parts: WorkerParts): Promise<RemoteCommand | undefined> {
+  const { redis } = parts.broker;
   for (const id of await redis.smembers(commandsKey)) {
-    if (refused.has(id)) continue;
+    if (parts.refused.has(id)) continue;
     const text = await redis.get(commandKey(id));
     if (text === null) {
       await redis.srem(commandsKey, id);
       continue;
     }
-    const command = JSON.parse(text) as RemoteCommand;
-    if (command.build === build) return command;
-    refused.add(id);
-    const status: WorkerStatus = { parallelRuns, runs: 0, refused: build, heartbeat: 0 };
-    await writeStatus(redis, id, status);
-    notify(
-      `raft-stress: worker: the command of ${command.from} is ${command.build}, and this worker ` +
-        `is ${build}: it executes no runs for that command`,
-    );
+    const command = { ...(JSON.parse(text) as RemoteCommand), id };
+    const why = otherKind(command, parts.own.options);
+    if (why === undefined && command.build === parts.build) return command;
+    await refuse(command, why, parts);
   }
   return undefined;
 }
 
+/** A worker for --go or --exec never runs the code that a command of built-in tests brings. */
+function otherKind({ subject }: RemoteCommand, { go, exec }: Options): string | undefined {
+  const own = go !== undefined ? "--go" : exec !== undefined ? "--exec" : undefined;
+  const served = subject && (subject.traits["--go"] === undefined ? "--exec" : "--go");
+  const [here, there] = [own, served].map((kind) => kind ?? "the built-in tests");
+  return own === served ? undefined : `the worker is for ${here}, and serve runs ${there}`;
+}
+
+/** Tells both ends that this worker makes no runs for a command. Without `why`, builds differ. */
+async function refuse(command: RemoteCommand, why: string | undefined, parts: WorkerParts) {
+  const { broker, build, parallelRuns, notify, refused } = parts;
+  const { id, from } = command;
+  refused.add(id);
+  notify(
+    why === undefined
+      ? `raft-stress: worker: the command of ${from} is ${command.build}, and this worker is ` +
+          `${build}: it executes no runs for that command`
+      : `raft-stress: worker: executing no runs for ${from}: ${why}`,
+  );
+  await writeStatus(broker.redis, id, { parallelRuns, runs: 0, refused: build, why, heartbeat: 0 });
+}
+
 /** Executes runs for a command until it or this worker ends. */
-async function workFor(
-  command: RemoteCommand,
-  { broker, parallelRuns, notify, print }: WorkerParts,
-  isStopped: () => boolean,
-): Promise<void> {
-  const { id, from, tests } = command;
-  notify(`raft-stress: worker: executing runs for ${from} (${namesOf(tests)})`);
-  let runs = 0;
-  const free = Array.from(
-    { length: parallelRuns },
-    () => new UnitRunner(command, () => void runs++, print),
-  );
-  const all = [...free];
-  const { Worker } = await import("bullmq");
-  const worker = new Worker<Unit, UnitEnd>(
-    id,
-    async ({ data }) => {
-      const runner = free.pop()!;
-      try {
-        return await runner.run(data);
-      } finally {
-        free.push(runner);
-      }
-    },
-    {
-      connection: broker.redis,
-      concurrency: parallelRuns,
-      lockDuration: lockMs,
-      stalledInterval: checkLocksEveryMs,
-      maxStalledCount: maxStalls,
-    },
-  );
-  // BullMQ reports an error if it has given a unit to another worker, whose result is then used.
-  worker.on("error", () => {});
-  // After a restart, Redis lacks the command's key until the command renews it.
+async function workFor(command: RemoteCommand, parts: WorkerParts, isStopped: () => boolean) {
+  const { broker, notify } = parts;
   const { redis } = broker;
+  const { id, from, tests } = command;
+  const units = await openUnits(command, parts);
+  if (units === undefined) return;
+  let worker: Worker<Unit, UnitEnd> | undefined;
+  // After a restart, Redis lacks the command's key until the command renews it.
   let absent = 0;
   for (let heartbeat = 1; absent < 3 && !isStopped(); heartbeat++) {
+    if (units.state !== "opening" && units.state !== "ready") break;
+    if (units.state === "ready" && worker === undefined) {
+      notify(`raft-stress: worker: executing runs for ${from} (${namesOf(tests)})`);
+      worker = await takeUnits(id, units, parts);
+    }
     absent = (await withReplyTimeout(redis.exists(commandKey(id)))) === 1 ? 0 : absent + 1;
-    if (absent === 0)
-      await withReplyTimeout(writeStatus(redis, id, { parallelRuns, runs, heartbeat }));
-    await sleep(1000);
+    const status = { ...units.progress, parallelRuns: worker ? parts.parallelRuns : 0, heartbeat };
+    if (absent === 0) await withReplyTimeout(writeStatus(redis, id, status));
+    await sleep(worker ? 1000 : 200);
   }
-  await Promise.all(all.map((runner) => runner.close()));
+  const { state } = units;
+  await units.close();
+  if (typeof state === "object") await withReplyTimeout(refuse(command, state.refused, parts));
+  if (worker === undefined) return;
+  if (state === "lost") notify("raft-stress: worker: the process of its runs has ended");
   await withReplyTimeout(worker.close(true));
   // This worker may have written after the command had removed its data.
   if ((await withReplyTimeout(redis.exists(commandKey(id)))) === 0)
     await withReplyTimeout(redis.del(...Object.values(worker.keys)));
   broker.closeCopies();
-  notify(`raft-stress: worker: executed ${runs} runs for ${from}`);
+  notify(`raft-stress: worker: executed ${units.progress.runs} runs for ${from}`);
+}
+
+/** Returns undefined if Redis does not answer. */
+async function openUnits(command: RemoteCommand, parts: WorkerParts): Promise<Units | undefined> {
+  const { subject, tests } = command;
+  let { endMs } = command;
+  if (endMs !== undefined) {
+    const nowMs = await withReplyTimeout(redisTimeMs(parts.broker.redis));
+    if (nowMs === undefined) return undefined;
+    endMs += Date.now() - nowMs;
+  }
+  return isExternal(parts.own.options)
+    ? new Checkout({ own: parts.own, subject: subject!, tests, endMs })
+    : builtInUnits(command, parts, endMs);
+}
+
+async function takeUnits(id: string, units: Units, { broker, parallelRuns }: WorkerParts) {
+  const { Worker } = await import("bullmq");
+  const worker = new Worker<Unit, UnitEnd>(id, ({ data }) => units.run(data), {
+    connection: broker.redis,
+    concurrency: parallelRuns,
+    lockDuration: lockMs,
+    stalledInterval: checkLocksEveryMs,
+    maxStalledCount: maxStalls,
+  });
+  // BullMQ reports an error if it has given a unit to another worker, whose result is then used.
+  return worker.on("error", () => {});
 }
 
 async function writeStatus(redis: Redis, id: string, status: WorkerStatus): Promise<void> {

@@ -76,7 +76,7 @@ export function withTest(start: string, test: string, end: string): string {
 }
 
 /** Returns command-line words for those of the named options that differ from their defaults. */
-function optionWords(options: Partial<Options>, ...names: readonly OptionName[]): string {
+export function optionWords(options: Partial<Options>, ...names: readonly OptionName[]): string {
   return names
     .filter((name) => options[name] !== optionTable[name].default)
     .map((name) => {

@@ -268,6 +268,12 @@ function startOwn(): () => void {
   };
 }
 
+/** Returns the time by the clock of Redis, in milliseconds. */
+export async function redisTimeMs(redis: Redis): Promise<number> {
+  const [seconds, microseconds] = await redis.time();
+  return Number(seconds) * 1000 + Number(microseconds) / 1000;
+}
+
 /** Returns the reply of Redis; undefined after an error or if there is none in time. */
 export function withTimeout<T>(ms: number, reply: Promise<T>): Promise<T | undefined> {
   return Promise.race([reply.catch(() => undefined), sleep(ms, undefined, { ref: false })]);

@@ -4,8 +4,12 @@ import type { Job } from "@raft-stress/harness";
 import { engineCode } from "../bundles.ts";
 import { ownVersion } from "../options/invocation.ts";
 import type { TestInfo } from "../plan/select.ts";
-import type { Results } from "../runner/executor.ts";
+import type { Fact } from "../results/facts.ts";
+import type { RunResult } from "../results/run-result.ts";
+import type { CurrentRun, Results } from "../runner/executor.ts";
 import type { WorkerSetup } from "../workers/task.ts";
+import type { SentFiles } from "./run-files.ts";
+import type { ServedSubject } from "./subject.ts";
 
 /** The data that `serve` and the workers write to Redis. All values are JSON. */
 
@@ -20,12 +24,17 @@ export interface RemoteCommand {
   readonly build: string;
   /** The machine and process id of the command. */
   readonly from: string;
-  readonly setup: WorkerSetup;
+  /** For the built-in tests, with the code of a user's Raft. */
+  readonly setup?: WorkerSetup;
+  /** For --go and --exec. */
+  readonly subject?: ServedSubject;
   readonly tests: readonly TestInfo[];
   readonly seed: string;
   /** The time limit of a run, in real milliseconds. */
   readonly timeoutMs: number;
   readonly maxFailures: number | undefined;
+  /** The end of --for by the clock of Redis, which all machines can read. */
+  readonly endMs?: number | undefined;
 }
 
 /** The key of a `RemoteCommand`. It is removed when the command ends, and expires if it is lost. */
@@ -47,8 +56,11 @@ export interface WorkerStatus {
   readonly parallelRuns: number;
   /** The number of finished runs of this command. */
   readonly runs: number;
-  /** The worker's build, if it differs from that of the command. Such a worker executes no runs. */
+  readonly currentRuns?: readonly CurrentRun[];
+  /** The worker's build, if it executes no runs for this command. */
   readonly refused?: string;
+  /** What differs, unless it is the build. */
+  readonly why?: string | undefined;
   /** Changes every second. A timestamp would need synchronised clocks. */
   readonly heartbeat: number;
 }
@@ -57,6 +69,8 @@ export interface WorkerStatus {
 export interface Unit {
   readonly jobs: readonly Job[];
   readonly failuresLeft?: Readonly<Record<string, number>>;
+  /** See `Plan`. */
+  readonly throughRound: number;
 }
 
 export type UnitEnd =
@@ -67,17 +81,38 @@ export type UnitEnd =
   /** A bug of raft-stress in the worker, with its stack. */
   | { readonly type: "fault"; readonly stack: string };
 
+/** The results of a unit of --go or --exec. */
+export interface Parcel {
+  readonly results: readonly SentResult[];
+  /** Those that no result carries. */
+  readonly facts: readonly Fact[];
+  /** See `Sources`. */
+  readonly variables: Readonly<Record<string, string>>;
+  /** The worker's paths for the logs and for the folders of `Subject`. */
+  readonly folders: readonly string[];
+}
+
+export interface SentResult {
+  /** That of its job in the unit. */
+  readonly position: number;
+  readonly result: Omit<RunResult, "files" | "reachedBlocks">;
+  /** The positions of the reached blocks in `Suite.codeBlocks`. */
+  readonly blocks: readonly number[] | undefined;
+  readonly files: SentFiles | undefined;
+}
+
 /** Compresses results to a quarter of their size, 150 bytes for a run that passed. */
-export function pack(results: Results): string {
+export function pack(results: Results | Parcel): string {
   return gzipSync(JSON.stringify(results), { level: 1 }).toString("base64");
 }
 
-export function unpack(text: string): Results {
-  return JSON.parse(gunzipSync(Buffer.from(text, "base64")).toString()) as Results;
+export function unpack<T extends Results | Parcel>(text: string): T {
+  return JSON.parse(gunzipSync(Buffer.from(text, "base64")).toString()) as T;
 }
 
-/** Identifies what determines the results of a run: the code of this program, and Node. */
-export function ownBuild(): string {
+/** Identifies what determines the results of a run: this program, and Node for built-in tests. */
+export function ownBuild(isExternal: boolean): string {
   const code = createHash("sha256").update(engineCode()).digest("hex").slice(0, 8);
-  return `raft-stress ${ownVersion()} (${code}) on Node ${process.versions.node}`;
+  const node = isExternal ? "" : ` on Node ${process.versions.node}`;
+  return `raft-stress ${ownVersion()} (${code})${node}`;
 }

@@ -1,8 +1,17 @@
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Job } from "@raft-stress/harness";
 import type { Queue } from "bullmq";
-import type { Batch, BatchEnd, CurrentRun, Executor, OnResults } from "../runner/executor.ts";
-import { lostProcess, lostResult } from "../runner/lost-run.ts";
+import type { Plan } from "../plan/plan.ts";
+import type { RunResult } from "../results/run-result.ts";
+import type {
+  Batch,
+  BatchEnd,
+  BatchSize,
+  CurrentRun,
+  Executor,
+  OnResults,
+} from "../runner/executor.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import type { Broker } from "./broker.ts";
 import {
@@ -13,7 +22,6 @@ import {
   type RemoteCommand,
   type Unit,
   type UnitEnd,
-  unpack,
   type WorkerStatus,
   workersKey,
 } from "./protocol.ts";
@@ -30,7 +38,22 @@ const workerTimeoutMs = 5000;
  */
 const minUnits = 2;
 
+/** What differs between the built-in tests and those of --go and --exec. */
+export interface Receiver {
+  readonly batchSize: BatchSize;
+  /** How often a single run is sent if it loses two workers each time. */
+  readonly tries: number;
+  /** Reports the results that a worker has packed. */
+  receive(packed: string, onResults: OnResults): void;
+  /** Returns the result of a run after its last try. */
+  lost(job: Job): RunResult;
+}
+
 interface RemoteOptions {
+  readonly receiver: Receiver;
+  readonly plan: Pick<Plan, "throughRound">;
+  /** The real milliseconds of --for. */
+  readonly forMs: number | undefined;
   readonly broker: Broker;
   /** Executes the runs that explain failures, whose results are needed at once. */
   readonly local: Executor;
@@ -56,8 +79,7 @@ interface KnownWorker {
  * unit is ignored.
  */
 export class RemoteExecutor implements Executor {
-  /** Units take more than ten seconds, so that the cost of sending them is negligible. */
-  readonly batchSize = { targetMs: 15_000, maxRuns: 5000 };
+  readonly batchSize: BatchSize;
   readonly #options: RemoteOptions;
   readonly #command: RemoteCommand;
   readonly #queue: Queue<Unit, UnitEnd>;
@@ -65,21 +87,31 @@ export class RemoteExecutor implements Executor {
   readonly #workers = new Map<string, KnownWorker>();
   readonly #warnings = new Set<string>();
   readonly #polling: Promise<void>;
+  readonly #endMs: number;
+  readonly #endTimer: NodeJS.Timeout;
+  #onMoreCapacity = () => {};
   #lastId = 0;
   #isClosing = false;
 
   /** The queue is named after the command. */
   constructor(queue: Queue<Unit, UnitEnd>, options: RemoteOptions) {
     this.#options = options;
+    this.batchSize = options.receiver.batchSize;
+    this.#endMs = performance.now() + (options.forMs ?? Number.POSITIVE_INFINITY);
     this.#command = { ...options.command, id: queue.name, from: `${hostname()}:${process.pid}` };
     this.#queue = queue.on("error", () => {});
     this.#polling = this.#poll();
+    this.#endTimer = setInterval(() => this.#giveUpAfterEnd(), 1000);
   }
 
   get capacity(): number {
     let parallelRuns = 0;
     for (const { status } of this.#workers.values()) parallelRuns += status.parallelRuns;
     return Math.max(minUnits, 2 * parallelRuns);
+  }
+
+  onMoreCapacity(listener: () => void): void {
+    this.#onMoreCapacity = listener;
   }
 
   async run(batch: Batch, onResults: OnResults): Promise<BatchEnd> {
@@ -92,18 +124,20 @@ export class RemoteExecutor implements Executor {
     batch: Batch,
     positions: readonly number[],
     onResults: OnResults,
+    tries = 1,
   ): Promise<BatchEnd> {
+    const { receiver, plan } = this.#options;
     const { jobs, failuresLeft } = batch;
     const end = await this.#send({
       jobs: positions.map((position) => jobs[position]!),
       ...(failuresLeft && { failuresLeft }),
+      throughRound: plan.throughRound,
     });
+    if (end === "lost" && performance.now() >= this.#endMs) return { type: "done" };
     if (end === "lost") {
       if (positions.length === 1) {
-        const position = positions[0]!;
-        const loss = lostProcess("its worker ended during the run, more than once", "culprit");
-        const { timeoutMs } = this.#command;
-        onResults([[position, lostResult(jobs[position]!, loss, timeoutMs)]]);
+        if (tries < receiver.tries) return this.#runUnit(batch, positions, onResults, tries + 1);
+        onResults([[positions[0]!, receiver.lost(jobs[positions[0]!]!)]]);
         return { type: "done" };
       }
       // Bisect the unit to find the run that ends its worker. The other runs get their results.
@@ -117,7 +151,9 @@ export class RemoteExecutor implements Executor {
     if (end.type === "notLoaded")
       throw new UserError(`on a worker, ${end.why}`, exitCodes.notLoaded);
     if (end.type === "fault") return end;
-    onResults(unpack(end.results).map(([at, result]) => [positions[at]!, result]));
+    receiver.receive(end.results, (results) =>
+      onResults(results.map(([at, result]) => [positions[at]!, result])),
+    );
     return { type: "done" };
   }
 
@@ -145,6 +181,15 @@ export class RemoteExecutor implements Executor {
       }
       await sleep(pollIntervalMs);
     }
+  }
+
+  /** After the end of --for, no unit waits for a new worker, or for Redis to come back. */
+  #giveUpAfterEnd(): void {
+    const nowMs = performance.now();
+    const isAlive = ({ lastSeenMs }: KnownWorker) => nowMs - lastSeenMs < workerTimeoutMs;
+    if (nowMs < this.#endMs || [...this.#workers.values()].some(isAlive)) return;
+    for (const { settle } of this.#sent.values()) settle("lost");
+    this.#sent.clear();
   }
 
   #warn(line: string): void {
@@ -196,20 +241,18 @@ export class RemoteExecutor implements Executor {
 
   #updateWorkers(statuses: Readonly<Record<string, string>>): void {
     const atMs = performance.now();
+    const { capacity } = this;
     for (const [name, text] of Object.entries(statuses)) {
       const status = JSON.parse(text) as WorkerStatus;
-      if (status.refused !== undefined)
-        this.#warn(
-          `raft-stress: worker ${name} is refused: it is ${status.refused}, and this command is ` +
-            this.#command.build,
-        );
-      else {
-        const known = this.#workers.get(name);
-        if (known === undefined)
-          this.#workers.set(name, { status, lastSeenMs: atMs, first: { atMs, runs: status.runs } });
-        else if (known.status.heartbeat !== status.heartbeat)
-          Object.assign(known, { status, lastSeenMs: atMs });
-      }
+      const known = this.#workers.get(name);
+      if (status.refused !== undefined) {
+        const builds = `it is ${status.refused}, and this command is ${this.#command.build}`;
+        this.#warn(`raft-stress: worker ${name} is refused: ${status.why ?? builds}`);
+        this.#workers.delete(name);
+      } else if (known === undefined)
+        this.#workers.set(name, { status, lastSeenMs: atMs, first: { atMs, runs: status.runs } });
+      else if (known.status.heartbeat !== status.heartbeat)
+        Object.assign(known, { status, lastSeenMs: atMs });
     }
     for (const [name, { lastSeenMs }] of this.#workers) {
       if (atMs - lastSeenMs < workerTimeoutMs) continue;
@@ -217,6 +260,7 @@ export class RemoteExecutor implements Executor {
       this.#options.notify(`raft-stress: worker ${name} is lost; its runs wait for another worker`);
       void this.#options.broker.redis.hdel(workersKey(this.#command.id), name);
     }
+    if (this.capacity > capacity) this.#onMoreCapacity();
   }
 
   /** Returns a line for each worker, for the progress display. */
@@ -224,6 +268,7 @@ export class RemoteExecutor implements Executor {
     const nowMs = performance.now();
     if (this.#workers.size === 0) return ["no worker yet"];
     return [...this.#workers].map(([name, { status, first }]) => {
+      if (status.parallelRuns === 0) return `worker ${name}: preparing`;
       const seconds = (nowMs - first.atMs) / 1000;
       const rate =
         seconds < 1 ? "" : `, ${Math.round((status.runs - first.runs) / seconds)} a second`;
@@ -232,12 +277,19 @@ export class RemoteExecutor implements Executor {
   }
 
   currentRuns(): readonly CurrentRun[] {
-    return this.#options.local.currentRuns();
+    const remote = [...this.#workers].flatMap(([name, { status }]) =>
+      (status.currentRuns ?? []).map((run) => {
+        const where = `on worker ${name}${run.where === undefined ? "" : `, ${run.where}`}`;
+        return { ...run, where };
+      }),
+    );
+    return [...this.#options.local.currentRuns(), ...remote];
   }
 
   async close(): Promise<void> {
     if (this.#isClosing) return;
     this.#isClosing = true;
+    clearInterval(this.#endTimer);
     const { broker, local } = this.#options;
     const { id } = this.#command;
     // Without the key, workers stop at once. If Redis cannot be reached, the key expires.

@@ -3,7 +3,29 @@ import type { RunResult } from "../results/run-result.ts";
 import { Runner } from "../runner/runner.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { ChildPool } from "../workers/child-pool.ts";
+import type { Units } from "./checkout.ts";
 import { pack, type RemoteCommand, type Unit, type UnitEnd } from "./protocol.ts";
+
+/** Returns what makes the runs of the built-in tests. `endMs` is the end of --for. */
+export function builtInUnits(
+  command: RemoteCommand,
+  { parallelRuns, print }: { readonly parallelRuns: number; print(text: string): void },
+  endMs: number | undefined,
+): Units {
+  const progress = { runs: 0 };
+  const onRun = () => void progress.runs++;
+  const all = Array.from({ length: parallelRuns }, () => new UnitRunner(command, onRun, print));
+  const free = [...all];
+  return {
+    state: "ready",
+    progress,
+    run(unit) {
+      const runner = free.pop()!;
+      return runner.run(unit, endMs).finally(() => free.push(runner));
+    },
+    close: async () => void (await Promise.all(all.map((runner) => runner.close()))),
+  };
+}
 
 /** Executes one unit after the other, in a separate process. */
 export class UnitRunner {
@@ -14,7 +36,7 @@ export class UnitRunner {
 
   /** `onRun` is called after each run, `print` with the output of the process. */
   constructor(command: RemoteCommand, onRun: () => void, print: (text: string) => void) {
-    const { setup, timeoutMs } = command;
+    const [setup, timeoutMs] = [command.setup!, command.timeoutMs];
     this.#command = command;
     this.#onRun = onRun;
     this.#pool = new ChildPool(setup.settings.clock, print);
@@ -22,7 +44,7 @@ export class UnitRunner {
   }
 
   /** Never rejects. */
-  async run({ jobs, failuresLeft }: Unit): Promise<UnitEnd> {
+  async run({ jobs, failuresLeft }: Unit, endMs?: number): Promise<UnitEnd> {
     const { tests, seed, timeoutMs, maxFailures } = this.#command;
     const results = new Map<string, RunResult>();
     const causes = new Set<string>();
@@ -32,7 +54,7 @@ export class UnitRunner {
       plan: planOf(jobs.map(({ test, iteration }) => ({ test: testOf.get(test)!, iteration }))),
       tests,
       seed,
-      options: {},
+      options: { for: endMs === undefined ? undefined : endMs - Date.now() },
       maxFailures,
       failedBefore: tests.map(({ name }) =>
         maxFailures === undefined ? 0 : maxFailures - (failuresLeft?.[name] ?? maxFailures),

@@ -95,6 +95,8 @@ export interface Executor {
    * lost, or if its test had reached its limit of failures.
    */
   run(batch: Batch, onResults: OnResults): Promise<BatchEnd>;
+  /** Sets what is called when `capacity` has grown. */
+  onMoreCapacity?(listener: () => void): void;
   currentRuns(): readonly CurrentRun[];
   /** Ends the current runs without results, and returns them with where each one was. */
   stopAndLocate?(): Promise<readonly CurrentRun[]>;

@@ -75,6 +75,7 @@ export class Runner {
     this.#startedMs = performance.now();
     return new Promise((resolve, reject) => {
       this.#settle = { resolve, reject };
+      this.#options.executor.onMoreCapacity?.(() => this.#fill());
       this.#fill();
     });
   }

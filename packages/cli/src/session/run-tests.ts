@@ -91,7 +91,7 @@ function shortfallsAfter({ session, goal, tally }: Command): readonly Shortfall[
 }
 
 /** Loads what the options name. Throws UserError. */
-async function openSuite(opened: OpenRequest): Promise<Suite> {
+export async function openSuite(opened: OpenRequest): Promise<Suite> {
   const { exec, go } = opened.options;
   if (exec !== undefined)
     return (await import("../suites/exec/exec-command.ts")).openExec(opened, exec);

@@ -28,7 +28,7 @@ export interface Suite {
   /** Returns the tests that the request names. Throws UserError. */
   select(): Promise<readonly TestInfo[]>;
   /** Prepares the runs. Throws UserError if the tested code cannot be used. */
-  start(session: Session, plan: Plan, logDirectory: string): Promise<Backend>;
+  start(session: Session, plan: Pick<Plan, "throughRound">, logs: string): Promise<Backend>;
   /** Returns the code at the place of a cause; undefined if that is not known. */
   codeOf?(test: TestInfo, cause: string): CauseCount["code"];
   /** Returns the files of the tested code, for --watch. */

@@ -123,7 +123,9 @@ export async function openVirtual(
           for (const name of names)
             if (started[0].tests.some((test) => test.name.includes(name)))
               realTime.add(name, "may start programs");
-        return backend({ ...started[0], options }, tested, { runner, realTime, pending, tests });
+        // A worker has less time left after its compilation.
+        const session = { ...started[0], options: { ...options, for: started[0].options.for } };
+        return backend(session, tested, { runner, realTime, pending, tests });
       },
       async close() {
         await Promise.all([runner.close(), realTime?.close()]);

@@ -1,0 +1,46 @@
+// The main module of the process in which a worker runs --go or --exec for one `serve`. To explain
+// a failure can block it for seconds, during which the worker must renew its locks in Redis.
+import { fileURLToPath } from "node:url";
+import { UserError } from "../terminal/exit-codes.ts";
+import type { FromCheckout, ToCheckout } from "./checkout.ts";
+import { CheckoutRuns } from "./checkout-runs.ts";
+
+/** The interval at which the current runs are reported, in real milliseconds. */
+const reportEveryMs = 1000;
+
+const runs = new CheckoutRuns();
+let isEnding = false;
+
+process.on("message", (message: ToCheckout) => void answer(message).then(send));
+for (const event of ["disconnect", "SIGINT", "SIGTERM", "SIGHUP"]) process.on(event, end);
+
+async function answer(message: ToCheckout): Promise<FromCheckout> {
+  if (message.type === "unit") {
+    const end = await runs.run(message.unit);
+    return { type: "end", id: message.id, end };
+  }
+  // From here, the places in Go's sources are absolute. `serve` shows them from its own directory.
+  if (message.own.options.go !== undefined)
+    process.chdir(fileURLToPath(new URL(".", import.meta.url)));
+  try {
+    await runs.open(message);
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    return { type: "refused", why: error.message };
+  }
+  setInterval(() => send({ type: "progress", ...runs.progress() }), reportEveryMs);
+  return { type: "ready" };
+}
+
+/** The runs that the end of a worker stops have not failed, so nothing is sent after it. */
+function send(message: FromCheckout): void {
+  if (!isEnding) process.send!(message, undefined, undefined, () => {});
+}
+
+async function end(): Promise<void> {
+  if (isEnding) return;
+  isEnding = true;
+  // This ends a compiler, too.
+  if (process.platform !== "win32") process.kill(-process.pid, "SIGTERM");
+  await runs.close().finally(() => process.exit());
+}

@@ -1,0 +1,105 @@
+import { type ChildProcess, fork } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import type { TestInfo } from "../plan/select.ts";
+import type { CurrentRun } from "../runner/executor.ts";
+import type { SessionRequest } from "../suites/request.ts";
+import type { Unit, UnitEnd } from "./protocol.ts";
+import type { ServedSubject } from "./subject.ts";
+
+export interface Assignment {
+  /** The command line of the worker. */
+  readonly own: SessionRequest;
+  readonly subject: ServedSubject;
+  readonly tests: readonly TestInfo[];
+  /** The end of --for, as of `Date.now`. */
+  readonly endMs: number | undefined;
+}
+
+export interface Progress {
+  /** The number of finished runs. */
+  readonly runs: number;
+  readonly currentRuns?: readonly CurrentRun[];
+}
+
+/** Makes the runs of a worker for one command. */
+export interface Units {
+  /** `refused` completes "the worker is refused: ". With `lost`, the worker must begin again. */
+  readonly state: "opening" | "ready" | "lost" | { readonly refused: string };
+  readonly progress: Progress;
+  /** Never rejects. It may be called for -p units at a time. */
+  run(unit: Unit): Promise<UnitEnd>;
+  close(): Promise<void>;
+}
+
+export type ToCheckout =
+  | ({ readonly type: "open" } & Assignment)
+  | { readonly type: "unit"; readonly id: number; readonly unit: Unit };
+
+export type FromCheckout =
+  | { readonly type: "ready" }
+  | { readonly type: "refused"; readonly why: string }
+  | ({ readonly type: "progress" } & Progress)
+  | { readonly type: "end"; readonly id: number; readonly end: UnitEnd };
+
+const childFile = fileURLToPath(new URL("../checkout.mjs", import.meta.url));
+
+/** Real milliseconds that the process has to end its runs and remove their files. */
+const closeTimeoutMs = 5000;
+
+/**
+ * Runs --go or --exec in a separate process. If that ends, its units never do: their locks lapse,
+ * and other workers take them.
+ */
+export class Checkout implements Units {
+  state: Units["state"] = "opening";
+  progress: Progress = { runs: 0 };
+  readonly #child: ChildProcess;
+  readonly #exited: Promise<void>;
+  readonly #waiting = new Map<number, (end: UnitEnd) => void>();
+  #lastId = 0;
+
+  constructor(assignment: Assignment) {
+    // In a group of its own, so that Ctrl-C does not reach the runs and make them fail.
+    const detached = process.platform !== "win32";
+    this.#child = fork(childFile, [], { detached, stdio: ["ignore", 2, 2, "ipc"] });
+    this.#child.on("message", (message: FromCheckout) => this.#receive(message));
+    this.#exited = new Promise((resolve) => {
+      const ended = (why: unknown) => {
+        if (this.state === "ready") this.state = "lost";
+        if (this.state === "opening") this.state = { refused: `it could not prepare (${why})` };
+        resolve();
+      };
+      this.#child.on("error", ended);
+      this.#child.on("exit", (status, signal) => ended(signal ?? `exit status ${status}`));
+    });
+    this.#send({ type: "open", ...assignment });
+  }
+
+  #send(message: ToCheckout): void {
+    this.#child.send(message, () => {});
+  }
+
+  #receive(message: FromCheckout): void {
+    if (message.type === "ready") this.state = "ready";
+    else if (message.type === "refused") this.state = { refused: message.why };
+    else if (message.type === "progress") this.progress = message;
+    else {
+      this.#waiting.get(message.id)!(message.end);
+      this.#waiting.delete(message.id);
+    }
+  }
+
+  run(unit: Unit): Promise<UnitEnd> {
+    return new Promise((resolve) => {
+      this.#waiting.set(++this.#lastId, resolve);
+      this.#send({ type: "unit", id: this.#lastId, unit });
+    });
+  }
+
+  async close(): Promise<void> {
+    if (this.#child.connected) this.#child.disconnect();
+    const timer = setTimeout(() => this.#child.kill("SIGKILL"), closeTimeoutMs);
+    await this.#exited;
+    clearTimeout(timer);
+  }
+}
