@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { basename } from "node:path";
+import { basename, resolve } from "node:path";
 import { cachedBinary } from "../build/binary.ts";
 import { covering } from "../build/coverage.ts";
 import { flagsOf } from "../build/flags.ts";
@@ -66,7 +66,7 @@ export class ProgramBuilds {
       directory,
       program,
       packages: await packagesOf(directory, target, program),
-      onCompile: () => onCompile?.(basename(program[0]!, ".go")),
+      onCompile: () => onCompile?.(basename(resolve(directory, program[0]!), ".go")),
     });
   }
 }

@@ -45,6 +45,6 @@ export function repeatable(output: Uint8Array, hasFailed: boolean, isEnd = false
  */
 function withoutThreadStacks(output: Buffer): Buffer {
   const text = output.toString("latin1");
-  const same = text.replace(/\b0x[\da-f]+\?/g, "_").replace(/\b0x7f[\da-f]{10}\b/g, "0x7f...");
+  const same = text.replace(/\b0x[\da-f]+\?/g, "_").replace(/\b0x7[\da-f]{11}\b/g, "0x7f...");
   return Buffer.from(same, "latin1");
 }
