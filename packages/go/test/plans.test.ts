@@ -55,7 +55,7 @@ describe("the plan of a seed", () => {
       const needs = (...lacked: string[]) =>
         new Set(
           verbsOf(planOf(test, seed, lacking(...lacked))!).flatMap(
-            (verb) => meanings[verb].needs ?? [],
+            (verb) => meanings[verb]!.needs ?? [],
           ),
         );
       expect([...needs("commands", "crashes", "snapshots")]).toEqual([]);

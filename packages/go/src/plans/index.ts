@@ -1,5 +1,5 @@
 export { withFewerServers, withSimplerStep } from "./smaller.ts";
-export { type Ability, BadPlan, formatPlan, meanings, parsePlan, type Step } from "./steps.ts";
+export { BadPlan, formatPlan, languageOf, meanings, parsePlan, type Step } from "./steps.ts";
 export { asTaken, type PlanRun, type TakenStep } from "./taken.ts";
 export { type PlanSupport, planOf, planTestsIn, scenarioOf } from "./tests.ts";
 export { planLines, planNotes } from "./words.ts";

@@ -1,6 +1,6 @@
 // The tests of part X. Those of packages/harness with the same names have the same kinds of faults.
 import * as faults from "./faults.ts";
-import type { Ability } from "./steps.ts";
+import type { Ability } from "./language.ts";
 import { electionMs, type PlanWriter } from "./writer.ts";
 
 export interface Scenario {

@@ -20,7 +20,7 @@ function withoutServers(steps: Plan, gone: readonly number[]): Plan {
   };
   const [, ...rest] = steps.map(([verb, ...values]): Step => {
     const changed = (value: string, at: number) =>
-      typeof meanings[verb].values[at] === "string"
+      typeof meanings[verb]!.values[at] === "string"
         ? value.replace(/\d/g, renumbered).split("/").filter(Boolean).join("/")
         : value;
     return [verb, ...values.map(changed)];
@@ -34,10 +34,12 @@ const serverChoices = 4;
 
 /** Returns plans with fewer servers, first without those that steps name least. Odd stays odd. */
 export function withFewerServers(steps: Plan): readonly Plan[] {
+  // The user's file says how many real servers there are.
+  if (steps[0]![0] === "cluster") return [];
   const size = sizeOf(steps);
   const sets = steps
     .flatMap(([verb, ...values]) =>
-      values.filter((_, at) => typeof meanings[verb].values[at] === "string"),
+      values.filter((_, at) => typeof meanings[verb]!.values[at] === "string"),
     )
     .join("");
   const ids = Array.from({ length: size }, (_, id) => id);

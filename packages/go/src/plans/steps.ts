@@ -1,26 +1,9 @@
 // The steps of a plan, and their text: `servers:5 snapshots:4 elect:0 submit:4 restart:L`.
 // runtime/plan takes them.
+import { clusterLanguage } from "./cluster-steps.ts";
+import type { Language, Meaning, Step } from "./language.ts";
 
-/** What a Raft must have for a step or a test. */
-export type Ability = "commands" | "crashes" | "snapshots";
-
-/** A verb and its values, such as `["cut", "0", "12"]`. */
-export type Step = readonly [verb: Verb, ...values: string[]];
-
-/**
- * A set of servers is `all`, or their digits. L is the leader when the step begins, and F the
- * server after it. Groups are sets with slashes between them. A number has its least and most.
- */
-type ValueKind = "servers" | "groups" | readonly [least: number, most: number];
-
-interface Meaning {
-  readonly values: readonly ValueKind[];
-  /** Gets sets as words, and numbers. */
-  words(...values: string[]): string;
-  readonly needs?: Ability;
-  /** Continues "the course's tests never ...". */
-  readonly never?: string;
-}
+export type { Step };
 
 const ms = [1, 20_000] as const;
 const count = [1, 1000] as const;
@@ -166,7 +149,18 @@ const table = {
 } satisfies Record<string, Meaning>;
 
 export type Verb = keyof typeof table;
-export const meanings: Readonly<Record<Verb, Meaning>> = table;
+export const meanings: Language["meanings"] = table;
+
+const labLanguage: Language = {
+  meanings,
+  roles: { L: "the leader", F: "a follower" },
+  end: "end all faults: all servers must agree",
+};
+
+/** The first step says whether a plan is for a lab or for real servers. */
+export function languageOf(steps: readonly Step[]): Language {
+  return steps[0]![0].toLowerCase() === "cluster" ? clusterLanguage : labLanguage;
+}
 
 /** A text is no plan. The message says why. */
 export class BadPlan extends Error {}
@@ -195,26 +189,29 @@ export function parsePlan(text: string): readonly Step[] {
     throw new BadPlan(
       "it must have no commas or semicolons: spaces separate the steps, as in 'servers:3 crash:02'",
     );
-  if (steps[0]![0].toLowerCase() !== "servers")
+  if (!["servers", "cluster"].includes(steps[0]![0].toLowerCase()))
     throw new BadPlan(
-      `it must begin with a step such as servers:3, not with '${steps[0]!.join(":")}'`,
+      "it must begin with a step such as servers:3, or cluster:3 for real servers, " +
+        `not with '${steps[0]!.join(":")}'`,
     );
   for (const [at, step] of steps.entries()) {
-    const fault = faultOf(step, at, sizeOf(steps));
+    const fault = faultOf(step, at, steps);
     if (fault !== undefined) throw new BadPlan(`in step ${at + 1}, '${step.join(":")}', ${fault}`);
   }
   return steps;
 }
 
-function faultOf([verb, ...values]: Step, at: number, size: number): string | undefined {
+function faultOf([verb, ...values]: Step, at: number, steps: readonly Step[]): string | undefined {
+  const [{ meanings, roles }, size] = [languageOf(steps), sizeOf(steps)];
   if (!Object.hasOwn(meanings, verb)) {
     const verbs = Object.keys(meanings);
     const meant = verbs.find((each) => each.toLowerCase() === verb.toLowerCase());
     return meant ? `the verb is written ${meant}` : `the verb must be one of ${verbs.join(", ")}`;
   }
-  if (at !== ({ servers: 0, snapshots: 1 }[verb as string] ?? at))
-    return "the place is wrong: servers must be the first step, and snapshots the second";
-  const kinds = meanings[verb].values;
+  const second = "snapshots" in meanings ? ", and snapshots the second" : "";
+  if (at !== ({ servers: 0, cluster: 0, snapshots: 1 }[verb] ?? at))
+    return `the place is wrong: ${steps[0]![0]} must be the first step${second}`;
+  const kinds = meanings[verb]!.values;
   if (values.length !== kinds.length)
     return `${verb} needs ${counted(String(kinds.length), "value")}, each after a colon`;
   for (const [i, kind] of kinds.entries()) {
@@ -224,9 +221,11 @@ function faultOf([verb, ...values]: Step, at: number, size: number): string | un
         return `'${value}' must be a number from ${kind[0]} to ${kind[1]}`;
       continue;
     }
-    const isSet = new RegExp(`^(?:all|[0-${size - 1}LF]+)$`);
+    if (kind === "name") continue;
+    const letters = Object.keys(roles);
+    const isSet = new RegExp(`^(?:all|[0-${size - 1}${letters.join("")}]+)$`);
     if (!(kind === "groups" ? value.split("/") : [value]).every((set) => isSet.test(set)))
-      return `servers must be all, L, F, or digits from 0 to ${size - 1}`;
+      return `servers must be all, ${letters.join(", ")}, or digits from 0 to ${size - 1}`;
   }
   // No Raft could pass otherwise.
   if (verb === "agree" && values[0] !== "all" && new Set(values[0]!.match(/\d/g)).size <= size / 2)

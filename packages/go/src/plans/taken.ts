@@ -62,6 +62,6 @@ export class PlanCollector {
 export function asTaken(steps: readonly Step[], taken: readonly TakenStep[]): readonly Step[] {
   return steps.slice(0, (taken.at(-1)?.position ?? Infinity) + 1).map((step, at) => {
     const winner = taken.find(({ position }) => position === at)?.winner;
-    return winner === undefined ? step : ["elect", winner];
+    return winner === undefined || step[0] !== "elect" ? step : ["elect", winner];
   });
 }

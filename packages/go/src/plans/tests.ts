@@ -1,10 +1,10 @@
 // Which tests of part X a package has, and the plan of each run.
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { hashString32 } from "@raft-stress/harness/random";
 import { declaredTests, goFilesIn } from "../arguments.ts";
+import type { Ability } from "./language.ts";
 import { type Scenario, scenarios } from "./scenarios.ts";
-import { type Ability, formatPlan, meanings } from "./steps.ts";
+import { formatPlan, meanings } from "./steps.ts";
 import { PlanWriter } from "./writer.ts";
 
 /** Returns the scenario of a test such as TestPartitions3X, or undefined. */
@@ -57,9 +57,8 @@ export interface PlanSupport {
 export function planOf(test: string, seed: string, support: PlanSupport): string | undefined {
   const scenario = scenarioOf(test);
   if (scenario === undefined || !support.tests.includes(test)) return undefined;
-  const half = (at: number) => Number.parseInt(seed.slice(at, at + 8), 16) | 0;
   // Both names of a test have the same plans.
-  const w = new PlanWriter({ high: half(0), low: half(8) }, hashString32(test.slice(0, -2)));
+  const w = new PlanWriter(seed, test.slice(0, -2));
   w.size = w.pick(scenario.servers);
   w.add("servers", w.size).add(
     "snapshots",
@@ -68,7 +67,7 @@ export function planOf(test: string, seed: string, support: PlanSupport): string
   scenario.write(w);
   return formatPlan(
     w.steps.filter(([verb]) => {
-      const { needs } = meanings[verb];
+      const { needs } = meanings[verb]!;
       return needs === undefined || !(needs in support.lacks);
     }),
   );

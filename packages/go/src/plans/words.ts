@@ -1,33 +1,34 @@
 // A plan in plain words.
-import { meanings, parsePlan, type Step, sizeOf } from "./steps.ts";
+import { languageOf, meanings, parsePlan, type Step, sizeOf } from "./steps.ts";
 import type { TakenStep } from "./taken.ts";
 
-const roles: Readonly<Record<string, string>> = { L: "the leader", F: "a follower" };
+type Plan = readonly Step[];
 
 function listed(words: readonly string[]): string {
   return words.length < 2 ? words.join("") : `${words.slice(0, -1).join(", ")} and ${words.at(-1)}`;
 }
 
 /** `taken`: the set as the run has taken it, with digits for L and F. */
-function setWords(set: string, taken = set): string {
+function setWords(plan: Plan, set: string, taken = set): string {
+  const { roles } = languageOf(plan);
   if (set === "all") return "all servers";
   const named = (one: string, at: number) =>
     one in roles ? roles[one] + (taken[at] === one ? "" : ` (S${taken[at]})`) : `S${one}`;
   return listed([...set].map(named));
 }
 
-function groupWords(groups: string, taken: string, size: number): string {
+function groupWords(plan: Plan, groups: string, taken: string): string {
   const takenSets = taken.split("/");
-  const hasRest = !groups.includes("all") && new Set(taken.replaceAll("/", "")).size < size;
-  const sets = groups.split("/").map((set, at) => setWords(set, takenSets[at]));
+  const hasRest = !groups.includes("all") && new Set(taken.replaceAll("/", "")).size < sizeOf(plan);
+  const sets = groups.split("/").map((set, at) => setWords(plan, set, takenSets[at]));
   return [...sets, ...(hasRest ? ["the others"] : [])].join(" | ");
 }
 
-function stepWords([verb, ...values]: Step, taken: readonly string[], size: number): string {
-  const { values: kinds, words } = meanings[verb];
+function stepWords(plan: Plan, [verb, ...values]: Step, taken: readonly string[]): string {
+  const { values: kinds, words } = languageOf(plan).meanings[verb]!;
   const shown = values.map((value, at) => {
-    if (kinds[at] === "servers") return setWords(value, taken[at]);
-    return kinds[at] === "groups" ? groupWords(value, taken[at] ?? value, size) : value;
+    if (kinds[at] === "servers") return setWords(plan, value, taken[at]);
+    return kinds[at] === "groups" ? groupWords(plan, value, taken[at] ?? value) : value;
   });
   return words(...shown);
 }
@@ -43,9 +44,9 @@ export function planLines(plan: string, taken: readonly TakenStep[] = []): reado
     ...steps.map((step, at) => {
       const { values = [], winner } = byPosition.get(at) ?? {};
       const end = winner === undefined || winner === step[1] ? "" : ` (S${winner})`;
-      return stepWords(step, values, sizeOf(steps)) + end;
+      return stepWords(steps, step, values) + end;
     }),
-    "end all faults: all servers must agree",
+    languageOf(steps).end,
   ];
   const last = taken.at(-1)?.position;
   if (last === undefined) return lines;
@@ -58,11 +59,12 @@ export function planLines(plan: string, taken: readonly TakenStep[] = []): reado
 /** Returns a sentence on the faults among the first steps that the course never causes, or none. */
 export function planNotes(plan: string, taken = Infinity): readonly string[] {
   const steps = parsePlan(plan).slice(0, taken);
+  if (steps[0]?.[0] === "cluster") return [];
   const overlaps = ([verb, groups = ""]: Step) => verb === "split" && /([\dLF]).*\1/.test(groups);
   const never = new Set([
     ...(sizeOf(steps) % 2 === 0 ? ["have an even number of servers"] : []),
     ...(steps.some(overlaps) ? ["connect a server to two sides of a partition"] : []),
-    ...steps.flatMap(([verb]) => meanings[verb].never ?? []),
+    ...steps.flatMap(([verb]) => meanings[verb]!.never ?? []),
   ]);
   if (never.size === 0) return [];
   return [`unlike this plan, the course's tests never ${[...never].join(", or ")}`];

@@ -1,5 +1,5 @@
 // What the scenarios write their plans with.
-import { RandomStream } from "@raft-stress/harness/random";
+import { hashString32, RandomStream } from "@raft-stress/harness/random";
 import type { Step, Verb } from "./steps.ts";
 
 type Value = string | number | readonly number[];
@@ -7,9 +7,15 @@ type Value = string | number | readonly number[];
 /** The course's tests allow election timeouts of about this length. */
 export const electionMs = 1000;
 
-export class PlanWriter extends RandomStream {
+/** Writes the steps of any kind of plan. */
+export class StepWriter<Verb extends string> extends RandomStream {
   readonly steps: Step[] = [];
-  size = 0;
+
+  /** The seed has 16 hexadecimal digits. */
+  constructor(seed: string, test: string) {
+    const half = (at: number) => Number.parseInt(seed.slice(at, at + 8), 16) | 0;
+    super({ high: half(0), low: half(8) }, hashString32(test));
+  }
 
   /** Adds a step. A list of numbers is a set of servers. A step for none or 0 is left out. */
   add(verb: Verb, ...values: readonly Value[]): this {
@@ -30,6 +36,11 @@ export class PlanWriter extends RandomStream {
   about(least: number, most: number): number {
     return Math.floor(this.logUniform(least, most + 1));
   }
+}
+
+/** Writes the plan of a lab. */
+export class PlanWriter extends StepWriter<Verb> {
+  size = 0;
 
   wait(leastMs: number, mostMs: number): this {
     return this.add("wait", this.about(leastMs, mostMs));
