@@ -31,7 +31,7 @@ const slow = [
   "packages/cli/test/suites/{go,go-cache,go-engines,go-fallback,go-habits,go-processes,go-styles}",
   "packages/cli/test/{reduce/lines-elsewhere,suites/go-limits}",
   "packages/cli/test/{reduce/true-proofs,runner/conclusion}",
-  "packages/cli/test/{conformance/go-lab-page,debug/delve,suites/go-plans}",
+  "packages/cli/test/{conformance/go-lab-page,debug/delve,suites/go-plans,suites/go-servers}",
   "packages/go/test/bugs",
 ].map((pattern) => `${pattern}.test.ts`);
 

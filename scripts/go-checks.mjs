@@ -44,6 +44,7 @@ const vetted = [
   ...new Set(files.flatMap((file) => /^packages\/go\/\w+(?=\/main\w*\.go$)/.exec(file) ?? [])),
   "packages/go/runtime/plan",
   "packages/go/test/fixtures/processes",
+  "packages/go/test/fixtures/cluster",
   "examples/go-lab",
 ];
 for (const folder of vetted) expectSilence("go", ["vet", "./..."], folder, `go vet in ${folder}`);

@@ -1,5 +1,6 @@
+import { statSync } from "node:fs";
 import { readFile, rm, writeFile } from "node:fs/promises";
-import { extname } from "node:path";
+import { dirname, extname, isAbsolute, join } from "node:path";
 import { builtFile } from "../bundles.ts";
 import { testCommandFor } from "../options/invocation.ts";
 import type { Options } from "../options/table.ts";
@@ -13,6 +14,7 @@ const templates = new URL("../../templates/", import.meta.url);
  * Never overwrites a file. Returns the exit status. Throws UserError.
  */
 export async function run(words: readonly string[], options: Options): Promise<number> {
+  if (options.go !== undefined || words[0]?.endsWith(".go")) return writeCluster(words, options);
   const isService = options.kv !== undefined;
   const [file = options.kv ?? "my-raft.ts"] = words;
   if (![".ts", ".mts"].includes(extname(file)))
@@ -25,6 +27,28 @@ export async function run(words: readonly string[], options: Options): Promise<n
   );
   const test = isService ? "TestBasic3A" : "TestInitialElection2A";
   output.print(`First test: ${testCommandFor(isService ? "kv" : "raft", file, test)}`);
+  return exitCodes.passed;
+}
+
+/** Writes the test file for real servers in Go. */
+async function writeCluster([name = "cluster_test.go"]: readonly string[], options: Options) {
+  if (!name.endsWith("_test.go"))
+    throw new UserError(
+      `init writes a test of Go: give a name that ends in _test.go, got '${name}'`,
+    );
+  const file = isAbsolute(name) ? name : join(options.go ?? ".", name);
+  const folder = dirname(file);
+  if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory())
+    throw new UserError(`'${folder}' is no folder: give that of a Go package, or an empty one`);
+  const { clusterFileIn, packageNameIn } = await import("@raft-stress/go/cluster");
+  const existing = clusterFileIn(folder);
+  if (existing !== undefined)
+    throw new UserError(`'${existing.path}' already declares RaftStressCluster`);
+  const text = await readFile(new URL("cluster_test.go.txt", templates), "utf8");
+  await writeNew(file, text.replace("PACKAGE", packageNameIn(folder) ?? "cluster"));
+  const output = createOutput(options);
+  output.print(`Wrote ${file}: fill in Command, Write and Read.`);
+  output.print(`First test: ${testCommandFor("go", folder, "TestClusterKills")}`);
   return exitCodes.passed;
 }
 

@@ -63,7 +63,7 @@ async function declaredGoTests(go: string, words: readonly string[], options: Op
   const { tests } = selectGoTests(patterns, chosen, new Map(names));
   const isAll = patterns.length === 0 && !options.testArgs;
   const added = [...chosen.added].map(([name, test]) => ({ ...test, name }));
-  return { tests, unnamed: isAll ? added : [] };
+  return { tests, unnamed: isAll ? added.filter(({ onlyWhenNamed }) => onlyWhenNamed) : [] };
 }
 
 /** Returns the tests that the Raft of --raft can run, and why it cannot run the others. */

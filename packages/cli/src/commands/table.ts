@@ -133,7 +133,10 @@ export const commands: readonly CommandSpec[] = [
   {
     syntax: "init [FILE]",
     sentence: "Write an empty Raft with hints to FILE (default: my-raft.ts).",
-    options: { kv: "Write an empty key/value service instead (default: my-kv.ts)." },
+    options: {
+      kv: "Write an empty key/value service instead (default: my-kv.ts).",
+      go: "Write the test file for real servers into DIR instead (default: cluster_test.go).",
+    },
     load: () => import("./init.ts"),
   },
 ];

@@ -3,7 +3,6 @@
 import { realpathSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type BreakPoint, type CompiledTests, type GoJob, isTesterFile } from "@raft-stress/go";
-import { planOf } from "@raft-stress/go/plans";
 import { shownPath } from "@raft-stress/harness/results";
 import { execa } from "execa";
 import { variationOf } from "../options/table.ts";
@@ -73,11 +72,13 @@ async function stopInDelve(
 ): Promise<void> {
   if (goRuns?.tests.engine !== "native") throw new UserError(needsNative);
   const { runner, tests, scratch } = goRuns;
+  const plan = opened.options.plan ?? (await goRuns.planOf(job));
+  // A check of real servers ends the run with a panic.
+  const isCluster = plan?.startsWith("cluster") ?? false;
   const { notify } = opened.output;
   const run = (more: Partial<GoJob>) => {
     const outputFile = scratch.newFolder().output;
     const { options } = opened;
-    const plan = options.plan ?? planOf(job.test, job.seed, tests.plans);
     const variation = { ...variationOf(options), plan };
     return runner.run({
       ...job,
@@ -98,7 +99,7 @@ async function stopInDelve(
   const isReported = ["violation", "failed", "race"].includes(failure?.kind ?? "");
   const delivery = event === undefined ? failure?.delivery : undefined;
   const ended = run({
-    breakAt: event ?? delivery?.event ?? (isReported ? "failure" : "end"),
+    breakAt: event ?? delivery?.event ?? (isReported && !isCluster ? "failure" : "end"),
     async onBreak(point) {
       delve = await Delve.attach(point.pid);
       onAttached(point);

@@ -132,7 +132,7 @@ export function replayOfLog(log: string): string {
 }
 
 /** Returns the command line that runs a test on a user's Raft. */
-export function testCommandFor(option: "kv" | "raft", file: string, test: string): string {
+export function testCommandFor(option: "go" | "kv" | "raft", file: string, test: string): string {
   return `${startedAs()} --${option} ${shellWord(file)} ${test}`;
 }
 

@@ -319,7 +319,8 @@ const reproduce = {
   }),
   plan: text(
     "STEPS",
-    "With --go: the steps that the tests of part X take, instead of those of their seeds.",
+    "With --go: the steps that the tests of part X or of real servers take, instead of " +
+      "those of their seeds.",
   ),
   schedules: value<string>({
     argument: "LIST",
@@ -424,7 +425,7 @@ const output = {
     "Real time spent on each of the five most frequent causes to reduce it: to a shorter run, " +
       "and with --go to the lines at which goroutines must be late, or to a small plan. 0 turns " +
       "that off.",
-    { defaultText: "2s, with --go 20s" },
+    { defaultText: "2s, with --go 20s, for real servers 2m" },
     true,
   ),
   json: text(

@@ -1,4 +1,5 @@
 import type { CodeBlock, CompiledTests, GoRunner } from "@raft-stress/go";
+import type { Job } from "@raft-stress/harness";
 import type { KnownCauses } from "../accepted/known-causes.ts";
 import type { UnreachedCode } from "../code-coverage/coverage.ts";
 import type { Plan } from "../plan/plan.ts";
@@ -22,7 +23,13 @@ export interface Suite {
   /** The directory of a Go package. */
   readonly packageDirectory?: string;
   /** What makes the runs of one Go package on the virtual clock, for a debugger. */
-  readonly goRuns?: { runner: GoRunner; tests: CompiledTests; scratch: Scratch };
+  readonly goRuns?: {
+    runner: GoRunner;
+    tests: CompiledTests;
+    scratch: Scratch;
+    /** Returns the plan of a job's seed; undefined for a test without plans. */
+    planOf(job: Job): Promise<string | undefined>;
+  };
   /** With --coverage, the Go code that runs on the virtual clock can reach. */
   readonly codeBlocks?: readonly CodeBlock[] | undefined;
   /** Returns the tests that the request names. Throws UserError. */

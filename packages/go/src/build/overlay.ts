@@ -1,5 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { clusterSources } from "../cluster/sources.ts";
 import { type GoSettings, HooksDoNotCompile, whyNotCompiled } from "./go-tool.ts";
 import {
   type Folder,
@@ -51,6 +52,7 @@ export function instrument(
   const folders = packages.filter(({ isOwn }) => isOwn).map((own) => folderOf(own, isLab, isRace));
   const texts = new Map(helpers.map((helper) => [helper, helperFiles(helper, isRace)]));
   const plans = planSources(packages, tested);
+  const cluster = clusterSources(packages, tested);
 
   /** With a reason, part X is left out. */
   async function apply(settings: GoSettings, whyNoPlans?: string): Promise<Instrumented> {
@@ -72,6 +74,7 @@ export function instrument(
           overlay.set(join(dirname(path), file), own);
         }
     if (hasPlans) for (const [path, text] of plans.interpreter) overlay.set(path, text);
+    for (const [path, text] of cluster) overlay.set(path, text);
     const none = { tests: [], lacks: {}, ...(whyNoPlans && { whyNone: whyNoPlans }) };
     const placed = {
       hooks: [...new Set(names)].sort(),
@@ -82,7 +85,7 @@ export function instrument(
   }
 
   return {
-    identity: [hookSources(), folders, ...texts, plans],
+    identity: [hookSources(), folders, ...texts, plans, cluster],
     apply,
     async compiling(settings, compile) {
       const compiled = async ({ overlay, placed }: Instrumented) => ({

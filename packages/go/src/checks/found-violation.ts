@@ -32,6 +32,7 @@ export class RunChecks {
       reached: [...this.reports.reached],
       fault: this.reports.fault,
       planRun: this.reports.plan.result(),
+      cluster: this.reports.cluster.result(),
       entries: this.reports.entries(virtualMs),
     };
   }

@@ -10,6 +10,7 @@ import {
   rpcKinds,
 } from "@raft-stress/harness/invariants";
 import { isTesterFile } from "../build/tester-files.ts";
+import { ClusterRecorder, type ClusterReport } from "../cluster/record.ts";
 import { PlanCollector, type PlanReport } from "../plans/taken.ts";
 import { type Gap, methodNames, type SentCall, type ViolationReport } from "./calls.ts";
 import { ClusterChecks } from "./cluster-checks.ts";
@@ -19,6 +20,7 @@ import { Recording } from "./recording.ts";
 /** The reports that the instrumented code sends as JSON. Frequent ones are sent as numbers. */
 type TextReport =
   | PlanReport
+  | ClusterReport
   | readonly ["failed"]
   | readonly ["reached", block: number]
   | readonly ["service"]
@@ -128,6 +130,7 @@ export class RaftReports {
   /** The numbers of the blocks of code that were reached; see build/coverage.ts. */
   readonly reached = new Set<number>();
   readonly plan = new PlanCollector();
+  readonly cluster = new ClusterRecorder();
   /** The error of a check, after which nothing was checked; undefined if there was none. */
   fault: string | undefined;
 
@@ -190,6 +193,7 @@ export class RaftReports {
 
   #takeText(report: TextReport): void {
     if (report[0] === "plan") this.plan.take(report, this.#nowMs);
+    if (report[0] === "cluster") this.cluster.take(report, this.#nowMs);
     if (this.fault !== undefined) return;
     switch (report[0]) {
       case "failed":

@@ -16,6 +16,7 @@ import { Scratch } from "../process/run-folder.ts";
 import type { OpenRequest } from "../request.ts";
 import type { Suite } from "../suite.ts";
 import { codeOfCause, followAnchors } from "./anchors.ts";
+import { leaveOutCluster } from "./cluster/select-cluster.ts";
 import { engineLines, oldProgramsLine, realTimeLine } from "./engine-lines.ts";
 import { withCoverage } from "./go-coverage.ts";
 import {
@@ -158,7 +159,7 @@ async function openPackage(
     if (findings !== "")
       output.notify(`${findings}\nraft-stress: these are findings of go vet; the runs go on`);
   };
-  const openReal = async (print: typeof printFindings) => {
+  const openReal = async (print: typeof printFindings, isOnlyWay = true) => {
     const extension = process.platform === "win32" ? ".exe" : "";
     const binary = join(scratch.path, `${basename(directory)}.test${extension}`);
     const build = { directory, race, tags, binary };
@@ -167,6 +168,7 @@ async function openPackage(
       : showingProgress(compile(build, output.notify), directory, announce));
     print(findings);
     if (whyNotFresh !== undefined) notify(oldProgramsLine(whyNotFresh));
+    if (isOnlyWay) leaveOutCluster(directory, () => select(testsIn(directory)), notify);
     const names = await listTests(build, withoutFlag("run", args));
     const target = goTarget({ ...build, go, testArgs, args, timeoutMs: runTimeoutMs(options) });
     const warnings = () => builtPrograms().map(builtAnew);
@@ -185,7 +187,7 @@ async function openPackage(
     notify,
     announce,
     args,
-    openReal: () => openReal(() => {}),
+    openReal: () => openReal(() => {}, false),
   };
   const onVirtualClock = (suite: Suite & { findings: string }, whyNotNative?: string) => {
     const { tests } = suite.goRuns!;

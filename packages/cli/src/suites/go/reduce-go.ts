@@ -7,6 +7,8 @@ import type { Session } from "../request.ts";
 
 /** The default of --explain-budget. Each run needs a process. */
 const usualBudgetMs = 20_000;
+/** For real servers, whose runs take ten times as long. */
+const clusterBudgetMs = 120_000;
 /** With --for, the time after the budget for the run that is shown. */
 const recordingWithForMs = 10_000;
 
@@ -18,8 +20,9 @@ export async function reduceGo(
 ): Promise<Reduction> {
   const { explainBudget, plan, slowLines } = options;
   const { job, log } = request.run;
+  const usualMs = experiments.planOf(job)?.startsWith("cluster") ? clusterBudgetMs : usualBudgetMs;
   // A command with --plan or --slow-lines repeats what an earlier one has reduced.
-  const budgetMs = slowLines ? 0 : (explainBudget ?? (plan ? 0 : usualBudgetMs));
+  const budgetMs = slowLines ? 0 : (explainBudget ?? (plan ? 0 : usualMs));
   const progress = await request.startProgress(budgetMs);
   const again = log === undefined ? experiments.command(job, {}, 1) : replayOfLog(log);
   return prove(experiments, request, {

@@ -14,6 +14,7 @@ import { parseLabLine } from "../output/lab-line.ts";
 import { judgedOf } from "../output/outcome.ts";
 import { RunLog } from "../output/run-log.ts";
 import { filesOf, type Scratch } from "../process/run-folder.ts";
+import type { ClusterRuns } from "./cluster/cluster-runs.ts";
 import { logCallsIn } from "./log-calls.ts";
 import { withPlan } from "./plans/with-plan.ts";
 import { factsOf } from "./run-facts.ts";
@@ -36,6 +37,7 @@ export interface VirtualRunsParts {
   readonly scratch: Scratch;
   readonly options: Options;
   readonly plans: PlanSupport;
+  readonly cluster: ClusterRuns | undefined;
 }
 
 /** With less virtual time for work, the speed of the machine cannot have made a test fail. */
@@ -47,10 +49,12 @@ export class VirtualRuns {
   readonly #scratch: Scratch;
   readonly #options: Options;
   readonly #plans: PlanSupport;
+  readonly #cluster: ClusterRuns | undefined;
   readonly #isLog: IsLog;
   #lastNumber = 0;
 
-  constructor({ runner, directory, scratch, options, plans }: VirtualRunsParts) {
+  constructor({ runner, directory, scratch, options, plans, cluster }: VirtualRunsParts) {
+    this.#cluster = cluster;
     this.#plans = plans;
     this.#runner = runner;
     this.#scratch = scratch;
@@ -58,9 +62,9 @@ export class VirtualRuns {
     this.#isLog = logCallsIn(directory);
   }
 
-  /** Returns the plan of a job of part X; undefined for another test. */
-  planOf({ test, seed }: Job): string | undefined {
-    const own = planOf(test, seed, this.#plans);
+  /** Returns undefined for a test without plans. */
+  planOf(job: Job): string | undefined {
+    const own = this.#cluster?.planOf(job) ?? planOf(job.test, job.seed, this.#plans);
     return own && (this.#options.plan ?? own);
   }
 
@@ -74,7 +78,9 @@ export class VirtualRuns {
     const isHarsh = this.#options.race;
     const run = await this.#runner.run({ seed, test, isHarsh, ...how, variation, outputFile });
     await awaitInterrupt(run.signal);
-    const judged = this.#judge(job, run, outputFile, performance.now() - startMs);
+    const general = this.#judge(job, run, outputFile, performance.now() - startMs);
+    const output = () => outputOf({ run, outputFile });
+    const judged = this.#cluster?.judge(general, run, output, variation.plan) ?? general;
     const result = withPlan(judged, variation.plan, run.planRun);
     const isFast = how.machine === "fast";
     return { run, outputFile, result: isFast ? { ...result, onFastMachine: true } : result };

@@ -10,6 +10,8 @@ import {
   unknownNames,
   whyNotCompiled,
 } from "@raft-stress/go";
+import { clusterFileIn } from "@raft-stress/go/cluster";
+import { planOf } from "@raft-stress/go/plans";
 import { shownPath } from "@raft-stress/harness/results";
 import { externalReplayFor } from "../../options/invocation.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
@@ -21,6 +23,7 @@ import type { Scratch } from "../process/run-folder.ts";
 import type { OpenRequest, Session } from "../request.ts";
 import type { Backend, Suite } from "../suite.ts";
 import { lineNamer } from "./anchors.ts";
+import { ClusterRuns } from "./cluster/cluster-runs.ts";
 import { builtAnew, showingProgress } from "./go-package.ts";
 import { namesPlans, selectWithPlans, timeOfPlanMs } from "./plans/select-plans.ts";
 import { RealTimeTests } from "./real-time-tests.ts";
@@ -96,9 +99,14 @@ export async function openVirtual(
       skippedInvariants: opened.settings.skippedInvariants,
     });
     let output = "";
-    const names = await runner.list((text) => {
+    const declared = await runner.list((text) => {
       output = text;
     });
+    const file = tests.engine === "native" ? clusterFileIn(directory) : undefined;
+    // Build tags may have left the file out.
+    const isBuilt = file?.tests.some((test) => output.split("\n").includes(test));
+    const cluster = file && isBuilt ? new ClusterRuns(file, runner, scratch) : undefined;
+    const names = [...declared, ...(cluster ? file!.tests : [])];
     if (names.length === 0) {
       await runner.close();
       const [first] = output.trim().split("\n");
@@ -110,9 +118,15 @@ export async function openVirtual(
       opened,
       subject: `--go ${basename(directory)}${tags === undefined ? "" : `, tags ${tags}`}`,
       findings: tests.findings,
-      goRuns: { runner, tests, scratch },
+      goRuns: {
+        ...{ runner, tests, scratch },
+        async planOf(job) {
+          if (cluster?.has(job.test)) await cluster.prepare();
+          return cluster?.planOf(job) ?? planOf(job.test, job.seed, tests.plans);
+        },
+      },
       codeBlocks: tests.coverage?.blocks,
-      select: async () => selectWithPlans(opened, tested, names, tests),
+      select: () => selectWithPlans(opened, tested, names, tests, cluster),
       async start(...started) {
         realTime = new RealTimeTests(async (why) => {
           opened.output.notify(`raft-stress: compiling again for real time, because ${why} ...`);
@@ -125,7 +139,7 @@ export async function openVirtual(
               realTime.add(name, "may start programs");
         // A worker has less time left after its compilation.
         const session = { ...started[0], options: { ...options, for: started[0].options.for } };
-        return backend(session, tested, { runner, realTime, pending, tests });
+        return backend(session, tested, { runner, realTime, pending, tests, cluster });
       },
       async close() {
         await Promise.all([runner.close(), realTime?.close()]);
@@ -155,13 +169,14 @@ interface Runs {
   readonly runner: GoRunner;
   readonly realTime: RealTimeTests;
   readonly pending: Fact[];
+  readonly cluster: ClusterRuns | undefined;
   readonly tests: CompiledTests;
 }
 
 function backend(
   session: Session,
   { go, directory, scratch, sources }: VirtualPackage,
-  { runner, realTime, pending, tests }: Runs,
+  { runner, realTime, pending, tests, cluster }: Runs,
 ): Backend {
   const { options } = session;
   const { tags, testArgs, goNames, race, timeout: timeoutMs } = options;
@@ -169,7 +184,7 @@ function backend(
   const { codeHash, simulation, plans } = tests;
   // The command then repeats the run of a Mac on Linux, too.
   const engine = tests.engine === "wasm" ? "wasm" : "auto";
-  const parts = { directory, runner, realTime, scratch, options, plans, pending };
+  const parts = { directory, runner, realTime, scratch, options, plans, pending, cluster };
   const executor = new VirtualExecutor(parts);
   const given = { tags, testArgs, goNames, race, coverage, timeoutMs, ...variationOf(options) };
   const experiments: Experiments = {

@@ -1,9 +1,14 @@
 import { planTestsIn, scenarioOf } from "@raft-stress/go/plans";
 import type { TestInfo } from "../../../plan/select.ts";
 import { namedTest } from "../../process/target.ts";
+import { clusterTests } from "../cluster/select-cluster.ts";
 
-/** Returns the tests that raft-stress adds to the package in a directory: those of part X. */
+/** Returns the tests that raft-stress adds to the package in a directory. */
 export function addedTests(directory: string): readonly TestInfo[] {
+  return [...testsOfPartX(directory), ...clusterTests(directory)];
+}
+
+function testsOfPartX(directory: string): readonly TestInfo[] {
   return planTestsIn(directory).map((name) => {
     const [part, aliasPart] = name.endsWith("2X") ? ["2X", "3X"] : ["3X", "2X"];
     const { title, servers } = scenarioOf(name)!;

@@ -11,6 +11,7 @@ import {
 import type { TestInfo } from "../../../plan/select.ts";
 import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
 import type { OpenRequest } from "../../request.ts";
+import type { ClusterRuns } from "../cluster/cluster-runs.ts";
 import { testsIn } from "../go-select.ts";
 
 interface Package {
@@ -39,15 +40,16 @@ export function timeOfPlanMs(plan = ""): number {
 }
 
 /**
- * Returns the selected tests among `names`, which the package declares, and those of part X.
+ * Returns the selected tests among `names`, which the package declares, and those with plans.
  * Throws UserError.
  */
-export function selectWithPlans(
+export async function selectWithPlans(
   opened: OpenRequest,
   { directory, select, notify }: Package,
   names: readonly string[],
   { plans, otherNetwork: other }: CompiledTests,
-): readonly TestInfo[] {
+  cluster: ClusterRuns | undefined,
+): Promise<readonly TestInfo[]> {
   if (other !== undefined)
     notify(
       `no invariant is checked, and there is no part X: package ${other} is like the labrpc of ` +
@@ -55,6 +57,8 @@ export function selectWithPlans(
     );
   const selected = select([...names, ...planTestsIn(directory)]);
   const { plan } = opened.options;
+  if (cluster !== undefined && selected.some(({ name }) => cluster.has(name)))
+    return cluster.possible(selected, plan, notify);
   if (plan !== undefined) checkPlan(plan, selected, plans);
   const isPossible = ({ isBeyond, name }: TestInfo) =>
     !isBeyond ||
@@ -85,8 +89,10 @@ function checkPlan(plan: string, tests: readonly TestInfo[], { lacks }: PlanSupp
   if (!tests.some(({ isBeyond }) => isBeyond))
     throw new UserError("--plan needs a test of part X: name one, such as TestRandomWeather2X");
   try {
-    for (const [verb] of parsePlan(plan)) {
-      const { needs } = meanings[verb];
+    const steps = parsePlan(plan);
+    if (steps[0]![0] !== "servers") throw new BadPlan("for a lab it must begin with servers:N");
+    for (const [verb] of steps) {
+      const { needs } = meanings[verb]!;
       if (needs !== undefined && needs in lacks)
         throw new BadPlan(`the step ${verb} needs ${needs}, but ${lacks[needs]}`);
     }

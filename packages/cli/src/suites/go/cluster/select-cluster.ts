@@ -1,0 +1,83 @@
+// Selects the tests of real servers that the user's file allows, and says what they leave out.
+import {
+  type ClusterFile,
+  clusterFileIn,
+  clusterScenarios,
+  type System,
+} from "@raft-stress/go/cluster";
+import { BadPlan, languageOf, parsePlan } from "@raft-stress/go/plans";
+import { shownPath } from "@raft-stress/harness/results";
+import type { TestInfo } from "../../../plan/select.ts";
+import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
+import { namedTest } from "../../process/target.ts";
+
+/** Returns the tests of faults that raft-stress adds to the package in a directory. */
+export function clusterTests(directory: string): readonly TestInfo[] {
+  return (clusterFileIn(directory)?.tests ?? []).map((name) => ({
+    ...namedTest("go", name),
+    title: clusterScenarios[name]!.title,
+  }));
+}
+
+/** Says that the tests of faults need the native engine. Throws UserError if no test is left. */
+export function leaveOutCluster(
+  directory: string,
+  selected: () => readonly TestInfo[],
+  notify: (line: string) => void,
+): void {
+  const file = clusterFileIn(directory);
+  if (file === undefined) return;
+  const areOurs = selected().map(({ name }) => file.tests.includes(name));
+  const line =
+    `the tests of faults for ${shownPath(file.path)} are left out: they need the native engine, ` +
+    "so use Linux (or a container) and Go 1.23 or later, without --clock real or --engine wasm";
+  if (!areOurs.includes(false)) throw new UserError(line, exitCodes.notLoaded);
+  if (areOurs.includes(true)) notify(line);
+}
+
+/** Returns the selected tests that the system can take. Throws UserError. */
+export function possibleTests(
+  file: ClusterFile,
+  system: System,
+  selected: readonly TestInfo[],
+  notify: (line: string) => void,
+): readonly TestInfo[] {
+  const has = (method: string) => system.methods.includes(method);
+  const whyNot = ({ name }: TestInfo) => {
+    const { needs, leastServers = 1 } = (file.tests.includes(name) && clusterScenarios[name]) || {};
+    if (system.servers < leastServers) return `${name} needs ${leastServers} servers`;
+    return needs && !needs.some(has) ? `${name} needs ${needs.join(" or ")}` : undefined;
+  };
+  const possible = selected.filter((test) => whyNot(test) === undefined);
+  const leftOut = selected.flatMap((test) => whyNot(test) ?? []);
+  if (possible.length === 0)
+    throw new UserError(`${shownPath(file.path)}: ${leftOut.join("; ")}`, exitCodes.noTest);
+  const gaps = [
+    ...leftOut,
+    ...file.taken.map((name) => `the package has its own ${name}`),
+    ...(has("State") ? [] : ["comparing the states of servers needs State"]),
+    ...(has("Transfer") || system.servers === 1 ? [] : ["letting each server lead needs Transfer"]),
+    ...(system.hasStaleReads ? ["with StaleReads, only the last reads must be up to date"] : []),
+  ];
+  if (gaps.length > 0) notify(`left out for ${shownPath(file.path)}: ${gaps.join("; ")}`);
+  return possible;
+}
+
+/** Throws UserError unless the system can take the steps of --plan. */
+export function checkClusterPlan(plan: string, { servers, methods, actions }: System): void {
+  try {
+    const steps = parsePlan(plan);
+    if (steps[0]!.join(":") !== `cluster:${servers}`)
+      throw new BadPlan(`for these servers it must begin with cluster:${servers}`);
+    for (const [verb, name = ""] of steps) {
+      const { method } = languageOf(steps).meanings[verb]!;
+      if (method !== undefined && !methods.includes(method))
+        throw new BadPlan(`the step ${verb} needs the method ${method} of RaftStressCluster`);
+      if (verb === "do" && !actions.includes(name))
+        throw new BadPlan(`'${name}' must be one of the actions: ${actions.join(", ")}`);
+    }
+  } catch (error) {
+    if (!(error instanceof BadPlan)) throw error;
+    throw new UserError(`--plan: ${error.message}; docs/go-servers.md lists the steps`);
+  }
+}

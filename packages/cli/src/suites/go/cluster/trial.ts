@@ -1,0 +1,107 @@
+// Before any fault, a run without faults shows whether the user's file and servers work at all.
+import { existsSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import type { GoRun, GoRunner } from "@raft-stress/go";
+import type { ClusterFile, System } from "@raft-stress/go/cluster";
+import {
+  clusterRunOf,
+  judgeCluster,
+  mistakeCause,
+  shownLine,
+  waitsIn,
+} from "@raft-stress/go/cluster-verdict";
+import { judgeVirtualRun, type RunFailure } from "@raft-stress/go/diagnose";
+import { shownPath } from "@raft-stress/harness/results";
+import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
+import { awaitInterrupt } from "../../../terminal/interrupt.ts";
+import { judgedOf } from "../../output/outcome.ts";
+import type { Scratch } from "../../process/run-folder.ts";
+
+/** What the trial has learnt. */
+export interface Tried {
+  readonly system: System;
+  /** The places at which goroutines of healthy servers wait. */
+  readonly usualWaits: ReadonlySet<string>;
+}
+
+/** What fails with only some of these seeds is a bug of the system, which the tests will show. */
+const seeds = ["1", "2", "3"].map((digit) => digit.repeat(16));
+const timeoutMs = 3_600_000;
+
+/** Throws UserError unless one of a few runs without faults passes. */
+export async function tryCluster(
+  file: ClusterFile,
+  runner: GoRunner,
+  scratch: Scratch,
+): Promise<Tried> {
+  const [test, outputFile] = [file.tests[0]!, join(scratch.path, "output-of-trial")];
+  const variation = { plan: "trial", schedules: "in-turn" };
+  let complaint = "";
+  for (const seed of seeds) {
+    const run = await runner.run({
+      test,
+      seed,
+      isHarsh: false,
+      isTrial: true,
+      outputFile,
+      variation,
+      timeoutMs,
+    });
+    await awaitInterrupt(run.signal);
+    const output = (existsSync(outputFile) ? readFileSync(outputFile, "utf8") : "") + run.output;
+    rmSync(outputFile, { force: true });
+    refuseRealTime(file, run);
+    const own = clusterRunOf(run, () => output);
+    const general = judgeVirtualRun(run, () => output, judgedOf({ test, timeoutMs }));
+    // The tests report a data race.
+    const { failure } = own?.record.end ? judgeCluster({ outcome: "pass" }, own) : general;
+    if (failure === undefined && own !== undefined) {
+      const usualWaits = new Set(waitsIn(own.record, output).map(({ place }) => place));
+      return { system: own.record.system!, usualWaits };
+    }
+    complaint ||= complaintOf(file, failure ?? { cause: "TestMain runs no test", reason: "" }, run);
+    if (failure?.cause === mistakeCause) break;
+  }
+  throw new UserError(complaint, exitCodes.notLoaded);
+}
+
+/** In real time there are no faults. Throws UserError. */
+export function refuseRealTime({ path }: ClusterFile, { whyRealTime }: GoRun): void {
+  if (whyRealTime === undefined) return;
+  const why = `faults need the virtual clock, but the cluster ${whyRealTime}`;
+  throw new UserError(`${shownPath(path)}: ${why}; see docs/go-simulation.md`, exitCodes.notLoaded);
+}
+
+function complaintOf({ path }: ClusterFile, { cause, reason }: RunFailure, run: GoRun): string {
+  if (cause === mistakeCause)
+    return [
+      `${shownPath(path)}: RaftStressCluster cannot be used: ${reason}`,
+      ...lastLines(run),
+    ].join("\n");
+  const hint = /linearizable|missing/.test(cause)
+    ? ["If reads may be stale, add a method StaleReads that returns true."]
+    : [];
+  return [
+    `${shownPath(path)}: the cluster does not work even without any fault, so no test was run. ` +
+      "Check this file and the settings of the servers.",
+    ...new Set(
+      [cause.replace(" after the faults", ""), ...reason.split("\n")].map((line) => `  ${line}`),
+    ),
+    ...hint,
+    ...lastLines(run),
+  ].join("\n");
+}
+
+const linesPerServer = 8;
+
+function lastLines({ cluster }: GoRun): readonly string[] {
+  const servers = [...new Set(cluster?.lines.map(({ server }) => server))].sort();
+  const lines = servers.flatMap((id) =>
+    cluster!.lines.filter(({ server }) => server === id).slice(-linesPerServer),
+  );
+  if (lines.length === 0) return [];
+  return [
+    "The last lines of the servers:",
+    ...lines.map(({ server, text }) => `  S${server} | ${shownLine(text)}`),
+  ];
+}

@@ -1,0 +1,148 @@
+// Real servers under faults, through the command. The server is go/test/fixtures/cluster.
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { execa } from "execa";
+import { describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
+import { newDirectory, runLines, start } from "../support/command.ts";
+import { change } from "../support/plan-faults.ts";
+
+const timeoutMs = 600_000;
+const small = fileURLToPath(new URL("../../../go/test/fixtures/cluster", import.meta.url));
+const run = (args: readonly string[], FAULT = "", cwd = newDirectory()) =>
+  start([...args, "-p", "1"], { env: { FAULT }, cwd, timeoutMs });
+/** Blocks wrap their sentences. */
+const flat = (text: string) => text.replaceAll(/\s+/g, " ");
+const withPlan = (plan: string, folder = small) => [
+  ...["--go", folder, "TestClusterWeather", "--plan", `cluster:3 ${plan}`, "-x", "-n", "10"],
+];
+
+/** Returns a copy of the server whose test file has only the first methods, and `more`. */
+function withFewMethods(more: string): string {
+  const folder = newDirectory();
+  cpSync(small, folder, { recursive: true });
+  const file = join(folder, "cluster_test.go");
+  writeFileSync(file, readFileSync(file, "utf8").split("// The tests of raft-stress")[0] + more);
+  return folder;
+}
+
+describe.runIf(has("go"))("a small server", { timeout: timeoutMs }, () => {
+  it("passes each test if it is correct, and each run repeats exactly", async () => {
+    const args = ["--go", small, "-n", "1", "--check-determinism", "--json", "-"];
+    const { stdout, stderr, exitCode } = await run(args);
+    expect(runLines(stdout).map(({ outcome }) => outcome)).toEqual(Array(13).fill("pass"));
+    expect(stderr).toContain("TestClusterMembers needs AddMember or RemoveMember");
+    expect(exitCode).toBe(0);
+  });
+
+  it.each([
+    ["exit", "Kills", /a server exits: the file state exists already .* log\.Fatal\("the file/],
+    [
+      "panic",
+      "Kills",
+      /panic: runtime error: index out of range .* at: \S+main\.go:\d+ if m\.Index/,
+    ],
+    ["no-sync", "PowerLoss", /cut the power .* at its start at [\d.]+ s: lost: /],
+    ["skips", "Kills", /two servers have different states at one position/],
+    ["stale-read", "Partitions", /not linearizable .* Get\(k\d+\) returned .* had returned at/],
+    ["no-back-up", "Kills", /after the faults.* prints this \d+ times at the end: error: no entry/],
+    [
+      "transfer-waits",
+      "Transfers",
+      /a transfer is under way .* waited since .* <-make\(chan bool\)/,
+    ],
+  ])("has its fault %s found and shrunk", async (fault, test, block) => {
+    const args = ["--go", small, `TestCluster${test}`, "-n", "60", "-x", "--explain-budget", "9m"];
+    const { stdout, exitCode } = await run(args, fault);
+    expect(flat(stdout)).toMatch(block);
+    expect(/--plan '([^']*)'/.exec(stdout)![1]!.split(" ").length).toBeLessThanOrEqual(10);
+    expect(exitCode).toBe(1);
+  });
+
+  it("loses a rename with loose folders, as its log and its report show", async () => {
+    const [cwd, steps] = [newDirectory(), "write:L wait:30 powerOff:all"];
+    const args = [...withPlan(`looseFolders ${steps}`), "-o", "logs", "--report"];
+    const { stdout } = await run(args, "no-folder-sync", cwd);
+    expect(flat(stdout)).toContain("lost: the rename of state.new to state");
+    const log = /log: +(\S+)/.exec(stdout)![1]!;
+    expect(readFileSync(join(cwd, log), "utf8")).toMatch(/^ +[\d.]+ S\d \| .* leads in term 1$/m);
+    const page = readFileSync(join(cwd, "logs", "report.html"), "utf8");
+    for (const kind of ["step", "fault", "done", "log"]) expect(page).toContain(`"kind":"${kind}"`);
+    const replayed = await start(["replay", log], {
+      env: { FAULT: "no-folder-sync" },
+      cwd,
+      timeoutMs,
+    });
+    expect(replayed.stdout + replayed.stderr).toContain("The same run as in the log");
+    expect((await run([...withPlan(`looseFolders ${steps}`), "-n", "4"])).exitCode).toBe(0);
+  });
+
+  it.runIf(has("go", "cc"))("has its data race reported", async () => {
+    const { stdout } = await run([...withPlan("load:5 wait:100"), "-r"], "race");
+    expect(stdout).toMatch(/data race in main\.\(\*Server\)\.Submit/);
+  });
+
+  it("is checked with only Command, Write and Read", async () => {
+    const folder = withFewMethods("");
+    const behind = await run(withPlan("kill:F write:L wait:50 kill:L", folder), "no-back-up");
+    expect(behind.stdout).toMatch(
+      /no write succeeds after the faults|a bare majority takes no write/,
+    );
+    expect(behind.stderr).toContain("comparing the states of servers needs State");
+    const lost = await run(withPlan("write:L wait:30 powerOff:all", folder), "no-sync");
+    expect(lost.stdout).toContain("an acknowledged write is missing after the faults");
+    expect((await run(["--go", folder, "TestClusterWeather", "-n", "3"])).exitCode).toBe(0);
+    const { stderr } = await run(withPlan("transfer:L:F", folder));
+    expect(stderr).toContain("the step transfer needs the method Transfer");
+  });
+
+  it("may have stale reads if its file says so", async () => {
+    const folder = withFewMethods("func (RaftStressCluster) StaleReads() bool { return true }");
+    const plan = "isolate:L successor write:FG wait:50 read:L";
+    expect((await run([...withPlan(plan), "-n", "2"], "stale-read")).exitCode).toBe(1);
+    expect((await run([...withPlan(plan, folder), "-n", "2"], "stale-read")).exitCode).toBe(0);
+  });
+
+  it.each([
+    ["func (RaftStressCluster) Leader() {}", /it has a method Leader, but .* among Command, Write/],
+    ["func (RaftStressCluster) Servers() uint { return 3 }", /Servers must be a func\(\) int, not/],
+    [
+      "func (RaftStressCluster) Refused(error) bool { panic(7) }",
+      /it panics in .*Refused \(cluster_test/,
+    ],
+  ])("is not blamed for a mistake in its file: %s", async (more, message) => {
+    const { stdout, stderr, exitCode } = await run(["--go", withFewMethods(more)]);
+    expect(stderr).toMatch(message);
+    expect([stdout, exitCode]).toEqual(["", 3]);
+  });
+
+  it("shows its output if it never works, or does not compile", async () => {
+    const folder = withFewMethods("");
+    change(join(folder, "cluster_test.go"), "fmt.Sprint(server)", "fmt.Sprint(server/2)");
+    const { stderr, exitCode } = await run(["--go", folder]);
+    expect(stderr).toMatch(
+      /does not work even without any fault.*S\d \| .*address already in use/s,
+    );
+    expect(exitCode).toBe(3);
+    change(join(folder, "cluster_test.go"), '"run", "."', '"run", "./server"');
+    mkdirSync(join(folder, "server"));
+    writeFileSync(join(folder, "server", "main.go"), "package main\nfunc main() { nothing() }\n");
+    expect((await run(["--go", folder])).stderr).toContain("undefined: nothing");
+  });
+
+  it("needs the native engine", async () => {
+    const { stderr, exitCode } = await run(["--go", small, "--clock", "real"]);
+    expect(stderr).toContain("they need the native engine, so use Linux");
+    expect(exitCode).toBe(3);
+  });
+
+  it("gets a skeleton from init, which passes go vet and go test", async () => {
+    const cwd = newDirectory();
+    for (const name of ["go.mod", "main.go"]) cpSync(join(small, name), join(cwd, name));
+    expect((await start(["init", "--go", "."], { cwd })).stdout).toContain("Wrote cluster_test.go");
+    for (const command of ["vet", "test"]) await execa("go", [command, "."], { cwd });
+    expect((await start(["init", "other_test.go"], { cwd })).stderr).toContain("already declares");
+    expect((await start(["list", "--go", "."], { cwd })).stdout).toContain("TestClusterPowerLoss");
+  });
+});

@@ -1,0 +1,171 @@
+//go:build go1.23
+
+// The clients. They are on a machine of their own, and reach each server whatever is cut.
+
+package raftStressCluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+)
+
+// A key gets so many writes, and none after the next step. Each value is written once. So the
+// history of a key is short, and a write that a fault loses is seldom hidden by a later one.
+const writesPerKey = 4
+
+type load struct {
+	// gap is the mean time between two operations of a client; 0 for no operations.
+	gap time.Duration
+	// changed is closed when gap changes.
+	changed chan struct{}
+	// calls counts the operations, keys the keys, and writes those of the latest key.
+	calls, keys, writes int
+	// underWay counts the writes that have not returned.
+	underWay int
+	// written has the keys with an acknowledged write, and latest the key of the last one.
+	written []string
+	latest  string
+}
+
+func (c *cluster) setLoad(gap time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	close(c.load.changed)
+	c.load.gap, c.load.changed = gap, make(chan struct{})
+}
+
+func (c *cluster) nextKey() { c.locked(func() { c.load.writes = writesPerKey }) }
+
+var errNoAnswer = errors.New("no answer in time")
+
+// call calls a method of the user's. It returns in time even if that ignores its context.
+func call[T any](c *cluster, limit time.Duration, f func(context.Context) (T, error)) (T, error) {
+	type result struct {
+		value T
+		err   error
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), limit)
+	defer cancel()
+	done := make(chan result, 1)
+	go func() {
+		defer c.blameFile()
+		value, err := f(ctx)
+		done <- result{value, err}
+	}()
+	var r result
+	select {
+	case r = <-done:
+	case <-ctx.Done():
+		r.err = errNoAnswer
+	}
+	if deadline, _ := ctx.Deadline(); r.err != nil && !time.Now().Before(deadline) {
+		r.err = errNoAnswer
+	}
+	return r.value, r.err
+}
+
+// do is call for a method without a value.
+func (c *cluster) do(limit time.Duration, method func(context.Context) error) error {
+	_, err := call(c, limit, func(ctx context.Context) (any, error) { return nil, method(ctx) })
+	return err
+}
+
+// patience is the time for a call that should succeed.
+func (c *cluster) patience() time.Duration { return time.Second + 4*c.election }
+
+func (c *cluster) runClient(s *server) {
+	for {
+		now := with(c, func() load { return c.load })
+		var due <-chan time.Time
+		if now.gap > 0 {
+			due = time.After(rand.N(2 * now.gap))
+		}
+		select {
+		case <-now.changed:
+			continue
+		case <-due:
+		}
+		// A server that is paused gets its requests, and finds them when it goes on.
+		if !with(c, func() bool { return s.process != nil }) || c.operate(s) != nil {
+			time.Sleep(rand.N(c.election))
+		}
+	}
+}
+
+func (c *cluster) operate(s *server) (err error) {
+	// Some clients give up soon, and leave several writes behind. Others wait through an election.
+	limit := c.election / 4 << (2 * rand.N(3))
+	if rand.N(3) == 0 {
+		_, err = c.read(s, c.keyToRead(), limit)
+	} else {
+		_, err = c.write(s, limit)
+	}
+	return err
+}
+
+// keyToRead mostly returns the key of the latest write, whose absence shows a stale read.
+func (c *cluster) keyToRead() string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if rand.N(4) == 0 {
+		return c.load.written[rand.N(len(c.load.written))]
+	}
+	return c.load.latest
+}
+
+func (c *cluster) write(s *server, limit time.Duration) (key string, err error) {
+	c.mu.Lock()
+	if c.load.writes++; c.load.writes > writesPerKey {
+		c.load.keys, c.load.writes = c.load.keys+1, 1
+	}
+	c.load.calls++
+	c.load.underWay++
+	id := c.load.calls
+	key, value := fmt.Sprint("k", c.load.keys), fmt.Sprint("v", id)
+	c.mu.Unlock()
+	c.tell("write", id, s.id, key, value)
+	err = c.do(limit, func(ctx context.Context) error { return c.Write(ctx, s.id, key, value) })
+	c.returned(id, s, "write "+key+" "+value, "", err, err != nil && c.isRefusal(err))
+	c.locked(func() {
+		if c.load.underWay--; err != nil {
+			return
+		}
+		if c.load.latest = key; !slices.Contains(c.load.written, key) {
+			c.load.written = append(c.load.written, key)
+		}
+	})
+	return key, err
+}
+
+func (c *cluster) isRefusal(err error) bool {
+	defer c.blameFile()
+	return err != errNoAnswer && c.Refused != nil && c.Refused(err)
+}
+
+func (c *cluster) read(s *server, key string, limit time.Duration) (string, error) {
+	id := with(c, func() int { c.load.calls++; return c.load.calls })
+	c.tell("read", id, s.id, key)
+	value, err := call(c, limit, func(ctx context.Context) (string, error) {
+		return c.Read(ctx, s.id, key)
+	})
+	c.returned(id, s, "read "+key, value, err, false)
+	return value, err
+}
+
+func (c *cluster) returned(id int, s *server, what, value string, err error, isRefused bool) {
+	outcome, text := "done", value
+	switch {
+	case err == nil:
+		c.locked(func() { s.isJoining = false })
+	case isRefused:
+		outcome, text = "refused", err.Error()
+	default:
+		outcome, text = "unknown", err.Error()
+	}
+	c.tell("return", id, outcome, text)
+	c.say("S%d < %s: %s %s", s.id, what, outcome, text)
+}

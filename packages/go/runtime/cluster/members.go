@@ -1,0 +1,106 @@
+//go:build go1.23
+
+// Who leads, and who is a member.
+
+package raftStressCluster
+
+import (
+	"context"
+	"slices"
+	"time"
+)
+
+// leaderAmong returns a server that takes itself for the leader, or nil. Without Leads, one that
+// takes a write stands for the leader.
+func (c *cluster) leaderAmong(servers []*server) *server {
+	for _, s := range servers {
+		if c.canAnswer(s) && c.leads(s) {
+			return s
+		}
+	}
+	return nil
+}
+
+func (c *cluster) leads(s *server) bool {
+	if c.Leads == nil {
+		_, err := c.write(s, c.election)
+		return err == nil
+	}
+	leads, err := call(c, c.election, func(ctx context.Context) (bool, error) {
+		return c.Leads(ctx, s.id)
+	})
+	return leads && err == nil
+}
+
+// awaitLeader returns nil if none of the servers leads within the time of a few elections.
+func (c *cluster) awaitLeader(servers []*server) (leader *server) {
+	c.within(6*c.election, func() bool {
+		leader = c.leaderAmong(servers)
+		return leader != nil
+	})
+	return leader
+}
+
+// nameRoles calls the leader L, and the members after it F, G and so on.
+func (c *cluster) nameRoles() {
+	members := c.members()
+	first := max(0, slices.Index(members, c.awaitLeader(members)))
+	c.named = nil
+	for i := range members {
+		c.named = append(c.named, members[(first+i)%len(members)].id)
+	}
+}
+
+// change is the addition or the removal of a member.
+type change struct {
+	server     int
+	isAddition bool
+	// err is the latest answer of a server.
+	err error
+}
+
+// beginChange removes a server, or with nil adds one, as a careful operator would: one change at a
+// time, repeated until it succeeds. A number is never used again, and only the first servers are
+// removed. So a request that arrives late changes nothing.
+func (c *cluster) beginChange(leaving *server) {
+	members := len(c.members())
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	switch {
+	case c.change != nil:
+		return
+	case leaving == nil && members >= 2 && members < mostMembers && len(c.servers) < mostServers:
+		c.change = &change{server: len(c.servers), isAddition: true}
+	case leaving != nil && members >= 3 && leaving.id < c.size:
+		c.change, leaving.isLeaving = &change{server: leaving.id}, true
+	default:
+		return
+	}
+	go c.finishChange(c.change, leaving)
+}
+
+func (c *cluster) finishChange(ch *change, leaving *server) {
+	method, verb := c.RemoveMember, "remove"
+	if ch.isAddition {
+		method, verb = c.AddMember, "add"
+	}
+	for turn, isDone := 0, false; !isDone; turn++ {
+		members := c.members()
+		via := members[turn%len(members)]
+		err := c.do(c.patience(), func(ctx context.Context) error {
+			return method(ctx, via.id, ch.server)
+		})
+		c.say("S%d < %s S%d: %v", via.id, verb, ch.server, resultOf(err))
+		if isDone = err == nil; !isDone {
+			c.locked(func() { ch.err = err })
+			time.Sleep(c.election / 4)
+		}
+	}
+	if ch.isAddition {
+		c.start(c.newServer())
+	} else {
+		c.locked(func() { leaving.isMember = false })
+		c.stop(leaving, sigkill)
+	}
+	c.locked(func() { c.change = nil })
+}

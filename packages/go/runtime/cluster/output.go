@@ -1,0 +1,60 @@
+//go:build go1.23
+
+// The output of the servers.
+
+package raftStressCluster
+
+import (
+	"bytes"
+	"fmt"
+)
+
+// The host gets so many lines of each step or demand. That bounds its memory in a livelock.
+const linesPerPhase = 5000
+
+func (c *cluster) nextPhase() { c.locked(func() { c.linesLeft = linesPerPhase }) }
+
+// output puts the time and the server before each line of a process.
+type output struct {
+	c      *cluster
+	server int
+	rest   []byte
+	// The report of a data race stays as it is, because the host reads it in the log.
+	isInRace bool
+}
+
+func (o *output) Write(p []byte) (int, error) {
+	o.rest = append(o.rest, p...)
+	for {
+		line, rest, isWhole := bytes.Cut(o.rest, []byte("\n"))
+		if !isWhole {
+			break
+		}
+		o.print(string(line))
+		o.rest = rest
+	}
+	if len(o.rest) > 1<<16 {
+		o.flush()
+	}
+	return len(p), nil
+}
+
+func (o *output) flush() {
+	if len(o.rest) > 0 {
+		o.print(string(o.rest))
+	}
+	o.rest = nil
+}
+
+func (o *output) print(line string) {
+	o.isInRace = o.isInRace || line == "WARNING: DATA RACE"
+	if o.isInRace {
+		fmt.Println(line)
+		o.isInRace = line != "=================="
+		return
+	}
+	o.c.say("S%d | %s", o.server, line)
+	if with(o.c, func() bool { o.c.linesLeft--; return o.c.linesLeft >= 0 }) {
+		o.c.tell("log", o.server, line[:min(len(line), 500)])
+	}
+}

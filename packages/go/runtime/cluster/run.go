@@ -1,0 +1,168 @@
+//go:build go1.23
+
+// Package raftStressCluster takes real servers through a plan of faults. The overlay adds it to the
+// user's module, with report.go of ../plan. It tells the host what clients and servers do, and
+// ../../src/cluster judges the history and finds the words.
+package raftStressCluster
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"runtime"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+)
+
+// A step names a server by one digit, and a member by one of the roles.
+const (
+	roles       = "LFGHIJK"
+	mostMembers = len(roles)
+	mostServers = 10
+)
+
+type cluster struct {
+	system
+	settings
+	report reporter
+	// folder contains the folder of each server.
+	folder  string
+	failing sync.Once
+
+	// Only the goroutine that takes the steps uses these three.
+	// named has the server of each role, as of the latest step "leader".
+	named []int
+	// latency is the delay of a link that is not slow.
+	latency time.Duration
+	// lastTaker is the server that has met the latest demand.
+	lastTaker *server
+
+	// mu guards the rest, and the servers. Nobody holds it while calling the user's code.
+	mu      sync.Mutex
+	servers []*server
+	// disk says what a power loss may do beside losing whole writes.
+	disk syscall.RaftStressDisk
+	// change is the change of members that is under way, or nil.
+	change *change
+	load   load
+	// hashes has the first state that was seen at each position.
+	hashes map[uint64]state
+	// marks has the faults that the host knows of.
+	marks map[mark]bool
+	// linesLeft is the number of lines of output that the host still gets in this step.
+	linesLeft int
+}
+
+// Run takes the plan of this run. The plan "trial" has no fault, and tries the user's file.
+func Run(t *testing.T, user any) {
+	c := &cluster{
+		report: reporter{runtime.RaftStressReport, time.Now()},
+		load:   load{changed: make(chan struct{})},
+		hashes: map[uint64]state{},
+		marks:  map[mark]bool{},
+	}
+	c.prepare(t, user)
+	plan := strings.Fields(os.Getenv("RAFT_STRESS_PLAN"))
+	c.report.step(0, plan[0])
+	c.begin()
+	if plan[0] == "trial" {
+		c.try()
+	}
+	for position := 1; position < len(plan); position++ {
+		c.take(position, plan[position])
+	}
+	c.report.end(len(plan))
+	c.demandRecovery()
+	if c.State == nil || c.Transfer == nil {
+		c.demandMajorities(c.members())
+	}
+	c.killAll()
+}
+
+func (c *cluster) prepare(t *testing.T, user any) {
+	defer c.blameFile()
+	var methods []string
+	var err error
+	if c.system, methods, err = bind(user); err == nil {
+		if c.Setup != nil {
+			c.Setup(t)
+		}
+		c.settings, err = c.system.settings()
+	}
+	if err != nil {
+		c.fail("mistake", -1, err.Error())
+	}
+	c.tell("system", map[string]any{
+		"servers": c.size, "electionMs": c.election.Milliseconds(),
+		"recoveryMs": c.recovery.Milliseconds(), "hasStaleReads": c.hasStaleReads,
+		"methods": methods, "actions": c.actionNames(),
+	})
+	if c.folder, err = os.MkdirTemp("", "servers"); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// begin starts the servers, and waits until they work.
+func (c *cluster) begin() {
+	c.nextPhase()
+	for range c.size {
+		c.start(c.newServer())
+	}
+	c.demandWrite("start", c.members())
+	c.nameRoles()
+}
+
+// try uses each part of the user's file, and ends with the stacks of servers that are well.
+func (c *cluster) try() {
+	c.demandRead("never-written", c.members())
+	c.setLoad(c.election / 10)
+	time.Sleep(2 * c.election)
+	c.demandRecovery()
+	c.tryState()
+	c.tryActions()
+	c.fail("none", -1, "")
+}
+
+// blameFile must be deferred. A panic in the user's file says nothing about the servers.
+func (c *cluster) blameFile() {
+	if value := recover(); value != nil {
+		stack := make([]byte, 1<<13)
+		c.fail("panic", -1, fmt.Sprint(value), string(stack[:runtime.Stack(stack, false)]))
+	}
+}
+
+// tell sends a report to the host; see ../../src/cluster/record.ts.
+func (c *cluster) tell(kind string, values ...any) {
+	list, _ := json.Marshal(append([]any{"cluster", kind}, values...))
+	c.report.send(string(list))
+}
+
+// say prints a line for the reader of the log.
+func (c *cluster) say(format string, values ...any) {
+	fmt.Printf("%7.3f %s\n", time.Since(c.report.began).Seconds(), fmt.Sprintf(format, values...))
+}
+
+// fail ends the run. A panic of this process makes each server print its stacks.
+func (c *cluster) fail(kind string, server int, details ...string) {
+	c.failing.Do(func() {
+		c.tell("failure", kind, server, append([]string{}, details...))
+		go panic("raft-stress ends the run here; the stacks of the servers follow")
+	})
+	select {}
+}
+
+// with returns a value that mu guards.
+func with[T any](c *cluster, read func() T) T {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return read()
+}
+
+func (c *cluster) locked(change func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	change()
+}

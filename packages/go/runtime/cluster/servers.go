@@ -1,0 +1,179 @@
+//go:build go1.23
+
+// The processes of the servers: their starts and their ends.
+
+package raftStressCluster
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+)
+
+type server struct {
+	id int
+	// process is nil while the server is down.
+	process *process
+	// starting lets one goroutine at a time start the server.
+	starting         sync.Mutex
+	hasRun, isPaused bool
+	isArmed          bool
+	isMember         bool
+	// A new member may exit until it has answered, if it cannot join yet. One that is being
+	// removed may exit when it learns of that.
+	isJoining, isLeaving bool
+}
+
+// machineOf returns the engine's number for a server. The clients are on machine 0.
+func machineOf(id int) int { return id + 1 }
+
+type process struct {
+	command  *exec.Cmd
+	isKilled bool
+	ended    chan struct{}
+}
+
+func (c *cluster) newServer() *server {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	s := &server{id: len(c.servers), isMember: true, isJoining: len(c.servers) >= c.size}
+	c.servers = append(c.servers, s)
+	go c.runClient(s)
+	go c.runClient(s)
+	if c.State != nil {
+		go c.watchState(s)
+	}
+	return s
+}
+
+func (c *cluster) members() (members []*server) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, s := range c.servers {
+		if s.isMember {
+			members = append(members, s)
+		}
+	}
+	return members
+}
+
+// canAnswer reports whether a server is up and not paused.
+func (c *cluster) canAnswer(s *server) bool {
+	return with(c, func() bool { return s.process != nil && !s.isPaused })
+}
+
+// start starts a member, if it is down.
+func (c *cluster) start(s *server) {
+	s.starting.Lock()
+	defer s.starting.Unlock()
+	if with(c, func() bool { return s.process != nil || !s.isMember }) {
+		return
+	}
+	disk := with(c, func() syscall.RaftStressDisk { return c.disk })
+	for _, line := range syscall.RaftStressBoot(machineOf(s.id), disk) {
+		line = strings.ReplaceAll(line, c.dirOf(s)+"/", "")
+		c.say("S%d after the power loss, %s", s.id, line)
+		c.tell("lost", s.id, line)
+	}
+	command := c.commandOf(s)
+	if err := command.Start(); err != nil {
+		c.fail("mistake", -1, fmt.Sprintf("the result of Command(%d) cannot be started: %v", s.id, err))
+	}
+	// The processes of the virtual clock have numbers above those of the kernel.
+	if command.Process.Pid < os.Getpid() {
+		c.refuseForeign(command)
+	}
+	p := &process{command: command, ended: make(chan struct{})}
+	c.locked(func() { s.process, s.hasRun = p, true })
+	// Stacks have the number of their process, which counts from the first one.
+	c.tell("process", s.id, command.Process.Pid-os.Getpid())
+	c.mark(s.id, "down", false)
+	go c.watch(s, p)
+}
+
+// refuseForeign ends a run whose server is not on the virtual clock. If that is because it does not
+// compile, the real go tool is running, and has the errors.
+func (c *cluster) refuseForeign(command *exec.Cmd) {
+	if filepath.Base(command.Path) == "go" {
+		time.AfterFunc(20*time.Second, func() { command.Process.Kill() })
+		command.Wait()
+	}
+	c.fail("mistake", -1, fmt.Sprintf("Command must start a Go program of this module that "+
+		`compiles, as exec.Command("go", "run", "./server") does, but it returns %q`, command.Args))
+}
+
+func (c *cluster) dirOf(s *server) string { return filepath.Join(c.folder, strconv.Itoa(s.id)) }
+
+func (c *cluster) commandOf(s *server) *exec.Cmd {
+	defer c.blameFile()
+	os.Mkdir(c.dirOf(s), 0o700)
+	command := c.Command(s.id, c.dirOf(s), s.hasRun)
+	if command == nil {
+		c.fail("mistake", -1, "Command returns nil")
+	}
+	command.Env = append(command.Environ(), syscall.RaftStressOn(machineOf(s.id)))
+	command.Stdout = &output{c: c, server: s.id}
+	command.Stderr = command.Stdout
+	// A child of the server may keep the pipe open.
+	command.WaitDelay = time.Second
+	return command
+}
+
+// watch waits for the end of a process, and fails the run unless the plan has caused it.
+func (c *cluster) watch(s *server, p *process) {
+	p.command.Wait()
+	p.command.Stdout.(*output).flush()
+	end := p.command.ProcessState
+	c.mu.Lock()
+	isKilled, hasCrashed := p.isKilled, s.isArmed && !syscall.RaftStressIsArmed(machineOf(s.id))
+	const panicStatus = 2
+	mayExit := (s.isJoining || s.isLeaving) && end.Exited() && end.ExitCode() != panicStatus
+	isJoining := s.isJoining
+	s.process, s.isPaused, s.isArmed = nil, false, s.isArmed && !hasCrashed
+	c.mu.Unlock()
+	c.say("S%d has ended: %v", s.id, end)
+	c.mark(s.id, "paused", false)
+	c.mark(s.id, "down", true)
+	close(p.ended)
+	switch {
+	case isKilled:
+	case hasCrashed:
+		c.start(s)
+	case !mayExit:
+		c.fail("exit", s.id, end.String())
+	case isJoining:
+		time.Sleep(2 * c.election)
+		c.start(s)
+	}
+}
+
+// stop ends the processes of a server by `kill`, and waits for that.
+func (c *cluster) stop(s *server, kill func(machine int)) {
+	s.starting.Lock()
+	defer s.starting.Unlock()
+	p := with(c, func() *process {
+		if s.process != nil {
+			s.process.isKilled = true
+		}
+		return s.process
+	})
+	kill(machineOf(s.id))
+	if p != nil {
+		<-p.ended
+	}
+}
+
+func sigkill(machine int) { syscall.RaftStressSignal(machine, syscall.SIGKILL) }
+
+func (c *cluster) killAll() {
+	for _, s := range c.members() {
+		c.locked(func() { s.isMember = false })
+		c.stop(s, sigkill)
+	}
+}

@@ -1,0 +1,122 @@
+//go:build go1.23
+
+// The contract of the user's type RaftStressCluster; docs/go-servers.md describes it. It is made of
+// Go's own types, so that the user imports nothing. Methods may be added, but never changed.
+
+package raftStressCluster
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"os/exec"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// system has a field for each method. Those that the user has left out are nil.
+type system struct {
+	Command func(server int, dir string, isRestart bool) *exec.Cmd
+	Write   func(ctx context.Context, server int, key, value string) error
+	Read    func(ctx context.Context, server int, key string) (string, error)
+
+	Setup           func(t testing.TB)
+	Refused         func(err error) bool
+	Leads           func(ctx context.Context, server int) (bool, error)
+	State           func(ctx context.Context, server int) (position uint64, hash string, err error)
+	Transfer        func(ctx context.Context, leader, to int) error
+	AddMember       func(ctx context.Context, via, server int) error
+	RemoveMember    func(ctx context.Context, via, server int) error
+	Actions         func() map[string]func(ctx context.Context, server int) error
+	Servers         func() int
+	ElectionTimeout func() time.Duration
+	RecoveryTime    func() time.Duration
+	StaleReads      func() bool
+}
+
+// settings are what the methods without a server have returned.
+type settings struct {
+	size               int
+	election, recovery time.Duration
+	hasStaleReads      bool
+	actions            map[string]func(context.Context, int) error
+}
+
+// bind finds the methods of the user's type. Interfaces would not do: a method with a wrong name or
+// signature would be left out in silence, and its checks with it.
+func bind(user any) (s system, methods []string, err error) {
+	from, to := reflect.ValueOf(user), reflect.ValueOf(&s).Elem()
+	for i := range from.NumMethod() {
+		name, method := from.Type().Method(i).Name, from.Method(i)
+		field := to.FieldByName(name)
+		if !field.IsValid() {
+			return s, nil, fmt.Errorf("it has a method %s, but its exported methods must be among %s. "+
+				"Begin the names of helpers with a small letter, and give embedded fields a name",
+				name, knownMethods())
+		}
+		if method.Type() != field.Type() {
+			return s, nil, fmt.Errorf("%s must be a %v, not a %v", name, field.Type(), method.Type())
+		}
+		field.Set(method)
+		methods = append(methods, name)
+	}
+	for _, name := range []string{"Command", "Write", "Read"} {
+		if field := to.FieldByName(name); field.IsNil() {
+			return s, nil, fmt.Errorf("it needs a method %s, a %v", name, field.Type())
+		}
+	}
+	if s.Transfer != nil && s.Leads == nil {
+		return s, nil, fmt.Errorf("Transfer needs the method Leads, which shows its result")
+	}
+	return s, methods, nil
+}
+
+func knownMethods() string {
+	var names []string
+	for _, field := range reflect.VisibleFields(reflect.TypeFor[system]()) {
+		names = append(names, field.Name)
+	}
+	return strings.Join(names, ", ")
+}
+
+func valueOr[T any](method func() T, otherwise T) T {
+	if method == nil {
+		return otherwise
+	}
+	return method()
+}
+
+func (s system) settings() (settings, error) {
+	election := valueOr(s.ElectionTimeout, time.Second)
+	set := settings{
+		size:     valueOr(s.Servers, 3),
+		election: election,
+		// Transports wait for seconds before they give up a connection, whatever Raft's timeouts are.
+		recovery:      valueOr(s.RecoveryTime, 30*time.Second+20*election),
+		hasStaleReads: valueOr(s.StaleReads, false),
+		actions:       valueOr(s.Actions, nil),
+	}
+	switch {
+	case set.size < 1 || set.size > mostMembers:
+		return set, fmt.Errorf("Servers must return 1 to %d, not %d", mostMembers, set.size)
+	case election < 10*time.Millisecond || election > 10*time.Second:
+		return set, fmt.Errorf("ElectionTimeout must return 10ms to 10s, not %v", election)
+	case set.recovery < time.Second+10*election:
+		return set, fmt.Errorf("RecoveryTime must return at least %v, which is a second for TCP and "+
+			"10 election timeouts, not %v", time.Second+10*election, set.recovery)
+	}
+	for _, name := range set.actionNames() {
+		if isWord, _ := regexp.MatchString(`^\w+$`, name); !isWord || set.actions[name] == nil {
+			return set, fmt.Errorf("the action %q needs a function, and a name of letters and digits", name)
+		}
+	}
+	return set, nil
+}
+
+func (set settings) actionNames() []string {
+	return append([]string{}, slices.Sorted(maps.Keys(set.actions))...)
+}

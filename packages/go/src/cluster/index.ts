@@ -1,0 +1,3 @@
+export type { System } from "./record.ts";
+export { clusterPlanOf, clusterScenarios } from "./scenarios.ts";
+export { type ClusterFile, clusterFileIn, packageNameIn } from "./sources.ts";

@@ -1,0 +1,142 @@
+// What real servers and their clients have done in a run, from the reports of runtime/cluster.
+
+/** What the user's type RaftStressCluster has said of the system. */
+export interface System {
+  readonly servers: number;
+  readonly electionMs: number;
+  readonly recoveryMs: number;
+  readonly hasStaleReads: boolean;
+  readonly methods: readonly string[];
+  readonly actions: readonly string[];
+}
+
+/** Why the driver has ended a run. `none` ends the trial of the user's file, if all is well. */
+type EndKind =
+  | ("none" | "mistake" | "panic" | "exit" | "states")
+  | ("start" | "write" | "majority" | "read" | "behind" | "lead" | "change");
+
+type Outcome = "done" | "refused" | "unknown";
+
+export type ClusterReport =
+  | readonly ["cluster", "system", System]
+  | readonly ["cluster", "process", server: number, process: number]
+  | readonly ["cluster", "fault", server: number, fault: string, isOn: boolean]
+  | readonly ["cluster", "log" | "lost", server: number, text: string]
+  | readonly ["cluster", "write" | "read", id: number, server: number, key: string, value?: string]
+  | readonly ["cluster", "return", id: number, outcome: Outcome, text: string]
+  | readonly ["cluster", "calm" | "demand" | "fresh"]
+  | readonly ["cluster", "failure", kind: EndKind, server: number, details: readonly string[]];
+
+export interface ClientCall {
+  readonly server: number;
+  readonly key: string;
+  /** Undefined for a read. */
+  readonly value: string | undefined;
+  readonly callMs: number;
+  /** `text` is the value that was read, or the error. */
+  end?: { readonly atMs: number; readonly outcome: Outcome; readonly text: string };
+}
+
+export interface LogLine {
+  readonly server: number;
+  readonly atMs: number;
+  readonly text: string;
+}
+
+export interface FaultSpan {
+  readonly server: number;
+  /** Such as `down` or `cut to S1`. */
+  readonly fault: string;
+  readonly fromMs: number;
+  toMs?: number;
+}
+
+export interface ClusterRecord {
+  system?: System;
+  /** By their ids, in the order of their calls. */
+  readonly calls: Map<number, ClientCall>;
+  readonly lines: LogLine[];
+  /** What power losses have undone. */
+  readonly losses: LogLine[];
+  readonly faults: FaultSpan[];
+  /** The server of each process, by the number that its stacks have. */
+  readonly processes: Map<number, number>;
+  /** When the faults ended. */
+  calmMs?: number;
+  /** When the latest demand began. */
+  demandMs: number;
+  /** From when on reads that may be stale must show all writes. */
+  freshMs?: number;
+  end?: {
+    readonly kind: EndKind;
+    /** The server at fault, or the leader of those that take no write; -1 for none. */
+    readonly server: number;
+    readonly details: readonly string[];
+    readonly atMs: number;
+  };
+}
+
+/** Reports at one time get times that are so far apart, because their order counts. */
+const instantMs = 2 ** -20;
+
+export class ClusterRecorder {
+  #record: ClusterRecord | undefined;
+  #lastMs = 0;
+
+  take(report: ClusterReport, nowMs: number): void {
+    this.#record ??= {
+      ...{ calls: new Map(), processes: new Map() },
+      ...{ lines: [], losses: [], faults: [], demandMs: 0 },
+    };
+    this.#lastMs = Math.max(nowMs, this.#lastMs + instantMs);
+    if (this.#record.end === undefined) add(this.#record, report, this.#lastMs);
+  }
+
+  /** Returns undefined for another kind of test. */
+  result(): ClusterRecord | undefined {
+    return this.#record;
+  }
+}
+
+function add(record: ClusterRecord, report: ClusterReport, atMs: number): void {
+  switch (report[1]) {
+    case "system":
+      record.system = report[2];
+      break;
+    case "process":
+      record.processes.set(report[3], report[2]);
+      break;
+    case "fault": {
+      const [, , server, fault, isOn] = report;
+      if (isOn) record.faults.push({ server, fault, fromMs: atMs });
+      else
+        record.faults.findLast((each) => each.server === server && each.fault === fault)!.toMs =
+          atMs;
+      break;
+    }
+    case "log":
+    case "lost":
+      record[report[1] === "log" ? "lines" : "losses"].push({
+        server: report[2],
+        atMs,
+        text: report[3],
+      });
+      break;
+    case "write":
+    case "read": {
+      const [, , id, server, key, value] = report;
+      record.calls.set(id, { server, key, value, callMs: atMs });
+      break;
+    }
+    case "return":
+      record.calls.get(report[2])!.end = { atMs, outcome: report[3], text: report[4] };
+      break;
+    case "calm":
+    case "demand":
+    case "fresh":
+      record[`${report[1]}Ms`] = atMs;
+      break;
+    case "failure":
+      record.end = { kind: report[2], server: report[3], details: report[4], atMs };
+  }
+}

@@ -1,0 +1,42 @@
+// What the plans for real servers are written with.
+import { type ClusterVerb, clusterRoles } from "../plans/cluster-steps.ts";
+import { StepWriter } from "../plans/writer.ts";
+import type { System } from "./record.ts";
+
+export class ClusterWriter extends StepWriter<ClusterVerb> {
+  readonly system: System;
+  /** The letters of the first members, the leader first. */
+  readonly roles: readonly string[];
+
+  constructor(seed: string, test: string, system: System) {
+    super(seed, test);
+    this.system = system;
+    this.roles = [...clusterRoles.slice(0, system.servers)];
+  }
+
+  has(method: string): boolean {
+    return this.system.methods.includes(method);
+  }
+
+  /** Returns milliseconds between two numbers of election timeouts. */
+  ms(least: number, most: number): number {
+    const { electionMs } = this.system;
+    return Math.max(1, Math.round(this.logUniform(least * electionMs, most * electionMs)));
+  }
+
+  wait(least: number, most: number): this {
+    return this.add("wait", this.ms(least, most));
+  }
+
+  /** Returns each choice with a chance of a half, and at least one. */
+  some<T>(choices: readonly T[]): readonly T[] {
+    const chosen = choices.filter(() => this.chance(50));
+    return chosen.length > 0 || choices.length === 0 ? chosen : [this.pick(choices)];
+  }
+
+  /** Returns one of the other servers, or all; empty if there is none. */
+  othersOf(server: string): string {
+    const others = this.roles.filter((role) => role !== server);
+    return others.length === 0 || this.chance(50) ? others.join("") : this.pick(others);
+  }
+}
