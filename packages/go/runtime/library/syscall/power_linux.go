@@ -22,7 +22,8 @@ type RaftStressDisk int
 const (
 	// Any sectors of a write survive.
 	RaftStressTornWrites RaftStressDisk = 1 << iota
-	// Changes of different names survive independently, which is all that POSIX promises.
+	// Each folder has an order of its own, and the sync of a file saves only that file's name, as
+	// on btrfs.
 	RaftStressLooseFolders
 )
 
@@ -41,8 +42,8 @@ type raftStressFile struct {
 	fd   int
 	// Whether it has no name after the loss, so that nobody cares for its bytes.
 	isGone bool
-	// What later records need: its creation, its size, all its writes, some pages or sectors of
-	// it, and some names in it.
+	// What later records need: its creation, its size, all its writes or entries, some pages or
+	// sectors of it, and some names in it.
 	needsCreation, needsSize, needsAll bool
 	neededBlocks                       map[int64]bool
 	neededNames                        map[string]bool
@@ -206,26 +207,38 @@ func (loss *raftStressLoss) following(c *raftStressChange, start, end int64) []b
 	return bytes
 }
 
-func (loss *raftStressLoss) decideMove(c *raftStressChange, isKept bool) bool {
+func (loss *raftStressLoss) decideMove(c *raftStressChange, isSynced bool) bool {
 	names := string(loss.following(c, 0, c.followingBytes))
 	from, to := names[:c.fromLength], names[c.fromLength:]
-	old, given := c.out.name()+"/"+from, c.into.name()+"/"+to
-	isKept = isKept || loss.needsOrder || c.out.neededNames[from] || c.into.neededNames[to] ||
-		c.from == 0 && c.subject.needsCreation || raftStressOneIn(loss.odds)
+	isNeeded := isSynced || c.out.neededNames[from] || c.into.neededNames[to] ||
+		c.from == 0 && c.subject.needsCreation
+	// A removal never overtakes: pebble makes a new marker, and then removes the old one.
+	isInOrder := loss.needsOrder || c.out.needsAll || c.into.needsAll || isNeeded && c.to == 0 ||
+		raftStressOneIn(loss.odds)
+	isKept := isNeeded || isInOrder
 	if c.victim != nil {
-		if c.victim.path, c.victim.isGone = given, isKept; c.to == 0 {
-			c.victim.path = old
+		if c.victim.path, c.victim.isGone = c.into.name()+"/"+to, isKept; c.to == 0 {
+			c.victim.path = c.out.name() + "/" + from
 		}
 	}
 	if isKept {
-		if c.from != 0 {
-			c.out.neededNames[from], c.out.needsCreation = true, true
-		}
-		if c.to != 0 {
-			c.into.neededNames[to], c.into.needsCreation = true, true
-		}
-		return true
+		c.out.needEntry(from, isInOrder)
+		c.into.needEntry(to, isInOrder)
+	} else {
+		loss.undoMove(c, from, to)
 	}
+	return isKept
+}
+
+func (folder *raftStressFile) needEntry(name string, withEarlier bool) {
+	if folder.neededNames != nil {
+		folder.neededNames[name], folder.needsCreation = true, true
+		folder.needsAll = folder.needsAll || withEarlier
+	}
+}
+
+func (loss *raftStressLoss) undoMove(c *raftStressChange, from, to string) {
+	old, given := c.out.name()+"/"+from, c.into.name()+"/"+to
 	kept, what := raftStressDecimal(c.position), "the rename of "+old+" to "+given
 	var err error
 	switch {
@@ -240,7 +253,6 @@ func (loss *raftStressLoss) decideMove(c *raftStressChange, isKept bool) bool {
 		}
 	}
 	loss.say(what, err)
-	return false
 }
 
 func (loss *raftStressLoss) decideResize(c *raftStressChange, isKept bool) bool {
