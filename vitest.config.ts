@@ -24,14 +24,14 @@ const slow = [
   "packages/harness/test/invariants/random-histories",
   "packages/harness/test/scenarios/{beyond/scenarios,paper/paper}",
   // They start many commands.
-  "packages/cli/test/{clone,install,released,bisect/bisect,remote/serve,options/skip-invariants}",
+  "packages/cli/test/{clone,install,released,bisect/bisect,remote/*,options/skip-invariants}",
   "packages/cli/test/{conformance/nightly-examples,suites/resume}",
   "packages/cli/test/user-raft/{containment,lost-threads}",
   // They compile many Go packages, or Go's library for WebAssembly, the race detector or real time.
   "packages/cli/test/suites/{go,go-cache,go-engines,go-fallback,go-habits,go-processes,go-styles}",
   "packages/cli/test/{reduce/lines-elsewhere,suites/go-limits}",
   "packages/cli/test/{reduce/true-proofs,runner/conclusion}",
-  "packages/cli/test/{conformance/go-lab-page,debug/delve,suites/go-plans}",
+  "packages/cli/test/{conformance/go-lab-page,debug/delve,suites/go-plans,suites/go-servers}",
   "packages/go/test/bugs",
 ].map((pattern) => `${pattern}.test.ts`);
 

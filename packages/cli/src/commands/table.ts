@@ -95,9 +95,15 @@ export const commands: readonly CommandSpec[] = [
     load: () => import("./serve.ts"),
   },
   {
-    syntax: "worker",
+    syntax: "worker [TEST...]",
     sentence: "Make runs for `raft-stress serve`, -p at a time, until interrupted.",
-    options: { redis: "The server that `serve` uses.", workers: "Number of parallel runs." },
+    options: {
+      redis: "The server that `serve` uses.",
+      workers: "Number of parallel runs.",
+      go: "Run only these packages of this checkout. Give --tags and --test-args as for `serve`.",
+      exec: "Run only this command. Give --shell and TEST... as for `serve`.",
+      before: "Run this shell command before the runs of each `serve`.",
+    },
     load: () => import("./worker.ts"),
   },
   {
@@ -127,7 +133,10 @@ export const commands: readonly CommandSpec[] = [
   {
     syntax: "init [FILE]",
     sentence: "Write an empty Raft with hints to FILE (default: my-raft.ts).",
-    options: { kv: "Write an empty key/value service instead (default: my-kv.ts)." },
+    options: {
+      kv: "Write an empty key/value service instead (default: my-kv.ts).",
+      go: "Write the test file for real servers into DIR instead (default: cluster_test.go).",
+    },
     load: () => import("./init.ts"),
   },
 ];
