@@ -6,8 +6,11 @@ import { bundle } from "../../testing/raft-thread.mjs";
 import { newDirectory, start } from "../support/command.ts";
 import { failures, fileOf, jobsOf, runAll } from "../support/rafts.ts";
 
-/** The sections of docs/your-own-raft.md, one for each part of the lab, and 2P. */
-const parts = readFileSync(fileOf("docs/your-own-raft.md"), "utf8").split(/^## (?=2[A-DP]: )/m);
+/** The sections of the tutorial, one for each part of the lab, and 2P. */
+const parts = ["docs/your-own-raft.md", "examples/members/README.md"]
+  .map((page) => readFileSync(fileOf(page), "utf8"))
+  .join("")
+  .split(/^## (?=2[A-DP]: )/m);
 
 /**
  * Returns the text of a class member or a declaration: from the line that starts with its name at
