@@ -5,12 +5,10 @@ import type { RawOptions } from "./options/complete.ts";
 import { translateGoTestFlags } from "./options/go-test-flags.ts";
 import { endOfHelp, shortHelp } from "./options/help.ts";
 import { ownVersion } from "./options/invocation.ts";
+import { argumentText, defaultText, type OptionSpec } from "./options/spec.ts";
 import {
-  argumentText,
-  defaultText,
   longName,
   type OptionName,
-  type OptionSpec,
   type Options,
   optionGroups,
   optionTable,
@@ -25,7 +23,7 @@ function buildProgram(perform: Perform, isHelpShort: boolean): Command {
   const program = new Command("raft-stress");
   program
     .description(
-      "Runs the tests of the MIT Raft labs many times on simulated time, and reports how often " +
+      "Runs tests of Raft, and any Go tests, many times on simulated time, and reports how often " +
         "they fail and why.",
     )
     .usage("[TEST...] [options]")

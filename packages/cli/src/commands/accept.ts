@@ -60,7 +60,7 @@ export async function run(
   const rare = kept.filter((entry) => countsOf(entry, tests).failed === 1);
   const names = [...new Set(rare.map(({ test }) => test))].join(", ");
   if (rare.length > 0)
-    print(`${rare.length} of them occurred only once, so more runs may find other causes: ${names}`);
+    print(`${rare.length} of them occurred once, so more runs may find other causes: ${names}`);
   return exitCodes.passed;
 }
 

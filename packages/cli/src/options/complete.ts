@@ -1,12 +1,12 @@
 import { UserError } from "../terminal/exit-codes.ts";
 import { nearest } from "./nearest.ts";
+import type { OptionSpec } from "./spec.ts";
 import {
   environmentName,
   isAdversarial,
   isExternal,
   longName,
   type OptionName,
-  type OptionSpec,
   type Options,
   optionNames,
   optionTable,

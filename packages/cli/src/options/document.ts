@@ -1,14 +1,6 @@
 import { exitStatuses } from "./help.ts";
-import {
-  argumentText,
-  defaultText,
-  environmentName,
-  longName,
-  type OptionName,
-  type OptionSpec,
-  optionGroups,
-  optionTable,
-} from "./table.ts";
+import { argumentText, defaultText, type OptionSpec } from "./spec.ts";
+import { environmentName, longName, type OptionName, optionGroups, optionTable } from "./table.ts";
 
 const introduction = `# Options of raft-stress
 

@@ -4,7 +4,8 @@ import { fileURLToPath } from "node:url";
 import { packageRoot } from "../bundles.ts";
 import { plainText } from "../terminal/plain-text.ts";
 import { formatDuration } from "./durations.ts";
-import { longName, type OptionName, type OptionSpec, type Options, optionTable } from "./table.ts";
+import type { OptionSpec } from "./spec.ts";
+import { longName, type OptionName, type Options, optionTable } from "./table.ts";
 
 /** Returns the shell command that starts this program from the current directory. */
 function startedAs(): string {

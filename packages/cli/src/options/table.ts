@@ -1,4 +1,3 @@
-import { constants } from "node:os";
 import { areNames, paperNames } from "@raft-stress/go/names";
 import {
   parseKinds,
@@ -11,153 +10,20 @@ import { parseSeed } from "@raft-stress/harness/seed";
 import { parseDuration } from "./durations.ts";
 import { invariantsHint, parseInvariants } from "./invariant-names.ts";
 import { parseShard, type Shard } from "./shard.ts";
-
-/** The claim that a failure rate is below `rate` with `confidence`, both in (0, 1). */
-export interface Evidence {
-  readonly rate: number;
-  readonly confidence: number;
-  readonly text: string;
-}
-
-/** `D` is the type of the default: undefined for an option without one. */
-export interface OptionSpec<T, D = undefined> {
-  readonly letter?: string;
-  /** The letter of `--no-NAME`. */
-  readonly oppositeLetter?: string;
-  readonly sentence: string;
-  /** If it is true, the help shows only `--no-NAME`. */
-  readonly default?: D;
-  /** The default as the help shows it. */
-  readonly defaultText?: string;
-  /** Undefined for an option without an argument. */
-  readonly argument?: string;
-  /** The value of an option that is given without its argument. */
-  readonly bare?: string;
-  /** Whether the value is the number of times that the option is given. */
-  readonly isCounted?: boolean;
-  /** Whether its values add up if it is given several times. Otherwise the last one counts. */
-  readonly isList?: boolean;
-  /** Completes the message "must be ...". */
-  readonly expected: string;
-  /** Returns undefined for an invalid value. */
-  parse(text: string): T | undefined;
-  /** Returns advice on an invalid value. */
-  hint?(text: string): string;
-}
-
-type Rest<T, D> = Omit<Partial<OptionSpec<T, D>>, "expected" | "parse" | "sentence">;
-
-function value<T, D = undefined>(spec: OptionSpec<T, D>): OptionSpec<T, D> {
-  return spec;
-}
-
-const textExpected = {
-  ARGS: "arguments separated by spaces",
-  CMD: "a command line",
-  DIR: "the path of a directory",
-  FILE: "the path of a file",
-  LIST: "a list separated by commas",
-  NAME: "a name",
-  STEPS: "the steps of a plan, as a replay line has them",
-  URL: "a URL such as redis://:PASSWORD@HOST:6379",
-};
-
-function text(
-  argument: keyof typeof textExpected,
-  sentence: string,
-  rest: Rest<string, undefined> = {},
-): OptionSpec<string> {
-  const parse = (given: string) => (given === "" ? undefined : given);
-  return value({ argument, expected: textExpected[argument], parse, sentence, ...rest });
-}
-
-function duration<D = undefined>(
-  sentence: string,
-  rest: Rest<number, D> = {},
-  allowsZero = false,
-): OptionSpec<number, D> {
-  const least = allowsZero ? "" : " above zero";
-  const expected = `a duration${least} with its unit, such as 90s, 2m or 8h`;
-  const parse = (given: string) =>
-    allowsZero && /^0(?:m?s)?$/.test(given) ? 0 : parseDuration(given);
-  return value({ argument: "D", expected, parse, sentence, ...rest });
-}
-
-function wholeNumber<D = undefined>(
-  sentence: string,
-  rest: Rest<number, D> = {},
-): OptionSpec<number, D> {
-  const parse = (given: string) => (/^0*[1-9]\d{0,14}$/.test(given) ? Number(given) : undefined);
-  const expected = "a whole number of at least 1";
-  return value({ argument: "N", expected, parse, sentence, ...rest });
-}
-
-/** The first choice is the default. */
-function choice<const T extends string>(
-  choices: readonly [T, ...T[]],
-  sentence: string,
-): OptionSpec<T, T> {
-  return value({
-    argument: choices.join("|"),
-    default: choices[0],
-    expected: choices.join(" or "),
-    parse: oneOf(...choices),
-    sentence,
-  });
-}
-
-function evidence(sentence: string): OptionSpec<Evidence> {
-  const expected = "a failure rate and a confidence such as 1%@95%";
-  return value({ argument: "P@C", expected, parse: parseEvidence, sentence });
-}
-
-function toggle(sentence: string, rest: Rest<boolean, boolean> = {}): OptionSpec<boolean, boolean> {
-  const parse = (given: string) =>
-    /^(true|yes|on|1)$/.test(given) || (/^(false|no|off|0)$/.test(given) ? false : undefined);
-  return { default: false, expected: "true or false", parse, sentence, ...rest };
-}
-
-function oneOf<const T extends string>(...choices: readonly T[]): (text: string) => T | undefined {
-  return (text) => choices.find((choice) => choice === text);
-}
-
-/** Parses `1%@95%`. */
-function parseEvidence(text: string): Evidence | undefined {
-  const match = /^(\d{1,3}(?:\.\d{1,9})?)%@(\d{1,3}(?:\.\d{1,9})?)%$/.exec(text);
-  if (!match) return undefined;
-  const rate = Number(match[1]) / 100;
-  const confidence = Number(match[2]) / 100;
-  return rate > 0 && rate < 1 && confidence > 0 && confidence < 1
-    ? { rate, confidence, text }
-    : undefined;
-}
-
-const reporterNames = ["panel", "line", "json", "junit", "github", "markdown"] as const;
-type ReporterName = (typeof reporterNames)[number];
-
-function parseReporters(text: string): readonly ReporterName[] | undefined {
-  const names = text.split(",").map(oneOf(...reporterNames));
-  return names.every((name) => name !== undefined) ? names : undefined;
-}
-
-/** Parses `64MB` into bytes. Units are powers of 1024. */
-function parseSize(text: string): number | undefined {
-  const match = /^(\d{1,9}(?:\.\d{1,3})?)(KB|MB|GB)$/i.exec(text);
-  if (!match) return undefined;
-  const bytes = Math.round(
-    Number(match[1]) * 1024 ** (["KB", "MB", "GB"].indexOf(match[2]!.toUpperCase()) + 1),
-  );
-  return bytes >= leastLogBytes ? bytes : undefined;
-}
-
-/** The beginning and the end of a log, and the line between them, must fit. */
-const leastLogBytes = 4096;
-
-/** Parses `QUIT` or `SIGQUIT`. */
-function parseSignal(text: string): NodeJS.Signals | undefined {
-  const name = `SIG${text.toUpperCase().replace(/^SIG/, "")}`;
-  return Object.hasOwn(constants.signals, name) ? (name as NodeJS.Signals) : undefined;
-}
+import {
+  choice,
+  duration,
+  evidence,
+  type OptionSpec,
+  parseReporters,
+  parseSignal,
+  parseSize,
+  type ReporterName,
+  text,
+  toggle,
+  value,
+  wholeNumber,
+} from "./spec.ts";
 
 const runs = {
   workers: wholeNumber(
@@ -241,6 +107,79 @@ const implementation = {
   ),
 } as const;
 
+const go = {
+  go: text(
+    "DIR",
+    "Run the tests of the Go package in or below DIR. Import paths, ./... and several packages " +
+      "work, too, as do flags of go test such as -short, -run and -args. TEST... selects tests " +
+      "in the same way as the built-in ones.",
+    { bare: "." },
+  ),
+  tags: text("LIST", "Build tags, separated by commas."),
+  testArgs: text("ARGS", "Arguments of the test binary, such as '-test.short -nodes=5'."),
+  goNames: value<string>({
+    argument: "LIST",
+    expected: "pairs of a name of the paper and an exported one of the lab, such as Term=Epoch",
+    isList: true,
+    parse: (text) => (areNames(text) ? text : undefined),
+    hint: () => `the names of the paper are ${paperNames.join(", ")}`,
+    sentence:
+      "What your lab calls the RPCs and fields of Figure 2, if the invariants do not " +
+      "recognise them, such as LeaderCommit=Committed,AppendEntries=Sync.",
+  }),
+  engine: choice(
+    ["auto", "native", "wasm"],
+    "How tests run on the virtual clock. auto: as native programs on Linux, " +
+      "elsewhere as WebAssembly. A seed gives another run on each engine.",
+  ),
+  plan: text(
+    "STEPS",
+    "The steps that the tests of part X or of real servers take, instead of " +
+      "those of their seeds.",
+  ),
+  schedules: value<string>({
+    argument: "LIST",
+    defaultText: "a mix",
+    expected: `a list of ${scheduleKinds.join(", ")}`,
+    isList: true,
+    parse: (text) => parseKinds(text)?.join(","),
+    sentence:
+      `The kinds of schedules, of ${scheduleKinds.join(", ")}. plain has all orders ` +
+      "of goroutines, but no delays.",
+  }),
+  slowLines: value<string>({
+    argument: "LIST",
+    isList: true,
+    expected: "lines such as raft.go:534, raft.go:534=5ms or start:raft.go:533=20ms@1/4",
+    hint: () => "a delay is 0, or has the unit ms or s",
+    parse: (text) => parseSlowLines(text) && text,
+    sentence:
+      "Make goroutines late at these lines, such as raft.go:534=5ms, and let them run " +
+      "in turn everywhere else.",
+  }),
+  maxStall: value<string>({
+    argument: "D",
+    defaultText: "50ms",
+    expected: "a duration from 1ms to 1m, such as 500ms",
+    parse(text) {
+      const ms = Math.round(parseDuration(text) ?? 0);
+      return ms >= 1 && ms <= 60_000 ? `${ms}ms` : undefined;
+    },
+    sentence:
+      "The longest stall of a goroutine, as on a busy machine. With it, labs get " + "stalls, too.",
+  }),
+  startTime: value<string>({
+    argument: "TIME",
+    expected: "a time of day such as 23:59 or 23:59:58.250",
+    parse: (text) => (parseTimeOfDay(text) === undefined ? undefined : text),
+    sentence: "The time of day in UTC at which each run starts.",
+  }),
+  coverprofile: text(
+    "FILE",
+    "As --coverage, and write a profile for `go tool cover` that counts runs.",
+  ),
+} as const;
+
 const external = {
   exec: text(
     "CMD",
@@ -249,37 +188,10 @@ const external = {
       "is used without --shell.",
   ),
   shell: toggle("With --exec: run the command in /bin/sh."),
-  go: text(
-    "DIR",
-    "Run the tests of the Go package in or below DIR. Import paths, ./... and several packages " +
-      "work, too, as do flags of go test such as -short, -run and -args. TEST... selects tests " +
-      "in the same way as the built-in ones.",
-    { bare: "." },
-  ),
   before: text(
     "CMD",
     "Run this shell command once before the tests, for instance 'npm run build' to build the " +
       "programs that they start.",
-  ),
-  tags: text("LIST", "With --go: build tags, separated by commas."),
-  testArgs: text(
-    "ARGS",
-    "With --go: arguments of the test binary, such as '-test.short -nodes=5'.",
-  ),
-  goNames: value<string>({
-    argument: "LIST",
-    expected: "pairs of a name of the paper and an exported one of the lab, such as Term=Epoch",
-    isList: true,
-    parse: (text) => (areNames(text) ? text : undefined),
-    hint: () => `the names of the paper are ${paperNames.join(", ")}`,
-    sentence:
-      "With --go: what your lab calls the RPCs and fields of Figure 2, if the invariants do not " +
-      "recognise them, such as LeaderCommit=Committed,AppendEntries=Sync.",
-  }),
-  engine: choice(
-    ["auto", "native", "wasm"],
-    "With --go: how tests run on the virtual clock. auto: as native programs on Linux, " +
-      "elsewhere as WebAssembly. A seed gives another run on each engine.",
   ),
   timeoutSignal: value<NodeJS.Signals, "SIGQUIT">({
     argument: "SIGNAL",
@@ -316,49 +228,6 @@ const reproduce = {
     sentence:
       "Seed of the command: the seeds of all runs are derived from it. The first run of each " +
       "test uses S itself, so `TEST --seed R -n 1` repeats the run with seed R.",
-  }),
-  plan: text(
-    "STEPS",
-    "With --go: the steps that the tests of part X or of real servers take, instead of " +
-      "those of their seeds.",
-  ),
-  schedules: value<string>({
-    argument: "LIST",
-    defaultText: "a mix",
-    expected: `a list of ${scheduleKinds.join(", ")}`,
-    isList: true,
-    parse: (text) => parseKinds(text)?.join(","),
-    sentence:
-      `With --go: the kinds of schedules, of ${scheduleKinds.join(", ")}. plain has all orders ` +
-      "of goroutines, but no delays.",
-  }),
-  slowLines: value<string>({
-    argument: "LIST",
-    isList: true,
-    expected: "lines such as raft.go:534, raft.go:534=5ms or start:raft.go:533=20ms@1/4",
-    hint: () => "a delay is 0, or has the unit ms or s",
-    parse: (text) => parseSlowLines(text) && text,
-    sentence:
-      "With --go: make goroutines late at these lines, such as raft.go:534=5ms, and let them run " +
-      "in turn everywhere else.",
-  }),
-  maxStall: value<string>({
-    argument: "D",
-    defaultText: "50ms",
-    expected: "a duration from 1ms to 1m, such as 500ms",
-    parse(text) {
-      const ms = Math.round(parseDuration(text) ?? 0);
-      return ms >= 1 && ms <= 60_000 ? `${ms}ms` : undefined;
-    },
-    sentence:
-      "With --go: the longest stall of a goroutine, as on a busy machine. With it, labs get " +
-      "stalls, too.",
-  }),
-  startTime: value<string>({
-    argument: "TIME",
-    expected: "a time of day such as 23:59 or 23:59:58.250",
-    parse: (text) => (parseTimeOfDay(text) === undefined ? undefined : text),
-    sentence: "With --go: the time of day in UTC at which each run starts.",
   }),
   checkDeterminism: toggle("Make every run twice, and report the first event that differs."),
 } as const;
@@ -415,10 +284,6 @@ const output = {
   coverage: toggle(
     "List the code of --raft, --kv or --go that no run has executed; for --raft and --kv with a " +
       "test beyond the lab that executes it.",
-  ),
-  coverprofile: text(
-    "FILE",
-    "With --go: as --coverage, and write a profile for `go tool cover` that counts runs.",
   ),
   report: toggle("Do not write report.html beside the logs of failures.", { default: true }),
   explainBudget: duration(
@@ -487,6 +352,7 @@ const other = {
 export const optionTable = {
   ...runs,
   ...implementation,
+  ...go,
   ...external,
   ...reproduce,
   ...stop,
@@ -498,7 +364,8 @@ export const optionTable = {
 export const optionGroups = {
   Runs: runs,
   Implementation: implementation,
-  "External tests": external,
+  Go: go,
+  "Commands, and Go in real time": external,
   Reproduce: reproduce,
   Stop: stop,
   Output: output,
@@ -522,22 +389,6 @@ export function longName(name: OptionName): string {
 /** `checkDeterminism` -> `RAFT_STRESS_CHECK_DETERMINISM`. */
 export function environmentName(name: OptionName): string {
   return `RAFT_STRESS_${longName(name).replaceAll("-", "_").toUpperCase()}`;
-}
-
-/** Returns the default as the help shows it; undefined if there is none. */
-export function defaultText(spec: OptionSpec<unknown, unknown>): string | undefined {
-  if (spec.argument === undefined) return undefined;
-  return spec.defaultText ?? (spec.default === undefined ? undefined : String(spec.default));
-}
-
-/** Returns an option's argument as the help shows it. */
-export function argumentText(
-  { argument, bare }: OptionSpec<unknown, unknown>,
-  open = "<",
-  close = ">",
-): string {
-  if (argument === undefined) return "";
-  return bare === undefined ? ` ${open}${argument}${close}` : ` [${argument}]`;
 }
 
 /** Reports whether the built-in tests run with adversarial scheduling. */

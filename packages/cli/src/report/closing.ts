@@ -2,7 +2,7 @@ import type { ClockKind } from "@raft-stress/harness";
 import { shownPath } from "@raft-stress/harness/results";
 import type { UnreachedCode } from "../code-coverage/coverage.ts";
 import { type NightReport, nightLines } from "../history/changes.ts";
-import type { Evidence } from "../options/table.ts";
+import type { Evidence } from "../options/spec.ts";
 import type { Investigations } from "../reduce/reduction.ts";
 import type { EndReason } from "../results/run-result.ts";
 import { cleanBound, confidence, formatPercent } from "../results/statistics.ts";

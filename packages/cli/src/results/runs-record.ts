@@ -2,7 +2,7 @@ import { existsSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { coverageKeys, invariantKeys } from "@raft-stress/harness/results";
 import { type Shard, showShard } from "../options/shard.ts";
-import type { Evidence } from "../options/table.ts";
+import type { Evidence } from "../options/spec.ts";
 import type { RunsBefore } from "../plan/plan.ts";
 import type { TestInfo } from "../plan/select.ts";
 import { UserError } from "../terminal/exit-codes.ts";

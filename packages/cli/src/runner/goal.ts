@@ -1,5 +1,6 @@
 import { runTimeoutMs } from "../options/settings.ts";
-import type { Evidence, Options } from "../options/table.ts";
+import type { Evidence } from "../options/spec.ts";
+import type { Options } from "../options/table.ts";
 import { runsNeeded } from "../results/statistics.ts";
 import type { Tally, TestTally } from "../results/tally.ts";
 

@@ -17,6 +17,18 @@ const page = fileOf("docs/go-lab.md");
 const withoutNumbers = (block: string) =>
   block.replaceAll(/\b[\da-f]{16}\b|[\d.]*\d/g, "#").replaceAll(/\s+/g, " ");
 
+/** Notes the seed of each execution, if EXECUTIONS names a file. */
+const counter = `package raft
+
+import "os"
+
+func init() {
+	if file, err := os.OpenFile(os.Getenv("EXECUTIONS"), os.O_APPEND|os.O_WRONLY, 0); err == nil {
+		file.WriteString(os.Getenv("RAFT_STRESS_SEED") + "\\n")
+	}
+}
+`;
+
 describe.runIf(has("go") && process.platform === "linux")("go-lab.md", () => {
   const cwd = newDirectory();
   const text = readFileSync(page, "utf8");
@@ -33,6 +45,7 @@ describe.runIf(has("go") && process.platform === "linux")("go-lab.md", () => {
     const file = join(cwd, "raft", "election.go");
     const comparison = " || rf.votedFor != none && rf.votedFor != args.CandidateId";
     writeFileSync(file, readFileSync(file, "utf8").replace(comparison, ""));
+    writeFileSync(join(cwd, "raft", "count_test.go"), counter);
   });
 
   it("shows the block of a double vote", { timeout: timeoutMs }, async () => {
@@ -42,6 +55,18 @@ describe.runIf(has("go") && process.platform === "linux")("go-lab.md", () => {
     if (!/ go1\.26\S* linux\/amd64/.test((await execa("go", ["version"])).stdout)) return;
     const isSame = withoutNumbers(block) === withoutNumbers(shown!);
     await expect(isSame ? text : text.replace(shown!, () => block)).toMatchFileSnapshot(page);
+  });
+
+  it("executes a violating seed 5 times before any experiment", {
+    timeout: timeoutMs,
+  }, async () => {
+    const [, test, seed] = /(\S+) --seed (\S+) -n 1/.exec(await blockOf(["--explain-budget=0"]))!;
+    const EXECUTIONS = join(cwd, "executions");
+    writeFileSync(EXECUTIONS, "");
+    const args = ["--go", "raft", test!, "--seed", seed!, "-n", "1", "--explain-budget=0"];
+    expect((await start(args, { cwd, env: { EXECUTIONS }, timeoutMs })).exitCode).toBe(1);
+    const seeds = readFileSync(EXECUTIONS, "utf8").split("\n");
+    expect(seeds.filter((each) => each === seed)).toHaveLength(5);
   });
 
   it("shows no variable of raft-stress with --coverage", { timeout: timeoutMs }, async () => {

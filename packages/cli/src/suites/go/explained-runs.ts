@@ -39,7 +39,7 @@ export class ExplainedRuns {
    * stopped. The caller must `discard` it.
    */
   async recorded(job: Job, { isRace, ...how }: Recording): Promise<Judged | undefined> {
-    const judged = await this.#runs.fairly(job, { ...how, isRecorded: !isRace });
+    const judged = await this.#runs.runWithRetryIfOverloaded(job, { ...how, isRecorded: !isRace });
     if (isVoid(judged)) return void discard(judged);
     // Notes change what the race detector remembers, and so which races it reports.
     if (!isRace && judged.result.failure?.kind === "race") {
@@ -67,7 +67,7 @@ export class ExplainedRuns {
     const machine = result.onFastMachine ? "fast" : undefined;
     const { violationAt } = run;
     const repetition = { machine, violationAt, isRecorded: kind !== "race" } as const;
-    const again = await this.#runs.briefly(result.job, repetition, (judged) => judged);
+    const again = await this.#runs.runAndDiscard(result.job, repetition, (judged) => judged);
     if (again.run.stopped === "closed") return undefined;
     if (again.run.traceHash === run.traceHash) return by(again);
     // The end of --for, a limit, a signal or a race has ended this run, but not the first one.
@@ -102,7 +102,7 @@ export class ExplainedRuns {
 
   #usualStacks(test: string): Promise<string | undefined> {
     return this.passed.stacksOf(test, (job, timeoutMs) =>
-      this.#runs.briefly(job, { timeoutMs }, outputOf),
+      this.#runs.runAndDiscard(job, { timeoutMs }, outputOf),
     );
   }
 
@@ -111,7 +111,11 @@ export class ExplainedRuns {
     const skippedInvariants = Object.values(invariants).map(({ name }) => name);
     const { variation } = how;
     const signal = AbortSignal.timeout(ownVerdictMs);
-    const judged = await this.#runs.fairly(job, { skippedInvariants, variation, signal });
+    const judged = await this.#runs.runWithRetryIfOverloaded(job, {
+      skippedInvariants,
+      variation,
+      signal,
+    });
     discard(judged);
     if (isVoid(judged) || signal.aborted)
       return (

@@ -83,7 +83,7 @@ export class VirtualExecutor implements Executor {
     this.#active.set(job, performance.now());
     let judged: Judged | undefined;
     try {
-      judged = await this.runs.fairly(job, { signal });
+      judged = await this.runs.runWithRetryIfOverloaded(job, { signal });
       const { whyRealTime, stopped } = judged.run;
       const tellPlace = this.#locating.get(job);
       tellPlace?.(whereStopped(job.test, judged.run));
@@ -119,7 +119,7 @@ export class VirtualExecutor implements Executor {
   try(job: Job, variation: Variation, signal: AbortSignal): Promise<Trial | undefined> {
     // Cancel the timer of --for: it would cut a trial short.
     this.#cancelStop?.();
-    return this.runs.briefly(job, { variation, signal, isTrial: true }, (judged) => {
+    return this.runs.runAndDiscard(job, { variation, signal, isTrial: true }, (judged) => {
       const { switches, schedule, virtualMs = 0, fingerprints } = judged.run;
       const { failure } = judged.result;
       const causes = failure ? [failure, ...(failure.further ?? [])].map(({ cause }) => cause) : [];

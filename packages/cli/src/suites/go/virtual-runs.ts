@@ -87,7 +87,7 @@ export class VirtualRuns {
   }
 
   /** Makes one run, and returns what `read` finds in it. */
-  async briefly<T>(job: Job, how: How, read: (judged: Judged) => T): Promise<T> {
+  async runAndDiscard<T>(job: Job, how: How, read: (judged: Judged) => T): Promise<T> {
     const judged = await this.once(job, how);
     try {
       return read(judged);
@@ -100,7 +100,7 @@ export class VirtualRuns {
    * The simulated machine is slow, which ends busy tests sooner. If a run has failed for that
    * reason, its repetition on a fast machine counts. The caller must `discard` the result.
    */
-  async fairly(job: Job, how: How = {}): Promise<Judged> {
+  async runWithRetryIfOverloaded(job: Job, how: How = {}): Promise<Judged> {
     const usual = await this.once(job, how);
     const { run, result } = usual;
     const { kind, cause } = result.failure ?? {};
@@ -127,7 +127,7 @@ export class VirtualRuns {
     const slow = { signal, skippedInvariants, variation, machine: "slow", isTrial: true } as const;
     for (const iteration of [1, 2]) {
       const seed = formatSeed(runSeed(parseSeed(job.seed)!, "on the slow machine", iteration));
-      const { failure } = await this.briefly({ ...job, seed }, slow, ({ result }) => result);
+      const { failure } = await this.runAndDiscard({ ...job, seed }, slow, ({ result }) => result);
       // It may reach the time limit before the test's own deadline.
       if (failure?.cause !== cause && failure?.kind !== "timeout") return false;
     }
