@@ -1,10 +1,13 @@
 import { once } from "node:events";
-import { mkdirSync, readFileSync, renameSync, symlinkSync } from "node:fs";
+import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
+import { has } from "../../../../scripts/programs.mjs";
 import { bin, environment, newDirectory } from "../support/command.ts";
+import { timeoutMs } from "../support/flaky.ts";
+import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 interface Workflow {
@@ -104,5 +107,69 @@ describe("the examples for nightly runs", () => {
     await once(long.stdout, "data");
     long.kill("SIGTERM");
     expect(await long).toMatchObject({ exitCode: 143 });
+  });
+});
+
+describe.runIf(has("go", "coreutils"))("the examples for Go", { timeout: timeoutMs }, () => {
+  const flakyModule = () =>
+    project({
+      "go.mod": "module example.com/dice\n\ngo 1.23\n",
+      "dice_test.go":
+        'package dice\n\nimport (\n\t"math/rand"\n\t"testing"\n)\n\n' +
+        'func TestDice(t *testing.T) {\n\tif rand.Intn(2) == 0 {\n\t\tt.Fatal("a one")\n\t}\n}\n',
+    });
+
+  it("GitHub Actions: a failure fails the gate until it is accepted; a night", async () => {
+    const { env, jobs } = read("go/github-actions.yml") as Workflow;
+    const cwd = flakyModule();
+    // As after a restored cache. Only the steps see this home, so that Go keeps its own cache.
+    const home = newDirectory();
+    renameSync(installed(), join(home, "raft-stress"));
+    const given = {
+      ...environment,
+      ...Object.fromEntries(Object.entries(env).map(([name, value]) => [name, `${value}`])),
+      NIGHT_RUNS: "12",
+      GITHUB_RUN_ID: "19283746501",
+      GITHUB_PATH: join(home, "path"),
+    };
+    const script = (steps: readonly string[]) => {
+      const text = steps.join('\nPATH="$(tail -1 "$GITHUB_PATH"):$PATH"\n').replaceAll("~", home);
+      return execa("bash", ["-ec", text], { cwd, env: given, reject: false });
+    };
+    const job = (name: string, shard = "") =>
+      script(jobs[name]!.steps.flatMap(({ run }) => run?.replace(/\$\{\{.*\}\}/, shard) ?? []));
+
+    const red = await job("gate");
+    expect(red.stdout).toContain("dice_test.go:10: a one");
+    expect(red.exitCode).toBe(1);
+    await execa(process.execPath, [bin, "accept", "results", "--reason", "dice"], { cwd });
+    rmSync(join(cwd, "results"), { recursive: true });
+    expect(await job("gate")).toMatchObject({ exitCode: 0 });
+    rmSync(join(cwd, "results"), { recursive: true });
+    mkdirSync(join(cwd, "shards"));
+    for (const shard of ["1", "2", "3", "4"]) {
+      expect(await job("shard", shard)).toMatchObject({ exitCode: 0 });
+      renameSync(join(cwd, "results"), join(cwd, "shards", `shard-${shard}`));
+    }
+    const merged = await job("merge");
+    expect(merged.stdout).toContain("12 runs in 4 shards");
+    expect(merged.exitCode).toBe(0);
+    expect(readFileSync(join(cwd, "junit.xml"), "utf8")).toContain("TestDice");
+  });
+
+  it("Kubernetes: a pod of the image compiles nothing", async () => {
+    const cwd = flakyModule();
+    const tool = installed();
+    const dockerfile = readFileSync(fileOf("examples/nightly/go/Dockerfile"), "utf8");
+    const fill = /^RUN (raft-stress .*)/m.exec(dockerfile)![1]!;
+    expect(await shell(tool, `cd ${cwd}; ${fill}`, {})).toMatchObject({ exitCode: 0 });
+    const { spec } = read("go/kubernetes.yaml") as Manifest;
+    const command = spec.template.spec.containers[0]!.args[0]!.replace("-n 2000", "-n 64");
+    const pod = await shell(tool, `cd ${cwd}; ${command.replaceAll("/results", "results")}`, {
+      JOB_COMPLETION_INDEX: "7",
+    });
+    expect(pod.stdout).toMatch(/ shard 8\/8 .*a one/s);
+    expect(pod.stderr).not.toContain("compiling");
+    expect(pod.exitCode).toBe(1);
   });
 });
