@@ -65,7 +65,8 @@ async function ownRequest(patterns: readonly string[], options: Options): Promis
   const { go, tags, testArgs, exec, shell, before, workers, color, quiet } = options;
   const named = { go, tags, testArgs, exec, shell, before, workers, color, quiet };
   const { options: defaults } = completeOptions([]);
-  const request = { patterns, options: { ...defaults, ...named }, directory: process.cwd() };
+  const own = { ...defaults, ...named, accepted: "none" };
+  const request = { patterns, options: own, directory: process.cwd() };
   if (options.go !== undefined) await findPackages(options.go, request);
   return request;
 }

@@ -171,12 +171,13 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
       );
       unaware.kill();
 
-      // The first command leaves the tests in the cache, so that the worker is ready in time.
-      await start(["--go", "b", "TestSign", "-n", "1"], { cwd, timeoutMs });
       worker(["--go", "b"], { cwd });
-      const bounded = await serve(["--go", "b", "TestEndless", "--for", "8s", "-T", "99h"], {
-        cwd,
-      });
+      const endless = (seconds: number) =>
+        serve(["--go", "b", "TestEndless", "--for", `${seconds}s`, "-T", "99h"], { cwd });
+      let bounded = await endless(4);
+      // On a busy machine, the time may be over before the worker has compiled the tests.
+      for (let seconds = 8; bounded.stdout.includes("when the command ended"); seconds *= 2)
+        bounded = await endless(seconds);
       expect(bounded.stdout).toContain("TestEndless has no finished run: --for stopped it");
       expect(bounded.exitCode).toBe(5);
     },
