@@ -70,7 +70,7 @@ function setUp(command, args, options = {}) {
 function install() {
   const { packageManager } = JSON.parse(readFileSync(at("package.json"), "utf8"));
   const onWindows = process.platform === "win32";
-  process.stderr.write("raft-stress: installing packages ...\n");
+  process.stderr.write("raft-stress: installing its npm packages, which happens once ...\n");
   // Windows needs a shell to find npx.cmd. The arguments are constants.
   setUp("npx", ["--yes", packageManager, "install", "--frozen-lockfile", "--ignore-scripts"], {
     shell: onWindows,
@@ -78,12 +78,14 @@ function install() {
 }
 
 function build() {
-  process.stderr.write("raft-stress: building ...\n");
+  const isFirst = !existsSync(at("packages", "cli", "dist"));
+  const what = isFirst ? "compiling its own TypeScript, which happens once" : "building";
+  process.stderr.write(`raft-stress: ${what} ...\n`);
   setUp(process.execPath, [
     at("node_modules", "typescript", "bin", "tsc"),
     "-b",
-    // npm builds a package from this repository with types that have been checked before.
-    ...(mode === "--build" ? ["--noCheck"] : []),
+    // The types of a new clone, and of the package that npm builds, have been checked before.
+    ...(mode === "--build" || (isFirst && mode !== "--prepare") ? ["--noCheck"] : []),
     "packages/raft",
     "packages/kv",
     "packages/harness",

@@ -35,11 +35,23 @@ describe.runIf(has("go") && process.platform === "linux")("--go", { timeout: tim
     env = { XDG_CACHE_HOME, GOCACHE: (await execa("go", ["env", "GOCACHE"])).stdout };
     // go test takes neither for a source.
     for (const name of ["folder.go", "folder_test.go"]) mkdirSync(join(cwd, name));
-    const { stderr, exitCode } = await run();
+    const { stderr, exitCode } = await run("--dry-run");
     expect(exitCode, stderr).toBe(0);
+    expect(stderr).toMatch(/^raft-stress: compiling .*\n.* Go's library, .* happens once/);
     const hooks = readdirSync(cache).find((name) => name.endsWith(".hooks"))!;
     binary = join(cache, hooks.replace(".hooks", ""));
   }, timeoutMs);
+
+  it("compiles nothing after --dry-run", async () => {
+    expect(await run()).toMatchObject({ stderr: "", exitCode: 0 });
+  });
+
+  it("names the library again if Go's cache has lost it", async () => {
+    const mark = readdirSync(cache).find((name) => name.endsWith(".library"))!;
+    writeFileSync(join(cache, mark), join(cache, "removed"));
+    rmSync(binary);
+    expect((await run()).stderr).toContain("Go's library");
+  });
 
   it.each<[string, () => void]>([
     ["is missing", () => rmSync(binary)],
@@ -50,6 +62,7 @@ describe.runIf(has("go") && process.platform === "linux")("--go", { timeout: tim
     damage();
     const { stdout, stderr } = await run();
     expect(stderr).toMatch(/^raft-stress: compiling \S+ for the virtual clock \.\.\.$/m);
+    expect(stderr).not.toContain("Go's library");
     expect(stdout).toMatch(/ virtual clock (.*\n)+1 passed, 0 failed$/);
   });
 

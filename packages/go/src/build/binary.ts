@@ -4,9 +4,10 @@ import { vetArguments } from "../arguments.ts";
 import { cachedFile, findingsFile, hooksFile, keepInCache } from "./cache.ts";
 import { doesNotCompile } from "./changes.ts";
 import { CannotCompile, go, HooksDoNotCompile } from "./go-tool.ts";
+import { hasLibrary, markLibrary } from "./library-mark.ts";
 import { instrument, type Overlay, writeOverlay } from "./overlay.ts";
 import type { GoPackage } from "./packages.ts";
-import type { Target } from "./target.ts";
+import type { CompileRequest, Target } from "./target.ts";
 
 /** A test binary or a program, to be built for the virtual clock. */
 export interface Binary {
@@ -18,7 +19,7 @@ export interface Binary {
   /** All packages that it needs. */
   readonly packages: readonly GoPackage[];
   /** Called before the compiler runs, if the binary is not in the cache. */
-  readonly onCompile?: (() => void) | undefined;
+  readonly onCompile?: CompileRequest["onCompile"];
 }
 
 /** Returns the path of a binary in the cache, and builds it if necessary. Throws CannotCompile. */
@@ -34,12 +35,14 @@ export async function cachedBinary(binary: Binary): Promise<string> {
     instrumentation.identity,
   ]);
   await keepInCache(file, async (folder) => {
+    const isFirst = !hasLibrary(target);
+    binary.onCompile?.(isFirst);
     const library = new Map([...target.settings.overlay, ...(await target.library())]);
-    binary.onCompile?.();
     const { result: findings, placed } = await instrumentation.compiling(
       target.settings,
       (overlay) => compile(binary, library, overlay, folder),
     );
+    if (isFirst) await markLibrary(target, binary.directory, writeOverlay(library, folder));
     renameSync(join(folder, output), file);
     writeFileSync(hooksFile(file), JSON.stringify(placed));
     writeFileSync(findingsFile(file), findings);

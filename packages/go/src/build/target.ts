@@ -17,7 +17,7 @@ export interface CompileRequest {
   /** Whether tests of part X are to run. They start no programs, whatever the other tests do. */
   readonly hasPlans?: boolean;
   /** Called before the compiler runs, if the tests are not in the cache. */
-  onCompile?(): void;
+  readonly onCompile?: ((withLibrary: boolean) => void) | undefined;
 }
 
 /** A way to run tests on the virtual clock, and what the go tool needs for it. */

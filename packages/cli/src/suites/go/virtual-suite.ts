@@ -57,6 +57,10 @@ type VirtualSuite = Suite & Pick<CompiledTests, "findings">;
  */
 const labTimeoutMs = 180_000;
 
+const libraryLine =
+  "that includes Go's library, which takes about a minute and happens once; " +
+  "docs/install.md names the caches";
+
 /** Compiles the tests. Returns the reason if they cannot run on the virtual clock. */
 export async function openVirtual(
   opened: OpenRequest,
@@ -67,8 +71,11 @@ export async function openVirtual(
   let realTime: RealTimeTests | undefined;
   const { tags, race, workers, coverage: cover } = options;
   const debug = opened.request.isDebugged;
-  const onCompile = (name = basename(directory)) =>
-    announce(`compiling ${name} for the virtual clock ...`);
+  const onCompile = (name: string) => announce(`compiling ${name} for the virtual clock ...`);
+  const onCompileTests = (withLibrary: boolean) => {
+    onCompile(basename(directory));
+    if (withLibrary) announce(libraryLine);
+  };
   const pending: Fact[] = [];
   const onReplace = (path: string) => {
     const text = builtAnew(shownPath(path));
@@ -77,8 +84,8 @@ export async function openVirtual(
   try {
     const engine = options.engine === "auto" ? undefined : options.engine;
     const hasPlans = namesPlans(tested);
-    const request = { directory, tags, race, engine, cover, debug, onCompile, hasPlans };
-    const compiling = compileTests(request);
+    const request = { directory, tags, race, engine, cover, debug, hasPlans };
+    const compiling = compileTests({ ...request, onCompile: onCompileTests });
     const tests = await showingProgress(compiling, directory, announce);
     for (const gap of gapsInHooks(tests.hooks)) notify(gapLine(gap));
     for (const line of uselessSchedules(options, tests.isLab)) notify(line);
