@@ -7,7 +7,7 @@ import type { CauseCount, Tally } from "../results/tally.ts";
 import { type AcceptedFailure, rateOf, readAccepted, usualAcceptedFile } from "./file.ts";
 
 export type NamedTest = Pick<TestInfo, "name" | "prefix" | "package">;
-type Found = Pick<CauseCount, "cause" | "code">;
+type Found = Pick<CauseCount, "cause" | "code" | "subtests">;
 
 /** Failures exceed the rate of their entry if that rate would give so many less often than this. */
 const chance = 0.001;
@@ -37,6 +37,11 @@ export function matches(entry: AcceptedFailure, test: NamedTest, found: Found): 
   );
 }
 
+/** Reports whether the failure has occurred in a subtest that its entry does not list. */
+export function hasOtherSubtest({ subtests }: AcceptedFailure, found: Found): boolean {
+  return Object.keys(found.subtests ?? {}).some((name) => subtests?.includes(name) === false);
+}
+
 export function isTooFrequent(entry: AcceptedFailure, failed: number, total: number): boolean {
   return rateOf(entry) < 1 && chanceOfFailures({ failed, total }, rateOf(entry)) < chance;
 }
@@ -56,17 +61,25 @@ export class Acceptance {
     this.entries = readAccepted(file);
   }
 
-  entryOf(test: NamedTest, found: Found): AcceptedFailure | undefined {
+  #entryOf(test: NamedTest, found: Found): AcceptedFailure | undefined {
     return this.entries.find((entry) => matches(entry, test, found));
   }
 
-  /** Marks the accepted causes in a tally. A cause that is too frequent gets a note instead. */
+  /** Reports whether an entry accepts a failure, whatever its rate is. */
+  knows(test: NamedTest, found: Found): boolean {
+    const entry = this.#entryOf(test, found);
+    return entry !== undefined && !hasOtherSubtest(entry, found);
+  }
+
+  /** Marks the accepted causes in a tally. One that exceeds its entry gets a note instead. */
   mark({ tests }: Tally): void {
     for (const { test, total, causes } of tests)
       for (const found of causes.values()) {
-        const entry = this.entryOf(test, found);
+        const entry = this.#entryOf(test, found);
         if (entry === undefined) continue;
-        if (isTooFrequent(entry, found.count, total)) found.exceededRate = entry.maxRate!;
+        if (isTooFrequent(entry, found.count, total))
+          found.acceptedOnly = `up to ${entry.maxRate} of the runs`;
+        else if (hasOtherSubtest(entry, found)) found.acceptedOnly = "other subtests";
         else found.acceptedFor = entry.reason;
       }
   }

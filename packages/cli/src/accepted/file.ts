@@ -11,6 +11,8 @@ export interface AcceptedFailure {
   /** Of a Go test: the folder of its package within the module. */
   readonly package?: string | undefined;
   readonly test: string;
+  /** Those in which it occurs. Absent for any subtest. */
+  readonly subtests?: readonly string[] | undefined;
   /** Without the numbers of lines. */
   readonly cause: string;
   /** The code at the place of the cause, for the reader, and its hash. Absent for any place. */
@@ -21,7 +23,16 @@ export interface AcceptedFailure {
   readonly reason: string;
 }
 
-const fields = ["package", "test", "cause", "code", "anchor", "maxRate", "reason"] as const;
+const fields = [
+  "package",
+  "test",
+  "subtests",
+  "cause",
+  "code",
+  "anchor",
+  "maxRate",
+  "reason",
+] as const;
 
 export function rateOf({ maxRate = "100%" }: AcceptedFailure): number {
   return Number.parseFloat(maxRate) / 100;
@@ -52,7 +63,10 @@ function faultOf(entry: Readonly<Record<string, unknown>>): string | undefined {
   if (lacked !== undefined) return `it needs a "${lacked}"`;
   for (const [name, value] of Object.entries(entry)) {
     if (!fields.some((field) => field === name)) return `"${name}" is none of ${fields.join(", ")}`;
-    if (typeof value !== "string") return `"${name}" must be a text, got ${JSON.stringify(value)}`;
+    const isList = name === "subtests";
+    const texts = isList === Array.isArray(value) ? [value].flat() : [undefined];
+    if (texts.some((text) => typeof text !== "string"))
+      return `"${name}" must be ${isList ? "a list" : "a text"}, got ${JSON.stringify(value)}`;
   }
   const { maxRate = "1%" } = entry as Partial<AcceptedFailure>;
   const isRate = /^\d+(?:\.\d+)?%$/.test(maxRate) && Number.parseFloat(maxRate) <= 100;

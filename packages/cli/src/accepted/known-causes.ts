@@ -37,14 +37,18 @@ export class KnownCauses {
   }
 
   isAccepted(test: number, result: RunResult): boolean {
-    return causesOfRun(result).every((cause) =>
-      this.#acceptance?.entryOf(this.#tests[test]!, { cause, code: this.#code(test, cause) }),
-    );
+    const { failure } = result;
+    const failures = failure ? [failure, ...(failure.further ?? [])] : [];
+    return causesOfRun(result).every((cause, i) => {
+      const subtests = Object.fromEntries(failures[i]?.subtests?.map((name) => [name, 1]) ?? []);
+      const found = { cause, code: this.#code(test, cause), subtests };
+      return this.#acceptance?.knows(this.#tests[test]!, found);
+    });
   }
 
   /** Returns the number of failures of earlier commands that have no entry. */
   unacceptedBefore({ test, failed, causes }: TestTally): number {
-    const accepted = [...causes.values()].filter((found) => this.#acceptance?.entryOf(test, found));
+    const accepted = [...causes.values()].filter((found) => this.#acceptance?.knows(test, found));
     return Math.max(0, failed - accepted.reduce((sum, { count }) => sum + count, 0));
   }
 }

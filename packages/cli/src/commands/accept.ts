@@ -1,5 +1,11 @@
 import { existsSync } from "node:fs";
-import { identityOf, isOfTest, isTooFrequent, matches } from "../accepted/acceptance.ts";
+import {
+  hasOtherSubtest,
+  identityOf,
+  isOfTest,
+  isTooFrequent,
+  matches,
+} from "../accepted/acceptance.ts";
 import {
   type AcceptedFailure,
   readAccepted,
@@ -43,10 +49,14 @@ export async function run(
       const known = entries.find((entry) => matches(entry, test, found));
       const entry = known ?? { ...identityOf(test, found), reason: reason || "not investigated" };
       const { failed, total } = countsOf(entry, tests);
-      if (known !== undefined && !isTooFrequent(known, failed, total)) continue;
+      const isWider = hasOtherSubtest(entry, found) || isTooFrequent(entry, failed, total);
+      if (known !== undefined && !isWider) continue;
       const maxRate = generousRate(failed, total);
-      entries = [...entries.filter((each) => each !== known), { ...entry, maxRate }];
-      say(known === undefined ? "accepted" : `raised to ${maxRate}`, entry);
+      const names = [...(entry.subtests ?? []), ...Object.keys(found.subtests ?? {})];
+      const isForAny = names.length === 0 || (known !== undefined && !known.subtests);
+      const subtests = isForAny ? undefined : [...new Set(names)].sort();
+      entries = [...entries.filter((each) => each !== known), { ...entry, subtests, maxRate }];
+      say(known === undefined ? "accepted" : `widened, up to ${maxRate}:`, entry);
     }
   const unused = entries.filter((entry) => {
     const { failed, total } = countsOf(entry, tests);

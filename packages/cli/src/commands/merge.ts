@@ -43,6 +43,12 @@ export async function run(directories: readonly string[], options: Options): Pro
   acceptance?.mark(tally);
   const { facts } = tally;
   for (const text of problems) facts.add({ kind: "missing", text });
+  // Not an error: a build may write a source with its date.
+  for (const { directory, plan } of distinct)
+    if (plan.sources !== first!.plan.sources) {
+      const text = `'${directory}' has tested other sources than '${first!.directory}'`;
+      facts.add({ kind: "warning", text, runs: 0 });
+    }
   const { plan, seed, codeHash: code } = distinct[0]!;
   const { testedAs: subject, commit, demands } = plan;
   const evidence = options.require ?? options.until ?? demands?.evidence;

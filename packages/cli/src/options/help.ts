@@ -35,7 +35,7 @@ export const exitStatuses = [
   ["5", "a test has no finished run, all were skipped, or --until or --require was not reached"],
   ["6", "--history or compare: a new cause, or a higher failure rate"],
   ["70", "a bug in raft-stress"],
-  ["74", "a package, a check or a slow line was left out, or a result could not be written"],
+  ["74", "a package did not compile, a check or slow line was left out, or a write failed"],
   ["130", "interrupted (143 after SIGTERM)"],
 ] as const;
 

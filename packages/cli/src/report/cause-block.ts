@@ -189,10 +189,8 @@ export function notesOf({ tests }: Cause, { failure }: ShownCause): readonly str
   const { notes = [], proof, waitedSinceMs } = failure;
   const isNote = proof !== undefined && proof.lines === undefined && proof.rate === undefined;
   const hint = waitedSinceMs === undefined ? [] : shorterLimit(tests, waitedSinceMs / 1000);
-  const exceeded = tests.flatMap(({ tally, found: { exceededRate } }) =>
-    exceededRate
-      ? [`it is accepted in up to ${exceededRate} of the runs of ${tally.test.name}`]
-      : [],
+  const exceeded = tests.flatMap(({ tally, found: { acceptedOnly } }) =>
+    acceptedOnly ? [`it is accepted in ${acceptedOnly} of ${tally.test.name}`] : [],
   );
   return [...exceeded, ...notes, ...hint, ...(isNote ? [proof.sentence] : [])];
 }

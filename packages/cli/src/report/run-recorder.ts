@@ -1,3 +1,5 @@
+import { createHash } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { ownVersion } from "../options/invocation.ts";
 import type { Shard } from "../options/shard.ts";
@@ -47,11 +49,14 @@ export class RunRecorder {
   readonly #command: Command;
   readonly #finished: readonly FinishedIterations[];
   #writtenMs = Number.NEGATIVE_INFINITY;
+  readonly #sources: string | undefined;
   /** Set when the runs have ended. */
   reason: EndReason | undefined;
 
-  constructor(command: Command) {
+  /** `sources` returns the files of the tested code. */
+  constructor(command: Command, sources: () => readonly string[] = () => []) {
     this.#command = command;
+    this.#sources = command.session.options.shard && hashOfFiles(sources());
     this.#finished = command.session.before.before.map((test) => new FinishedIterations(test));
   }
 
@@ -80,9 +85,17 @@ export class RunRecorder {
       codeHash: backend.origin.codeHash,
       tests: [...tests, ...before.others],
       facts: [...tally.facts, ...before.factsOfOthers],
-      ...(options.shard && { plan: shardedPlan(this.#command, options.shard, this.reason) }),
+      ...(options.shard && {
+        plan: { ...shardedPlan(this.#command, options.shard, this.reason), sources: this.#sources },
+      }),
     });
   }
+}
+
+function hashOfFiles(files: readonly string[]): string {
+  const hashOf = (content: string | Buffer) => createHash("sha256").update(content).digest("hex");
+  const hashes = files.filter(existsSync).map((file) => hashOf(readFileSync(file)));
+  return hashOf(hashes.sort().join()).slice(0, 16);
 }
 
 function shardedPlan(command: Command, shard: Shard, reason?: EndReason): ShardedPlan {

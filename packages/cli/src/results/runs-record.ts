@@ -55,6 +55,8 @@ export interface ShardedPlan {
   readonly subject: string;
   readonly testedAs: string;
   readonly commit: string | undefined;
+  /** A hash of the tested sources, which is the same in any folder. */
+  readonly sources?: string | undefined;
   readonly tests: readonly TestInfo[];
   readonly shard: Shard;
   readonly version: string;
@@ -228,7 +230,7 @@ export function testRecord(test: TestTally, { next, missing }: RunsBefore): Test
     histogram: { buckets: [...histogram.buckets] },
     largest,
     // The next command may have another file of accepted failures.
-    causes: [...causes.values()].map(({ acceptedFor, exceededRate, ...cause }) => cause),
+    causes: [...causes.values()].map(({ acceptedFor, acceptedOnly, ...cause }) => cause),
     ...(checkCounts.length > 0 && {
       checkCounts: named(invariantKeys, checkCounts),
       coverage: named(coverageKeys, coverage),

@@ -17,9 +17,9 @@ export interface CauseCount {
   subtests?: Readonly<Record<string, number>>;
   /** For a Go test, the code at the place of the cause, and a hash that survives moves of it. */
   code?: { readonly text: string; readonly anchor: string } | undefined;
-  /** The reason of its entry in --accepted, or else the rate of that entry, which it exceeds. */
+  /** The reason of its entry in --accepted, or else the limit of that entry that it exceeds. */
   acceptedFor?: string | undefined;
-  exceededRate?: string | undefined;
+  acceptedOnly?: string | undefined;
 }
 
 /** The shortest failed run with a cause. */

@@ -43,7 +43,7 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     const command = await startCommand(session, suite);
     // Not earlier: a command that is refused the directory must not empty the files of its owner.
     const files = openReportFiles(options, session.output.printReport);
-    const record = new RunRecorder(command);
+    const record = new RunRecorder(command, suite.sources);
     const reporting = startReporting(command, files, record);
     const reason = await makeRuns(command, reporting, interruption);
     session.acceptance?.mark(command.tally);

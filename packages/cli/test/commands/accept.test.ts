@@ -1,4 +1,4 @@
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { beforeAll, describe, expect, it } from "vitest";
@@ -8,6 +8,18 @@ import { unhurried } from "../support/flaky.ts";
 
 const timeoutMs = 600_000;
 const file = "raft-stress.accepted.json";
+
+const table = `package table
+
+import (
+	"os"
+	"testing"
+)
+
+func TestTable(t *testing.T) {
+	t.Run(os.Getenv("FAULT"), func(t *testing.T) { t.Fatal("wrong result") })
+}
+`;
 
 describe.runIf(has("go"))("an accepted failure", { timeout: timeoutMs }, () => {
   const cwd = newDirectory();
@@ -69,6 +81,23 @@ describe.runIf(has("go"))("an accepted failure", { timeout: timeoutMs }, () => {
     const { stdout, exitCode } = await run(args, { FAULT });
     expect(stdout).toContain(text);
     expect(exitCode).toBe(1);
+  });
+
+  it("covers only its subtests, until another one is accepted, too", async () => {
+    mkdirSync(join(cwd, "table"));
+    writeFileSync(join(cwd, "table/table_test.go"), table);
+    const own = ["--accepted", "subtests"];
+    const command = ["--go", "table", "-n", "2"];
+    await run([...command, "-o", "a"], { FAULT: "a" });
+    await run(["accept", "a", ...own]);
+    expect((await run([...command, ...own], { FAULT: "a" })).exitCode).toBe(0);
+    const { stdout, exitCode } = await run([...command, ...own, "-o", "b"], { FAULT: "b" });
+    expect(stdout).toContain("it is accepted in other subtests of TestTable");
+    expect(exitCode).toBe(1);
+    await run(["accept", "b", ...own]);
+    expect(JSON.parse(read("subtests")).failures).toMatchObject([
+      { subtests: ["TestTable/a", "TestTable/b"] },
+    ]);
   });
 
   it("is named when it no longer occurs, and can be pruned", async () => {

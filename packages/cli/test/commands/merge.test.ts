@@ -1,7 +1,8 @@
-import { cpSync, readFileSync } from "node:fs";
+import { appendFileSync, cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { fixtures, newDirectory, runLines, start } from "../support/command.ts";
+import { fileOf } from "../support/rafts.ts";
 
 describe("merge", () => {
   const cwd = newDirectory();
@@ -53,6 +54,19 @@ describe("merge", () => {
       "raft-stress: merge: 'copy' is ignored: '2' is also shard 2/3",
       "raft-stress: merge: shard 3/3 is missing",
     ]);
+  });
+
+  it("says if a shard has tested other sources", async () => {
+    const raft = join(cwd, "raft.cjs");
+    cpSync(fileOf("examples/callbacks/raft.cjs"), raft);
+    for (const index of ["1", "2"]) {
+      appendFileSync(raft, "// An edit.\n");
+      const args = ["--raft", raft, "-n", "2", "--seed", "1", "--shard", `${index}/2`];
+      await start(["TestReElection2A", ...args, "-o", `edit${index}`], { cwd });
+    }
+    expect((await start(["merge", "edit1", "edit2"], { cwd })).stderr).toBe(
+      "raft-stress: 'edit2' has tested other sources than 'edit1'",
+    );
   });
 
   it("rejects shards of another command", async () => {

@@ -94,7 +94,6 @@ describe.runIf(has("go"))("--go, as go test", { timeout: 2 * timeoutMs }, () => 
 
   it("finds files beside the module, and names them by their real paths", async () => {
     const cwd = project({
-      ".git/HEAD": "",
       "fixtures/name.txt": "a name",
       "store/go.mod": "module example.org/store\n\ngo 1.20\n",
       "store/store_test.go": `package store
