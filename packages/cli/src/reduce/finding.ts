@@ -54,7 +54,11 @@ export type Finding =
       readonly isUnfinished: boolean;
     }
   /** It also occurs without preemption: in `control`, or else in the failed run. */
-  | { readonly type: "noPreemption"; readonly control: Rate; readonly isClockSeeded: boolean }
+  | {
+      readonly type: "noPreemption";
+      readonly control: Rate;
+      readonly start: "any" | "clockSeed" | "timeOfDay";
+    }
   | {
       readonly type: "unproven";
       readonly control: Rate;
@@ -167,11 +171,13 @@ function planRate({ rate: { failed, runs }, replay }: Finding & { type: "plan" }
   return `, and fails in ${failed} of ${runs} runs with new seeds${kind}${advice}`;
 }
 
-function withoutPreemption({ control, isClockSeeded }: Finding & { type: "noPreemption" }) {
+function withoutPreemption({ control, start }: Finding & { type: "noPreemption" }) {
   const { failed, runs } = control;
-  const which = failed > 0 ? `${failed} of ${counted(runs, "new run")}` : "this run";
-  const clock = "; the exact value of the clock decides, probably as a seed of random numbers";
-  return `it also fails if no goroutine is ever preempted (${which})${isClockSeeded ? clock : ""}`;
+  const when = start === "timeOfDay" ? " that start at its time of day" : "";
+  const which = failed > 0 ? `${failed} of ${counted(runs, "new run")}${when}` : "this run";
+  const clock = "; the date or the exact time decides, perhaps as a seed of random numbers";
+  const more = start === "clockSeed" ? clock : "";
+  return `it also fails if no goroutine is ever preempted (${which})${more}`;
 }
 
 function unproven({ control, last, isUnfinished }: Finding & { type: "unproven" }): string {

@@ -41,7 +41,8 @@ export function causeBlock(cause: Cause, options: ClosingOptions): readonly stri
   ];
   const plan = (failure.plan ?? []).flatMap((step, i) => labelled(i ? "" : "plan", step, width));
   const { job, log, external } = run;
-  const fix = fixLine(cause, shown, options.goal.maxFailures);
+  const harsh = harshOptionsIn(options.replayCommand(job.test, job.seed));
+  const fix = fixLine(cause, shown, options.goal.maxFailures, harsh);
   const tail = [
     ...siteLines(shown, width),
     ...remarks(cause, shown, options).flatMap(([label, text]) => labelled(label, text, width)),
@@ -258,21 +259,32 @@ function loadLine({ count, underLoad, shortest }: Cause): string {
 /** A fix of one way to a failure lowers its rate. So many runs show the other ways, down to 3%. */
 const runsForOtherWays = 100;
 
+/** Returns the options of a command without which its failure may never occur: ` with -r`. */
+function harshOptionsIn(command: string): string {
+  const found = command.match(/ (?:-r(?!\S)|--(?:max-stall|schedules|start-time) \S+)/g);
+  return found ? ` with${found.join("")}` : "";
+}
+
 /** Says how many clean runs show a fix with 95% confidence, in the test that needs the fewest. */
-function fixLine({ tests }: Cause, { failure }: ShownCause, maxFailures: number | undefined) {
+function fixLine(
+  { tests }: Cause,
+  { failure }: ShownCause,
+  maxFailures: number | undefined,
+  harsh: string,
+) {
   const all = tests
     .map((each) => ({ ...each, runs: cleanRunsToShowFix(each.found.count, each.tally.total) }))
     .toSorted((a, b) => a.runs - b.runs);
   // The replay command takes one way to the failure, and a fix may close only that.
   if (failure.proof?.rate?.failed) {
     const runs = counted(Math.max(all[0]!.runs, runsForOtherWays), "new run");
-    return `when the replay command and ${runs} of ${all[0]!.tally.test.name} pass`;
+    return `when the replay command and ${runs} of ${all[0]!.tally.test.name} pass${harsh}`;
   }
   const best = all.find(({ tally }) => tally.total > 1 && !stoppedByFailures(tally, maxFailures));
   if (best === undefined) return undefined;
   const { tally, found } = best;
   const runs = Math.max(best.runs, Math.min(tally.total, runsForOtherWays));
-  const when = `when ${counted(runs, "new run")} of ${tally.test.name} pass`;
+  const when = `when ${counted(runs, "new run")} of ${tally.test.name} pass${harsh}`;
   if (runs > best.runs) return `${when}; fewer could miss a partial fix`;
   // One would expect that 600 clean runs are enough after 1 failure in 200, and not 3,801.
   if (runs < 100 || runs <= 2 * tally.total) return `${when}; fewer could be luck`;

@@ -12,6 +12,10 @@ export function warningsOfRuns(facts: Facts): readonly string[] {
       ({ text }) => `in real time, because the test ${text}: ${testsWith(text)}`,
     ),
     ...(leaks > 0 ? [`${leaking} left processes behind, which were ended`] : []),
+    ...facts.of("stopped").map(({ test, runs = 1, text }) => {
+      const which = runs === 1 ? `a run of ${test}` : `${runs} runs of ${test}, one of them`;
+      return `not counted: --for stopped ${which} ${text}`;
+    }),
     ...sentences(facts, ({ runs }) => runs !== 0),
   ];
 }

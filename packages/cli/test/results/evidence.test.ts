@@ -26,7 +26,7 @@ describe.runIf(has("go"))("a Go test", { timeout: 300_000 }, () => {
   const cwd = project({
     "go.mod": "module example.org/work\n\ngo 1.19\n",
     "work_test.go": `package work
-      import ("testing"; "time")
+      import ("math/rand"; "testing"; "time")
       func TestPasses(t *testing.T) {}
       func TestSkips(t *testing.T) { t.Skip() }
       func TestEndless(t *testing.T) { for { time.Sleep(time.Microsecond) } }
@@ -34,9 +34,30 @@ describe.runIf(has("go"))("a Go test", { timeout: 300_000 }, () => {
         start := time.Now()
         for i := 0; i < 100000; i++ { time.Now() }
         if took := time.Since(start); took > 100*time.Millisecond { t.Fatal("too slow", took) }
-      }`,
+      }
+      func TestGoesOn(t *testing.T) { t.Error("wrong"); TestEndless(t) }
+      func isUnlucky(odds int) bool {
+        for i := 0; i < 100000; i++ { time.Now() }
+        return rand.New(rand.NewSource(time.Now().UnixNano())).Intn(odds) == 0
+      }
+      func TestInput(t *testing.T) { if isUnlucky(2) { t.Fatal("wrong") } }
+      func TestLoops(t *testing.T) { if isUnlucky(5) { for { time.Now() } } }`,
   });
   const run = (...args: string[]) => start(["--go", ".", ...args], { cwd, timeoutMs: 280_000 });
+
+  it("that has failed when --for stops it is counted", async () => {
+    const { stdout, exitCode } = await run("TestGoesOn", "--for", "1s", "--explain-budget", "0");
+    expect(stdout).toContain("work_test.go:11: the test fails here, and goes on until --for ends");
+    expect(exitCode).toBe(1);
+  });
+
+  it("whose input comes from the clock gets no second chance on the faster machine", async () => {
+    const args = ["-n", "30", "-T", "1s", "--seed", "1", "--json", "-"];
+    const runs = runLines((await run("TestInput", "TestLoops", ...args)).stdout);
+    expect(runs.filter((each) => "onFastMachine" in each)).toEqual([]);
+    const failed = runs.filter(({ outcome }) => outcome !== "pass").map(({ test }) => test);
+    expect(new Set(failed).size).toBe(2);
+  });
 
   it("without a finished run is named with how far it got", async () => {
     const { stdout, exitCode } = await run("TestPasses", "TestEndless", "-p", "2", "--for", "1s");

@@ -168,6 +168,5 @@ it.each([
   ["sleep, 30 minutes", 0, true],
 ])("at the end of --for, [%s] after a pass in %i ms is unfinished: %s", (state, ms, expected) => {
   const stack = `goroutine 7 [${state}]:\nlab/kv.TestA(0x2)\n\t/lab/kv/a_test.go:5 +0x2\n`;
-  const run = { stopped: "late", output: Buffer.from(stack) } as unknown as GoRun;
-  expect(isUnfinished("TestA", run, ms)).toBe(expected);
+  expect(isUnfinished("TestA", stack, ms)).toBe(expected);
 });

@@ -37,9 +37,8 @@ export async function findLines(
   const control = new Arm(trials, base, trials.newProofSeeds());
   trials.stage = "letting goroutines run in turn";
   await control.extend(proofRuns, ({ failed }) => trials.usedShare > (failed > 1 ? 0.05 : 0.2));
-  const isClockSeeded = start.type === "clockSeed";
   const noPreemption = () =>
-    ({ type: "noPreemption", control: control.asControl, isClockSeeded }) as const;
+    ({ type: "noPreemption", control: control.asControl, start: start.type }) as const;
   const { failed, runs } = control.asControl;
   if (failed > Math.min(1, runs / 2)) return (await whyInTurn(control, setting)) ?? noPreemption();
 

@@ -23,6 +23,7 @@ import {
   discard,
   isVoid,
   type Judged,
+  outputOf,
   VirtualRuns,
   type VirtualRunsParts,
 } from "./virtual-runs.ts";
@@ -101,8 +102,9 @@ export class VirtualExecutor implements Executor {
     const { checkDeterminism, archive } = this.#parts.options;
     const { run, result } = judged;
     const { test } = result.job;
-    if (isUnfinished(test, run, this.#explained.passed.longestMs(test))) {
-      const text = howFar(test, run, result.realMs);
+    const longestMs = this.#explained.passed.longestMs(test);
+    if (run.stopped === "late" && isUnfinished(test, outputOf(judged), longestMs)) {
+      const text = `${howFar(test, run, result.realMs)} (seed ${result.job.seed})`;
       this.#parts.pending.push({ kind: "stopped", test, key: "", text });
       return;
     }

@@ -8,7 +8,7 @@ import type { Job } from "@raft-stress/harness";
 import { explanationLines } from "@raft-stress/harness/explain";
 import { formatSeed, parseSeed, runSeed } from "@raft-stress/harness/seed";
 import { type Options, variationOf } from "../../options/table.ts";
-import type { RunResult } from "../../results/run-result.ts";
+import type { RunFailure, RunResult } from "../../results/run-result.ts";
 import { awaitInterrupt } from "../../terminal/interrupt.ts";
 import { parseLabLine } from "../output/lab-line.ts";
 import { judgedOf } from "../output/outcome.ts";
@@ -43,6 +43,15 @@ export interface VirtualRunsParts {
 /** With less virtual time for work, the speed of the machine cannot have made a test fail. */
 const leastWorkMs = 1;
 
+/**
+ * The machines of the experiment on speed. A failure that has nothing to do with speed passes it
+ * with a chance of at most 0.12%, whatever its rate is. For a timeout, whose runs are dear, 1.1%.
+ */
+const fourFast = ["fast", "fast", "fast", "fast"] as const;
+const forFailures = ["slow", "fast", "slow", "fast", ...fourFast, "slow", "slow"] as const;
+/** On the slow machine, a run that needs half of its limit would reach that, too. */
+const forTimeouts = [undefined, "fast", undefined, "fast", ...fourFast] as const;
+
 /** Makes single runs of a Go package on the virtual clock, and judges them. */
 export class VirtualRuns {
   readonly #runner: GoRunner;
@@ -51,6 +60,7 @@ export class VirtualRuns {
   readonly #plans: PlanSupport;
   readonly #cluster: ClusterRuns | undefined;
   readonly #isLog: IsLog;
+  readonly #dueToSpeed = new Map<string, boolean>();
   #lastNumber = 0;
 
   constructor({ runner, directory, scratch, options, plans, cluster }: VirtualRunsParts) {
@@ -103,34 +113,42 @@ export class VirtualRuns {
   async runWithRetryIfOverloaded(job: Job, how: How = {}): Promise<Judged> {
     const usual = await this.once(job, how);
     const { run, result } = usual;
-    const { kind, cause } = result.failure ?? {};
+    const { failure } = result;
     const hasWorked = wasOverloaded(run) && run.virtualMs! - run.idleMs! >= leastWorkMs;
-    if (!hasWorked || kind === "violation" || kind === "race") return usual;
+    if (!hasWorked || !failure || failure.kind === "violation" || failure.kind === "race")
+      return usual;
+    if (!(await this.#isDueToSpeed(job, how, failure))) return usual;
     const fast = await this.once(job, { ...how, machine: "fast" });
-    const isOther = fast.result.failure?.cause !== cause;
-    const counts = isOther && (kind === "timeout" || (await this.#failsWhenSlow(job, how, cause)));
+    const counts = fast.result.failure?.cause !== failure.cause;
     discard(counts ? usual : fast);
     return counts ? fast : usual;
   }
 
   /**
-   * A pass on the fast machine may be luck, so check that other seeds fail on a slow one.
+   * At another speed a test may get another input, as from a seed of the clock, and pass by luck.
+   * So other seeds must all fail on the slow machine, and none on the fast one. They are the same
+   * for each run of a test, so that shards and workers agree.
    */
-  async #failsWhenSlow(job: Job, how: How, cause: string | undefined): Promise<boolean> {
-    const variation = {
-      plan: this.planOf(job),
-      ...how.variation,
-      schedules: "in-turn",
-      slowLines: undefined,
-    };
+  async #isDueToSpeed(job: Job, how: How, { cause, kind }: RunFailure): Promise<boolean> {
+    const own = { plan: this.planOf(job), ...how.variation };
+    const variation = { ...own, schedules: "in-turn", slowLines: undefined };
+    const key = JSON.stringify([job.test, cause, variation]);
+    const known = this.#dueToSpeed.get(key);
+    if (known !== undefined) return known;
     const { signal, skippedInvariants } = how;
-    const slow = { signal, skippedInvariants, variation, machine: "slow", isTrial: true } as const;
-    for (const iteration of [1, 2]) {
-      const seed = formatSeed(runSeed(parseSeed(job.seed)!, "on the slow machine", iteration));
-      const { failure } = await this.runAndDiscard({ ...job, seed }, slow, ({ result }) => result);
-      // It may reach the time limit before the test's own deadline.
-      if (failure?.cause !== cause && failure?.kind !== "timeout") return false;
+    for (const [i, machine] of (kind === "timeout" ? forTimeouts : forFailures).entries()) {
+      const seed = formatSeed(runSeed(parseSeed("1")!, job.test, i + 1));
+      const trial = { signal, skippedInvariants, variation, machine, isTrial: true };
+      const { run, result } = await this.runAndDiscard({ ...job, seed }, trial, (each) => each);
+      // The run on the fast machine is then stopped, too.
+      if (run.stopped === "closed" || run.stopped === "late") return true;
+      // A run may reach the time limit at any line, also before the test's own deadline.
+      const fails = result.failure?.cause === cause || result.failure?.kind === "timeout";
+      if (fails === (machine !== "fast")) continue;
+      this.#dueToSpeed.set(key, false);
+      return false;
     }
+    this.#dueToSpeed.set(key, true);
     return true;
   }
 

@@ -2,6 +2,7 @@ import { basename } from "node:path";
 import type { GoRun } from "../../run/runner.ts";
 import { type Verdict, verdict } from "../verdict.ts";
 import { guessedDeadlock } from "./deadlock.ts";
+import { failingCall } from "./failing-call.ts";
 import { hasFailed } from "./failure.ts";
 import { callsIn, innermostText, lineOf, moduleFrames, ownFrames } from "./frames.ts";
 import { isIn, parseGoroutines } from "./goroutines.ts";
@@ -46,6 +47,13 @@ export function judgeVirtualRun(run: GoRun, output: () => string, judged: Judged
     return stuckVerdict(output()) ?? verdict("timeout", sentence);
   }
   if (run.stopped === "late") {
+    // Go still holds the message back.
+    const frames = failingCall(output())?.frames ?? [];
+    const [failed] = moduleFrames(frames);
+    if (failed !== undefined) {
+      const sentence = `${lineOf(failed)}: the test fails here, and goes on until --for ends`;
+      return detailed(verdict("failed", sentence), { sites: stackSites(frames) });
+    }
     const where = `${whereTestIs(output(), test)} for ${minutesWaited(test, output())}m`;
     const sentence = `still running at the end of --for${where}`;
     return crashVerdict(output()) ?? stuckVerdict(output()) ?? verdict("timeout", sentence);
@@ -101,11 +109,12 @@ function minutesWaited(test: string, text: string): number {
 }
 
 /**
- * Reports whether the end of --for stopped a run whose test was not waiting in vain. `longestMs`:
- * the virtual time of the longest run of the test that has passed; 0 without one.
+ * Reports whether the end of --for stopped a run whose test had not failed, and was not waiting in
+ * vain. `longestMs`: the virtual time of the test's longest run that has passed, or 0.
  */
-export function isUnfinished(test: string, { stopped, output }: GoRun, longestMs: number): boolean {
-  return stopped === "late" && minutesWaited(test, output.toString()) * 60_000 <= 2 * longestMs;
+export function isUnfinished(test: string, output: string, longestMs: number): boolean {
+  if (hasFailed(output) || failingCall(output) !== undefined) return false;
+  return minutesWaited(test, output) * 60_000 <= 2 * longestMs;
 }
 
 /**
