@@ -5,7 +5,7 @@ import type { Frame, Note } from "./notes.ts";
  * Names something that holds a value:
  *
  *     Raft.log       a field that outlasts calls, whichever variable leads to it
- *     ~Args.Term     a field of a passing value, such as a message
+ *     ~Args.Term     a field of a transient value, such as a message
  *     Config.*       all fields of a struct
  *     persist$0      the first parameter of a function
  *     Start()        the results of that method; in `skips`, a call of it
@@ -30,7 +30,7 @@ export interface Site {
   readonly skips?: readonly [readonly Key[], readonly Key[]];
 }
 
-export const isPassing = (key: Key): boolean => key.startsWith("~");
+export const isTransient = (key: Key): boolean => key.startsWith("~");
 export const isField = (key: Key): boolean => key.includes(".");
 
 /** Returns `Args` and `Term` for `~Args.Term`. */
@@ -79,7 +79,7 @@ export class Code {
   /** Returns what is read for a key in any statement, such as the results of `GetState()`. */
   readsFor(key: Key): readonly Key[] {
     const gives = (each: Key) =>
-      isField(key) ? isPassing(each) && overlap(each, key) : each === key;
+      isField(key) ? isTransient(each) && overlap(each, key) : each === key;
     const sites = [...this.#byFile.values()].flat().filter(({ writes }) => writes?.some(gives));
     return sites.flatMap(({ reads }) => reads);
   }

@@ -1,11 +1,12 @@
 // Goes back from the reply with which a clerk's operation has ended.
-import { isField, isPassing, type Key } from "../../../notes/code.ts";
+import { isField, isTransient, type Key } from "../../../notes/code.ts";
 import type { Note } from "../../../notes/notes.ts";
 import { siteFor } from "../slice/causes.ts";
 import { type Clues, from, isStatus, keysIn, together } from "../slice/clues.ts";
 import type { Story } from "../slice/story.ts";
 import { contentOf, isEqual, isStruct, shown } from "../slice/values.ts";
 import { goBack } from "../slice/way-back.ts";
+import { begins } from "../slice/weights.ts";
 import { type Attempt, type Operation, operationText } from "./operations.ts";
 
 /** The last answer is the one with which the clerk was content. */
@@ -48,7 +49,7 @@ export function answerTo(story: Story, operation: Operation | undefined, distanc
     : from(
         returned,
         [],
-        3,
+        begins.aside,
         `${story.name(returned.server)} read the reply as ${shown(returned.message)}: ` +
           `gob leaves out empty fields`,
       );
@@ -64,7 +65,7 @@ function acceptedError(story: Story, answer: Note<"answer">, end: Note): Clues {
     name === "Err" && !/^(?:OK|0|ErrNoKey|)$/.test(`${value}`);
   if (keysIn(answer.message, isError).length === 0) return {};
   const tests = story.wayTo(end).filter((note) => note.kind === "test");
-  const note = tests.find((it) => story.siteOf(it)?.reads.some(isPassing)) ?? tests[0];
+  const note = tests.find((it) => story.siteOf(it)?.reads.some(isTransient)) ?? tests[0];
   return note ? { shown: [{ note }] } : {};
 }
 
@@ -73,5 +74,5 @@ export function fieldsRead(story: Story, read: Operation | undefined): readonly 
   const { reached } = goBack(story, answerTo(story, read, 0), false);
   return [...reached.keys()]
     .flatMap((note) => siteFor(story, note, undefined)?.reads ?? [])
-    .filter((key) => isField(key) && !isPassing(key));
+    .filter((key) => isField(key) && !isTransient(key));
 }

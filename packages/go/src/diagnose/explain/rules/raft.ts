@@ -16,6 +16,7 @@ import {
 import { type Assignment, isLasting, keysOf, lately, savedBy, writersOf } from "../slice/state.ts";
 import { groupOf, isSame, outermostOf, type Story } from "../slice/story.ts";
 import { contentOf, fieldsOf, indexOf, isEqual, isStruct, listed, shown } from "../slice/values.ts";
+import { begins } from "../slice/weights.ts";
 import { targetOf } from "../words/steps.ts";
 
 /** The fields of a request that an invariant has read. Others concern its being sent at all. */
@@ -64,7 +65,8 @@ export function ofTrace(evidence: Evidence, isKnown = false): Clues {
       // Other servers only set the scene, unless two of them contradict each other.
       const isBystander =
         symptom && server !== steps.at(-1)!.server && !ofTwo.includes(symptom.kind);
-      const distance = isBystander || isKnown ? 4 : i === steps.length - 1 ? 0 : 0.7;
+      const distance =
+        isBystander || isKnown ? begins.settled : i === steps.length - 1 ? 0 : begins.earlier;
       const rpc =
         detail && "call" in detail
           ? story.rpcOf(story.all("call").find((it) => it.call === detail.call))
@@ -80,7 +82,7 @@ export function ofTrace(evidence: Evidence, isKnown = false): Clues {
         const replied = symptom || !rpc.return ? [] : story.wayFrom(rpc.return);
         return together(
           from(rpc.answer, keysIn(rpc.answer.message, isWanted), distance, step.text),
-          near(replied.filter(isLasting).slice(-1), 0.5),
+          near(replied.filter(isLasting).slice(-1), begins.close),
           symptom?.kind === "oneVote" ? overwritten(story, rpc.answer, distance) : {},
         );
       }
@@ -119,7 +121,7 @@ function overwritten(story: Story, answer: Note, distance: number): Clues {
     .filter(({ value }) => value !== null);
   const [key] = last ? keysOf(story, last).slice(-1) : [];
   const before = last && key ? writersOf(story, last, key, new Set()).slice(0, 1) : [];
-  return near(last ? [last, ...before] : [], distance + 0.6);
+  return near(last ? [last, ...before] : [], distance + begins.close);
 }
 
 /** Shows the statement that has sent an ApplyMsg, and goes back from its `wanted` fields. */
@@ -140,7 +142,7 @@ export function ofDelivery(
   const offer = recent.findLast(isOffer);
   // Between the last delivery and this one, the server has left one out.
   const since = recent.slice(recent.findLastIndex((it) => it.kind === "offer" && it !== offer) + 1);
-  const skips = isGap ? skipping(story, since, ["apply()"], 0.6) : {};
+  const skips = isGap ? skipping(story, since, ["apply()"], begins.close) : {};
   return together(from(offer ?? applied, keys, distance, text), skips);
 }
 
@@ -223,7 +225,7 @@ export function unsaved(evidence: Evidence, me: number | undefined): Clues {
   if (last.length > 0)
     return together(
       { facts: [`${name} has not saved since it set ${listed(last.map(targetOf))}`] },
-      ...last.map((note) => from(note, [], 3.5)),
+      ...last.map((note) => from(note, [], begins.settled)),
     );
   if (persistent.length === 0 || fields?.prevLogIndex === undefined) return {};
   const index = failure.symptom?.index ?? Number(fields.prevLogIndex) + Number(fields.entries);

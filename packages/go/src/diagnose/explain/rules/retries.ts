@@ -4,6 +4,7 @@ import { type Clues, from, isStatus, keysIn, near, skipping, together } from "..
 import { lately } from "../slice/state.ts";
 import { frameOf, idOf, isOfRaft, isSame, methodOf, type Story } from "../slice/story.ts";
 import { addTo, contentOf, counted, isEqual, listed, seconds } from "../slice/values.ts";
+import { begins } from "../slice/weights.ts";
 import { messageText } from "../words/steps.ts";
 import { type Attempt, operationText, type Requests } from "./operations.ts";
 
@@ -86,7 +87,7 @@ function atServer(story: Story, all: readonly Attempt[]): Clues {
   const returned = rpc.return
     ? story.wayFrom(rpc.return).filter(({ kind }) => kind === "test")
     : [];
-  const refused = together(end, near(returned.slice(0, 1), 2));
+  const refused = together(end, near(returned.slice(0, 1), begins.remote));
   if (start === undefined) return refused;
   const name = story.name(start.server);
   if (applied === undefined) {
@@ -95,7 +96,7 @@ function atServer(story: Story, all: readonly Attempt[]): Clues {
       `${name} got index ${start.index} for it from Start, but has not received that index`,
     ];
     // A handler that still waits may have missed that its server no longer leads.
-    const handler = rpc.answer ? near([rpc.answer], 2) : end;
+    const handler = rpc.answer ? near([rpc.answer], begins.remote) : end;
     return together({ facts }, handler, skipping(story, lately(story, last), ["apply()"]));
   }
   const which = isEqual(applied.message.Command, start.message) ? "it" : "another command";
@@ -107,6 +108,6 @@ function atServer(story: Story, all: readonly Attempt[]): Clues {
   return together(
     { shown: [{ note: applied, text }] },
     refused,
-    near(decisions.slice(-3).toReversed(), 1),
+    near(decisions.slice(-3).toReversed(), begins.related),
   );
 }

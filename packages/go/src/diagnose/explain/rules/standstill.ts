@@ -24,6 +24,7 @@ import {
   type Story,
 } from "../slice/story.ts";
 import { fieldsOf, lastIndexOf, seconds } from "../slice/values.ts";
+import { begins } from "../slice/weights.ts";
 import { aboutLogs, labelOf, ofDelivery } from "./raft.ts";
 
 type Part = NonNullable<Explanation["stalled"]>["part"];
@@ -61,9 +62,14 @@ export function stalled(evidence: Evidence): Clues {
     keysOf(story, note).some(isWanted) &&
     (peer === undefined || note.indices[0] === peer);
   const write = story.of(last.server).findLast(isWrite);
-  return together(from(skips[0]), near(skips.slice(1, 3), 1), near(write ? [write] : [], 0.3), {
-    values: peer === undefined ? [] : [peer],
-  });
+  return together(
+    from(skips[0]),
+    near(skips.slice(1, 3), begins.related),
+    near(write ? [write] : [], begins.close / 2),
+    {
+      values: peer === undefined ? [] : [peer],
+    },
+  );
 }
 
 /** An election can begin after so long without a heartbeat. */
@@ -94,7 +100,7 @@ export function silence(story: Story, steps: readonly Note[]): Clues {
   if (wait?.kind !== "wait" || wait.position < go.position || !frameOf(wait)) return {};
   const name = story.name(last.server);
   const fact = `${name} waited at ${lineOf(frameOf(wait)!)}, and sent no AppendEntries for ${time}`;
-  return together({ facts: [fact] }, from(wait, [], 3, `${name} began to wait`));
+  return together({ facts: [fact] }, from(wait, [], begins.aside, `${name} began to wait`));
 }
 
 /** Counts the requests of Raft by the line that has decided to send them. */
@@ -137,7 +143,7 @@ export function withoutTrace(story: Story): Clues {
     isRefused(rpc) ? after : lately(story, after.at(-1) ?? rpc.return!),
     isWanted,
   );
-  const distance = isRefused(rpc) ? 0.5 : 3;
+  const distance = isRefused(rpc) ? begins.close : begins.aside;
   return together(
     from(
       rpc.call,
@@ -168,7 +174,7 @@ function notApplying(story: Story, { server: leader }: Note, accepted: readonly 
   const recent = lately(story, story.of(answer.server).at(-1)!);
   return together(
     { facts: [`${name} has delivered up to index ${index}, but ${other} up to ${ahead.index}`] },
-    note && ofDelivery(story, note, /Index$/, 1),
+    note && ofDelivery(story, note, /Index$/, begins.related),
     skipping(story, recent, ["apply()"]),
   );
 }

@@ -4,6 +4,7 @@ import { ownFrames } from "../../output/frames.ts";
 import { type Clues, type Evidence, from, together } from "../slice/clues.ts";
 import { methodOf } from "../slice/story.ts";
 import { indexOf } from "../slice/values.ts";
+import { begins } from "../slice/weights.ts";
 import { applyText } from "../words/steps.ts";
 import { answerTo } from "./answers.ts";
 import type { Complaint } from "./complaints.ts";
@@ -137,7 +138,7 @@ function ofCrash({ story }: Evidence, [process, crashed]: NonNullable<Evidence["
   // A helper such as `term(index)` fails for what its callers have given it.
   const starts = callers.slice(0, 2).map((_, depth) => {
     const note: Note = { ...at, kind: "leave", callers: callers.slice(depth) };
-    return { note, distance: 0.7 * depth };
+    return { note, distance: begins.earlier * depth };
   });
   const occasion = story.occasionOf(starts[0]!.note);
   const rpc = story.rpcOf(occasion);

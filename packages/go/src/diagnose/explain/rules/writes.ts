@@ -1,10 +1,11 @@
 // Follows a write from its clerk to the state of the servers, and on to a later read.
-import { isPassing, type Key, overlap, partsOf } from "../../../notes/code.ts";
+import { isTransient, type Key, overlap, partsOf } from "../../../notes/code.ts";
 import type { Note, Value } from "../../../notes/notes.ts";
 import { type Clues, from, near, skipping, together } from "../slice/clues.ts";
 import { type Assignment, isDurable, isLasting, keysOf } from "../slice/state.ts";
 import { groupOf, isSame, type Story } from "../slice/story.ts";
 import { contentOf, indexOf, lastIndexOf, leavesOf, listed, shown } from "../slice/values.ts";
+import { begins } from "../slice/weights.ts";
 import { nameOf } from "../words/steps.ts";
 import { acceptedBy, answerTo, fieldsRead } from "./answers.ts";
 import { type Operation, operationText, writeOf } from "./operations.ts";
@@ -53,10 +54,10 @@ export function lifeOf(story: Story, write: Operation | undefined, read?: Operat
     const keys = like ? keysOf(story, writeOf(story, like)!) : [];
     return together(
       { facts, values },
-      from(missed, keys.slice(-1), 1),
+      from(missed, keys.slice(-1), begins.related),
       skipping(story, story.wayFrom(missed!), like ? keys : fieldsRead(story, read)),
       // If other writes work but no server has executed this one, its own reply is the wrong one.
-      answerTo(story, like && !first ? write : (read ?? write), 1),
+      answerTo(story, like && !first ? write : (read ?? write), begins.related),
     );
   }
   const others = executed.filter((note) => slotOf(note) !== slotOf(first));
@@ -74,7 +75,7 @@ export function lifeOf(story: Story, write: Operation | undefined, read?: Operat
   return together(
     { facts, values, shown: [{ note: writeOf(story, first)! }] },
     before && isResent
-      ? from(before, [], 3, `${story.name(before.server)} got ${got} and sent it again`)
+      ? from(before, [], begins.aside, `${story.name(before.server)} got ${got} and sent it again`)
       : {},
     from(writeOf(story, second)),
     unchecked(story, first, second),
@@ -107,14 +108,14 @@ function lackOf(story: Story, first: Note<"apply">, read: Operation | undefined)
   const known = fieldsRead(story, read);
   const starts = keysOf(story, writeOf(story, first)!)
     .filter((key) => !known.includes(key))
-    .map((key) => ({ note, key, distance: 0.5 }));
+    .map((key) => ({ note, key, distance: begins.close }));
   if (groupOf(note.server) === groupOf(first.server!)) return { starts };
   // The reader is in another group: show the check by which it owns the shard.
-  const isOfShards = (key: Key) => !isPassing(key) && /\..*(?:shard|gid|group)/i.test(key);
+  const isOfShards = (key: Key) => !isTransient(key) && /\..*(?:shard|gid|group)/i.test(key);
   const checks = [...story.wayTo(note), ...(applied ? story.wayFrom(applied) : [])].filter(
     (it) => it.kind === "test" && story.siteOf(it)?.reads.some(isOfShards),
   );
-  return together({ starts }, near(checks.slice(0, 2), 0.4));
+  return together({ starts }, near(checks.slice(0, 2), begins.close));
 }
 
 /** Says so if a server has read its own state, without Raft, before a write had reached it. */
@@ -151,14 +152,15 @@ function unchecked(story: Story, first: Note<"apply">, second: Note<"apply">): C
   const reads = tests.flatMap((note) => story.siteOf(note)?.reads ?? []);
   const [path, was, is] = differenceOf(first.message.Command!, second.message.Command!);
   // Fields that no condition reads, such as a hint, may well differ from attempt to attempt.
-  const key = reads.find((it) => isPassing(it) && path.endsWith(`.${partsOf(it)[1]}`));
+  const key = reads.find((it) => isTransient(it) && path.endsWith(`.${partsOf(it)[1]}`));
   if (key !== undefined) {
     const facts = [`${path} was ${shown(was)} the first time, and ${shown(is)} the second`];
     return { facts, starts: [{ note: second, key, distance: 0 }] };
   }
   if (keys.length === 0 || second.position < story.detailsFrom) return {};
-  if (reads.some((read) => keys.some((key) => overlap(key, read)))) return near([record!], 1.5);
+  if (reads.some((read) => keys.some((key) => overlap(key, read))))
+    return near([record!], begins.remote);
   const name = nameOf(story, write, keys.at(-1)!);
   const fact = `no condition has read ${name} between receiving it again and executing it`;
-  return together({ facts: [fact] }, near([record!], 1.5));
+  return together({ facts: [fact] }, near([record!], begins.remote));
 }

@@ -1,6 +1,13 @@
 // One step back from a note: to the assignments, messages, saves and restarts that gave it the
 // values that it has read, and to the conditions that let it happen.
-import { isField, isPassing, type Key, overlap, partsOf, type Site } from "../../../notes/code.ts";
+import {
+  isField,
+  isTransient,
+  type Key,
+  overlap,
+  partsOf,
+  type Site,
+} from "../../../notes/code.ts";
 import type { Frame, Note } from "../../../notes/notes.ts";
 import {
   changes,
@@ -23,15 +30,13 @@ import {
   type Story,
 } from "./story.ts";
 import { indexOf, isEqual, snapshotIndexOf, structsIn } from "./values.ts";
+import { far } from "./weights.ts";
 
 /** A note, or the part of it that `key` names, such as a field of its message. */
-export interface Cause {
+export interface Dependence {
   readonly note: Note;
   readonly key?: Key | undefined;
-  /**
-   * How far it is from its effect. The last assignment to a field that was read has 1, and so has
-   * the innermost condition. The other numbers were tuned on the faults of the tests.
-   */
+  /** How far it is from its effect; see weights.ts. */
   readonly distance: number;
   /** The condition whose result this assignment has outdated before the goroutine acted on it. */
   readonly outdates?: Note<"test">;
@@ -46,19 +51,24 @@ export interface Question {
   readonly isStandstill: boolean;
 }
 
-export function causesOf(question: Question, { note, key }: Cause): readonly Cause[] {
+export function dependencesOf(
+  question: Question,
+  { note, key }: Dependence,
+): readonly Dependence[] {
   const { story } = question;
-  const across = (other: Note | undefined) => (other ? [{ note: other, key, distance: 0.2 }] : []);
+  const across = (other: Note | undefined) =>
+    other ? [{ note: other, key, distance: far.sender }] : [];
   switch (note.kind) {
     case "handle":
       return across(story.rpcOf(note)?.call);
     case "return":
       return across(story.rpcOf(note)?.answer);
     case "apply": {
-      if (!key || !isPassing(key)) return skipped(story, note, key);
-      // A service is rarely wrong because of the way in which Raft has delivered a command.
+      if (!key || !isTransient(key)) return skipped(story, note, key);
       const sender = senderOf(story, note, key);
-      return sender ? [{ note: sender, key, distance: sender.kind === "offer" ? 2 : 0.2 }] : [];
+      return sender
+        ? [{ note: sender, key, distance: sender.kind === "offer" ? far.onRaft : far.sender }]
+        : [];
     }
     case "pick":
       return key ? ofReads(question, note, [key]) : [];
@@ -70,7 +80,10 @@ export function causesOf(question: Question, { note, key }: Cause): readonly Cau
         : ofReads(question, note, story.code.readsFor("Start()"));
     case "call":
     case "offer":
-      return [...ofReads(question, note, key ? [key] : [], 0), ...conditionsOf(story, note, 1.2)];
+      return [
+        ...ofReads(question, note, key ? [key] : [], 0),
+        ...conditionsOf(story, note, far.sending),
+      ];
     case "answer":
       return [...ofReads(question, note, key ? [key] : [], 0), ...lastDecision(question, note)];
     default: {
@@ -80,7 +93,7 @@ export function causesOf(question: Question, { note, key }: Cause): readonly Cau
       const old = reads.filter((it) => own.includes(it));
       const others = reads.filter((it) => !own.includes(it));
       return [
-        ...ofReads(question, note, old, 1.6),
+        ...ofReads(question, note, old, far.ownValue),
         ...ofReads(question, note, others),
         ...conditionsOf(story, note, 1),
       ];
@@ -105,7 +118,7 @@ export function ofReads(
   note: Note,
   keys: readonly Key[],
   distance = 1,
-): Cause[] {
+): Dependence[] {
   // Each of many values says less.
   const each = distance + Math.log2(Math.max(1, keys.length)) / 4;
   return keys
@@ -113,27 +126,27 @@ export function ofReads(
     .map((cause) => ({ ...cause, distance: cause.distance + each }));
 }
 
-function originsOf(question: Question, note: Note, key: Key): readonly Cause[] {
+function originsOf(question: Question, note: Note, key: Key): readonly Dependence[] {
   const { story } = question;
   if (key === "Start()") {
-    // A service is rarely wrong because of the way in which Raft has chosen an index.
     const start = story.wayTo(note).find(({ kind }) => kind === "start");
-    return start ? [{ note: start, distance: 2 }] : [];
+    return start ? [{ note: start, distance: far.onRaft }] : [];
   }
   if (key.includes("$")) return argumentFor(question, note, key);
   if (!isField(key)) return [];
-  // A pointer such as `*Entry` may also lead to a passing value.
-  const isState = !isPassing(key) && historyOf(story, note, key).some(({ kind }) => kind === "set");
+  // A pointer such as `*Entry` may also lead to a transient value.
+  const isState =
+    !isTransient(key) && historyOf(story, note, key).some(({ kind }) => kind === "set");
   if (isState) return ofState(question, note, key);
   // The literal in a case of select has no note of its own.
   const inPlace =
     note.kind === "offer" && story.code.at(frameOf(note)).find((it) => it.writes?.includes(key));
-  if (inPlace) return ofReads(question, note, inPlace.reads, 0.3);
-  const origin = originOfPassing(story, note, `~${key.replace("~", "")}`);
+  if (inPlace) return ofReads(question, note, inPlace.reads, far.literal);
+  const origin = originOfTransient(story, note, `~${key.replace("~", "")}`);
   return origin ? [{ note: origin, key: `~${key.replace("~", "")}`, distance: 0 }] : [];
 }
 
-function ofState(question: Question, note: Note, key: Key): readonly Cause[] {
+function ofState(question: Question, note: Note, key: Key): readonly Dependence[] {
   const { story, hints, isStandstill } = question;
   const writers = writersOf(story, note, key, hints);
   const [last] = writers;
@@ -155,15 +168,15 @@ function ofState(question: Question, note: Note, key: Key): readonly Cause[] {
     ...(changes(story, note, key) ? writers : []).map((each, i) => ({
       note: each,
       key,
-      distance: 0.4 * i,
+      distance: far.earlierWriter * i,
     })),
     ...(snapshot ? [{ note: snapshot, key, distance: 0 }] : []),
-    ...(skip && skip !== note ? [{ note: skip, distance: 0.5, isSkip: true }] : []),
+    ...(skip && skip !== note ? [{ note: skip, distance: far.skip, isSkip: true }] : []),
   ];
 }
 
 /** Follows a parameter to the argument in the caller, or in the go statement. */
-function argumentFor(question: Question, note: Note, key: Key): readonly Cause[] {
+function argumentFor(question: Question, note: Note, key: Key): readonly Dependence[] {
   const { story } = question;
   const go = story.wayTo(note).find((each) => each.kind === "go" && each.child === note.goroutine);
   for (const at of go ? [note, go] : [note]) {
@@ -177,8 +190,8 @@ function argumentFor(question: Question, note: Note, key: Key): readonly Cause[]
   return [];
 }
 
-/** Returns the message, literal or assignment that has given a passing struct a field. */
-export function originOfPassing(story: Story, note: Note, key: Key): Note | undefined {
+/** Returns the message, literal or assignment that has given a transient struct a field. */
+export function originOfTransient(story: Story, note: Note, key: Key): Note | undefined {
   const [type, field] = partsOf(key);
   const gives = (each: Note) => {
     if (each.kind === "make")
@@ -233,13 +246,15 @@ function senderOf(story: Story, note: Note<"apply">, key: Key): Note | undefined
 }
 
 /** Returns the conditions that kept a service from assigning a field for a message. */
-function skipped(story: Story, note: Note<"apply">, key: Key | undefined): readonly Cause[] {
+function skipped(story: Story, note: Note<"apply">, key: Key | undefined): readonly Dependence[] {
   const skips = skipsAmong(story, story.wayFrom(note), (it) => it === key);
-  return skips.slice(0, 2).map((each, i) => ({ note: each, distance: 0.3 + i, isSkip: true }));
+  return skips
+    .slice(0, 2)
+    .map((each, i) => ({ note: each, distance: far.skipInService + i, isSkip: true }));
 }
 
 /** Returns the last save before a restart, and the assignment that it should have saved. */
-function beforeCrash(question: Question, boot: Note<"boot">, key: Key): readonly Cause[] {
+function beforeCrash(question: Question, boot: Note<"boot">, key: Key): readonly Dependence[] {
   const { story, hints } = question;
   const own = story.of(boot.server).slice(0, countBefore(story.of(boot.server), boot));
   const [last] = writersOf(story, boot, key, hints);
@@ -248,11 +263,14 @@ function beforeCrash(question: Question, boot: Note<"boot">, key: Key): readonly
   const isOfRaft = last.owner === "raft";
   const save = own.findLast(({ kind }) => kind === (isOfRaft ? "save" : "snapshot"));
   const [saved] = isOfRaft || !save ? [last] : writersOf(story, save, key, hints);
-  return [save, saved].flatMap((note) => (note ? [{ note, key, distance: 0.5 }] : []));
+  return [save, saved].flatMap((note) => (note ? [{ note, key, distance: far.beforeCrash }] : []));
 }
 
 /** Returns the last condition or early exit of a handler. */
-function lastDecision({ story, isStandstill }: Question, answer: Note<"answer">): readonly Cause[] {
+function lastDecision(
+  { story, isStandstill }: Question,
+  answer: Note<"answer">,
+): readonly Dependence[] {
   const way = story.wayTo(answer).filter(({ kind }) => kind === "test" || kind === "leave");
   const last = outermostOf(way);
   if (last?.kind !== "leave") return last ? [{ note: last, distance: 1 }] : [];
@@ -260,7 +278,7 @@ function lastDecision({ story, isStandstill }: Question, answer: Note<"answer">)
   const reason = isStandstill && outermostOf(way.filter(({ kind }) => kind === "test"));
   return [
     { note: last, distance: 0 },
-    ...(reason ? [{ note: reason, distance: 0.9, isSkip: true }] : []),
+    ...(reason ? [{ note: reason, distance: far.refusal, isSkip: true }] : []),
   ];
 }
 
@@ -271,9 +289,9 @@ const isIn = (frame: Frame | undefined, frames: readonly Frame[]) =>
  * Returns the conditions around a note and its callers, those that it has got past, and those of
  * the helpers that its statement has called. The latest is the closest.
  */
-function conditionsOf(story: Story, note: Note, distance: number): readonly Cause[] {
+function conditionsOf(story: Story, note: Note, distance: number): readonly Dependence[] {
   const way = story.wayTo(note);
-  const causes: Cause[] = [];
+  const causes: Dependence[] = [];
   const seen = new Set<unknown>([note.kind === "test" && story.siteOf(note)]);
   const checked = new Set<Key>();
   let [frames, goroutine, around, past] = [framesOf(note), note.goroutine, 0, 0];
@@ -285,19 +303,19 @@ function conditionsOf(story: Story, note: Note, distance: number): readonly Caus
     const frame = frames.find((it) => it.name === name && it.line >= line);
     if (frame === undefined) {
       if (isIn(frameOf(note), framesOf(each).slice(1)) && past++ < 2)
-        causes.push({ note: each, distance: distance * (each.lastLine === 0 ? 0 : 0.7) });
+        causes.push({ note: each, distance: distance * (each.lastLine === 0 ? 0 : far.inHelper) });
       continue;
     }
     const isAround = frame.line <= each.lastLine;
-    const far = distance + (isAround ? 0.5 * around++ : 1.2 + 0.3 * past++);
+    const more = isAround ? far.outer * around++ : far.passed + far.earlierPassed * past++;
     const reads = story.siteOf(each)?.reads.filter((key) => !checked.has(key)) ?? [];
     for (const key of reads) checked.add(key);
     const change =
       note.kind === "set" || note.kind === "make"
         ? changeSince(story, each, note, reads)
         : undefined;
-    causes.push({ note: each, distance: change ? 0.3 : far });
-    if (change) causes.push({ note: change, distance: 0.2, outdates: each });
+    causes.push({ note: each, distance: change ? far.outdated : distance + more });
+    if (change) causes.push({ note: change, distance: far.outdating, outdates: each });
   }
   return causes;
 }
@@ -305,7 +323,7 @@ function conditionsOf(story: Story, note: Note, distance: number): readonly Caus
 /** Returns an assignment by which another goroutine has changed what a condition had read. */
 function changeSince(story: Story, test: Note<"test">, use: Note, reads: readonly Key[]) {
   const isNamed = (key: Key) =>
-    isField(key) && !isPassing(key) && test.text.includes(`.${partsOf(key)[1]}`);
+    isField(key) && !isTransient(key) && test.text.includes(`.${partsOf(key)[1]}`);
   // Values that differed probably still do after a change, so the check still holds.
   if (test.text.includes(test.isTrue ? " != " : " == ")) return undefined;
   // The goroutines between the check and the use have done what the check allowed.

@@ -3,10 +3,11 @@ import type { Key } from "../../../notes/code.ts";
 import type { Note, Value } from "../../../notes/notes.ts";
 import type { Goroutine } from "../../output/goroutines.ts";
 import type { RunFailure } from "../../verdict.ts";
-import type { Cause } from "./causes.ts";
+import type { Dependence } from "./causes.ts";
 import { skipsAmong } from "./state.ts";
 import type { Story } from "./story.ts";
 import { fieldsOf, isStruct } from "./values.ts";
+import { begins } from "./weights.ts";
 
 export type Step = Explanation["steps"][number];
 
@@ -31,7 +32,7 @@ export interface Clues {
   readonly shown?: readonly Shown[];
   /** Steps that have no note. */
   readonly steps?: readonly Step[];
-  readonly starts?: readonly Cause[];
+  readonly starts?: readonly Dependence[];
   /** The values that the failure is about, such as a key or a peer. They select elements. */
   readonly values?: readonly Value[];
   /** What the test has been told. Statements that only pass it on are of no interest. */
@@ -73,7 +74,7 @@ export function from(
 
 /** Goes back from some notes, which get a step only if they are close enough. */
 export function near(notes: readonly Note[], distance = 0): Clues {
-  return { starts: notes.map((note, i) => ({ note, distance: distance + 0.6 * i })) };
+  return { starts: notes.map((note, i) => ({ note, distance: distance + begins.close * i })) };
 }
 
 /** Goes back from the conditions among some notes that have kept one of the keys from happening. */
@@ -84,7 +85,9 @@ export function skipping(
   distance = 0,
 ): Clues {
   const skips = skipsAmong(story, notes, (key) => keys.includes(key)).slice(0, 2);
-  return { starts: skips.map((note, i) => ({ note, distance: distance + 0.6 * i, isSkip: true })) };
+  return {
+    starts: skips.map((note, i) => ({ note, distance: distance + begins.close * i, isSkip: true })),
+  };
 }
 
 /** Returns the keys of some fields of a message. */

@@ -1,5 +1,5 @@
 // Finds the statements that have given a field of a server its value, or could have.
-import { isField, isPassing, type Key, overlap } from "../../../notes/code.ts";
+import { isField, isTransient, type Key, overlap } from "../../../notes/code.ts";
 import type { Note } from "../../../notes/notes.ts";
 import { countBefore, frameOf, framesOf, type Story } from "./story.ts";
 import { contentOf, indexOf, isEqual, lastIndexOf, lengthOf, snapshotIndexOf } from "./values.ts";
@@ -32,7 +32,7 @@ export function historyOf(story: Story, before: Note, key: Key): readonly Note[]
     note.kind !== "set" ||
     keysOf(story, note).some(
       (it) =>
-        !isPassing(it) && overlap(it, key) && !(it.endsWith("*") && lengthOf(note.value) === 0),
+        !isTransient(it) && overlap(it, key) && !(it.endsWith("*") && lengthOf(note.value) === 0),
     );
   if (!byKey.has(key)) byKey.set(key, byKey.get("")!.filter(writes));
   return byKey.get(key)!.slice(0, countBefore(byKey.get(key)!, before));
@@ -195,7 +195,9 @@ export function savedBy(story: Story, note: Note<"save" | "snapshot">): readonly
   );
   // The loop visits what it adds.
   for (const key of keys)
-    if (isPassing(key) || key.includes("$"))
+    if (isTransient(key) || key.includes("$"))
       for (const read of story.code.readsFor(key)) keys.add(read);
-  return [...keys].filter((key) => isField(key) && !isPassing(key) && !overlap(key, "Persister.*"));
+  return [...keys].filter(
+    (key) => isField(key) && !isTransient(key) && !overlap(key, "Persister.*"),
+  );
 }

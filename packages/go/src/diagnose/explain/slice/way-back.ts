@@ -1,16 +1,17 @@
 // Chooses the events of an explanation. It goes back from the failed check along the values that
 // it has read (a dynamic slice; Korel and Laski, 1988), and keeps the closest and rarest notes.
-import { isField, isPassing, type Key } from "../../../notes/code.ts";
+import { isField, isTransient, type Key } from "../../../notes/code.ts";
 import type { Note, Value } from "../../../notes/notes.ts";
 import { isOfDependency } from "../../output/frames.ts";
-import { type Cause, causesOf } from "./causes.ts";
+import { type Dependence, dependencesOf } from "./causes.ts";
 import type { Clues } from "./clues.ts";
 import { changes, type Hints } from "./state.ts";
 import { frameOf, idOf, isInRaftPackage, isOfRaft, type Story } from "./story.ts";
 import { contentOf, isStruct, leavesOf, snapshotIndexOf, structsIn } from "./values.ts";
+import { dull, far, farthest, worthTelling } from "./weights.ts";
 
 /** A note on the way back. Its distance is that from the failed check. */
-export interface Reached extends Cause {
+export interface Reached extends Dependence {
   /** The fields of it that were asked for. */
   readonly keys: Set<Key>;
 }
@@ -21,10 +22,6 @@ export interface WayBack {
   readonly telling: readonly Reached[];
 }
 
-/** Beyond this, nearly the whole run would be reached. */
-const farthest = 5.5;
-/** Of what scores more, a reader would ask what it has to do with the failure. */
-const worthTelling = 4.2;
 const mostVisits = 300;
 
 export function goBack(story: Story, clues: Clues, isStandstill: boolean): WayBack {
@@ -47,20 +44,19 @@ export function goBack(story: Story, clues: Clues, isStandstill: boolean): WayBa
     visits++;
     const question = { story, hints: hintsAt(story, note, values), isStandstill };
     const passesOn = note.kind === "make" || isCopy(note);
-    const causes = causesOf(question, cause);
+    const causes = dependencesOf(question, cause);
     // Then the other values that the statement has read only say when the result was ready.
-    const aside = causes.some((it) => isCopy(it.note)) ? 2 : 0;
+    const aside = causes.some((it) => isCopy(it.note)) ? far.besideCopy : 0;
     for (const next of causes) {
       const isValue = passesOn && next.note.kind !== "test";
-      // The fault of a service is rarely in Raft's package.
       const isAcross =
         frameOf(note) &&
         !isInRaftPackage(note) &&
         isInRaftPackage(next.note) &&
         next.note.kind !== "start";
-      const detour = (isCopy(next.note) ? 0 : aside) + (isAcross ? 2 : 0);
-      const far = distance + next.distance * (isValue ? 0.3 : 1) + detour;
-      if (far <= farthest) open.push({ ...next, distance: far });
+      const detour = (isCopy(next.note) ? 0 : aside) + (isAcross ? far.onRaft : 0);
+      const sum = distance + next.distance * (isValue ? far.copied : 1) + detour;
+      if (sum <= farthest) open.push({ ...next, distance: sum });
     }
   }
   const candidates = [...reached.values()].filter((it) => isTelling(story, it) && !isCopy(it.note));
@@ -114,7 +110,8 @@ function ranked(story: Story, candidates: readonly Reached[]): readonly Reached[
     const count = counts.get(partOf(note))!;
     const [same, other] = [count[resultOf(note)]!, count[1 - resultOf(note)]!];
     const isUsual = note.kind === "test" && same >= other && distance > 1;
-    return distance + Math.log2(same || 1) / 6 + (isUsual ? 1.2 : 0) + dullness(story, note);
+    const frequent = Math.log2(same || 1) * dull.perDoubling + (isUsual ? dull.usualResult : 0);
+    return distance + frequent + dullness(story, note);
   };
   const seen = new Set<string>();
   return candidates
@@ -145,25 +142,24 @@ function isTelling(story: Story, { note, keys, isSkip }: Reached): boolean {
   if (note.kind === "set")
     return note.owner !== "reply" && (note.owner !== "local" || !!note.server);
   if (note.kind === "boot") return story.of(note.server)[0] !== note;
-  if (note.kind === "apply") return [...keys].some((key) => isField(key) && !isPassing(key));
+  if (note.kind === "apply") return [...keys].some((key) => isField(key) && !isTransient(key));
   return ["call", "answer", "save", "snapshot", "pick"].includes(note.kind);
 }
 
 function dullness(story: Story, note: Note): number {
-  // These are reached only for a field that should have survived them.
-  if (note.kind === "boot" || note.kind === "apply") return -0.8;
+  if (note.kind === "boot" || note.kind === "apply") return dull.restart;
   if (note.kind !== "test" && note.kind !== "set") return 0;
   const { reads = [], writes = [] } = story.siteOf(note) ?? {};
   // It only finds out what kind of message or peer it has, as `op.Kind == "Get"` does.
-  const isState = (key: Key) => isField(key) && !isPassing(key) && changes(story, note, key);
-  if (note.kind === "test") return reads.some(isState) ? 0.3 : 1.5;
+  const isState = (key: Key) => isField(key) && !isTransient(key) && changes(story, note, key);
+  if (note.kind === "test") return reads.some(isState) ? dull.condition : dull.routine;
   const occasion = story.occasionOf(note);
   // A constructor only says that nothing else has assigned the field.
-  if (note.server ? occasion && occasion === story.of(note.server)[0] : !occasion) return 1.5;
+  if (note.server ? occasion && occasion === story.of(note.server)[0] : !occasion)
+    return dull.routine;
   // A handler registers the channel on which it waits for its result.
   const isChannel = note.how === "set" && note.value === null && note.indices.length > 0;
-  if (isChannel && occasion?.kind === "handle") return 1.5;
-  // It only counts, as `rf.lastApplied++` does.
+  if (isChannel && occasion?.kind === "handle") return dull.routine;
   const counts = typeof note.value === "number" && reads.every((key) => writes.includes(key));
-  return counts && reads.length > 0 ? 1 : 0;
+  return counts && reads.length > 0 ? dull.counter : 0;
 }

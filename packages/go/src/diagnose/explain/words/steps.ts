@@ -1,8 +1,8 @@
 // Words for notes. A step has one clause, and its place apart from it.
 import { shownPath } from "@raft-stress/harness/results";
-import { isField, isPassing, type Key, overlap, partsOf } from "../../../notes/code.ts";
+import { isField, isTransient, type Key, overlap, partsOf } from "../../../notes/code.ts";
 import type { Frame, Note, Value } from "../../../notes/notes.ts";
-import { originOfPassing, siteFor } from "../slice/causes.ts";
+import { originOfTransient, siteFor } from "../slice/causes.ts";
 import type { Step } from "../slice/clues.ts";
 import { type Assignment, covers, isLasting, keysOf } from "../slice/state.ts";
 import {
@@ -47,7 +47,7 @@ export function stepOf(story: Story, note: Note, keys: readonly Key[], text?: st
 export function linesOf(story: Story, note: Note, keys: readonly Key[]): readonly Frame[] {
   if (note.kind === "apply") {
     // A missing assignment has no line. The deepest one that was made is probably near it.
-    const sets = keys.some((key) => !isPassing(key))
+    const sets = keys.some((key) => !isTransient(key))
       ? story.wayFrom(note).filter((it) => isLasting(it) && !isInRaftPackage(it))
       : [];
     return sets.map(framesOf).toSorted((a, b) => b.length - a.length)[0] ?? [];
@@ -56,9 +56,9 @@ export function linesOf(story: Story, note: Note, keys: readonly Key[]): readonl
   if (note.kind === "snapshot" || note.kind === "start")
     return framesOf(note).slice(framesOf(note).length > 1 ? 1 : 0);
   const [{ key, origin } = {}] = (
-    "message" in note ? keys.filter((it) => isPassing(it) && !it.endsWith("*")) : []
+    "message" in note ? keys.filter((it) => isTransient(it) && !it.endsWith("*")) : []
   )
-    .map((key) => ({ key, origin: originOfPassing(story, note, key) }))
+    .map((key) => ({ key, origin: originOfTransient(story, note, key) }))
     // A field that nothing has filled, such as Success, is decided by the last statement.
     .toSorted(
       (a, b) => (b.origin?.position ?? note.position) - (a.origin?.position ?? note.position),
@@ -76,7 +76,7 @@ export function linesOf(story: Story, note: Note, keys: readonly Key[]): readonl
 
 function did(story: Story, note: Note, keys: readonly Key[]): string {
   const rpc = story.rpcOf(note);
-  const fields = keys.filter((key) => isField(key) && !isPassing(key));
+  const fields = keys.filter((key) => isField(key) && !isTransient(key));
   const butNot = (verb: string) => {
     const sets = story.wayFrom(note).filter((it) => it.kind === "set");
     const set = sets.flatMap((it) => keysOf(story, it));
@@ -188,7 +188,7 @@ export function applyText(note: Note<"apply" | "offer">): string {
 
 /** Shows the fields that were asked for; if there are none, those that are not empty. */
 export function messageText(message: Value, keys: readonly Key[]): string {
-  const asked = keys.filter(isPassing).map(partsOf);
+  const asked = keys.filter(isTransient).map(partsOf);
   const fields = structsIn(message).flatMap((struct) =>
     fieldsOf(struct).filter(([name]) =>
       asked.some(([type, field]) => type === struct["#type"] && field === name),
