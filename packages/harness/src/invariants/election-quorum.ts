@@ -34,13 +34,13 @@ export class ElectionQuorum extends Check {
     const { length: servers } = this.facts.records;
     const voters: number[] = [];
     for (let server = 0; server < servers; server++)
-      if (this.oneVote.of(server, term) === leader) voters.push(server);
+      if (this.oneVote.voteFor(server, term, leader)) voters.push(server);
     if (2 * voters.length > servers) return;
     const grants = voters
       .filter((server) => server !== leader)
       .map((server) =>
         evidence(
-          this.oneVote.find(server, term)!,
+          this.oneVote.voteFor(server, term, leader)!,
           server,
           `S${server} granted its vote to S${leader} in term ${term}`,
           answers,

@@ -34,6 +34,8 @@ interface Leader extends Moment {
 export class ElectionSafety extends Check {
   readonly invariant = invariants.electionSafety;
   private readonly leaderOf = new Map<number, Leader>();
+  /** Second leaders, with their terms. A run goes on after one if it skips this check. */
+  private rivals: Set<string> | undefined = undefined;
   // The latest entry of `leaderOf`, which most calls need.
   private latestTerm = -1;
   private latestServer = -1;
@@ -49,6 +51,11 @@ export class ElectionSafety extends Check {
     return this.leaderOf.size;
   }
 
+  /** Returns `server` if it has led the term, even as its second leader; otherwise the first. */
+  leaderLike(server: number, term: number): number | undefined {
+    return this.rivals?.has(`${server} ${term}`) ? server : this.of(term);
+  }
+
   /** `server` acted as the leader of `term`. Returns whether the term had no leader before. */
   leads(server: number, term: number, sign: LeadershipSign): boolean {
     this.checked++;
@@ -61,6 +68,8 @@ export class ElectionSafety extends Check {
       return true;
     }
     if (known.server !== server) {
+      this.rivals ??= new Set();
+      this.rivals.add(`${server} ${term}`);
       const sentence =
         this.impostor(server, term, sign) ??
         this.impostor(known.server, term, known.sign) ??
@@ -90,7 +99,11 @@ export class ElectionSafety extends Check {
    */
   private impostor(server: number, term: number, sign: LeadershipSign): string[] | undefined {
     const { hasInspect } = this.facts.records[server]!;
-    if (hasInspect || !this.oneVote.hasCandidate(term) || this.oneVote.of(server, term) === server)
+    if (
+      hasInspect ||
+      !this.oneVote.hasCandidate(term) ||
+      this.oneVote.voteFor(server, term, server)
+    )
       return undefined;
     const led = [...this.leaderOf].findLast(
       ([earlier, leader]) =>

@@ -18,6 +18,8 @@ export interface Vote extends Moment {
 export class OneVote extends Check {
   readonly invariant = invariants.oneVote;
   private readonly votes: readonly Map<number, Vote>[];
+  /** Second votes, by voter, term and candidate. A run goes on after one if it skips this check. */
+  private further: Map<string, Vote> | undefined = undefined;
 
   constructor(facts: RunFacts) {
     super(facts);
@@ -35,6 +37,8 @@ export class OneVote extends Check {
       return true;
     }
     if (former.candidate !== candidate) {
+      this.further ??= new Map();
+      this.further.set(`${server} ${term} ${candidate}`, { ...this.facts.now, candidate });
       this.violated(
         server,
         `S${server} voted for S${former.candidate} and for S${candidate} in term ${term}`,
@@ -80,6 +84,13 @@ export class OneVote extends Check {
   /** Returns the candidate for which the server sent its first vote in the term, if any. */
   of(server: number, term: number): number | undefined {
     return this.votes[server]!.get(term)?.candidate;
+  }
+
+  /** Returns the server's vote for a candidate in the term, even if that was not its first one. */
+  voteFor(server: number, term: number, candidate: number): Vote | undefined {
+    const first = this.find(server, term);
+    if (first?.candidate === candidate) return first;
+    return this.further?.get(`${server} ${term} ${candidate}`);
   }
 
   /** Whether any server requested votes in the term. */

@@ -69,7 +69,7 @@ export class Checks extends RunFacts implements Record<InvariantKey, Check> {
   readonly stableStorage = new StableStorage(this);
   readonly entryOrigin = new EntryOrigin(this);
   readonly logMatching = new LogMatching(this, (entry) =>
-    this.entryOrigin.appeared(entry, this.electionSafety.of(entry.term)),
+    this.entryOrigin.appeared(entry, this.electionSafety.leaderLike(entry.server, entry.term)),
   );
   readonly logTerms = new LogTerms(this);
   readonly sentEntries = new SentEntries(this);

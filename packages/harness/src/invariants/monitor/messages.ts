@@ -338,7 +338,7 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
     const { electionSafety, oneVote, records, hasOtherRequests, initialVoters } = this.checks;
     if (electionSafety.of(term) === from) return true;
     if (!hasOtherRequests || initialVoters !== undefined) return false;
-    const voters = records.filter(({ server }) => oneVote.of(server, term) === from);
+    const voters = records.filter(({ server }) => oneVote.voteFor(server, term, from));
     return 2 * voters.length > records.length;
   }
 
