@@ -73,7 +73,8 @@ export abstract class BaseRunner {
       ...scheduleVariables(seed, schedule, isLab, variation),
     };
     const run = await this.start({ args, schedule, environment, variables }, job);
-    return { ...run, fingerprints: fingerprintsOf(run.readVariables ?? [], "", variables) };
+    const fingerprints = fingerprintsOf(run.readVariables ?? [], "", variables);
+    return { ...run, fingerprints, startMs: Number(environment.RAFT_STRESS_START_MS) };
   }
 
   protected abstract start(launch: Launch, job: GoJob): Promise<GoRun>;

@@ -76,6 +76,22 @@ describe("an entry that is acknowledged before it is saved", () => {
   });
 });
 
+it("shows an assignment to the log between the making of a request and its sending", () => {
+  const lines = (list: string) =>
+    violated(
+      { kind: "logTerms" },
+      "AppendEntries",
+      [[4, "request", entries]],
+      `S0/h 201 set "rf.log", {"#length": 1} | Raft.log <-
+      S0 205 make | ~Args.* ~Args.Entries <- Raft.log
+      S0/h 208 set "rf.log", {"#length": 2} | Raft.log <-
+      S0 210 call 1, "Raft.AppendEntries", T("Args", {Entries: ${list}})`,
+    );
+  const fact = "- S0 made the message at raft.go:205, and set rf.log before it was sent";
+  expect(lines('{"#length": 1}')).toContain(fact);
+  expect(lines('{"#length": 0}')).not.toContain(fact);
+});
+
 it("follows a leaderCommit to the assignment of commitIndex", () => {
   const notes = `S0 205 true "count >= 1", 207, 1, 1 | <- Raft.match
     S0 206 set "rf.commitIndex", 1 | Raft.commitIndex <-

@@ -175,6 +175,15 @@ it("finds a clerk that does not wait for its request", () => {
   expect(wrongValue("(one)", "", "is missing", notes)).toContain(
     'Append("k", "(one)") returned before any reply had come at kv.go:4',
   );
+  const throughAnother = notes.replace(
+    "clerk 4 end",
+    `clerk 100 begin "Put", "j", 1
+    clerk 101 call -9, "KV.Put", T("Args", {})
+    clerk 101 return -9, true, T("Reply", {})
+    clerk 102 end
+    $&`,
+  );
+  expect(wrongValue("(one)", "", "is missing", throughAnother).join()).not.toContain("any reply");
 });
 
 it("shows a reply that was used again only if it has kept a field", () => {
@@ -320,10 +329,13 @@ it("shows what keeps a log from being trimmed", () => {
   const never = 'S0 7 false "kv.size() > kv.limit", 9, 5, 8 | <- KV.limit ! Snapshot()';
   expect(explained("logs were not trimmed", notes(never))).toMatchInlineSnapshot(`
     [
-      "- the service of S0 has never called Snapshot",
+      "- S0 has never saved a snapshot",
       "S0 found \`kv.size() > kv.limit\` false (5 and 8) at kv.go:7",
     ]
   `);
+  // Before 2021, the method has any name.
+  const saved = notes(`S0 201 save {"#length": 9}\n${never}`);
+  expect(explained("logs were not trimmed", saved).join()).not.toContain("never");
   const refused =
     'S0 8 snapshot 1\nS0 50 true "index <= rf.base", 52, 1, 4 | <- Raft.base ! Save()';
   expect(explained("logs were not trimmed", notes(refused))).toMatchInlineSnapshot(`
@@ -348,6 +360,19 @@ it("counts the requests of Raft by the line that starts their goroutines", () =>
   );
 });
 
+it("counts the loops that send, if they were started at different times", () => {
+  const notes = `S0/a 8 go 2
+    S0/one 12 return 0, false, null
+    @2000 S0/a 8 go 3
+    S0/two 12 return 0, false, null
+    @4000 S0/two 12 call 1, "Raft.AppendEntries", T("Args", {})
+    S0/one 12 call 2, "Raft.AppendEntries", T("Args", {})`;
+  expect(explained("too many RPCs (99)", notes).slice(1)).toEqual([
+    "- 2 goroutines of S0 send them, started at 1 ms and 2.0 s",
+    "S0 started the last one at kv.go:8",
+  ]);
+});
+
 describe("goroutines that wait", () => {
   const waiting = (id: number, state: string, more = "", file = "raft.go") =>
     `goroutine ${id} [${state}]:\nlab/raft.(*Raft).f${id}()\n\t/lab/raft/${file}:${id}\n` +
@@ -368,17 +393,26 @@ describe("goroutines that wait", () => {
     const first = waiting(10, "sync.Mutex.Lock", lock(20));
     expect(stuck(first + waiting(20, "chan send"))).toMatchInlineSnapshot(`
       [
-        "- S1 has waited to send to a channel for 5.0 s",
+        "S1 has waited to send to a channel for 5.0 s.",
         "S1 began to wait for a lock at raft.go:10",
         "S1 began to wait to send to a channel, with the lock of raft.go:7 at raft.go:20",
       ]
     `);
     expect(stuck(first)[0]).toMatch(
-      /; a goroutine took it at raft.go:7, and ended without Unlock$/,
+      /; a goroutine took it at raft.go:7, and ended without Unlock\.$/,
     );
     expect(stuck(waiting(20, "sync.Mutex.Lock", lock(20)))[0]).toMatch(
       /the same goroutine took it/,
     );
+  });
+
+  it("count in a killed server only if it was stuck before, and has no successor", () => {
+    const stacks = waiting(20, "chan send").replace('"raft",0,1,false', '"kv",0,1,true');
+    const first = (notes: string) =>
+      explained("timed out", `${notes}\n@9000 clerk 1 leave`, { stacks, usual: "none" })[0];
+    expect(first("@6000 S1 9 leave")).toBe("S1 has waited to send to a channel for 5.0 s.");
+    expect(first("@4000 S1 9 leave")).toBeUndefined();
+    expect(first("@6000 S1 9 leave\nS1 0 boot null")).toBeUndefined();
   });
 
   it("explain a log that is not trimmed", () => {
@@ -426,24 +460,4 @@ it("finds the refusal that goes on if the trace cannot read the messages", () =>
       "S0 found \`reply.Done\` false at kv.go:62",
     ]
   `);
-});
-
-it("finds a follower that stays behind with its deliveries, without the trace", () => {
-  const notes = (index: number) => `
-    ${apply("S0/a", 9, "1")}
-    ${apply("S1/a", index, "1")}
-    S1/a 0 apply T("ApplyMsg", {CommandValid: false, TermChanged: true})
-    @3000 S0/c 60 call 1, "Raft.Sync", T("Args", {PrevIndex: 9})
-    S1 0 handle 1, T("Args", {PrevIndex: 9})
-    S1 0 answer 1, T("Reply", {Done: true})
-    S0/c 60 return 1, true, T("Reply", {Done: true})
-    S1/r 70 true "rf.applied < rf.base", 72, 4, 8 | <- Raft.base ! apply()`;
-  expect(explained("one(1) failed to reach agreement", notes(4))).toMatchInlineSnapshot(`
-    [
-      "- S1 has delivered up to index 4, but S0 up to 9",
-      "S1 received index 4",
-      "S1 found \`rf.applied < rf.base\` true (4 and 8) at kv.go:70",
-    ]
-  `);
-  expect(explained("one(1) failed to reach agreement", notes(9)).join()).not.toContain("deliver");
 });

@@ -5,10 +5,8 @@ import { isTesterFile } from "../../build/tester-files.ts";
 import { isField, type Key, overlap, partsOf } from "../../notes/code.ts";
 import { type Note, parseNotes } from "../../notes/notes.ts";
 import type { GoRun } from "../../run/runner.ts";
-import { goPanicAt, hasFailed } from "../output/failure.ts";
 import { lineOf } from "../output/frames.ts";
-import { type Goroutine, parseGoroutines } from "../output/goroutines.ts";
-import { processStacks } from "../output/processes.ts";
+import { crashIn, goroutinesOf } from "../output/processes.ts";
 import type { RunFailure, TimedVerdict } from "../verdict.ts";
 import { type Complaint, complaintOf } from "./rules/complaints.ts";
 import { divergence } from "./rules/damage.ts";
@@ -35,7 +33,7 @@ const shortStep = 48;
  */
 export function explainFailure(
   verdict: TimedVerdict,
-  run: Pick<GoRun, "notes" | "stacks" | "entries" | "unreadable" | "virtualMs">,
+  run: Pick<GoRun, "notes" | "stacks" | "entries" | "unreadable" | "virtualMs" | "startMs">,
   output: string,
   usualStacks?: string,
 ): TimedVerdict {
@@ -54,6 +52,7 @@ export function explainFailure(
     entries: run.entries ?? [],
     crash: crashIn(output, failure.kind === "panic"),
     processes,
+    startMs: run.startMs,
     usual: usualStacks === undefined ? undefined : goroutinesOf(usualStacks).flat(),
   };
   const known = hasNothingToApply(evidence) ? { ...evidence, failure: verdict.failure! } : evidence;
@@ -104,7 +103,7 @@ function explained(evidence: Evidence, complaint: Complaint, output: string): Ru
   const [said, ...others] = failure.statements ?? [failure.reason];
   const known = failure.explanation ?? { sentence: said!, facts: others };
   const group = label && story.hasGroups ? `In ${groupOf(label)}, ` : "";
-  const frame = failure.kind === "violation" ? frameOfViolation(evidence, clues, added) : undefined;
+  const frame = complaint.kind === "violation" && frameOfViolation(evidence, clues, added);
   const isOwn = !isTesterFile(reported?.split(":")[0] ?? "");
   const place = frame ? `${lineOf(frame)} (${basename(frame.name)})` : isOwn && reported;
   const explanation = {
@@ -120,8 +119,7 @@ function explained(evidence: Evidence, complaint: Complaint, output: string): Ru
 function deliveryOf(story: Story, { shown = [] }: Clues): RunFailure["delivery"] {
   const note = shown.at(-1)?.note;
   const frame = note?.kind === "offer" && note.atMs > story.endMs - 1000 && frameOf(note);
-  if (!frame) return undefined;
-  return { event: note.event, goroutine: note.goroutine, file: frame.file, line: frame.line };
+  return frame ? { event: note.event, goroutine: note.goroutine, ...frame } : undefined;
 }
 
 /** A violation is found where a request is sent, which is often a wrapper of `Call`. */
@@ -170,7 +168,9 @@ function chosen(story: Story, clues: Clues, { reached, telling }: WayBack) {
         (note.kind === "set" && note.owner === "local" && row.step.place === step.place),
     );
     if (isTold || [...shown, ...added].some((it) => repeats(note, it.note))) continue;
-    rows.push({ step, position: note.position });
+    // The trace has said less of the same event.
+    const bare = rows.findIndex((it) => !it.step.place && step.text.startsWith(`${it.step.text},`));
+    rows.splice(bare === -1 ? rows.length : bare, 1, { step, position: note.position });
     added.push(each);
   }
   // The note of a message comes before its event.
@@ -188,6 +188,8 @@ function repeats(note: Note, other: Note): boolean {
 function remarksOn(story: Story, { note, keys, outdates }: Reached, lost: readonly Key[]) {
   const name = story.name(note.server);
   const checked = outdates && lineOf(frameOf(outdates)!);
+  if (outdates?.kind === "make" && note.kind === "set")
+    return [`${name} made the message at ${checked}, and set ${targetOf(note)} before it was sent`];
   if (outdates && note.kind === "set")
     return [`${name} checked ${targetOf(note)} at ${checked}, but it changed before ${name} acted`];
   if (note.kind !== "save" && note.kind !== "snapshot") return [];
@@ -198,20 +200,4 @@ function remarksOn(story: Story, { note, keys, outdates }: Reached, lost: readon
   const what = note.kind === "save" ? "saves" : "puts into its snapshots";
   if (key === undefined) return [];
   return [`${nameOf(story, note, key)} is not among what ${name} ${what}`];
-}
-
-/** Returns the goroutines of each process whose stacks are in a text. */
-function goroutinesOf(text: string): readonly (readonly Goroutine[])[] {
-  const all = processStacks(text).filter(({ kind }) => kind === "STACKS");
-  return [all[0]?.before ?? text, ...all.map((each) => each.text)].map(parseGoroutines);
-}
-
-/** Returns the process and the goroutine that has panicked or called log.Fatal. */
-function crashIn(output: string, hasPanicked: boolean): readonly [number, Goroutine] | undefined {
-  const crash = processStacks(output).find(
-    ({ kind, before }) => kind !== "STACKS" && !hasFailed(before),
-  );
-  const text = crash?.text ?? (hasPanicked ? output.slice(goPanicAt(output)) : "");
-  const [goroutine] = parseGoroutines(text);
-  return goroutine && [crash?.process ?? 0, goroutine];
 }

@@ -1,5 +1,7 @@
 // Reads the headings that the virtual clock prints before the stacks of a process; see
 // stacks_linux.go in packages/go/runtime/library/runtime.
+import { goPanicAt, hasFailed } from "./failure.ts";
+import { type Goroutine, parseGoroutines } from "./goroutines.ts";
 
 /** What a process has printed when it crashed, called log.Fatal, or the run ended. */
 export interface ProcessStacks {
@@ -33,4 +35,23 @@ export function processStacks(output: string): readonly ProcessStacks[] {
 export function withoutServerStacks(output: string): string {
   const first = processStacks(output).find(({ kind, server }) => kind === "STACKS" && server);
   return first?.before ?? output;
+}
+
+/** Returns the goroutines of each process whose stacks are in a text. */
+export function goroutinesOf(text: string): readonly (readonly Goroutine[])[] {
+  const all = processStacks(text).filter(({ kind }) => kind === "STACKS");
+  return [all[0]?.before ?? text, ...all.map((each) => each.text)].map(parseGoroutines);
+}
+
+/** Returns the process and the goroutine that has panicked or called log.Fatal. */
+export function crashIn(
+  output: string,
+  hasPanicked: boolean,
+): readonly [number, Goroutine] | undefined {
+  const crash = processStacks(output).find(
+    ({ kind, before }) => kind !== "STACKS" && !hasFailed(before),
+  );
+  const text = crash?.text ?? (hasPanicked ? output.slice(goPanicAt(output)) : "");
+  const [goroutine] = parseGoroutines(text);
+  return goroutine && [crash?.process ?? 0, goroutine];
 }

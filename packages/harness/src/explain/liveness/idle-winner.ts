@@ -108,6 +108,8 @@ function refusableRequests({ history, startMs }: Standstill, server: number): re
   let answered = 0;
   for (const entry of history.entries) {
     if (entry.server !== server || entry.atMs < startMs || !isPacket(entry)) continue;
+    // A request that arrives again has another answer than its call.
+    if (entry.detail.kind === "answer") answered = Math.max(answered, numberOf(entry, "term") ?? 0);
     if (entry.detail.kind !== "arrival") continue;
     const term = numberOf(entry, "term");
     const call = history.callOf(entry);

@@ -27,6 +27,10 @@ export function explainIgnoredTerms(standstill: Standstill): Finding | undefined
     );
     const last = higher.at(-1);
     if (last === undefined || higher.length < fewMessages) continue;
+    // An overloaded server sends a request long after it has made it.
+    const hasLeft = ({ from, to, sent, answer }: (typeof calls)[number]) =>
+      (numberOf(from === server ? sent : to === server ? answer : undefined, "term") ?? 0) > term;
+    if (state === undefined && calls.some(hasLeft)) continue;
     const { kind, method, peer } = last.detail;
     const isRefusal = Object.values(last.detail.fields).includes(false);
     const what = kind === "reply" ? `${isRefusal ? "refusal of" : "reply to"} ${method}` : method;

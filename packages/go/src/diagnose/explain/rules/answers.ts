@@ -37,7 +37,11 @@ export function answerTo(story: Story, operation: Operation | undefined, distanc
   if (!operation?.end) return {};
   if (!answer || !returned) {
     const text = `${operationText(operation)} returned before any reply had come`;
-    return returned ? {} : from(operation.end, [], distance, text);
+    // A clerk may leave the requests to another clerk.
+    const { begin, end } = operation;
+    const isWithin = (it: Note) =>
+      !it.server && it.position > begin.position && it.position < end.position;
+    return story.all("return").some(isWithin) ? {} : from(operation.end, [], distance, text);
   }
   const results = (operation.end?.results ?? []).map(contentOf);
   const keys = keysIn(answer.message, (name, value) =>

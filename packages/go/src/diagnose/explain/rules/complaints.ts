@@ -38,7 +38,8 @@ const sentences: readonly (readonly [RegExp, Complaint["kind"]])[] = [
 ];
 
 /** `output`: all that the run has printed. A wrong value takes several lines of it. */
-export function complaintOf({ kind, reason }: RunFailure, output = ""): Complaint {
+export function complaintOf({ kind, reason, symptom }: RunFailure, output = ""): Complaint {
+  if (symptom?.kind === "eventStorm") return { kind: "noProgress" };
   if (kind === "violation" || kind === "race") return { kind };
   if (kind === "timeout" || kind === "deadlock") return { kind: "noAnswer" };
   for (const [sentence, kind] of sentences) {

@@ -1,17 +1,6 @@
 // Finds the operations that contradict each other in a history that a lab's tester has rejected.
-
-import {
-  explainViolation,
-  findViolations,
-  type Model,
-  type Operation,
-  type StringStoreInput,
-  stringStore,
-  type VersionedStoreError,
-  type VersionedStoreInput,
-  versionedStore,
-} from "@raft-stress/harness/linearizability";
-import { usualStartMs } from "../../../build/start-date.ts";
+import type { Model, Operation } from "@raft-stress/harness/linearizability";
+import * as checker from "@raft-stress/harness/linearizability";
 import type { Struct, Value } from "../../../notes/notes.ts";
 import { type Clues, together } from "../slice/clues.ts";
 import type { Story } from "../slice/story.ts";
@@ -19,13 +8,16 @@ import { isStruct } from "../slice/values.ts";
 import type { Requests } from "./operations.ts";
 import { lifeOf } from "./writes.ts";
 
-export function contradictionIn(story: Story, requests: Requests): Clues {
+type Strings = checker.StringStoreInput;
+type Versioned = checker.VersionedStoreInput;
+
+export function contradictionIn(story: Story, requests: Requests, startMs = 0): Clues {
   const history = story.all("history").at(-1)?.operations;
   if (!Array.isArray(history) || !history.every(isOfKeys)) return {};
-  const operations = history.map(operationOf);
+  const operations = history.map((each) => operationOf(each, startMs));
   return "Version" in (operations[0]?.input ?? {})
-    ? explain(story, requests, versionedStore, operations.map(withVersions))
-    : explain(story, requests, stringStore, operations.map(withStrings));
+    ? explain(story, requests, checker.versionedStore, operations.map(withVersions))
+    : explain(story, requests, checker.stringStore, operations.map(withStrings));
 }
 
 /** Reports whether a value is an operation of the course's model of a key/value store. */
@@ -34,25 +26,17 @@ function isOfKeys(value: Value): value is Struct {
   return typeof value.Input.Key === "string" && typeof value.Input.Op === "number";
 }
 
-/** Testers count from the start of the test or from 1970. */
-function msOf(time: Value | undefined): number {
-  const ns = BigInt(((time as Struct)["#int"] ?? time) as string);
-  const startNs = BigInt(usualStartMs) * 10n ** 6n;
-  return Number(ns >= startNs ? ns - startNs : ns) / 1e6;
+function operationOf(operation: Struct, startMs: number): Operation<Struct, Struct> {
+  // Testers count nanoseconds from the start of the test or from 1970.
+  const [callMs, returnMs] = [operation.Call, operation.Return].map((time) => {
+    const ms = Number((time as Struct)["#int"] ?? time) / 1e6;
+    return ms >= startMs ? ms - startMs : ms;
+  }) as [number, number];
+  const [input, output] = [operation.Input as Struct, operation.Output as Struct];
+  return { client: Number(operation.ClientId ?? 0), input, output, callMs, returnMs };
 }
 
-function operationOf({ ClientId, Input, Output, Call, Return }: Struct): Operation<Struct, Struct> {
-  const [input, output] = [Input as Struct, Output as Struct];
-  return {
-    client: Number(ClientId ?? 0),
-    input,
-    output,
-    callMs: msOf(Call),
-    returnMs: msOf(Return),
-  };
-}
-
-function withStrings(operation: Operation<Struct, Struct>): Operation<StringStoreInput, string> {
+function withStrings(operation: Operation<Struct, Struct>): Operation<Strings, string> {
   const { Op, Key, Value } = operation.input;
   const type = Op === 0 ? "get" : Op === 1 ? "put" : "append";
   const input = { type, key: String(Key), value: String(Value) } as const;
@@ -62,7 +46,7 @@ function withStrings(operation: Operation<Struct, Struct>): Operation<StringStor
 function withVersions(operation: Operation<Struct, Struct>) {
   const { Op, Key, Value, Version } = operation.input;
   const type = Op === 0 ? "get" : "put";
-  const input: VersionedStoreInput = {
+  const input: Versioned = {
     type,
     key: String(Key),
     value: String(Value),
@@ -70,22 +54,26 @@ function withVersions(operation: Operation<Struct, Struct>) {
   };
   const { Err, Value: value, Version: version } = operation.output!;
   const output = {
-    error: Err as VersionedStoreError,
+    error: Err as checker.VersionedStoreError,
     value: String(value),
     version: Number(version),
   };
   return { ...operation, input, output };
 }
 
-function explain<State, Input extends StringStoreInput | VersionedStoreInput, Output>(
+function explain<State, Input extends Strings | Versioned, Output>(
   story: Story,
   requests: Requests,
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
 ): Clues {
-  const [part] = findViolations(model, operations);
+  const [part] = checker.findViolations(model, operations);
   if (part === undefined) return {};
-  const { sentence, operations: few } = explainViolation(model, part);
+  const { sentence, operations: few } = checker.explainViolation(model, part);
+  // The tester takes the time just before it calls the clerk, but may count from its own start.
+  const offsetMs =
+    (requests.operations.find(({ begin }) => !begin.server)?.begin.atMs ?? 0) -
+    Math.min(...operations.map(({ callMs }) => callMs));
   const time = (ms: number) => (ms / 1000).toFixed(3);
   const facts = few.map(
     ({ client, text, callMs, returnMs }) =>
@@ -94,10 +82,6 @@ function explain<State, Input extends StringStoreInput | VersionedStoreInput, Ou
   const inputs = few.map(
     ({ callMs, client }) => part.find((it) => it.callMs === callMs && it.client === client)!,
   );
-  // The tester takes the time just before it calls the clerk, but may count from its own start.
-  const offsetMs =
-    (requests.operations.find(({ begin }) => !begin.server)?.begin.atMs ?? 0) -
-    Math.min(...operations.map(({ callMs }) => callMs));
   const find = (operation: Operation<Input, Output> | undefined) => {
     if (operation === undefined) return undefined;
     const { input, callMs } = operation;

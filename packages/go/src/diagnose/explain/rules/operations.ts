@@ -100,7 +100,5 @@ export function writeOf(story: Story, applied: Note<"apply">): Assignment | unde
         (isLasting(note) && /\.val/i.test(note.target) && texts.includes(note.value))),
   );
   // The id of a clerk may be a text, too.
-  return (
-    writes.find(({ value }) => typeof value !== "number" && typeof value !== "boolean") ?? undefined
-  );
+  return writes.find(({ value }) => typeof value !== "number" && typeof value !== "boolean");
 }

@@ -8,11 +8,7 @@ import { lifeOf } from "./writes.ts";
 export function wrongCount(story: Story, { operations }: Requests): Clues {
   const puts = operations.filter(({ begin, end }) => begin.method === "Put" && end);
   const errorOf = ({ end }: Operation) => end!.results[0];
-  const versionOf = ({
-    begin: {
-      args: [key, , version],
-    },
-  }: Operation) => contentOf([key!, version!]);
+  const versionOf = ({ begin: { args } }: Operation) => contentOf([args[0]!, args[2]!]);
   const done = new Map<string, Operation>();
   for (const put of puts.filter((each) => errorOf(each) === "OK")) {
     const other = done.get(versionOf(put));

@@ -3,16 +3,8 @@ import type { Symptom } from "@raft-stress/harness/explain";
 import { overlap } from "../../../notes/code.ts";
 import type { Note, ServerLabel, Value } from "../../../notes/notes.ts";
 import { ofReads } from "../slice/causes.ts";
-import {
-  type Clues,
-  type Evidence,
-  from,
-  keysIn,
-  near,
-  type Step,
-  skipping,
-  together,
-} from "../slice/clues.ts";
+import type { Clues, Evidence, Step } from "../slice/clues.ts";
+import { from, keysIn, near, skipping, together } from "../slice/clues.ts";
 import { type Assignment, isLasting, keysOf, lately, savedBy, writersOf } from "../slice/state.ts";
 import { groupOf, isSame, outermostOf, type Story } from "../slice/story.ts";
 import { contentOf, fieldsOf, indexOf, isEqual, isStruct, listed, shown } from "../slice/values.ts";
@@ -25,7 +17,7 @@ const readByCheck: Partial<Record<Symptom["kind"], RegExp>> = {
   electionSafety: /^term$/i,
   durableQuorum: /commit/i,
   logMatching: /entr|^logs?$|^prev?/i,
-  logTerms: /entr|^logs?$|^term$/i,
+  logTerms: /entr|^logs?$|^term$|^last.*term/i,
   monotoneTerm: /^term$/i,
   stableStorage: /^term$|^last/i,
 };
@@ -74,7 +66,11 @@ export function ofTrace(evidence: Evidence, isKnown = false): Clues {
       if (rpc && detail?.kind === "request") {
         const wanted = symptom ? readByCheck[symptom.kind] : aboutLogs;
         const keys = keysIn(rpc.call.message, (name) => wanted?.test(name) ?? false);
-        return from(rpc.call, keys, distance, step.text);
+        // If the fault is that it was sent at all, the outermost condition has decided that.
+        const tests = story.wayTo(rpc.call).filter(({ kind }) => kind === "test");
+        const note = symptom && !keys.length && !distance && outermostOf(tests);
+        const shown = from(rpc.call, keys, note ? begins.settled : distance, step.text);
+        return together(shown, note ? from(note) : {});
       }
       if (rpc?.answer && (detail?.kind === "answer" || detail?.kind === "arrival")) {
         const isWanted = (name: string, value: Value) =>
@@ -115,10 +111,8 @@ export function ofTrace(evidence: Evidence, isKnown = false): Clues {
 
 /** A handler that votes for a second time overwrites the field that has kept its first vote. */
 function overwritten(story: Story, answer: Note, distance: number): Clues {
-  const [last] = story
-    .wayTo(answer)
-    .filter(isLasting)
-    .filter(({ value }) => value !== null);
+  const isKnown = (it: Note): it is Assignment => isLasting(it) && it.value !== null;
+  const last = story.wayTo(answer).find(isKnown);
   const [key] = last ? keysOf(story, last).slice(-1) : [];
   const before = last && key ? writersOf(story, last, key, new Set()).slice(0, 1) : [];
   return near(last ? [last, ...before] : [], distance + begins.close);
@@ -157,12 +151,8 @@ export function otherCommand(story: Story, server: ServerLabel, index: number): 
   const [before, after] = isSame(first.server, later.server)
     ? ["at first", "later"]
     : [first, later].map((note) => `at ${story.name(note.server)}`);
-  const isShared =
-    typeof a === "object" &&
-    typeof b === "object" &&
-    !isStruct(a) &&
-    !isStruct(b) &&
-    path !== "Command";
+  const isTable = (value: Value) => typeof value === "object" && !isStruct(value);
+  const isShared = isTable(a) && isTable(b) && path !== "Command";
   const difference = isShared
     ? `${path} has other elements ${after} than it had ${before}`
     : `${path} is ${shown(a)} ${before}, but ${shown(b)} ${after}`;
@@ -216,12 +206,8 @@ export function unsaved(evidence: Evidence, me: number | undefined): Clues {
     .filter((note) => story.occasionOf(note)?.kind !== "boot");
   const last = [...new Map(changes.map((note) => [keysOf(story, note).join(), note])).values()];
   const name = story.name(answer.server);
-  const { fields } =
-    (entries
-      .map(({ detail }) => detail)
-      .find((it) => it?.kind === "request" && it.call === answer.call) as {
-      fields?: Record<string, unknown>;
-    }) ?? {};
+  const requests = entries.flatMap(({ detail }) => (detail?.kind === "request" ? detail : []));
+  const { fields } = requests.find(({ call }) => call === answer.call) ?? {};
   if (last.length > 0)
     return together(
       { facts: [`${name} has not saved since it set ${listed(last.map(targetOf))}`] },

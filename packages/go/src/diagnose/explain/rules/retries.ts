@@ -32,7 +32,7 @@ export function unfinished(story: Story, { operations, attempts }: Requests): Cl
       .filter(({ end }) => !end)
       .map((each) => ({ all: each.attempts, text: operationText(each) })),
   ]
-    .filter(({ all: [first] }) => first && first.rpc.call.atMs <= story.endMs - leastMs)
+    .filter(({ all }) => all[0] && (story.isCut || all[0].rpc.call.atMs <= story.endMs - leastMs))
     .filter(({ all }) => isAlive(story, all.at(-1)!.rpc.call));
   if (found === undefined) return {};
   const { all, text } = found;

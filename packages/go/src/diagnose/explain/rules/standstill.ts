@@ -3,29 +3,13 @@ import type { Explanation } from "@raft-stress/harness/explain";
 import { type Key, partsOf } from "../../../notes/code.ts";
 import type { Note } from "../../../notes/notes.ts";
 import { lineOf } from "../../output/frames.ts";
-import {
-  type Clues,
-  type Evidence,
-  from,
-  keysIn,
-  near,
-  skipping,
-  together,
-} from "../slice/clues.ts";
+import { type Clues, type Evidence, from, keysIn, near, together } from "../slice/clues.ts";
 import { isLasting, keysOf, lately, skipsAmong } from "../slice/state.ts";
-import {
-  frameOf,
-  framesOf,
-  groupOf,
-  isOfRaft,
-  isSame,
-  methodOf,
-  type Rpc,
-  type Story,
-} from "../slice/story.ts";
-import { fieldsOf, lastIndexOf, seconds } from "../slice/values.ts";
+import type { Rpc, Story } from "../slice/story.ts";
+import { frameOf, framesOf, groupOf, isOfRaft, isSame, methodOf } from "../slice/story.ts";
+import { addTo, fieldsOf, listed, seconds } from "../slice/values.ts";
 import { begins } from "../slice/weights.ts";
-import { aboutLogs, labelOf, ofDelivery } from "./raft.ts";
+import { aboutLogs, labelOf } from "./raft.ts";
 
 type Part = NonNullable<Explanation["stalled"]>["part"];
 
@@ -48,28 +32,23 @@ export function stalled(evidence: Evidence): Clues {
   if (part === undefined || !last?.server) return {};
   const isWanted = (key: Key) =>
     stateNames[part].test(partsOf(key)[1] ?? "") || (part === "lastApplied" && key === "apply()");
-  const isAboutPeer = (note: Note) => {
-    const rpc = peer === undefined ? undefined : story.rpcOf(story.occasionOf(note));
-    return peer === undefined || rpc?.answer?.server?.[2] === peer;
+  // A server must start an election by itself: what it does for messages is beside the point.
+  const isIdle = part === "currentTerm";
+  const isRelevant = (note: Note) => {
+    const occasion = story.occasionOf(note);
+    if (peer === undefined) return !(isIdle && occasion);
+    return story.rpcOf(occasion)?.answer?.server?.[2] === peer;
   };
-  const skips = skipsAmong(
-    story,
-    lately(story, last).filter((note) => note.kind === "test" && isAboutPeer(note)),
-    isWanted,
-  );
+  const tests = lately(story, last).filter((note) => note.kind === "test" && isRelevant(note));
+  const [skip, ...others] = skipsAmong(story, tests, isWanted);
+  if (isIdle && skip) return from(skip, [], begins.related);
   const isWrite = (note: Note) =>
     isLasting(note) &&
     keysOf(story, note).some(isWanted) &&
     (peer === undefined || note.indices[0] === peer);
-  const write = story.of(last.server).findLast(isWrite);
-  return together(
-    from(skips[0]),
-    near(skips.slice(1, 3), begins.related),
-    near(write ? [write] : [], begins.close / 2),
-    {
-      values: peer === undefined ? [] : [peer],
-    },
-  );
+  const write = near(story.of(last.server).filter(isWrite).slice(-1), begins.close / 2);
+  const values = peer === undefined ? [] : [peer];
+  return together(from(skip), near(others.slice(0, 2), begins.related), write, { values });
 }
 
 /** An election can begin after so long without a heartbeat. */
@@ -103,21 +82,27 @@ export function silence(story: Story, steps: readonly Note[]): Clues {
   return together({ facts: [fact] }, from(wait, [], begins.aside, `${name} began to wait`));
 }
 
-/** Counts the requests of Raft by the line that has decided to send them. */
+/** Counts the requests of Raft by the line that has decided to send them, and by its loops. */
 export function senders(story: Story): Clues {
-  const byLine = new Map<string, Note<"call">[]>();
+  const byLine = new Map<string, { call: Note<"call">; loop: Note }[]>();
   for (const call of story.all("call").filter(isOfRaft)) {
-    const go = story.wayTo(call).find((it) => it.kind === "go" && it.child === call.goroutine);
-    const key = `${methodOf({ call })} from ${framesOf(go ?? call)
-      .slice(0, 2)
-      .map(lineOf)
-      .join(", called at ")}`;
-    byLine.get(key)?.push(call) ?? byLine.set(key, [call]);
+    const loop = story.wayTo(call).find((it) => it === story.startOf(call)) ?? call;
+    const lines = framesOf(loop).slice(0, 2).map(lineOf);
+    addTo(byLine, `${methodOf({ call })} from ${lines.join(", called at ")}`, { call, loop });
   }
-  const [text, calls] = [...byLine].toSorted((a, b) => b[1].length - a[1].length)[0] ?? [];
-  return calls
-    ? together({ facts: [`the servers sent ${calls.length} ${text}`] }, from(calls.at(-1)))
-    : {};
+  const [text, sent] = [...byLine].toSorted((a, b) => b[1].length - a[1].length)[0] ?? [];
+  if (sent === undefined) return {};
+  const { call } = sent.at(-1)!;
+  const facts = [`the servers sent ${sent.length} ${text}`];
+  // A loop has been started long ago, and has sent lately.
+  const isRecent = (it: Note) => isSame(it.server, call.server) && it.atMs > call.atMs - 500;
+  const starts = sent.flatMap(({ loop }) => (isRecent(loop) && story.startOf(loop)) || []);
+  const old = story.all("go").filter((it) => it.atMs < call.atMs - 1000 && starts.includes(it));
+  const times = old.map(({ atMs }) => seconds(atMs));
+  if (times[0] === times.at(-1)) return together({ facts }, from(call));
+  const name = story.name(call.server);
+  facts.push(`${old.length} goroutines of ${name} send them, started at ${listed(times)}`);
+  return together({ facts }, from(old.at(-1), [], begins.aside, `${name} started the last one`));
 }
 
 /** Finds where Raft stands still by the notes alone: the trace may lack a lab's messages. */
@@ -133,8 +118,6 @@ export function withoutTrace(story: Story): Clues {
   const ofLeader = recent.filter(({ call }) => !/vote/i.test(call.method));
   const rpc = ofLeader.findLast(isRefused) ?? ofLeader.at(-1) ?? recent.at(-1);
   if (rpc === undefined) return {};
-  const behind = isRefused(rpc) ? undefined : notApplying(story, rpc.call, ofLeader);
-  if (behind) return behind;
   const after = story.wayFrom(rpc.return!);
   const part = !ofLeader.includes(rpc) ? "role" : isRefused(rpc) ? "nextIndex" : "commitIndex";
   const isWanted = (key: Key) => stateNames[part].test(partsOf(key)[1] ?? "");
@@ -152,29 +135,5 @@ export function withoutTrace(story: Story): Clues {
     ),
     from(rpc.answer, flagsOf(rpc).slice(0, 1), distance),
     from(skips[0] ?? after.findLast(({ kind }) => kind === "test" || kind === "set")),
-  );
-}
-
-/** Finds a follower that accepts requests, but has long delivered less than its leader. */
-function notApplying(story: Story, { server: leader }: Note, accepted: readonly Rpc[]) {
-  const lastOf = (server: Note["server"]) => {
-    const note = story
-      .all("apply")
-      .findLast((it) => isSame(it.server, server) && lastIndexOf(it) !== undefined);
-    return note && { note, index: lastIndexOf(note)! };
-  };
-  const ahead = lastOf(leader);
-  if (ahead === undefined || ahead.note.atMs > story.endMs - 1000) return undefined;
-  const answer = accepted.findLast(
-    ({ answer }) => (lastOf(answer!.server)?.index ?? 0) < ahead.index,
-  )?.answer;
-  if (answer === undefined) return undefined;
-  const { note, index = 0 } = lastOf(answer.server) ?? {};
-  const [name, other] = [answer.server, leader].map((server) => story.name(server));
-  const recent = lately(story, story.of(answer.server).at(-1)!);
-  return together(
-    { facts: [`${name} has delivered up to index ${index}, but ${other} up to ${ahead.index}`] },
-    note && ofDelivery(story, note, /Index$/, begins.related),
-    skipping(story, recent, ["apply()"]),
   );
 }

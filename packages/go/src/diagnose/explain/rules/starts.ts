@@ -15,7 +15,7 @@ import { wrongCount } from "./puts.ts";
 import { labelOf, ofDelivery, ofTrace, otherCommand, unsaved } from "./raft.ts";
 import { unfinished } from "./retries.ts";
 import { whereTimeGoes } from "./slowness.ts";
-import { largestField, lastCompaction, rolledBack, unreadSnapshot } from "./snapshots.ts";
+import { lastCompaction, unreadSnapshot } from "./snapshots.ts";
 import { senders, silence, stalled, withoutTrace } from "./standstill.ts";
 import { whoIsStuck } from "./stuck.ts";
 import { withoutEffect } from "./writes.ts";
@@ -24,7 +24,7 @@ import { wrongValue } from "./wrong-values.ts";
 export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
   const { story, entries, crash } = evidence;
   const requests = requestsIn(story);
-  const damage = () => together(sameIndex(story), unreadSnapshot(story), rolledBack(story));
+  const damage = () => together(sameIndex(story), unreadSnapshot(story));
   switch (complaint.kind) {
     case "violation":
       return ofViolation(evidence);
@@ -42,8 +42,12 @@ export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
       const seen = complaint.kind === "noProgress" && !isKnown ? withoutTrace(story) : {};
       // An applier that waits for entries is a result of the standstill, not its cause.
       if (seen.shown?.length && stuck.isIdle) return seen;
-      // Nothing else happens at a server that is stuck.
-      if (stuck.steps?.length) return together(stuck, { facts: pending.facts?.slice(0, 1) ?? [] });
+      if (stuck.steps?.length) {
+        // The messages show only what follows from that, so it is the first thing to say.
+        const [sentence, ...facts] = [...stuck.facts!, ...(pending.facts?.slice(0, 1) ?? [])];
+        if (stuck.isIdle) return { ...stuck, facts: [sentence!, ...facts] };
+        return { ...stuck, sentence: `${sentence}.`, facts };
+      }
       // The operations go on, so the test has only run out of time.
       if (!isKnown) return whereTimeGoes(requests, entries);
       const { part } = evidence.failure.explanation?.stalled ?? {};
@@ -62,11 +66,10 @@ export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
       return stuck.steps?.length && !stuck.isIdle ? stuck : lastCompaction(story);
     }
     case "unwantedSnapshot":
-      return from(story.all("snapshot").at(-1));
     case "largeSnapshot":
-      return largestField(story);
+      return from(story.all("snapshot").at(-1));
     case "notLinearizable":
-      return together(damage(), contradictionIn(story, requests));
+      return together(damage(), contradictionIn(story, requests, evidence.startMs));
     case "wrongCount":
       return together(damage(), wrongCount(story, requests));
     case "wrongValue":

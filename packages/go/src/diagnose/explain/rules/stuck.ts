@@ -1,8 +1,8 @@
 // Names the goroutines of servers that have waited for long, and those that they wait for.
-import { readFileSync } from "node:fs";
 import type { Frame } from "../../../notes/notes.ts";
 import { ownFrames } from "../../output/frames.ts";
 import type { Goroutine } from "../../output/goroutines.ts";
+import { siteOf } from "../../output/sites.ts";
 import { followWaits, holderOf, type WaitChain } from "../../output/waits.ts";
 import type { Clues, Evidence, Step } from "../slice/clues.ts";
 import { framesOf } from "../slice/story.ts";
@@ -21,12 +21,20 @@ export function whoIsStuck(
   const isLab = story.notes.length > 0 || processes.flat().some(({ server }) => server);
   const frameOf = ({ frames }: Goroutine) => ownFrames(frames, isLab)[0];
   const lineOf = (goroutine: Goroutine) => placeOf(frameOf(goroutine)!);
-  const hasWaited = (each: Goroutine) => isWaiting(each) && frameOf(each) !== undefined;
+  // A killed server counts if it has no successor, and was stuck before: the test may wait in Kill.
+  const isOver = ({ server, waitedMs }: Goroutine) => {
+    if (!server?.[3]) return false;
+    const later = story.of(server).filter(({ atMs }) => atMs > story.endMs - waitedMs);
+    const livedMs = (later.at(-1)?.atMs ?? 0) - (story.endMs - waitedMs);
+    return livedMs < longMs / 2 || later.some(({ kind }) => kind === "boot");
+  };
+  const hasWaited = (each: Goroutine) =>
+    isWaiting(each) && (isCalledByTest(each) || !isOver(each)) && !!frameOf(each);
   const usualLines = usual && new Set(usual.filter(frameOf).map(lineOf));
   const isUnusual = (each: Goroutine) => {
     const { holders, frames, server, waitedMs } = each;
     if (holders.length > 0) return true;
-    if (server === undefined || server[3]) return isLab && isCalledByTest(each);
+    if (server === undefined || isOver(each)) return isLab && isCalledByTest(each);
     // The messages show something else, and many loops wait for work.
     if (isIdle(each) && hasOther && !usualLines) return false;
     if (isIdle(each) && failure.explanation?.steps.length)
@@ -41,7 +49,9 @@ export function whoIsStuck(
   const chains = processes
     .flatMap((all) => all.filter(hasWaited).map((each) => followWaits(each, all, hasWaited)))
     .filter(({ links }) => links.length > 1 || isUnusual(links[0]!))
-    .toSorted((a, b) => b.links.length - a.links.length);
+    .toSorted(
+      (a, b) => b.links.length - a.links.length || b.links[0]!.waitedMs - a.links[0]!.waitedMs,
+    );
   // Many goroutines wait for the same one. The longest chain stands for them.
   const byRoot = new Map<string, WaitChain[]>();
   const rootOf = (last: Goroutine) =>
@@ -118,11 +128,11 @@ function isCalledByTest({ frames }: Goroutine): boolean {
 }
 
 function isWaiting(goroutine: Goroutine): boolean {
-  const { waitedMs, server, state, frames } = goroutine;
+  const { waitedMs, state, frames } = goroutine;
   if (state === "sleep" || frames.some(({ name }) => name.endsWith("(*ClientEnd).Call")))
     return false;
   // Tests give such a call a second.
-  return isCalledByTest(goroutine) ? waitedMs >= longMs / 4 : waitedMs >= longMs && !server?.[3];
+  return isCalledByTest(goroutine) ? waitedMs >= longMs / 4 : waitedMs >= longMs;
 }
 
 /**
@@ -132,16 +142,9 @@ function isWaiting(goroutine: Goroutine): boolean {
 function isUnusualKind({ state, creator, partner }: Goroutine, frame: Frame): boolean {
   if (!/\.(?:Make|New|Start\w*Server)\w*$/.test(creator)) return false;
   if (state !== "chan receive") return /^chan send|nil chan|WaitGroup/.test(state);
-  return partner === undefined && !/appl|done|kill|stop|quit|shut/i.test(sourceOf(frame));
-}
-
-/** Returns the text of a frame's line; empty if the file is gone. */
-function sourceOf({ file, line }: Frame): string {
-  try {
-    return readFileSync(file, "utf8").split("\n")[line - 1] ?? "";
-  } catch {
-    return "";
-  }
+  return (
+    partner === undefined && !/appl|done|kill|stop|quit|shut/i.test(siteOf("", frame).source ?? "")
+  );
 }
 
 const purposes: readonly (readonly [RegExp, string])[] = [

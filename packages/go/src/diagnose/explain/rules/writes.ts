@@ -159,8 +159,8 @@ function unchecked(story: Story, first: Note<"apply">, second: Note<"apply">): C
   }
   if (keys.length === 0 || second.position < story.detailsFrom) return {};
   if (reads.some((read) => keys.some((key) => overlap(key, read))))
-    return near([record!], begins.remote);
+    return near([record!], begins.record);
   const name = nameOf(story, write, keys.at(-1)!);
   const fact = `no condition has read ${name} between receiving it again and executing it`;
-  return together({ facts: [fact] }, near([record!], begins.remote));
+  return together({ facts: [fact] }, near([record!], begins.record));
 }

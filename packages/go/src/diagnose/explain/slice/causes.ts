@@ -1,17 +1,11 @@
 // One step back from a note: to the assignments, messages, saves and restarts that gave it the
 // values that it has read, and to the conditions that let it happen.
-import {
-  isField,
-  isTransient,
-  type Key,
-  overlap,
-  partsOf,
-  type Site,
-} from "../../../notes/code.ts";
+import type { Key, Site } from "../../../notes/code.ts";
+import { isField, isTransient, overlap, partsOf } from "../../../notes/code.ts";
 import type { Frame, Note } from "../../../notes/notes.ts";
+import type { Hints } from "./state.ts";
 import {
   changes,
-  type Hints,
   historyOf,
   keysOf,
   lately,
@@ -20,16 +14,9 @@ import {
   snapshotWithout,
   writersOf,
 } from "./state.ts";
-import {
-  countBefore,
-  frameOf,
-  framesOf,
-  groupOf,
-  isReceipt,
-  outermostOf,
-  type Story,
-} from "./story.ts";
-import { indexOf, isEqual, snapshotIndexOf, structsIn } from "./values.ts";
+import type { Story } from "./story.ts";
+import { countBefore, frameOf, framesOf, groupOf, isReceipt, outermostOf } from "./story.ts";
+import { fieldsOf, indexOf, isEqual, lengthOf, snapshotIndexOf, structsIn } from "./values.ts";
 import { far } from "./weights.ts";
 
 /** A note, or the part of it that `key` names, such as a field of its message. */
@@ -38,8 +25,8 @@ export interface Dependence {
   readonly key?: Key | undefined;
   /** How far it is from its effect; see weights.ts. */
   readonly distance: number;
-  /** The condition whose result this assignment has outdated before the goroutine acted on it. */
-  readonly outdates?: Note<"test">;
+  /** The condition or message that this assignment has outdated before its goroutine went on. */
+  readonly outdates?: Note<"test" | "make">;
   /** Whether it is a condition that has kept something from happening. */
   readonly isSkip?: boolean;
 }
@@ -83,6 +70,7 @@ export function dependencesOf(
       return [
         ...ofReads(question, note, key ? [key] : [], 0),
         ...conditionsOf(story, note, far.sending),
+        ...(key ? sharedWrites(question, note, key) : []),
       ];
     case "answer":
       return [...ofReads(question, note, key ? [key] : [], 0), ...lastDecision(question, note)];
@@ -99,6 +87,17 @@ export function dependencesOf(
       ];
     }
   }
+}
+
+/** A list in a message may share its array with a field, up to the moment when it is sent. */
+function sharedWrites({ story, hints }: Question, note: Note<"call" | "offer">, key: Key) {
+  const made = originOfTransient(story, note, key);
+  const value = fieldsOf(note.message).find(([name]) => name === partsOf(key)[1])?.[1];
+  if (made?.kind !== "make" || !lengthOf(value)) return [];
+  return (siteFor(story, made, key)?.reads ?? [])
+    .flatMap((read) => writersOf(story, note, read, hints))
+    .filter((it) => it.kind === "set" && it.position > made.position && lengthOf(it.value))
+    .map((it) => ({ note: it, distance: far.outdating, outdates: made }));
 }
 
 /** Returns the part of a note's statement that it stands for, or that gives `key` its value. */
@@ -158,7 +157,8 @@ function ofState(question: Question, note: Note, key: Key): readonly Dependence[
       return [pick, last].map((each) => ({ note: each, key, distance: 0 }));
   }
   const snapshot = snapshotWithout(story, note, key);
-  const since = isStandstill ? lately(story, note) : [];
+  // A field that has just been assigned does not stand still.
+  const since = isStandstill && !(last && last.atMs > note.atMs - 250) ? lately(story, note) : [];
   const [skip] = skipsAmong(
     story,
     since.slice(countBefore(since, writers[0] ?? note)),

@@ -16,6 +16,7 @@ export interface Evidence {
   readonly failure: RunFailure;
   readonly story: Story;
   readonly entries: readonly TraceEntry[];
+  readonly startMs?: number | undefined;
   /** The process and the goroutine that has panicked or called log.Fatal. */
   readonly crash?: readonly [number, Goroutine] | undefined;
   /** The goroutines of each process at the failure, and those of a run that passes. */

@@ -110,6 +110,15 @@ export function writersOf(story: Story, at: Note, key: Key, hints: Hints): reado
   return found;
 }
 
+/** Returns the last assignment of Raft to a field before a restart, unless a save has followed. */
+export function unsavedBefore(story: Story, boot: Note, key: Key): Assignment | undefined {
+  const last = historyOf(story, boot, key).at(-1);
+  if (last?.kind !== "set" || last.owner !== "raft" || story.isCut) return undefined;
+  const since = story.of(boot.server).slice(countBefore(story.of(boot.server), last));
+  const isSaved = since.find(({ kind }) => kind === "save" || kind === "boot")?.kind === "save";
+  return isSaved || story.occasionOf(last)?.kind === "boot" ? undefined : last;
+}
+
 /** Returns where a goroutine has last read an element of the field that an assignment writes. */
 export function picksBefore(story: Story, at: Note): (set: Assignment) => Note<"pick"> | undefined {
   const way = story.wayTo(at).filter((note) => note.kind === "pick" || note.kind === "go");

@@ -92,10 +92,15 @@ export class Story {
     return note && this.#rpcs.get(note);
   }
 
+  /** Returns the go statement that has started the goroutine of a note. */
+  startOf(note: Note): Note<"go"> | undefined {
+    return this.#parents.get(goroutineOf(note));
+  }
+
   /** Returns the notes of a goroutine before one, then those of its creator; the latest first. */
   *before(note: Note): Generator<Note> {
     let count = 0;
-    for (let from: Note | undefined = note; from; from = this.#parents.get(goroutineOf(from))) {
+    for (let from: Note | undefined = note; from; from = this.startOf(from)) {
       if (from !== note) yield from;
       const own = this.ofGoroutine(from);
       for (let at = countBefore(own, from) - 1; at >= 0 && count++ < mostNear; at--) yield own[at]!;

@@ -7,6 +7,7 @@ export const begins = {
   close: 0.6, // also that of each further start of a rule
   earlier: 0.7, // an event or a caller before the last one
   related: 1,
+  record: 1.5, // a service's record of a request that it has executed twice
   remote: 2,
   aside: 3, // gets a step, but its dependences seldom do
   settled: 4, // the fault is known, so no dependence gets a step

@@ -4,15 +4,10 @@ import { isField, isTransient, type Key, overlap, partsOf } from "../../../notes
 import type { Frame, Note, Value } from "../../../notes/notes.ts";
 import { originOfTransient, siteFor } from "../slice/causes.ts";
 import type { Step } from "../slice/clues.ts";
-import { type Assignment, covers, isLasting, keysOf } from "../slice/state.ts";
-import {
-  framesOf,
-  isInRaftPackage,
-  isSame,
-  methodOf,
-  outermostOf,
-  type Story,
-} from "../slice/story.ts";
+import type { Assignment } from "../slice/state.ts";
+import { covers, historyOf, isLasting, keysOf, unsavedBefore } from "../slice/state.ts";
+import type { Story } from "../slice/story.ts";
+import { framesOf, isInRaftPackage, isSame, methodOf, outermostOf } from "../slice/story.ts";
 import {
   contentOf,
   fieldsOf,
@@ -114,13 +109,12 @@ function did(story: Story, note: Note, keys: readonly Key[]): string {
     case "save":
       return fields.length > 0 ? "saved for the last time before its crash" : "saved its state";
     case "boot": {
+      const [unsaved] = fields.flatMap((key) => unsavedBefore(story, note, key) ?? []);
+      if (unsaved) return `restarted, and had not saved since it set ${targetOf(unsaved)}`;
       // Without a snapshot, a service gets its state from the commands again.
-      const isRafts = (it: Note) =>
-        it.kind === "set" &&
-        it.owner === "raft" &&
-        fields.some((key) => keysOf(story, it).includes(key));
-      const mustRestore =
-        lengthOf(note.persister?.snapshot) !== 0 || story.of(note.server).some(isRafts);
+      const isRafts = (it: Note) => isLasting(it) && it.owner === "raft";
+      const wasSet = fields.some((key) => historyOf(story, note, key).slice(-1).some(isRafts));
+      const mustRestore = wasSet || lengthOf(note.persister?.snapshot) !== 0;
       return `restarted${mustRestore ? butNot("restore") : ""}`;
     }
     default:
