@@ -5,7 +5,44 @@ package PACKAGE
 import (
 	"math"
 	"reflect"
+	"strings"
 )
+
+// Whether a command has been received that is no []byte.
+var raftStressHasTypedCommands bool
+
+// raftStressIsOwnSnapshot reports whether an ApplyMsg that looks like a command is a snapshot.
+// Before 2021 each student chose a form for it: a flag, a field with its bytes, a type of command
+// for it, or its bytes in the place of a command.
+//
+//go:norace
+func raftStressIsOwnSnapshot(message, command reflect.Value) bool {
+	for i := 0; i < message.NumField(); i++ {
+		field, name := message.Field(i), message.Type().Field(i).Name
+		isSet := field.Kind() == reflect.Bool && field.Bool() || raftStressHasBytes(field)
+		if isSet && raftStressSaysSnapshot(name) ||
+			field.Kind() == reflect.String && raftStressSaysSnapshot(field.String()) {
+			return true
+		}
+	}
+	if !command.IsValid() {
+		return false
+	}
+	if raftStressHasBytes(command) {
+		return raftStressHasTypedCommands
+	}
+	raftStressHasTypedCommands = true
+	return raftStressSaysSnapshot(command.Type().String())
+}
+
+func raftStressHasBytes(v reflect.Value) bool {
+	return v.Kind() == reflect.Slice && v.Type().Elem().Kind() == reflect.Uint8 && v.Len() > 0
+}
+
+func raftStressSaysSnapshot(name string) bool {
+	return strings.Contains(name, "Snap") || strings.Contains(name, "snap") ||
+		strings.Contains(name, "SNAP")
+}
 
 // raftStressDigest hashes what gob would encode of a value. The leader applies the value that it
 // was given and a follower a decoded one, so all that gob leaves out must count as nothing:

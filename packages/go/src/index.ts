@@ -8,7 +8,7 @@ export {
 export type { CodeBlock, CompiledTests, CompileRequest, Simulation } from "./build/target.ts";
 export { isTesterFile } from "./build/tester-files.ts";
 export type { Gap } from "./checks/calls.ts";
-export { gapLine, gapsInHooks, unknownNames } from "./checks/gaps.ts";
+export { gapLine, gapsInHooks, uncheckedWith, unknownNames } from "./checks/gaps.ts";
 export { compileTests } from "./compile.ts";
 export { GoRunner } from "./go-runner.ts";
 export {

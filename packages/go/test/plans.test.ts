@@ -108,6 +108,16 @@ describe("the text of a plan", () => {
   });
 });
 
+it("tells waits by the times, and explains a step once", () => {
+  const plan = "servers:3 elect:0 wait:3 elect:1 wait:9";
+  const taken = parsePlan(plan).map((step, at) => [at, "step", at, step.join(":")] as const);
+  expect(planLines(plan, runOf(...(taken as never[])).steps).slice(1)).toEqual([
+    "0.001 s  let S0 win an election: until then, the requests of the others are lost",
+    "0.003 s  let S1 win an election",
+    "0.004 s  wait 9 ms",
+  ]);
+});
+
 describe("smaller plans", () => {
   it("lose the servers that no step names, and number the others anew", () => {
     const [first] = withFewerServers(parsePlan("servers:5 submit:4 split:04/24 crash:4"));

@@ -102,6 +102,31 @@ it("finds a leader without votes from a majority", () => {
   expect(findings(alone).found).toEqual([expect.stringMatching(/^Election Quorum: S0 /)]);
 });
 
+it("counts a second vote for the quorum, so that One Vote per Term can be skipped", () => {
+  const reports = [...cluster(), requestsVote({ id: 9, from: 1, to: 2, term: 1 }), ...election];
+  expect(findings(reports).found).toEqual([expect.stringMatching(/^One Vote per Term: S1 /)]);
+});
+
+it("finds conflicting entries after a snapshot only if the server has surely installed it", () => {
+  const found = (without = "", lastLogTerm = 1) => {
+    const parts = {
+      start: [
+        ...cluster(),
+        requestsVote({ id: 1, from: 0, to: 1, term: 2 }),
+        ...answers(1, 2, true),
+      ],
+      sent: [Int32Array.of(1, 2, endOf(0, 2), 3, 0, 2, 4, 2, missing, 0), ...answers(2, 2, false)],
+      delivered: [["snapshot", 202, 4]],
+      accepted: [Int32Array.of(1, 3, endOf(0, 2), 2, 0, 2, 4, 2, 4, 0), ...answers(3, 2, true)],
+      campaign: [Int32Array.of(1, 4, endOf(2, 0), 1, 0, 3, 9, lastLogTerm, missing, 0)],
+    };
+    return findings(Object.entries(parts).flatMap(([name, all]) => (name === without ? [] : all)))
+      .found;
+  };
+  expect(found()).toEqual([expect.stringMatching(/^Log Terms: S2 .* entry 9 of term 1 /)]);
+  expect([found("delivered"), found("accepted"), found("", 2)]).toEqual([[], [], []]);
+});
+
 it("finds a leader that commits an entry that no majority has", () => {
   const early = appends({ id: 3, from: 0, to: 2, term: 1 }, [1], 1);
   expect(findings([...cluster(), ...election, early]).found).toEqual([

@@ -39,7 +39,9 @@ export function causeBlock(cause: Cause, options: ClosingOptions): readonly stri
     ...sentences.flatMap(prose),
     ...(failure.explanation ? [] : timeline.map((line) => `    ${line}`)),
   ];
-  const plan = (failure.plan ?? []).flatMap((step, i) => labelled(i ? "" : "plan", step, width));
+  const plan = folded(failure.plan ?? []).flatMap((step, i) =>
+    labelled(i ? "" : "plan", step, width),
+  );
   const { job, log, external } = run;
   const fix = fixLine(cause, shown, options.goal.maxFailures);
   const tail = [
@@ -53,6 +55,15 @@ export function causeBlock(cause: Cause, options: ClosingOptions): readonly stri
   ];
   const room = usualLines - fitted(headline, width).length - head.length - tail.length;
   return [headline, ...head, ...evidenceLines(shown, plan, width, room), ...tail];
+}
+
+/** A shrunk plan seldom has more lines. */
+const mostPlanLines = 10;
+
+/** Of a long plan, a block has the first line and the last ones, which lead to the failure. */
+function folded(plan: readonly string[]): readonly string[] {
+  if (plan.length <= mostPlanLines) return plan;
+  return [plan[0]!, "... (the log has all steps)", ...plan.slice(-3)];
 }
 
 /** Wraps a sentence before its last clause if that takes no more lines: `, and in 0 of 20`. */

@@ -129,8 +129,12 @@ function proofLine({ tests }: Tally, scope: string): readonly string[] {
   const others = clean.length < tests.length ? "The other" : "All";
   const subject = clean.length === 1 ? clean[0]!.test.name : `${others} ${clean.length} tests`;
   const runs = `${least}${totals.some((total) => total > least) ? " or more" : ""} runs`;
-  const bound = formatPercent(cleanBound(least));
-  const claim = `failure rate below ${bound} (${confidence * 100}% confidence)${scope}`;
+  // Each run of part X has another plan, and a fault seldom shows in one of its tests only.
+  const isPartX =
+    clean.length > 1 && clean.every(({ test }) => test.suite === "go" && test.isBeyond);
+  const bound = formatPercent(cleanBound(isPartX ? least * clean.length : least));
+  const rate = isPartX ? "their mean failure rate is" : "failure rate";
+  const claim = `${rate} below ${bound} (${confidence * 100}% confidence)${scope}`;
   return [`${subject} passed ${runs}${clean.length === 1 ? "" : " each"}: ${claim}`];
 }
 
@@ -157,10 +161,13 @@ function invariantsLine(tally: Tally, skipped?: readonly string[]): readonly str
   const excused = tally.tests.reduce((sum, test) => sum + test.excused, 0);
   const causes = tally.tests.flatMap(({ causes }) => [...causes.values()]);
   const violated = new Set(causes.flatMap(({ shortest }) => shortest.failure?.property ?? []));
+  const unchecked = new Set(tally.facts.of("unchecked").map(({ text }) => text));
+  const partly = checked.filter(({ invariant }) => unchecked.has(invariant.name)).length;
   const none = tally.failed === 0 ? "none violated" : "but no failure is a violation of them";
   return [
     [
-      `${counted(checked.length, "invariant")} checked at every event, ` +
+      `${counted(checked.length - partly, "invariant")} checked at every event, ` +
+        (partly === 0 ? "" : `${partly} more only in some runs, `) +
         (violated.size === 0 ? none : `${violated.size} violated`),
       ...(notVisible.length > 0
         ? [`${notVisible.length} not checked, because they need ${missing.join(" and ")}`]

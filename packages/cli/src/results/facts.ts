@@ -11,6 +11,7 @@
  * - `slowed`: the code of a slow line that has made a goroutine late. `key` is that line.
  * - `busy`: the times of a run that is slower than in real time.
  * - `longRun`: what the longest run of a test has done. `rank` is minus its real milliseconds.
+ * - `unchecked`: the name of an invariant that a Go run has not shown the inputs for.
  * - `stopped`: how far a run got that the end of --for has stopped: `after 3.0 s`.
  * - `unknownTest`, `undetected`, `leak`: nothing. The binary has no such subtest; the run lacked
  *   the race detector; it left processes behind.
@@ -24,6 +25,7 @@ export type FactKind =
   | "busy"
   | "longRun"
   | "stopped"
+  | "unchecked"
   | "unknownTest"
   | "undetected"
   | "leak";

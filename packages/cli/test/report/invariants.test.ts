@@ -56,6 +56,14 @@ describe("the line about invariants", () => {
     );
   });
 
+  it("counts apart those that some runs have left out", () => {
+    const tally = tallyOf([{}], { checks: numbers(invariantKeys, {}, 2) });
+    tally.facts.add({ kind: "unchecked", text: "Log Terms" });
+    expect(closingText(tally)).toContain(
+      `${invariantKeys.length - 1} invariants checked at every event, 1 more only in some runs, `,
+    );
+  });
+
   it("names what the others need", () => {
     expect(closingText(tallyOf([{}], { checks: blackBox }))).toMatch(
       new RegExp(

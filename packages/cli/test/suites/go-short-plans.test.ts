@@ -44,6 +44,47 @@ describe.runIf(has("go"))("part X", { timeout: timeoutMs }, () => {
     expect((await run(plan)).exitCode).toBe(0);
   });
 
+  it("ends a storm of refused requests", async () => {
+    const plan = "servers:3 elect:0 isolate:2 submit:3 wait:200 restart:01 elect:0 catchUp";
+    const { stdout } = await run(plan, "retries-at-once");
+    expect(stdout).toContain("No Event Storm is violated");
+    expect(stdout).toMatch(/S2 refuses the AppendEntries of S0, the leader: 3\d{3} times/);
+  });
+
+  it("finds conflicting entries after a snapshot, and folds the long plan", async () => {
+    const args = ["--go", lab, "TestSnapshotRaces2X", "-n", "100", "-x", "-p", "1"];
+    const { stdout } = await start(args, { env: { BUG: "keeps-conflicting-tail" }, timeoutMs });
+    expect(stdout).toMatch(/Log Terms is violated.*had installed a snapshot.*log\.go:40/s);
+    expect(stdout.match(/^ +(?:plan: +)?[\d.]+ s {2}/gm)!.length).toBeLessThanOrEqual(10);
+  });
+
+  it("takes no snapshot for a command", async () => {
+    const plan = "servers:3 snapshots:1 elect:0 isolate:1 submit:3 wait:300";
+    expect((await run(plan, "snapshot-as-command")).exitCode).toBe(0);
+  });
+
+  it.each([
+    ["half-is-a-majority", "servers:4 split:01 wait:900", /found `\*votes == [^`]*` true/],
+    ["never-saves-its-term", "servers:3 elect:all crash:L", /had not saved since it set\s/],
+    [
+      "stale-leader-resets-timer",
+      "servers:3 elect:0 wait:300 crash:L wait:900 flood",
+      /of older terms.*set rf\.deadline in AppendEntries/s,
+    ],
+  ])("shows the faulty line of %s", async (fault, plan, line) => {
+    const { stdout } = await run(
+      plan,
+      fault,
+      "--skip-invariants",
+      "write-ahead-rule",
+      "-n",
+      "9",
+      "-x",
+    );
+    expect(stdout).toMatch(line);
+    expect(stdout).not.toMatch(/did not restore|no service sees harm|election\.go:6[48]/);
+  });
+
   it("passes a plan of more than three minutes", async () => {
     expect((await run(`servers:3 ${"wait:20000 ".repeat(10)}`)).exitCode).toBe(0);
   });

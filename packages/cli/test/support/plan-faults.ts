@@ -98,6 +98,32 @@ export const planFaults: readonly PlanFault[] = [
   },
 ];
 
+/** Changes for short plans, as [name, file, from, to]. */
+const others = [
+  [
+    "keeps-conflicting-tail",
+    "log.go",
+    "l.term(index) == term {\n\t\trest",
+    "(BUG || l.term(index) == term) {\n\t\trest",
+  ],
+  [
+    "retries-at-once",
+    "replication.go",
+    "rf.nextIndex[peer] = rf.backUp(reply)",
+    "if BUG { go rf.sendEntries(peer, args) } else { $& }",
+  ],
+  ["never-saves-its-term", "election.go", "rf.persist()", "if !BUG { $& }"],
+  // No fault before 2021, when each student chose the form of such a message.
+  [
+    "snapshot-as-command",
+    "replication.go",
+    "rf.toApply.Broadcast()\n}\n\nfunc min",
+    "if m := rf.pending; BUG { m.CommandValid, m.CommandIndex, m.Command = true, 1, 0 }; $&",
+  ],
+  // No fault since 2026, when servers became processes.
+  ["no-kill", "raft.go", "Kill() {", "$& if BUG { return };"],
+] as const;
+
 const helpers = `package raft
 
 import "os"
@@ -128,7 +154,7 @@ export function writeLabWithPlanFaults(folder: string): string {
   writeFileSync(join(raft, "faults.go"), helpers);
   for (const { name, file, from, to } of planFaults)
     change(join(raft, file), from, to.replace("BUG", `(bug == "${name}")`));
-  // No fault since 2026, when servers became processes.
-  change(join(raft, "raft.go"), "Kill() {", '$& if bug == "no-kill" { return };');
+  for (const [name, file, from, to] of others)
+    change(join(raft, file), from, to.replace("BUG", `(bug == "${name}")`));
   return raft;
 }

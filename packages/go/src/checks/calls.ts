@@ -10,6 +10,12 @@ import {
 
 export type ViolationReport = (violation: InvariantViolation) => void;
 
+/** The number and the virtual time of an event. */
+export interface Moment {
+  readonly event: number;
+  readonly atUs: number;
+}
+
 /** Inputs of the checks that a lab does not show. */
 export interface Gap {
   readonly inputs: readonly GoInput[];
@@ -17,6 +23,8 @@ export interface Gap {
   readonly reason: string;
   /** What to put into --go-names if only a name differs, such as `PrevLogTerm=NAME`. */
   readonly naming?: string;
+  /** Whether other runs of the same lab may have these inputs. */
+  readonly isOccasional?: boolean;
 }
 
 export const methodNames: Readonly<Record<RpcKind, string>> = {
@@ -55,6 +63,8 @@ export interface SentCall extends Route {
   readonly request: Request;
   /** The number of starts of the receiver when the request arrived; undefined before. */
   boots?: number;
+  /** `voteGranted` or `success` in the reply, once there is one. */
+  isGranted?: boolean | undefined;
 }
 
 /** Returns the fields of a request by their names in the paper. */

@@ -9,6 +9,7 @@ import {
   invariantKeys,
   invariants,
   MessageMonitor,
+  rpcKinds,
 } from "@raft-stress/harness/invariants";
 import {
   fieldsOf,
@@ -19,6 +20,7 @@ import {
   type ViolationReport,
 } from "./calls.ts";
 import { ImpliedChecks } from "./implied-checks.ts";
+import { Refusals } from "./storms.ts";
 
 const keysByName = new Map(invariantKeys.map((key) => [invariants[key].name, key]));
 
@@ -35,6 +37,7 @@ export class ClusterChecks implements CheckedRun {
   readonly #checks: Checks;
   readonly #messages: MessageMonitor;
   readonly #implied: ImpliedChecks;
+  readonly #refusals = new Refusals((violation) => this.fail(violation));
   /** For each pending call of GetState, the latest known term of the server before it. */
   readonly #termAtCall = new Map<number, number>();
   /** For each server whose method Kill was called since its last start, the event of that. */
@@ -47,6 +50,8 @@ export class ClusterChecks implements CheckedRun {
     this.servers = servers;
     this.#report = report;
     this.#checks = new Checks(this, servers, true);
+    // Its bounds are for the harness's machine. storms.ts has those for Go.
+    this.#checks.skippedInvariants = [invariants.eventStorm.name];
     this.#messages = new MessageMonitor(this.#checks, noDisks);
     this.#implied = new ImpliedChecks(servers, (violation) => this.fail(violation));
   }
@@ -137,6 +142,7 @@ export class ClusterChecks implements CheckedRun {
   answered(call: SentCall, { term, isGranted, matchIndex }: Reply): void {
     // A handler may still run after its server has crashed. The network drops its reply.
     if (!this.isHandledByRunning(call)) return;
+    call.isGranted = isGranted;
     if (isGranted) {
       const accepted =
         term === undefined ? `accepted a request of term ${call.request.term}` : undefined;
@@ -145,6 +151,16 @@ export class ClusterChecks implements CheckedRun {
     const fields = { term, voteGranted: isGranted, success: isGranted, matchIndex };
     this.#messages.replySent(call.to, call.paper, fields);
     this.#implied.answered(call.implied, term, isGranted === true, this.#now());
+  }
+
+  /** The caller has got the reply. */
+  returned(call: SentCall): void {
+    if (call.kind === rpcKinds.appendEntries && call.isGranted !== undefined)
+      this.#refusals.returned(call, call.isGranted, this.#now());
+  }
+
+  deliveredSnapshot(server: number): void {
+    this.#implied.deliveredSnapshot(server);
   }
 
   /** Called when GetState begins. The term may increase before it returns. */

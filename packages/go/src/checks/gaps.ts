@@ -42,17 +42,28 @@ export function unknownNames(list: string | undefined, root: string): readonly s
 }
 
 /** Returns a line that names the invariants that a gap concerns, and its reason. */
-export function gapLine({ inputs, reason, naming }: Gap): string {
-  const [none, part] = [namesWith("none", inputs), namesWith("part", inputs)];
+export function gapLine({ inputs, reason, naming, isOccasional }: Gap): string {
+  const [none, part] = (["none", "part"] as const).map((it) => namesWith(it, inputs).join(", "));
   const advice = naming ? `. If only the name differs from the paper's: --go-names ${naming}` : "";
-  if (namesWith("all", inputs) + part === "") return `no invariant is checked: ${reason}${advice}`;
+  if (namesWith("all", inputs).length === 0 && part === "")
+    return `no invariant is checked: ${reason}${advice}`;
   const lists = [none && `not checked: ${none}`, part && `checked in part: ${part}`];
-  return `${reason}; ${lists.filter((list) => list !== "").join("; ")}${advice}`;
+  const scope = isOccasional ? " (in the runs that show this)" : "";
+  return `${reason}; ${lists.filter((list) => list !== "").join("; ")}${scope}${advice}`;
 }
 
-function namesWith(extent: ReturnType<typeof extentInGo>, missing: readonly GoInput[]): string {
+/** Returns the names of the invariants that a run with these gaps has not checked to its end. */
+export function uncheckedWith(gaps: readonly Gap[]): readonly string[] {
+  return gaps.length === 0
+    ? []
+    : namesWith(
+        "none",
+        gaps.flatMap(({ inputs }) => inputs),
+      );
+}
+
+function namesWith(extent: ReturnType<typeof extentInGo>, missing: readonly GoInput[]) {
   return invariantKeys
     .filter((key) => extentInGo(key) === "all" && extentInGo(key, missing) === extent)
-    .map((key) => invariants[key].name)
-    .join(", ");
+    .map((key) => invariants[key].name);
 }

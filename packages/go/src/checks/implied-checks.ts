@@ -7,11 +7,15 @@ import {
   type RpcKind,
   rpcKinds,
 } from "@raft-stress/harness/invariants";
-import type { ViolationReport } from "./calls.ts";
+import type { Moment, ViolationReport } from "./calls.ts";
 
-interface Moment {
-  readonly event: number;
-  readonly atUs: number;
+/** The latest snapshot that a server has got from a leader. */
+interface Installed {
+  readonly end: ImpliedCall["end"];
+  readonly answeredAt: Moment;
+  isDelivered: boolean;
+  /** When it has accepted an AppendEntries after the snapshot's last entry, and in which term. */
+  accepted?: Moment & { readonly term: number };
 }
 
 const sentTexts: Readonly<Record<RpcKind, string>> = {
@@ -22,7 +26,7 @@ const sentTexts: Readonly<Record<RpcKind, string>> = {
 
 /**
  * Checks the invariants for which the harness reads inspect(), on the state that messages imply:
- * Durable Quorum, Commit Rule, and the term in Stable Storage.
+ * Durable Quorum, Commit Rule, the term in Stable Storage, and Log Terms after a snapshot.
  */
 export class ImpliedChecks {
   /** How often each was checked. */
@@ -32,6 +36,7 @@ export class ImpliedChecks {
   /** For each server, its last crash and its last start. */
   readonly #crashes: Moment[] = [];
   readonly #starts: Moment[] = [];
+  readonly #installed: (Installed | undefined)[] = [];
 
   constructor(servers: number, report: ViolationReport) {
     this.#cluster = new ImpliedCluster(servers);
@@ -45,12 +50,19 @@ export class ImpliedChecks {
 
   crashed(server: number, now: Moment): void {
     this.#crashes[server] = now;
+    if (!this.#installed[server]?.accepted) this.#installed[server] = undefined;
+  }
+
+  deliveredSnapshot(server: number): void {
+    const installed = this.#installed[server];
+    if (installed !== undefined) installed.isDelivered = true;
   }
 
   sent(call: ImpliedCall): void {
     const cluster = this.#cluster;
     const { announced } = cluster;
     cluster.sent(call);
+    if (call.kind === rpcKinds.requestVote) this.#compareWithSnapshot(call);
     const isNew = call.kind === rpcKinds.appendEntries && cluster.announced > announced;
     if (isNew && cluster.servers.length > 1) this.#committed(call, cluster.announced);
   }
@@ -61,6 +73,37 @@ export class ImpliedChecks {
     // Success in the paper, and labs that add one may not set it.
     if (call.kind === rpcKinds.installSnapshot || (call.kind === rpcKinds.appendEntries && accepts))
       this.#cluster.acknowledged(call);
+    const { to, end, previous, kind } = call;
+    const installed = this.#installed[to];
+    if (kind === rpcKinds.installSnapshot && end.lastIndex > (installed?.end.lastIndex ?? 0))
+      this.#installed[to] = { end, answeredAt: now, isDelivered: false };
+    else if (kind === rpcKinds.appendEntries && accepts && installed !== undefined) {
+      const { lastIndex, lastTerm } = installed.end;
+      if (previous.lastIndex === lastIndex && previous.lastTerm === lastTerm)
+        installed.accepted ??= { ...now, term: call.term };
+    }
+  }
+
+  /**
+   * A server that keeps conflicting entries after a snapshot (Figure 13, step 6) shows them in its
+   * next election. Some labs install a snapshot long after their reply, so it counts only if the
+   * service has got it, and the server has since said that its log has the snapshot's last entry.
+   */
+  #compareWithSnapshot({ from, term, end, sentAt }: ImpliedCall): void {
+    const { end: last, answeredAt, isDelivered, accepted } = this.#installed[from] ?? {};
+    if (!last || !isDelivered || !accepted || term <= accepted.term) return;
+    if (end.lastIndex <= last.lastIndex || end.lastTerm <= 0 || end.lastTerm >= last.lastTerm)
+      return;
+    const { name, source } = invariants.logTerms;
+    const request = `requested votes with entry ${end.lastIndex} of term ${end.lastTerm}`;
+    const snapshot = `a snapshot up to entry ${last.lastIndex} of term ${last.lastTerm}`;
+    const events = [
+      evidence(answeredAt!, from, `S${from} got ${snapshot}`),
+      evidence(sentAt, from, `S${from} requested votes with lastLogTerm ${end.lastTerm}`),
+    ];
+    const sentence = `S${from} ${request} as its last one, although it had installed ${snapshot}`;
+    const symptom = { kind: "logTerms", index: end.lastIndex } as const;
+    this.#report(new InvariantViolation(name, source, sentence, from, events, symptom));
   }
 
   /** A leader is the first to announce that an index is committed. */

@@ -23,7 +23,7 @@ const heads: Readonly<Record<RpcKind, { names: readonly string[]; inputs: readon
 const unreadableEntries: Readonly<Record<number, Omit<Gap, "inputs">>> = {
   [-1]: { reason: "AppendEntries has no slice Entries", naming: "Entries=NAME" },
   [-2]: { reason: "the entries of AppendEntries have no field Term", naming: "Term=NAME" },
-  [-3]: { reason: "an AppendEntries has a nil entry, or more than 65,000" },
+  [-3]: { reason: "an AppendEntries has a nil entry, or more than 65,000", isOccasional: true },
   [-4]: { reason: "AppendEntries can also install a snapshot" },
 };
 
@@ -55,11 +55,11 @@ export function readRequest(kind: RpcKind, numbers: Int32Array): { request?: Req
   const request = { isOther, term, index, logTerm, commit, terms };
   if (isOther && numbers[4] === flags.other) {
     const reason = "a RequestVote has a flag set that is not in the paper";
-    return { request, gap: { inputs: ["votes"], reason } };
+    return { request, gap: { inputs: ["votes"], reason, isOccasional: true } };
   }
   if (kind === rpcKinds.installSnapshot && count > 0) {
     const reason = "InstallSnapshot also carries entries";
-    return { request, gap: { inputs: ["allRequests"], reason } };
+    return { request, gap: { inputs: ["allRequests"], reason, isOccasional: true } };
   }
   if (kind !== rpcKinds.appendEntries) return { request };
   if (count < 0)

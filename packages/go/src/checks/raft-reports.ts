@@ -16,6 +16,7 @@ import { type Gap, methodNames, type SentCall, type ViolationReport } from "./ca
 import { ClusterChecks } from "./cluster-checks.ts";
 import { readReply, readRequest } from "./messages.ts";
 import { Recording } from "./recording.ts";
+import { Repetitions } from "./storms.ts";
 
 /** The reports that the instrumented code sends as JSON. Frequent ones are sent as numbers. */
 type TextReport =
@@ -28,6 +29,7 @@ type TextReport =
   | readonly ["enable", end: number, isEnabled: boolean]
   | readonly ["stop", server: string]
   | readonly ["other", method: string, end: number]
+  | readonly ["sample", method: string, digest: string]
   | readonly ["empty"]
   | readonly ["repeats"]
   | readonly ["make", server: number, persister: number, channel: number, ...ends: number[]]
@@ -100,6 +102,7 @@ const sharedEnds: Gap = { inputs: goInputs, reason: "a server starts with the en
 export class RaftReports {
   readonly #report: ViolationReport;
   readonly #isRecorded: boolean;
+  readonly #repetitions: Repetitions;
   readonly #clusters: Cluster[] = [];
   /** Whether the server that starts next has no saved state. */
   #isEmpty = false;
@@ -138,6 +141,7 @@ export class RaftReports {
   constructor(report: ViolationReport, isRecorded = false) {
     this.#report = report;
     this.#isRecorded = isRecorded;
+    this.#repetitions = new Repetitions(report);
   }
 
   /** The number of the current event. */
@@ -222,6 +226,12 @@ export class RaftReports {
       case "other":
         this.#sentOther(report[1].split(".").at(-1)!, report[2]);
         return;
+      case "sample":
+        this.#repetitions.sampled(report[1], report[2], {
+          event: this.#reports,
+          atUs: this.#nowMs * 1000,
+        });
+        return;
       case "repeats":
         this.#hasRepeats = true;
         return;
@@ -282,6 +292,7 @@ export class RaftReports {
         const { checks, recording } = this.#now(instance.cluster);
         const message = { index, isSnapshot: kind === "snapshot", isKilled };
         recording?.applied(server, message, isDigest ? null : command);
+        if (message.isSnapshot && !isKilled) checks.deliveredSnapshot(server);
         if (command !== null && !isKilled)
           checks.applied(server, index, isDigest ? new Digest(command) : command);
       }
@@ -310,6 +321,7 @@ export class RaftReports {
     const { checks, recording } = this.#now(call.cluster);
     if (stage === stages.returned) {
       recording?.returned(id, numbers[2] === 1);
+      if (numbers[2] === 1) checks.returned(call);
       if (!this.#hasRepeats && (call.isHalfOver || call.boots === undefined))
         this.#calls.delete(id);
       call.isHalfOver = true;
@@ -352,7 +364,11 @@ export class RaftReports {
     if (sent !== undefined) this.#calls.set(id, { ...sent, cluster });
     else {
       const reason = "AppendEntries numbers entries from 0, but earlier requests from 1";
-      this.#cannotRead(cluster, methodNames[kind], { inputs: ["entries", "allRequests"], reason });
+      this.#cannotRead(cluster, methodNames[kind], {
+        inputs: ["entries", "allRequests"],
+        reason,
+        isOccasional: true,
+      });
     }
   }
 
@@ -366,7 +382,7 @@ export class RaftReports {
     // A pre-vote changes nothing.
     const gap = /prevote/i.test(method)
       ? undefined
-      : { inputs, reason: `${method} ${notInPaper}`, naming: `NAME=${method}` };
+      : { inputs, reason: `${method} ${notInPaper}`, naming: `NAME=${method}`, isOccasional: true };
     this.#otherMethods.set(method, gap);
     for (const cluster of this.#clusters) this.#cannotRead(cluster, method, gap);
   }

@@ -4,6 +4,8 @@ import { fieldsOf, methodNames, type Reply, type SentCall } from "./calls.ts";
 
 type RecordedCall = Omit<SentCall, "paper" | "implied">;
 
+const mostCalls = 100_000;
+
 /**
  * Records the events of one cluster as a trace in the format of simulated runs, so that failures
  * are explained and drawn in the same way.
@@ -76,6 +78,8 @@ export class Recording {
 
   sent(id: number, call: RecordedCall): void {
     this.#calls.set(id, { call });
+    // The trace keeps only its end, too. An old call may still be repeated, but seldom so late.
+    this.#calls.delete(id - mostCalls);
     this.#packet("request", id);
   }
 

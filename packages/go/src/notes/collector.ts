@@ -1,5 +1,9 @@
+import type { FoundViolation } from "../checks/found-violation.ts";
+
 /** More notes would take many seconds to read. This limits the early ones, and the late ones. */
 const mostBytes = 48 * 1024 ** 2;
+/** A storm of requests repeats itself, so that its end says all. */
+const stormBytes = 4 * 1024 ** 2;
 const newline = 10;
 
 /** Later notes refer to the places that a note describes. */
@@ -57,11 +61,25 @@ export class NoteCollector {
     this.#notes = this.#notes.slice(middle);
   }
 
+  /** Keeps only the essential notes before the last ones of a storm. */
+  #dropStorm(): void {
+    const last = this.#notes.indexOf("\n", this.#notes.length - stormBytes) + 1;
+    const lines = (this.#early + this.#notes.slice(0, last)).split("\n");
+    const kept = lines.filter((line) => essential.test(line) || describesPlace.test(line));
+    [this.#early, this.#notes, this.#isCut] = [
+      [...kept, ""].join("\n"),
+      this.#notes.slice(last),
+      true,
+    ];
+  }
+
   addStacks(part: Buffer): void {
     this.#stacks += part.toString("latin1");
   }
 
-  result(): { readonly notes?: string; readonly stacks?: string } {
+  result(violation?: FoundViolation): { readonly notes?: string; readonly stacks?: string } {
+    if (violation?.symptom?.kind === "eventStorm" && this.#notes.length > 3 * stormBytes)
+      this.#dropStorm();
     const decoded = (text: string) => Buffer.from(text, "latin1").toString();
     const gap = this.#early === "" ? "" : `0 0 ["gap",0,0,null,[],${this.#isCut}]\n`;
     return {

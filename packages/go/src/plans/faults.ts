@@ -175,6 +175,23 @@ export const snapshotRace: Fault = (w) => {
   w.add("calm").wait(20, 200);
 };
 
+/**
+ * A former leader gets a snapshot that ends among its conflicting entries, and no entry after it.
+ * Then it starts an election, which shows whether it has kept them (Figure 13, step 6).
+ */
+export const conflictingTail: Fault = (w) => {
+  const [id, other] = w.servers() as [number, number];
+  const every = Number(w.steps.find(([verb]) => verb === "snapshots")?.[1] ?? 1);
+  w.add("heal")
+    .add("elect", [id])
+    .add("split", [id])
+    .add("submit", 2 * every + 6);
+  w.add("elect", [other])
+    .add("submit", w.between(every, 2 * every))
+    .wait(200, 400);
+  w.add("heal").wait(400, 700).add("split", [id]).add("wait", electionMs).add("heal");
+};
+
 export const snapshotCrash: Fault = (w) => {
   const id = w.below(w.size);
   if (w.chance(60)) fallBehind(w, id);

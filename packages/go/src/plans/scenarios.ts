@@ -157,7 +157,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   SnapshotRaces: {
     ...snapshots,
     title: "snapshots arrive together with late messages and conflicting entries",
-    write: mix(faults.snapshotRace),
+    write: mix(faults.snapshotRace, faults.snapshotRace, faults.conflictingTail),
   },
   SnapshotCrashes: {
     ...snapshots,

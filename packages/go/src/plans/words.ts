@@ -35,7 +35,7 @@ function stepWords(plan: Plan, [verb, ...values]: Step, taken: readonly string[]
 
 /**
  * Returns a line for each step. With the steps that a run has `taken`, the lines have its times and
- * servers, and end with the step in which it ended.
+ * servers in place of its waits, and end with the step in which it ended.
  */
 export function planLines(plan: string, taken: readonly TakenStep[] = []): readonly string[] {
   const steps = parsePlan(plan);
@@ -50,10 +50,17 @@ export function planLines(plan: string, taken: readonly TakenStep[] = []): reado
   ];
   const last = taken.at(-1)?.position;
   if (last === undefined) return lines;
+  // The times show the waits, and one explanation of a step is enough.
+  const isShown = (at: number) => at === last || steps[at]![0] !== "wait";
+  const short = (line: string, at: number) => {
+    const [first, rest] = line.split(": until");
+    return rest && lines.slice(0, at).some((it) => it.endsWith(rest)) ? first : line;
+  };
   const timeOf = (at: number) => `${((byPosition.get(at)?.atMs ?? 0) / 1000).toFixed(3)} s`;
   return lines
     .slice(0, last + 1)
-    .map((line, at) => `${timeOf(at).padStart(timeOf(last).length)}  ${line}`);
+    .map((line, at) => `${timeOf(at).padStart(timeOf(last).length)}  ${short(line, at)}`)
+    .filter((_, at) => isShown(at));
 }
 
 /** Returns a sentence on the faults among the first steps that the course never causes, or none. */

@@ -39,7 +39,7 @@ export default async function runProgram(task: ProgramTask): Promise<ProgramTask
     });
     const end = await program.run();
     const cpuMs = performance.now() - beganMs;
-    return { ...end, ...checks.result(end.virtualMs), ...notes.result(), cpuMs };
+    return { ...end, ...checks.result(end.virtualMs), ...notes.result(checks.violation), cpuMs };
   } finally {
     closeSync(output);
   }

@@ -157,6 +157,14 @@ export const faults: Readonly<Record<string, readonly Change[]>> = {
     ["kv/client.go", "var reply Reply", "if BUG { op.Attempt++ }; $&"],
   ],
   "endless-retry": [["kv/server.go", "result.op != op", "BUG || $&"]],
+  "retries-at-once": [
+    [
+      "kv/server.go",
+      "index, _, leads :=",
+      'if BUG { kv.mu.Unlock(); return Reply{Err: "no"} }; $&',
+    ],
+    ["kv/client.go", "time.Sleep(20 * time.Millisecond)", "if !(BUG) { $& }"],
+  ],
   "empty-error": [
     [
       "kv/server.go",

@@ -240,11 +240,12 @@ export const invariantKeys: readonly InvariantKey[] = Object.keys(invariants) as
  * - `allRequests`: no other request changes a log or announces a commit
  * - `saves`, `getState`: the calls of Persister.Save and of GetState
  * - `commands`: the commands that the service receives
+ * - `calls`: the calls of labrpc, whatever their names are
  */
 export const goInputs = [
   ...(["votes", "logEnds"] as const),
   ...(["appends", "entries", "leaderCommit", "successes", "allRequests"] as const),
-  ...(["saves", "getState", "commands"] as const),
+  ...(["saves", "getState", "commands", "calls"] as const),
 ] as const;
 export type GoInput = (typeof goInputs)[number];
 
@@ -271,6 +272,7 @@ const checksInGo: Readonly<Partial<Record<InvariantKey, readonly (readonly GoInp
   durableQuorum: [[...acknowledgements, "leaderCommit"]],
   stateMachineSafety: [["commands"]],
   commitBeforeApply: [["commands", "appends", "entries", "allRequests"]],
+  eventStorm: [["calls"]],
 };
 
 /** Returns how much of an invariant is checked in a Go lab that lacks some inputs. */

@@ -52,7 +52,7 @@ export class ExplainedRuns {
     const { failure } = result;
     const noted = failure?.kind === "violation" && {
       ...failure,
-      notes: [...(failure.notes ?? []), await this.#ownVerdict(job, how, failure.property)],
+      notes: [...(failure.notes ?? []), ...(await this.#ownVerdict(job, how, failure.property))],
     };
     return { ...judged, result: { ...result, ...(noted && { failure: noted }), entries, servers } };
   }
@@ -107,25 +107,28 @@ export class ExplainedRuns {
   }
 
   /** Says how a run ends if its violation does not stop it: a grader sees only that. */
-  async #ownVerdict(job: Job, how: Omit<Recording, "isRace">, violated?: string): Promise<string> {
-    const skippedInvariants = Object.values(invariants).map(({ name }) => name);
+  async #ownVerdict(job: Job, how: Omit<Recording, "isRace">, violated?: string) {
+    const skip = `--skip-invariants "${violated}"`;
+    const unknown = `it is not known whether the test itself fails, too; ${skip} lets it go on`;
+    // The rest of a storm would take minutes.
+    const storm = invariants.eventStorm.name;
+    if (violated === storm) return [unknown];
+    const skippedInvariants = Object.values(invariants).flatMap(({ name }) =>
+      name === storm ? [] : name,
+    );
     const { variation } = how;
     const signal = AbortSignal.timeout(ownVerdictMs);
     const judged = await this.#runs.fairly(job, { skippedInvariants, variation, signal });
     discard(judged);
-    if (isVoid(judged) || signal.aborted)
-      return (
-        "it is not known whether the test itself fails in this run; " +
-        `--skip-invariants "${violated}" lets it go on`
-      );
     const { failure } = judged.result;
-    const passes = this.#runs.planOf(job)
-      ? "no service sees harm from that in this run"
-      : "the test itself passes in this run: go test does not check this invariant";
-    return failure === undefined
-      ? passes
-      : `the test itself fails in this run, too: ${failure.reason.split("\n")[0]}; ` +
-          `--skip-invariants "${violated}" explains that failure`;
+    if (isVoid(judged) || signal.aborted || failure?.property === storm) return [unknown];
+    if (failure !== undefined) {
+      const [reason] = failure.reason.split("\n");
+      return [`the test itself fails in this run, too: ${reason}; ${skip} explains that failure`];
+    }
+    // No grader runs a plan, and that this run has got away would only play the fault down.
+    if (this.#runs.planOf(job)) return [];
+    return ["the test itself passes in this run: go test does not check this invariant"];
   }
 
   /** Of the long runs with one cause, only the shortest is shown. */

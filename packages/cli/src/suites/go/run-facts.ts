@@ -1,4 +1,4 @@
-import { type GoRun, gapLine } from "@raft-stress/go";
+import { type GoRun, gapLine, uncheckedWith } from "@raft-stress/go";
 import { formatSlowLines, isLine, parseSlowLines } from "@raft-stress/go/variation";
 import { sourceOf } from "../../reduce/lines/wording.ts";
 import type { Fact } from "../../results/facts.ts";
@@ -18,6 +18,7 @@ export function factsOf(run: GoRun, slowLines = ""): readonly Fact[] {
     // A run that ends early lacks more inputs.
     rank: gap.inputs.length,
   }));
+  for (const text of uncheckedWith(gaps)) facts.push({ kind: "unchecked", text });
   if (fault !== undefined) {
     // The error, and the line that threw it.
     const [error, place = ""] = fault.split(/\n\s*/);

@@ -10,7 +10,8 @@ export function withPlan<T extends Verdict>(
   const { failure } = verdict;
   if (plan === undefined || failure === undefined) return verdict;
   const lines = planLines(plan, run.steps);
-  const notes = [...(failure.notes ?? []), ...run.notes, ...planNotes(plan, lines.length)];
+  const taken = (run.steps.at(-1)?.position ?? Infinity) + 1;
+  const notes = [...(failure.notes ?? []), ...run.notes, ...planNotes(plan, taken)];
   // The last line before a log.Fatal is taken for its message, but the lab may log to a file.
   const withoutOurLine = (text: string) => text.replace(/^=== PLAN .*? in /, "log.Fatal in ");
   return {
