@@ -22,14 +22,18 @@ export async function selectionOf(
   args: readonly string[],
   names: readonly string[],
   settings: GoSettings,
+  onCompile?: () => void,
 ): Promise<GoSelection> {
   const run = alternativesOf("run", args);
   const skip = alternativesOf("skip", args);
   if (run.length + skip.length === 0) return { isSelected: () => true, isNamed: () => false, args };
-  const { stdout, stderr, exitCode } = await execa(await ownProgram("matcher", settings), {
-    input: JSON.stringify({ expressions: [...run, ...skip].flat(), names }),
-    reject: false,
-  });
+  const { stdout, stderr, exitCode } = await execa(
+    await ownProgram("matcher", settings, onCompile),
+    {
+      input: JSON.stringify({ expressions: [...run, ...skip].flat(), names }),
+      reject: false,
+    },
+  );
   if (exitCode !== 0) throw exitCode === 2 ? new InvalidPattern(stderr) : new Error(stderr);
   const matches = new Map(Object.entries(JSON.parse(stdout) as Record<string, string[]>));
   const testsOf = ([top]: readonly string[]) => matches.get(top!)!;

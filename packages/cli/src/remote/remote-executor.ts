@@ -198,6 +198,8 @@ export class RemoteExecutor implements Executor {
   }
 
   async #collect(): Promise<void> {
+    const { completed, failed } = this.#queue.keys;
+    if ((await this.#options.broker.redis.exists(completed!, failed!)) === 0) return;
     for (const { id, returnvalue } of await this.#queue.getCompleted(0, 20)) {
       await this.#settle(id!, returnvalue);
     }

@@ -19,10 +19,15 @@ export function programSources(name: string): readonly string[] {
  * Returns the path of the program in this folder of the package. The Go that compiles the tests
  * compiles it, so it knows their syntax. Throws CannotCompile.
  */
-export async function ownProgram(name: string, { goRoot, version }: GoSettings): Promise<string> {
+export async function ownProgram(
+  name: string,
+  { goRoot, version }: GoSettings,
+  onCompile?: () => void,
+): Promise<string> {
   const suffix = process.platform === "win32" ? ".exe" : "";
   const file = cachedFile([version, programSources(name)]) + suffix;
   await keepInCache(file, async (folder) => {
+    onCompile?.();
     await compile(folderOf(name), goRoot, join(folder, name));
     renameSync(join(folder, name), file);
   });

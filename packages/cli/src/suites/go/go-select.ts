@@ -25,6 +25,7 @@ export async function chosenBy(
   testArgs: string | undefined,
   packages: readonly NamedPackage[],
   settings?: GoSettings,
+  onCompile?: () => void,
 ): Promise<Chosen> {
   const names = [...new Set(packages.flatMap(({ directory }) => testsIn(directory)))];
   const added = new Map(
@@ -36,7 +37,11 @@ export async function chosenBy(
     if (testArgs === undefined)
       return { isSelected: () => true, isNamed: () => false, args: [], testArgs, added };
     const known = settings ?? (await goSettings(packages[0]!.directory));
-    return { ...(await selectionOf(splitFlags(testArgs), names, known)), testArgs, added };
+    return {
+      ...(await selectionOf(splitFlags(testArgs), names, known, onCompile)),
+      testArgs,
+      added,
+    };
   } catch (error) {
     if (error instanceof InvalidPattern)
       throw new UserError(`-run and -skip need regular expressions: ${error.message}`);

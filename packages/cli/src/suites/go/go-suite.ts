@@ -39,6 +39,8 @@ type Select = (names: ReadonlyMap<string, readonly string[]>) => readonly TestIn
 /** `args` are for the test binaries. */
 type GoRequest = OpenRequest & { readonly args: readonly string[] };
 
+const matcherLine = "raft-stress: compiling the matcher for -run and -skip, which happens once ...";
+
 /** Compiles the tests of `--go`. Throws UserError if that is not possible. */
 export async function openGo(request: OpenRequest, given: string): Promise<Suite> {
   const suite = await openPackages(request, given);
@@ -54,8 +56,9 @@ async function openPackages(request: OpenRequest, given: string): Promise<Suite>
   });
   const directories = packages.map(({ directory }) => directory);
   const withFlags = withMovedLines(withGoFlags(request, settings), directories);
-  const choosing = chosenBy(withFlags.options.testArgs, packages, settings);
-  const chosen = await announcingMatcher(choosing, request);
+  const chosen = await chosenBy(withFlags.options.testArgs, packages, settings, () => {
+    if (!request.options.quiet) request.output.notify(matcherLine);
+  });
   const opened = { ...withFlags, args: chosen.args };
   const select: Select = (names) => {
     const { tests, warnings } = selectGoTests(patterns, chosen, names);
@@ -90,13 +93,6 @@ function openOnly(opened: GoRequest, packages: readonly NamedPackage[], select: 
       throw error;
     }
   });
-}
-
-/** To match takes milliseconds, unless the Go program that does it must be compiled first. */
-function announcingMatcher<T>(matching: Promise<T>, { options, output }: OpenRequest): Promise<T> {
-  const line = "raft-stress: compiling the matcher for -run and -skip, which happens once ...";
-  const timer = setTimeout(() => options.quiet || output.notify(line), 2000);
-  return matching.finally(() => clearTimeout(timer));
 }
 
 /** Adds the flags for tests in GOFLAGS to the options, so that logs and replays have them. */
