@@ -59,6 +59,7 @@ const goModule = {
 
 import (
 	"math/rand"
+	"net"
 	"os"
 	"testing"
 )
@@ -69,6 +70,12 @@ func TestDice(t *testing.T) {
 		var none map[int]int
 		none[1] = 1
 	}
+}
+
+func TestKernel(t *testing.T) {
+	listener, _ := net.Listen("tcp", "127.0.0.1:0")
+	listener.(*net.TCPListener).File()
+	t.Fatal("in real time")
 }
 
 func TestOptional(t *testing.T) {
@@ -133,7 +140,7 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
       expect(runs()).toEqual(localRuns);
       const logs = logsIn(join(cwd, "served")).map((name) => join(cwd, "served", name));
       expect(logs).toHaveLength(logsIn(join(cwd, "local")).length);
-      expect(readFileSync(logs[0]!, "utf8")).toContain(join(cwd, "a", "a_test.go:13"));
+      expect(readFileSync(logs[0]!, "utf8")).toContain(join(cwd, "a", "a_test.go:14"));
       expect(readFileSync(logs[0]!.replace(/log$/, "artifacts/dice.txt"), "utf8")).toBe("a one");
       for (const log of logs) expect(readFileSync(log, "utf8")).not.toContain(elsewhere);
     },
@@ -141,14 +148,15 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
   );
 
   it.runIf(has("go"))(
-    "refuse other sources and options, name a variable, and stop at the end of --for",
+    "refuse other sources and options, name a variable, use real time, and stop with --for",
     async () => {
       const cwd = project(goModule);
       const changed = copyOf(cwd);
       writeFileSync(join(changed, "b", "b.go"), `${goModule["b/b.go"]}\n`);
       writeFileSync(join(changed, "a", "testdata", "more"), "2");
       const env = { WITH_DATABASE: "a secret" };
-      const served = serve(["--go", "a", "TestOptional", "-short", "-n", "2"], { cwd, env });
+      const args = ["--go", "a", "TestOptional", "TestKernel", "-short", "-n", "2", "-o", "logs"];
+      const served = serve(args, { cwd, env });
       const refusals = [
         [changed, "-short", "the sources differ: a/testdata/more (only on the worker), b/b.go"],
         [cwd, "-q", "--test-args is not given on the worker and '-test.short' for serve"],
@@ -169,6 +177,8 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
       expect((await served).stderr).toContain(
         "variable WITH_DATABASE, which is not set on a worker",
       );
+      expect((await served).stderr).toMatch(/in real time, because .*: TestKernel/);
+      expect(readdirSync(join(cwd, "logs"))).toContain("a.test");
       unaware.kill();
 
       worker(["--go", "b"], { cwd });

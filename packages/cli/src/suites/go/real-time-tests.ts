@@ -49,7 +49,10 @@ export class RealTimeTests {
   }
 
   saved(result: RunResult, directory: string): void {
-    if (result.external !== undefined) this.#backend?.saved?.(result, directory);
+    if (result.external === undefined || result.outcome === "pass") return;
+    // `serve` has not compiled the binary that is kept beside the log. `close` waits for that.
+    this.#opening ??= this.#open(`${result.job.test} has failed in real time on a worker`);
+    this.#opening.then((backend) => backend.saved?.(result, directory)).catch(() => {});
   }
 
   takeFacts(): readonly Fact[] {
