@@ -47,7 +47,7 @@ async function compile(folder: string, goRoot: string, output: string): Promise<
   const host = await go(folder, ["env", "GOHOSTOS", "GOHOSTARCH"], settings);
   const [GOOS = "", GOARCH = ""] = host.stdout.split("\n");
   const environment = { ...settings, GOOS, GOARCH };
-  // If Go's library must be compiled for this, that takes 28% less time without optimisation.
+  // If Go's library must be compiled for this, that takes 30% less time without optimisation.
   const { stdout: isCold } = await go(folder, ["list", "-f", "{{.Stale}}", "runtime"], environment);
   const quick = isCold === "true" ? ["-gcflags=all=-N -l -dwarf=false"] : [];
   const args = ["build", ...quick, "-ldflags=-w", "-o", output, "."];
