@@ -1,6 +1,6 @@
-// The system calls that are simulated: those on the sockets of package net, and on a server's
-// machine those on files. Syscall and Syscall6 hand them over, so it does not matter whether
-// package os makes them or golang.org/x/sys/unix.
+// The system calls that are simulated: those on the sockets of package net, statfs, and on a
+// server's machine those on files. Syscall and Syscall6 hand them over, so it does not matter
+// whether package os makes them or golang.org/x/sys/unix.
 
 package syscall
 
@@ -17,7 +17,7 @@ const (
 )
 
 // What a call can act on.
-const raftStressOnSocket, raftStressOnFile = 1, 2
+const raftStressOnSocket, raftStressOnFile, raftStressOnDisk = 1, 2, 4
 
 // raftStressCalls says by its number what a call can act on, and has a bit for each argument that
 // is an address, the lowest for the first.
@@ -39,6 +39,9 @@ var raftStressCalls = [...]struct{ on, addresses uint8 }{
 	SYS_WRITEV:   {raftStressOnSocket | raftStressOnFile, 0b10},
 	SYS_SENDFILE: {raftStressOnSocket | raftStressOnFile, 0b100},
 	SYS_SPLICE:   {raftStressOnSocket | raftStressOnFile, 0b1010},
+
+	SYS_STATFS:  {raftStressOnDisk, 0b11},
+	SYS_FSTATFS: {raftStressOnDisk, 0b10},
 
 	SYS_PWRITE64:        {raftStressOnFile, 0b10},
 	SYS_PWRITEV:         {raftStressOnFile, 0b10},
@@ -84,7 +87,7 @@ func raftStressIsSimulated(trap, a1 uintptr) bool {
 		a1 = uintptr(**(**int32)(unsafe.Pointer(&a1)))
 	}
 	on := raftStressCalls[trap].on
-	return on&raftStressOnSocket != 0 && raftStressSocketAt(a1) != nil ||
+	return on == raftStressOnDisk || on&raftStressOnSocket != 0 && raftStressSocketAt(a1) != nil ||
 		on&raftStressOnFile != 0 && raftStressOwnMachine != 0 && !raftStressJournal.isBusy
 }
 
@@ -111,10 +114,12 @@ func (c *raftStressCall) findAddresses() {
 }
 
 func (c *raftStressCall) simulate() (r1, r2 uintptr, err Errno) {
-	on := raftStressCalls[c.trap].on
-	if on == raftStressOnSocket || on != raftStressOnFile && raftStressSocketAt(c.numbers[0]) != nil {
+	switch on := raftStressCalls[c.trap].on; {
+	case on == raftStressOnDisk:
+		r1, err = c.statfs()
+	case on == raftStressOnSocket, on != raftStressOnFile && raftStressSocketAt(c.numbers[0]) != nil:
 		r1, err = c.onSocket()
-	} else {
+	default:
 		r1, err = c.onFile()
 	}
 	if err != 0 {

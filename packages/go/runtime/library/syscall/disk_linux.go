@@ -55,3 +55,16 @@ func raftStressSynced(trap, result uintptr) {
 		raftStressAwaitDisk()
 	}
 }
+
+// statfs hides the free space of the real disk, which differs from run to run. NATS, for example,
+// sets its limits by it.
+func (c *raftStressCall) statfs() (uintptr, Errno) {
+	const allBytes, files = 100 << 30, 1 << 22
+	result, err := c.perform()
+	if stat := (*Statfs_t)(c.pointers[1]); err == 0 && stat.Blocks != 0 && stat.Bsize > 0 {
+		blocks := uint64(allBytes / stat.Bsize)
+		stat.Blocks, stat.Bfree, stat.Bavail = blocks, blocks/5*4, blocks/5*4
+		stat.Files, stat.Ffree = files, files/5*4
+	}
+	return result, err
+}
