@@ -19,10 +19,15 @@ export function programSources(name: string): readonly string[] {
  * Returns the path of the program in this folder of the package. The Go that compiles the tests
  * compiles it, so it knows their syntax. Throws CannotCompile.
  */
-export async function ownProgram(name: string, { goRoot, version }: GoSettings): Promise<string> {
+export async function ownProgram(
+  name: string,
+  { goRoot, version }: GoSettings,
+  onCompile?: () => void,
+): Promise<string> {
   const suffix = process.platform === "win32" ? ".exe" : "";
   const file = cachedFile([version, programSources(name)]) + suffix;
   await keepInCache(file, async (folder) => {
+    onCompile?.();
     await compile(folderOf(name), goRoot, join(folder, name));
     renameSync(join(folder, name), file);
   });
@@ -42,7 +47,7 @@ async function compile(folder: string, goRoot: string, output: string): Promise<
   const host = await go(folder, ["env", "GOHOSTOS", "GOHOSTARCH"], settings);
   const [GOOS = "", GOARCH = ""] = host.stdout.split("\n");
   const environment = { ...settings, GOOS, GOARCH };
-  // If Go's library must be compiled for this, that takes 28% less time without optimisation.
+  // If Go's library must be compiled for this, that takes 30% less time without optimisation.
   const { stdout: isCold } = await go(folder, ["list", "-f", "{{.Stale}}", "runtime"], environment);
   const quick = isCold === "true" ? ["-gcflags=all=-N -l -dwarf=false"] : [];
   const args = ["build", ...quick, "-ldflags=-w", "-o", output, "."];

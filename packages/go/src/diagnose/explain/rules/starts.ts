@@ -4,6 +4,7 @@ import { ownFrames } from "../../output/frames.ts";
 import { type Clues, type Evidence, from, together } from "../slice/clues.ts";
 import { methodOf } from "../slice/story.ts";
 import { indexOf } from "../slice/values.ts";
+import { begins } from "../slice/weights.ts";
 import { applyText } from "../words/steps.ts";
 import { answerTo } from "./answers.ts";
 import type { Complaint } from "./complaints.ts";
@@ -14,7 +15,7 @@ import { wrongCount } from "./puts.ts";
 import { labelOf, ofDelivery, ofTrace, otherCommand, unsaved } from "./raft.ts";
 import { unfinished } from "./retries.ts";
 import { whereTimeGoes } from "./slowness.ts";
-import { largestField, lastCompaction, rolledBack, unreadSnapshot } from "./snapshots.ts";
+import { lastCompaction, unreadSnapshot } from "./snapshots.ts";
 import { senders, silence, stalled, withoutTrace } from "./standstill.ts";
 import { whoIsStuck } from "./stuck.ts";
 import { withoutEffect } from "./writes.ts";
@@ -23,7 +24,7 @@ import { wrongValue } from "./wrong-values.ts";
 export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
   const { story, entries, crash } = evidence;
   const requests = requestsIn(story);
-  const damage = () => together(sameIndex(story), unreadSnapshot(story), rolledBack(story));
+  const damage = () => together(sameIndex(story), unreadSnapshot(story));
   switch (complaint.kind) {
     case "violation":
       return ofViolation(evidence);
@@ -41,8 +42,12 @@ export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
       const seen = complaint.kind === "noProgress" && !isKnown ? withoutTrace(story) : {};
       // An applier that waits for entries is a result of the standstill, not its cause.
       if (seen.shown?.length && stuck.isIdle) return seen;
-      // Nothing else happens at a server that is stuck.
-      if (stuck.steps?.length) return together(stuck, { facts: pending.facts?.slice(0, 1) ?? [] });
+      if (stuck.steps?.length) {
+        // The messages show only what follows from that, so it is the first thing to say.
+        const [sentence, ...facts] = [...stuck.facts!, ...(pending.facts?.slice(0, 1) ?? [])];
+        if (stuck.isIdle) return { ...stuck, facts: [sentence!, ...facts] };
+        return { ...stuck, sentence: `${sentence}.`, facts };
+      }
       // The operations go on, so the test has only run out of time.
       if (!isKnown) return whereTimeGoes(requests, entries);
       const { part } = evidence.failure.explanation?.stalled ?? {};
@@ -61,11 +66,10 @@ export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
       return stuck.steps?.length && !stuck.isIdle ? stuck : lastCompaction(story);
     }
     case "unwantedSnapshot":
-      return from(story.all("snapshot").at(-1));
     case "largeSnapshot":
-      return largestField(story);
+      return from(story.all("snapshot").at(-1));
     case "notLinearizable":
-      return together(damage(), contradictionIn(story, requests));
+      return together(damage(), contradictionIn(story, requests, evidence.startMs));
     case "wrongCount":
       return together(damage(), wrongCount(story, requests));
     case "wrongValue":
@@ -137,7 +141,7 @@ function ofCrash({ story }: Evidence, [process, crashed]: NonNullable<Evidence["
   // A helper such as `term(index)` fails for what its callers have given it.
   const starts = callers.slice(0, 2).map((_, depth) => {
     const note: Note = { ...at, kind: "leave", callers: callers.slice(depth) };
-    return { note, distance: 0.7 * depth };
+    return { note, distance: begins.earlier * depth };
   });
   const occasion = story.occasionOf(starts[0]!.note);
   const rpc = story.rpcOf(occasion);

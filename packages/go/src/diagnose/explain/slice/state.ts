@@ -1,5 +1,5 @@
 // Finds the statements that have given a field of a server its value, or could have.
-import { isField, isPassing, type Key, overlap } from "../../../notes/code.ts";
+import { isField, isTransient, type Key, overlap } from "../../../notes/code.ts";
 import type { Note } from "../../../notes/notes.ts";
 import { countBefore, frameOf, framesOf, type Story } from "./story.ts";
 import { contentOf, indexOf, isEqual, lastIndexOf, lengthOf, snapshotIndexOf } from "./values.ts";
@@ -32,7 +32,7 @@ export function historyOf(story: Story, before: Note, key: Key): readonly Note[]
     note.kind !== "set" ||
     keysOf(story, note).some(
       (it) =>
-        !isPassing(it) && overlap(it, key) && !(it.endsWith("*") && lengthOf(note.value) === 0),
+        !isTransient(it) && overlap(it, key) && !(it.endsWith("*") && lengthOf(note.value) === 0),
     );
   if (!byKey.has(key)) byKey.set(key, byKey.get("")!.filter(writes));
   return byKey.get(key)!.slice(0, countBefore(byKey.get(key)!, before));
@@ -108,6 +108,15 @@ export function writersOf(story: Story, at: Note, key: Key, hints: Hints): reado
     if (isWhole && story.occasionOf(note)?.kind !== "boot") break;
   }
   return found;
+}
+
+/** Returns the last assignment of Raft to a field before a restart, unless a save has followed. */
+export function unsavedBefore(story: Story, boot: Note, key: Key): Assignment | undefined {
+  const last = historyOf(story, boot, key).at(-1);
+  if (last?.kind !== "set" || last.owner !== "raft" || story.isCut) return undefined;
+  const since = story.of(boot.server).slice(countBefore(story.of(boot.server), last));
+  const isSaved = since.find(({ kind }) => kind === "save" || kind === "boot")?.kind === "save";
+  return isSaved || story.occasionOf(last)?.kind === "boot" ? undefined : last;
 }
 
 /** Returns where a goroutine has last read an element of the field that an assignment writes. */
@@ -195,7 +204,9 @@ export function savedBy(story: Story, note: Note<"save" | "snapshot">): readonly
   );
   // The loop visits what it adds.
   for (const key of keys)
-    if (isPassing(key) || key.includes("$"))
+    if (isTransient(key) || key.includes("$"))
       for (const read of story.code.readsFor(key)) keys.add(read);
-  return [...keys].filter((key) => isField(key) && !isPassing(key) && !overlap(key, "Persister.*"));
+  return [...keys].filter(
+    (key) => isField(key) && !isTransient(key) && !overlap(key, "Persister.*"),
+  );
 }
