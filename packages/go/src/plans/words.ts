@@ -33,21 +33,24 @@ function stepWords(plan: Plan, [verb, ...values]: Step, taken: readonly string[]
   return words(...shown);
 }
 
+/** Returns the words for each step and for the end, with the servers that a run has `taken`. */
+export function planWords(plan: string, taken: readonly TakenStep[]): readonly string[] {
+  const steps = parsePlan(plan);
+  const words = steps.map((step, at) => {
+    const { values = [], winner } = taken.find(({ position }) => position === at) ?? {};
+    const end = winner === undefined || winner === step[1] ? "" : ` (S${winner})`;
+    return stepWords(steps, step, values) + end;
+  });
+  return [...words, languageOf(steps).end];
+}
+
 /**
- * Returns a line for each step. With the steps that a run has `taken`, the lines have its times and
- * servers in place of its waits, and end with the step in which it ended.
+ * Returns a line for each step. With the steps that a run has `taken`, the lines have its times in
+ * place of its waits, and end with the step in which it ended.
  */
 export function planLines(plan: string, taken: readonly TakenStep[] = []): readonly string[] {
-  const steps = parsePlan(plan);
+  const [steps, lines] = [parsePlan(plan), planWords(plan, taken)];
   const byPosition = new Map(taken.map((step) => [step.position, step]));
-  const lines = [
-    ...steps.map((step, at) => {
-      const { values = [], winner } = byPosition.get(at) ?? {};
-      const end = winner === undefined || winner === step[1] ? "" : ` (S${winner})`;
-      return stepWords(steps, step, values) + end;
-    }),
-    languageOf(steps).end,
-  ];
   const last = taken.at(-1)?.position;
   if (last === undefined) return lines;
   // The times show the waits, and one explanation of a step is enough.

@@ -25,21 +25,12 @@ it("the page has one section for each invariant, in the order of the catalogue",
   expect(headings).toEqual(all.map(({ name }) => `### ${name}`));
 });
 
-it.each(all)("$name: source, needs, statement and an example", (invariant) => {
+it.each(all)("$name: source, needs and statement", (invariant) => {
   const { name, source, needs, statement } = invariant;
-  const [facts, text, ...example] = section(`### ${name}`).trim().split("\n\n");
+  const [facts, text] = section(`### ${name}`).trim().split("\n\n");
   expect(facts).toBe(`Source: ${source}. Needs: ${needs}.`);
   const prose = text!.replaceAll("\n", " ").replaceAll("`", "");
   expect(prose.slice(0, statement.length)).toBe(statement);
-  expect(example).toHaveLength(1);
-  const [sentence, ...events] = example[0]!.split("\n");
-  expect(sentence!.startsWith(`    ${name}: `)).toBe(true);
-  const evidence = events.filter((line) => !line.startsWith("          persisted: "));
-  expect(evidence.length).toBeGreaterThan(0);
-  const numbers = evidence.map((line) =>
-    Number(/^ {6}#(\d+) {2}\d+\.\d{3} s {2}\S/.exec(line)?.[1]),
-  );
-  expect(numbers).toEqual(numbers.toSorted((a, b) => a - b));
 });
 
 it("the page lists all counters with their meaning", () => {

@@ -59,7 +59,7 @@ const labTimeoutMs = 180_000;
 
 const libraryLine =
   "that includes Go's library, which takes about a minute and happens once; " +
-  "docs/install.md names the caches";
+  "docs/nightly.md names the caches";
 
 /** Compiles the tests. Returns the reason if they cannot run on the virtual clock. */
 export async function openVirtual(

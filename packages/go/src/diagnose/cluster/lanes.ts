@@ -1,7 +1,7 @@
 // A run of real servers as report.html shows it: a lane for each server.
 import type { ClusterRecord } from "../../cluster/record.ts";
 import type { TakenStep } from "../../plans/taken.ts";
-import { planLines } from "../../plans/words.ts";
+import { planWords } from "../../plans/words.ts";
 import { shownLine } from "./log-lines.ts";
 
 export interface LaneEvent {
@@ -50,7 +50,7 @@ export function lanesOf(
   const lines = [...record.lines, ...record.losses].map(({ server, atMs, text }) => ({
     ...{ server, kind: "log" as const, fromMs: atMs, toMs: atMs, text: shownLine(text) },
   }));
-  const words = planLines(plan, taken).map((line) => line.replace(/^ *\S+ s +/, ""));
+  const words = planWords(plan, taken);
   const steps = taken.map(({ position, atMs }) => ({
     ...{ server: -1, kind: "step" as const, fromMs: atMs, toMs: atMs, text: words[position]! },
   }));
