@@ -1,6 +1,6 @@
 // The main module of the process in which a worker runs --go or --exec for one `serve`. To explain
 // a failure can block it for seconds, during which the worker must renew its locks in Redis.
-import { fileURLToPath } from "node:url";
+import { dirname } from "node:path";
 import { UserError } from "../terminal/exit-codes.ts";
 import type { FromCheckout, ToCheckout } from "./checkout.ts";
 import { CheckoutRuns } from "./checkout-runs.ts";
@@ -20,8 +20,7 @@ async function answer(message: ToCheckout): Promise<FromCheckout> {
     return { type: "end", id: message.id, end };
   }
   // From here, the places in Go's sources are absolute. `serve` shows them from its own directory.
-  if (message.own.options.go !== undefined)
-    process.chdir(fileURLToPath(new URL(".", import.meta.url)));
+  if (message.own.options.go !== undefined) process.chdir(dirname(process.argv[1]!));
   try {
     await runs.open(message);
   } catch (error) {
