@@ -3,14 +3,14 @@
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
 import { newDirectory, start } from "./support/command.ts";
 import { fileOf } from "./support/rafts.ts";
 
 const released = fileURLToPath(new URL("released", import.meta.url));
 
-const commits = ["a6089d0", "b704044", "130dbe55", "2983c356"];
+const commits = ["a6089d0", "b704044", "130dbe55", "2983c356", "2fae477f"];
 
 /** The earlier runs determine the seed. */
 const env = { RAFT_STRESS_SEED: undefined };
@@ -120,6 +120,36 @@ it.runIf(has("go"))(
     expect(stdout).toContain(" 1 violated");
   },
   timeoutMs,
+);
+
+describe.runIf(has("go") && process.platform === "linux")(
+  "2fae477f",
+  { timeout: timeoutMs },
+  () => {
+    const options = { cwd: copyOf("2fae477f"), env, timeoutMs };
+
+    it("has runs, a proof and a history that go on", async () => {
+      const args = ["--config", "config.json", "--history", "history.jsonl", "--resume", "go"];
+      const { stdout, exitCode } = await start([...args, "-n", "24"], options);
+      expect(stdout).toMatch(/\n12 runs in .* after 12 earlier ones/);
+      expect(stdout.match(/^\S*flaky_test.go:17: not finished$/gm)).toHaveLength(1);
+      expect(exitCode).toBe(1);
+    });
+
+    it("has a slow line that still fails its test", async () => {
+      const { stdout, exitCode } = await start(["replay", "go/TestLate_shortest.log"], options);
+      expect(stdout).toContain("Slow line flaky_test.go:13=1ms: finished.Store(true)");
+      expect(exitCode).toBe(1);
+    });
+
+    it("has a plan that a mended lab passes, in another run", async () => {
+      cpSync(fileOf("examples/go-lab"), join(options.cwd, "lab"), { recursive: true });
+      const log = "plan/TestElectionsUnderFire2X_shortest.log";
+      const { stdout } = await start(["replay", log], options);
+      expect(stdout).toMatch(/\n1 passed, 0 failed/);
+      expect(stdout).toMatch(/ version \w+ of /);
+    });
+  },
 );
 
 it.each(commits)("exports everything that %s exported", async (commit) => {
