@@ -14,7 +14,7 @@ import { clauseOf, type Row, rowOf, shortPlace } from "./lines/wording.ts";
 import type { Rate } from "./trials.ts";
 
 /** Options that repeat a failure, with seeds that fail with them. */
-export interface Replay {
+interface Replay {
   readonly variation: Variation;
   readonly seeds: readonly string[];
 }
@@ -31,7 +31,7 @@ interface PlanSize {
   readonly stepsBefore: number;
 }
 
-export type SlowLinesFinding = Arms & {
+type SlowLinesFinding = Arms & {
   readonly type: "slowLines";
   readonly lines: readonly TunedLine[];
   readonly meanwhile: readonly Row[];

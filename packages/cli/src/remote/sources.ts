@@ -1,11 +1,12 @@
 // Hashes the files of a subject, so that two checkouts can be compared whatever their folders are.
 import { createHash } from "node:crypto";
-import { readFileSync, statSync } from "node:fs";
-import { isAbsolute, join, relative, resolve, sep } from "node:path";
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { basename, dirname, extname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { entriesOf } from "@raft-stress/go/arguments";
 import { type GoSettings, go } from "@raft-stress/go/go-tool";
 import { fingerprintsOf } from "@raft-stress/go/variables";
 import { execa } from "execa";
+import { recordFileName } from "../results/runs-record.ts";
 import { withoutRepository } from "../terminal/git.ts";
 
 type Hashes = Readonly<Record<string, string>>;
@@ -47,15 +48,41 @@ function variablesIn(texts: readonly (string | Buffer | undefined)[]): Hashes {
   return fingerprintsOf(new Set(names.filter((name) => !name.startsWith("RAFT_STRESS"))));
 }
 
-/** Returns the Go files, go.mod, go.sum and all files in `testdata` below a folder. */
-function moduleFiles(folder: string, isData = false): readonly string[] {
+/** Returns the files below a folder, without those of Git and the results of commands. */
+function filesBelow(folder: string): readonly string[] {
   return entriesOf(folder).flatMap((entry) => {
     const path = join(folder, entry.name);
-    // The logs of failures have copies of what a run has written.
-    if (entry.name.endsWith(".artifacts")) return [];
-    if (entry.isDirectory()) return moduleFiles(path, isData || entry.name === "testdata");
-    return isData || /\.go$|^go\.(?:mod|sum|work)$/.test(entry.name) ? [path] : [];
+    if (!entry.isDirectory()) return [path];
+    const isResult = entry.name.endsWith(".artifacts") || existsSync(join(path, recordFileName));
+    return isResult || entry.name === ".git" ? [] : filesBelow(path);
   });
+}
+
+/**
+ * Returns the sources of a module, and the files that its tests may read: those in `testdata`, and
+ * those that a string names by their name, their folder or a pattern such as `*.golden`. To take
+ * all files would refuse a worker for a program that somebody has built there.
+ */
+function moduleFiles(root: string): readonly string[] {
+  const all = filesBelow(root);
+  const code = all.filter((path) => path.endsWith(".go"));
+  const strings = code.flatMap((path) => `${contentOf(path)}`.match(/(?<=")[\w./*-]+(?=")/g) ?? []);
+  const words = new Set(["testdata", ...strings.flatMap((text) => text.split("/"))]);
+  // An import names a package and its program in the same way.
+  const packages = [...new Set(code.map((path) => dirname(path) + sep))];
+  const isNamed = (path: string): boolean =>
+    path !== root &&
+    (basename(path) === "testdata" ||
+      (words.has(basename(path)) && !packages.some((each) => each.startsWith(path + sep))) ||
+      isNamed(dirname(path)));
+  const isProgram = (path: string) => basename(path) === basename(dirname(path));
+  const isSource = (path: string) => /\.go$|^go\.(?:mod|sum|work)$/.test(basename(path));
+  return all.filter(
+    (path) =>
+      isSource(path) ||
+      words.has(`*${extname(path) || "."}`) ||
+      (isNamed(path) && !isProgram(path)),
+  );
 }
 
 const compiledFiles = "Go Cgo C CXX H S Syso Embed TestEmbed XTestEmbed"

@@ -154,11 +154,18 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
       const changed = copyOf(cwd);
       writeFileSync(join(changed, "b", "b.go"), `${goModule["b/b.go"]}\n`);
       writeFileSync(join(changed, "a", "testdata", "more"), "2");
+      // The test names this file, but no test a program that was built.
+      for (const name of ["dice.txt", "a"]) writeFileSync(join(changed, "a", name), "2");
       const env = { WITH_DATABASE: "a secret" };
       const args = ["--go", "a", "TestOptional", "TestKernel", "-short", "-n", "2", "-o", "logs"];
       const served = serve(args, { cwd, env });
+      const only = "(only on the worker)";
       const refusals = [
-        [changed, "-short", "the sources differ: a/testdata/more (only on the worker), b/b.go"],
+        [
+          changed,
+          "-short",
+          `the sources differ: a/dice.txt ${only}, a/testdata/more ${only}, b/b.go`,
+        ],
         [cwd, "-q", "--test-args is not given on the worker and '-test.short' for serve"],
       ].map(async ([cwd, flag, why]) => {
         const refusing = worker(["--go", "a", flag!], { cwd: cwd! });
