@@ -60,6 +60,8 @@ export class CheckoutRuns {
     if (lacked.length > 0)
       throw new UserError(`the worker runs only ${namesOf(offered)}, not ${namesOf(lacked)}`);
     const opened = await openSession(suite.opened, offered, suite.subject);
+    if ((named.tracked === undefined) !== (served.tracked === undefined))
+      opened.warn("not all ends have a Git repository, so only the command's scripts are compared");
     const leftMs = endMs === undefined ? undefined : Math.max(0, endMs - Date.now());
     const session = { ...opened, options: { ...opened.options, for: leftMs } };
     const backend = await suite.start(session, this.#plan, logDirectory);
