@@ -116,9 +116,21 @@ it("follows a change that a later query does not show", () => {
   expect(lines(attempt(2, op("second"), write("second"))).join()).not.toMatch(/found|Join/);
 });
 
-it("shows the call of Snapshot that the test objects to", () => {
-  const notes = `S0 8 true "kv.size() > kv.limit", 10, 9, -1 | <- KV.limit
+it("names the table that fills a snapshot", () => {
+  const seen = (id: number) => `S0 6 set "kv.seen[]", true, ${id} | KV.seen <-`;
+  const waits = (id: number) => `S0 7 set "kv.waiting[]", null, ${id} | KV.waiting <-`;
+  const notes = `${[1, 2, 3].map(seen).join("\n")}
+    ${[1, 2, 3, 4].map(waits).join("\n")}
+    S0 5 set "kv.data[]", "v", "k" | KV.data <-
+    S0 8 true "kv.size() > kv.limit", 10, 9, -1 | <- KV.limit
     S0 9 snapshot 3 | Snapshot$1 <- KV.data KV.seen`;
+  expect(explained("snapshot too large (900 > 500)", notes)).toMatchInlineSnapshot(`
+    [
+      "- the snapshots of S0 contain kv.seen, of which it has assigned 3 elements",
+      "S0 set kv.seen[3] to true at kv.go:6",
+      "S0 made a snapshot up to index 3 at kv.go:9",
+    ]
+  `);
   const unwanted = "snapshot too large (900), should not be used when maxraftstate = -1";
   expect(explained(unwanted, notes)).toMatchInlineSnapshot(`
     [
@@ -126,4 +138,22 @@ it("shows the call of Snapshot that the test objects to", () => {
       "S0 made a snapshot up to index 3 at kv.go:9",
     ]
   `);
+});
+
+it("finds a service that has gone back to an old snapshot", () => {
+  const first = (restore: string, next: number) =>
+    explained(
+      "wrong",
+      `S0 0 boot null
+      ${apply("S0", 9, "1")}
+      S0 0 apply T("ApplyMsg", {CommandValid: false, SnapshotValid: true, SnapshotIndex: 7})
+      S0 3 ${restore}
+      ${apply("S0", next, "1")}`,
+    )[0];
+  const restore = 'set "kv.data", {"#length": 2} | KV.data <- saved';
+  expect(first(restore, 10)).toBe(
+    "- S0 restored a snapshot up to index 7 after index 9, and went on with 10",
+  );
+  expect(first(restore, 8)).toBeUndefined();
+  expect(first("leave", 10)).toBeUndefined();
 });

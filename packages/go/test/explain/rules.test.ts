@@ -461,3 +461,23 @@ it("finds the refusal that goes on if the trace cannot read the messages", () =>
     ]
   `);
 });
+
+it("finds a follower that stays behind with its deliveries, without the trace", () => {
+  const notes = (index: number) => `
+    ${apply("S0/a", 9, "1")}
+    ${apply("S1/a", index, "1")}
+    S1/a 0 apply T("ApplyMsg", {CommandValid: false, TermChanged: true})
+    @3000 S0/c 60 call 1, "Raft.Sync", T("Args", {PrevIndex: 9})
+    S1 0 handle 1, T("Args", {PrevIndex: 9})
+    S1 0 answer 1, T("Reply", {Done: true})
+    S0/c 60 return 1, true, T("Reply", {Done: true})
+    S1/r 70 true "rf.applied < rf.base", 72, 4, 8 | <- Raft.base ! apply()`;
+  expect(explained("one(1) failed to reach agreement", notes(4))).toMatchInlineSnapshot(`
+    [
+      "- S1 has delivered up to index 4, but S0 up to 9",
+      "S1 received index 4",
+      "S1 found \`rf.applied < rf.base\` true (4 and 8) at kv.go:70",
+    ]
+  `);
+  expect(explained("one(1) failed to reach agreement", notes(9)).join()).not.toContain("deliver");
+});

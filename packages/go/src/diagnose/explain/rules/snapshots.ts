@@ -1,10 +1,17 @@
 // Faults in how a server makes, keeps and reads its snapshots.
 import type { Note } from "../../../notes/notes.ts";
 import { type Clues, type Evidence, from, near, skipping, together } from "../slice/clues.ts";
-import { lately } from "../slice/state.ts";
+import { type Assignment, covers, isLasting, keysOf, lately, savedBy } from "../slice/state.ts";
 import { frameOf, isInRaftPackage, isSame, type Story } from "../slice/story.ts";
-import { indexOf, lengthOf } from "../slice/values.ts";
+import { counted, indexOf, lastIndexOf, lengthOf, snapshotIndexOf } from "../slice/values.ts";
 import { labelOf } from "./raft.ts";
+
+/** Returns the notes of the instance that begins with a start. */
+function lifeFrom(story: Story, boot: Note<"boot">): readonly Note[] {
+  const own = story.of(boot.server).filter(({ position }) => position > boot.position);
+  const end = own.findIndex(({ kind }) => kind === "boot");
+  return end === -1 ? own : own.slice(0, end);
+}
 
 /** Finds a service that has gone on after its snapshot without looking at it. */
 export function unreadSnapshot(story: Story): Clues {
@@ -14,9 +21,7 @@ export function unreadSnapshot(story: Story): Clues {
     (note.kind === "load" || (note.kind === "set" && story.siteOf(note)?.reads.includes("saved")));
   for (const boot of story.all("boot").toReversed().slice(0, 20)) {
     if (!lengthOf(boot.persister?.snapshot) || isInRaftPackage(boot)) continue;
-    const later = story.of(boot.server).filter(({ position }) => position > boot.position);
-    const end = later.find(({ kind }) => kind === "boot")?.position ?? Infinity;
-    const life = later.filter(({ position }) => position < end);
+    const life = lifeFrom(story, boot);
     const first = life.find((note) => note.kind === "apply");
     const index = first && indexOf(first);
     if (!first || !index || index === 1 || life.some(isRead)) continue;
@@ -43,6 +48,35 @@ export function hasNothingToApply(evidence: Evidence): boolean {
   const own = evidence.story.of(labelOf(evidence, server) ?? null);
   const last = own.findLast(({ kind }) => kind === "boot" || kind === "apply");
   return part === "lastApplied" && last?.kind === "boot" && !!lengthOf(last.persister?.snapshot);
+}
+
+/** Finds a service that has gone back to an old snapshot, and so has lost later commands. */
+export function rolledBack(story: Story): Clues {
+  for (const boot of story.all("boot")) {
+    const applies = lifeFrom(story, boot).filter(
+      (it): it is Note<"apply"> => it.kind === "apply" && lastIndexOf(it) !== undefined,
+    );
+    for (const [i, note] of applies.entries()) {
+      const [index, before, next] = [snapshotIndexOf(note), applies[i - 1], applies[i + 1]];
+      if (index === undefined || !before || !next || lastIndexOf(before)! <= index) continue;
+      const restores = story
+        .wayFrom(note)
+        .filter(
+          (it) =>
+            isLasting(it) &&
+            it.indices.length === 0 &&
+            story.siteOf(it)?.reads.includes("saved") &&
+            !isInRaftPackage(it),
+        );
+      if (restores.length === 0 || (indexOf(next) ?? 0) <= index + 1) continue;
+      const order = `after index ${lastIndexOf(before)}, and went on with ${indexOf(next)}`;
+      const facts = [
+        `${story.name(note.server)} restored a snapshot up to index ${index} ${order}`,
+      ];
+      return { facts, shown: [{ note: restores[0]! }] };
+    }
+  }
+  return {};
 }
 
 /** Finds a server that has saved an empty snapshot over another one, and has restarted then. */
@@ -100,4 +134,30 @@ function isSaved(story: Story, made: Note): boolean {
   const isLaterSave = (note: Note) =>
     note.kind === "save" && note.position > made.position && !!lengthOf(note.snapshot ?? null);
   return story.of(made.server).some(isLaterSave);
+}
+
+/** Finds the table with the most elements among those that a server puts into its snapshots. */
+export function largestField(story: Story): Clues {
+  const made = story.all("snapshot").at(-1);
+  if (made === undefined) return {};
+  const saved = savedBy(story, made);
+  const tables = new Map<string, Map<string, Assignment>>();
+  for (const note of story.of(made.server).filter(isLasting)) {
+    const name = note.target.split("[")[0]!;
+    // A server that restores a table assigns it as a whole.
+    if (note.indices.length === 0 || !tables.has(name)) tables.set(name, new Map());
+    const elements = tables.get(name)!;
+    if (note.how === "delete") elements.delete(JSON.stringify(note.indices));
+    else if (note.indices.length > 0) elements.set(JSON.stringify(note.indices), note);
+  }
+  const [[name, elements] = []] = [...tables]
+    .map(([name, elements]) => [name, [...elements.values()]] as const)
+    .filter(
+      ([, [note]]) => note && keysOf(story, note).some((it) => covers(story, made, saved, it)),
+    )
+    .toSorted((a, b) => b[1].length - a[1].length);
+  if (elements === undefined) return from(made);
+  const table = `${name}, of which it has assigned ${counted(elements.length, "element")}`;
+  const fact = `the snapshots of ${story.name(made.server)} contain ${table}`;
+  return { facts: [fact], shown: [{ note: elements.at(-1)! }, { note: made }] };
 }

@@ -3,13 +3,21 @@ import type { Explanation } from "@raft-stress/harness/explain";
 import { type Key, partsOf } from "../../../notes/code.ts";
 import type { Note } from "../../../notes/notes.ts";
 import { lineOf } from "../../output/frames.ts";
-import { type Clues, type Evidence, from, keysIn, near, together } from "../slice/clues.ts";
+import {
+  type Clues,
+  type Evidence,
+  from,
+  keysIn,
+  near,
+  skipping,
+  together,
+} from "../slice/clues.ts";
 import { isLasting, keysOf, lately, skipsAmong } from "../slice/state.ts";
 import type { Rpc, Story } from "../slice/story.ts";
 import { frameOf, framesOf, groupOf, isOfRaft, isSame, methodOf } from "../slice/story.ts";
-import { addTo, fieldsOf, listed, seconds } from "../slice/values.ts";
+import { addTo, fieldsOf, lastIndexOf, listed, seconds } from "../slice/values.ts";
 import { begins } from "../slice/weights.ts";
-import { aboutLogs, labelOf } from "./raft.ts";
+import { aboutLogs, labelOf, ofDelivery } from "./raft.ts";
 
 type Part = NonNullable<Explanation["stalled"]>["part"];
 
@@ -118,6 +126,8 @@ export function withoutTrace(story: Story): Clues {
   const ofLeader = recent.filter(({ call }) => !/vote/i.test(call.method));
   const rpc = ofLeader.findLast(isRefused) ?? ofLeader.at(-1) ?? recent.at(-1);
   if (rpc === undefined) return {};
+  const behind = isRefused(rpc) ? undefined : notApplying(story, rpc.call, ofLeader);
+  if (behind) return behind;
   const after = story.wayFrom(rpc.return!);
   const part = !ofLeader.includes(rpc) ? "role" : isRefused(rpc) ? "nextIndex" : "commitIndex";
   const isWanted = (key: Key) => stateNames[part].test(partsOf(key)[1] ?? "");
@@ -135,5 +145,29 @@ export function withoutTrace(story: Story): Clues {
     ),
     from(rpc.answer, flagsOf(rpc).slice(0, 1), distance),
     from(skips[0] ?? after.findLast(({ kind }) => kind === "test" || kind === "set")),
+  );
+}
+
+/** Finds a follower that accepts requests, but has long delivered less than its leader. */
+function notApplying(story: Story, { server: leader }: Note, accepted: readonly Rpc[]) {
+  const lastOf = (server: Note["server"]) => {
+    const note = story
+      .all("apply")
+      .findLast((it) => isSame(it.server, server) && lastIndexOf(it) !== undefined);
+    return note && { note, index: lastIndexOf(note)! };
+  };
+  const ahead = lastOf(leader);
+  if (ahead === undefined || ahead.note.atMs > story.endMs - 1000) return undefined;
+  const answer = accepted.findLast(
+    ({ answer }) => (lastOf(answer!.server)?.index ?? 0) < ahead.index,
+  )?.answer;
+  if (answer === undefined) return undefined;
+  const { note, index = 0 } = lastOf(answer.server) ?? {};
+  const [name, other] = [answer.server, leader].map((server) => story.name(server));
+  const recent = lately(story, story.of(answer.server).at(-1)!);
+  return together(
+    { facts: [`${name} has delivered up to index ${index}, but ${other} up to ${ahead.index}`] },
+    note && ofDelivery(story, note, /Index$/, begins.related),
+    skipping(story, recent, ["apply()"]),
   );
 }

@@ -15,7 +15,7 @@ import { wrongCount } from "./puts.ts";
 import { labelOf, ofDelivery, ofTrace, otherCommand, unsaved } from "./raft.ts";
 import { unfinished } from "./retries.ts";
 import { whereTimeGoes } from "./slowness.ts";
-import { lastCompaction, unreadSnapshot } from "./snapshots.ts";
+import { largestField, lastCompaction, rolledBack, unreadSnapshot } from "./snapshots.ts";
 import { senders, silence, stalled, withoutTrace } from "./standstill.ts";
 import { whoIsStuck } from "./stuck.ts";
 import { withoutEffect } from "./writes.ts";
@@ -24,7 +24,7 @@ import { wrongValue } from "./wrong-values.ts";
 export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
   const { story, entries, crash } = evidence;
   const requests = requestsIn(story);
-  const damage = () => together(sameIndex(story), unreadSnapshot(story));
+  const damage = () => together(sameIndex(story), unreadSnapshot(story), rolledBack(story));
   switch (complaint.kind) {
     case "violation":
       return ofViolation(evidence);
@@ -66,8 +66,9 @@ export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
       return stuck.steps?.length && !stuck.isIdle ? stuck : lastCompaction(story);
     }
     case "unwantedSnapshot":
-    case "largeSnapshot":
       return from(story.all("snapshot").at(-1));
+    case "largeSnapshot":
+      return largestField(story);
     case "notLinearizable":
       return together(damage(), contradictionIn(story, requests, evidence.startMs));
     case "wrongCount":
