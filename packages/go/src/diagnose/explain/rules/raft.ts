@@ -7,7 +7,7 @@ import type { Clues, Evidence, Step } from "../slice/clues.ts";
 import { from, keysIn, near, skipping, together } from "../slice/clues.ts";
 import { type Assignment, isLasting, keysOf, lately, savedBy, writersOf } from "../slice/state.ts";
 import { groupOf, isSame, outermostOf, type Story } from "../slice/story.ts";
-import { contentOf, fieldsOf, indexOf, isEqual, isStruct, listed, shown } from "../slice/values.ts";
+import { contentOf, indexOf, isEqual, isStruct, listed, shown } from "../slice/values.ts";
 import { begins } from "../slice/weights.ts";
 import { targetOf } from "../words/steps.ts";
 
@@ -181,13 +181,10 @@ export function differenceOf(
   b: Value,
   path = "Command",
 ): readonly [string, Value, Value] {
-  const [name] =
-    fieldsOf(a).find(
-      ([it, value]) => /^\p{Lu}/u.test(it) && isStruct(b) && it in b && !isEqual(value, b[it]),
-    ) ?? [];
-  return name && isStruct(a) && isStruct(b)
-    ? differenceOf(a[name]!, b[name]!, `${path}.${name}`)
-    : [path, a, b];
+  if (!isStruct(a) || !isStruct(b)) return [path, a, b];
+  const differs = (it: string) => /^\p{Lu}/u.test(it) && it in b && !isEqual(a[it], b[it]);
+  const name = Object.keys(a).find(differs);
+  return name ? differenceOf(a[name]!, b[name]!, `${path}.${name}`) : [path, a, b];
 }
 
 /** Names what a server has assigned of its persistent state since its last save. */
