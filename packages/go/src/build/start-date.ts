@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 /** No round time: tests of schedulers expect that a job for midnight is not due. */
-export const usualStartMs = Date.UTC(2027, 0, 1, 10, 17, 23);
+const usualStartMs = Date.UTC(2027, 0, 1, 10, 17, 23);
 const dayMs = 86_400_000;
 const certificate = /-----BEGIN CERTIFICATE-----[\w+/=\s]+-----END CERTIFICATE-----/g;
 
