@@ -1,4 +1,4 @@
-// Reads values in the format of gob, by the plans of codec.go.
+// Reads values in the format of gob, by the layouts of codec.go.
 
 package PACKAGE
 
@@ -43,7 +43,7 @@ func (in *raftStressInput) int() int64 {
 	return int64(value>>1) ^ -int64(value&1)
 }
 
-func (p *raftStressPlan) decode(in *raftStressInput, v reflect.Value) {
+func (p *raftStressLayout) decode(in *raftStressInput, v reflect.Value) {
 	switch p.kind {
 	case reflect.Bool:
 		v.SetBool(in.uint() != 0)
@@ -103,7 +103,7 @@ func (p *raftStressPlan) decode(in *raftStressInput, v reflect.Value) {
 			}
 			number += int(delta)
 			field := p.fields[number]
-			field.plan.decode(in, v.Field(field.index))
+			field.layout.decode(in, v.Field(field.index))
 		}
 	case reflect.Interface:
 		in.decodeInterface(v)
@@ -132,7 +132,7 @@ func (in *raftStressInput) decodeInterface(v reflect.Value) {
 	p := raftStressNames[string(name)]
 	if p == nil {
 		// Another process has encoded it.
-		p = raftStressPlanOf(gob.RaftStressType(string(name)))
+		p = raftStressLayoutOf(gob.RaftStressType(string(name)))
 		raftStressNames[string(name)] = p
 	}
 	if !p.isStruct {

@@ -16,8 +16,8 @@ import (
 type raftStressEncoder struct {
 	w io.Writer
 	// Types whose descriptions were written. Most encoders have one.
-	first     *raftStressPlan
-	described []*raftStressPlan
+	first     *raftStressLayout
+	described []*raftStressLayout
 }
 
 func raftStressNewEncoder(w io.Writer) *raftStressEncoder { return &raftStressEncoder{w: w} }
@@ -55,7 +55,7 @@ func (e *raftStressEncoder) message(v reflect.Value) (b []byte, err error) {
 	raftStressMutex.Lock()
 	defer raftStressMutex.Unlock()
 	defer raftStressCatch(&err)
-	p := raftStressPlanOf(v.Type())
+	p := raftStressLayoutOf(v.Type())
 	if p == nil || !p.identify() {
 		return nil, errRaftStress
 	}
@@ -93,7 +93,7 @@ func raftStressCatch(err *error) {
 	}
 }
 
-func (e *raftStressEncoder) hasDescribed(p *raftStressPlan) bool {
+func (e *raftStressEncoder) hasDescribed(p *raftStressLayout) bool {
 	for _, described := range e.described {
 		if described == p {
 			return true
@@ -218,14 +218,14 @@ func raftStressDecode(
 		for to.Kind() == reflect.Ptr {
 			to = to.Elem()
 		}
-		if plan := raftStressPlanOf(to); plan != nil && plan.identify() && plan.spelling == spelling {
+		if layout := raftStressLayoutOf(to); layout != nil && layout.identify() && layout.spelling == spelling {
 			for v.Kind() == reflect.Ptr {
 				if v.IsNil() {
 					v.Set(reflect.New(v.Type().Elem()))
 				}
 				v = v.Elem()
 			}
-			plan.decode(&in, v)
+			layout.decode(&in, v)
 			return other, nil
 		}
 	}

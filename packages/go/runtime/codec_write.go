@@ -1,4 +1,4 @@
-// Writes values in the format of gob, by the plans of codec.go.
+// Writes values in the format of gob, by the layouts of codec.go.
 
 package PACKAGE
 
@@ -48,7 +48,7 @@ func raftStressSeal(b []byte, start int) []byte {
 
 // encode appends the value at an address. Labs encode their whole log at each change: with
 // addresses, this takes a third of the time that it takes with reflect.Value.
-func (p *raftStressPlan) encode(b []byte, at unsafe.Pointer) []byte {
+func (p *raftStressLayout) encode(b []byte, at unsafe.Pointer) []byte {
 	switch p.kind {
 	case reflect.Bool:
 		if *(*bool)(at) {
@@ -95,13 +95,13 @@ func (p *raftStressPlan) encode(b []byte, at unsafe.Pointer) []byte {
 			field := &p.fields[number]
 			value := unsafe.Pointer(uintptr(at) + field.offset)
 			// Labs encode their whole log at each change, and its entries have these kinds.
-			switch kind := field.plan.kind; {
+			switch kind := field.layout.kind; {
 			case kind == reflect.Int && *(*int)(value) != 0:
 				b = raftStressInt(raftStressUint(b, uint64(number-last)), int64(*(*int)(value)))
 			case kind == reflect.Interface && *(*interface{})(value) != nil:
 				b = raftStressInterface(raftStressUint(b, uint64(number-last)), (*interface{})(value))
-			case field.plan.isSent(value):
-				b = field.plan.encode(raftStressUint(b, uint64(number-last)), value)
+			case field.layout.isSent(value):
+				b = field.layout.encode(raftStressUint(b, uint64(number-last)), value)
 			default:
 				continue
 			}
@@ -114,19 +114,19 @@ func (p *raftStressPlan) encode(b []byte, at unsafe.Pointer) []byte {
 	return raftStressUint(b, p.valueAt(at).Uint())
 }
 
-func (p *raftStressPlan) encodeList(b []byte, at unsafe.Pointer, length int) []byte {
+func (p *raftStressLayout) encodeList(b []byte, at unsafe.Pointer, length int) []byte {
 	for i := 0; i < length; i++ {
 		b = p.encode(b, unsafe.Pointer(uintptr(at)+uintptr(i)*p.size))
 	}
 	return b
 }
 
-func (p *raftStressPlan) valueAt(at unsafe.Pointer) reflect.Value {
+func (p *raftStressLayout) valueAt(at unsafe.Pointer) reflect.Value {
 	return reflect.NewAt(p.t, at).Elem()
 }
 
 // isSent reports whether gob sends a field. It omits zero values.
-func (p *raftStressPlan) isSent(at unsafe.Pointer) bool {
+func (p *raftStressLayout) isSent(at unsafe.Pointer) bool {
 	switch p.kind {
 	case reflect.Struct, reflect.Array:
 		return true
@@ -161,7 +161,7 @@ func raftStressInterface(b []byte, value *interface{}) []byte {
 	t := reflect.TypeOf(*value)
 	p := raftStressLast
 	if p == nil || p.t != t {
-		if p = raftStressPlanOf(t); p == nil || !p.register() {
+		if p = raftStressLayoutOf(t); p == nil || !p.register() {
 			panic(errRaftStress)
 		}
 		raftStressLast = p
@@ -176,7 +176,7 @@ func raftStressInterface(b []byte, value *interface{}) []byte {
 
 // contentOf returns the address of the value in an interface. An interface contains a type and the
 // address of the value. If the value is as large as an address, it may contain the value itself.
-func (p *raftStressPlan) contentOf(value *interface{}) unsafe.Pointer {
+func (p *raftStressLayout) contentOf(value *interface{}) unsafe.Pointer {
 	if p.size == unsafe.Sizeof(uintptr(0)) {
 		copied := reflect.New(p.t)
 		copied.Elem().Set(reflect.ValueOf(*value))

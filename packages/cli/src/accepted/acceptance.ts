@@ -1,7 +1,7 @@
 // Decides which failures of a command are accepted.
 import { existsSync } from "node:fs";
+import type { TestInfo } from "../jobs/select.ts";
 import type { Options } from "../options/table.ts";
-import type { TestInfo } from "../plan/select.ts";
 import { chanceOfFailures } from "../results/significance.ts";
 import type { CauseCount, Tally } from "../results/tally.ts";
 import { type AcceptedFailure, rateOf, readAccepted, usualAcceptedFile } from "./file.ts";

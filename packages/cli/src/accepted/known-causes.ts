@@ -1,4 +1,4 @@
-import type { TestInfo } from "../plan/select.ts";
+import type { TestInfo } from "../jobs/select.ts";
 import type { RunResult } from "../results/run-result.ts";
 import type { CauseCount, TestTally } from "../results/tally.ts";
 import type { Acceptance } from "./acceptance.ts";

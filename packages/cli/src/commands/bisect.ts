@@ -1,4 +1,4 @@
-import { type CommitPlan, commitConfidence, commitPlan } from "../bisect/commit-plan.ts";
+import { type CommitRule, commitConfidence, commitRule } from "../bisect/commit-rule.ts";
 import { Repository } from "../bisect/repository.ts";
 import { WorkTree } from "../bisect/work-tree.ts";
 import { quoted } from "../options/invocation.ts";
@@ -91,14 +91,14 @@ class Search {
     this.#print(`${badName}: ${test} fails in ${rateOf(ofBad)}`);
     const ofGood = await this.#measureGood(good, goodName, test, ofBad);
     this.#print(`${goodName}: ${test} fails in ${rateOf(ofGood)}`);
-    const plan = commitPlan(ofGood, ofBad);
-    if (!plan)
+    const rule = commitRule(ofGood, ofBad);
+    if (!rule)
       throw new UserError(
         `bisect: ${test} fails about as often at ${goodName} as at ${badName}: give an older ` +
           "GOOD, or measure longer with --for",
       );
-    for (const base of bases) if (base !== good) await this.#checkBase(base, test, plan);
-    return this.#search(good, bad, test, plan);
+    for (const base of bases) if (base !== good) await this.#checkBase(base, test, rule);
+    return this.#search(good, bad, test, rule);
   }
 
   /** Finds the test that fails most often in BAD, and measures its failure rate. */
@@ -126,7 +126,7 @@ class Search {
 
   /** Measures GOOD in as many runs as would show the failure rate of BAD. */
   async #measureGood(commit: string, name: string, test: string, bad: Counts): Promise<Counts> {
-    const { runs } = commitPlan({ failed: 0, total: 1 }, bad)!;
+    const { runs } = commitRule({ failed: 0, total: 1 }, bad)!;
     const counts = await this.#measureTest(commit, test, { runs, failures: failuresOfBad });
     if ("why" in counts)
       throw new UserError(`bisect: ${test} cannot be run at ${name}: ${counts.why}`);
@@ -134,8 +134,8 @@ class Search {
   }
 
   /** GOOD is on another branch. Throws UserError if the commit where it begins is not good. */
-  async #checkBase(base: string, test: string, plan: CommitPlan): Promise<void> {
-    if ((await this.#mark(base, test, plan)) === "good") return;
+  async #checkBase(base: string, test: string, rule: CommitRule): Promise<void> {
+    if ((await this.#mark(base, test, rule)) === "good") return;
     throw new UserError(
       "bisect: GOOD is not an ancestor of BAD, and their common ancestor is not good: give an " +
         "older GOOD",
@@ -143,15 +143,15 @@ class Search {
   }
 
   /** Each step leaves fewer suspects that have not been tested, so the search ends. */
-  async #search(firstGood: string, lastBad: string, test: string, plan: CommitPlan) {
+  async #search(firstGood: string, lastBad: string, test: string, rule: CommitRule) {
     const repository = this.#repository;
     const good = [firstGood];
     let bad = lastBad;
     let suspects = await repository.suspects(bad, good);
     const steps = counted(Math.ceil(Math.log2(suspects.length)), "step");
     this.#print(
-      `About ${steps} left. A commit is bad if ${counted(plan.failures, "run")} of at most ` +
-        `${plan.runs} fail${plan.failures === 1 ? "s" : ""} ` +
+      `About ${steps} left. A commit is bad if ${counted(rule.failures, "run")} of at most ` +
+        `${rule.runs} fail${rule.failures === 1 ? "s" : ""} ` +
         `(${commitConfidence * 100}% confidence)`,
     );
     const tested = new Set([bad]);
@@ -159,29 +159,29 @@ class Search {
       const commit = suspects.find((suspect) => !tested.has(suspect));
       if (commit === undefined) break;
       tested.add(commit);
-      const mark = await this.#mark(commit, test, plan);
+      const mark = await this.#mark(commit, test, rule);
       if (mark === "good") good.push(commit);
       if (mark === "bad") bad = commit;
       suspects = await repository.suspects(bad, good);
     }
-    if (suspects.length === 1) return this.#confirm(bad, test, plan);
+    if (suspects.length === 1) return this.#confirm(bad, test, rule);
     this.#print("Some commits cannot be tested. The first bad commit is one of:");
     for (const commit of suspects) this.#print(`  ${await repository.describe(commit)}`);
     return exitCodes.noEvidence;
   }
 
   /** Tests a commit, and prints the result. */
-  async #mark(commit: string, test: string, plan: CommitPlan): Promise<Mark> {
-    const [mark, result] = judge(await this.#measureTest(commit, test, plan), plan);
+  async #mark(commit: string, test: string, rule: CommitRule): Promise<Mark> {
+    const [mark, result] = judge(await this.#measureTest(commit, test, rule), rule);
     this.#print(`  ${mark.padEnd(4)}  ${await this.#repository.describe(commit)} (${result})`);
     return mark;
   }
 
   /** Measures the failure rate of the commit that was found, as one failure may be chance. */
-  async #confirm(commit: string, test: string, plan: CommitPlan): Promise<number> {
-    const counts = await this.#measureTest(commit, test, { ...plan, failures: plan.runs });
+  async #confirm(commit: string, test: string, rule: CommitRule): Promise<number> {
+    const counts = await this.#measureTest(commit, test, { ...rule, failures: rule.runs });
     this.#print(`First bad commit: ${await this.#repository.describe(commit)}`);
-    if ("why" in counts || counts.failed < plan.failures) {
+    if ("why" in counts || counts.failed < rule.failures) {
       this.#print(`Not confirmed: ${test} did not fail there again. Measure longer with --for`);
       return exitCodes.noEvidence;
     }
@@ -189,8 +189,8 @@ class Search {
     return exitCodes.passed;
   }
 
-  async #measureTest(commit: string, test: string, plan: CommitPlan): Promise<Counts | NotTested> {
-    const measured = await this.#measure(commit, [test], plan);
+  async #measureTest(commit: string, test: string, rule: CommitRule): Promise<Counts | NotTested> {
+    const measured = await this.#measure(commit, [test], rule);
     if ("why" in measured) return measured;
     // The name is also a pattern, which may match other tests.
     return measured.get(test) ?? { why: `there is no test ${test}` };
@@ -200,7 +200,7 @@ class Search {
   async #measure(
     commit: string,
     patterns: readonly string[],
-    { runs, failures }: CommitPlan,
+    { runs, failures }: CommitRule,
   ): Promise<Results | NotTested> {
     const why = await this.#tree.checkOut(commit);
     if (why !== undefined) return { why };
@@ -217,7 +217,7 @@ class Search {
 
 type Mark = "good" | "bad" | "skip";
 
-function judge(counts: Counts | NotTested, { failures }: CommitPlan): [mark: Mark, result: string] {
+function judge(counts: Counts | NotTested, { failures }: CommitRule): [mark: Mark, result: string] {
   if ("why" in counts) return ["skip", counts.why];
   const result = `${counts.failed} of ${counts.total} failed`;
   return [counts.failed >= failures ? "bad" : "good", result];

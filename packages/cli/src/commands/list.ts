@@ -1,6 +1,6 @@
+import { catalogue } from "../jobs/catalogue.ts";
+import { selectTests, showSizes, type TestInfo } from "../jobs/select.ts";
 import type { Options } from "../options/table.ts";
-import { catalogue } from "../plan/catalogue.ts";
-import { selectTests, showSizes, type TestInfo } from "../plan/select.ts";
 import type { PossibleTests } from "../suites/built-in/implementation.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";

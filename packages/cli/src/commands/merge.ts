@@ -1,10 +1,10 @@
 import { basename, join } from "node:path";
 import { Acceptance } from "../accepted/acceptance.ts";
 import { recordNight } from "../history/changes.ts";
+import { wordFor } from "../jobs/select.ts";
 import { withTest } from "../options/invocation.ts";
 import { rangesOf, showShard } from "../options/shard.ts";
 import type { Options } from "../options/table.ts";
-import { wordFor } from "../plan/select.ts";
 import { checkReportFiles, openReportFiles } from "../report/report-files.ts";
 import { printResults } from "../report/reporting.ts";
 import { warningsBeforeRuns, warningsOfRuns } from "../report/warnings.ts";
@@ -12,7 +12,7 @@ import {
   readShard,
   replaySeed,
   replayTest,
-  type ShardedPlan,
+  type ShardedCommand,
   type ShardRecord,
 } from "../results/runs-record.ts";
 import { mergeTallies, type Tally } from "../results/tally.ts";
@@ -87,7 +87,7 @@ export async function run(directories: readonly string[], options: Options): Pro
   return status;
 }
 
-function replayCommand(plan: ShardedPlan, name: string, seed: string): string {
+function replayCommand(plan: ShardedCommand, name: string, seed: string): string {
   const { replay = plan.replay, test = wordFor(name, plan.tests) } =
     plan.replays?.[plan.tests.findIndex((each) => each.name === name)] ?? {};
   const [start, end] = replay.split(` ${replayTest} `);

@@ -4,8 +4,8 @@ import type { Simulation } from "@raft-stress/go";
 import { fingerprintsOf } from "@raft-stress/go/variables";
 import { parseSeed } from "@raft-stress/harness/seed";
 import type { DebugOptions } from "../debug/break-at.ts";
+import { wordFor } from "../jobs/select.ts";
 import { type Options, variationOf } from "../options/table.ts";
-import { wordFor } from "../plan/select.ts";
 import { type LogHeader, parseLogHeader } from "../results/log-file.ts";
 import type { RunFinished } from "../results/run-result.ts";
 import { openRequest } from "../session/open-session.ts";
@@ -138,7 +138,7 @@ async function logRequest(
         clock === "real" ? note : compare(header, run, differences(header, run, simulation)),
     };
   }
-  const { catalogue } = await import("../plan/catalogue.ts");
+  const { catalogue } = await import("../jobs/catalogue.ts");
   const raft = header.raft === "built-in" ? undefined : fromHere(header.raft, directory);
   const kv = header.kv === undefined ? undefined : fromHere(header.kv, directory);
   return {

@@ -75,10 +75,10 @@ function withWorkers(
   let remote: RemoteExecutor | undefined;
   return {
     ...suite,
-    async start(session, plan, logs) {
+    async start(session, order, logs) {
       const { options, output, tests, seed } = session;
       const { notify } = output;
-      const backend = await suite.start(session, plan, logs);
+      const backend = await suite.start(session, order, logs);
       const { receiver, words, ...work } = await describe(session, backend, logs);
       const broker = await connectOrStart(options.redis, notify);
       const url = broker.isOwn ? "" : ` --redis ${broker.url}`;
@@ -90,7 +90,7 @@ function withWorkers(
         forMs && forMs + (await Promise.race([redisTimeMs(broker.redis), broker.refused]));
       const build = ownBuild(isExternal(options));
       const command = { ...work, build, tests, seed, timeoutMs, maxFailures, endMs };
-      const parts = { broker, local: backend.executor, notify, command, receiver, plan, forMs };
+      const parts = { broker, local: backend.executor, notify, command, receiver, order, forMs };
       const queue = new Queue(randomUUID(), { connection: broker.redis });
       const executor = new RemoteExecutor(queue, parts);
       remote = executor;

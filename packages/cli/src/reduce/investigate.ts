@@ -6,7 +6,7 @@ import type { RunResult } from "../results/run-result.ts";
 import type { BatchEnd, Executor } from "../runner/executor.ts";
 import { leaveOut, type Reduced } from "./leave-out.ts";
 import { failureFor, type Investigation, type ReduceRequest, type Reduction } from "./reduction.ts";
-import { describeSteps, type Step, stepsOf, withSteps } from "./steps.ts";
+import { describeSteps, type SeedStep, stepsOf, withSteps } from "./steps.ts";
 
 type Job = RunResult["job"];
 
@@ -176,12 +176,12 @@ class Search {
    * Removes the steps of the shortest run that its failure does not need. Returns undefined and
    * changes nothing if the failure cannot be repeated or the seed would be too long.
    */
-  async leaveOutSteps(): Promise<Reduced<Step> | undefined> {
+  async leaveOutSteps(): Promise<Reduced<SeedStep> | undefined> {
     const { job, events } = this.shortest;
     const [recorded] = await this.run([job], recording);
     // Without some of its messages, the run may need more events to fail.
     const stopAtEvent = Math.ceil(1.5 * events);
-    const isEnough = async (candidates: readonly (readonly Step[])[]) => {
+    const isEnough = async (candidates: readonly (readonly SeedStep[])[]) => {
       const jobs = candidates.map((steps) => withSteps(job, steps));
       const results = await this.run(jobs, { stopAtEvent, traceLevel: "none" });
       return results.map((result) => result?.failure?.cause === this.failed.cause);

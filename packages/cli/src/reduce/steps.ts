@@ -2,22 +2,22 @@ import { formatSeed, parseSeed, type StepKind, type StepRange } from "@raft-stre
 import type { RunResult } from "../results/run-result.ts";
 
 /** A call, command, crash or pause that can be left out of a run. */
-export interface Step {
+export interface SeedStep {
   readonly kind: StepKind;
   /** Its position among the steps of this kind, from 1. */
   readonly number: number;
 }
 
 /** Returns the calls that arrived, the commands that leaders accepted, the crashes and pauses. */
-export function stepsOf(entries: NonNullable<RunResult["entries"]>): readonly Step[] {
+export function stepsOf(entries: NonNullable<RunResult["entries"]>): readonly SeedStep[] {
   const counts = new Map<StepKind, number>();
   const count = (kind: StepKind) => {
     const number = (counts.get(kind) ?? 0) + 1;
     counts.set(kind, number);
     return { kind, number };
   };
-  const requests = new Map<number, Step>();
-  const steps: Step[] = [];
+  const requests = new Map<number, SeedStep>();
+  const steps: SeedStep[] = [];
   for (const { server, detail } of entries) {
     if (detail?.kind === "request") requests.set(detail.call, count(`${server}-${detail.peer}`));
     else if (detail?.kind === "arrival") {
@@ -34,7 +34,7 @@ export function stepsOf(entries: NonNullable<RunResult["entries"]>): readonly St
 }
 
 /** Returns the job of the same run with only the steps in `kept`. */
-export function withSteps(job: RunResult["job"], kept: readonly Step[]): RunResult["job"] {
+export function withSteps(job: RunResult["job"], kept: readonly SeedStep[]): RunResult["job"] {
   const steps: StepRange[] = [];
   const sorted = kept.toSorted((a, b) => a.kind.localeCompare(b.kind) || a.number - b.number);
   for (const { kind, number } of sorted) {
@@ -54,7 +54,7 @@ const nouns = [
 ] as const;
 
 /** Counts steps: `2 calls between servers, 1 command, 1 crash`. Empty if there are none. */
-export function describeSteps(steps: readonly Step[]): string {
+export function describeSteps(steps: readonly SeedStep[]): string {
   const parts = nouns.flatMap(([pattern, one, several]) => {
     const count = steps.filter(({ kind }) => pattern.test(kind)).length;
     return count === 0 ? [] : [`${count} ${count === 1 ? one : several}`];

@@ -40,7 +40,7 @@ interface Opened {
 
 /** Makes the runs of one `serve` command with the worker's own checkout. */
 export class CheckoutRuns {
-  readonly #plan = { throughRound: 0 };
+  readonly #order = { throughRound: 0 };
   #suite: Suite | undefined;
   #opened: Opened | undefined;
   #runs = 0;
@@ -64,7 +64,7 @@ export class CheckoutRuns {
       opened.warn("not all ends have a Git repository, so only the command's scripts are compared");
     const leftMs = endMs === undefined ? undefined : Math.max(0, endMs - Date.now());
     const session = { ...opened, options: { ...opened.options, for: leftMs } };
-    const backend = await suite.start(session, this.#plan, logDirectory);
+    const backend = await suite.start(session, this.#order, logDirectory);
     checkTraits(simulationsOf(backend, tests), served.simulations);
     const blockNumbers = new Map(suite.codeBlocks?.map((block, i) => [block, i]));
     this.#opened = { subject: named, session, backend, blockNumbers, endMs: endMs ?? Infinity };
@@ -86,7 +86,7 @@ export class CheckoutRuns {
     const left = new Map(Object.entries(failuresLeft ?? {}));
     const results: SentResult[] = [];
     let bytes = 0;
-    this.#plan.throughRound = Number(throughRound);
+    this.#order.throughRound = Number(throughRound);
     for (const [position, job] of jobs.entries()) {
       if (Date.now() >= stopMs || bytes >= largestUnitBytes) break;
       if ((left.get(job.test) ?? 1) <= 0) continue;

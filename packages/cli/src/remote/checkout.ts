@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import type { TestInfo } from "../plan/select.ts";
+import type { TestInfo } from "../jobs/select.ts";
 import type { CurrentRun } from "../runner/executor.ts";
 import type { SessionRequest } from "../suites/request.ts";
 import type { Unit, UnitEnd } from "./protocol.ts";

@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { Job } from "@raft-stress/harness";
 import { engineCode } from "../bundles.ts";
+import type { TestInfo } from "../jobs/select.ts";
 import { ownVersion } from "../options/invocation.ts";
-import type { TestInfo } from "../plan/select.ts";
 import type { Fact } from "../results/facts.ts";
 import type { RunResult } from "../results/run-result.ts";
 import type { CurrentRun, Results } from "../runner/executor.ts";
@@ -69,7 +69,7 @@ export interface WorkerStatus {
 export interface Unit {
   readonly jobs: readonly Job[];
   readonly failuresLeft?: Readonly<Record<string, number>>;
-  /** See `Plan`. */
+  /** See `RunOrder`. */
   readonly throughRound: number;
 }
 

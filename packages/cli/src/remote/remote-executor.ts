@@ -2,7 +2,7 @@ import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Job } from "@raft-stress/harness";
 import type { Queue } from "bullmq";
-import type { Plan } from "../plan/plan.ts";
+import type { RunOrder } from "../jobs/order.ts";
 import type { RunResult } from "../results/run-result.ts";
 import type {
   Batch,
@@ -51,7 +51,7 @@ export interface Receiver {
 
 interface RemoteOptions {
   readonly receiver: Receiver;
-  readonly plan: Pick<Plan, "throughRound">;
+  readonly order: Pick<RunOrder, "throughRound">;
   /** The real milliseconds of --for. */
   readonly forMs: number | undefined;
   readonly broker: Broker;
@@ -126,12 +126,12 @@ export class RemoteExecutor implements Executor {
     onResults: OnResults,
     tries = 1,
   ): Promise<BatchEnd> {
-    const { receiver, plan } = this.#options;
+    const { receiver, order } = this.#options;
     const { jobs, failuresLeft } = batch;
     const end = await this.#send({
       jobs: positions.map((position) => jobs[position]!),
       ...(failuresLeft && { failuresLeft }),
-      throughRound: plan.throughRound,
+      throughRound: order.throughRound,
     });
     if (end === "lost" && performance.now() >= this.#endMs) return { type: "done" };
     if (end === "lost") {

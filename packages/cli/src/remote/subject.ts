@@ -4,9 +4,9 @@
 import { dirname, relative, sep } from "node:path";
 import { moduleFile } from "@raft-stress/go/arguments";
 import { goSettings } from "@raft-stress/go/go-tool";
+import type { TestInfo } from "../jobs/select.ts";
 import { optionWords, shellWord } from "../options/invocation.ts";
 import { longName, type OptionName, type Options, optionTable } from "../options/table.ts";
-import type { TestInfo } from "../plan/select.ts";
 import { findPackages } from "../suites/go/go-packages.ts";
 import type { SessionRequest } from "../suites/request.ts";
 import type { Backend } from "../suites/suite.ts";

@@ -1,4 +1,4 @@
-import type { PlannedRun, RunSource } from "../plan/plan.ts";
+import type { OrderedRun, RunSource } from "../jobs/order.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { Runner } from "../runner/runner.ts";
 import { UserError } from "../terminal/exit-codes.ts";
@@ -51,7 +51,7 @@ export class UnitRunner {
     const testOf = new Map(tests.map(({ name }, index) => [name, index]));
     this.#current = new Runner({
       executor: this.#pool,
-      plan: planOf(jobs.map(({ test, iteration }) => ({ test: testOf.get(test)!, iteration }))),
+      order: orderOf(jobs.map(({ test, iteration }) => ({ test: testOf.get(test)!, iteration }))),
       tests,
       seed,
       options: { for: endMs === undefined ? undefined : endMs - Date.now() },
@@ -100,8 +100,8 @@ function withoutRepeatedLog(result: RunResult, causes: Set<string>): RunResult {
   return rest;
 }
 
-/** Returns a plan of these runs. */
-function planOf(runs: readonly PlannedRun[]): RunSource {
+/** Returns an order of these runs. */
+function orderOf(runs: readonly OrderedRun[]): RunSource {
   const dropped = new Set<number>();
   let next = 0;
   return {

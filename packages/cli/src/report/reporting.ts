@@ -29,7 +29,7 @@ const roundTableEveryMs = 5_000;
 
 /** Prints the header and starts the progress display. */
 export function startReporting(
-  { session, goal, tally, plan, backend, known }: Command,
+  { session, goal, tally, order, backend, known }: Command,
   files: ReportFiles,
   record: RunRecorder,
 ) {
@@ -44,7 +44,7 @@ export function startReporting(
   const view = {
     tally,
     expected: (test: number) =>
-      plan.isDropped(test) ? tally.tests[test]!.total : plan.expected(test),
+      order.isDropped(test) ? tally.tests[test]!.total : order.expected(test),
     elapsedMs: () => performance.now() - startedMs,
     forMs: options.for,
     workerLines: backend.workerLines,

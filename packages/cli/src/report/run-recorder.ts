@@ -1,16 +1,16 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { RunsBefore } from "../jobs/order.ts";
 import { ownVersion } from "../options/invocation.ts";
 import type { Shard } from "../options/shard.ts";
-import type { RunsBefore } from "../plan/plan.ts";
 import type { EndReason, RunFinished } from "../results/run-result.ts";
 import {
   recordFileName,
   recordName,
   replaySeed,
   replayTest,
-  type ShardedPlan,
+  type ShardedCommand,
   testRecord,
   writeRecord,
 } from "../results/runs-record.ts";
@@ -86,7 +86,10 @@ export class RunRecorder {
       tests: [...tests, ...before.others],
       facts: [...tally.facts, ...before.factsOfOthers],
       ...(options.shard && {
-        plan: { ...shardedPlan(this.#command, options.shard, this.reason), sources: this.#sources },
+        plan: {
+          ...shardedCommand(this.#command, options.shard, this.reason),
+          sources: this.#sources,
+        },
       }),
     });
   }
@@ -98,7 +101,7 @@ function hashOfFiles(files: readonly string[]): string {
   return hashOf(hashes.sort().join()).slice(0, 16);
 }
 
-function shardedPlan(command: Command, shard: Shard, reason?: EndReason): ShardedPlan {
+function shardedCommand(command: Command, shard: Shard, reason?: EndReason): ShardedCommand {
   const { session, goal, backend } = command;
   const { subject, testedAs, commit, tests } = session;
   const replayOf = (own: Backend) => own.replayCommand(replayTest, replaySeed);

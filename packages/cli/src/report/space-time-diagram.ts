@@ -1,14 +1,14 @@
 import type { Explanation } from "@raft-stress/harness";
 import { machineName } from "@raft-stress/harness/results";
 
-type Step = Explanation["steps"][number];
+type ShownEvent = Explanation["steps"][number];
 
 /**
  * Draws the servers and messages of some steps, with a column for each server and a row for each
  * step. `●` is the server of the step. An arrow leads to it from the server whose message it has
  * received. All lines are equally wide. Returns undefined for steps of only one server.
  */
-export function spaceTimeDiagram(steps: readonly Step[]) {
+export function spaceTimeDiagram(steps: readonly ShownEvent[]) {
   const servers = steps
     .flatMap(({ group, server, from }) => [server, from].map((each) => ({ group, server: each })))
     .filter(({ server }) => server !== undefined)

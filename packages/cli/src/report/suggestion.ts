@@ -1,10 +1,10 @@
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { planTestsIn } from "@raft-stress/go/plans";
+import { catalogue } from "../jobs/catalogue.ts";
+import type { TestInfo } from "../jobs/select.ts";
 import { runCommand } from "../options/invocation.ts";
 import { isExternal } from "../options/table.ts";
-import { catalogue } from "../plan/catalogue.ts";
-import type { TestInfo } from "../plan/select.ts";
 import type { Session } from "../suites/request.ts";
 import type { Suggestion } from "./closing.ts";
 

@@ -1,6 +1,6 @@
 // The tests in runs.json, as this version and earlier ones store them.
 import { coverageKeys, invariantKeys } from "@raft-stress/harness/results";
-import type { RunsBefore } from "../plan/plan.ts";
+import type { RunsBefore } from "../jobs/order.ts";
 import type { Fact } from "./facts.ts";
 import type { Buckets, MomentsState } from "./statistics.ts";
 import type { CauseCount, Tally, TestTally } from "./tally.ts";

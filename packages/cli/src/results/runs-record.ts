@@ -1,10 +1,10 @@
 import { existsSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { coverageKeys, invariantKeys } from "@raft-stress/harness/results";
+import type { RunsBefore } from "../jobs/order.ts";
+import type { TestInfo } from "../jobs/select.ts";
 import { type Shard, showShard } from "../options/shard.ts";
 import type { Evidence } from "../options/spec.ts";
-import type { RunsBefore } from "../plan/plan.ts";
-import type { TestInfo } from "../plan/select.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { parseJson, readText } from "../terminal/text-file.ts";
 import {
@@ -34,7 +34,7 @@ interface RunsRecordFile {
   readonly tests: readonly TestRecord[];
   readonly facts?: readonly Fact[] | undefined;
   /** Only with --shard. */
-  readonly plan?: ShardedPlan;
+  readonly plan?: ShardedCommand;
 }
 
 interface RecordOfVersion1 extends Pick<RunsRecordFile, "subject" | "seed"> {
@@ -51,7 +51,7 @@ export interface Demands {
 }
 
 /** The data of the whole command that `merge` needs from each shard. */
-export interface ShardedPlan {
+export interface ShardedCommand {
   readonly subject: string;
   readonly testedAs: string;
   readonly commit: string | undefined;
@@ -78,7 +78,7 @@ export const replaySeed = "__seed__";
 /** The runs of one shard. */
 export interface ShardRecord extends EarlierRuns {
   readonly seed: string;
-  readonly plan: ShardedPlan;
+  readonly plan: ShardedCommand;
 }
 
 /** Reads the runs of a command with --shard. Returns undefined if there are none. */

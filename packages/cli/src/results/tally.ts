@@ -1,4 +1,4 @@
-import type { TestInfo } from "../plan/select.ts";
+import type { TestInfo } from "../jobs/select.ts";
 import { type Fact, Facts } from "./facts.ts";
 import { provenSources } from "./proven-sources.ts";
 import type { RunFinished, RunResult } from "./run-result.ts";

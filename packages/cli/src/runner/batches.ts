@@ -1,4 +1,4 @@
-import type { PlannedRun, RunSource } from "../plan/plan.ts";
+import type { OrderedRun, RunSource } from "../jobs/order.ts";
 import type { BatchSize, Executor } from "./executor.ts";
 
 /**
@@ -9,21 +9,21 @@ const threadBatches: BatchSize = { targetMs: 30, maxRuns: 500 };
 /** Weight of the newest run in the moving average. */
 const newestWeight = 0.3;
 
-/** Divides a plan into batches that take about equal time. */
+/** Divides an order into batches that take about equal time. */
 export class Batches {
-  #plan: RunSource;
+  #order: RunSource;
   /** The average real milliseconds of a run, for each test that has finished one. */
   #costMs = new Map<number, number>();
   #executor: Pick<Executor, "capacity" | "batchSize">;
   #size: BatchSize;
   /** Runs that were returned without a result. */
-  #returned: PlannedRun[] = [];
+  #returned: OrderedRun[] = [];
 
   constructor(options: {
-    readonly plan: RunSource;
+    readonly order: RunSource;
     readonly executor: Pick<Executor, "capacity" | "batchSize">;
   }) {
-    this.#plan = options.plan;
+    this.#order = options.order;
     this.#executor = options.executor;
     this.#size = options.executor.batchSize ?? threadBatches;
   }
@@ -34,22 +34,22 @@ export class Batches {
     this.#costMs.set(test, before * (1 - newestWeight) + realMs * newestWeight);
   }
 
-  putBack(run: PlannedRun): void {
+  putBack(run: OrderedRun): void {
     this.#returned.push(run);
   }
 
   /** Returns the next batch; empty at the end of the round. */
-  take(): readonly PlannedRun[] {
-    const runs: PlannedRun[] = [];
+  take(): readonly OrderedRun[] {
+    const runs: OrderedRun[] = [];
     // Batches get smaller towards the end of a round, to keep all threads busy until it ends.
     const { targetMs, maxRuns } = this.#size;
-    const remaining = this.#plan.remaining + this.#returned.length;
+    const remaining = this.#order.remaining + this.#returned.length;
     const share = Math.ceil(remaining / (2 * this.#executor.capacity));
     const most = Math.min(maxRuns, Math.max(1, share));
     for (let costMs = 0; runs.length < most && costMs < targetMs; ) {
-      const run = this.#returned.shift() ?? this.#plan.next();
+      const run = this.#returned.shift() ?? this.#order.next();
       if (!run) break;
-      if (this.#plan.isDropped(run.test)) continue;
+      if (this.#order.isDropped(run.test)) continue;
       runs.push(run);
       costMs += this.#costMs.get(run.test) ?? targetMs;
     }

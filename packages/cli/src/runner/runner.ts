@@ -1,9 +1,9 @@
 import type { Job } from "@raft-stress/harness";
 import { runSeed } from "@raft-stress/harness/results";
 import { formatSeed, parseSeed } from "@raft-stress/harness/seed";
+import type { OrderedRun, RunSource } from "../jobs/order.ts";
+import type { TestInfo } from "../jobs/select.ts";
 import type { Options } from "../options/table.ts";
-import type { PlannedRun, RunSource } from "../plan/plan.ts";
-import type { TestInfo } from "../plan/select.ts";
 import type { EndReason, RunFinished, RunResult } from "../results/run-result.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { Batches } from "./batches.ts";
@@ -13,7 +13,7 @@ import { LoadWatch } from "./machine-load.ts";
 
 interface RunnerOptions {
   readonly executor: Executor;
-  readonly plan: RunSource;
+  readonly order: RunSource;
   readonly tests: readonly TestInfo[];
   /** The command's seed, 16 hexadecimal digits. */
   readonly seed: string;
@@ -39,7 +39,7 @@ const maxTries = 3;
 const retryMs = 200;
 
 /**
- * Sends the runs of a plan to an executor until all are done, the time is over or `interrupt` is
+ * Sends the runs of an order to an executor until all are done, the time is over or `interrupt` is
  * called.
  */
 export class Runner {
@@ -51,7 +51,7 @@ export class Runner {
   /** The number of current batches. */
   #active = 0;
   /** Runs that may have caused the loss of a thread or process. They are repeated one by one. */
-  #suspects: PlannedRun[] = [];
+  #suspects: OrderedRun[] = [];
   #suspectActive = false;
   /** Whether suspects run without parallel runs, to find the one that ends the process. */
   #exclusive = false;
@@ -62,10 +62,10 @@ export class Runner {
 
   constructor(options: RunnerOptions) {
     this.#options = options;
-    const { plan, executor, tests, seed } = options;
+    const { order, executor, tests, seed } = options;
     this.#seed = parseSeed(seed)!;
     if (options.options.loadLimit !== undefined) this.#load = new LoadWatch();
-    this.#batches = new Batches({ plan, executor });
+    this.#batches = new Batches({ order, executor });
     this.#failures = Float64Array.from(options.failedBefore);
     for (const test of tests.keys()) this.#dropIfFailedEnough(test);
   }
@@ -132,8 +132,8 @@ export class Runner {
   }
 
   #nextRound(): void {
-    const { options, plan, onRound } = this.#options;
-    if (!options.loop || !plan.startRound()) {
+    const { options, order, onRound } = this.#options;
+    if (!options.loop || !order.startRound()) {
       this.#end("done");
       return;
     }
@@ -149,7 +149,7 @@ export class Runner {
     this.#start([run], true);
   }
 
-  #start(runs: readonly PlannedRun[], alone: boolean): void {
+  #start(runs: readonly OrderedRun[], alone: boolean): void {
     this.#active++;
     void this.#work(runs, alone).then(
       () => {
@@ -161,7 +161,7 @@ export class Runner {
     );
   }
 
-  async #work(runs: readonly PlannedRun[], alone: boolean): Promise<void> {
+  async #work(runs: readonly OrderedRun[], alone: boolean): Promise<void> {
     const jobs = runs.map((run) => this.#job(run));
     const waiting = new Set(runs.keys());
     const onResults: OnResults = (results) => {
@@ -170,8 +170,8 @@ export class Runner {
         this.#finish(runs[position]!, result);
       }
     };
-    const { executor, plan } = this.#options;
-    const signal = runs.length === 1 ? plan.signalFor?.(runs[0]!) : undefined;
+    const { executor, order } = this.#options;
+    const signal = runs.length === 1 ? order.signalFor?.(runs[0]!) : undefined;
     const batch = { ...this.#batch(jobs, runs, alone), ...(signal && { signal }) };
     const end = await executor.run(batch, onResults);
     if (this.#ended) return;
@@ -185,18 +185,18 @@ export class Runner {
         end.isRefused ? exitCodes.incomplete : exitCodes.notLoaded,
       );
     if (end.type === "fault") throw Object.assign(new Error(), { stack: end.stack });
-    if (signal?.aborted && waiting.delete(0)) plan.ended!(runs[0]!, undefined);
+    if (signal?.aborted && waiting.delete(0)) order.ended!(runs[0]!, undefined);
     // These runs were skipped because their test had reached its limit of failures. They are run
     // later if the test is below the limit after all.
     for (const position of waiting) this.#batches.putBack(runs[position]!);
   }
 
-  #job({ test, iteration }: PlannedRun): Job {
+  #job({ test, iteration }: OrderedRun): Job {
     const { name } = this.#options.tests[test]!;
     return { test: name, iteration, seed: formatSeed(runSeed(this.#seed, name, iteration)) };
   }
 
-  #batch(jobs: readonly Job[], runs: readonly PlannedRun[], alone: boolean): Batch {
+  #batch(jobs: readonly Job[], runs: readonly OrderedRun[], alone: boolean): Batch {
     const { maxFailures, tests } = this.#options;
     if (maxFailures === undefined) return { jobs, alone };
     const failuresLeft: Record<string, number> = {};
@@ -205,26 +205,26 @@ export class Runner {
     return { jobs, alone, failuresLeft };
   }
 
-  #finish(run: PlannedRun, result: RunResult): void {
+  #finish(run: OrderedRun, result: RunResult): void {
     if (this.#ended) return;
-    const { save, onRun, isAccepted, options, tests, plan } = this.#options;
+    const { save, onRun, isAccepted, options, tests, order } = this.#options;
     this.#batches.recordCost(run.test, result.realMs);
-    plan.ended?.(run, result.realMs);
+    order.ended?.(run, result.realMs);
     if (result.outcome !== "pass" && !isAccepted?.(run.test, result)) {
       this.#failures[run.test]! += 1;
       this.#dropIfFailedEnough(run.test);
-      if (options.bail) for (const test of tests.keys()) plan.drop(test);
+      if (options.bail) for (const test of tests.keys()) order.drop(test);
     }
     onRun({ result, test: run.test, log: save?.(result) });
   }
 
   #dropIfFailedEnough(test: number): void {
-    const { plan, maxFailures } = this.#options;
-    if (maxFailures !== undefined && this.#failures[test]! >= maxFailures) plan.drop(test);
+    const { order, maxFailures } = this.#options;
+    if (maxFailures !== undefined && this.#failures[test]! >= maxFailures) order.drop(test);
   }
 
   /** Repeats the runs of a batch whose thread was lost, except the run that caused the loss. */
-  async #afterLoss(loss: Loss, runs: readonly PlannedRun[], waiting: Set<number>): Promise<void> {
+  async #afterLoss(loss: Loss, runs: readonly OrderedRun[], waiting: Set<number>): Promise<void> {
     if (loss.blame === "bystander") {
       for (const position of waiting) this.#batches.putBack(runs[position]!);
       return;
@@ -240,7 +240,7 @@ export class Runner {
   }
 
   /** Reports a lost run. To get its log, it is repeated up to the event that did not end. */
-  async #finishLost(run: PlannedRun, loss: Loss): Promise<void> {
+  async #finishLost(run: OrderedRun, loss: Loss): Promise<void> {
     const { timeoutMs, options } = this.#options;
     const job = this.#job(run);
     let repeated: RunResult | undefined;

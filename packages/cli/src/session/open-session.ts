@@ -1,9 +1,9 @@
 import { formatSeed, parseSeed } from "@raft-stress/harness/seed";
 import { Acceptance } from "../accepted/acceptance.ts";
+import { showSizes, type TestInfo } from "../jobs/select.ts";
 import { runSettings } from "../options/settings.ts";
 import { type Range, rangesOf } from "../options/shard.ts";
 import { isAdversarial, variationOf } from "../options/table.ts";
-import { showSizes, type TestInfo } from "../plan/select.ts";
 import { checkReportFiles } from "../report/report-files.ts";
 import type { EarlierRuns } from "../results/earlier-record.ts";
 import { Facts } from "../results/facts.ts";

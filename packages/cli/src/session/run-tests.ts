@@ -1,8 +1,8 @@
 import { KnownCauses } from "../accepted/known-causes.ts";
 import type { NightReport } from "../history/changes.ts";
+import { RunOrder } from "../jobs/order.ts";
+import { TimeShares } from "../jobs/time-shares.ts";
 import { isExternal } from "../options/table.ts";
-import { Plan } from "../plan/plan.ts";
-import { TimeShares } from "../plan/time-shares.ts";
 import type { Investigations } from "../reduce/reduction.ts";
 import { logWriter } from "../report/log-writer.ts";
 import { limitOf } from "../report/long-runs.ts";
@@ -102,7 +102,7 @@ export async function openSuite(opened: OpenRequest): Promise<Suite> {
 async function startCommand(session: Session, suite: Suite): Promise<Command> {
   const { options, tests, before } = session;
   const goal = goalOf(options);
-  const plan = new Plan({
+  const order = new RunOrder({
     tests: tests.length,
     iterations: goal.iterations,
     sequential: options.sequential,
@@ -112,23 +112,23 @@ async function startCommand(session: Session, suite: Suite): Promise<Command> {
   });
   const given = options.output ?? options.resume;
   const logs = new LogStore(given ?? directoryNameFor(new Date()));
-  const backend = await suite.start(session, plan, logs.directory);
+  const backend = await suite.start(session, order, logs.directory);
   if (given !== undefined || options.shard) logs.claim(given !== undefined);
   const { codeHash } = backend.origin;
   if (codeHash !== undefined && before.codeHash !== undefined && codeHash !== before.codeHash)
     session.warn("--resume: the code has changed since the earlier runs, which still count");
   const saveLog = logWriter(session, backend, logs);
   const known = new KnownCauses(tests, session.acceptance, suite.codeOf);
-  return { session, goal, tally: before.tally, plan, backend, logs, saveLog, known };
+  return { session, goal, tally: before.tally, order, backend, logs, saveLog, known };
 }
 
-/** Makes the runs of the plan, until a signal arrives or a limit is reached. */
+/** Makes the runs of the order, until a signal arrives or a limit is reached. */
 async function makeRuns(
   command: Command,
   reporting: Reporting,
   interruption: Interruption,
 ): Promise<EndReason> {
-  const { session, goal, tally, plan, backend, logs, saveLog, known } = command;
+  const { session, goal, tally, order, backend, logs, saveLog, known } = command;
   const { options, output } = session;
   const printed = new Set<string>();
   const printWarnings = () => {
@@ -147,7 +147,9 @@ async function makeRuns(
     ...session,
     ...goal,
     executor: backend.executor,
-    plan: isShared ? new TimeShares(plan, options.for!, options.loop ? onRound : undefined) : plan,
+    order: isShared
+      ? new TimeShares(order, options.for!, options.loop ? onRound : undefined)
+      : order,
     failedBefore: tally.tests.map((test) => known.unacceptedBefore(test)),
     isAccepted: (test, result) => known.isAccepted(test, result),
     save(result) {

@@ -1,9 +1,9 @@
 import type { Simulation } from "@raft-stress/go";
 import type { RunSettings } from "@raft-stress/harness";
 import type { Acceptance } from "../accepted/acceptance.ts";
+import type { TestInfo } from "../jobs/select.ts";
 import type { Range } from "../options/shard.ts";
 import type { Options } from "../options/table.ts";
-import type { TestInfo } from "../plan/select.ts";
 import type { EarlierRuns } from "../results/earlier-record.ts";
 import type { Facts } from "../results/facts.ts";
 import type { RunFinished } from "../results/run-result.ts";

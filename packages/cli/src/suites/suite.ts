@@ -2,8 +2,8 @@ import type { CodeBlock, CompiledTests, GoRunner } from "@raft-stress/go";
 import type { Job } from "@raft-stress/harness";
 import type { KnownCauses } from "../accepted/known-causes.ts";
 import type { UnreachedCode } from "../code-coverage/coverage.ts";
-import type { Plan } from "../plan/plan.ts";
-import type { TestInfo } from "../plan/select.ts";
+import type { RunOrder } from "../jobs/order.ts";
+import type { TestInfo } from "../jobs/select.ts";
 import type { ReduceRequest, Reduction } from "../reduce/reduction.ts";
 import type { LogOrigin } from "../results/log-file.ts";
 import type { LogStore } from "../results/log-store.ts";
@@ -35,7 +35,7 @@ export interface Suite {
   /** Returns the tests that the request names. Throws UserError. */
   select(): Promise<readonly TestInfo[]>;
   /** Prepares the runs. Throws UserError if the tested code cannot be used. */
-  start(session: Session, plan: Pick<Plan, "throughRound">, logs: string): Promise<Backend>;
+  start(session: Session, order: Pick<RunOrder, "throughRound">, logs: string): Promise<Backend>;
   /** Returns the code at the place of a cause; undefined if that is not known. */
   codeOf?(test: TestInfo, cause: string): CauseCount["code"];
   /** Returns the files of the tested code, for --watch. */
@@ -70,7 +70,7 @@ export interface Command {
   readonly session: Session;
   readonly goal: Goal;
   readonly tally: Tally;
-  readonly plan: Plan;
+  readonly order: RunOrder;
   readonly backend: Backend;
   readonly logs: LogStore;
   readonly saveLog: SaveLog;

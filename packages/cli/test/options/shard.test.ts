@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { RunOrder } from "../../src/jobs/order.ts";
 import { parseShard, rangesOf } from "../../src/options/shard.ts";
-import { Plan } from "../../src/plan/plan.ts";
 
 describe("shards", () => {
   it("are parsed from M/N", () => {
@@ -21,10 +21,10 @@ describe("shards", () => {
         const shards = Array.from({ length: count }, (_, i) => {
           const ranges = rangesOf({ index: i + 1, count }, tests, iterations);
           const before = ranges.map(({ start }) => ({ next: start, missing: [] }));
-          const plan = new Plan({ tests, iterations, sequential, growth: 1, before, ranges });
+          const order = new RunOrder({ tests, iterations, sequential, growth: 1, before, ranges });
           const runs: string[] = [];
-          const expected = plan.remaining;
-          for (let run = plan.next(); run; run = plan.next())
+          const expected = order.remaining;
+          for (let run = order.next(); run; run = order.next())
             runs.push(`${run.test}.${run.iteration}`);
           expect(runs).toHaveLength(expected);
           return runs;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { catalogue } from "../../src/jobs/catalogue.ts";
 import { completeOptions, type RawOptions } from "../../src/options/complete.ts";
-import { catalogue } from "../../src/plan/catalogue.ts";
 import { suggestion } from "../../src/report/suggestion.ts";
 import { testInfo } from "../support/tests.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { selectTests } from "../../src/plan/select.ts";
+import { selectTests } from "../../src/jobs/select.ts";
 import { goTests } from "../../src/suites/go/go-target.ts";
 
 describe("Go tests are selected by the same patterns as built-in tests", () => {

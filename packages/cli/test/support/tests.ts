@@ -1,5 +1,5 @@
 import type { Failure, IterationResult, Outcome } from "@raft-stress/harness";
-import type { TestInfo } from "../../src/plan/select.ts";
+import type { TestInfo } from "../../src/jobs/select.ts";
 import type { ClosingOptions } from "../../src/report/closing.ts";
 import type { RunFinished } from "../../src/results/run-result.ts";
 

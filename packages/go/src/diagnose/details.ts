@@ -19,11 +19,11 @@ export interface Details {
   /** For a run that reached its time limit, the virtual time since which its test had waited. */
   readonly waitedSinceMs?: number;
   /** The other data races of the run. Each counts as a cause of its own. */
-  readonly further?: readonly Cause[];
+  readonly further?: readonly FoundCause[];
 }
 
 /** The cause of a failed run, from its output. Failures with the same `cause` are grouped. */
-export interface Cause extends Details {
+export interface FoundCause extends Details {
   /** The message without the parts that vary between runs, and its position in the code. */
   readonly cause: string;
   /** The message as it was printed. */

@@ -2,31 +2,31 @@
 // with its links takes about 1 ms of processor time, and more for each file of the package.
 import { lstatSync, symlinkSync, utimesSync } from "node:fs";
 import { dirname } from "node:path";
-import { type FolderPlan, makeFolder, removeFolder } from "../run/run-folder.ts";
+import { type FolderLayout, makeFolder, removeFolder } from "../run/run-folder.ts";
 import { ownFolder } from "./descriptors.ts";
 
 /** The time of change of all folders of a new run, in seconds. Any new file changes one of them. */
 const unchangedAt = Date.UTC(2026, 0, 1) / 1000;
 
-const foldersOf = (path: string, plan: FolderPlan) => [
+const foldersOf = (path: string, layout: FolderLayout) => [
   path,
-  ...plan.folders.map((folder) => `${path}/${folder}`),
+  ...layout.folders.map((folder) => `${path}/${folder}`),
 ];
 
 /** Makes the folder of a run for a test binary. */
-export function makeRunFolder(path: string, plan: FolderPlan, binary: string): void {
-  makeFolder(path, plan);
+export function makeRunFolder(path: string, layout: FolderLayout, binary: string): void {
+  makeFolder(path, layout);
   symlinkSync(binary, `${path}/go.test`);
   // For sources_linux.go.
-  symlinkSync(`${plan.source}/`, `${path}/real-sources`);
-  symlinkSync(`${ownFolder}/${plan.top}/`, `${path}/own-sources`);
-  for (const folder of foldersOf(path, plan)) utimesSync(folder, unchangedAt, unchangedAt);
+  symlinkSync(`${layout.source}/`, `${path}/real-sources`);
+  symlinkSync(`${ownFolder}/${layout.top}/`, `${path}/own-sources`);
+  for (const folder of foldersOf(path, layout)) utimesSync(folder, unchangedAt, unchangedAt);
 }
 
 /** Reports whether a folder exists, and is as `makeRunFolder` has left it. */
-export function isUnchanged(path: string, plan: FolderPlan): boolean {
+export function isUnchanged(path: string, layout: FolderLayout): boolean {
   let mode: number | undefined;
-  return foldersOf(path, plan).every((folder) => {
+  return foldersOf(path, layout).every((folder) => {
     const stats = lstatSync(folder, { throwIfNoEntry: false });
     mode ??= stats?.mode;
     return stats?.mtimeMs === unchangedAt * 1000 && stats.mode === mode;

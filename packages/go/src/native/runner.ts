@@ -108,7 +108,7 @@ export class NativeRunner extends BaseRunner {
     return new Starts({
       builds: this.#builds,
       path,
-      plan: this.folder,
+      layout: this.folder,
       root: tests.root,
       testFile: tests.file,
       onReplace,

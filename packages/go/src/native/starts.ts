@@ -3,7 +3,7 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import { parseFlags } from "../build/flags.ts";
 import { CannotCompile } from "../build/go-tool.ts";
 import type { ProgramSource } from "../programs/module-programs.ts";
-import type { FolderPlan } from "../run/run-folder.ts";
+import type { FolderLayout } from "../run/run-folder.ts";
 import { ownFolder } from "./descriptors.ts";
 import type { ProgramBuilds } from "./program-builds.ts";
 
@@ -26,7 +26,7 @@ export interface StartsParts {
   readonly builds: ProgramBuilds;
   /** The folder of the run, and how it was made. */
   readonly path: string;
-  readonly plan: FolderPlan;
+  readonly plan: FolderLayout;
   /** The folder of the module, and the test binary. */
   readonly root: string;
   readonly testFile: string;

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runArguments, testNames } from "../arguments.ts";
 import { largeBytesOf } from "../plans/steps.ts";
-import { type FolderPlan, planFolder } from "./run-folder.ts";
+import { type FolderLayout, layOutFolder } from "./run-folder.ts";
 import type { GoJob, GoRun, GoRunnerOptions } from "./runner.ts";
 import { type Schedule, scheduleOf, scheduleVariables } from "./schedule.ts";
 import { startDateOf } from "./start-time.ts";
@@ -21,13 +21,13 @@ export interface Launch {
 /** What is the same for native programs and WebAssembly. */
 export abstract class BaseRunner {
   protected readonly options: GoRunnerOptions;
-  protected readonly folder: FolderPlan;
+  protected readonly folder: FolderLayout;
   /** Read once: to list the variables of the process takes 0.2 ms. */
   readonly #variables = userVariables();
 
   constructor(options: GoRunnerOptions) {
     this.options = options;
-    this.folder = planFolder(options.tests, options.directory);
+    this.folder = layOutFolder(options.tests, options.directory);
   }
 
   get timeoutMs(): number {

@@ -14,7 +14,7 @@ import { Piscina } from "piscina";
 import { BaseRunner, type Launch } from "../run/base-runner.ts";
 import { limitOutput } from "../run/log-limit.ts";
 import { repeatable, takeOutput } from "../run/output.ts";
-import { type FolderPlan, filesLeftIn, makeFolder, removeFolder } from "../run/run-folder.ts";
+import { type FolderLayout, filesLeftIn, makeFolder, removeFolder } from "../run/run-folder.ts";
 import { type GoJob, type GoRun, type GoRunnerOptions, runLimitMs } from "../run/runner.ts";
 import { ownFolder } from "./host/files.ts";
 import type {} from "./host/web-assembly.ts";
@@ -127,10 +127,10 @@ function hashWith({ traceHash, exitCode }: ProgramTaskEnd, output: Buffer, isEnd
 }
 
 /** On Windows, only some users may make links to files. */
-function makeOwnFolder(path: string, plan: FolderPlan): void {
+function makeOwnFolder(path: string, layout: FolderLayout): void {
   const isWindows = process.platform === "win32";
-  makeFolder(path, isWindows ? { ...plan, links: [] } : plan);
-  for (const [link, target] of isWindows ? plan.links : [])
+  makeFolder(path, isWindows ? { ...layout, links: [] } : layout);
+  for (const [link, target] of isWindows ? layout.links : [])
     if (statSync(target).isDirectory()) symlinkSync(target, join(path, link), "junction");
     else copyFileSync(target, join(path, link));
 }

@@ -16,13 +16,13 @@ export interface Applier {
 }
 
 /** When the service takes snapshots. */
-export interface SnapshotPlan {
+export interface SnapshotPolicy {
   /** A snapshot is taken at each index n where n + 1 is a multiple of this; Infinity: never. */
   readonly snapshotInterval: number;
 }
 
 /** As in the MIT lab, which takes snapshots at the indices 9, 19, 29 and so on. */
-export const labSnapshots: SnapshotPlan = { snapshotInterval: 10 };
+export const labSnapshots: SnapshotPolicy = { snapshotInterval: 10 };
 
 /**
  * The service of parts A to C, which only records commands. Gaps are an error. Delivering a command
@@ -72,7 +72,7 @@ export type SnapshotTaken = (index: number, snapshot: Uint8Array) => void;
 export class SnapshotApplier implements Applier {
   readonly #server: number;
   readonly #logs: ServiceLogs;
-  readonly #plan: SnapshotPlan;
+  readonly #plan: SnapshotPolicy;
   readonly #onSnapshot: SnapshotTaken | undefined;
   #lastApplied = 0;
   /**
@@ -90,7 +90,7 @@ export class SnapshotApplier implements Applier {
     server: number,
     logs: ServiceLogs,
     saved: Uint8Array,
-    plan: SnapshotPlan = labSnapshots,
+    plan: SnapshotPolicy = labSnapshots,
     onSnapshot?: SnapshotTaken,
   ) {
     this.#server = server;

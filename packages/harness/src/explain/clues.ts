@@ -1,12 +1,12 @@
 // A clue is a true fact that may be a coincidence: correct code has the same events. It is told
 // only if its rival reading is ruled out, or else together with that.
 import type { Fact } from "./draft.ts";
-import type { Step } from "./explanation.ts";
+import type { ShownEvent } from "./explanation.ts";
 import type { TracedCall } from "./packets.ts";
 import type { WriteLog } from "./variables.ts";
 
 /** A reply that the leader may have taken for more than it says. */
-export interface Clue extends Step {
+export interface Clue extends ShownEvent {
   readonly call: TracedCall;
 }
 

@@ -1,5 +1,5 @@
 import type { Action, StatePart } from "../action.ts";
-import type { Step } from "./explanation.ts";
+import type { ShownEvent } from "./explanation.ts";
 import type { TracedCall } from "./packets.ts";
 
 /**
@@ -20,7 +20,7 @@ export interface Suspect {
 }
 
 /** A sentence without its full stop. A step is also shown among the events. */
-export type Fact = string | Step;
+export type Fact = string | ShownEvent;
 
 /** A value of a server that a failure puts in doubt. */
 export interface Doubt {
@@ -55,13 +55,13 @@ export interface Draft extends Findings {
   readonly remarks: readonly string[];
   /** What is told last, with or without a cause. */
   readonly facts: readonly string[];
-  readonly steps: readonly Step[];
+  readonly steps: readonly ShownEvent[];
 }
 
 export function textOf(fact: Fact): string {
   return typeof fact === "string" ? fact : fact.text;
 }
 
-export function stepsIn(facts: readonly Fact[]): readonly Step[] {
+export function stepsIn(facts: readonly Fact[]): readonly ShownEvent[] {
   return facts.filter((fact) => typeof fact !== "string");
 }

@@ -4,7 +4,7 @@ import type { TraceEntry } from "../sim/trace.ts";
 import { isClue, isSuperseded, withRival } from "./clues.ts";
 import { type Draft, type Fact, type Suspect, stepsIn, textOf } from "./draft.ts";
 import { omissionOf } from "./experiments.ts";
-import type { Explanation, Step } from "./explanation.ts";
+import type { Explanation, ShownEvent } from "./explanation.ts";
 import { History } from "./history.ts";
 import { lastWrites } from "./last-writes.ts";
 import { explainStandstill } from "./liveness/explain-standstill.ts";
@@ -147,8 +147,8 @@ function withCause(draft: Draft, cause: Suspect, proof: string, history: History
   };
 }
 
-function causeSteps(history: History, cause: Suspect): readonly Step[] {
-  const step: Step = { ...cause, isCause: true };
+function causeSteps(history: History, cause: Suspect): readonly ShownEvent[] {
+  const step: ShownEvent = { ...cause, isCause: true };
   const packet = history.packetOf(cause);
   const sent = packet && history.callOf(packet)?.sent;
   if (sent === undefined || sent.event === cause.event) return [step];
@@ -158,8 +158,8 @@ function causeSteps(history: History, cause: Suspect): readonly Step[] {
 const maxSteps = 12;
 
 /** Sorts steps by event, the cause first in its event, and keeps the last ones and the cause. */
-function inOrder(steps: readonly Step[]): readonly Step[] {
-  const isFirst = (step: Step) =>
+function inOrder(steps: readonly ShownEvent[]): readonly ShownEvent[] {
+  const isFirst = (step: ShownEvent) =>
     steps.find(({ event, text }) => event === step.event && text === step.text) === step;
   const sorted = steps
     .filter(isFirst)
@@ -173,7 +173,7 @@ function inOrder(steps: readonly Step[]): readonly Step[] {
 }
 
 /** Leaves out what else a suspect contains, such as its call. */
-function plain({ event, atMs, server, text, action, isCause }: Step): Step {
+function plain({ event, atMs, server, text, action, isCause }: ShownEvent): ShownEvent {
   return {
     event,
     atMs,

@@ -7,7 +7,7 @@ export interface Explanation {
   /** The observations behind the sentence, one sentence each, the most important first. */
   readonly facts: readonly string[];
   /** The events that led to the failure, at most 12, oldest first. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly ShownEvent[];
   readonly stalled?: Stalled;
 }
 
@@ -19,7 +19,7 @@ export interface Stalled {
   readonly peer?: number;
 }
 
-export interface Step {
+export interface ShownEvent {
   /** Event number, as in the log. */
   readonly event: number;
   readonly atMs: number;

@@ -2,7 +2,7 @@
 // the one that should have changed it.
 import type { StatePart } from "../action.ts";
 import { type Doubt, type Fact, stepsIn } from "./draft.ts";
-import type { Step } from "./explanation.ts";
+import type { ShownEvent } from "./explanation.ts";
 import type { History } from "./history.ts";
 import { callsTo, endOf, isAcknowledged, termOfCall } from "./next-index.ts";
 import { whenText } from "./occasion.ts";
@@ -50,7 +50,7 @@ function when(history: History, server: number, event: number): string {
   return whenText(history, server, event) || role;
 }
 
-function stepOf(history: History, write: Write, { event, isDue }: Doubt, remark = ""): Step {
+function stepOf(history: History, write: Write, { event, isDue }: Doubt, remark = ""): ShownEvent {
   const { server, name, value } = write;
   const due = isDue && write.event < event ? history.entriesOf(event)[0] : undefined;
   const { event: at, atMs } = due ?? write;
@@ -59,7 +59,11 @@ function stepOf(history: History, write: Write, { event, isDue }: Doubt, remark 
   return { event: at, atMs, server, text, action: { kind: due ? "keep" : "write", name } };
 }
 
-function ofPart(history: History, name: Exclude<StatePart, "log">, doubt: Doubt): readonly Step[] {
+function ofPart(
+  history: History,
+  name: Exclude<StatePart, "log">,
+  doubt: Doubt,
+): readonly ShownEvent[] {
   const { server, event, isDue } = doubt;
   const changes = history.changesOf(server).filter(({ entry }) => entry.event <= event);
   // A value that has never changed has only the event that should have changed it.
@@ -71,7 +75,7 @@ function ofPart(history: History, name: Exclude<StatePart, "log">, doubt: Doubt)
 }
 
 /** Finds a nextIndex beyond the leader's log, or a matchIndex other than what was acknowledged. */
-function wrongIndex(history: History, writes: WriteLog, doubt: Doubt): readonly Step[] {
+function wrongIndex(history: History, writes: WriteLog, doubt: Doubt): readonly ShownEvent[] {
   const { server, value, event } = doubt;
   const state = history.stateAfter(server, event);
   const term = state?.currentTerm ?? ledTerm(history, server, event);

@@ -1,6 +1,6 @@
 import { rpcKinds } from "../invariants/facts/figure2.ts";
 import type { Clue } from "./clues.ts";
-import type { Step } from "./explanation.ts";
+import type { ShownEvent } from "./explanation.ts";
 import type { History } from "./history.ts";
 import { fieldOf, numberOf, type TracedCall } from "./packets.ts";
 import { stepAt } from "./texts.ts";
@@ -41,7 +41,7 @@ export function isAcknowledged(call: TracedCall, event: number): boolean {
 }
 
 /** Shows where the prevLogIndex of an AppendEntries can have come from, if that is unusual. */
-export function nextIndexOrigin(history: History, call: TracedCall): readonly Step[] {
+export function nextIndexOrigin(history: History, call: TracedCall): readonly ShownEvent[] {
   const { from, to, sent } = call;
   const index = history.indexIn(call, "prevLogIndex");
   if (index === undefined) return [];
@@ -70,7 +70,7 @@ function afterReply(
   last: TracedCall,
   next: TracedCall,
   index: number,
-): readonly Step[] {
+): readonly ShownEvent[] {
   const sent = `sent S${next.to} prevLogIndex ${numberOf(next.sent, "prevLogIndex")}`;
   const end = endOf(history, last);
   if (isAcknowledged(last, next.sent.event))
@@ -98,7 +98,7 @@ function ofOwnLog(
   calls: readonly TracedCall[],
   event: number,
   index: number,
-): readonly Step[] {
+): readonly ShownEvent[] {
   const acknowledged = calls.filter((call) => isAcknowledged(call, event));
   if (acknowledged.some((call) => endOf(history, call) >= index)) return [];
   const call = acknowledged.find((each) => ownEndAtReply(history, each) === index);
@@ -124,7 +124,7 @@ function ofEarlierTerm(
   earlier: readonly TracedCall[],
   first: TracedCall,
   index: number,
-): readonly Step[] {
+): readonly ShownEvent[] {
   const call = earlier.findLast(
     (each) => isAcknowledged(each, first.sent.event) && endOf(history, each) === index,
   );
@@ -145,7 +145,11 @@ export function formerAcknowledgement(history: History, call: TracedCall): Clue 
 }
 
 /** Finds values beyond a leader's log that it may have taken for the nextIndex of a follower. */
-export function indicesBeyondLog(history: History, leader: number, event: number): readonly Step[] {
+export function indicesBeyondLog(
+  history: History,
+  leader: number,
+  event: number,
+): readonly ShownEvent[] {
   const state = history.stateAfter(leader, event);
   if (state?.role !== "leader") return [];
   const { currentTerm, lastIndex } = state;

@@ -3,7 +3,7 @@ import type { RaftOf, RunObserver } from "../sim/run-observer.ts";
 import type { SimEvent } from "../sim/sim-event.ts";
 import { hasUserScripts } from "../source-positions.ts";
 import { EventLines } from "./event-lines.ts";
-import type { Step } from "./explanation.ts";
+import type { ShownEvent } from "./explanation.ts";
 import type { History } from "./history.ts";
 import { Statements } from "./statements.ts";
 
@@ -15,10 +15,10 @@ const maxStatements = 2000;
  * run up to an event, inclusive: watching statements in the first run would slow down all runs.
  */
 export async function withPlaces(
-  steps: readonly Step[],
+  steps: readonly ShownEvent[],
   history: History,
   repeat: (observer: RunObserver, lastEvent: number) => Promise<unknown>,
-): Promise<readonly Step[]> {
+): Promise<readonly ShownEvent[]> {
   const sought = steps.filter(({ action, server }) => action !== undefined && server !== undefined);
   const statements = sought.length > 0 && hasUserScripts() ? Statements.open() : undefined;
   if (statements === undefined) return steps;
@@ -32,8 +32,8 @@ export async function withPlaces(
 }
 
 class PlaceFinder implements RunObserver {
-  readonly places = new Map<Step, Pick<Step, "place" | "caller">>();
-  readonly #steps: readonly Step[];
+  readonly places = new Map<ShownEvent, Pick<ShownEvent, "place" | "caller">>();
+  readonly #steps: readonly ShownEvent[];
   readonly #history: History;
   readonly #statements: Statements;
   #raftOf: RaftOf | undefined;
@@ -43,7 +43,7 @@ class PlaceFinder implements RunObserver {
   #lines: EventLines | undefined;
   #statementsLeft = 0;
 
-  constructor(steps: readonly Step[], history: History, statements: Statements) {
+  constructor(steps: readonly ShownEvent[], history: History, statements: Statements) {
     this.#steps = steps;
     this.#history = history;
     this.#statements = statements;

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { readdirSync } from "node:fs";
 import { parseSeed } from "@raft-stress/harness/seed";
+import { selectTests, type TestInfo, wordFor } from "../../jobs/select.ts";
 import { replayCommandFor } from "../../options/invocation.ts";
-import { selectTests, type TestInfo, wordFor } from "../../plan/select.ts";
 import type { Executor } from "../../runner/executor.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import type { WorkerSetup } from "../../workers/task.ts";
@@ -74,7 +74,7 @@ export async function selectBuiltIn({
   output,
   options,
 }: OpenRequest): Promise<readonly TestInfo[]> {
-  const { catalogue } = await import("../../plan/catalogue.ts");
+  const { catalogue } = await import("../../jobs/catalogue.ts");
   const isBuiltIn = options.raft === undefined && options.kv === undefined;
   const hint = isBuiltIn ? goHint(request.patterns, catalogue, process.cwd()) : undefined;
   if (hint !== undefined) output.notify(`raft-stress: ${hint}`);
@@ -128,7 +128,7 @@ async function coverageBackend(
   { raft, kv }: WorkerSetup,
   { tests, seed }: Session,
 ): Promise<Pick<Backend, "onRun" | "unreachedCode">> {
-  const { catalogue } = await import("../../plan/catalogue.ts");
+  const { catalogue } = await import("../../jobs/catalogue.ts");
   const { CodeCoverage } = await import("../../code-coverage/coverage.ts");
   const coverage = new CodeCoverage([raft, kv].filter((bundle) => bundle !== undefined));
   const suites = new Set(tests.map(({ suite }) => (suite === "raft" ? "beyond" : suite)));

@@ -1,7 +1,7 @@
 import type { OptionalMethod } from "@raft-stress/harness";
+import type { TestInfo } from "../../jobs/select.ts";
 import { formatDuration } from "../../options/durations.ts";
 import type { Options } from "../../options/table.ts";
-import type { TestInfo } from "../../plan/select.ts";
 import type { Executor } from "../../runner/executor.ts";
 import { goalOf } from "../../runner/goal.ts";
 import { codePosition } from "../../runner/lost-run.ts";
@@ -83,7 +83,7 @@ export async function bundle(
   const { bundleRaft } = await import("../../user-raft/bundle.ts");
   const [{ registerSourceMap }, , ...bundles] = await Promise.all([
     import("@raft-stress/harness/results"),
-    import("../../plan/catalogue.ts"),
+    import("../../jobs/catalogue.ts"),
     raft === undefined ? undefined : bundleRaft(raft, options.raft!),
     kv === undefined ? undefined : bundleRaft(kv, options.kv!, "--kv"),
   ]);

@@ -1,7 +1,7 @@
 import { declaredTests, splitFlags } from "@raft-stress/go/arguments";
 import { CannotCompile, type GoSettings, goSettings } from "@raft-stress/go/go-tool";
 import { type GoSelection, InvalidPattern, selectionOf } from "@raft-stress/go/selection";
-import { type Selection, selectTests, type TestInfo } from "../../plan/select.ts";
+import { type Selection, selectTests, type TestInfo } from "../../jobs/select.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { unusable } from "./go-package.ts";
 import type { NamedPackage } from "./go-packages.ts";

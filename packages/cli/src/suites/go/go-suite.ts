@@ -7,9 +7,9 @@ import {
   withoutFlag,
 } from "@raft-stress/go/arguments";
 import { CannotCompile, type GoSettings, goSettings } from "@raft-stress/go/go-tool";
+import type { TestInfo } from "../../jobs/select.ts";
 import { fromGoFlags } from "../../options/go-test-flags.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
-import type { TestInfo } from "../../plan/select.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import { prepareProcesses, processSuite } from "../process/process-suite.ts";
 import { Scratch } from "../process/run-folder.ts";

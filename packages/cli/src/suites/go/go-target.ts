@@ -1,7 +1,7 @@
 import { basename, resolve } from "node:path";
 import { runArguments, selectsSubtests } from "@raft-stress/go/arguments";
 import { judgeGoPass } from "@raft-stress/go/diagnose";
-import type { TestInfo } from "../../plan/select.ts";
+import type { TestInfo } from "../../jobs/select.ts";
 import { judgeProcess } from "../output/outcome.ts";
 import { namedTest, type Target } from "../process/target.ts";
 import { logCallsIn } from "./log-calls.ts";

@@ -13,10 +13,10 @@ import {
 import { clusterFileIn } from "@raft-stress/go/cluster";
 import { planOf } from "@raft-stress/go/plans";
 import { shownPath } from "@raft-stress/harness/results";
+import type { TestInfo } from "../../jobs/select.ts";
 import { externalReplayFor } from "../../options/invocation.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
 import { type Options, variationOf } from "../../options/table.ts";
-import type { TestInfo } from "../../plan/select.ts";
 import type { Experiments } from "../../reduce/experiments.ts";
 import type { Fact } from "../../results/facts.ts";
 import type { Scratch } from "../process/run-folder.ts";

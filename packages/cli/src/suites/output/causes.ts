@@ -1,6 +1,6 @@
 import {
-  type Cause,
   causeOf,
+  type FoundCause,
   ginkgoFailure,
   goPanic,
   goRace,
@@ -12,7 +12,7 @@ import {
 import { plainText } from "../../terminal/plain-text.ts";
 
 /** Parsers for the output of common languages. The first cause found is used. */
-const parsers: readonly ((output: string, isLog?: IsLog) => Cause | undefined)[] = [
+const parsers: readonly ((output: string, isLog?: IsLog) => FoundCause | undefined)[] = [
   goRace,
   goPanic,
   rustPanic,
@@ -29,7 +29,7 @@ const parsers: readonly ((output: string, isLog?: IsLog) => Cause | undefined)[]
  * Returns the cause in the output of a failed command; undefined if the output is empty. `isLog` is
  * that of `goTestFailure`.
  */
-export function anyCause(printed: string, isLog?: IsLog): Cause | undefined {
+export function anyCause(printed: string, isLog?: IsLog): FoundCause | undefined {
   // Otherwise colours hide the marks of a failure, and a carriage return ends a line.
   const plain = plainText(printed);
   // Patterns that skip empty lines would take quadratic time for many of them. A single one
@@ -44,13 +44,13 @@ export function anyCause(printed: string, isLog?: IsLog): Cause | undefined {
 }
 
 /** Parses `thread 'main' panicked at src/main.rs:4:5:` and the message in the next line. */
-function rustPanic(output: string): Cause | undefined {
+function rustPanic(output: string): FoundCause | undefined {
   const found = /^thread '.*' (?:\(\d+\) )?panicked at ([^\n]+?):(\d+):\d+:\n(.*)$/m.exec(output);
   return found ? causeOf(`panic: ${found[3]}`, `${found[1]}:${found[2]}`) : undefined;
 }
 
 /** Parses `SUMMARY: AddressSanitizer: SEGV /home/me/raft.cpp:11 in main`. */
-function sanitizerSummary(output: string): Cause | undefined {
+function sanitizerSummary(output: string): FoundCause | undefined {
   const found = /^SUMMARY: (\w+Sanitizer: \S+) (?:\S*\/)?(\S+?:\d+)\S* in (.+)$/m.exec(output);
   return found ? causeOf(found[1]!, `${found[3]} (${found[2]})`) : undefined;
 }
@@ -64,7 +64,7 @@ const pytestErrors = [
  * Parses the first line that pytest marks with E. The position is below, in `test_raft.py:4:
  * AssertionError`, or with unittest and `--tb=short` above, in `test_raft.py:4: in test_a`.
  */
-function pytestError(output: string): Cause | undefined {
+function pytestError(output: string): FoundCause | undefined {
   const found = pytestErrors
     .map((pattern) => pattern.exec(output))
     .filter((match) => match !== null)
@@ -73,7 +73,7 @@ function pytestError(output: string): Cause | undefined {
 }
 
 /** Parses the last `File "x.py", line 3, in f`, and the exception below. */
-function pythonTraceback(output: string): Cause | undefined {
+function pythonTraceback(output: string): FoundCause | undefined {
   const at = output.lastIndexOf("Traceback (most recent call last):");
   if (at === -1) return undefined;
   const trace = output.slice(at);
@@ -84,7 +84,7 @@ function pythonTraceback(output: string): Cause | undefined {
 }
 
 /** Parses `Error: message` and `    at f (file:1:2)` below, as JavaScript and Java print them. */
-function stackWithAt(output: string): Cause | undefined {
+function stackWithAt(output: string): FoundCause | undefined {
   const found = /^(?!\s)(.*\S)\n(?:\s*\n)?\s+at (.+)$/m.exec(output);
   if (!found) return undefined;
   const frame = found[2]!

@@ -1,9 +1,9 @@
 import { setImmediate } from "node:timers/promises";
 import { goSeconds } from "@raft-stress/go/diagnose";
 import type { Job } from "@raft-stress/harness";
+import type { RunOrder } from "../../jobs/order.ts";
 import { shellWord } from "../../options/invocation.ts";
 import { environmentName, type Options } from "../../options/table.ts";
-import type { Plan } from "../../plan/plan.ts";
 import type { Fact } from "../../results/facts.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import {
@@ -29,7 +29,7 @@ interface ExecutorParts {
   readonly options: Options;
   readonly target: Target;
   readonly scratch: Scratch;
-  readonly plan: Pick<Plan, "throughRound">;
+  readonly order: Pick<RunOrder, "throughRound">;
   /** The directory of the logs. */
   readonly keepDirectory: string;
   /** The iteration that the command receives in the first run. */
@@ -144,12 +144,12 @@ export class ExternalExecutor implements Executor {
   }
 
   #runVariables({ test, iteration, seed, worker }: ExternalJob): Readonly<Record<string, string>> {
-    const { options, plan } = this.#parts;
+    const { options, order } = this.#parts;
     return {
       RAFT_STRESS: "1",
       RAFT_STRESS_TEST: test,
       RAFT_STRESS_ITERATION: String(iteration),
-      RAFT_STRESS_TOTAL: String(plan.throughRound),
+      RAFT_STRESS_TOTAL: String(order.throughRound),
       RAFT_STRESS_SEED: seed,
       RAFT_STRESS_WORKER: String(worker),
       ...(options.verbose > 0 && { VERBOSE: String(options.verbose) }),

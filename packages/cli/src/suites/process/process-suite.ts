@@ -1,9 +1,9 @@
 import { copyFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { execa } from "execa";
+import type { TestInfo } from "../../jobs/select.ts";
 import { externalReplayFor } from "../../options/invocation.ts";
 import type { Options } from "../../options/table.ts";
-import type { TestInfo } from "../../plan/select.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { markUnwritten } from "../../terminal/output.ts";
 import type { OpenRequest } from "../request.ts";
@@ -41,9 +41,9 @@ export function processSuite(
     opened: { ...opened, options, settings: { ...opened.settings, clock: "real" } },
     subject: target.subject,
     select,
-    async start({ request }, plan, keepDirectory) {
+    async start({ request }, order, keepDirectory) {
       const firstIteration = request.iteration ?? 0;
-      const parts = { options, target, scratch, plan, keepDirectory, firstIteration };
+      const parts = { options, target, scratch, order, keepDirectory, firstIteration };
       executor = new ExternalExecutor(parts);
       return backend(options, target, executor);
     },

@@ -1,6 +1,6 @@
 import type { Verdict } from "@raft-stress/go/diagnose";
 import type { Job } from "@raft-stress/harness";
-import type { TestInfo } from "../../plan/select.ts";
+import type { TestInfo } from "../../jobs/select.ts";
 import type { ExternalOrigin } from "../../results/log-file.ts";
 import type { Ending, TimeLimits } from "../output/outcome.ts";
 import type { RunLog } from "../output/run-log.ts";

@@ -1,5 +1,5 @@
 // Reads the panic with which testing/synctest ends a bubble whose goroutines all wait.
-import type { Cause } from "../details.ts";
+import type { FoundCause } from "../details.ts";
 import { goPanicAt } from "./failure.ts";
 import { innermostText } from "./frames.ts";
 import { isIn, parseGoroutines } from "./goroutines.ts";
@@ -7,7 +7,7 @@ import { waitSites } from "./sites.ts";
 import { testSites, whereIs } from "./test-goroutine.ts";
 
 /** Returns where the goroutines wait. The panic itself has only the line of `synctest.Test`. */
-export function bubbleDeadlock(output: string): Cause | undefined {
+export function bubbleDeadlock(output: string): FoundCause | undefined {
   const at = goPanicAt(output);
   if (at === -1 || !/^panic: deadlock: .*bubble/.test(output.slice(at))) return undefined;
   const waiting = parseGoroutines(output.slice(at))

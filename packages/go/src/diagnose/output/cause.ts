@@ -2,9 +2,9 @@ import { realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
-import type { Cause } from "../details.ts";
+import type { FoundCause } from "../details.ts";
 
-export type { Cause };
+export type { FoundCause };
 
 /** The start and the end of a longer message are kept: either may contain the reason. */
 const longestReason = 500;
@@ -72,7 +72,7 @@ export function withoutTimes(masked: string): string {
 }
 
 /** `frame`: the position in the code. */
-export function causeOf(message: string, frame: string | undefined): Cause {
+export function causeOf(message: string, frame: string | undefined): FoundCause {
   const text = message.trim().replace(data, (word) => (isMixed(word) ? shortened(word) : word));
   const at = frame === undefined ? "" : ` in ${frame}`;
   // Masked first: where a text is cut depends on the lengths of its numbers.

@@ -1,5 +1,5 @@
 // Reads the failures that are no messages of a test: panics, data races, and those of frameworks.
-import { type Cause, causeOf } from "./cause.ts";
+import { causeOf, type FoundCause } from "./cause.ts";
 import { failingCall } from "./failing-call.ts";
 import { callsIn, innermostText, isOfGo, moduleFrames } from "./frames.ts";
 import { parseGoroutines } from "./goroutines.ts";
@@ -9,7 +9,7 @@ import { siteOf, stackSites } from "./sites.ts";
  * Returns `panic: MESSAGE` or `fatal error: MESSAGE` of a Go program, with the innermost function
  * that is not Go's own.
  */
-export function goPanic(output: string): Cause | undefined {
+export function goPanic(output: string): FoundCause | undefined {
   const at = goPanicAt(output);
   if (at === -1) return undefined;
   const text = output.slice(at);
@@ -40,7 +40,7 @@ export const raceReport = /^(?:\S.*)?WARNING: DATA RACE\r?$/m;
 const mostRaces = 100;
 
 /** Returns the first data race, with the other ones as `further`. */
-export function goRace(output: string): Cause | undefined {
+export function goRace(output: string): FoundCause | undefined {
   const reports = output.split(raceReport, mostRaces + 1).slice(1);
   const races = reports.map((report) => raceIn(report.split("==================", 1)[0]!));
   const [first, ...further] = races.filter(
@@ -50,7 +50,7 @@ export function goRace(output: string): Cause | undefined {
 }
 
 /** The cause has the two accesses in alphabetical order, because Go may report either one first. */
-function raceIn(report: string): Cause {
+function raceIn(report: string): FoundCause {
   const accesses = report.split("\n\n", 2).map((text) => ({
     role: /^(?:Previous )?(?:atomic )?write /im.test(text) ? "write" : "read",
     calls: callsIn(text),
@@ -67,7 +67,7 @@ function raceIn(report: string): Cause {
  * Parses `Fatal: no leader` and the positions below, as the labs since 2025 print them. The last
  * position is in the test.
  */
-export function labFatal(output: string): Cause | undefined {
+export function labFatal(output: string): FoundCause | undefined {
   const [lines, text, last] =
     /^(Fatal: .*)(?:\n[ \t]+(?:\S*\/)?(\S+\.go:\d+))+$/m.exec(output) ?? [];
   if (text !== undefined) {
@@ -90,7 +90,7 @@ export function hasFailed(output: string): boolean {
 }
 
 /** Parses the first `[FAILED] MESSAGE` of Ginkgo, and the position below it. */
-export function ginkgoFailure(output: string): Cause | undefined {
+export function ginkgoFailure(output: string): FoundCause | undefined {
   const at = output.search(/^ {2}\[(?:FAILED|PANICKED|TIMEDOUT)\] (?!in \[)/m);
   const rest = at === -1 ? "" : output.slice(at);
   const found = /^ {2}In \[[^\]]*\] at: (?:.*\/)?([^/]+\.go:\d+)/m.exec(rest);

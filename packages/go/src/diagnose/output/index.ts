@@ -2,7 +2,7 @@
 
 export type { Site } from "../details.ts";
 export { type Proof, type RunFailure, type Verdict, verdict } from "../verdict.ts";
-export { type Cause, causeOf, lastErrorLine, withoutTimes } from "./cause.ts";
+export { causeOf, type FoundCause, lastErrorLine, withoutTimes } from "./cause.ts";
 export { ginkgoFailure, goPanic, goRace, labFatal } from "./failure.ts";
 export { goTestFailure, type IsLog } from "./messages.ts";
 export {

@@ -1,7 +1,7 @@
 // Reads the messages of a failed Go test, and chooses the one that is its failure.
 import type { Site } from "../details.ts";
 import { assertionLines } from "./assertions.ts";
-import { type Cause, causeOf, lastErrorLine } from "./cause.ts";
+import { causeOf, type FoundCause, lastErrorLine } from "./cause.ts";
 import { type FailingCall, failingCall, reasonOf } from "./failing-call.ts";
 import { lineOf, moduleFrames } from "./frames.ts";
 import { stackSites } from "./sites.ts";
@@ -63,7 +63,7 @@ const exampleOutputs =
   /^--- FAIL: (Example\S*) .*\ngot:\n([\s\S]*?)\nwant( \(unordered\))?:\n([\s\S]*?)\nFAIL$/m;
 
 /** Returns the first line in which the output of an Example differs from that in its comment. */
-function exampleFailure(output: string): Cause | undefined {
+function exampleFailure(output: string): FoundCause | undefined {
   const [, name, printed, isUnordered, expected] = exampleOutputs.exec(output) ?? [];
   if (name === undefined) return undefined;
   const linesOf = (text: string) => text.trim().split("\n");
@@ -77,7 +77,7 @@ function exampleFailure(output: string): Cause | undefined {
 }
 
 /** Returns the message with which a Go test has failed first. */
-export function goTestFailure(output: string, isLog?: IsLog): Cause | undefined {
+export function goTestFailure(output: string, isLog?: IsLog): FoundCause | undefined {
   if (!/^\s*--- FAIL: /m.test(output)) return undefined;
   const example = exampleFailure(output);
   if (example !== undefined) return example;

@@ -1,7 +1,7 @@
 import type { Details } from "../details.ts";
 import { type FailureKind, type Verdict, verdict } from "../verdict.ts";
 import { bubbleDeadlock } from "./bubble.ts";
-import type { Cause } from "./cause.ts";
+import type { FoundCause } from "./cause.ts";
 import { guessedDeadlock } from "./deadlock.ts";
 import { failingCall } from "./failing-call.ts";
 import { goPanicAt, raceReport } from "./failure.ts";
@@ -18,7 +18,7 @@ export interface Judged {
   /** Whether -run or -skip may leave out its subtests. */
   readonly selectsSubtests?: boolean;
   /** Returns the cause in its output, which may be that of a program in any language. */
-  causeIn(output: string): Cause | undefined;
+  causeIn(output: string): FoundCause | undefined;
 }
 
 /** Of a run that has passed, only so many bytes at the end of its output are read. */
@@ -32,7 +32,7 @@ export function detailed(found: Verdict, details: Details): Verdict {
   return { ...found, failure: { ...found.failure!, ...Object.fromEntries(known) } };
 }
 
-export const verdictFor = (kind: FailureKind, found: Cause): Verdict =>
+export const verdictFor = (kind: FailureKind, found: FoundCause): Verdict =>
   detailed(verdict(kind, found.cause), found);
 
 /** Returns the verdict for a process that a signal has ended. */

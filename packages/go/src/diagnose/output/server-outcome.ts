@@ -1,7 +1,7 @@
 // Verdicts for runs in which a server, a process that the test has started, is at fault.
 
 import { type Verdict, verdict } from "../verdict.ts";
-import { type Cause, causeOf } from "./cause.ts";
+import { causeOf, type FoundCause } from "./cause.ts";
 import { goPanic, hasFailed } from "./failure.ts";
 import { innermostText } from "./frames.ts";
 import { parseGoroutines } from "./goroutines.ts";
@@ -36,7 +36,7 @@ export function crashVerdict(output: string): Verdict | undefined {
   return undefined;
 }
 
-function causeOfCrash({ kind, before, text }: ProcessStacks): Cause | undefined {
+function causeOfCrash({ kind, before, text }: ProcessStacks): FoundCause | undefined {
   const [crashed] = parseGoroutines(text);
   // Later output is that of other processes.
   const [ownText] = /^[\s\S]*?\ngoroutine \d+ (?:.+\n?)+/.exec(text) ?? [""];

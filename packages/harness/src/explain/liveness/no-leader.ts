@@ -1,7 +1,7 @@
 import { sets } from "../../action.ts";
 import { serverNames } from "../../sim/sim-event.ts";
 import type { TraceEntry } from "../../sim/trace.ts";
-import type { Step } from "../explanation.ts";
+import type { ShownEvent } from "../explanation.ts";
 import { occasionOf } from "../occasion.ts";
 import { numberOf } from "../packets.ts";
 import { duration, stepAt, termList } from "../texts.ts";
@@ -351,7 +351,11 @@ function refusalsText(campaign: Campaign, standstill: Standstill, said: string):
 }
 
 /** The campaigns of the last term, with the replies of the voters. */
-function stepsOf(campaigns: readonly Campaign[], standstill: Standstill, said: string): Step[] {
+function stepsOf(
+  campaigns: readonly Campaign[],
+  standstill: Standstill,
+  said: string,
+): ShownEvent[] {
   const { term } = campaigns.at(-1)!;
   return campaigns
     .filter((campaign) => campaign.term === term)

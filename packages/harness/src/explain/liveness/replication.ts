@@ -1,5 +1,5 @@
 import { termIn } from "../../invariants/facts/log.ts";
-import type { Step } from "../explanation.ts";
+import type { ShownEvent } from "../explanation.ts";
 import type { History } from "../history.ts";
 import { nextIndexOrigin } from "../next-index.ts";
 import { fieldOf, numberOf, type PacketEntry, type TracedCall } from "../packets.ts";
@@ -297,7 +297,7 @@ function termAhead(refusal: TracedCall, follower: number): string[] {
     : [];
 }
 
-function refusalSteps(refusals: readonly TracedCall[], follower: number): Step[] {
+function refusalSteps(refusals: readonly TracedCall[], follower: number): ShownEvent[] {
   return [...new Set([refusals[0]!, ...refusals.slice(-2)])].flatMap((call) => {
     const index = numberOf(call.sent, "prevLogIndex");
     return [

@@ -4,7 +4,7 @@ import { isAhead } from "../../invariants/facts/log.ts";
 import { type StateDetail, type TraceEntry, testerEntry } from "../../sim/trace.ts";
 import type { SymptomKind } from "../../symptom.ts";
 import type { Doubt, Fact } from "../draft.ts";
-import type { Stalled, Step } from "../explanation.ts";
+import type { ShownEvent, Stalled } from "../explanation.ts";
 import type { History } from "../history.ts";
 import { isPacket, numberOf, type TracedCall } from "../packets.ts";
 import { stepAt } from "../texts.ts";
@@ -26,7 +26,7 @@ export interface Finding {
   /** One fact of at most about 25 words. */
   readonly sentence: string;
   readonly facts?: readonly Fact[];
-  readonly steps?: readonly Step[];
+  readonly steps?: readonly ShownEvent[];
   /** The server that does not act, if the finding is about one. */
   readonly idle?: number;
   readonly stalled?: Stalled;
@@ -66,7 +66,7 @@ export interface Leadership {
   readonly since: TraceEntry;
 }
 
-export function leadsStep({ since, term }: Leadership): Step {
+export function leadsStep({ since, term }: Leadership): ShownEvent {
   return stepAt(since, `leads term ${term}`, sets("role"));
 }
 

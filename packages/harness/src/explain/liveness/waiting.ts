@@ -1,5 +1,5 @@
 import { serverNames } from "../../sim/sim-event.ts";
-import type { Step } from "../explanation.ts";
+import type { ShownEvent } from "../explanation.ts";
 import type { TracedCall } from "../packets.ts";
 import { duration, seconds, stepAt } from "../texts.ts";
 import type { Finding, Standstill } from "./standstill.ts";
@@ -123,7 +123,7 @@ function lastActionText({ to, arrival }: TracedCall, standstill: Standstill): st
     : `S${to} has sent nothing since ${at}`;
 }
 
-function stepsOf(unanswered: readonly TracedCall[], standstill: Standstill): Step[] {
+function stepsOf(unanswered: readonly TracedCall[], standstill: Standstill): ShownEvent[] {
   const steps = unanswered
     .slice(0, 5)
     .map(({ from, method, arrival }) =>

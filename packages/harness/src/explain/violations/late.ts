@@ -2,7 +2,7 @@ import { handles } from "../../action.ts";
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import type { Failure } from "../../run-types.ts";
 import type { TraceEntry } from "../../sim/trace.ts";
-import type { Step } from "../explanation.ts";
+import type { ShownEvent } from "../explanation.ts";
 import type { History, StateChange } from "../history.ts";
 import { occasionOf, packetText, whenText } from "../occasion.ts";
 import { isPacket, numberOf } from "../packets.ts";
@@ -62,7 +62,11 @@ export function lateDelivery(sequel: History, early: TraceEntry, index: number):
 }
 
 /** Shows how the term or the log changed while the handler that answered in an event waited. */
-export function slowHandler(history: History, server: number, event: number): readonly Step[] {
+export function slowHandler(
+  history: History,
+  server: number,
+  event: number,
+): readonly ShownEvent[] {
   const packet = history.handledIn({ server, event });
   const { arrival, answer } = (packet && history.callOf(packet)) ?? {};
   if (arrival === undefined || answer === undefined || answer !== packet) return [];
@@ -91,7 +95,11 @@ export function slowHandler(history: History, server: number, event: number): re
 }
 
 /** Finds the event until which the log had the end that a RequestVote of a later event names. */
-export function formerLogEnd(history: History, server: number, event: number): readonly Step[] {
+export function formerLogEnd(
+  history: History,
+  server: number,
+  event: number,
+): readonly ShownEvent[] {
   const call = history.calls.find(
     ({ from, kind, sent }) =>
       from === server && kind === rpcKinds.requestVote && sent.event === event,

@@ -1,4 +1,4 @@
-import type { Step } from "../explanation.ts";
+import type { ShownEvent } from "../explanation.ts";
 import type { History } from "../history.ts";
 import { stepAt } from "../texts.ts";
 
@@ -6,7 +6,11 @@ import { stepAt } from "../texts.ts";
  * States the commitIndex or lastApplied with which a server last restarted, if it does not fit its
  * snapshot and the server has not recovered from that by an event.
  */
-export function restartedWith(history: History, server: number, event: number): readonly Step[] {
+export function restartedWith(
+  history: History,
+  server: number,
+  event: number,
+): readonly ShownEvent[] {
   const restart = history
     .changesOf(server)
     .findLast(({ entry, hasRestarted }) => hasRestarted && entry.event <= event);

@@ -3,7 +3,7 @@ import { diskText } from "../facts/disk.ts";
 import type { Checks } from "./checks.ts";
 
 /** Selects the votes and acknowledgements of a run, numbered from 0, after which a disk is read. */
-export interface DiskSamplePlan {
+export interface DiskSampling {
   votes(number: number): boolean;
   acknowledgements(number: number): boolean;
 }
@@ -13,7 +13,7 @@ export interface DiskSamplePlan {
  * disk boots a server, which takes as long as many events; other runs of the test select other
  * ones.
  */
-export function sparsePlan(seedLow: number): DiskSamplePlan {
+export function sparsePlan(seedLow: number): DiskSampling {
   const vote = seedLow & 3;
   const acknowledgement = (seedLow >>> 2) & 7;
   return {
@@ -23,7 +23,7 @@ export function sparsePlan(seedLow: number): DiskSamplePlan {
 }
 
 /** For adversarial scheduling: selects the first ones, then fewer and fewer. */
-export const densePlan: DiskSamplePlan = {
+export const densePlan: DiskSampling = {
   votes: (number) => number < 16 || (number < 256 && number % 16 === 0),
   acknowledgements: (number) => number < 8 || (number & (number - 1)) === 0,
 };
@@ -36,7 +36,7 @@ export class DiskSamples {
   /** The disk contents at the end of the events of `reportedEvents`, by event. */
   readonly contents = new Map<number, string>();
   private readonly checks: Checks;
-  private readonly plan: DiskSamplePlan;
+  private readonly plan: DiskSampling;
   private readonly reportedEvents: readonly number[];
   readonly hasReportedEvents: boolean;
   private votes = 0;
@@ -46,7 +46,7 @@ export class DiskSamples {
   /** Whether `eventEnded` must be called for the current event. */
   isDue: boolean;
 
-  constructor(checks: Checks, plan: DiskSamplePlan, reportedEvents: readonly number[]) {
+  constructor(checks: Checks, plan: DiskSampling, reportedEvents: readonly number[]) {
     this.checks = checks;
     this.plan = plan;
     this.reportedEvents = reportedEvents;

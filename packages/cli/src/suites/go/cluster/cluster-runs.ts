@@ -2,7 +2,7 @@ import type { GoRun, GoRunner } from "@raft-stress/go";
 import { type ClusterFile, clusterPlanOf, type System } from "@raft-stress/go/cluster";
 import { clusterRunOf, judgeCluster, LogContrast, lanesOf } from "@raft-stress/go/cluster-verdict";
 import type { Job } from "@raft-stress/harness";
-import type { TestInfo } from "../../../plan/select.ts";
+import type { TestInfo } from "../../../jobs/select.ts";
 import type { RunResult } from "../../../results/run-result.ts";
 import type { Scratch } from "../../process/run-folder.ts";
 import { checkClusterPlan, possibleTests } from "./select-cluster.ts";

@@ -7,7 +7,7 @@ import {
 } from "@raft-stress/go/cluster";
 import { BadPlan, languageOf, parsePlan } from "@raft-stress/go/plans";
 import { shownPath } from "@raft-stress/harness/results";
-import type { TestInfo } from "../../../plan/select.ts";
+import type { TestInfo } from "../../../jobs/select.ts";
 import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
 import { namedTest } from "../../process/target.ts";
 

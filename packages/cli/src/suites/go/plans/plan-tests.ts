@@ -1,5 +1,5 @@
 import { planTestsIn, scenarioOf } from "@raft-stress/go/plans";
-import type { TestInfo } from "../../../plan/select.ts";
+import type { TestInfo } from "../../../jobs/select.ts";
 import { namedTest } from "../../process/target.ts";
 import { clusterTests } from "../cluster/select-cluster.ts";
 

@@ -8,7 +8,7 @@ import {
   planTestsIn,
   scenarioOf,
 } from "@raft-stress/go/plans";
-import type { TestInfo } from "../../../plan/select.ts";
+import type { TestInfo } from "../../../jobs/select.ts";
 import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
 import type { OpenRequest } from "../../request.ts";
 import type { ClusterRuns } from "../cluster/cluster-runs.ts";

@@ -3,7 +3,7 @@ import type { Symptom } from "@raft-stress/harness/explain";
 import { overlap } from "../../../notes/code.ts";
 import type { Note, ServerLabel, Value } from "../../../notes/notes.ts";
 import { ofReads } from "../slice/causes.ts";
-import type { Clues, Evidence, Step } from "../slice/clues.ts";
+import type { Clues, Evidence, ShownEvent } from "../slice/clues.ts";
 import { from, keysIn, near, skipping, together } from "../slice/clues.ts";
 import { type Assignment, isLasting, keysOf, lately, savedBy, writersOf } from "../slice/state.ts";
 import { groupOf, isSame, outermostOf, type Story } from "../slice/story.ts";
@@ -44,10 +44,10 @@ export function labelOf(
 export function ofTrace(evidence: Evidence, isKnown = false): Clues {
   const { story, entries, failure } = evidence;
   const { explanation, symptom } = failure;
-  const all: readonly Step[] = explanation?.steps ?? failure.evidence ?? [];
+  const all: readonly ShownEvent[] = explanation?.steps ?? failure.evidence ?? [];
   // Of the steps that are alike, the last one stands for the others.
-  const kindOf = ({ text }: Step) => (symptom ? text : text.replace(/^S\d+/, ""));
-  const isLast = (step: Step) => all.findLast((it) => kindOf(it) === kindOf(step)) === step;
+  const kindOf = ({ text }: ShownEvent) => (symptom ? text : text.replace(/^S\d+/, ""));
+  const isLast = (step: ShownEvent) => all.findLast((it) => kindOf(it) === kindOf(step)) === step;
   const steps = all.filter(isLast).slice(-4);
   return together(
     ...steps.map((step, i) => {

@@ -4,7 +4,7 @@ import { ownFrames } from "../../output/frames.ts";
 import type { Goroutine } from "../../output/goroutines.ts";
 import { siteOf } from "../../output/sites.ts";
 import { followWaits, holderOf, type WaitChain } from "../../output/waits.ts";
-import type { Clues, Evidence, Step } from "../slice/clues.ts";
+import type { Clues, Evidence, ShownEvent } from "../slice/clues.ts";
 import { framesOf } from "../slice/story.ts";
 import { addTo, listed, seconds } from "../slice/values.ts";
 import { placeOf } from "../words/steps.ts";
@@ -61,7 +61,7 @@ export function whoIsStuck(
     .slice(0, 2)
     .filter(([chain], i) => i === 0 || !chains[0]!.links.includes(chain!.links[0]!));
   const endMs = Math.max(story.endMs, ...chains.map(({ links }) => links[0]!.waitedMs));
-  const stepOf = (each: Goroutine, text: string): Step => {
+  const stepOf = (each: Goroutine, text: string): ShownEvent => {
     const atMs = endMs - each.waitedMs;
     const { server } = each;
     return {

@@ -9,7 +9,7 @@ import type { Story } from "./story.ts";
 import { fieldsOf, isStruct } from "./values.ts";
 import { begins } from "./weights.ts";
 
-export type Step = Explanation["steps"][number];
+export type ShownEvent = Explanation["steps"][number];
 
 /** All that is known of a failed run. */
 export interface Evidence {
@@ -32,7 +32,7 @@ export interface Clues {
   /** Notes that always get a step. */
   readonly shown?: readonly Shown[];
   /** Steps that have no note. */
-  readonly steps?: readonly Step[];
+  readonly steps?: readonly ShownEvent[];
   readonly starts?: readonly Dependence[];
   /** The values that the failure is about, such as a key or a peer. They select elements. */
   readonly values?: readonly Value[];

@@ -3,7 +3,7 @@ import { shownPath } from "@raft-stress/harness/results";
 import { isField, isTransient, type Key, overlap, partsOf } from "../../../notes/code.ts";
 import type { Frame, Note, Value } from "../../../notes/notes.ts";
 import { originOfTransient, siteFor } from "../slice/causes.ts";
-import type { Step } from "../slice/clues.ts";
+import type { ShownEvent } from "../slice/clues.ts";
 import type { Assignment } from "../slice/state.ts";
 import { covers, historyOf, isLasting, keysOf, unsavedBefore } from "../slice/state.ts";
 import type { Story } from "../slice/story.ts";
@@ -24,7 +24,7 @@ export const placeOf = ({ file, line }: Pick<Frame, "file" | "line">): string =>
   `${shownPath(file)}:${line}`;
 
 /** `keys`: the fields that matter. `text` replaces the usual words. */
-export function stepOf(story: Story, note: Note, keys: readonly Key[], text?: string): Step {
+export function stepOf(story: Story, note: Note, keys: readonly Key[], text?: string): ShownEvent {
   const { event, atMs, server } = note;
   const [frame, caller] = linesOf(story, note, keys);
   return {

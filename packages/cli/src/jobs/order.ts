@@ -8,7 +8,7 @@ export interface RunsBefore {
   readonly missing: readonly number[];
 }
 
-export interface PlanOptions {
+export interface OrderOptions {
   /** Number of tests. */
   readonly tests: number;
   /** Runs of each test in the first round. */
@@ -23,24 +23,24 @@ export interface PlanOptions {
   readonly ranges?: readonly Range[] | undefined;
 }
 
-export interface PlannedRun {
+export interface OrderedRun {
   /** Position of the test among the selected ones. */
   readonly test: number;
   /** 0-based number of the run among the runs of its test, over all rounds. */
   readonly iteration: number;
 }
 
-/** The part of a plan that a runner needs. */
+/** The part of an order that a runner needs. */
 export interface RunSource
-  extends Pick<Plan, "remaining" | "next" | "drop" | "isDropped" | "startRound"> {
+  extends Pick<RunOrder, "remaining" | "next" | "drop" | "isDropped" | "startRound"> {
   /** See `TimeShares`. */
-  signalFor?(run: PlannedRun): AbortSignal | undefined;
-  ended?(run: PlannedRun, realMs: number | undefined): void;
+  signalFor?(run: OrderedRun): AbortSignal | undefined;
+  ended?(run: OrderedRun, realMs: number | undefined): void;
 }
 
-/** Produces all runs in order, one at a time, so that an endless plan needs no memory. */
-export class Plan {
-  #options: PlanOptions;
+/** Produces all runs in order, one at a time, so that an endless order needs no memory. */
+export class RunOrder {
+  #options: OrderOptions;
   #roundSize: number;
   #throughRound: number;
   /** For each test, the number of runs issued in all rounds. */
@@ -52,7 +52,7 @@ export class Plan {
   #cursor = 0;
   #remaining: number;
 
-  constructor(options: PlanOptions) {
+  constructor(options: OrderOptions) {
     const { tests, iterations, before } = options;
     this.#options = options;
     this.#roundSize = iterations;
@@ -77,7 +77,7 @@ export class Plan {
   }
 
   /** Issues the next run of this round. Returns undefined at the end of the round. */
-  next(): PlannedRun | undefined {
+  next(): OrderedRun | undefined {
     const { tests, sequential } = this.#options;
     for (let tried = 0; tried < tests; tried++) {
       const test = this.#cursor;
@@ -89,14 +89,14 @@ export class Plan {
   }
 
   /** Issues the next run of a test that has runs left. */
-  nextOf(test: number): PlannedRun {
+  nextOf(test: number): OrderedRun {
     this.#issued[test]! += 1;
     this.#remaining--;
     return { test, iteration: this.#missing[test]!.shift() ?? this.#next[test]!++ };
   }
 
   /** Lets a run be issued again. */
-  giveBack({ test, iteration }: PlannedRun): void {
+  giveBack({ test, iteration }: OrderedRun): void {
     this.#issued[test]! -= 1;
     this.#missing[test]!.push(iteration);
     this.#remaining = this.#countRemaining();

@@ -1,4 +1,4 @@
-import type { Plan, PlannedRun, RunSource } from "./plan.ts";
+import type { OrderedRun, RunOrder, RunSource } from "./order.ts";
 
 interface Share {
   /** The real milliseconds and the number of its finished runs. */
@@ -16,47 +16,47 @@ interface Share {
 const longestFirstShare = 1 / 4;
 
 /**
- * Issues the runs of a plan so that its tests get equal parts of the time of --for: the next run is
+ * Issues runs so that all tests get equal parts of the time of --for: the next run is
  * of the test that has used least. With --loop, no test waits for the others to end a round.
  */
 export class TimeShares implements RunSource {
-  readonly #plan: Plan;
+  readonly #order: RunOrder;
   readonly #forMs: number;
   readonly #onRound: (() => void) | undefined;
   readonly #now: () => number;
   readonly #startMs: number;
   readonly #shares: readonly Share[];
-  readonly #issuedMs = new Map<PlannedRun, number>();
+  readonly #issuedMs = new Map<OrderedRun, number>();
   /** The tests with a run that was put off. */
   readonly #putOff = new Set<number>();
 
   /** `onRound` is given with --loop, and called when a round begins. */
-  constructor(plan: Plan, forMs: number, onRound?: () => void, now = () => performance.now()) {
-    this.#plan = plan;
+  constructor(order: RunOrder, forMs: number, onRound?: () => void, now = () => performance.now()) {
+    this.#order = order;
     this.#forMs = forMs;
     this.#onRound = onRound;
     this.#now = now;
     this.#startMs = now();
     const unused = () => ({ usedMs: 0, finished: 0, current: 0, issuedMs: 0 });
-    this.#shares = Array.from({ length: plan.tests }, unused);
+    this.#shares = Array.from({ length: order.tests }, unused);
   }
 
   get remaining(): number {
-    return this.#plan.remaining;
+    return this.#order.remaining;
   }
 
-  next(): PlannedRun | undefined {
-    const plan = this.#plan;
+  next(): OrderedRun | undefined {
+    const order = this.#order;
     const nowMs = this.#now();
     let [test, leastMs] = [-1, Number.POSITIVE_INFINITY];
     for (const each of this.#shares.keys()) {
-      const isOpen = this.#onRound ? !plan.isDropped(each) : plan.left(each) > 0;
+      const isOpen = this.#onRound ? !order.isDropped(each) : order.left(each) > 0;
       const usedMs = isOpen ? this.#usedMs(each, nowMs) : Number.POSITIVE_INFINITY;
       if (usedMs < leastMs) [test, leastMs] = [each, usedMs];
     }
     if (test === -1) return undefined;
-    while (plan.left(test) === 0 && plan.startRound()) this.#onRound!();
-    const run = plan.nextOf(test);
+    while (order.left(test) === 0 && order.startRound()) this.#onRound!();
+    const run = order.nextOf(test);
     this.#issuedMs.set(run, nowMs);
     this.#shares[test]!.current++;
     this.#shares[test]!.issuedMs += nowMs;
@@ -76,14 +76,14 @@ export class TimeShares implements RunSource {
   }
 
   /** `realMs` is undefined for a run that was put off. It is issued again. */
-  ended(run: PlannedRun, realMs: number | undefined): void {
+  ended(run: OrderedRun, realMs: number | undefined): void {
     const share = this.#shares[run.test]!;
     share.current--;
     share.issuedMs -= this.#issuedMs.get(run)!;
     this.#issuedMs.delete(run);
     if (realMs === undefined) {
       this.#putOff.add(run.test);
-      this.#plan.giveBack(run);
+      this.#order.giveBack(run);
       return;
     }
     share.usedMs += realMs;
@@ -91,10 +91,10 @@ export class TimeShares implements RunSource {
   }
 
   /** Returns a signal that is aborted if a run is to be put off. */
-  signalFor(run: PlannedRun): AbortSignal | undefined {
+  signalFor(run: OrderedRun): AbortSignal | undefined {
     if (this.#shares[run.test]!.finished > 0 || this.#putOff.has(run.test)) return undefined;
     const waits = ({ finished, current }: Share, test: number) =>
-      finished + current === 0 && !this.#putOff.has(test) && this.#plan.left(test) > 0;
+      finished + current === 0 && !this.#putOff.has(test) && this.#order.left(test) > 0;
     const end = new AbortController();
     const check = () => {
       if (this.#issuedMs.has(run) && this.#shares.some(waits)) end.abort();
@@ -104,14 +104,14 @@ export class TimeShares implements RunSource {
   }
 
   drop(test: number): void {
-    this.#plan.drop(test);
+    this.#order.drop(test);
   }
 
   isDropped(test: number): boolean {
-    return this.#plan.isDropped(test);
+    return this.#order.isDropped(test);
   }
 
   startRound(): boolean {
-    return this.#plan.startRound();
+    return this.#order.startRound();
   }
 }

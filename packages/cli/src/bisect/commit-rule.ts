@@ -2,7 +2,7 @@ import { type Counts, chanceOfFailures } from "../results/significance.ts";
 import { fewest, runsNeeded, wilsonInterval } from "../results/statistics.ts";
 
 /** How a commit is judged: it is bad if `failures` of at most `runs` runs fail. */
-export interface CommitPlan {
+export interface CommitRule {
   readonly runs: number;
   readonly failures: number;
 }
@@ -18,7 +18,7 @@ const maxFailures = 1000;
  * one with that of GOOD. Returns undefined if GOOD fails about as often. The measured rate of BAD
  * may be too high, so the lower end of its interval is used.
  */
-export function commitPlan(good: Counts, bad: Counts): CommitPlan | undefined {
+export function commitRule(good: Counts, bad: Counts): CommitRule | undefined {
   const badRate = wilsonInterval(bad.failed, bad.total).low;
   const goodRate = good.failed / good.total;
   if (goodRate >= badRate) return undefined;

@@ -1,37 +1,37 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Plan, type PlannedRun } from "../../src/plan/plan.ts";
+import { type OrderedRun, RunOrder } from "../../src/jobs/order.ts";
 import { Batches } from "../../src/runner/batches.ts";
 import { oneRun } from "../../src/runner/executor.ts";
 
-function all(plan: Plan): PlannedRun[] {
-  const runs: PlannedRun[] = [];
-  for (let run = plan.next(); run; run = plan.next()) runs.push(run);
+function all(order: RunOrder): OrderedRun[] {
+  const runs: OrderedRun[] = [];
+  for (let run = order.next(); run; run = order.next()) runs.push(run);
   return runs;
 }
 
-const shown = (runs: readonly PlannedRun[]) =>
+const shown = (runs: readonly OrderedRun[]) =>
   runs.map(({ test, iteration }) => `${test}.${iteration}`).join(" ");
 
-describe("the plan", () => {
+describe("the order", () => {
   it("lets the tests take turns", () => {
-    expect(shown(all(new Plan({ tests: 3, iterations: 2, sequential: false, growth: 1 })))).toBe(
-      "0.0 1.0 2.0 0.1 1.1 2.1",
-    );
+    expect(
+      shown(all(new RunOrder({ tests: 3, iterations: 2, sequential: false, growth: 1 }))),
+    ).toBe("0.0 1.0 2.0 0.1 1.1 2.1");
   });
 
   it("makes all runs of a test before the next one if it is sequential", () => {
-    expect(shown(all(new Plan({ tests: 2, iterations: 3, sequential: true, growth: 1 })))).toBe(
+    expect(shown(all(new RunOrder({ tests: 2, iterations: 3, sequential: true, growth: 1 })))).toBe(
       "0.0 0.1 0.2 1.0 1.1 1.2",
     );
   });
 
   it("continues the numbers of a test's runs from round to round", () => {
-    const plan = new Plan({ tests: 1, iterations: 2, sequential: false, growth: 2.5 });
-    all(plan);
-    expect(plan.startRound()).toBe(true);
-    expect(plan.throughRound).toBe(7);
-    expect(shown(all(plan))).toBe("0.2 0.3 0.4 0.5 0.6");
+    const order = new RunOrder({ tests: 1, iterations: 2, sequential: false, growth: 2.5 });
+    all(order);
+    expect(order.startRound()).toBe(true);
+    expect(order.throughRound).toBe(7);
+    expect(shown(all(order))).toBe("0.2 0.3 0.4 0.5 0.6");
   });
 
   it("issues every run once, in order, even if a test is dropped", () => {
@@ -44,15 +44,15 @@ describe("the plan", () => {
     });
     fc.assert(
       fc.property(shapes, ({ tests, iterations, sequential, dropAfter, dropped }) => {
-        const plan = new Plan({ tests, iterations, sequential, growth: 1 });
-        const runs: PlannedRun[] = [];
+        const order = new RunOrder({ tests, iterations, sequential, growth: 1 });
+        const runs: OrderedRun[] = [];
         for (let issued = 0; ; issued++) {
-          if (issued === dropAfter) plan.drop(dropped % tests);
-          const { remaining } = plan;
-          const run = plan.next();
+          if (issued === dropAfter) order.drop(dropped % tests);
+          const { remaining } = order;
+          const run = order.next();
           expect(remaining > 0).toBe(run !== undefined);
           if (!run) break;
-          expect(plan.remaining).toBe(remaining - 1);
+          expect(order.remaining).toBe(remaining - 1);
           runs.push(run);
         }
         for (let test = 0; test < tests; test++) {
@@ -61,26 +61,27 @@ describe("the plan", () => {
           if (test !== dropped % tests || dropAfter >= tests * iterations)
             expect(own).toHaveLength(iterations);
         }
-        const order = (run: PlannedRun) =>
+        const rank = (run: OrderedRun) =>
           sequential ? run.test * iterations + run.iteration : run.iteration * tests + run.test;
-        expect(runs).toEqual(runs.toSorted((a, b) => order(a) - order(b)));
+        expect(runs).toEqual(runs.toSorted((a, b) => rank(a) - rank(b)));
       }),
     );
   });
 
   it("needs no memory for runs that are not issued", () => {
-    const plan = new Plan({ tests: 28, iterations: 1e9, sequential: false, growth: 10 });
-    expect(plan.remaining).toBe(28e9);
-    expect(plan.next()).toEqual({ test: 0, iteration: 0 });
+    const order = new RunOrder({ tests: 28, iterations: 1e9, sequential: false, growth: 10 });
+    expect(order.remaining).toBe(28e9);
+    expect(order.next()).toEqual({ test: 0, iteration: 0 });
   });
 });
 
 describe("batches", () => {
-  const batchesOf = (plan: Plan, capacity: number) => new Batches({ plan, executor: { capacity } });
+  const batchesOf = (order: RunOrder, capacity: number) =>
+    new Batches({ order, executor: { capacity } });
 
   it("take about the same time for short and long runs", () => {
     const batches = batchesOf(
-      new Plan({ tests: 2, iterations: 100_000, sequential: true, growth: 1 }),
+      new RunOrder({ tests: 2, iterations: 100_000, sequential: true, growth: 1 }),
       2,
     );
     for (let i = 0; i < 50; i++) batches.recordCost(0, 0.1);
@@ -91,7 +92,7 @@ describe("batches", () => {
 
   it("become smaller towards the end, so that all threads finish at about the same time", () => {
     const batches = batchesOf(
-      new Plan({ tests: 1, iterations: 40, sequential: true, growth: 1 }),
+      new RunOrder({ tests: 1, iterations: 40, sequential: true, growth: 1 }),
       2,
     );
     for (let i = 0; i < 50; i++) batches.recordCost(0, 0.01);
@@ -105,11 +106,11 @@ describe("batches", () => {
   });
 
   it("start with the runs that were put back, except those of a dropped test", () => {
-    const plan = new Plan({ tests: 2, iterations: 3, sequential: false, growth: 1 });
-    const batches = new Batches({ plan, executor: { capacity: 1, batchSize: oneRun } });
+    const order = new RunOrder({ tests: 2, iterations: 3, sequential: false, growth: 1 });
+    const batches = new Batches({ order, executor: { capacity: 1, batchSize: oneRun } });
     const [first, second] = [batches.take(), batches.take()];
     for (const run of [...first, ...second]) batches.putBack(run);
-    plan.drop(0);
+    order.drop(0);
     expect(batches.take()).toEqual([{ test: 1, iteration: 0 }]);
     expect(batches.take()).toEqual([{ test: 1, iteration: 1 }]);
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { selectTests, showSizes, type TestInfo, wordFor } from "../../src/plan/select.ts";
+import { selectTests, showSizes, type TestInfo, wordFor } from "../../src/jobs/select.ts";
 import { exitCodes, UserError } from "../../src/terminal/exit-codes.ts";
 import { someTests, testInfo } from "../support/tests.ts";
 
@@ -127,13 +127,13 @@ describe("selecting tests", () => {
 });
 
 it("wordFor returns a pattern that selects only this test", async () => {
-  const { catalogue } = await import("../../src/plan/catalogue.ts");
+  const { catalogue } = await import("../../src/jobs/catalogue.ts");
   for (const test of catalogue)
     expect(selectTests([wordFor(test.name, catalogue)], catalogue).tests).toEqual([test]);
 });
 
 it("suggests a name only once if the labs of two years share it", async () => {
-  const { catalogue } = await import("../../src/plan/catalogue.ts");
+  const { catalogue } = await import("../../src/jobs/catalogue.ts");
   const { message } = errorFor(["TestBasc4A"], catalogue);
   expect(message.match(/\bTestBasic4A\b/g)).toHaveLength(1);
 });

@@ -1,6 +1,6 @@
 import { expect, it, vi } from "vitest";
-import { Plan, type PlannedRun } from "../../src/plan/plan.ts";
-import { TimeShares } from "../../src/plan/time-shares.ts";
+import { type OrderedRun, RunOrder } from "../../src/jobs/order.ts";
+import { TimeShares } from "../../src/jobs/time-shares.ts";
 import { limitOf, longRunLines } from "../../src/report/long-runs.ts";
 import { count, emptyTally } from "../../src/results/tally.ts";
 import { runLines, start } from "../support/command.ts";
@@ -14,10 +14,10 @@ function iterationsOf(
   loop = true,
 ) {
   vi.useFakeTimers();
-  const plan = new Plan({ tests: costsMs.length, iterations, sequential: false, growth: 10 });
+  const order = new RunOrder({ tests: costsMs.length, iterations, sequential: false, growth: 10 });
   let nowMs = 0;
-  const shares = new TimeShares(plan, 1000, loop ? () => {} : undefined, () => nowMs);
-  const current = new Map<PlannedRun, { endMs: number; signal: AbortSignal | undefined }>();
+  const shares = new TimeShares(order, 1000, loop ? () => {} : undefined, () => nowMs);
+  const current = new Map<OrderedRun, { endMs: number; signal: AbortSignal | undefined }>();
   const done = costsMs.map((): number[] => []);
   for (; nowMs <= 1000; nowMs++, vi.advanceTimersByTime(1)) {
     for (const [run, { endMs, signal }] of current) {
