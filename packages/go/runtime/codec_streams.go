@@ -218,14 +218,14 @@ func raftStressDecode(
 		for to.Kind() == reflect.Ptr {
 			to = to.Elem()
 		}
-		if layout := raftStressLayoutOf(to); layout != nil && layout.identify() && layout.spelling == spelling {
+		if own := raftStressLayoutOf(to); own != nil && own.identify() && own.spelling == spelling {
 			for v.Kind() == reflect.Ptr {
 				if v.IsNil() {
 					v.Set(reflect.New(v.Type().Elem()))
 				}
 				v = v.Elem()
 			}
-			layout.decode(&in, v)
+			own.decode(&in, v)
 			return other, nil
 		}
 	}

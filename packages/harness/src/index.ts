@@ -1,4 +1,5 @@
-export type { Explanation, Step } from "./explain/explanation.ts";
+// `Step` is the released name.
+export type { Explanation, ShownEvent, ShownEvent as Step } from "./explain/explanation.ts";
 export type { Evidence } from "./failure.ts";
 export { type ProbeEnd, probe } from "./probe.ts";
 export * from "./results.ts";

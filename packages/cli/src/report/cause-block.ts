@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import type { Step } from "@raft-stress/harness";
+import type { ShownEvent } from "@raft-stress/harness";
 import type { Investigation } from "../reduce/reduction.ts";
 import { cleanRunsToShowFix, formatInterval, wilsonInterval } from "../results/statistics.ts";
 import type { Cause, FailedRun } from "../results/tally.ts";
@@ -125,7 +125,7 @@ function evidenceLines(shown: ShownCause, plan: readonly string[], width: number
  * The cause comes first, then the events that are also facts, and two more facts. Of the other
  * events the latest matter most. Later facts mostly describe the state at the end.
  */
-function byImportance({ facts, steps }: ShownCause): readonly (string | Step)[] {
+function byImportance({ facts, steps }: ShownCause): readonly (string | ShownEvent)[] {
   const sentences = facts.filter((fact) => typeof fact === "string");
   const first = facts.filter((fact) => typeof fact !== "string" || sentences.indexOf(fact) < 2);
   const causes = steps.filter(({ isCause }) => isCause);

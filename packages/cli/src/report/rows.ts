@@ -1,5 +1,5 @@
 // Lays out the lines of a block that have a place in the user's code.
-import type { Step } from "@raft-stress/harness";
+import type { ShownEvent } from "@raft-stress/harness";
 import { wrap } from "../terminal/text.ts";
 import { spaceTimeDiagram } from "./space-time-diagram.ts";
 
@@ -77,7 +77,7 @@ export const seconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`;
  * `remark` stands above their texts. `sources`: the code at proven places.
  */
 export function stepLines(
-  steps: readonly Step[],
+  steps: readonly ShownEvent[],
   width: number,
   remark: string,
   sources: Readonly<Record<string, string>> = {},

@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { basename, isAbsolute, resolve } from "node:path";
 import type { Site } from "@raft-stress/go/diagnose";
-import type { Step } from "@raft-stress/harness";
+import type { ShownEvent } from "@raft-stress/harness";
 import { shownPath } from "@raft-stress/harness/results";
 import type { Investigations } from "../reduce/reduction.ts";
 import type { RunFailure } from "../results/run-result.ts";
@@ -18,9 +18,9 @@ export interface ShownCause {
   /** What went wrong, unless the headline says so. */
   readonly sentences: readonly string[];
   /** The most important first. One that is also an event stands for that event. */
-  readonly facts: readonly (string | Step)[];
+  readonly facts: readonly (string | ShownEvent)[];
   /** Oldest first. */
-  readonly steps: readonly Step[];
+  readonly steps: readonly ShownEvent[];
   /** Where the run failed, if that is neither among the sites nor among the steps. */
   readonly place: string | undefined;
   readonly sites: readonly Site[];
@@ -115,8 +115,8 @@ function hasWordsOf(text: string, cause: string): boolean {
 }
 
 /** Of equal events the last one is kept. The last event does not repeat a sentence. */
-function withoutRepeats(steps: readonly Step[], said: readonly string[]): readonly Step[] {
-  const isSame = (a: Step, b: Step) => a.text === b.text && (!a.place || a.place === b.place);
+function withoutRepeats(steps: readonly ShownEvent[], said: readonly string[]): readonly ShownEvent[] {
+  const isSame = (a: ShownEvent, b: ShownEvent) => a.text === b.text && (!a.place || a.place === b.place);
   return steps
     .filter((step, i) => step.isCause || !steps.slice(i + 1).some((later) => isSame(step, later)))
     .flatMap((step, i, all) => {

@@ -26,7 +26,7 @@ export interface StartsParts {
   readonly builds: ProgramBuilds;
   /** The folder of the run, and how it was made. */
   readonly path: string;
-  readonly plan: FolderLayout;
+  readonly layout: FolderLayout;
   /** The folder of the module, and the test binary. */
   readonly root: string;
   readonly testFile: string;
@@ -151,9 +151,9 @@ export class Starts {
 
   /** Returns the path in the user's module that a path of the run stands for, if any. */
   #inModule(path: string): string | undefined {
-    const { plan, root } = this.#parts;
+    const { layout, root } = this.#parts;
     const real = realPath(path);
-    const base = [join(this.#parts.path, plan.root), root]
+    const base = [join(this.#parts.path, layout.root), root]
       .map(realPath)
       .find((folder) => isBelow(folder, real));
     return base === undefined ? undefined : join(root, relative(base, real));
