@@ -17,7 +17,7 @@ export function LanesView({ events }: { readonly events: readonly LaneEvent[] })
     setHidden(isShown ? hidden.filter((kind) => !kinds.includes(kind)) : [...hidden, ...kinds]);
   const cell = (event: LaneEvent, id: number) => {
     const now = faultsAt(id, event.fromMs);
-    const lasts = event.toMs > event.fromMs && ` until ${seconds(event.toMs)}`;
+    const lasts = seconds(event.toMs) !== seconds(event.fromMs) && ` until ${seconds(event.toMs)}`;
     return (
       <td key={id} class={now === "" ? "" : "faulty"} title={now}>
         {event.server === id && (

@@ -32,7 +32,7 @@ export function lanesOf(
       kind,
       fromMs: callMs,
       toMs: end?.atMs ?? endMs,
-      text: `${call}: ${kind} ${result}`,
+      text: `${call}: ${kind}${result && `, ${result}`}`,
     };
   });
   const faults = record.faults
