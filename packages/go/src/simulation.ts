@@ -6,6 +6,8 @@ import { commonChanges } from "./build/changes.ts";
 import { hookSources } from "./build/hooks.ts";
 import { orderChanges } from "./build/orders.ts";
 import type { Simulation, Target } from "./build/target.ts";
+import { clusterPlanOf } from "./cluster/scenarios.ts";
+import { clusterFileIn } from "./cluster/sources.ts";
 import { libraryChanges } from "./native/library.ts";
 import { networkChanges } from "./native/network.ts";
 import { type PlanSupport, planOf } from "./plans/tests.ts";
@@ -17,17 +19,30 @@ import { wasmChanges } from "./wasm/target.ts";
  */
 const revision = 2;
 
+/** Its plans have all kinds of steps. */
+const anySystem = {
+  ...{ servers: 5, electionMs: 1000, recoveryMs: 0, hasStaleReads: false },
+  ...{ methods: ["Transfer", "AddMember", "RemoveMember"], actions: ["snapshot"] },
+};
+
 /** Returns what decides the run of a seed, besides the user's code and options. */
-export function simulationOf({ engine, settings }: Target, support: PlanSupport): Simulation {
+export function simulationOf(
+  { engine, settings }: Target,
+  support: PlanSupport,
+  directory: string,
+): Simulation {
   const folder = fileURLToPath(new URL("../runtime", import.meta.url));
   const texts = readdirSync(folder, { encoding: "utf8", recursive: true })
     .filter((name) => name.endsWith(".go"))
     .map((name) => readFileSync(join(folder, name), "utf8"));
   const changes = [orderChanges, commonChanges, libraryChanges, networkChanges, wasmChanges];
   // The installed command has no sources of the generators, so some of their plans stand for them.
-  const plans = support.tests.flatMap((test) =>
-    [..."12345678"].map((digit) => planOf(test, digit.repeat(16), support)),
-  );
+  const seeds = [..."12345678"].map((digit) => digit.repeat(16));
+  const ofCluster = clusterFileIn(directory)?.tests ?? [];
+  const plans = seeds.flatMap((seed) => [
+    ...support.tests.map((test) => planOf(test, seed, support)),
+    ...ofCluster.map((test) => clusterPlanOf(test, seed, anySystem)),
+  ]);
   return {
     engine,
     go: `${settings.version} ${engine === "wasm" ? "js/wasm" : `linux/${settings.architecture}`}`,

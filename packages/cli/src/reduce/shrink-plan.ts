@@ -60,7 +60,7 @@ export async function shrinkPlan(
   if (mostlyFails(rate) && least.steps.length > readableSteps)
     least = await pass(trials, least, failsAsOften(trials, { failed: 1, runs: 3 }));
   const isUnfinished = trials.isSearchOver;
-  const last = await rateOf(trials, least, proofRuns);
+  const last = await rateOf(trials, least, proofRuns, variationOf);
   const sizeOf = ({ length }: Steps) => ({ steps: length, stepsBefore: first.length });
   const slow = mostlyFails(last) ? undefined : await withSlowLines(trials, least, findLines);
   if (slow !== undefined) return { ...slow.finding, size: sizeOf(slow.steps) };
@@ -92,9 +92,14 @@ function variationOf({ steps, schedules, slowLines }: Candidate): Variation {
   };
 }
 
-function rateOf(trials: Trials, candidate: Candidate, runs: number): Promise<Rate> {
+/** The search need not wait for the end of a livelock. The rate that is shown must. */
+function hastily(candidate: Candidate): Variation {
+  return { ...variationOf(candidate), isHasty: true };
+}
+
+function rateOf(trials: Trials, candidate: Candidate, runs: number, how = hastily): Promise<Rate> {
   trials.stage = "trying the plan with new seeds";
-  return trials.count(variationOf(candidate), trials.newSeeds(runs));
+  return trials.count(how(candidate), trials.newSeeds(runs));
 }
 
 const mostlyFails = ({ failed, runs }: Rate) => failed > runs / 2;
@@ -125,7 +130,7 @@ async function strengthened(trials: Trials, own: Candidate, runs: number): Promi
 /** Takes a plan that fails with the last seed that failed, or with one of a few others. */
 function failsOnce(trials: Trials, tries: number): Judge {
   return (smaller) =>
-    trials.firstFailing(variationOf(smaller), [smaller.seed, ...trials.newSeeds(tries - 1)]);
+    trials.firstFailing(hastily(smaller), [smaller.seed, ...trials.newSeeds(tries - 1)]);
 }
 
 /**
@@ -139,7 +144,7 @@ function failsAsOften(trials: Trials, before: Pick<Rate, "failed" | "runs">): Ju
     // Two passes in a row are enough against a plan that should mostly fail.
     failed >= needed || failed + tries - runs < needed || (share > 0.5 && runs - failed * 3 >= 2);
   return async (smaller) => {
-    const rate = await trials.count(variationOf(smaller), trials.newSeeds(tries), isDecided);
+    const rate = await trials.count(hastily(smaller), trials.newSeeds(tries), isDecided);
     return rate.failed >= needed ? rate.seeds[0] : undefined;
   };
 }

@@ -27,41 +27,86 @@ function withFewMethods(more: string): string {
   return folder;
 }
 
+let few: string | undefined;
+/** Each copy is compiled, so several tests share this one. */
+function withFewest(): string {
+  few ??= withFewMethods(`
+func (RaftStressCluster) StaleReads() bool { return has("stale-read") }
+
+func (RaftStressCluster) Refused(error) bool {
+	if has("panic-in-file") {
+		panic(7)
+	}
+	return false
+}
+`);
+  return few;
+}
+
 describe.runIf(has("go"))("a small server", { timeout: timeoutMs }, () => {
   it("passes each test if it is correct, and each run repeats exactly", async () => {
     const args = ["--go", small, "-n", "1", "--check-determinism", "--json", "-"];
     const { stdout, stderr, exitCode } = await run(args);
-    expect(runLines(stdout).map(({ outcome }) => outcome)).toEqual(Array(13).fill("pass"));
+    expect(runLines(stdout).map(({ outcome }) => outcome)).toEqual(Array(14).fill("pass"));
     expect(stderr).toContain("TestClusterMembers needs AddMember or RemoveMember");
     expect(exitCode).toBe(0);
   });
 
+  const stepsIn = (stdout: string) => /--plan '([^']*)'/.exec(stdout)![1]!.split(" ");
+  const search = (test: string) => ["--go", small, `TestCluster${test}`, "-n", "60", "-x"];
+
   it.each([
     ["exit", "Kills", /a server exits: the file state exists already .* log\.Fatal\("the file/],
-    [
-      "panic",
-      "Kills",
-      /panic: runtime error: index out of range .* at: \S+main\.go:\d+ if m\.Index/,
-    ],
-    ["no-sync", "PowerLoss", /cut the power .* at its start at [\d.]+ s: lost: /],
-    ["skips", "Kills", /two servers have different states at one position/],
-    ["stale-read", "Partitions", /not linearizable .* Get\(k\d+\) returned .* had returned at/],
-    ["no-back-up", "Kills", /after the faults.* prints this \d+ times at the end: error: no entry/],
+    ["no-replay", "Kills", /two servers have different states at one position/],
     [
       "transfer-waits",
       "Transfers",
       /a transfer is under way .* waited since .* <-make\(chan bool\)/,
     ],
   ])("has its fault %s found and shrunk", async (fault, test, block) => {
-    const args = ["--go", small, `TestCluster${test}`, "-n", "60", "-x", "--explain-budget", "9m"];
-    const { stdout, exitCode } = await run(args, fault);
+    const { stdout, exitCode } = await run([...search(test), "--explain-budget", "9m"], fault);
     expect(flat(stdout)).toMatch(block);
-    expect(/--plan '([^']*)'/.exec(stdout)![1]!.split(" ").length).toBeLessThanOrEqual(10);
+    expect(stepsIn(stdout).length).toBeLessThanOrEqual(8);
     expect(exitCode).toBe(1);
   });
 
+  // To shrink their random plans would take a minute each, because few of their parts always fail.
+  it.each([
+    {
+      fault: "stale-read",
+      test: "StaleLeaders",
+      plan: "reset:L:F isolate:L successor write:FG:1 wait:60 read:L wait:20",
+      block: /not linearizable .* Get\(k\d+\) returned .* had returned at/,
+    },
+    {
+      fault: "no-sync",
+      test: "PowerLoss",
+      plan: "reset:L:F powerOff:all start:all powerOff:all",
+      block: /cut the power .* at its start at [\d.]+ s: lost: /,
+    },
+    {
+      fault: "no-back-up",
+      test: "Kills",
+      plan: "reset:L:F kill:F write:L:1 wait:50 kill:L",
+      block: /after the faults.* prints this \d+ times meanwhile: error: no entry/,
+    },
+  ])(
+    "has its fault $fault found, and a plan for it shrunk",
+    async ({ fault, test, plan, block }) => {
+      expect(flat((await run(search(test), fault)).stdout)).toMatch(block);
+      const { stdout } = await run([...withPlan(plan), "--explain-budget", "9m"], fault);
+      expect(flat(stdout)).toMatch(block);
+      expect(stepsIn(stdout)).not.toContain("reset:L:F");
+    },
+  );
+
+  it("has its panic shown with its line", async () => {
+    const { stdout } = await run(withPlan("kill:F write:L:1 wait:50 kill:L"), "panic");
+    expect(flat(stdout)).toMatch(/panic: .* index out of range .* at: \S+main\.go:\d+ if m\.Index/);
+  });
+
   it("loses a rename with loose folders, as its log and its report show", async () => {
-    const [cwd, steps] = [newDirectory(), "write:L wait:30 powerOff:all"];
+    const [cwd, steps] = [newDirectory(), "write:L:1 wait:30 powerOff:all"];
     const args = [...withPlan(`looseFolders ${steps}`), "-o", "logs", "--report"];
     const { stdout } = await run(args, "no-folder-sync", cwd);
     expect(flat(stdout)).toContain("lost: the rename of state.new to state");
@@ -83,14 +128,14 @@ describe.runIf(has("go"))("a small server", { timeout: timeoutMs }, () => {
     expect(stdout).toMatch(/data race in main\.\(\*Server\)\.Submit/);
   });
 
-  it("is checked with only Command, Write and Read", async () => {
-    const folder = withFewMethods("");
-    const behind = await run(withPlan("kill:F write:L wait:50 kill:L", folder), "no-back-up");
+  it("is checked without Leads, State and Transfer", async () => {
+    const folder = withFewest();
+    const behind = await run(withPlan("kill:F write:L:1 wait:50 kill:L", folder), "no-back-up");
     expect(behind.stdout).toMatch(
       /no write succeeds after the faults|a bare majority takes no write/,
     );
     expect(behind.stderr).toContain("comparing the states of servers needs State");
-    const lost = await run(withPlan("write:L wait:30 powerOff:all", folder), "no-sync");
+    const lost = await run(withPlan("write:L:1 wait:30 powerOff:all", folder), "no-sync");
     expect(lost.stdout).toContain("an acknowledged write is missing after the faults");
     expect((await run(["--go", folder, "TestClusterWeather", "-n", "3"])).exitCode).toBe(0);
     const { stderr } = await run(withPlan("transfer:L:F", folder));
@@ -98,21 +143,18 @@ describe.runIf(has("go"))("a small server", { timeout: timeoutMs }, () => {
   });
 
   it("may have stale reads if its file says so", async () => {
-    const folder = withFewMethods("func (RaftStressCluster) StaleReads() bool { return true }");
-    const plan = "isolate:L successor write:FG wait:50 read:L";
-    expect((await run([...withPlan(plan), "-n", "2"], "stale-read")).exitCode).toBe(1);
+    const folder = withFewest();
+    const plan = "isolate:L successor write:FG:1 wait:50 read:L";
     expect((await run([...withPlan(plan, folder), "-n", "2"], "stale-read")).exitCode).toBe(0);
   });
 
   it.each([
     ["func (RaftStressCluster) Leader() {}", /it has a method Leader, but .* among Command, Write/],
     ["func (RaftStressCluster) Servers() uint { return 3 }", /Servers must be a func\(\) int, not/],
-    [
-      "func (RaftStressCluster) Refused(error) bool { panic(7) }",
-      /it panics in .*Refused \(cluster_test/,
-    ],
+    ["", /it panics in .*Refused \(cluster_test/],
   ])("is not blamed for a mistake in its file: %s", async (more, message) => {
-    const { stdout, stderr, exitCode } = await run(["--go", withFewMethods(more)]);
+    const folder = more === "" ? withFewest() : withFewMethods(more);
+    const { stdout, stderr, exitCode } = await run(["--go", folder], "panic-in-file");
     expect(stderr).toMatch(message);
     expect([stdout, exitCode]).toEqual(["", 3]);
   });

@@ -8,13 +8,14 @@ package raftStressCluster
 import (
 	"context"
 	"fmt"
+	"os"
 	"slices"
 	"time"
 )
 
 // within asks until the answer is yes, or the time is over. The pauses grow, to save work.
 func (c *cluster) within(limit time.Duration, isDone func() bool) bool {
-	for began := time.Now(); !isDone(); time.Sleep(max(c.election, time.Since(began)) / 16) {
+	for began := time.Now(); !isDone(); time.Sleep(max(c.election, time.Since(began)) / 8) {
 		if time.Since(began) > limit {
 			return false
 		}
@@ -26,15 +27,21 @@ func (c *cluster) within(limit time.Duration, isDone func() bool) bool {
 func (c *cluster) demand(isDone func() bool) bool {
 	c.nextPhase()
 	c.tell("demand")
-	// On links without latency, a livelock would take minutes of processor time. These stay healthy.
-	const mostLatency = 10 * time.Millisecond
-	if c.within(time.Second+5*c.election, isDone) {
+	soon, hastyLimit := 2*c.election, min(c.recovery, 2*time.Second+10*c.election)
+	if c.within(soon, isDone) {
 		return true
 	}
-	before := c.latency
-	defer c.setLatency(before)
-	c.setLatency(min(c.election/20, mostLatency))
-	return c.within(c.recovery-time.Second-5*c.election, isDone)
+	// Without latency, a livelock would take minutes of processor time. Raft must bear this much.
+	defer c.setLatency(c.latency)
+	c.setLatency(min(c.election/10, 20*time.Millisecond))
+	if c.within(hastyLimit-soon, isDone) {
+		return true
+	}
+	// While the host shrinks a plan, it only asks whether a known livelock begins.
+	const livelockLines = 100
+	isBusy := with(c, func() bool { return linesPerPhase-c.linesLeft > livelockLines })
+	return !(isBusy && os.Getenv("RAFT_STRESS_HASTY") == "1") &&
+		c.within(c.recovery-hastyLimit, isDone)
 }
 
 // demandOfAny lets an operation succeed at one of the servers, and returns that. Otherwise the run
@@ -88,6 +95,22 @@ func (c *cluster) demandRead(key string, servers []*server) {
 	})
 }
 
+// demandReads first tries many keys at once, for which most systems do less work.
+func (c *cluster) demandReads(keys []string, servers []*server) {
+	for some := range slices.Chunk(keys, 16) {
+		errs := make([]chan error, len(some))
+		for i, key := range some {
+			errs[i] = make(chan error, 1)
+			go func(s *server) { _, err := c.read(s, key, c.patience()); errs[i] <- err }(c.lastTaker)
+		}
+		for i, key := range some {
+			if <-errs[i] != nil {
+				c.demandRead(key, servers)
+			}
+		}
+	}
+}
+
 func (c *cluster) endFaults() {
 	c.tell("calm")
 	c.nextPhase()
@@ -118,9 +141,7 @@ func (c *cluster) demandRecovery() {
 		c.demandFresh(taker, key)
 		readers = []*server{taker}
 	}
-	for _, key := range keys {
-		c.demandRead(key, readers)
-	}
+	c.demandReads(keys, readers)
 	if c.Transfer != nil {
 		c.demandLeaders(members)
 	}

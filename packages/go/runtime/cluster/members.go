@@ -32,13 +32,20 @@ func (c *cluster) leads(s *server) bool {
 	return leads && err == nil
 }
 
-// awaitLeader returns nil if none of the servers leads within the time of a few elections.
-func (c *cluster) awaitLeader(servers []*server) (leader *server) {
-	c.within(6*c.election, func() bool {
-		leader = c.leaderAmong(servers)
-		return leader != nil
-	})
-	return leader
+// awaitLeader returns nil if none of the servers leads within the time of a few elections. Servers
+// print a line when they win, so it mostly returns before the others have heard of the new leader.
+func (c *cluster) awaitLeader(servers []*server) *server {
+	for end := time.Now().Add(6 * c.election); time.Now().Before(end); {
+		if leader := c.leaderAmong(servers); leader != nil {
+			return leader
+		}
+		time.Sleep(c.election / 100)
+		select {
+		case <-c.printed:
+		case <-time.After(c.election / 8):
+		}
+	}
+	return nil
 }
 
 // nameRoles calls the leader L, and the members after it F, G and so on.

@@ -54,6 +54,10 @@ func (o *output) print(line string) {
 		return
 	}
 	o.c.say("S%d | %s", o.server, line)
+	select {
+	case o.c.printed <- struct{}{}:
+	default:
+	}
 	if with(o.c, func() bool { o.c.linesLeft--; return o.c.linesLeft >= 0 }) {
 		o.c.tell("log", o.server, line[:min(len(line), 500)])
 	}

@@ -31,6 +31,8 @@ type cluster struct {
 	// folder contains the folder of each server.
 	folder  string
 	failing sync.Once
+	// printed has a value if a server has printed a line since it was last emptied.
+	printed chan struct{}
 
 	// Only the goroutine that takes the steps uses these three.
 	// named has the server of each role, as of the latest step "leader".
@@ -59,10 +61,11 @@ type cluster struct {
 // Run takes the plan of this run. The plan "trial" has no fault, and tries the user's file.
 func Run(t *testing.T, user any) {
 	c := &cluster{
-		report: reporter{runtime.RaftStressReport, time.Now()},
-		load:   load{changed: make(chan struct{})},
-		hashes: map[uint64]state{},
-		marks:  map[mark]bool{},
+		report:  reporter{runtime.RaftStressReport, time.Now()},
+		load:    load{changed: make(chan struct{})},
+		printed: make(chan struct{}, 1),
+		hashes:  map[uint64]state{},
+		marks:   map[mark]bool{},
 	}
 	c.prepare(t, user)
 	plan := strings.Fields(os.Getenv("RAFT_STRESS_PLAN"))

@@ -134,7 +134,9 @@ func (c *cluster) takeForServer(verb string, st step, s *server) {
 	const writes, syncs = syscall.RaftStressWrites, syscall.RaftStressSyncs
 	switch verb {
 	case "write":
-		go c.write(s, c.patience())
+		for range st.number(1) {
+			go c.write(s, c.patience())
+		}
 	case "read":
 		go c.read(s, with(c, func() string { return c.load.latest }), c.patience())
 	case "pause", "resume":

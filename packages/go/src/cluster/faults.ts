@@ -1,8 +1,6 @@
 // The faults of real servers. Each writes its steps for a victim, and returns those that end it.
-import type { ClusterVerb } from "../plans/cluster-steps.ts";
-import type { ClusterWriter } from "./writer.ts";
+import type { ClusterWriter, End } from "./writer.ts";
 
-export type End = readonly [ClusterVerb, ...string[]];
 export type Fault = (w: ClusterWriter, victim: string) => readonly End[];
 
 export const isolation: Fault = (w, victim) => {
@@ -17,7 +15,7 @@ export const isolation: Fault = (w, victim) => {
 /** Two sides, or two sides with a server in both. */
 export const split: Fault = (w, victim) => {
   const [bridge = "", ...others] = w.shuffled(w.roles.filter((role) => role !== victim));
-  const side = victim + others.splice(0, w.below(others.length)).join("");
+  const side = victim + others.splice(0, w.below(others.length || 1)).join("");
   w.add("split", w.chance(50) && bridge ? `${side}${bridge}/${bridge}${others.join("")}` : side);
   return [["heal"]];
 };

@@ -5,7 +5,7 @@ import type { Language, Meaning } from "./language.ts";
 const ms = [1, 60_000] as const;
 const some = ["servers"] as const;
 const pair = ["servers", "servers"] as const;
-const nth = ["servers", [1, 1000]] as const;
+const someAndCount = ["servers", [1, 1000]] as const;
 
 const before = (calls: string, set: string, count: string) =>
   count === "1"
@@ -22,7 +22,11 @@ const table = {
   successor: { values: [], words: () => "wait until another server than L leads" },
   load: { values: [ms], words: (gap) => `from now on each client calls about every ${gap} ms` },
   quiet: { values: [], words: () => "the clients stop" },
-  write: { values: some, words: (set) => `send one write to ${set}` },
+  write: {
+    values: someAndCount,
+    words: (set, count) =>
+      `send ${count === "1" ? "one write" : `${count} writes at once`} to ${set}`,
+  },
   read: { values: some, words: (set) => `send one read to ${set}` },
   isolate: { values: some, words: (set) => `cut all links of ${set}` },
   split: { values: ["groups"], words: (groups) => `split the network: ${groups}` },
@@ -41,15 +45,15 @@ const table = {
   powerOff: { values: some, words: (set) => `cut the power of ${set}` },
   start: { values: some, words: (set) => `start ${set}, if down` },
   killAtWrite: {
-    values: nth,
+    values: someAndCount,
     words: (set, count) => `kill and restart ${before("write", set, count)}`,
   },
   killAtSync: {
-    values: nth,
+    values: someAndCount,
     words: (set, count) => `kill and restart ${before("sync", set, count)}`,
   },
   powerOffAt: {
-    values: nth,
+    values: someAndCount,
     words: (set, count) => `cut the power and restart ${before("write or sync", set, count)}`,
   },
   tornWrites: { values: [], words: () => "from now on a power loss may keep a part of a write" },

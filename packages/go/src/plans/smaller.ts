@@ -58,17 +58,18 @@ export function withFewerServers(steps: Plan): readonly Plan[] {
 /** Returns plans in which one step is simpler, the simplest first. */
 export function withSimplerStep(steps: Plan, at: number): readonly Plan[] {
   const [step, next] = [steps[at]!, steps[at + 1]];
-  const [verb, value = ""] = step;
+  const [verb] = step;
+  const place = verb === "write" ? 2 : 1;
   const replacing = (count: number, other: Step) => steps.toSpliced(at, count, other);
   const isSum = verb === next?.[0] && (verb === "wait" || verb === "submit");
-  const number = Number(value);
+  const number = Number(step[place]);
   // Times stay: a shorter wait says no more, and fails with fewer seeds.
-  const isCount = ["submit", "submitLarge", "repeat", "snapshots"].includes(verb);
+  const isCount = ["submit", "submitLarge", "repeat", "snapshots", "write"].includes(verb);
   const counts = isCount ? new Set([1, number >> 2, number >> 1, number - 1]) : [];
   return [
     ...(isSum ? [replacing(2, [verb, String(number + Number(next[1]))])] : []),
     ...[...counts]
       .filter((count) => count < number)
-      .map((count) => replacing(1, [verb, String(count), ...step.slice(2)])),
+      .map((count) => replacing(1, [verb, ...step.slice(1).with(place - 1, String(count))])),
   ].filter(isValid);
 }

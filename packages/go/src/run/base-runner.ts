@@ -68,6 +68,9 @@ export abstract class BaseRunner {
       RAFT_STRESS_SEED: seed,
       RAFT_STRESS_START_MS: String(startDateOf(seed, schedule.startOfDayMs, startMs)),
       ...(variation?.plan !== undefined && { RAFT_STRESS_PLAN: variation.plan }),
+      ...(variation?.plan?.startsWith("cluster") && {
+        RAFT_STRESS_HASTY: variation.isHasty ? "1" : "0",
+      }),
       RAFT_STRESS_NAMES: this.options.names ?? "",
       ...inheriting(variables),
       ...scheduleVariables(seed, schedule, isLab, variation),

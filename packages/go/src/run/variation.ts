@@ -17,6 +17,8 @@ export interface Variation {
   readonly maxStall?: string | undefined;
   /** Only for experiments. It replaces `startTime` and the schedule `times`. */
   readonly starts?: StartWindow | "usual";
+  /** Only for the search for a smaller plan: a livelock of real servers ends early. */
+  readonly isHasty?: boolean;
   /** Only for experiments. */
   readonly probe?: Probe;
 }

@@ -172,7 +172,8 @@ async function openPackage(
       : showingProgress(compile(build, output.notify), directory, announce));
     print(findings);
     if (whyNotFresh !== undefined) notify(oldProgramsLine(whyNotFresh));
-    if (isOnlyWay) leaveOutCluster(directory, () => select(testsIn(directory)), notify);
+    const omit = (line: string) => opened.warn(`${label}${line}`, "omission");
+    if (isOnlyWay) leaveOutCluster(directory, () => select(testsIn(directory)), omit);
     const names = await listTests(build, withoutFlag("run", args));
     const target = goTarget({ ...build, go, testArgs, args, timeoutMs: runTimeoutMs(options) });
     const warnings = () => builtPrograms().map(builtAnew);

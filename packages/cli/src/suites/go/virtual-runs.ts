@@ -4,6 +4,7 @@ import type { GoJob, GoRun, GoRunner } from "@raft-stress/go";
 import { selectsSubtests } from "@raft-stress/go/arguments";
 import { type IsLog, judgeVirtualRun, wasOverloaded } from "@raft-stress/go/diagnose";
 import { type PlanSupport, planOf } from "@raft-stress/go/plans";
+import { dayMs } from "@raft-stress/go/variation";
 import type { Job } from "@raft-stress/harness";
 import { explanationLines } from "@raft-stress/harness/explain";
 import { formatSeed, parseSeed, runSeed } from "@raft-stress/harness/seed";
@@ -86,11 +87,22 @@ export class VirtualRuns {
     const variation = { ...variationOf(this.#options), plan: this.planOf(job), ...how.variation };
     // With --race, schedules have more and longer delays.
     const isHarsh = this.#options.race;
-    const run = await this.#runner.run({ seed, test, isHarsh, ...how, variation, outputFile });
+    // Each step and each check of real servers has its own limit.
+    const isLimited = this.#cluster?.has(test) && this.#options.timeout === undefined;
+    const limit = isLimited && { timeoutMs: dayMs };
+    const run = await this.#runner.run({
+      seed,
+      test,
+      isHarsh,
+      ...limit,
+      ...how,
+      variation,
+      outputFile,
+    });
     await awaitInterrupt(run.signal);
     const general = this.#judge(job, run, outputFile, performance.now() - startMs);
     const output = () => outputOf({ run, outputFile });
-    const judged = this.#cluster?.judge(general, run, output, variation.plan) ?? general;
+    const judged = this.#cluster?.judge(general, run, output, variation) ?? general;
     const result = withPlan(judged, variation.plan, run.planRun);
     const isFast = how.machine === "fast";
     return { run, outputFile, result: isFast ? { ...result, onFastMachine: true } : result };

@@ -25,26 +25,29 @@ const gravestFirst = (a: string, b: string) => gravityOf(b) - gravityOf(a) || (a
 
 /** A healthy server may print a line a few times while it recovers. */
 const leastRepeats = 5;
+/** See linesPerPhase in runtime/cluster. */
+const mostReported = 5000;
 
 /** Returns the line that repeats during the demand that has failed; if possible, of a server. */
-export function repeatedLine({ lines, demandMs, end }: ClusterRecord, server: number) {
-  // The first half may still be about the faults.
-  const late = lines.filter(
-    ({ atMs }) =>
-      atMs > (demandMs + Math.min(end!.atMs, lines.at(-1)!.atMs)) / 2 && atMs > demandMs,
-  );
-  for (const some of [late.filter((line) => line.server === server), late]) {
+export function repeatedLine({ lines, demandMs }: ClusterRecord, endMs: number, server: number) {
+  const during = lines.filter(({ atMs }) => atMs > demandMs);
+  // The driver stops to report the lines of a livelock before its end.
+  const lastMs = during.length < mostReported ? endMs : during.at(-1)!.atMs;
+  // Early lines may still be about the faults. Retries that back off leave few late ones.
+  const lateIn = (same: readonly LogLine[]) =>
+    same.filter(({ atMs }) => atMs > demandMs + (lastMs - demandMs) / 3).length;
+  for (const some of [during.filter((line) => line.server === server), during]) {
     const groups = new Map<string, LogLine[]>();
     for (const line of some) {
       const pattern = patternOf(line.text);
       if (groups.get(pattern)?.push(line) === undefined) groups.set(pattern, [line]);
     }
-    const most = Math.max(...[...groups.values()].map(({ length }) => length));
-    const least = Math.max(leastRepeats, most / 4);
-    const [pattern] = [...groups.keys()]
-      .filter((each) => groups.get(each)!.length >= least)
-      .sort(gravestFirst);
-    if (pattern !== undefined) return { pattern, lines: groups.get(pattern)! };
+    const repeated = [...groups].filter(([, same]) => same.length >= leastRepeats);
+    const most = Math.max(...repeated.map(([, same]) => lateIn(same)));
+    const [found] = repeated
+      .filter(([, same]) => lateIn(same) > most / 4)
+      .sort(([a], [b]) => gravestFirst(a, b));
+    if (found !== undefined) return { pattern: found[0], lines: found[1] };
   }
   return undefined;
 }

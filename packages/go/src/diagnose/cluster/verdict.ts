@@ -107,15 +107,15 @@ const symptoms: Readonly<Record<string, string>> = {
  */
 function standstill(run: ClusterRun): RunFailure {
   const { record } = run;
-  const { kind, server, details } = record.end!;
+  const { kind, server, details, atMs } = record.end!;
   const hasAnswers = ["start", "write", "majority", "read"].includes(kind);
   const answer = hasAnswers ? details[server] : kind === "behind" ? undefined : details[0];
-  const repeated = repeatedLine(record, server);
+  const repeated = repeatedLine(record, atMs, server);
   const waits = unusualWaits(run);
   const clue =
     answer !== undefined && answer !== noAnswer
       ? patternOf(answer)
-      : (repeated?.pattern ?? waits[0]?.place);
+      : (repeated?.pattern ?? waits.find(({ isSelect }) => !isSelect)?.place);
   const after = `after ${record.system!.recoveryMs / 1000} s`;
   const answers = details.flatMap((text, id) =>
     text === ""
@@ -129,7 +129,7 @@ function standstill(run: ClusterRun): RunFailure {
       hasAnswers ? `${after}, ${answers.join("; ")}` : `S${server} ${after}: ${details[0]}`,
       ...(last
         ? [
-            `S${last.server} prints this ${repeated!.lines.length} times at the end: ` +
+            `S${last.server} prints this ${repeated!.lines.length} times meanwhile: ` +
               shownLine(last.text),
           ]
         : []),
@@ -151,6 +151,7 @@ function unusualWaits({ record, steps, output, usualWaits }: ClusterRun) {
     .filter(
       ({ place, sinceMs }) => !usualWaits.has(place) && sinceMs < (record.demandMs + atMs) / 2,
     )
+    .filter((wait) => wait.server === server || !wait.isSelect)
     .sort((a, b) => rank(a) - rank(b))
     .filter(({ place }, at, all) => all.findIndex((other) => other.place === place) === at)
     .slice(0, 2)

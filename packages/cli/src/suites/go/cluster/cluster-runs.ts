@@ -1,4 +1,4 @@
-import type { GoRun, GoRunner } from "@raft-stress/go";
+import type { GoRun, GoRunner, Variation } from "@raft-stress/go";
 import { type ClusterFile, clusterPlanOf, type System } from "@raft-stress/go/cluster";
 import { clusterRunOf, judgeCluster, LogContrast, lanesOf } from "@raft-stress/go/cluster-verdict";
 import type { Job } from "@raft-stress/harness";
@@ -50,14 +50,20 @@ export class ClusterRuns {
    * Adds the checks of a cluster to the verdict for any Go test. Throws UserError if the run needs
    * real time.
    */
-  judge(general: RunResult, run: GoRun, output: () => string, plan = ""): RunResult {
+  judge(
+    general: RunResult,
+    run: GoRun,
+    output: () => string,
+    { plan = "", isHasty }: Variation,
+  ): RunResult {
     const own = clusterRunOf(run, output, this.#tried?.usualWaits);
     if (own === undefined) return general;
     refuseRealTime(this.#file, run);
     const { outcome, failure } = judgeCluster(general, own);
     // No other run has the plan of a seed.
     const shared = plan === this.planOf(general.job) ? undefined : plan;
-    if (run.stopped === undefined) this.#contrast.add(own.record, shared, failure?.cause);
+    if (run.stopped === undefined && !(isHasty && failure))
+      this.#contrast.add(own.record, shared, failure?.cause);
     if (failure === undefined) return general;
     const only = this.#contrast.sentences(own.record, plan, failure.cause);
     return {

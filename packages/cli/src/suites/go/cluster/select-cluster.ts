@@ -23,7 +23,7 @@ export function clusterTests(directory: string): readonly TestInfo[] {
 export function leaveOutCluster(
   directory: string,
   selected: () => readonly TestInfo[],
-  notify: (line: string) => void,
+  omit: (line: string) => void,
 ): void {
   const file = clusterFileIn(directory);
   if (file === undefined) return;
@@ -32,7 +32,7 @@ export function leaveOutCluster(
     `the tests of faults for ${shownPath(file.path)} are left out: they need the native engine, ` +
     "so use Linux (or a container) and Go 1.23 or later, without --clock real or --engine wasm";
   if (!areOurs.includes(false)) throw new UserError(line, exitCodes.notLoaded);
-  if (areOurs.includes(true)) notify(line);
+  if (areOurs.includes(true)) omit(`${line}; -skip TestCluster runs only the others`);
 }
 
 /** Returns the selected tests that the system can take. Throws UserError. */

@@ -1,0 +1,136 @@
+// The plans for real servers, and the verdicts on made-up reports of their driver.
+import { mkdtempSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { ClusterRecorder, type ClusterReport } from "../src/cluster/record.ts";
+import { clusterPlanOf, clusterScenarios } from "../src/cluster/scenarios.ts";
+import { clusterFileIn } from "../src/cluster/sources.ts";
+import { judgeCluster, LogContrast } from "../src/diagnose/cluster/index.ts";
+import { languageOf, parsePlan, planLines } from "../src/plans/index.ts";
+
+const system = {
+  ...{ servers: 3, electionMs: 100, recoveryMs: 3000, hasStaleReads: false },
+  ...{ methods: [] as string[], actions: [] as string[] },
+};
+
+it("a plan has only steps that its system can take", () => {
+  const systems = fc.record({
+    servers: fc.integer({ min: 1, max: 7 }),
+    electionMs: fc.constantFrom(10, 200, 10_000),
+    methods: fc.subarray(["Transfer", "AddMember", "RemoveMember", "Actions"]),
+  });
+  const seeds = fc.stringMatching(/^[\da-f]{16}$/);
+  const property = fc.property(systems, seeds, (own, seed) => {
+    const actions = own.methods.includes("Actions") ? ["Flush"] : [];
+    for (const [test, { needs, leastServers = 1 }] of Object.entries(clusterScenarios)) {
+      if (own.servers < leastServers || needs?.every((it) => !own.methods.includes(it))) continue;
+      const plan = clusterPlanOf(test, seed, { ...system, ...own, actions });
+      const steps = parsePlan(plan);
+      const called = steps.flatMap(([verb]) => languageOf(steps).meanings[verb]!.method ?? []);
+      expect(own.methods).toEqual(expect.arrayContaining(called));
+      expect(planLines(plan).join()).not.toContain("undefined");
+    }
+  });
+  fc.assert(property, { seed: 1, numRuns: 40 });
+});
+
+it.each([
+  ["type RaftStressCluster struct{}", true],
+  ["type (\n\tRaftStressCluster struct{ a int }\n)", true],
+  ["type RaftStressCluster = other.Cluster", true],
+  ["/*\ntype RaftStressCluster struct{}\n*/", false],
+  ["const text = `\ntype RaftStressCluster struct{}\n`", false],
+])("finds the declaration in %j: %s", (code, isFound) => {
+  const folder = mkdtempSync(join(tmpdir(), "raft-stress-"));
+  const own = "func TestClusterKills(t *testing.T) {}";
+  writeFileSync(join(folder, "a_test.go"), `package a_test\n\n${code}\n\n${own}\n`);
+  const file = clusterFileIn(folder);
+  expect(file && [file.packageName, file.taken, file.tests.includes("TestClusterKills")]).toEqual(
+    isFound ? ["a_test", ["TestClusterKills"], false] : undefined,
+  );
+});
+
+type Report = readonly unknown[];
+
+/** All reports come at the same time, unless a number of milliseconds is between them. */
+function recordOf(reports: readonly (Report | number)[], own = {}) {
+  const recorder = new ClusterRecorder();
+  let nowMs = 1;
+  for (const report of [["system", { ...system, ...own }], ...reports])
+    if (typeof report === "number") nowMs += report;
+    else recorder.take(["cluster", ...report] as unknown as ClusterReport, nowMs);
+  return recorder.result()!;
+}
+
+function causeOf(reports: readonly (Report | number)[], own = {}) {
+  const run = { record: recordOf(reports, own), steps: [], usualWaits: new Set<string>() };
+  return judgeCluster({ outcome: "pass" }, { ...run, output: () => "" }).failure?.cause;
+}
+
+describe("the history of the clients", () => {
+  const write = (outcome: string) => [
+    ["write", 1, 0, "k", "v1"],
+    ["return", 1, outcome, ""],
+  ];
+  const read = (value: string, id = 2) => [
+    ["read", id, 1, "k"],
+    ["return", id, "done", value],
+  ];
+
+  it.each([
+    [[...write("done"), ...read("v1")], undefined],
+    [[...write("unknown"), ...read(""), 5000, ["calm"], ...read("v1", 3)], undefined],
+    [[["write", 1, 0, "k", "v1"], ...read("v1")], undefined],
+    [[...write("done"), ["read", 2, 1, "k"], ["return", 2, "unknown", "error"]], undefined],
+    [[...write("done"), ...read("")], "the history of the clients is not linearizable"],
+    [
+      [...write("done"), ["calm"], ...read("")],
+      "an acknowledged write is missing after the faults",
+    ],
+    [[...write("refused"), ...read("v1")], "a write takes effect although it was refused"],
+    [read("other"), "a read returns a value that nobody has written to its key"],
+  ])("%j: %s", (reports, cause) => expect(causeOf(reports)).toBe(cause));
+
+  it("may have stale reads until a server has shown the last write", () => {
+    const stale = { hasStaleReads: true };
+    expect(causeOf([...write("done"), ["calm"], ...read("")], stale)).toBeUndefined();
+    expect(causeOf([...write("done"), ["calm"], ["fresh"], ...read("")], stale)).toMatch(/missing/);
+  });
+});
+
+describe("the output of servers", () => {
+  const behind = (...lines: readonly string[]) => [
+    ["demand"],
+    ...Array.from({ length: 9 }, (_, round) => [
+      ...lines.map((line) => ["log", 1, `2027/01/01 10:00:0${round} ${line} ${round}`]),
+      100,
+    ]).flat(),
+    ["failure", "behind", 1, ["it is at position 1"]],
+  ];
+
+  it("tells two defects with one symptom apart", () => {
+    const symptom = "a server stays behind after the faults";
+    expect(causeOf(behind("got snapshot", "error: no entry"))).toBe(
+      `${symptom}: error: no entry #`,
+    );
+    expect(causeOf(behind("got snapshot"))).toBe(`${symptom}: got snapshot #`);
+    expect(causeOf(behind())).toBe(symptom);
+  });
+
+  it("has lines that only the failed runs of a plan print", () => {
+    const contrast = new LogContrast();
+    const printing = (...lines: readonly string[]) => recordOf(lines.map((it) => ["log", 0, it]));
+    for (const word of ["one", "two", "three"]) {
+      contrast.add(printing("won term 1"), "plan", undefined);
+      contrast.add(printing("won term 2", "dropped entry 7", word), "plan", "cause");
+    }
+    expect(
+      contrast.sentences(printing("won term 3", "one", "dropped entry 9"), "plan", "cause"),
+    ).toEqual([
+      "all 3 failed runs of this plan have a line like this one of S0, and none of 3 passed runs " +
+        "of it: dropped entry 9",
+    ]);
+  });
+});
