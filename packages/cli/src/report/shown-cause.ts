@@ -115,8 +115,12 @@ function hasWordsOf(text: string, cause: string): boolean {
 }
 
 /** Of equal events the last one is kept. The last event does not repeat a sentence. */
-function withoutRepeats(steps: readonly ShownEvent[], said: readonly string[]): readonly ShownEvent[] {
-  const isSame = (a: ShownEvent, b: ShownEvent) => a.text === b.text && (!a.place || a.place === b.place);
+function withoutRepeats(
+  steps: readonly ShownEvent[],
+  said: readonly string[],
+): readonly ShownEvent[] {
+  const isSame = (a: ShownEvent, b: ShownEvent) =>
+    a.text === b.text && (!a.place || a.place === b.place);
   return steps
     .filter((step, i) => step.isCause || !steps.slice(i + 1).some((later) => isSame(step, later)))
     .flatMap((step, i, all) => {
