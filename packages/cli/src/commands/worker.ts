@@ -61,6 +61,8 @@ export async function run(patterns: readonly string[], options: Options): Promis
 async function ownRequest(patterns: readonly string[], options: Options): Promise<SessionRequest> {
   if (!isExternal(options) && patterns.length > 0)
     throw new UserError(`worker: only serve names built-in tests, got '${patterns.join(" ")}'`);
+  if (options.dryRun)
+    throw new UserError("worker: --dry-run is not for workers: leave out the word worker");
   // A configuration file may be that of `serve`, too, with files that only `serve` is to use.
   const { go, tags, testArgs, exec, shell, before, workers, color, quiet } = options;
   const named = { go, tags, testArgs, exec, shell, before, workers, color, quiet };

@@ -110,13 +110,19 @@ export function pooled(nights: readonly Counts[]): Counts {
 }
 
 /** Describes the result of --history, with a sentence for each change. */
-export function nightLines({ isFirst, isLeftOut, changes }: NightReport): readonly string[] {
+export function nightLines({
+  isFirst,
+  isRepeat,
+  isLeftOut,
+  changes,
+}: NightReport): readonly string[] {
   if (isLeftOut)
     return [
       ...changes.map(changeLine),
       "This night is incomplete, and is not added to the history",
     ];
   if (isFirst) return ["First night in the history: later nights are compared with it"];
+  if (isRepeat) return ["No night to compare with: the earlier ones have the same code and seed"];
   if (changes.length === 0)
     return ["No new cause and no higher failure rate than in earlier nights"];
   return changes.map(changeLine);
@@ -146,6 +152,8 @@ function rateOf({ failed, total }: Counts): string {
 export interface NightReport {
   /** Whether there is no earlier night. */
   readonly isFirst: boolean;
+  /** Whether all earlier nights have the same code and seed, so that none is compared. */
+  readonly isRepeat?: boolean;
   /** Whether the night is left out of the history, because the command is incomplete. */
   readonly isLeftOut?: boolean;
   readonly changes: readonly Change[];
@@ -168,8 +176,12 @@ export function recordNight(
   } catch (error) {
     markUnwritten(file, error);
   }
+  const repeated = new Set(tonight.map(runsKey));
+  const earlier = history.filter(({ subject }) => subject === night.subject);
   return {
-    isFirst: !history.some(({ subject }) => subject === night.subject),
+    isFirst: earlier.length === 0,
+    ...(earlier.length > 0 &&
+      earlier.every((each) => repeated.has(runsKey(each))) && { isRepeat: true }),
     isLeftOut,
     changes: changesOf(history, tonight),
   };

@@ -113,7 +113,7 @@ function sentenceOf(finding: Finding): string {
     case "unproven":
       return unproven(finding);
     case "outOfTime":
-      return "the time for experiments has ended before its run was repeated";
+      return "the experiments have ended before its run was repeated";
     case "notRepeated":
       return "no experiments were made: their first run, with this seed, did not fail in this way";
     case "otherFault":

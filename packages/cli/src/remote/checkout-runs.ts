@@ -13,6 +13,7 @@ import { namesOf } from "../terminal/text.ts";
 import type { Assignment, Progress } from "./checkout.ts";
 import { type Parcel, pack, type SentResult, type Unit, type UnitEnd } from "./protocol.ts";
 import { readFiles } from "./run-files.ts";
+import { changedFile } from "./sources.ts";
 import {
   checkSources,
   checkTraits,
@@ -41,6 +42,7 @@ interface Opened {
 /** Makes the runs of one `serve` command with the worker's own checkout. */
 export class CheckoutRuns {
   readonly #order = { throughRound: 0 };
+  readonly #openedMs = Date.now();
   #suite: Suite | undefined;
   #opened: Opened | undefined;
   #runs = 0;
@@ -60,8 +62,8 @@ export class CheckoutRuns {
     if (lacked.length > 0)
       throw new UserError(`the worker runs only ${namesOf(offered)}, not ${namesOf(lacked)}`);
     const opened = await openSession(suite.opened, offered, suite.subject);
-    if ((named.tracked === undefined) !== (served.tracked === undefined))
-      opened.warn("not all ends have a Git repository, so only the command's scripts are compared");
+    if (named.tracked === undefined && served.tracked !== undefined)
+      opened.warn("a worker has no Git repository, so only the command's scripts are compared");
     const leftMs = endMs === undefined ? undefined : Math.max(0, endMs - Date.now());
     const session = { ...opened, options: { ...opened.options, for: leftMs } };
     const backend = await suite.start(session, this.#order, logDirectory);
@@ -99,6 +101,10 @@ export class CheckoutRuns {
       });
       if (end.type === "notLoaded") throw new UserError(`${end.what ?? "a run"} ${end.why}`);
     }
+    // A test may write such a file itself, so this is no reason to stop.
+    const changed = changedFile(subject.folders[0]!, subject, this.#openedMs);
+    if (changed !== undefined)
+      session.warn(`${changed} has changed on a worker during the command: its runs may differ`);
     const facts = [...session.facts, ...(executor.takeFacts?.() ?? [])];
     const { variables } = subject;
     const folders = [logDirectory, ...subject.folders];

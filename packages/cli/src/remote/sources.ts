@@ -41,9 +41,26 @@ function hashesOf(root: string, paths: readonly string[]): Hashes {
   return Object.fromEntries(entries);
 }
 
-/** Finds `"NAME"`, `$NAME` and `env.NAME`. A run cannot report a variable that it did not find. */
+/** Returns the first of the files below `root` that has got another content since a time. */
+export function changedFile(root: string, { files, tracked }: Sources, sinceMs: number) {
+  const hasChanged = ([name, hash]: [string, string]) => {
+    const path = join(root, name);
+    const { ctimeMs = Infinity } = statSync(path, { throwIfNoEntry: false }) ?? {};
+    return ctimeMs >= sinceMs && shortHash(contentOf(path) ?? "") !== hash;
+  };
+  return Object.entries({ ...files, ...tracked }).find(hasChanged)?.[0];
+}
+
+/**
+ * Finds `"NAME"`, `$NAME`, `env.NAME`, and the names that begin with a `"PREFIX_"`. A run cannot
+ * report a variable that it did not find.
+ */
 function variablesIn(texts: readonly (string | Buffer | undefined)[]): Hashes {
   const names = texts.flatMap((text) => `${text}`.match(/(?<=["'$]|\$\{|\benv\.)\w+/g) ?? []);
+  const prefixes = [...new Set(names.filter((name) => /^[A-Z]\w+_$/.test(name)))];
+  names.push(
+    ...Object.keys(process.env).filter((name) => prefixes.some((it) => name.startsWith(it))),
+  );
   // raft-stress sets its own variables for each run.
   return fingerprintsOf(new Set(names.filter((name) => !name.startsWith("RAFT_STRESS"))));
 }

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import type { ShownEvent } from "@raft-stress/harness";
 import type { Investigation } from "../reduce/reduction.ts";
 import { cleanRunsToShowFix, formatInterval, wilsonInterval } from "../results/statistics.ts";
-import type { Cause, FailedRun } from "../results/tally.ts";
+import type { Cause, FailedRun, TestTally } from "../results/tally.ts";
 import { stoppedByFailures } from "../runner/goal.ts";
 import { processors } from "../runner/machine-load.ts";
 import { counted } from "../terminal/text.ts";
@@ -286,16 +286,19 @@ function fixLine(
   const all = tests
     .map((each) => ({ ...each, runs: cleanRunsToShowFix(each.found.count, each.tally.total) }))
     .toSorted((a, b) => a.runs - b.runs);
+  // Several faults of Go code may have one message, and each test may reach another one.
+  const nameOf = ({ test }: TestTally) =>
+    tests.length > 1 && test.suite === "go" ? "each of these tests" : test.name;
   // The replay command takes one way to the failure, and a fix may close only that.
   if (failure.proof?.rate?.failed) {
     const runs = counted(Math.max(all[0]!.runs, runsForOtherWays), "new run");
-    return `when the replay command and ${runs} of ${all[0]!.tally.test.name} pass${harsh}`;
+    return `when the replay command and ${runs} of ${nameOf(all[0]!.tally)} pass${harsh}`;
   }
   const best = all.find(({ tally }) => tally.total > 1 && !stoppedByFailures(tally, maxFailures));
   if (best === undefined) return undefined;
   const { tally, found } = best;
   const runs = Math.max(best.runs, Math.min(tally.total, runsForOtherWays));
-  const when = `when ${counted(runs, "new run")} of ${tally.test.name} pass${harsh}`;
+  const when = `when ${counted(runs, "new run")} of ${nameOf(tally)} pass${harsh}`;
   if (runs > best.runs) return `${when}; fewer could miss a partial fix`;
   // One would expect that 600 clean runs are enough after 1 failure in 200, and not 3,801.
   if (runs < 100 || runs <= 2 * tally.total) return `${when}; fewer could be luck`;

@@ -19,7 +19,8 @@ export async function startSearchProgress(
   let state = "repeating the run";
   const line = () => {
     const seconds = Math.floor((performance.now() - startMs) / 1000);
-    return `reducing ${plainText(test)}: ${state}, ${seconds} of ${Math.ceil(budgetMs / 1000)} s`;
+    const limit = budgetMs < 1000 ? "" : ` of ${Math.ceil(budgetMs / 1000)}`;
+    return `reducing ${plainText(test)}: ${state}, ${seconds}${limit} s`;
   };
   const ora = kind === "panel" ? (await import("ora")).default : undefined;
   const spinner = ora?.({ text: line(), discardStdin: false, isEnabled: true, color: false });

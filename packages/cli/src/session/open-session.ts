@@ -105,7 +105,7 @@ export function randomSeed(): string {
 }
 
 /** Prints the tests that would run. Returns the exit status. */
-export function dryRun({ options, output, tests, seed, settings }: Session): number {
+export function dryRun({ options, output, tests, seed, settings, facts }: Session): number {
   const { iterations } = goalOf(options);
   const all = options.loop ? "then further rounds" : `${tests.length * iterations} in all`;
   output.print(
@@ -117,5 +117,5 @@ export function dryRun({ options, output, tests, seed, settings }: Session): num
     const details = title === "" ? part : `${part}, ${showSizes(servers)} servers`;
     output.print(`${name}${details && ` (${details})`}${title && `: ${title}`}`);
   }
-  return exitCodes.passed;
+  return facts.of("omission").length > 0 ? exitCodes.incomplete : exitCodes.passed;
 }

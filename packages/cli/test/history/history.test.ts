@@ -191,3 +191,11 @@ it("finds no new cause in the name of a temporary folder, wherever TMPDIR is", a
   expect(stdout).toContain("No new cause");
   expect(exitCode).toBe(1);
 });
+
+it("does not claim to have compared a night with one of the same code and seed", async () => {
+  const cwd = newDirectory();
+  const args = ["TestReElection2A", "--raft", fileOf("examples/callbacks/raft.cjs"), "-n", "1"];
+  const night = () => start([...args, "--history", "nights"], { cwd });
+  await night();
+  expect((await night()).stdout).toContain("No night to compare with");
+});

@@ -239,6 +239,15 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
     expect(exitCode).toBe(74);
   }, 120_000);
 
+  it("say if a file changes meanwhile, or a variable with a prefix differs", async () => {
+    const cwd = project({ "edits.sh": 'echo "# DB_" >> edits.sh; printenv "DB_""HOST" || true' });
+    const subject = ["--exec", "sh edits.sh"];
+    worker(subject, { cwd: copyOf(cwd) });
+    const { stderr } = await serve([...subject, "-n", "1"], { cwd, env: { DB_HOST: "here" } });
+    expect(stderr).toContain("edits.sh has changed on a worker during the command");
+    expect(stderr).toContain("the variable DB_HOST, which is not set on a worker");
+  });
+
   it("send logs and files up to a limit, and say what is left out", async () => {
     const command = `
       const { writeFileSync: write, symlinkSync: link } = require("fs");

@@ -1,6 +1,7 @@
 import { explainFailure } from "@raft-stress/go/explain";
 import type { Job } from "@raft-stress/harness";
 import { invariants } from "@raft-stress/harness/results";
+import type { Options } from "../../options/table.ts";
 import type { Recording } from "../../reduce/experiments.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import { PassedRuns } from "./passed-runs.ts";
@@ -19,12 +20,14 @@ export class ExplainedRuns {
   readonly passed = new PassedRuns();
   readonly #runs: VirtualRuns;
   readonly #checksDeterminism: boolean;
+  readonly #skipped: readonly string[];
   /** By cause, the events of the shortest of its long runs that was repeated. */
   readonly #repeatedEvents = new Map<string, number>();
 
-  constructor(runs: VirtualRuns, checksDeterminism: boolean) {
+  constructor(runs: VirtualRuns, { checkDeterminism, skipInvariants = [] }: Options) {
     this.#runs = runs;
-    this.#checksDeterminism = checksDeterminism;
+    this.#checksDeterminism = checkDeterminism;
+    this.#skipped = skipInvariants;
   }
 
   /** Returns the result of a run after its repetition; undefined if the command is ending. */
@@ -108,7 +111,7 @@ export class ExplainedRuns {
 
   /** Says how a run ends if its violation does not stop it: a grader sees only that. */
   async #ownVerdict(job: Job, how: Omit<Recording, "isRace">, violated?: string) {
-    const skip = `--skip-invariants "${violated}"`;
+    const skip = `--skip-invariants "${[...this.#skipped, violated].join()}"`;
     const unknown = `it is not known whether the test itself fails, too; ${skip} lets it go on`;
     // The rest of a storm would take minutes.
     const storm = invariants.eventStorm.name;

@@ -58,7 +58,7 @@ export class VirtualExecutor implements Executor {
     this.#parts = parts;
     this.capacity = options.workers;
     this.runs = new VirtualRuns(parts);
-    this.#explained = new ExplainedRuns(this.runs, options.checkDeterminism);
+    this.#explained = new ExplainedRuns(this.runs, options);
     if (options.for !== undefined)
       this.#cancelStop = after(options.for + graceMs, () => runner.stopLate());
   }

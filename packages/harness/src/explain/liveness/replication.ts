@@ -260,6 +260,9 @@ function placeOf(indices: readonly number[], leader: number, isStuck: boolean): 
   if (steps.every((step) => step > 0))
     return `S${leader} lowered prevLogIndex from ${first} to ${last}, ${pace}`;
   const recent = [...new Set(indices.slice(-10))].toSorted((a, b) => a - b);
+  // Requests that overtake each other go back and forth, although the leader gets on.
+  if (indices.slice(0, indices.length / 2).every((index) => index > recent.at(-1)!))
+    return `S${leader} lowered prevLogIndex from ${first} to ${last}`;
   return `the last ones had prevLogIndex ${recent.slice(0, 4).join(", ")} again and again`;
 }
 
