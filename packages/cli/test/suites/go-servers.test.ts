@@ -82,7 +82,7 @@ describe.runIf(has("go"))("a small server", { timeout: timeoutMs }, () => {
       fault: "no-sync",
       test: "PowerLoss",
       plan: "reset:L:F powerOff:all start:all powerOff:all",
-      block: /cut the power .* at its start at [\d.]+ s: lost: /,
+      block: /S\d at its start at [\d.]+ s: lost: /,
     },
     {
       fault: "no-back-up",
