@@ -56,6 +56,13 @@ func raftStressSynced(trap, result uintptr) {
 	}
 }
 
+// raftStressRawSync gives a sync through RawSyscall the way of the others. It may grow the stack.
+//
+//go:noinline
+func raftStressRawSync(trap, fd uintptr) (r1, r2 uintptr, err Errno) {
+	return Syscall(trap, fd, 0, 0)
+}
+
 // statfs hides the free space of the real disk, which differs from run to run. NATS, for example,
 // sets its limits by it.
 func (c *raftStressCall) statfs() (uintptr, Errno) {

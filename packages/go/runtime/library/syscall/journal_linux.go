@@ -20,6 +20,9 @@ const (
 	raftStressSyncedUpTo
 )
 
+// The position up to which a file is durable whose changes cannot be undone.
+const raftStressAlways = 1 << 62
+
 // raftStressRecord names files and folders as raftStressIdentity does, because paths change.
 type raftStressRecord struct {
 	kind, atNs, followingBytes int64
@@ -152,7 +155,7 @@ func (c *raftStressCall) onFile() (uintptr, Errno) {
 	case SYS_MMAP:
 		// Writes to memory cannot be seen, so all of such a file counts as durable.
 		if n[2]&PROT_WRITE != 0 && n[3]&MAP_SHARED != 0 {
-			raftStressMarkDurable(file, 1<<62)
+			raftStressMarkDurable(file, raftStressAlways)
 		}
 		return c.perform()
 	default:
@@ -267,7 +270,7 @@ func (r *raftStressRecord) saveOldBytes(folder int, path string) {
 	fd, err := raftStressOpenat(folder, path, O_CLOEXEC, 0)
 	if err != nil {
 		// Nothing can be undone in a file that cannot be read.
-		r.kind, r.end = raftStressSyncedUpTo, 1<<62
+		r.kind, r.end = raftStressSyncedUpTo, raftStressAlways
 		return
 	}
 	defer Close(fd)

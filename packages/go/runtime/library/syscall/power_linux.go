@@ -325,6 +325,9 @@ func (loss *raftStressLoss) finish(file *raftStressFile) {
 		of := raftStressDecimal(file.lost) + " of " + raftStressDecimal(file.unsynced)
 		loss.say(of+" unsynced writes to "+file.name(), file.err)
 	}
+	if file.syncedUpTo == raftStressAlways && file.path != "" && !file.isGone {
+		loss.lines = append(loss.lines, "kept, because it is mapped or unreadable: all of "+file.path)
+	}
 	if file.fd >= 0 {
 		Close(file.fd)
 	}

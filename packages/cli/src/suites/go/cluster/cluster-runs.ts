@@ -64,11 +64,20 @@ export class ClusterRuns {
     const shared = plan === this.planOf(general.job) ? undefined : plan;
     if (run.stopped === undefined && !(isHasty && failure))
       this.#contrast.add(own.record, shared, failure?.cause);
-    if (failure === undefined) return general;
+    const kept = own.record.losses
+      .filter(({ text }) => text.startsWith("kept"))
+      .map(({ text }) => ({
+        kind: "warning" as const,
+        key: "kept",
+        text: `a power loss has taken less than a real one may: ${text}`,
+      }));
+    const facts = [...(general.facts ?? []), ...kept.slice(0, 1)];
+    if (failure === undefined) return { ...general, facts };
     const only = this.#contrast.sentences(own.record, plan, failure.cause);
     return {
       ...general,
       outcome,
+      facts,
       failure: { ...failure, notes: [...(failure.notes ?? []), ...only] },
       lanes: lanesOf(own.record, own.steps, plan, run.virtualMs ?? 0),
     };
