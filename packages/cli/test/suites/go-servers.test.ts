@@ -57,7 +57,7 @@ describe.runIf(has("go"))("a small server", { timeout: timeoutMs }, () => {
 
   it.each([
     ["exit", "Kills", /a server exits: the file state exists already .* log\.Fatal\("the file/],
-    ["no-replay", "Kills", /two servers have different states at one position/],
+    ["no-replay", "Kills", /two states differ at one position/],
     [
       "transfer-waits",
       "Transfers",
@@ -103,6 +103,13 @@ describe.runIf(has("go"))("a small server", { timeout: timeoutMs }, () => {
   it("has its panic shown with its line", async () => {
     const { stdout } = await run(withPlan("kill:F write:L:1 wait:50 kill:L"), "panic");
     expect(flat(stdout)).toMatch(/panic: .* index out of range .* at: \S+main\.go:\d+ if m\.Index/);
+  });
+
+  it.each([
+    ["late-exit", /a server exits: it is time to go/],
+    ["handler", /panic in an HTTP handler: assignment to entry in nil map in main\.misbehave/],
+  ])("fails for its fault %s, which no client sees", async (fault, block) => {
+    expect(flat((await run(withPlan("kill:F"), fault)).stdout)).toMatch(block);
   });
 
   it("loses a rename with loose folders, as its log and its report show", async () => {

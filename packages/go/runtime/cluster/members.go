@@ -35,7 +35,7 @@ func (c *cluster) leads(s *server) bool {
 // awaitLeader returns nil if none of the servers leads within the time of a few elections. Servers
 // print a line when they win, so it mostly returns before the others have heard of the new leader.
 func (c *cluster) awaitLeader(servers []*server) *server {
-	for end := time.Now().Add(6 * c.election); time.Now().Before(end); {
+	for end := time.Now().Add(6 * c.election); len(servers) > 0 && time.Now().Before(end); {
 		if leader := c.leaderAmong(servers); leader != nil {
 			return leader
 		}

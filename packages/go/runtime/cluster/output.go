@@ -7,6 +7,8 @@ package raftStressCluster
 import (
 	"bytes"
 	"fmt"
+	"regexp"
+	"time"
 )
 
 // The host gets so many lines of each step or demand. That bounds its memory in a livelock.
@@ -46,6 +48,8 @@ func (o *output) flush() {
 	o.rest = nil
 }
 
+var handlerPanic = regexp.MustCompile(`\bhttp2?: panic serving \S+: (.*)`)
+
 func (o *output) print(line string) {
 	o.isInRace = o.isInRace || line == "WARNING: DATA RACE"
 	if o.isInRace {
@@ -54,6 +58,11 @@ func (o *output) print(line string) {
 		return
 	}
 	o.c.say("S%d | %s", o.server, line)
+	// Package http keeps a server alive after a panic in a handler. The stack follows this line.
+	if found := handlerPanic.FindStringSubmatch(line); found != nil {
+		o.c.nextPhase()
+		time.AfterFunc(time.Millisecond, func() { o.c.fail("recovered", o.server, found[1]) })
+	}
 	select {
 	case o.c.printed <- struct{}{}:
 	default:

@@ -52,6 +52,8 @@ type cluster struct {
 	load   load
 	// hashes has the first state that was seen at each position.
 	hashes map[uint64]state
+	// startedAt is the time of the latest start of a server.
+	startedAt time.Time
 	// marks has the faults that the host knows of.
 	marks map[mark]bool
 	// linesLeft is the number of lines of output that the host still gets in this step.
@@ -82,6 +84,8 @@ func Run(t *testing.T, user any) {
 	if c.State == nil || c.Transfer == nil {
 		c.demandMajorities(c.members())
 	}
+	// A server may fail only some time after its start.
+	time.Sleep(10*c.election - time.Since(with(c, func() time.Time { return c.startedAt })))
 	c.killAll()
 }
 
@@ -120,6 +124,9 @@ func (c *cluster) begin() {
 
 // try uses each part of the user's file, and ends with the stacks of servers that are well.
 func (c *cluster) try() {
+	if !c.demand(func() bool { return c.leaderAmong(c.members()) != nil }) && c.Leads != nil {
+		c.fail("mistake", -1, "Leads is true for no server, although a write has succeeded")
+	}
 	c.demandRead("never-written", c.members())
 	c.setLoad(c.election / 10)
 	time.Sleep(2 * c.election)

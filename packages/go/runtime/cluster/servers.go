@@ -90,7 +90,7 @@ func (c *cluster) start(s *server) {
 		c.refuseForeign(command)
 	}
 	p := &process{command: command, ended: make(chan struct{})}
-	c.locked(func() { s.process, s.hasRun = p, true })
+	c.locked(func() { s.process, s.hasRun, c.startedAt = p, true, time.Now() })
 	// Stacks have the number of their process, which counts from the first one.
 	c.tell("process", s.id, command.Process.Pid-os.Getpid())
 	c.mark(s.id, "down", false)

@@ -12,7 +12,7 @@ export interface System {
 
 /** Why the driver has ended a run. `none` ends the trial of the user's file, if all is well. */
 type EndKind =
-  | ("none" | "mistake" | "panic" | "exit" | "states")
+  | ("none" | "mistake" | "panic" | "recovered" | "exit" | "states")
   | ("start" | "write" | "majority" | "read" | "behind" | "lead" | "change");
 
 type Outcome = "done" | "refused" | "unknown";

@@ -222,7 +222,8 @@ function faultOf([verb, ...values]: Step, at: number, steps: readonly Step[]): s
       continue;
     }
     if (kind === "name") continue;
-    const letters = Object.keys(roles);
+    const added = steps.filter(([each]) => each === "add").length;
+    const letters = Object.keys(roles).slice(0, size + added);
     const isSet = new RegExp(`^(?:all|[0-${size - 1}${letters.join("")}]+)$`);
     if (!(kind === "groups" ? value.split("/") : [value]).every((set) => isSet.test(set)))
       return `servers must be all, ${letters.join(", ")}, or digits from 0 to ${size - 1}`;

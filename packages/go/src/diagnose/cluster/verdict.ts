@@ -2,6 +2,7 @@
 import type { ClusterRecord } from "../../cluster/record.ts";
 import type { TakenStep } from "../../plans/taken.ts";
 import type { GoRun } from "../../run/runner.ts";
+import { causeOf } from "../output/cause.ts";
 import { goPanic } from "../output/failure.ts";
 import { callsIn, innermostText } from "../output/frames.ts";
 import { processStacks } from "../output/processes.ts";
@@ -51,13 +52,27 @@ function certainFailure(run: ClusterRun): RunFailure | undefined {
   const { kind, details } = run.record.end!;
   const [text = "", stack = ""] = details;
   if (kind === "mistake") return { cause: mistakeCause, reason: text };
-  if (kind === "states")
-    return { cause: "two servers have different states at one position", reason: text };
+  if (kind === "states") return { cause: "two states differ at one position", reason: text };
   if (kind === "exit") return exitFailure(run);
+  if (kind === "recovered") return handlerPanic(run.record, text);
   if (kind !== "panic") return undefined;
   const calls = callsIn(stack);
   const reason = `it panics in ${innermostText(calls)}: ${text}`;
   return { cause: mistakeCause, reason, sites: stackSites(calls) };
+}
+
+/** Package http has printed the stack below the message. */
+function handlerPanic({ lines, end }: ClusterRecord, message: string): RunFailure {
+  const own = lines.filter(({ server }) => server === end!.server).map(({ text }) => text);
+  const stack = own.slice(own.findLastIndex((line) => line.includes(": panic serving ")));
+  const calls = callsIn(stack.join("\n"));
+  const { cause, reason } = causeOf(`panic in an HTTP handler: ${message}`, innermostText(calls));
+  return {
+    kind: "panic",
+    cause,
+    reason: `${reason}, in S${end!.server}`,
+    sites: stackSites(calls),
+  };
 }
 
 function exitFailure({ record, output }: ClusterRun): RunFailure {
@@ -74,7 +89,7 @@ function exitFailure({ record, output }: ClusterRun): RunFailure {
     .slice(-4)
     .map(({ text }) => text);
   return {
-    cause: `a server exits: ${patternOf(last.at(-1) ?? details[0]!)}`,
+    cause: `a server exits${last.length > 0 ? `: ${patternOf(last.at(-1)!)}` : " without a word"}`,
     reason: `S${server} has ended by itself: ${details[0]}`,
     excerpt: last.slice(0, -1).map(shownLine),
     sites: stackSites(callsIn(ownText)),

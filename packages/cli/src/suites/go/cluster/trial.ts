@@ -59,7 +59,8 @@ export async function tryCluster(
       const usualWaits = new Set(waitsIn(own.record, output).map(({ place }) => place));
       return { system: own.record.system!, usualWaits };
     }
-    complaint ||= complaintOf(file, failure ?? { cause: "TestMain runs no test", reason: "" }, run);
+    const skipped = { cause: mistakeCause, reason: "Setup calls t.Skip, or TestMain runs no test" };
+    complaint ||= complaintOf(file, failure ?? skipped, run);
     if (failure?.cause === mistakeCause) break;
   }
   throw new UserError(complaint, exitCodes.notLoaded);
