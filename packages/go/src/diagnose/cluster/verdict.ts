@@ -124,7 +124,7 @@ function standstill(run: ClusterRun): RunFailure {
   const { record } = run;
   const { kind, server, details, atMs } = record.end!;
   const hasAnswers = ["start", "write", "majority", "read"].includes(kind);
-  const answer = hasAnswers ? details[server] : kind === "behind" ? undefined : details[0];
+  const answer = hasAnswers ? details[server] : kind === "lead" ? details[0] : undefined;
   const repeated = repeatedLine(record, atMs, server);
   const waits = unusualWaits(run);
   const clue =
