@@ -43,7 +43,7 @@ export interface LogLine {
   readonly text: string;
 }
 
-export interface FaultSpan {
+interface FaultSpan {
   readonly server: number;
   /** Such as `down` or `cut to S1`. */
   readonly fault: string;
