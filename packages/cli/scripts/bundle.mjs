@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { setFlagsFromString } from "node:v8";
 import { build } from "esbuild";
 import { codeCache, runBundle } from "../dist/bundles.js";
-import { describeTests } from "../dist/plan/describe-tests.js";
+import { describeTests } from "../dist/jobs/describe-tests.js";
 
 const here = fileURLToPath(new URL(".", import.meta.url));
 const dist = fileURLToPath(new URL("../dist/", import.meta.url));
