@@ -263,7 +263,7 @@ describe("other options and commands", () => {
     for (const [, flag] of short.stdout.matchAll(/^ {2}(-\S+)/gm))
       expect(long.stdout).toMatch(new RegExp(` ${flag}[ ,]`));
     const names = [...long.stdout.split("Commands:")[1]!.matchAll(/^ {2}([a-z]+) /gm)];
-    expect(/^Commands: (.*)/m.exec(short.stdout)![1]!.split(" ").sort()).toEqual(
+    expect(/^Commands: (.*\n .*)/m.exec(short.stdout)![1]!.split(/\s+/).sort()).toEqual(
       names.map(([, name]) => name).sort(),
     );
   });
@@ -271,8 +271,14 @@ describe("other options and commands", () => {
   it("the help of a command shows only its own options", async () => {
     const flagsOf = async (...args: string[]) =>
       (await start(args)).stdout.match(/(?<=^ {2}(-\w, )?)--[\w-]+/gm);
-    expect(await flagsOf("init", "--help")).toEqual(["--kv"]);
-    expect(await flagsOf("worker", "-h")).toEqual(["--redis", "--workers"]);
+    expect(await flagsOf("init", "--help")).toEqual(["--kv", "--go"]);
+    expect(await flagsOf("worker", "-h")).toEqual([
+      "--redis",
+      "--workers",
+      "--go",
+      "--exec",
+      "--before",
+    ]);
     expect(await flagsOf("logs", "--help")).toEqual(["--around", "--servers", "--topics"]);
   });
 

@@ -21,7 +21,8 @@ What to test (default: the built-in Raft):
 
 Example: raft-stress --go src/raft1 3A 3B -n 50 -p 4
 
-Commands: list replay report logs init history bisect compare merge accept serve worker
+Commands: list replay report logs init history bisect compare merge accept
+  serve worker
 --help lists all options, and COMMAND --help those of a command.
 `;
 

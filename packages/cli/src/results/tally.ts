@@ -172,7 +172,7 @@ export function count(tally: Tally, { result, test: index, log }: RunFinished): 
   const test = tally.tests[index]!;
   const { name } = test.test;
   for (const fact of result.facts ?? []) tally.facts.add({ ...fact, test: name });
-  if (result.realMs >= longRunMs) tally.facts.add({ ...longRunFact(result), test: name });
+  if (ownMsOf(result) >= longRunMs) tally.facts.add({ ...longRunFact(result), test: name });
   if (result.isUnknown) tally.facts.add({ kind: "unknownTest", text: "", test: name });
   if (result.isSkipped) {
     test.skipped++;
@@ -186,6 +186,11 @@ export function count(tally: Tally, { result, test: index, log }: RunFinished): 
 
 /** Shorter runs are never named as long ones. */
 const longRunMs = 2000;
+
+/** A simulated run may have waited for a processor, or for a program that is compiled for it. */
+function ownMsOf({ external, realMs, userMs, systemMs = 0 }: RunResult): number {
+  return external || userMs === undefined ? realMs : Math.min(realMs, userMs + systemMs);
+}
 
 function longRunFact({ job, realMs, seconds, events, outcome, external }: RunResult): Fact {
   const end = outcome === "timeout" ? ", up to its time limit" : "";

@@ -23,7 +23,9 @@ function textOf({ cause, explanation, place }: RunFailure): string {
     ...steps.map(({ text, place }) => `  ${text}${place ? ` (${basename(place)})` : ""}`),
     ...(place ? [`at: ${place}`] : []),
   ];
-  return [cause, ...lines.map((line) => `  ${line}`), ""].join("\n");
+  const text = [cause, ...lines.map((line) => `  ${line}`), ""].join("\n");
+  // Of a storm, so many notes are kept as fit into some megabytes, and notes contain paths.
+  return text.replace(/(?<=repeated .*)[\d.]+ s or more: \d{4} times/, "# s or more: # times");
 }
 
 async function failures(BUG: string, command: string) {
