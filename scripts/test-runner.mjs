@@ -64,7 +64,8 @@ class WithDeclaredPrograms extends TestRunner {
   /** @override @param {import("vitest").RunnerTestSuite} suite */
   async onBeforeRunSuite(suite) {
     runner.declare = (needed) => this.#enter(TestRunner.getCurrentTest() ?? suite, needed);
-    this.#enter(suite, this.#declaredFor(suite));
+    // A skipped suite is never left, so its links would stay for the next file.
+    if (suite.mode !== "skip") this.#enter(suite, this.#declaredFor(suite));
     await super.onBeforeRunSuite(suite);
   }
 
