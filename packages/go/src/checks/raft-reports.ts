@@ -1,10 +1,8 @@
-import { isDeepStrictEqual } from "node:util";
 import type { TraceEntry } from "@raft-stress/harness/explain";
 import {
   Digest,
   extentInGo,
   type GoInput,
-  goInputs,
   invariantKeys,
   type RpcKind,
   rpcKinds,
@@ -13,9 +11,8 @@ import { isTesterFile } from "../build/tester-files.ts";
 import { ClusterRecorder, type ClusterReport } from "../cluster/record.ts";
 import { PlanCollector, type PlanReport } from "../plans/taken.ts";
 import { type Gap, methodNames, type SentCall, type ViolationReport } from "./calls.ts";
-import { ClusterChecks } from "./cluster-checks.ts";
+import { type Cluster, Clusters, type Instance, notInPaper } from "./clusters.ts";
 import { readReply, readRequest } from "./messages.ts";
-import { Recording } from "./recording.ts";
 import { Repetitions } from "./storms.ts";
 
 /** The reports that the instrumented code sends as JSON. Frequent ones are sent as numbers. */
@@ -41,42 +38,6 @@ type TextReport =
   | readonly ["received", channel: number, index: number, command: string | null, isDigest: boolean]
   | readonly ["snapshot", channel: number, index: number];
 
-/**
- * The servers of one Raft cluster. A test can have several. The servers of a cluster have the same
- * list of peers.
- */
-interface Cluster {
-  readonly names: readonly string[];
-  readonly checks: ClusterChecks;
-  readonly recording: Recording | undefined;
-  /**
-   * The servers that have started, each with the number of services before its last start. The
-   * service of the running instance has a higher number.
-   */
-  readonly started: Map<number, number>;
-  /** The reasons of the gaps that its checks know of. */
-  readonly gaps: Set<string>;
-}
-
-/** A server from its start until it is killed. */
-interface Instance {
-  readonly cluster: Cluster;
-  readonly server: number;
-  /** The calls of constructors that have not returned. One may call another. */
-  constructors: number;
-  isKilled: boolean;
-}
-
-/** A `ClientEnd` of package labrpc, through which a server calls another one. */
-interface End {
-  /** The name of the server that it leads to. */
-  name?: string;
-  isEnabled: boolean;
-  /** The caller, and the number of the server that it calls. Undefined for ends of clients. */
-  from?: Instance;
-  to?: number | undefined;
-}
-
 interface Call extends SentCall {
   readonly cluster: Cluster;
   /** Whether it has returned, or the handler has. The caller does not wait for a lost reply. */
@@ -91,8 +52,6 @@ const heardKilled: Gap = {
   inputs: ["allRequests", "saves"],
   reason: "in some runs, the tester delivers requests of killed servers",
 };
-const notInPaper = "is no RPC of the paper";
-const sharedEnds: Gap = { inputs: goInputs, reason: "a server starts with the ends of another" };
 
 /**
  * Checks the invariants of Raft on the reports of an instrumented Go lab. Methods and fields are
@@ -100,36 +59,18 @@ const sharedEnds: Gap = { inputs: goInputs, reason: "a server starts with the en
  * Others leave a gap.
  */
 export class RaftReports {
-  readonly #report: ViolationReport;
-  readonly #isRecorded: boolean;
+  readonly #clusters: Clusters;
   readonly #repetitions: Repetitions;
-  readonly #clusters: Cluster[] = [];
   /** Whether the server that starts next has no saved state. */
   #isEmpty = false;
   /** Whether a plan of part X delivers requests again, so that no call may be forgotten. */
   #hasRepeats = false;
-  /** By number, as network.go assigns them. */
-  readonly #ends: End[] = [];
-  /** The running instances by the name of their server. */
-  readonly #running = new Map<string, Instance>();
   readonly #calls = new Map<number, Call>();
   /** Pending calls that killed instances have made. */
   readonly #callsOfKilled = new Map<number, Cluster>();
   readonly #stateCalls = new Map<number, Instance>();
-  /** By their address, and those of their `Persister` and their channel of committed commands. */
-  readonly #byAddress = new Map<number, Instance>();
-  /** The cluster that started last, and the one whose trace explains the failure. */
-  #latest: Cluster | undefined;
-  #failed: Cluster | undefined;
-  #nowMs = 0;
-  #reports = 0;
-  #services = 0;
-  readonly #gaps = new Map<string, Gap>();
-  readonly #otherMethods = new Map<string, Gap | undefined>();
   /** The inputs whose requests have not been sent. A lab may have other names for them. */
   readonly #unsent = new Set<GoInput>(["votes", "appends"]);
-  /** Methods that are not in the paper, or whose messages lack the fields of the paper. */
-  readonly unreadable = new Set<string>();
   /** The numbers of the blocks of code that were reached; see build/coverage.ts. */
   readonly reached = new Set<number>();
   readonly plan = new PlanCollector();
@@ -139,14 +80,17 @@ export class RaftReports {
 
   /** `isRecorded`: whether to record traces of the clusters. */
   constructor(report: ViolationReport, isRecorded = false) {
-    this.#report = report;
-    this.#isRecorded = isRecorded;
+    this.#clusters = new Clusters(report, isRecorded);
     this.#repetitions = new Repetitions(report);
   }
 
   /** The number of the current event. */
   get events(): number {
-    return this.#reports;
+    return this.#clusters.events;
+  }
+
+  get unreadable(): ReadonlySet<string> {
+    return this.#clusters.unreadable;
   }
 
   /**
@@ -154,9 +98,9 @@ export class RaftReports {
    * recorded.
    */
   entries(endMs: number): readonly TraceEntry[] {
-    const recording = (this.#failed ?? this.#latest)?.recording;
+    const recording = this.#clusters.shown?.recording;
     if (recording === undefined) return [];
-    recording.begin(this.#reports, endMs);
+    recording.begin(this.#clusters.events, endMs);
     recording.end("the program has ended");
     return recording.entries;
   }
@@ -166,7 +110,7 @@ export class RaftReports {
    * was no cluster.
    */
   checkCounts(): readonly number[] {
-    const counts = this.#clusters.map(({ checks }) => checks.checkCounts());
+    const counts = this.#clusters.all.map(({ checks }) => checks.checkCounts());
     const [first = [], ...rest] = counts;
     const missing = this.gaps().flatMap(({ inputs }) => inputs);
     // A line says of these that they are not checked, although another cluster may have been.
@@ -177,15 +121,15 @@ export class RaftReports {
 
   /** Returns why invariants were left out. */
   gaps(): readonly Gap[] {
-    return [...this.#gaps.values()].map((gap) =>
+    return [...this.#clusters.gaps.values()].map((gap) =>
       gap.reason.endsWith(notInPaper) ? { ...gap, inputs: [...gap.inputs, ...this.#unsent] } : gap,
     );
   }
 
   /** Handles a report. Each is a separate event, because goroutines can switch between reports. */
   take(report: string | Int32Array, nowMs: number): void {
-    this.#reports++;
-    this.#nowMs = nowMs;
+    this.#clusters.events++;
+    this.#clusters.nowMs = nowMs;
     try {
       if (typeof report === "string") this.#takeText(JSON.parse(report) as TextReport);
       else if (this.fault === undefined) this.#takeNumbers(report);
@@ -196,40 +140,35 @@ export class RaftReports {
   }
 
   #takeText(report: TextReport): void {
-    if (report[0] === "plan") this.plan.take(report, this.#nowMs);
-    if (report[0] === "cluster") this.cluster.take(report, this.#nowMs);
+    if (report[0] === "plan") this.plan.take(report, this.#clusters.nowMs);
+    if (report[0] === "cluster") this.cluster.take(report, this.#clusters.nowMs);
     if (this.fault !== undefined) return;
     switch (report[0]) {
       case "failed":
-        this.#failed ??= this.#latest;
-        for (const cluster of this.#clusters)
-          this.#now(cluster).recording?.end("the test has failed");
+        this.#clusters.testFailed();
         return;
       case "reached":
         this.reached.add(report[1]);
         return;
       case "service":
-        this.#services++;
+        this.#clusters.services++;
         return;
       case "connect":
-        this.#connect(report[1], report[2]);
+        this.#clusters.connect(report[1], report[2]);
         return;
-      case "enable": {
-        const end = this.#endOf(report[1]);
-        end.isEnabled = report[2];
-        this.#showEnabled(report[1], end);
+      case "enable":
+        this.#clusters.enable(report[1], report[2]);
         return;
-      }
       case "stop":
-        this.#kill(report[1]);
+        this.#clusters.kill(report[1]);
         return;
       case "other":
-        this.#sentOther(report[1].split(".").at(-1)!, report[2]);
+        this.#clusters.sentOther(report[1].split(".").at(-1)!, report[2]);
         return;
       case "sample":
         this.#repetitions.sampled(report[1], report[2], {
-          event: this.#reports,
-          atUs: this.#nowMs * 1000,
+          event: this.#clusters.events,
+          atUs: this.#clusters.nowMs * 1000,
         });
         return;
       case "repeats":
@@ -240,39 +179,39 @@ export class RaftReports {
         return;
       case "make": {
         const [, server, persister, channel, ...ends] = report;
-        const starting = this.#byAddress.get(persister);
+        const starting = this.#clusters.byAddress.get(persister);
         if (starting?.constructors) starting.constructors++;
-        else this.#make(server, [persister, channel], ends);
+        else this.#clusters.make(server, [persister, channel], ends, this.#isEmpty);
         this.#isEmpty = false;
         return;
       }
       case "made": {
-        const instance = this.#byAddress.get(report[1]);
+        const instance = this.#clusters.byAddress.get(report[1]);
         if (!instance?.constructors) return;
         instance.constructors--;
-        this.#byAddress.set(report[2], instance);
+        this.#clusters.byAddress.set(report[2], instance);
         return;
       }
       case "kill": {
-        const instance = this.#byAddress.get(report[1]);
+        const instance = this.#clusters.byAddress.get(report[1]);
         if (instance !== undefined && !instance.isKilled)
-          this.#now(instance.cluster).checks.toldToStop(instance.server);
+          this.#clusters.now(instance.cluster).checks.toldToStop(instance.server);
         return;
       }
       case "save": {
         const [, persister, caller] = report;
         // Testers save, too, also for a Raft that does not persist its state yet.
         if (isTesterFile(caller) && !caller.endsWith("/persister.go")) return;
-        const instance = this.#byAddress.get(persister);
+        const instance = this.#clusters.byAddress.get(persister);
         if (instance !== undefined && !instance.isKilled)
-          this.#now(instance.cluster).checks.saved(instance.server);
+          this.#clusters.now(instance.cluster).checks.saved(instance.server);
         return;
       }
       case "getState": {
-        const instance = this.#byAddress.get(report[2]);
+        const instance = this.#clusters.byAddress.get(report[2]);
         if (instance === undefined) return;
         this.#stateCalls.set(report[1], instance);
-        this.#now(instance.cluster).checks.getStateCalled(report[1], instance.server);
+        this.#clusters.now(instance.cluster).checks.getStateCalled(report[1], instance.server);
         return;
       }
       case "state": {
@@ -280,16 +219,18 @@ export class RaftReports {
         const instance = this.#stateCalls.get(call);
         this.#stateCalls.delete(call);
         if (instance !== undefined && !instance.isKilled)
-          this.#now(instance.cluster).checks.getStateReturned(call, instance.server, term, leads);
+          this.#clusters
+            .now(instance.cluster)
+            .checks.getStateReturned(call, instance.server, term, leads);
         return;
       }
       case "snapshot":
       case "received": {
         const [kind, channel, index, command = null, isDigest = false] = report;
-        const instance = this.#byAddress.get(channel);
+        const instance = this.#clusters.byAddress.get(channel);
         if (instance === undefined) return;
         const { server, isKilled } = instance;
-        const { checks, recording } = this.#now(instance.cluster);
+        const { checks, recording } = this.#clusters.now(instance.cluster);
         const message = { index, isSnapshot: kind === "snapshot", isKilled };
         recording?.applied(server, message, isDigest ? null : command);
         if (message.isSnapshot && !isKilled) checks.deliveredSnapshot(server);
@@ -312,13 +253,13 @@ export class RaftReports {
     if (call === undefined) {
       const cluster = this.#callsOfKilled.get(id);
       if (cluster !== undefined && stage === stages.arrived) {
-        this.#lacks(cluster, heardKilled);
-        this.#now(cluster).recording?.missed("a request of a killed server arrives");
+        this.#clusters.lacks(cluster, heardKilled);
+        this.#clusters.now(cluster).recording?.missed("a request of a killed server arrives");
       }
       this.#callsOfKilled.delete(id);
       return;
     }
-    const { checks, recording } = this.#now(call.cluster);
+    const { checks, recording } = this.#clusters.now(call.cluster);
     if (stage === stages.returned) {
       recording?.returned(id, numbers[2] === 1);
       if (numbers[2] === 1) checks.returned(call);
@@ -332,7 +273,7 @@ export class RaftReports {
       if (service > (call.cluster.started.get(call.to) ?? 0)) checks.arrived(call);
     } else {
       const { reply, gap } = readReply(call, numbers);
-      if (gap !== undefined) this.#cannotRead(call.cluster, methodNames[call.kind], gap);
+      if (gap !== undefined) this.#clusters.cannotRead(call.cluster, methodNames[call.kind], gap);
       recording?.answered(id, reply);
       if (!checks.isHandledByRunning(call)) recording?.missed("a killed server answers");
       checks.answered(call, reply);
@@ -343,20 +284,20 @@ export class RaftReports {
 
   #sent(numbers: Int32Array): void {
     const id = numbers[1]!;
-    const { from, to } = this.#ends[numbers[2]!] ?? {};
+    const { from, to } = this.#clusters.ends[numbers[2]!] ?? {};
     if (from?.isKilled) this.#callsOfKilled.set(id, from.cluster);
     if (from === undefined || to === undefined || from.isKilled) return;
     const kind = numbers[3] as RpcKind;
     const { cluster } = from;
     const { request, gap } = readRequest(kind, numbers);
     // Explanations do without LeaderCommit.
-    if (gap?.inputs.includes("leaderCommit")) this.#lacks(cluster, gap);
-    else if (gap !== undefined) this.#cannotRead(cluster, methodNames[kind], gap);
+    if (gap?.inputs.includes("leaderCommit")) this.#clusters.lacks(cluster, gap);
+    else if (gap !== undefined) this.#clusters.cannotRead(cluster, methodNames[kind], gap);
     if (request === undefined) return;
     if (this.#unsent.size > 0)
       this.#unsent.delete(kind === rpcKinds.requestVote ? "votes" : "appends");
     const route = { from: from.server, to, kind };
-    const { checks, recording } = this.#now(cluster);
+    const { checks, recording } = this.#clusters.now(cluster);
     recording?.sent(id, { ...route, request });
     // Pre-votes have the term of an election that may not take place.
     if (request.isOther) return;
@@ -364,130 +305,11 @@ export class RaftReports {
     if (sent !== undefined) this.#calls.set(id, { ...sent, cluster });
     else {
       const reason = "AppendEntries numbers entries from 0, but earlier requests from 1";
-      this.#cannotRead(cluster, methodNames[kind], {
+      this.#clusters.cannotRead(cluster, methodNames[kind], {
         inputs: ["entries", "allRequests"],
         reason,
         isOccasional: true,
       });
     }
-  }
-
-  /**
-   * A method that is not in the paper is called for the first time, in any cluster. Calls of
-   * clients do not concern Raft.
-   */
-  #sentOther(method: string, end: number): void {
-    if (this.#ends[end]?.from === undefined) return;
-    const inputs = [/vote|elect/i.test(method) ? "votes" : "allRequests"] as const;
-    // A pre-vote changes nothing.
-    const gap = /prevote/i.test(method)
-      ? undefined
-      : { inputs, reason: `${method} ${notInPaper}`, naming: `NAME=${method}`, isOccasional: true };
-    this.#otherMethods.set(method, gap);
-    for (const cluster of this.#clusters) this.#cannotRead(cluster, method, gap);
-  }
-
-  #endOf(number: number): End {
-    this.#ends[number] ??= { isEnabled: false };
-    return this.#ends[number];
-  }
-
-  #connect(number: number, server: string): void {
-    const end = this.#endOf(number);
-    end.name = server;
-    // A server that has started calls another one from now on.
-    const to = end.from?.cluster.names.indexOf(server) ?? -1;
-    if (end.from !== undefined) end.to = to === -1 ? undefined : to;
-  }
-
-  #showEnabled(number: number, { from, to, isEnabled }: End): void {
-    if (from !== undefined && to !== undefined)
-      this.#now(from.cluster).recording?.enabled(number, to, isEnabled);
-  }
-
-  /** A server starts. The names that its ends lead to identify its cluster. */
-  #make(server: number, addresses: readonly number[], numbers: readonly number[]): void {
-    const ends = numbers.map((number) => this.#endOf(number));
-    const names = ends.flatMap(({ name }) => name ?? []);
-    const own = names[server];
-    if (own === undefined || names.length < ends.length) {
-      // Without the hooks in labrpc, which is reported once for all runs, ends have no numbers.
-      const reason = "a server starts before it has a connected end for each server";
-      if (numbers.some((number) => number !== 0))
-        this.#gaps.set(reason, { inputs: goInputs, reason });
-      return;
-    }
-    this.#kill(own);
-    const known = this.#clusters.findLast((each) => isDeepStrictEqual(each.names, names));
-    // The tests of shards delete a group of servers, and make another one with the same names.
-    const isReplaced = this.#isEmpty && known?.checks.hasSaved(server);
-    const cluster = known === undefined || isReplaced ? this.#newCluster(names) : known;
-    this.#latest = cluster;
-    cluster.started.set(server, this.#services);
-    if (ends.some(({ from }) => from !== undefined)) this.#lacks(cluster, sharedEnds);
-    const { checks, recording } = this.#now(cluster);
-    checks.booted(server);
-    recording?.started(server);
-    const instance = { cluster, server, constructors: 1, isKilled: false };
-    this.#running.set(own, instance);
-    for (const address of addresses) this.#byAddress.set(address, instance);
-    for (const [to, end] of ends.entries()) {
-      Object.assign(end, { from: instance, to });
-      this.#showEnabled(numbers[to]!, end);
-    }
-  }
-
-  #kill(name: string): void {
-    const instance = this.#running.get(name);
-    if (instance === undefined) return;
-    this.#running.delete(name);
-    instance.isKilled = true;
-    const { checks, recording } = this.#now(instance.cluster);
-    checks.crashed(instance.server);
-    recording?.crashed(instance.server);
-  }
-
-  #newCluster(names: readonly string[]): Cluster {
-    const cluster: Cluster = {
-      names,
-      checks: new ClusterChecks(names.length, (violation) => {
-        // Servers whose lists of peers differ are seen as clusters of one server each.
-        if (cluster.started.size <= names.length / 2) {
-          const reason = "fewer than a majority of the servers start with the same list of peers";
-          this.#gaps.set(reason, { inputs: goInputs, reason });
-          return;
-        }
-        this.#failed ??= cluster;
-        this.#report(violation);
-      }),
-      recording: this.#isRecorded ? new Recording() : undefined,
-      started: new Map(),
-      gaps: new Set(),
-    };
-    for (const [method, gap] of this.#otherMethods) this.#cannotRead(cluster, method, gap);
-    this.#clusters.push(cluster);
-    return cluster;
-  }
-
-  /** Passes the number and the time of the current event to a cluster. */
-  #now(cluster: Cluster): Cluster {
-    cluster.checks.events = this.#reports;
-    cluster.checks.nowUs = this.#nowMs * 1000;
-    cluster.recording?.begin(this.#reports, this.#nowMs);
-    return cluster;
-  }
-
-  #lacks(cluster: Cluster, gap: Gap): void {
-    if (cluster.gaps.has(gap.reason)) return;
-    cluster.gaps.add(gap.reason);
-    cluster.checks.lacks(gap.inputs);
-    this.#gaps.set(gap.reason, gap);
-  }
-
-  #cannotRead(cluster: Cluster, method: string, gap?: Gap): void {
-    if (gap !== undefined && cluster.gaps.has(gap.reason)) return;
-    if (gap !== undefined) this.#lacks(cluster, gap);
-    this.unreadable.add(method);
-    this.#now(cluster).recording?.missed(`${method} is not readable`);
   }
 }
