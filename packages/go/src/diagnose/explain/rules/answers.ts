@@ -20,11 +20,9 @@ export function oddAnswer(story: Story, attempt: Attempt | undefined): Clues | u
   const { rpc, start, applied } = attempt ?? {};
   if (!rpc?.answer || !start) return undefined;
   const name = story.name(start.server);
+  const early = `${name} answered before it had received index ${start.index} from Raft`;
   if (applied === undefined || applied.position > rpc.answer.position)
-    return together(
-      { facts: [`${name} answered before it had received index ${start.index} from Raft`] },
-      { shown: [{ note: start }] },
-    );
+    return together(early, { shown: [{ note: start }] });
   if (isEqual(applied.message.Command, start.message)) return undefined;
   const text = `${name} received another command at index ${start.index}`;
   return { shown: [{ note: start }, { note: applied, text }] };
@@ -48,15 +46,10 @@ export function answerTo(story: Story, operation: Operation | undefined, distanc
     results.length === 0 ? isStatus(name) : results.includes(contentOf(value)),
   );
   // gob leaves a field of a reply that is used again as it is if the new value is zero.
-  const stale = isEqual(answer.message, returned.message)
-    ? {}
-    : from(
-        returned,
-        [],
-        begins.aside,
-        `${story.name(returned.server)} read the reply as ${shown(returned.message)}: ` +
-          `gob leaves out empty fields`,
-      );
+  const read = `${story.name(returned.server)} read the reply as ${shown(returned.message)}`;
+  const stale =
+    !isEqual(answer.message, returned.message) &&
+    from(returned, [], begins.aside, `${read}: gob leaves out empty fields`);
   const odd = oddAnswer(story, attempt);
   const told = operation.end?.results.filter((it) => typeof it === "string" || isStruct(it)) ?? [];
   const error = acceptedError(story, answer, operation.end);

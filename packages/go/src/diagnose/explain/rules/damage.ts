@@ -16,7 +16,7 @@ export function sameIndex(story: Story): Clues {
     const other = given.get(`${idOf(server)} ${index} ${term}`);
     const name = story.name(server);
     const fact = `Start of ${name} returned index ${index} in term ${term} for two commands`;
-    if (other && !isEqual(other.message, message)) return together({ facts: [fact] }, from(note));
+    if (other && !isEqual(other.message, message)) return together(fact, from(note));
     given.set(`${idOf(server)} ${index} ${term}`, note);
   }
   return {};
@@ -56,7 +56,7 @@ export function divergence(story: Story, isRead: (key: string) => boolean): Clue
       const fact =
         `after index ${indexOf(note)}, ${targetOf(own)} is ${shown(own.value)} at ${name}, ` +
         `but ${shown(rival.value)} at ${otherName}`;
-      return together({ facts: [fact] }, from(own));
+      return together(fact, from(own));
     }
   }
   return {};

@@ -44,20 +44,12 @@ function withStrings(operation: Operation<Struct, Struct>): Operation<Strings, s
 }
 
 function withVersions(operation: Operation<Struct, Struct>) {
-  const { Op, Key, Value, Version } = operation.input;
+  const { Op, Key } = operation.input;
+  const versioned = (it: Struct) => ({ value: String(it.Value), version: Number(it.Version) });
   const type = Op === 0 ? "get" : "put";
-  const input: Versioned = {
-    type,
-    key: String(Key),
-    value: String(Value),
-    version: Number(Version),
-  };
-  const { Err, Value: value, Version: version } = operation.output!;
-  const output = {
-    error: Err as checker.VersionedStoreError,
-    value: String(value),
-    version: Number(version),
-  };
+  const input: Versioned = { type, key: String(Key), ...versioned(operation.input) };
+  const error = operation.output!.Err as checker.VersionedStoreError;
+  const output = { error, ...versioned(operation.output!) };
   return { ...operation, input, output };
 }
 

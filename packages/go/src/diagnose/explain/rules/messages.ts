@@ -1,5 +1,5 @@
 // Explains a failure by the trace of Raft's messages, as the harness does for its own runs.
-import { type Explanation, explain, type TraceEntry } from "@raft-stress/harness/explain";
+import { explain, type TraceEntry } from "@raft-stress/harness/explain";
 import type { RunFailure, TimedVerdict } from "../../verdict.ts";
 import { complaintOf } from "./complaints.ts";
 
@@ -75,18 +75,10 @@ function late(failure: RunFailure, delivery: Delivery, entries: readonly TraceEn
   const { server } = delivery;
   const before = restartsBefore(delivery, entries);
   const changes = before.slice(before.findLastIndex(({ detail }) => detail?.kind === "crash"));
-  const explanation: Explanation = {
-    sentence: `S${server} delivered ${messageOf(delivery)} after the test had killed it`,
-    facts: [],
-    steps: [
-      ...changes.map((entry) => stepOf(entry, server, entry.text)),
-      stepOf(
-        delivery,
-        server,
-        `the killed instance of S${server} delivered ${messageOf(delivery)}`,
-      ),
-    ],
-  };
+  const delivered = `S${server} delivered ${messageOf(delivery)}`;
+  const steps = changes.map((entry) => stepOf(entry, server, entry.text));
+  steps.push(stepOf(delivery, server, `the killed instance of ${delivered}`));
+  const explanation = { sentence: `${delivered} after the test had killed it`, facts: [], steps };
   const cause = `${failure.cause} (from the killed instance of the server)`;
   return { ...failure, cause, explanation };
 }

@@ -6,7 +6,7 @@ import { ofReads } from "../slice/causes.ts";
 import type { Clues, Evidence, ShownEvent } from "../slice/clues.ts";
 import { from, keysIn, near, skipping, together } from "../slice/clues.ts";
 import { type Assignment, isLasting, keysOf, lately, savedBy, writersOf } from "../slice/state.ts";
-import { groupOf, isSame, outermostOf, type Story } from "../slice/story.ts";
+import { isInGroup, isSame, outermostOf, type Story } from "../slice/story.ts";
 import { contentOf, indexOf, isEqual, isStruct, listed, shown } from "../slice/values.ts";
 import { begins } from "../slice/weights.ts";
 import { targetOf } from "../words/steps.ts";
@@ -59,10 +59,8 @@ export function ofTrace(evidence: Evidence, isKnown = false): Clues {
         symptom && server !== steps.at(-1)!.server && !ofTwo.includes(symptom.kind);
       const distance =
         isBystander || isKnown ? begins.settled : i === steps.length - 1 ? 0 : begins.earlier;
-      const rpc =
-        detail && "call" in detail
-          ? story.rpcOf(story.all("call").find((it) => it.call === detail.call))
-          : undefined;
+      const id = detail && "call" in detail ? detail.call : undefined;
+      const rpc = story.rpcOf(story.all("call").find(({ call }) => call === id));
       if (rpc && detail?.kind === "request") {
         const wanted = symptom ? readByCheck[symptom.kind] : aboutLogs;
         const keys = keysIn(rpc.call.message, (name) => wanted?.test(name) ?? false);
@@ -142,8 +140,7 @@ export function ofDelivery(
 
 /** Says how two commands with one index differ, and if `Start` gave one of them another index. */
 export function otherCommand(story: Story, server: ServerLabel, index: number): Clues {
-  const isInGroup = (note: Note) => note.server && groupOf(note.server) === groupOf(server);
-  const applies = story.all("apply").filter((note) => isInGroup(note) && indexOf(note) === index);
+  const applies = story.all("apply").filter((it) => isInGroup(it, server) && indexOf(it) === index);
   const later = applies.at(-1);
   const first = applies.find(({ message }) => !isEqual(message.Command, later?.message.Command));
   if (first === undefined || later === undefined) return {};
@@ -159,7 +156,7 @@ export function otherCommand(story: Story, server: ServerLabel, index: number): 
   const moved = [later, first].flatMap(({ message, server }) => {
     const given = story
       .all("start")
-      .filter((it) => it.leads && isInGroup(it) && isEqual(it.message, message.Command));
+      .filter((it) => it.leads && isInGroup(it, server) && isEqual(it.message, message.Command));
     if (given.length !== 1 || given[0]!.index === index) return [];
     return [
       `Start had given index ${given[0]!.index} to the command that ${story.name(server)} applied`,
@@ -169,10 +166,7 @@ export function otherCommand(story: Story, server: ServerLabel, index: number): 
   const kept = story
     .wayFrom(first)
     .filter((note) => isShared && isLasting(note) && typeof note.value === "object" && note.value);
-  return together(
-    { facts: [...(isStruct(first.message.Command) ? [difference] : []), ...moved] },
-    near(kept),
-  );
+  return together(isStruct(first.message.Command) && difference, ...moved, near(kept));
 }
 
 /** Returns the innermost field in which two values differ, and its values. */
@@ -207,7 +201,7 @@ export function unsaved(evidence: Evidence, me: number | undefined): Clues {
   const { fields } = requests.find(({ call }) => call === answer.call) ?? {};
   if (last.length > 0)
     return together(
-      { facts: [`${name} has not saved since it set ${listed(last.map(targetOf))}`] },
+      `${name} has not saved since it set ${listed(last.map(targetOf))}`,
       ...last.map((note) => from(note, [], begins.settled)),
     );
   if (persistent.length === 0 || fields?.prevLogIndex === undefined) return {};

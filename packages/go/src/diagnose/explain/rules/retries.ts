@@ -2,7 +2,7 @@
 import type { Note } from "../../../notes/notes.ts";
 import { type Clues, from, isStatus, keysIn, near, skipping, together } from "../slice/clues.ts";
 import { lately } from "../slice/state.ts";
-import { frameOf, idOf, isOfRaft, isSame, methodOf, type Story } from "../slice/story.ts";
+import { frameOf, idOf, isOfLeader, methodOf, type Story } from "../slice/story.ts";
 import { addTo, contentOf, counted, isEqual, listed, seconds } from "../slice/values.ts";
 import { begins } from "../slice/weights.ts";
 import { messageText } from "../words/steps.ts";
@@ -53,20 +53,17 @@ export function unfinished(story: Story, { operations, attempts }: Requests): Cl
   const fact = !isWaiting
     ? `${name} has repeated ${text}${where} for ${time}: ${listed(results)}`
     : `${name} has waited for ${text} for ${time}`;
-  return together({ facts: [fact] }, atServer(story, all));
+  return together(fact, atServer(story, all));
 }
 
 /** The requests of a server end with it. */
 const isAlive = (story: Story, { server, position }: Note) =>
-  !server || story.of(server).every((note) => note.kind !== "boot" || note.position < position);
+  !server || (story.last(server, "boot")?.position ?? -1) < position;
 
 /** Goes back from the answer of the server that has lately got furthest with the request. */
 function atServer(story: Story, all: readonly Attempt[]): Clues {
   const recent = all.filter(({ rpc }) => rpc.handle).slice(-15);
-  const leads = ({ rpc: { handle } }: Attempt) =>
-    lately(story, handle!).some(
-      (it) => it.kind === "call" && isOfRaft(it) && !/vote/i.test(it.method),
-    );
+  const leads = ({ rpc }: Attempt) => lately(story, rpc.handle!).some(isOfLeader);
   const open = recent.findLast(
     ({ rpc }) => !rpc.answer && rpc.handle!.atMs < story.endMs - leastMs,
   );
@@ -76,22 +73,16 @@ function atServer(story: Story, all: readonly Attempt[]): Clues {
   if (best === undefined) return near(all.slice(-1).map(({ rpc }) => rpc.call));
   const { rpc, start, applied } = best;
   const own = story.ofGoroutine(rpc.handle!);
+  const reached = `${story.name(rpc.handle!.server)} got this far with the request`;
   const end = rpc.answer
     ? from(rpc.answer, keysIn(rpc.answer.message, isStatus))
-    : from(
-        own.findLast(frameOf),
-        [],
-        0,
-        `${story.name(rpc.handle!.server)} got this far with the request`,
-      );
-  const returned = rpc.return
-    ? story.wayFrom(rpc.return).filter(({ kind }) => kind === "test")
-    : [];
-  const refused = together(end, near(returned.slice(0, 1), begins.remote));
+    : from(own.findLast(frameOf), [], 0, reached);
+  const returned = rpc.return && story.wayFrom(rpc.return).find(({ kind }) => kind === "test");
+  const refused = together(end, returned && near([returned], begins.remote));
   if (start === undefined) return refused;
   const name = story.name(start.server);
   if (applied === undefined) {
-    const last = story.notes.findLast(({ server }) => isSame(server, start.server))!;
+    const last = story.of(start.server).at(-1)!;
     const facts = [
       `${name} got index ${start.index} for it from Start, but has not received that index`,
     ];

@@ -17,9 +17,8 @@ export function whereTimeGoes({ attempts }: Requests, entries: readonly TraceEnt
   const done = attempts.filter(({ start, applied, rpc }) => start && applied && rpc.answer);
   const sends = entries.flatMap(({ server, atMs, detail }) => {
     if (detail?.kind !== "request" || !(Number(detail.fields.entries) > 0)) return [];
-    return [
-      { server, atMs, last: Number(detail.fields.prevLogIndex) + Number(detail.fields.entries) },
-    ];
+    const { prevLogIndex, entries: count } = detail.fields;
+    return { server, atMs, last: Number(prevLogIndex) + Number(count) };
   });
   const sentMs = ({ rpc, start }: Attempt) =>
     sends.find(
@@ -28,14 +27,8 @@ export function whereTimeGoes({ attempts }: Requests, entries: readonly TraceEnt
     )?.atMs;
   const rows = done.slice(0, -1).flatMap((each, i) => {
     const { rpc, start, applied } = each;
-    const times = [
-      rpc.handle!.atMs,
-      start!.atMs,
-      sentMs(each),
-      applied!.atMs,
-      rpc.answer!.atMs,
-      done[i + 1]!.rpc.handle!.atMs,
-    ];
+    const later = [applied, rpc.answer, done[i + 1]!.rpc.handle].map((note) => note!.atMs);
+    const times = [rpc.handle!.atMs, start!.atMs, sentMs(each), ...later];
     if (times.includes(undefined) || times[5]! < times[4]!) return [];
     // A goroutine may send the entry before Start has returned.
     const ordered = times.map((_, at) => Math.min(...(times.slice(at) as number[])));

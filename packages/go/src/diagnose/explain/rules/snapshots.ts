@@ -45,13 +45,14 @@ export function unreadSnapshot(story: Story): Clues {
  */
 export function hasNothingToApply(evidence: Evidence): boolean {
   const { server, part } = evidence.failure.explanation?.stalled ?? {};
-  const own = evidence.story.of(labelOf(evidence, server) ?? null);
-  const last = own.findLast(({ kind }) => kind === "boot" || kind === "apply");
+  const last = evidence.story.last(labelOf(evidence, server) ?? null, "boot", "apply");
   return part === "lastApplied" && last?.kind === "boot" && !!lengthOf(last.persister?.snapshot);
 }
 
 /** Finds a service that has gone back to an old snapshot, and so has lost later commands. */
 export function rolledBack(story: Story): Clues {
+  const restores = (it: Assignment) =>
+    it.indices.length === 0 && story.siteOf(it)?.reads.includes("saved") && !isInRaftPackage(it);
   for (const boot of story.all("boot")) {
     const applies = lifeFrom(story, boot).filter(
       (it): it is Note<"apply"> => it.kind === "apply" && lastIndexOf(it) !== undefined,
@@ -59,21 +60,11 @@ export function rolledBack(story: Story): Clues {
     for (const [i, note] of applies.entries()) {
       const [index, before, next] = [snapshotIndexOf(note), applies[i - 1], applies[i + 1]];
       if (index === undefined || !before || !next || lastIndexOf(before)! <= index) continue;
-      const restores = story
-        .wayFrom(note)
-        .filter(
-          (it) =>
-            isLasting(it) &&
-            it.indices.length === 0 &&
-            story.siteOf(it)?.reads.includes("saved") &&
-            !isInRaftPackage(it),
-        );
-      if (restores.length === 0 || (indexOf(next) ?? 0) <= index + 1) continue;
+      const restore = story.wayFrom(note).filter(isLasting).find(restores);
+      if (restore === undefined || (indexOf(next) ?? 0) <= index + 1) continue;
       const order = `after index ${lastIndexOf(before)}, and went on with ${indexOf(next)}`;
-      const facts = [
-        `${story.name(note.server)} restored a snapshot up to index ${index} ${order}`,
-      ];
-      return { facts, shown: [{ note: restores[0]! }] };
+      const fact = `${story.name(note.server)} restored a snapshot up to index ${index} ${order}`;
+      return together(fact, { shown: [{ note: restore }] });
     }
   }
   return {};
@@ -96,7 +87,7 @@ export function erasedSnapshot(story: Story, isConcerned: (boot: Note) => boolea
       .flatMap(({ writes = [] }) => writes)
       .filter((key) => key.endsWith("$1"));
     return together(
-      { facts: [`${name} saved an empty snapshot over its last one, and restarted without one`] },
+      `${name} saved an empty snapshot over its last one, and restarted without one`,
       from(erased, argument, 0, `${name} saved an empty snapshot`),
     );
   }
@@ -105,23 +96,20 @@ export function erasedSnapshot(story: Story, isConcerned: (boot: Note) => boolea
 
 /** Says when the server with the oldest snapshot made it, and what has kept it from another. */
 export function lastCompaction(story: Story): Clues {
-  const madeBy = ({ server }: Note) => story.of(server).findLast((it) => it.kind === "snapshot");
+  const madeBy = ({ server }: Note) => story.last(server, "snapshot");
   const [boot] = story
     .all("boot")
     .filter(({ server }) => !/ctrl|master/.test(server?.[0] ?? ""))
     .toSorted((a, b) => (madeBy(a)?.position ?? 0) - (madeBy(b)?.position ?? 0));
   if (!boot?.server) return {};
   const made = madeBy(boot);
-  const recent = lately(
-    story,
-    story.of(boot.server).findLast(({ kind }) => kind === "apply") ?? boot,
-  );
+  const recent = lately(story, story.last(boot.server, "apply") ?? boot);
   const inRaft = made ? story.wayFrom(made) : [];
   const save = inRaft.find(({ kind }) => kind === "save");
   const name = story.name(boot.server);
   const unsavedText = `${name} called Snapshot, and has saved no snapshot since`;
   return together(
-    { facts: made || isSaved(story, boot) ? [] : [`${name} has never saved a snapshot`] },
+    !made && !isSaved(story, boot) && `${name} has never saved a snapshot`,
     made && { shown: [{ note: made, ...(!isSaved(story, made) && { text: unsavedText }) }] },
     skipping(story, recent.concat(story.wayFrom(recent.at(-1) ?? boot)), ["Snapshot()"]),
     save

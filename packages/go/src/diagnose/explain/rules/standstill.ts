@@ -3,18 +3,19 @@ import type { Explanation } from "@raft-stress/harness/explain";
 import { type Key, partsOf } from "../../../notes/code.ts";
 import type { Note } from "../../../notes/notes.ts";
 import { lineOf } from "../../output/frames.ts";
-import {
-  type Clues,
-  type Evidence,
-  from,
-  keysIn,
-  near,
-  skipping,
-  together,
-} from "../slice/clues.ts";
+import type { Clues, Evidence } from "../slice/clues.ts";
+import { from, keysIn, near, skipping, together } from "../slice/clues.ts";
 import { isLasting, keysOf, lately, skipsAmong } from "../slice/state.ts";
 import type { Rpc, Story } from "../slice/story.ts";
-import { frameOf, framesOf, groupOf, isOfRaft, isSame, methodOf } from "../slice/story.ts";
+import {
+  frameOf,
+  framesOf,
+  isInGroup,
+  isOfLeader,
+  isOfRaft,
+  isSame,
+  methodOf,
+} from "../slice/story.ts";
 import { addTo, fieldsOf, lastIndexOf, listed, seconds } from "../slice/values.ts";
 import { begins } from "../slice/weights.ts";
 import { aboutLogs, labelOf, ofDelivery } from "./raft.ts";
@@ -66,28 +67,16 @@ const silenceMs = 250;
 export function silence(story: Story, steps: readonly Note[]): Clues {
   const campaign = steps.findLast((note) => note.kind === "call" && /vote/i.test(note.method));
   if (!campaign?.server) return {};
-  const group = groupOf(campaign.server);
-  const last = story
-    .all("call")
-    .findLast(
-      (it) =>
-        it.position < campaign.position &&
-        isOfRaft(it) &&
-        !/vote/i.test(it.method) &&
-        it.server &&
-        groupOf(it.server) === group,
-    );
+  const isEarlier = (it: Note) => it.position < campaign.position && isInGroup(it, campaign.server);
+  const last = story.all("call").findLast((it) => isEarlier(it) && isOfLeader(it));
   if (last === undefined || campaign.atMs - last.atMs < silenceMs) return {};
-  const senders = new Set([last, ...story.before(last)].map(({ goroutine }) => goroutine));
   const go = [...story.before(last)].find(({ goroutine }) => goroutine !== last.goroutine) ?? last;
-  const wait = story
-    .ofGoroutine(go)
-    .findLast((note) => note.position < campaign.position && senders.has(note.goroutine));
+  const wait = story.ofGoroutine(go).findLast((note) => note.position < campaign.position);
   const time = seconds(campaign.atMs - last.atMs);
   if (wait?.kind !== "wait" || wait.position < go.position || !frameOf(wait)) return {};
   const name = story.name(last.server);
   const fact = `${name} waited at ${lineOf(frameOf(wait)!)}, and sent no AppendEntries for ${time}`;
-  return together({ facts: [fact] }, from(wait, [], begins.aside, `${name} began to wait`));
+  return together(fact, from(wait, [], begins.aside, `${name} began to wait`));
 }
 
 /** Counts the requests of Raft by the line that has decided to send them, and by its loops. */
@@ -123,7 +112,7 @@ export function withoutTrace(story: Story): Clues {
   const flagsOf = ({ answer }: Rpc) => keysIn(answer!.message, (_, it) => typeof it === "boolean");
   const isRefused = ({ answer }: Rpc) =>
     fieldsOf(answer!.message).find(([, it]) => typeof it === "boolean")?.[1] === false;
-  const ofLeader = recent.filter(({ call }) => !/vote/i.test(call.method));
+  const ofLeader = recent.filter(({ call }) => isOfLeader(call));
   const rpc = ofLeader.findLast(isRefused) ?? ofLeader.at(-1) ?? recent.at(-1);
   if (rpc === undefined) return {};
   const behind = isRefused(rpc) ? undefined : notApplying(story, rpc.call, ofLeader);
@@ -131,18 +120,12 @@ export function withoutTrace(story: Story): Clues {
   const after = story.wayFrom(rpc.return!);
   const part = !ofLeader.includes(rpc) ? "role" : isRefused(rpc) ? "nextIndex" : "commitIndex";
   const isWanted = (key: Key) => stateNames[part].test(partsOf(key)[1] ?? "");
-  const skips = skipsAmong(
-    story,
-    isRefused(rpc) ? after : lately(story, after.at(-1) ?? rpc.return!),
-    isWanted,
-  );
+  const decisions = isRefused(rpc) ? after : lately(story, after.at(-1) ?? rpc.return!);
+  const skips = skipsAmong(story, decisions, isWanted);
   const distance = isRefused(rpc) ? begins.close : begins.aside;
+  const ofLogs = keysIn(rpc.call.message, (name) => aboutLogs.test(name));
   return together(
-    from(
-      rpc.call,
-      keysIn(rpc.call.message, (name) => aboutLogs.test(name)),
-      distance,
-    ),
+    from(rpc.call, ofLogs, distance),
     from(rpc.answer, flagsOf(rpc).slice(0, 1), distance),
     from(skips[0] ?? after.findLast(({ kind }) => kind === "test" || kind === "set")),
   );
@@ -166,7 +149,7 @@ function notApplying(story: Story, { server: leader }: Note, accepted: readonly 
   const [name, other] = [answer.server, leader].map((server) => story.name(server));
   const recent = lately(story, story.of(answer.server).at(-1)!);
   return together(
-    { facts: [`${name} has delivered up to index ${index}, but ${other} up to ${ahead.index}`] },
+    `${name} has delivered up to index ${index}, but ${other} up to ${ahead.index}`,
     note && ofDelivery(story, note, /Index$/, begins.related),
     skipping(story, recent, ["apply()"]),
   );

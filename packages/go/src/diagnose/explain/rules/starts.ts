@@ -146,14 +146,9 @@ function ofCrash({ story }: Evidence, [process, crashed]: NonNullable<Evidence["
   });
   const occasion = story.occasionOf(starts[0]!.note);
   const rpc = story.rpcOf(occasion);
-  const when =
-    occasion?.kind === "apply"
-      ? ` at ${applyText(occasion)}`
-      : rpc
-        ? ` ${occasion?.kind === "handle" ? "in" : "after a reply to"} ${methodOf(rpc)}`
-        : "";
-  return {
-    starts,
-    shown: [{ note: starts[0]!.note, text: `${story.name(server)} failed${when}` }],
-  };
+  const side = occasion?.kind === "handle" ? "in" : "after a reply to";
+  const inRpc = rpc ? ` ${side} ${methodOf(rpc)}` : "";
+  const when = occasion?.kind === "apply" ? ` at ${applyText(occasion)}` : inRpc;
+  const text = `${story.name(server)} failed${when}`;
+  return { starts, shown: [{ note: starts[0]!.note, text }] };
 }

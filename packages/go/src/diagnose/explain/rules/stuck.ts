@@ -37,14 +37,11 @@ export function whoIsStuck(
     if (server === undefined || isOver(each)) return isLab && isCalledByTest(each);
     // The messages show something else, and many loops wait for work.
     if (isIdle(each) && hasOther && !usualLines) return false;
+    const isNew = usualLines && !usualLines.has(lineOf(each));
     if (isIdle(each) && failure.explanation?.steps.length)
-      return (
-        failure.explanation.stalled?.server === server[2] &&
-        !!usualLines &&
-        !usualLines.has(lineOf(each))
-      );
+      return failure.explanation.stalled?.server === server[2] && isNew;
     if (frames.some(isDispatch)) return waitedMs >= longInHandlerMs;
-    return usualLines ? !usualLines.has(lineOf(each)) : isUnusualKind(each, frameOf(each)!);
+    return isNew ?? isUnusualKind(each, frameOf(each)!);
   };
   const chains = processes
     .flatMap((all) => all.filter(hasWaited).map((each) => followWaits(each, all, hasWaited)))
@@ -75,11 +72,8 @@ export function whoIsStuck(
   const steps = told.flatMap(([chain]) =>
     chain!.links.map((each, i, links) => {
       const before = links[i - 1];
-      const role = !before
-        ? ""
-        : before.holders.length > 0
-          ? `, with the lock of ${holderOf(before).line}`
-          : ", instead of receiving";
+      const lock = before?.holders.length && `with the lock of ${holderOf(before).line}`;
+      const role = before ? `, ${lock || "instead of receiving"}` : "";
       return stepOf(each, `began to wait ${purposeOf(each)}${role}`);
     }),
   );
@@ -106,9 +100,7 @@ export function whoIsStuck(
     const waiter = links.at(-1)!;
     if (end !== "ended" || waiter.holders.length === 0) return [];
     const own = waiter.server ? story.of(waiter.server) : story.notes;
-    const note = own.findLast(
-      (it) => it.goroutine === holderOf(waiter).id && framesOf(it).length > 0,
-    );
+    const note = own.findLast((it) => it.goroutine === holderOf(waiter).id && framesOf(it)[0]);
     return note
       ? [{ note, text: `${story.name(note.server)} got this far in that goroutine` }]
       : [];

@@ -3,7 +3,7 @@ import { isTransient, type Key, overlap, partsOf } from "../../../notes/code.ts"
 import type { Note, Value } from "../../../notes/notes.ts";
 import { type Clues, from, near, skipping, together } from "../slice/clues.ts";
 import { type Assignment, isDurable, isLasting, keysOf } from "../slice/state.ts";
-import { groupOf, isSame, type Story } from "../slice/story.ts";
+import { groupOf, isInGroup, isSame, type Story } from "../slice/story.ts";
 import { contentOf, indexOf, lastIndexOf, leavesOf, listed, shown } from "../slice/values.ts";
 import { begins } from "../slice/weights.ts";
 import { nameOf } from "../words/steps.ts";
@@ -93,10 +93,8 @@ export function withoutEffect(story: Story, change: Operation, read?: Operation)
   }
   const last = story.all("start").findLast((it) => it.leads && it.position < change.end!.position);
   if (last === undefined || last.position > change.begin.position) return {};
-  const facts = [
-    `${operationText(change)} returned, but no leader had called Start since it began`,
-  ];
-  return together({ facts }, answerTo(story, change, 0));
+  const fact = `${operationText(change)} returned, but no leader had called Start since it began`;
+  return together(fact, answerTo(story, change, 0));
 }
 
 /** Finds why the reply to `read` lacks a write that a server has executed at `first`. */
@@ -109,7 +107,7 @@ function lackOf(story: Story, first: Note<"apply">, read: Operation | undefined)
   const starts = keysOf(story, writeOf(story, first)!)
     .filter((key) => !known.includes(key))
     .map((key) => ({ note, key, distance: begins.close }));
-  if (groupOf(note.server) === groupOf(first.server!)) return { starts };
+  if (isInGroup(first, note.server)) return { starts };
   // The reader is in another group: show the check by which it owns the shard.
   const isOfShards = (key: Key) => !isTransient(key) && /\..*(?:shard|gid|group)/i.test(key);
   const checks = [...story.wayTo(note), ...(applied ? story.wayFrom(applied) : [])].filter(
@@ -123,7 +121,7 @@ function staleRead(story: Story, read: Operation | undefined, applies: readonly 
   const { rpc, start } = (read && acceptedBy(read)) ?? {};
   const { server, position } = rpc?.handle ?? {};
   const [first] = applies;
-  if (start || !server || groupOf(server) !== groupOf(first!.server!)) return [];
+  if (start || !server || !isInGroup(first!, server)) return [];
   const index = indexOf(first!)!;
   const isThere = (note: Note) =>
     note.kind === "apply" && note.position < position! && (lastIndexOf(note) ?? 0) >= index;
@@ -133,7 +131,7 @@ function staleRead(story: Story, read: Operation | undefined, applies: readonly 
 
 /** Returns where a server has first received a write since its start, unless it has executed it. */
 function missedBy(story: Story, server: Note["server"], applies: readonly Note<"apply">[]) {
-  const boot = story.of(server).findLast(({ kind }) => kind === "boot")?.position ?? 0;
+  const boot = story.last(server, "boot")?.position ?? 0;
   const own = applies.filter((note) => isSame(note.server, server) && note.position > boot);
   return own.some((note) => writeOf(story, note) || !story.isWhole(note)) ? undefined : own[0];
 }
@@ -162,5 +160,5 @@ function unchecked(story: Story, first: Note<"apply">, second: Note<"apply">): C
     return near([record!], begins.record);
   const name = nameOf(story, write, keys.at(-1)!);
   const fact = `no condition has read ${name} between receiving it again and executing it`;
-  return together({ facts: [fact] }, near([record!], begins.record));
+  return together(fact, near([record!], begins.record));
 }

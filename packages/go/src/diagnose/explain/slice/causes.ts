@@ -15,7 +15,7 @@ import {
   writersOf,
 } from "./state.ts";
 import type { Story } from "./story.ts";
-import { countBefore, frameOf, framesOf, groupOf, isReceipt, outermostOf } from "./story.ts";
+import { countBefore, frameOf, framesOf, isInGroup, isReceipt, outermostOf } from "./story.ts";
 import { fieldsOf, indexOf, isEqual, lengthOf, snapshotIndexOf, structsIn } from "./values.ts";
 import { far } from "./weights.ts";
 
@@ -43,8 +43,8 @@ export function dependencesOf(
   { note, key }: Dependence,
 ): readonly Dependence[] {
   const { story } = question;
-  const across = (other: Note | undefined) =>
-    other ? [{ note: other, key, distance: far.sender }] : [];
+  const across = (other: Note | undefined, distance: number = far.sender) =>
+    other ? [{ note: other, key, distance }] : [];
   switch (note.kind) {
     case "handle":
       return across(story.rpcOf(note)?.call);
@@ -53,9 +53,7 @@ export function dependencesOf(
     case "apply": {
       if (!key || !isTransient(key)) return skipped(story, note, key);
       const sender = senderOf(story, note, key);
-      return sender
-        ? [{ note: sender, key, distance: sender.kind === "offer" ? far.onRaft : far.sender }]
-        : [];
+      return across(sender, sender?.kind === "offer" ? far.onRaft : far.sender);
     }
     case "pick":
       return key ? ofReads(question, note, [key]) : [];
@@ -159,17 +157,11 @@ function ofState(question: Question, note: Note, key: Key): readonly Dependence[
   const snapshot = snapshotWithout(story, note, key);
   // A field that has just been assigned does not stand still.
   const since = isStandstill && !(last && last.atMs > note.atMs - 250) ? lately(story, note) : [];
-  const [skip] = skipsAmong(
-    story,
-    since.slice(countBefore(since, writers[0] ?? note)),
-    (it) => it === key,
-  );
+  const unassigned = since.slice(countBefore(since, last ?? note));
+  const [skip] = skipsAmong(story, unassigned, (it) => it === key);
+  const changing = changes(story, note, key) ? writers : [];
   return [
-    ...(changes(story, note, key) ? writers : []).map((each, i) => ({
-      note: each,
-      key,
-      distance: far.earlierWriter * i,
-    })),
+    ...changing.map((each, i) => ({ note: each, key, distance: far.earlierWriter * i })),
     ...(snapshot ? [{ note: snapshot, key, distance: 0 }] : []),
     ...(skip && skip !== note ? [{ note: skip, distance: far.skip, isSkip: true }] : []),
   ];
@@ -233,16 +225,9 @@ function senderOf(story: Story, note: Note<"apply">, key: Key): Note | undefined
         indexOf(each) === indexOf(note) &&
         snapshotIndexOf(each) === snapshotIndexOf(note),
     );
-  return story
-    .all("start")
-    .findLast(
-      ({ server, index, message }) =>
-        index === indexOf(note) &&
-        server &&
-        note.server &&
-        groupOf(server) === groupOf(note.server) &&
-        isEqual(message, note.message.Command),
-    );
+  const starts = story.all("start").filter(({ index }) => index === indexOf(note));
+  const { server, message } = note;
+  return starts.findLast((it) => isInGroup(it, server) && isEqual(it.message, message.Command));
 }
 
 /** Returns the conditions that kept a service from assigning a field for a message. */
@@ -310,10 +295,8 @@ function conditionsOf(story: Story, note: Note, distance: number): readonly Depe
     const more = isAround ? far.outer * around++ : far.passed + far.earlierPassed * past++;
     const reads = story.siteOf(each)?.reads.filter((key) => !checked.has(key)) ?? [];
     for (const key of reads) checked.add(key);
-    const change =
-      note.kind === "set" || note.kind === "make"
-        ? changeSince(story, each, note, reads)
-        : undefined;
+    const acts = note.kind === "set" || note.kind === "make";
+    const change = acts && changeSince(story, each, note, reads);
     causes.push({ note: each, distance: change ? far.outdated : distance + more });
     if (change) causes.push({ note: change, distance: far.outdating, outdates: each });
   }

@@ -47,17 +47,20 @@ interface Shown {
   readonly text?: string;
 }
 
-/** The first one with a sentence gives it. */
-export function together(...all: readonly (Clues | undefined)[]): Clues {
-  const sentence = all.find((each) => each?.sentence)?.sentence;
+/** A text is a fact. The first one with a sentence gives it. */
+export function together(...given: readonly (Clues | string | false | undefined)[]): Clues {
+  const all = given.map(
+    (each): Clues => (typeof each === "string" ? { facts: [each] } : each || {}),
+  );
+  const sentence = all.find((each) => each.sentence)?.sentence;
   return {
     ...(sentence && { sentence }),
-    facts: all.flatMap((each) => each?.facts ?? []),
-    shown: all.flatMap((each) => each?.shown ?? []),
-    steps: all.flatMap((each) => each?.steps ?? []),
-    starts: all.flatMap((each) => each?.starts ?? []),
-    values: all.flatMap((each) => each?.values ?? []),
-    results: all.flatMap((each) => each?.results ?? []),
+    facts: all.flatMap((each) => each.facts ?? []),
+    shown: all.flatMap((each) => each.shown ?? []),
+    steps: all.flatMap((each) => each.steps ?? []),
+    starts: all.flatMap((each) => each.starts ?? []),
+    values: all.flatMap((each) => each.values ?? []),
+    results: all.flatMap((each) => each.results ?? []),
   };
 }
 
@@ -86,9 +89,7 @@ export function skipping(
   distance = 0,
 ): Clues {
   const skips = skipsAmong(story, notes, (key) => keys.includes(key)).slice(0, 2);
-  return {
-    starts: skips.map((note, i) => ({ note, distance: distance + begins.close * i, isSkip: true })),
-  };
+  return { starts: near(skips, distance).starts!.map((start) => ({ ...start, isSkip: true })) };
 }
 
 /** Returns the keys of some fields of a message. */

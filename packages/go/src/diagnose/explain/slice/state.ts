@@ -13,6 +13,10 @@ export type Hints = ReadonlySet<string>;
 export const isLasting = (note: Note): note is Assignment =>
   note.kind === "set" && (note.owner === "raft" || note.owner === "object");
 
+/** Notes lack the values of channels, pointers and interfaces. */
+export const setsUnknown = (note: Note): boolean =>
+  note.kind === "set" && note.how === "set" && note.value === null;
+
 export const keysOf = (story: Story, note: Assignment): readonly Key[] =>
   story.siteOf(note)?.writes ?? [];
 
@@ -22,11 +26,8 @@ const writers = new WeakMap<readonly Note[], Map<Key, readonly Note[]>>();
 export function historyOf(story: Story, before: Note, key: Key): readonly Note[] {
   const own = story.of(before.server);
   const byKey = writers.get(own) ?? writers.set(own, new Map()).get(own)!;
-  if (!byKey.has(""))
-    byKey.set(
-      "",
-      own.filter(({ kind }) => kind === "set" || kind === "boot"),
-    );
+  const mayWrite = ({ kind }: Note) => kind === "set" || kind === "boot";
+  if (!byKey.has("")) byKey.set("", own.filter(mayWrite));
   // `kv.configs = []Config{}` assigns no field of a Config.
   const writes = (note: Note) =>
     note.kind !== "set" ||

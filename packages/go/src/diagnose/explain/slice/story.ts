@@ -47,11 +47,8 @@ export class Story {
     }
     this.endMs = Math.max(endMs, this.notes.at(-1)?.atMs ?? 0);
     this.code = new Code(this.all("code"));
-    const labels = [
-      ...this.all("boot").flatMap(({ server }) => (server ? [server] : [])),
-      ...others,
-    ];
-    this.hasGroups = new Set(labels.map(groupOf)).size > 1;
+    const labels = this.all("boot").flatMap(({ server }) => (server ? [server] : []));
+    this.hasGroups = new Set([...labels, ...others].map(groupOf)).size > 1;
     this.#joinRpcs();
   }
 
@@ -82,6 +79,13 @@ export class Story {
   /** Returns the notes of all instances of a server, or those of the clerks and the tester. */
   of(server: ServerLabel | null): readonly Note[] {
     return this.#lists.get(idOf(server)) ?? [];
+  }
+
+  /** Returns the last note of a server that has one of these kinds. */
+  last<Each extends Kind>(server: ServerLabel | null, ...kinds: Each[]): Note<Each> | undefined {
+    return this.of(server).findLast(({ kind }) => kinds.includes(kind as Each)) as
+      | Note<Each>
+      | undefined;
   }
 
   ofGoroutine(like: Pick<Note, "process" | "goroutine">): readonly Note[] {
@@ -176,6 +180,13 @@ export function groupOf([kind, group]: ServerLabel): string {
 
 export const isOfRaft = ({ call, method }: Note<"call">): boolean =>
   call > 0 || method.startsWith("Raft.");
+
+/** Reports whether a note is of a request that only a leader sends. */
+export const isOfLeader = (note: Note): boolean =>
+  note.kind === "call" && isOfRaft(note) && !/vote/i.test(note.method);
+
+export const isInGroup = ({ server }: Note, like: ServerLabel | null): boolean =>
+  !!server && !!like && groupOf(server) === groupOf(like);
 
 export const methodOf = ({ call }: Rpc): string => call.method.split(".").at(-1)!;
 

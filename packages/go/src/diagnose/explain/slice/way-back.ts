@@ -5,7 +5,7 @@ import type { Note, Value } from "../../../notes/notes.ts";
 import { isOfDependency } from "../../output/frames.ts";
 import { type Dependence, dependencesOf } from "./causes.ts";
 import type { Clues } from "./clues.ts";
-import { changes, type Hints } from "./state.ts";
+import { changes, type Hints, setsUnknown } from "./state.ts";
 import { frameOf, idOf, isInRaftPackage, isOfRaft, type Story } from "./story.ts";
 import { contentOf, isStruct, leavesOf, snapshotIndexOf, structsIn } from "./values.ts";
 import { dull, far, farthest, worthTelling } from "./weights.ts";
@@ -49,11 +49,8 @@ export function goBack(story: Story, clues: Clues, isStandstill: boolean): WayBa
     const aside = causes.some((it) => isCopy(it.note)) ? far.besideCopy : 0;
     for (const next of causes) {
       const isValue = passesOn && next.note.kind !== "test";
-      const isAcross =
-        frameOf(note) &&
-        !isInRaftPackage(note) &&
-        isInRaftPackage(next.note) &&
-        next.note.kind !== "start";
+      const isOfService = frameOf(note) && !isInRaftPackage(note);
+      const isAcross = isOfService && isInRaftPackage(next.note) && next.note.kind !== "start";
       const detour = (isCopy(next.note) ? 0 : aside) + (isAcross ? far.onRaft : 0);
       const sum = distance + next.distance * (isValue ? far.copied : 1) + detour;
       if (sum <= farthest) open.push({ ...next, distance: sum });
@@ -131,13 +128,7 @@ function isTelling(story: Story, { note, keys, isSkip }: Reached): boolean {
   if (note.kind === "test")
     return !!story.siteOf(note)?.reads.length && !/^\w+$|\.Call\(|Valid$|eply\)$/.test(note.text);
   // Every constructor assigns a Raft and channels, whose values are not noted.
-  if (
-    note.kind === "set" &&
-    note.how === "set" &&
-    note.value === null &&
-    story.occasionOf(note)?.kind === "boot"
-  )
-    return false;
+  if (setsUnknown(note) && story.occasionOf(note)?.kind === "boot") return false;
   // The step of a message shows what was put into it.
   if (note.kind === "set")
     return note.owner !== "reply" && (note.owner !== "local" || !!note.server);
@@ -158,7 +149,7 @@ function dullness(story: Story, note: Note): number {
   if (note.server ? occasion && occasion === story.of(note.server)[0] : !occasion)
     return dull.routine;
   // A handler registers the channel on which it waits for its result.
-  const isChannel = note.how === "set" && note.value === null && note.indices.length > 0;
+  const isChannel = setsUnknown(note) && note.indices.length > 0;
   if (isChannel && occasion?.kind === "handle") return dull.routine;
   const counts = typeof note.value === "number" && reads.every((key) => writes.includes(key));
   return counts && reads.length > 0 ? dull.counter : 0;

@@ -5,9 +5,16 @@ import type { Frame, Note, Value } from "../../../notes/notes.ts";
 import { originOfTransient, siteFor } from "../slice/causes.ts";
 import type { ShownEvent } from "../slice/clues.ts";
 import type { Assignment } from "../slice/state.ts";
-import { covers, historyOf, isLasting, keysOf, unsavedBefore } from "../slice/state.ts";
+import {
+  covers,
+  historyOf,
+  isLasting,
+  keysOf,
+  setsUnknown,
+  unsavedBefore,
+} from "../slice/state.ts";
 import type { Story } from "../slice/story.ts";
-import { framesOf, isInRaftPackage, isSame, methodOf, outermostOf } from "../slice/story.ts";
+import { framesOf, isInGroup, isInRaftPackage, methodOf, outermostOf } from "../slice/story.ts";
 import {
   contentOf,
   fieldsOf,
@@ -77,7 +84,7 @@ function did(story: Story, note: Note, keys: readonly Key[]): string {
     const set = sets.flatMap((it) => keysOf(story, it));
     // A new value of an interface or a pointer may hold the fields of any other struct.
     const mayHold = (key: Key) =>
-      sets.some((it) => it.value === null && it.how === "set" && it.indices.length === 0) &&
+      sets.some((it) => setsUnknown(it) && it.indices.length === 0) &&
       !set.some((it) => partsOf(it)[0] === partsOf(key)[0]);
     const lost = fields.filter((key) => !covers(story, note, set, key) && !mayHold(key));
     const names = listed(lost.map((key) => nameOf(story, note, key)));
@@ -93,7 +100,9 @@ function did(story: Story, note: Note, keys: readonly Key[]): string {
     case "pick":
       return `read ${note.field}[${shown(note.index)}]`;
     case "call": {
-      const peer = rpc?.handle ? ` to ${nameBeside(story, rpc.handle, note)}` : "";
+      const to = rpc?.handle?.server ?? null;
+      const name = to && isInGroup(note, to) ? `S${to[2]}` : story.name(to);
+      const peer = rpc?.handle ? ` to ${name}` : "";
       return `sent ${methodOf(rpc!)} ${messageText(note.message, keys)}${peer}`;
     }
     case "answer":
@@ -120,13 +129,6 @@ function did(story: Story, note: Note, keys: readonly Key[]): string {
     default:
       return "reached this line";
   }
-}
-
-/** Leaves out the group if it is that of the step. */
-function nameBeside(story: Story, { server }: Note, own: Note): string {
-  const isNear =
-    server && own.server && isSame([server[0], server[1], own.server[2], false], own.server);
-  return isNear ? `S${server[2]}` : story.name(server);
 }
 
 /** Returns a field as the code spells it: `kv.lastSeq` for `KVServer.lastSeq`. */
