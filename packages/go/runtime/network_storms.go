@@ -11,7 +11,7 @@ import (
 // A prime, so that calls which take turns are all sampled. A run with few calls has no storm.
 const raftStressCallsPerSample, raftStressFewCalls = 101, 5000
 
-// raftStressSample reports a digest of some calls that have got a reply, whatever their method is.
+// raftStressSample reports digests of some calls that have got a reply, whatever their method is.
 func raftStressSample(id int32, method raftStressMethod, args, reply interface{}) {
 	if id < 0 {
 		id = -id
@@ -19,10 +19,12 @@ func raftStressSample(id int32, method raftStressMethod, args, reply interface{}
 	if id < raftStressFewCalls || id%raftStressCallsPerSample != 0 {
 		return
 	}
-	sum := raftStressOutline(uint64(method.end), reflect.ValueOf(args), 0)
-	sum = raftStressOutline(sum, reflect.ValueOf(reply), 0)
+	digest := func(message interface{}) string {
+		sum := raftStressOutline(uint64(method.end), reflect.ValueOf(message), 0)
+		return `,"` + strconv.FormatUint(sum, 16) + `"`
+	}
 	name := strconv.Quote(method.name)
-	runtime.RaftStressReport(`["sample",` + name + `,"` + strconv.FormatUint(sum, 16) + `"]`)
+	runtime.RaftStressReport(`["sample",` + name + digest(args) + digest(reply) + "]")
 	if runtime.RaftStressIsViolated() {
 		// Whoever should end the storm may be stuck.
 		runtime.RaftStressSendStacks()

@@ -27,11 +27,19 @@ it.each([
   expect(refusals(4000, how)).toEqual([]);
 });
 
-function repetitions(callsPerSecond: number, seconds: number, digestOf = (_: number) => "a") {
+function repetitions(
+  callsPerSecond: number,
+  seconds: number,
+  requestOf = (_: number) => "a",
+  hasProgress = (_: number) => false,
+) {
   const found: string[] = [];
   const check = new Repetitions(({ message }) => found.push(message));
-  for (let call = 0; call < callsPerSecond * seconds; call += 101)
-    check.sampled("KV.Get", digestOf(call), { event: call, atUs: (1e6 * call) / callsPerSecond });
+  for (let call = 0; call < callsPerSecond * seconds; call += 101) {
+    if (hasProgress(call)) check.progressed();
+    const sample = { method: "KV.Get", request: requestOf(call), reply: "no" };
+    check.sampled(sample, { event: call, atUs: (1e6 * call) / callsPerSecond });
+  }
   return found;
 }
 
@@ -42,4 +50,11 @@ it("ends a run in which any request gets the same reply for long, and without a 
   expect(repetitions(20_000, 15)).toEqual([]);
   expect(repetitions(200, 180)).toEqual([]);
   expect(repetitions(2000, 60, String)).toEqual([]);
+});
+
+it("takes requests that differ for a storm only while Raft applies nothing", () => {
+  expect(repetitions(2000, 21, String, (call) => call === 0)).toEqual([
+    expect.stringContaining("KV.Get has given the same reply about 40,000 times in 20 s"),
+  ]);
+  expect(repetitions(2000, 180, String, (call) => call % 30_300 === 0)).toEqual([]);
 });

@@ -26,7 +26,7 @@ type TextReport =
   | readonly ["enable", end: number, isEnabled: boolean]
   | readonly ["stop", server: string]
   | readonly ["other", method: string, end: number]
-  | readonly ["sample", method: string, digest: string]
+  | readonly ["sample", method: string, request: string, reply: string]
   | readonly ["empty"]
   | readonly ["repeats"]
   | readonly ["make", server: number, persister: number, channel: number, ...ends: number[]]
@@ -165,12 +165,12 @@ export class RaftReports {
       case "other":
         this.#clusters.sentOther(report[1].split(".").at(-1)!, report[2]);
         return;
-      case "sample":
-        this.#repetitions.sampled(report[1], report[2], {
-          event: this.#clusters.events,
-          atUs: this.#clusters.nowMs * 1000,
-        });
+      case "sample": {
+        const [, method, request, reply] = report;
+        const now = { event: this.events, atUs: this.#clusters.nowMs * 1000 };
+        this.#repetitions.sampled({ method, request, reply }, now);
         return;
+      }
       case "repeats":
         this.#hasRepeats = true;
         return;
@@ -183,6 +183,7 @@ export class RaftReports {
         if (starting?.constructors) starting.constructors++;
         else this.#clusters.make(server, [persister, channel], ends, this.#isEmpty);
         this.#isEmpty = false;
+        this.#repetitions.progressed();
         return;
       }
       case "made": {
@@ -227,6 +228,7 @@ export class RaftReports {
       case "snapshot":
       case "received": {
         const [kind, channel, index, command = null, isDigest = false] = report;
+        this.#repetitions.progressed();
         const instance = this.#clusters.byAddress.get(channel);
         if (instance === undefined) return;
         const { server, isKilled } = instance;

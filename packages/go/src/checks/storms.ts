@@ -50,27 +50,52 @@ const windowMs = 20_000;
 /** Heartbeats and polls with a pause of a few milliseconds stay below that. */
 const mostCalls = 10_000;
 
-/** Finds any request that is repeated without a pause, and always gets the same reply. */
+/** The digests cover the ClientEnd, too. */
+interface Sample {
+  readonly method: string;
+  readonly request: string;
+  readonly reply: string;
+}
+
+type Windows = Map<string, { readonly sinceUs: number; calls: number }>;
+
+/**
+ * Finds requests without a pause that always get the same reply. If they differ, as when a clerk
+ * numbers its attempts, they may be work that succeeds. So these count only while Raft is idle.
+ */
 export class Repetitions {
   readonly #report: ViolationReport;
-  /** By the digest of the ClientEnd, the request and the reply. */
-  readonly #seen = new Map<string, { readonly sinceUs: number; calls: number }>();
+  readonly #byExchange: Windows = new Map();
+  /** Since the last progress. Undefined in a lab without Raft, whose progress is not seen. */
+  #byReply: Windows | undefined;
 
   constructor(report: ViolationReport) {
     this.#report = report;
   }
 
-  sampled(method: string, digest: string, now: Moment): void {
-    const seen = this.#seen.get(digest) ?? { sinceUs: now.atUs, calls: 0 };
-    this.#seen.set(digest, seen);
-    seen.calls += callsPerSample;
-    const ms = (now.atUs - seen.sinceUs) / 1000;
-    if (ms < windowMs) return;
-    this.#seen.delete(digest);
-    if (seen.calls / ms < mostCalls / windowMs) return;
-    const times = `about ${Math.round(seen.calls / 1000)},000 times in ${Math.round(ms / 1000)} s`;
-    this.#report(
-      storm(`the same request to ${method} has got the same reply ${times}`, testerEntry, now),
-    );
+  /** A server of Raft has started, or has delivered a command. */
+  progressed(): void {
+    if (this.#byReply?.size !== 0) this.#byReply = new Map();
   }
+
+  sampled({ method, request, reply }: Sample, now: Moment): void {
+    const equal = count(this.#byExchange, `${request} ${reply}`, now);
+    const any = this.#byReply && count(this.#byReply, `${method} ${reply}`, now);
+    const sentence = equal
+      ? `the same request to ${method} has got the same reply ${equal}`
+      : any && `${method} has given the same reply ${any}, and no command was applied meanwhile`;
+    if (sentence) this.#report(storm(sentence, testerEntry, now));
+  }
+}
+
+/** Counts a sample. If it ends a window with too many calls, says how many there were. */
+function count(windows: Windows, key: string, now: Moment): string | undefined {
+  const seen = windows.get(key) ?? { sinceUs: now.atUs, calls: 0 };
+  windows.set(key, seen);
+  seen.calls += callsPerSample;
+  const ms = (now.atUs - seen.sinceUs) / 1000;
+  if (ms < windowMs) return undefined;
+  windows.delete(key);
+  if (seen.calls / ms < mostCalls / windowMs) return undefined;
+  return `about ${Math.round(seen.calls / 1000)},000 times in ${Math.round(ms / 1000)} s`;
 }

@@ -165,6 +165,15 @@ export const faults: Readonly<Record<string, readonly Change[]>> = {
     ],
     ["kv/client.go", "time.Sleep(20 * time.Millisecond)", "if !(BUG) { $& }"],
   ],
+  // The same, but no two requests are equal.
+  "numbered-retries": [
+    [
+      "kv/server.go",
+      "index, _, leads :=",
+      'if BUG { kv.mu.Unlock(); return Reply{Err: "no"} }; $&',
+    ],
+    ["kv/client.go", "time.Sleep(20 * time.Millisecond)", "if BUG { op.Seq++ } else { $& }"],
+  ],
   "empty-error": [
     [
       "kv/server.go",

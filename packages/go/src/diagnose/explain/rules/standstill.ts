@@ -4,7 +4,7 @@ import { type Key, partsOf } from "../../../notes/code.ts";
 import type { Note } from "../../../notes/notes.ts";
 import { lineOf } from "../../output/frames.ts";
 import type { Clues, Evidence } from "../slice/clues.ts";
-import { from, keysIn, near, skipping, together } from "../slice/clues.ts";
+import { from, isStatus, keysIn, near, skipping, together } from "../slice/clues.ts";
 import { isLasting, keysOf, lately, skipsAmong } from "../slice/state.ts";
 import type { Rpc, Story } from "../slice/story.ts";
 import {
@@ -103,7 +103,11 @@ export function senders(story: Story): Clues {
 }
 
 /** Finds where Raft stands still by the notes alone: the trace may lack a lab's messages. */
-export function withoutTrace(story: Story): Clues {
+export function withoutTrace({ story, failure }: Evidence): Clues {
+  // A storm of a service's requests ends the run at one of them, and Raft may be in order.
+  const last = story.rpcOf(story.all("answer").at(-1));
+  if (failure.symptom?.kind === "eventStorm" && last?.answer && !isOfRaft(last.call))
+    return together(from(last.call), from(last.answer, keysIn(last.answer.message, isStatus)));
   const recent = story
     .all("answer")
     .filter(({ atMs }) => atMs > story.endMs - 2000)

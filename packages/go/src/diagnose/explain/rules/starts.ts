@@ -39,7 +39,7 @@ export function cluesFor(complaint: Complaint, evidence: Evidence): Clues {
       const pending = unfinished(story, requests);
       const stuck = whoIsStuck(evidence, !!pending.facts?.length);
       const isKnown = evidence.failure.explanation || pending.facts?.length;
-      const seen = complaint.kind === "noProgress" && !isKnown ? withoutTrace(story) : {};
+      const seen = complaint.kind === "noProgress" && !isKnown ? withoutTrace(evidence) : {};
       // An applier that waits for entries is a result of the standstill, not its cause.
       if (seen.shown?.length && stuck.isIdle) return seen;
       if (stuck.steps?.length) {
