@@ -39,13 +39,20 @@ export function simulationOf(
   // The installed command has no sources of the generators, so some of their plans stand for them.
   const seeds = [..."12345678"].map((digit) => digit.repeat(16));
   const ofCluster = clusterFileIn(directory)?.tests ?? [];
-  const plans = seeds.flatMap((seed) => [
-    ...support.tests.map((test) => planOf(test, seed, support)),
-    ...ofCluster.map((test) => clusterPlanOf(test, seed, anySystem)),
-  ]);
+  const plans = () =>
+    seeds.flatMap((seed) => [
+      ...support.tests.map((test) => planOf(test, seed, support)),
+      ...ofCluster.map((test) => clusterPlanOf(test, seed, anySystem)),
+    ]);
+  const sources = [revision, texts.toSorted(), hookSources(), changes];
+  let version: string | undefined;
   return {
     engine,
     go: `${settings.version} ${engine === "wasm" ? "js/wasm" : `linux/${settings.architecture}`}`,
-    version: hashOf([revision, texts.toSorted(), hookSources(), changes, plans]).slice(0, 8),
+    // The plans of a lab take 40 ms, and a command that saves no log does not need them.
+    get version() {
+      version ??= hashOf([...sources, plans()]).slice(0, 8);
+      return version;
+    },
   };
 }

@@ -76,7 +76,7 @@ describe.runIf(has("go"))("a small server", { timeout: timeoutMs }, () => {
       fault: "stale-read",
       test: "StaleLeaders",
       plan: "reset:L:F isolate:L successor write:FG:1 wait:60 read:L wait:20",
-      block: /not linearizable .* Get\(k\d+\) returned .* had returned at/,
+      block: /not linearizable .* Get\(k\d+\) returned .* had returned (?:v\d+ )?at/,
     },
     {
       fault: "no-sync",
@@ -188,7 +188,7 @@ describe.runIf(has("go"))("a small server", { timeout: timeoutMs }, () => {
 
   it("gets a skeleton from init, which passes go vet and go test", async () => {
     const cwd = newDirectory();
-    for (const name of ["go.mod", "main.go"]) cpSync(join(small, name), join(cwd, name));
+    for (const name of ["go.mod", "main.go", "rpc.go"]) cpSync(join(small, name), join(cwd, name));
     expect((await start(["init", "--go", "."], { cwd })).stdout).toContain("Wrote cluster_test.go");
     for (const command of ["vet", "test"]) await execa("go", [command, "."], { cwd });
     expect((await start(["init", "other_test.go"], { cwd })).stderr).toContain("already declares");

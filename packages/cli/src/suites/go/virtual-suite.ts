@@ -199,7 +199,9 @@ function backend(
     isLab: tests.isLab,
     root: tests.root,
     nameOf: lineNamer(sources),
-    identity: JSON.stringify([codeHash, simulation, given, options.skipInvariants]),
+    get identity() {
+      return JSON.stringify([codeHash, simulation, given, options.skipInvariants]);
+    },
     try: (...trial) => executor.try(...trial),
     record: (...shown) => executor.record(...shown),
     planOf: (job) => executor.runs.planOf(job),

@@ -1,7 +1,7 @@
 // Finds the statements that have given a field of a server its value, or could have.
 import { isField, isTransient, type Key, overlap } from "../../../notes/code.ts";
 import type { Note } from "../../../notes/notes.ts";
-import { countBefore, frameOf, framesOf, type Story } from "./story.ts";
+import { countBefore, frameOf, framesOf, isSame, type Story } from "./story.ts";
 import { contentOf, indexOf, isEqual, lastIndexOf, lengthOf, snapshotIndexOf } from "./values.ts";
 
 export type Assignment = Note<"set">;
@@ -138,12 +138,11 @@ export function picksBefore(story: Story, at: Note): (set: Assignment) => Note<"
 export function snapshotWithout(story: Story, at: Note, key: Key): Note<"apply"> | undefined {
   const own = story.of(at.server);
   const since = historyOf(story, at, key);
-  const snapshot = own
-    .slice(countBefore(own, since.findLast(({ kind }) => kind === "boot") ?? at))
-    .findLast(
-      (note): note is Note<"apply"> =>
-        note.position < at.position && note.kind === "apply" && snapshotIndexOf(note) !== undefined,
-    );
+  const boot = since.findLast(({ kind }) => kind === "boot") ?? at;
+  const applies = story.all("apply");
+  const snapshot = applies
+    .slice(countBefore(applies, boot), countBefore(applies, at))
+    .findLast((note) => snapshotIndexOf(note) !== undefined && isSame(note.server, at.server));
   if (snapshot === undefined) return undefined;
   // A correct service ignores a snapshot that ends at an index which it has applied.
   const before = own
@@ -192,7 +191,8 @@ export function skipsAmong(
 /** Returns the notes of a server in the two seconds up to a note. */
 export function lately(story: Story, note: Note): readonly Note[] {
   const own = story.of(note.server);
-  const until = own.slice(0, countBefore(own, note) + 1).slice(-20_000);
+  const end = Math.min(own.length, countBefore(own, note) + 1);
+  const until = own.slice(Math.max(0, end - 20_000), end);
   return until.slice(until.findLastIndex(({ atMs }) => atMs < note.atMs - 2000) + 1);
 }
 
