@@ -83,6 +83,7 @@ await Promise.all([
       "cli/dist/debugged": `${dist}debug/debugged.js`,
       "cli/dist/session": `${dist}session/child.js`,
       "cli/dist/worker": `${dist}workers/worker.js`,
+      "go/dist/explain-worker": `${packages}go/dist/diagnose/explain/worker.js`,
       "go/dist/native-worker": `${packages}go/dist/native/worker.js`,
       "go/dist/wasm-worker": `${packages}go/dist/wasm/worker.js`,
     },

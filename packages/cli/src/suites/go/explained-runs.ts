@@ -1,4 +1,5 @@
-import { explainFailure } from "@raft-stress/go/explain";
+import { setMaxListeners } from "node:events";
+import { explainAside } from "@raft-stress/go/explain";
 import type { Job } from "@raft-stress/harness";
 import { invariants } from "@raft-stress/harness/results";
 import type { Options } from "../../options/table.ts";
@@ -23,18 +24,26 @@ export class ExplainedRuns {
   readonly #skipped: readonly string[];
   /** By cause, the events of the shortest of its long runs that was repeated. */
   readonly #repeatedEvents = new Map<string, number>();
+  readonly #closing = new AbortController();
 
   constructor(runs: VirtualRuns, { checkDeterminism, skipInvariants = [] }: Options) {
     this.#runs = runs;
     this.#checksDeterminism = checkDeterminism;
     this.#skipped = skipInvariants;
+    setMaxListeners(0, this.#closing.signal);
+  }
+
+  /** Ends the explanations that are under way. */
+  close(): void {
+    this.#closing.abort();
   }
 
   /** Returns the result of a run after its repetition; undefined if the command is ending. */
   async checked(first: Judged): Promise<RunResult | undefined> {
     const isRace = first.result.failure?.kind === "race";
     const isWorthIt = this.#checksDeterminism || (!isRace && this.#isWorthRepeating(first));
-    return isWorthIt ? this.#repeated(first) : this.#explained(first, first);
+    const result = await (isWorthIt ? this.#repeated(first) : this.#explained(first, first));
+    return this.#closing.signal.aborted ? undefined : result;
   }
 
   /**
@@ -50,6 +59,7 @@ export class ExplainedRuns {
       return this.recorded(job, { ...how, isRace: true });
     }
     const result = await this.#explained(judged, judged);
+    if (this.#closing.signal.aborted) return void discard(judged);
     const { entries = [] } = judged.run;
     const servers = 1 + entries.reduce((highest, { server }) => Math.max(highest, server), -1);
     const { failure } = result;
@@ -90,16 +100,19 @@ export class ExplainedRuns {
   /** `noted` is the same run as `first`, with notes if it could be repeated. */
   async #explained(first: Judged, { run: noted }: Judged): Promise<RunResult> {
     const { result } = first;
+    if (result.failure === undefined) return result;
     const mayWait =
-      !!noted.notes && ["failed", "timeout", "deadlock"].includes(result.failure?.kind ?? "");
+      !!noted.notes && ["failed", "timeout", "deadlock"].includes(result.failure.kind ?? "");
     const usual = mayWait ? await this.#usualStacks(result.job.test) : undefined;
+    const { signal } = this.#closing;
     try {
-      return { ...result, ...explainFailure(result, noted, outputOf(first), usual) };
+      return { ...result, ...(await explainAside(signal, result, noted, outputOf(first), usual)) };
     } catch (error) {
+      if (signal.aborted) return result;
       // The verdict holds without its explanation, and so do those of the other runs.
       const note = `raft-stress could not explain this run; please report this: ${error}`;
       const [, ...stack] = ((error as Error).stack ?? "").split(/\n\s*/);
-      return { ...result, failure: { ...result.failure!, notes: [note, ...stack.slice(0, 3)] } };
+      return { ...result, failure: { ...result.failure, notes: [note, ...stack.slice(0, 3)] } };
     }
   }
 

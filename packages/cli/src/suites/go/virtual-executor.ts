@@ -39,7 +39,7 @@ type OnResult = (result: RunResult) => void;
 /** Real milliseconds that a run may take after the time of --for. */
 const graceMs = 2000;
 /** Real milliseconds for which an interrupt waits for the stacks of a run. */
-const stacksMs = 1000;
+const stacksMs = 700;
 
 /** Runs Go tests on the virtual clock. */
 export class VirtualExecutor implements Executor {
@@ -49,6 +49,8 @@ export class VirtualExecutor implements Executor {
   readonly #parts: VirtualExecutorParts;
   readonly #explained: ExplainedRuns;
   readonly #active = new Map<Job, number>();
+  /** The active runs that have ended, and are being repeated or explained. */
+  readonly #ended = new Map<Job, RunResult>();
   /** The runs that an interrupt has stopped, each with the function that gets its place. */
   readonly #locating = new Map<Job, (where: string) => void>();
   readonly #cancelStop: (() => void) | undefined;
@@ -89,12 +91,14 @@ export class VirtualExecutor implements Executor {
       const tellPlace = this.#locating.get(job);
       tellPlace?.(whereStopped(job.test, judged.run));
       if (tellPlace !== undefined) return true;
+      this.#ended.set(job, judged.result);
       if (whyRealTime !== undefined) this.#parts.realTime.add(job.test, whyRealTime);
       else if (stopped !== "closed") await this.#finish(judged, onResult);
       return whyRealTime === undefined;
     } finally {
       if (judged) discard(judged);
       this.#active.delete(job);
+      this.#ended.delete(job);
     }
   }
 
@@ -161,6 +165,9 @@ export class VirtualExecutor implements Executor {
   stopAndLocate(): Promise<readonly CurrentRun[]> {
     const located = this.currentRuns().map(async (run) => {
       if (!this.#active.has(run.job)) return { job: run.job, runMs: run.runMs };
+      const ended = this.#ended.get(run.job);
+      if (ended?.failure) return { ...run, where: `it had failed: ${ended.failure.cause}` };
+      if (ended) return run;
       const told = new Promise<string>((resolve) => this.#locating.set(run.job, resolve));
       const where = await Promise.race([told, sleep(stacksMs, "", { ref: false })]);
       return where === "" ? run : { ...run, where };
@@ -171,6 +178,7 @@ export class VirtualExecutor implements Executor {
 
   async close(): Promise<void> {
     this.#cancelStop?.();
+    this.#explained.close();
     const { runner, realTime } = this.#parts;
     await Promise.all([runner.close(), realTime.close()]);
   }

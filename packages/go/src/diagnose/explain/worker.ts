@@ -1,0 +1,3 @@
+import { explainFailure } from "./explain-failure.ts";
+
+export default (task: Parameters<typeof explainFailure>) => explainFailure(...task);

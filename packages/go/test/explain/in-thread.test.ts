@@ -1,0 +1,15 @@
+import { expect, it } from "vitest";
+import { explainAside, explainFailure } from "../../src/diagnose/explain/index.ts";
+
+const reason = "one(1) failed to reach agreement";
+const failure = { kind: "failed", cause: reason, reason } as const;
+const verdict = { outcome: "fail", seconds: 9, failure } as const;
+const run = { notes: '1 1 ["wait",0,1,null,[]]\n'.repeat(50_000) };
+
+it("hears a signal while it explains a long run, and can explain another one then", async () => {
+  const cancel = new AbortController();
+  setImmediate(() => cancel.abort());
+  await expect(explainAside(cancel.signal, verdict, run, "")).rejects.toThrow(/aborted/);
+  const { signal } = new AbortController();
+  expect(await explainAside(signal, verdict, run, "")).toEqual(explainFailure(verdict, run, ""));
+});
