@@ -1,6 +1,6 @@
 import { exitStatuses } from "./help.ts";
 import { argumentText, defaultText, type OptionSpec } from "./spec.ts";
-import { environmentName, longName, type OptionName, optionGroups, optionTable } from "./table.ts";
+import { longName, type OptionName, optionGroups, optionTable } from "./table.ts";
 
 const introduction = `# Options of raft-stress
 
@@ -8,7 +8,8 @@ Generated from \`packages/cli/src/options/table.ts\` by
 \`node packages/cli/scripts/write-options-doc.mjs\`.
 
 The value of an option comes from the first of these that sets it: the command line, the
-environment, the profile (\`--profile\`), the configuration file, the default.
+environment, the profile (\`--profile\`), the configuration file, the default. The variable of
+\`--fail-fast\` is \`RAFT_STRESS_FAIL_FAST\`, and so on; \`--no-report\` is \`RAFT_STRESS_REPORT=false\`.
 
 The configuration file is \`--config\`, or \`raft-stress.config.json\`, \`.mjs\` or \`.js\` in the
 current directory. It contains options by their long names, with \`"NAME": false\` for
@@ -45,7 +46,7 @@ ${exitStatuses.map((cells) => `| ${cells.join(" | ")} |`).join("\n")}
 export function optionsDocument(): string {
   const sections = Object.entries(optionGroups).map(([group, options]) => {
     const rows = (Object.keys(options) as OptionName[]).map(cells);
-    const head = ["option", "default", "environment", "meaning"];
+    const head = ["option", "default", "meaning"];
     return `## ${group}\n\n${markdownTable(head, rows)}\n`;
   });
   return [introduction, ...sections].join("\n");
@@ -63,7 +64,6 @@ function cells(name: OptionName): readonly string[] {
   const texts = [
     `\`${letter}--${isOn ? "no-" : ""}${longName(name)}${argument}\`${opposite}`,
     defaultText(spec) ?? "",
-    `\`${environmentName(name)}${isOn ? "=false" : ""}\``,
     spec.sentence,
   ];
   return texts.map((text) => text.replaceAll("|", "\\|"));

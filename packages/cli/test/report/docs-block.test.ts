@@ -7,16 +7,12 @@ import { fileOf } from "../support/rafts.ts";
 const blockIn = (page: string) =>
   /^Election Quorum is violated .*?^ {2}fixed: .*?$/ms.exec(readFileSync(fileOf(page), "utf8"))![0];
 
-it("the block in the manual is what its replay command prints", async () => {
-  const block = blockIn("docs/reading-a-failure.md");
+it("the block in the README is what its replay command prints", async () => {
+  const block = blockIn("README.md");
   const [, args] = /replay: \S+ (.*) \.\.\.$/m.exec(block)!;
   const raft = "examples/lab-style-buggy/raft.ts";
   const command = [...args!.split(" "), raft, "-o", newDirectory()];
   const { stdout } = await start(command, { cwd: fileOf(".") });
   // The other lines are about the runs that found it.
   expect(stdout).toContain(/^ {2}S1 leads .*?(?=^ {2}size: )/ms.exec(block)![0]);
-});
-
-it("the README has the same block", () => {
-  expect(blockIn("README.md")).toBe(blockIn("docs/reading-a-failure.md"));
 });

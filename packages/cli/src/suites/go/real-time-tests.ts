@@ -36,7 +36,7 @@ export class RealTimeTests {
       this.#backend = await this.#opening;
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
-      return { type: "notLoaded", why: error.message };
+      return { type: "notLoaded", what: `${job.test} needs real time;`, why: error.message };
     }
     return this.#backend.executor.run({ jobs: [job] }, (results) => {
       const facts = [{ kind: "realTime", text: this.#reasons.get(job.test)! } as const];
