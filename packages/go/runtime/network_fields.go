@@ -80,6 +80,8 @@ type raftStressShape struct {
 	fields [raftStressMeanings]int
 	// Numbers of the fields that mark a pre-vote, and of other boolean fields not in the paper.
 	preVotes, flags []int
+	// Numbers of the fields that are not in the paper and can contain a snapshot.
+	snapshots []int
 	// Whether a field that is not in the paper can contain entries.
 	hasContainer bool
 	// Size of an entry, and offset and type of its term. The size is 0 if entries have no term.
@@ -138,9 +140,28 @@ func (s *raftStressShape) make(t reflect.Type) {
 			s.preVotes = append(s.preVotes, i)
 		} else if kind == reflect.Bool {
 			s.flags = append(s.flags, i)
+		} else if raftStressCanHoldBytes(t.Field(i).Type, 0) {
+			s.snapshots = append(s.snapshots, i)
 		}
 		s.hasContainer = s.hasContainer || kind >= reflect.Array && kind != reflect.String
 	}
+}
+
+func raftStressCanHoldBytes(t reflect.Type, depth int) bool {
+	switch t.Kind() {
+	case reflect.Slice:
+		return t.Elem().Kind() == reflect.Uint8
+	case reflect.Ptr:
+		// Types may form a circle.
+		return depth < 4 && raftStressCanHoldBytes(t.Elem(), depth+1)
+	case reflect.Struct:
+		for i := 0; i < t.NumField(); i++ {
+			if raftStressCanHoldBytes(t.Field(i).Type, depth) {
+				return true
+			}
+		}
+	}
+	return t.Kind() == reflect.Interface
 }
 
 func raftStressCanMean(meaning int, kind reflect.Kind) bool {
@@ -214,7 +235,8 @@ func (s *raftStressShape) sent(id, end, kind int32, v reflect.Value) {
 	n[8] = s.number(v, raftStressLastLogTerm+int(kind)-1)
 	n[9] = s.number(v, raftStressCommit)
 	count := 0
-	if kind == raftStressAppendEntries && s.fields[raftStressLastIncludedIndex] >= 0 {
+	hasSnapshot := s.fields[raftStressLastIncludedIndex] >= 0 || raftStressIsSet(v, s.snapshots)
+	if kind == raftStressAppendEntries && hasSnapshot {
 		// The entries may follow the snapshot, not prevLogIndex.
 		count = raftStressWithSnapshot
 	} else if field := s.fields[raftStressEntries]; field >= 0 {

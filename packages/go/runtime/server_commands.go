@@ -8,34 +8,51 @@ import (
 	"strings"
 )
 
-// Whether a command has been received that is no []byte.
+// Whether a command without bytes has been received.
 var raftStressHasTypedCommands bool
 
 // raftStressIsOwnSnapshot reports whether an ApplyMsg that looks like a command is a snapshot.
-// Before 2021 each student chose a form for it: a flag, a field with its bytes, a type of command
-// for it, or its bytes in the place of a command.
+// Before 2021 each student chose a form for it: a flag, a word or a type of command that names it,
+// or its bytes anywhere in the message.
 //
 //go:norace
 func raftStressIsOwnSnapshot(message, command reflect.Value) bool {
+	isOld := true
 	for i := 0; i < message.NumField(); i++ {
 		field, name := message.Field(i), message.Type().Field(i).Name
-		isSet := field.Kind() == reflect.Bool && field.Bool() || raftStressHasBytes(field)
-		if isSet && raftStressSaysSnapshot(name) ||
-			field.Kind() == reflect.String && raftStressSaysSnapshot(field.String()) {
+		isOld = isOld && name != "SnapshotValid"
+		if field.Kind() == reflect.Interface {
+			field = field.Elem()
+		}
+		isSet := field.Kind() == reflect.Bool && field.Bool() || raftStressHasBytes(field, 0)
+		// The tester's long commands are random letters.
+		isWord := field.Kind() == reflect.String && field.Len() < 40
+		if isSet && raftStressSaysSnapshot(name) || isWord && raftStressSaysSnapshot(field.String()) {
 			return true
 		}
 	}
+	if raftStressHasBytes(command, 0) || isOld && raftStressHasBytes(message, 5) {
+		return raftStressHasTypedCommands
+	}
 	if !command.IsValid() {
 		return false
-	}
-	if raftStressHasBytes(command) {
-		return raftStressHasTypedCommands
 	}
 	raftStressHasTypedCommands = true
 	return raftStressSaysSnapshot(command.Type().String())
 }
 
-func raftStressHasBytes(v reflect.Value) bool {
+// raftStressHasBytes looks into so many levels of structs, pointers and interfaces.
+func raftStressHasBytes(v reflect.Value, levels int) bool {
+	switch v.Kind() {
+	case reflect.Ptr, reflect.Interface:
+		return levels > 0 && raftStressHasBytes(v.Elem(), levels-1)
+	case reflect.Struct:
+		for i := 0; levels > 0 && i < v.NumField(); i++ {
+			if field := v.Field(i); field.CanInterface() && raftStressHasBytes(field, levels-1) {
+				return true
+			}
+		}
+	}
 	return v.Kind() == reflect.Slice && v.Type().Elem().Kind() == reflect.Uint8 && v.Len() > 0
 }
 

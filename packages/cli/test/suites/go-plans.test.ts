@@ -138,6 +138,41 @@ describe.runIf(has("go"))("other labs", { timeout: timeoutMs }, () => {
     expect(stderr).toContain("virtual clock");
   });
 
+  it("may have their own forms of snapshots, as before 2021", async () => {
+    const file = "raft/replication.go";
+    const lab = exampleWith([
+      // To one follower, the snapshot travels in an AppendEntries, whose entries follow it.
+      [file, "LeaderCommit int\n", "$&\tBase *InstallSnapshotArgs\n"],
+      [
+        file,
+        "go rf.sendSnapshot(peer, args)",
+        "if peer == 1 { $&; continue }; go rf.sendEntries(peer, AppendEntriesArgs{" +
+          "args.Term, rf.me, 0, 0, rf.log.after(rf.log.Base), rf.commitIndex, &args})",
+      ],
+      [file, "if reply.Success {", "args.rebase(); $&"],
+      [
+        file,
+        "reply *AppendEntriesReply) {",
+        "$& if args.rebase(); args.Base != nil { " +
+          "rf.InstallSnapshot(args.Base, &InstallSnapshotReply{}) }",
+      ],
+      // On applyCh, it is a command without a telling name.
+      ["raft/raft.go", "SnapshotValid bool", "IsWhole bool; Data []byte"],
+      [file, "SnapshotValid: true,", "IsWhole: true, CommandValid: true, CommandIndex: 1,"],
+      [file, "Snapshot:      args.Data,", "Data: args.Data, Command: -1,"],
+      ["raft/service_test.go", "message.SnapshotValid", "message.IsWhole"],
+      ["raft/service_test.go", "message.Snapshot)", "message.Data)"],
+    ]);
+    appendFileSync(
+      join(lab, "replication.go"),
+      "func (a *AppendEntriesArgs) rebase() { if b := a.Base; b != nil { " +
+        "a.PrevLogIndex, a.PrevLogTerm = b.LastIncludedIndex, b.LastIncludedTerm } }\n",
+    );
+    const { stdout, stderr } = await run(["--go", lab, "TestSnapshotInstall2D", "-n", "3"]);
+    expect(stderr).toContain("AppendEntries can also install a snapshot");
+    expect(stdout).toContain("3 passed, 0 failed");
+  });
+
   it("get the plans that they can pass if they are unfinished", async () => {
     const lab = exampleWith([
       ["raft/raft.go", "{ rf.persister.Save(rf.encoded(), rf.persister.ReadSnapshot()) }", "{}"],

@@ -24,7 +24,7 @@ const unreadableEntries: Readonly<Record<number, Omit<Gap, "inputs">>> = {
   [-1]: { reason: "AppendEntries has no slice Entries", naming: "Entries=NAME" },
   [-2]: { reason: "the entries of AppendEntries have no field Term", naming: "Term=NAME" },
   [-3]: { reason: "an AppendEntries has a nil entry, or more than 65,000", isOccasional: true },
-  [-4]: { reason: "AppendEntries can also install a snapshot" },
+  [-4]: { reason: "AppendEntries can also install a snapshot", isOccasional: true },
 };
 
 /** The flags of a request that are not in the paper. */
@@ -43,6 +43,7 @@ export function readRequest(kind: RpcKind, numbers: Int32Array): { request?: Req
       inputs,
       reason: `${methodNames[kind]} has no field ${name}`,
       naming: `${name}=NAME`,
+      ...(kind === rpcKinds.installSnapshot && { isOccasional: true }),
     };
     if (kind !== rpcKinds.requestVote || term === missing || isOther) return { gap };
     // Labs add these fields only after leader election works. For the checks, term -1 is unknown.
