@@ -14,7 +14,7 @@ import {
 } from "../accepted/file.ts";
 import type { Options } from "../options/table.ts";
 import type { TestRecord } from "../results/earlier-record.ts";
-import { readTests } from "../results/runs-record.ts";
+import { mayLackSubtests, readTests } from "../results/runs-record.ts";
 import { formatPercent, wilsonInterval } from "../results/statistics.ts";
 import { otherCauses } from "../results/tally.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
@@ -58,9 +58,11 @@ export async function run(
       entries = [...entries.filter((each) => each !== known), { ...entry, subtests, maxRate }];
       say(known === undefined ? "accepted" : `widened, up to ${maxRate}:`, entry);
     }
+  const isPartial = prune && directories.every(mayLackSubtests);
+  if (isPartial) print("entries of subtests stay: -run, -skip or -short may have left these out");
   const unused = entries.filter((entry) => {
     const { failed, total } = countsOf(entry, tests);
-    return prune && failed === 0 && total > 0;
+    return prune && failed === 0 && total > 0 && !(isPartial && entry.subtests);
   });
   for (const entry of unused) say("removed", entry);
   const kept = entries.filter((entry) => !unused.includes(entry));

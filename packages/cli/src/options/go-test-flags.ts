@@ -18,9 +18,11 @@ const passedOn = ["run", "skip", "short", "parallel", "cpu", "fullpath"];
 
 const withoutValue = ["race", "failfast", "cover", "short", "fullpath", "artifacts"];
 
+const alone = "each test runs in a process of its own";
+
 /** Flags that are common in the commands of CI, and why they change nothing here. */
 const withoutEffect: Readonly<Record<string, string>> = {
-  shuffle: "each test runs in a process of its own",
+  shuffle: alone,
   artifacts: "the files of a failed run are kept beside its log",
   vet: "findings of go vet are printed, and stop no run",
   covermode: "a profile counts the runs that reach each block",
@@ -78,6 +80,7 @@ export function translateGoTestFlags(
     else if (name === "v") own.push(...(isFalse(value ?? "true") ? [] : ["-v"]));
     else if (Object.hasOwn(renamed, name) || passedOn.includes(name)) {
       const text = value ?? (withoutValue.includes(name) ? "true" : nextValue(word, rest));
+      if (name === "parallel") warn(`-parallel applies only to subtests: ${alone}`);
       if (passedOn.includes(name)) args.push(argumentOf(name, text));
       else own.push(...optionOf(name, text));
     } else if (Object.hasOwn(withoutEffect, name)) {

@@ -43,8 +43,8 @@ export function causeBlock(cause: Cause, options: ClosingOptions): readonly stri
     labelled(i ? "" : "plan", step, width),
   );
   const { job, log, external } = run;
-  const harsh = harshOptionsIn(options.replayCommand(job.test, job.seed));
-  const fix = fixLine(cause, shown, options.goal.maxFailures, harsh);
+  const replay = options.replayCommand(job.test, job.seed);
+  const fix = fixLine(cause, shown, options.goal.maxFailures, replay);
   const tail = [
     ...siteLines(shown, width),
     ...remarks(cause, shown, options).flatMap(([label, text]) => labelled(label, text, width)),
@@ -281,8 +281,11 @@ function fixLine(
   { tests }: Cause,
   { failure }: ShownCause,
   maxFailures: number | undefined,
-  harsh: string,
+  replay: string,
 ) {
+  const harsh = harshOptionsIn(replay);
+  // These options make a test fail at will, so their rate says nothing about that of new runs.
+  const [forcing] = /(?<= )--(?:slow-lines|plan)(?= )/.exec(replay) ?? [];
   const all = tests
     .map((each) => ({ ...each, runs: cleanRunsToShowFix(each.found.count, each.tally.total) }))
     .toSorted((a, b) => a.runs - b.runs);
@@ -299,6 +302,8 @@ function fixLine(
   const { tally, found } = best;
   const runs = Math.max(best.runs, Math.min(tally.total, runsForOtherWays));
   const when = `when ${counted(runs, "new run")} of ${nameOf(tally)} pass${harsh}`;
+  if (forcing)
+    return `${when}${harsh ? " and" : " with"} this ${forcing}, and many more without it`;
   if (runs > best.runs) return `${when}; fewer could miss a partial fix`;
   // One would expect that 600 clean runs are enough after 1 failure in 200, and not 3,801.
   if (runs < 100 || runs <= 2 * tally.total) return `${when}; fewer could be luck`;

@@ -49,14 +49,16 @@ export class RunRecorder {
   readonly #command: Command;
   readonly #finished: readonly FinishedIterations[];
   #writtenMs = Number.NEGATIVE_INFINITY;
-  readonly #sources: string | undefined;
+  /** A hash of the tested sources, if the command names a directory of results. */
+  readonly sources: string | undefined;
   /** Set when the runs have ended. */
   reason: EndReason | undefined;
 
   /** `sources` returns the files of the tested code. */
   constructor(command: Command, sources: () => readonly string[] = () => []) {
     this.#command = command;
-    this.#sources = command.session.options.shard && hashOfFiles(sources());
+    const { shard, output, resume } = command.session.options;
+    this.sources = (shard ?? output ?? resume) && hashOfFiles(sources());
     this.#finished = command.session.before.before.map((test) => new FinishedIterations(test));
   }
 
@@ -83,12 +85,13 @@ export class RunRecorder {
       subject: recordName(testedAs, options.shard),
       seed,
       codeHash: backend.origin.codeHash,
+      sources: this.sources,
       tests: [...tests, ...before.others],
       facts: [...tally.facts, ...before.factsOfOthers],
       ...(options.shard && {
         plan: {
           ...shardedCommand(this.#command, options.shard, this.reason),
-          sources: this.#sources,
+          sources: this.sources,
         },
       }),
     });

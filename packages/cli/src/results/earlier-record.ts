@@ -28,6 +28,7 @@ export interface EarlierRuns {
   readonly seed: string | undefined;
   /** The hash of the code in the latest runs; undefined if it is unknown. */
   readonly codeHash: string | undefined;
+  readonly sources: string | undefined;
   readonly tally: Tally;
   /** The finished iterations of each test. */
   readonly before: readonly RunsBefore[];

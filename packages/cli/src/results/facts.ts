@@ -6,7 +6,7 @@
  *
  * - `warning`: a sentence on something that the command does in another way than usual.
  * - `omission`: a sentence on something that was asked for and not done. The command fails.
- * - `missing`: a sentence on runs that `merge` lacks. The command fails.
+ * - `missing`: a sentence on runs that `merge` lacks, or that seem endless. The command fails.
  * - `realTime`: what the test does that is not simulated, such as `opens a plugin`.
  * - `slowed`: the code of a slow line that has made a goroutine late. `key` is that line.
  * - `busy`: the times of a run that is slower than in real time.

@@ -31,6 +31,8 @@ interface RunsRecordFile {
   readonly seed: string;
   /** The hash of the code in the latest runs; absent if it is unknown. */
   readonly codeHash?: string | undefined;
+  /** That of its sources alone, which stays the same in another folder or release. */
+  readonly sources?: string | undefined;
   readonly tests: readonly TestRecord[];
   readonly facts?: readonly Fact[] | undefined;
   /** Only with --shard. */
@@ -94,6 +96,11 @@ export function readTests(directory: string): readonly TestRecord[] | undefined 
   return readRecord(directory)?.tests.filter(({ total }) => total > 0);
 }
 
+/** Reports whether flags of `go test` may have left out subtests in the runs of a directory. */
+export function mayLackSubtests(directory: string): boolean {
+  return /-test\.(?:run|skip|short)\b/.test(readRecord(directory)?.subject ?? "");
+}
+
 /**
  * Reads the runs of earlier commands in a directory. There are none without a directory or without
  * a record in it. `iterations`: of each test in all shards. Throws UserError if the runs belong to
@@ -149,7 +156,8 @@ function readRecord(directory: string): RunsRecordFile | undefined {
 }
 
 function restored(
-  record: Pick<EarlierRuns, "seed"> & Pick<RunsRecordFile, "codeHash" | "tests" | "facts">,
+  record: Pick<EarlierRuns, "seed"> &
+    Pick<RunsRecordFile, "codeHash" | "sources" | "tests" | "facts">,
   tests: readonly TestInfo[],
 ): EarlierRuns {
   const known = tests.map((test) => record.tests.find(({ name }) => name === test.name));
@@ -160,6 +168,7 @@ function restored(
   return {
     seed: record.seed,
     codeHash: record.codeHash,
+    sources: record.sources,
     tally: {
       ...tally,
       before: tally.passed + tally.failed + tally.skipped,

@@ -20,7 +20,7 @@ import { Runner } from "../runner/runner.ts";
 import { interruptedRuns, watchSlowRuns, watchUnusualRuns } from "../runner/slow-runs.ts";
 import type { OpenRequest, Session, SessionRequest } from "../suites/request.ts";
 import type { Command, Suite } from "../suites/suite.ts";
-import { UserError } from "../terminal/exit-codes.ts";
+import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { type Interruption, watchForInterrupts } from "../terminal/interrupt.ts";
 import { dryRun, openRequest, openSession } from "./open-session.ts";
 
@@ -41,9 +41,10 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     const { options } = session;
     if (options.dryRun) return dryRun(session);
     const command = await startCommand(session, suite);
+    const record = new RunRecorder(command, suite.sources);
+    checkResumed(command, record.sources);
     // Not earlier: a command that is refused the directory must not empty the files of its owner.
     const files = openReportFiles(options, session.output.printReport);
-    const record = new RunRecorder(command, suite.sources);
     const reporting = startReporting(command, files, record);
     const reason = await makeRuns(command, reporting, interruption);
     session.acceptance?.mark(command.tally);
@@ -114,12 +115,25 @@ async function startCommand(session: Session, suite: Suite): Promise<Command> {
   const logs = new LogStore(given ?? directoryNameFor(new Date()));
   const backend = await suite.start(session, order, logs.directory);
   if (given !== undefined || options.shard) logs.claim(given !== undefined);
-  const { codeHash } = backend.origin;
-  if (codeHash !== undefined && before.codeHash !== undefined && codeHash !== before.codeHash)
-    session.warn("--resume: the code has changed since the earlier runs, which still count");
   const saveLog = logWriter(session, backend, logs);
   const known = new KnownCauses(tests, session.acceptance, suite.codeOf);
   return { session, goal, tally: before.tally, order, backend, logs, saveLog, known };
+}
+
+/** Throws UserError if changed code would pass a test without a single run of its own. */
+function checkResumed({ session, backend, order, tally, known }: Command, sources?: string): void {
+  const { before, options } = session;
+  const differ = (then?: string, now?: string) => !!then && !!now && then !== now;
+  const done = tally.tests.find(({ total }, i) => total > 0 && order.left(i) <= 0);
+  const isClean = tally.tests.every((test) => known.unacceptedBefore(test) === 0);
+  if (differ(before.sources, sources) && done && isClean && !options.loop)
+    throw new UserError(
+      `--resume: the code has changed, and '${options.resume}' has all runs of ${done.test.name} ` +
+        "already, so nothing would test it: name a new directory",
+      exitCodes.noEvidence,
+    );
+  if (differ(before.codeHash, backend.origin.codeHash))
+    session.warn("--resume: the code has changed since the earlier runs, which still count");
 }
 
 /** Makes the runs of the order, until a signal arrives or a limit is reached. */

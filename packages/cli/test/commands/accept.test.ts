@@ -17,6 +17,7 @@ import (
 )
 
 func TestTable(t *testing.T) {
+	t.Run("fine", func(t *testing.T) {})
 	t.Run(os.Getenv("FAULT"), func(t *testing.T) { t.Fatal("wrong result") })
 }
 `;
@@ -95,6 +96,8 @@ describe.runIf(has("go"))("an accepted failure", { timeout: timeoutMs }, () => {
     expect(stdout).toContain("it is accepted in other subtests of TestTable");
     expect(exitCode).toBe(1);
     await run(["accept", "b", ...own]);
+    await run([...command, "-run", "Table/fine", "-o", "c"], { FAULT: "a" });
+    await run(["accept", "c", "--prune", ...own]);
     expect(JSON.parse(read("subtests")).failures).toMatchObject([
       { subtests: ["TestTable/a", "TestTable/b"] },
     ]);

@@ -41,9 +41,18 @@ describe.runIf(has("go"))("a Go test", { timeout: 300_000 }, () => {
         return rand.New(rand.NewSource(time.Now().UnixNano())).Intn(odds) == 0
       }
       func TestInput(t *testing.T) { if isUnlucky(2) { t.Fatal("wrong") } }
-      func TestLoops(t *testing.T) { if isUnlucky(5) { for { time.Now() } } }`,
+      func TestLoops(t *testing.T) { if isUnlucky(5) { for { time.Now() } } }
+      func TestAllocs(t *testing.T) {
+        c := make(chan int, 1)
+        if n := testing.AllocsPerRun(1, func() { c <- 1; <-c }); n > 0 { t.Fatal(n) }
+      }`,
   });
   const run = (...args: string[]) => start(["--go", ".", ...args], { cwd, timeoutMs: 280_000 });
+
+  it("that counts allocations does not see those of delays", async () => {
+    const { stdout } = await run("TestAllocs", "-n", "40", "--schedules", "stalls,points");
+    expect(stdout).toContain("40 passed, 0 failed");
+  });
 
   it("that has failed when --for stops it is counted", async () => {
     const { stdout, exitCode } = await run("TestGoesOn", "--for", "1s", "--explain-budget", "0");

@@ -59,6 +59,8 @@ describe("--resume", () => {
     await run("1");
     expect((await run("2")).stderr).toBe("");
     writeFileSync(join(cwd, "raft.mjs"), raft("export const changed = true;\n"));
+    // Without a run of its own, it cannot pass, however often that is tried.
+    for (const _ of [1, 2]) expect(await run("2")).toMatchObject({ stdout: "", exitCode: 5 });
     expect((await run("3")).stderr).toBe(
       "raft-stress: --resume: the code has changed since the earlier runs, which still count",
     );

@@ -113,6 +113,7 @@ export const commonChanges: Changes = {
   testing: {
     // Ginkgo refuses to start if the flag is given.
     Init: { from: `"test.parallel", runtime.GOMAXPROCS(0),`, to: `"test.parallel", 8,` },
+    AllocsPerRun: { begin: "runtime.RaftStressMeasure(1); defer runtime.RaftStressMeasure(-1)" },
     "(c *common) Fail": { begin: "raftStressFail(c)" },
     "(c *common) FailNow": { begin: "raftStressFailNow(c)" },
     "(m *M) startAlarm": after('debug.SetTraceback("all")', "raftStressShowFailure()"),

@@ -12,25 +12,32 @@ import {
 } from "@raft-stress/go/variation";
 import { sourceOf } from "../../reduce/lines/wording.ts";
 
-/** Returns the anchor of each line of a file; none if it cannot be read. */
-function anchorsIn(file: string): readonly string[] {
+/**
+ * Returns the anchor of each line of a file; none if it cannot be read. An edit that adds one
+ * `mu.Unlock()` and removes another shifts the positions. So if it `isStrict`, one of several equal
+ * lines must also keep the line above it.
+ */
+function anchorsIn(file: string, isStrict = true): readonly string[] {
   let lines: readonly string[];
   try {
     lines = readFileSync(file, "utf8").split("\n");
   } catch {
     return [];
   }
-  let inFunction = "";
+  let [inFunction, latest] = ["", ""];
   const totals = new Map<string, number>();
   const places = lines.map((line) => {
     inFunction = /^func (?:\(.*?\) )?\w+/.exec(line)?.[0] ?? inFunction;
     const text = `${inFunction}\n${line.replace(/\s\/\/.*/, "").replaceAll(/\s/g, "")}`;
     totals.set(text, (totals.get(text) ?? 0) + 1);
-    return { text, position: totals.get(text) };
+    const above = latest;
+    if (!text.endsWith("\n")) latest = text;
+    return { text, position: totals.get(text), above };
   });
-  return places.map(({ text, position }) =>
+  return places.map(({ text, position, above }) =>
     createHash("sha256")
       .update(`${text} ${position}/${totals.get(text)}`)
+      .update(isStrict && totals.get(text)! > 1 ? above : "")
       .digest("hex")
       .slice(0, 6),
   );
@@ -70,7 +77,7 @@ export function codeOfCause(cause: string, directory: string, sources: readonly 
     return file === undefined ? [] : { file, line: Number(line), phase: "before" as const };
   });
   if (places.length === 0) return undefined;
-  const anchor = places.map(({ file, line }) => anchorsIn(file)[line - 1]).join("+");
+  const anchor = places.map(({ file, line }) => anchorsIn(file, false)[line - 1]).join("+");
   return { text: sourceOf(places[0]!).slice(0, 200), anchor };
 }
 

@@ -13,6 +13,13 @@ export interface NamedPackage {
   readonly prefix: string;
 }
 
+interface FoundPackages {
+  readonly packages: readonly NamedPackage[];
+  readonly patterns: readonly string[];
+  /** The number of further packages that are named, but have no tests. */
+  readonly untested: number;
+}
+
 /**
  * Returns the packages that --go and the words after it name, and the words that select tests.
  * Throws UserError.
@@ -20,7 +27,7 @@ export interface NamedPackage {
 export async function findPackages(
   given: string,
   { patterns: words, directory: from, options }: SessionRequest,
-): Promise<{ readonly packages: readonly NamedPackage[]; readonly patterns: readonly string[] }> {
+): Promise<FoundPackages> {
   const isDirectory = (word: string) =>
     statSync(resolve(from, word), { throwIfNoEntry: false })?.isDirectory() === true;
   const hasSlash = (word: string) => word.includes("/") || word.includes(sep);
@@ -32,6 +39,7 @@ export async function findPackages(
   const patterns = [...(isPackage ? [] : [given]), ...words.filter((w) => !paths.includes(w))];
   const named = [...(isPackage ? [given] : []), ...paths];
   const found = new Map<string, string>();
+  const untested = new Set<string>();
   for (const word of named.length === 0 ? ["."] : named) {
     if (isDirectory(word) && !word.endsWith("...")) {
       const directory = findPackage(word, from, patterns);
@@ -45,7 +53,9 @@ export async function findPackages(
     if (!isBelow && !word.includes("...") && (/^\.\.?[\\/]/.test(word) || isAbsolute(word)))
       throw unusable(`--go: the directory '${word}' does not exist`);
     const where = isBelow ? resolve(from, folder) : from;
-    const directories = await listed(isBelow ? "./..." : word, where, options.tags);
+    const all = await listed(isBelow ? "./..." : word, where, options.tags);
+    const directories = all.filter((line) => !line.startsWith("?"));
+    for (const line of all) if (line.startsWith("?")) untested.add(line);
     const isPattern = word.includes("...") || /^[\w-]+\.[\w.-]+\//.test(word);
     if (directories.length === 0)
       throw unusable(
@@ -60,7 +70,7 @@ export async function findPackages(
     const prefix = found.size === 1 ? "" : `${asPath(relative(above, directory))}.`;
     return { go, directory, prefix };
   });
-  return { packages, patterns };
+  return { packages, patterns, untested: untested.size };
 }
 
 /** Returns the innermost folder that all these are below. */
@@ -74,9 +84,9 @@ function asPath(path: string): string {
   return path.replaceAll(sep, "/") || ".";
 }
 
-/** Returns the directories with tests that the go tool finds for an import path or a pattern. */
+/** Returns the directories for an import path or a pattern. Those without tests begin with `?`. */
 async function listed(pattern: string, directory: string, tags: string | undefined) {
-  const format = "{{if or .TestGoFiles .XTestGoFiles}}{{.Dir}}{{end}}";
+  const format = "{{if not (or .TestGoFiles .XTestGoFiles)}}?{{end}}{{.Dir}}";
   const flags = ["-e", "-find", "-json=false", ...(tags === undefined ? [] : ["-tags", tags])];
   try {
     const { exitCode, stdout, all } = await go(directory, [

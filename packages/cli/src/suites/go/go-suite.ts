@@ -11,6 +11,7 @@ import type { TestInfo } from "../../jobs/select.ts";
 import { fromGoFlags } from "../../options/go-test-flags.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
+import { counted } from "../../terminal/text.ts";
 import { prepareProcesses, processSuite } from "../process/process-suite.ts";
 import { Scratch } from "../process/run-folder.ts";
 import type { OpenRequest } from "../request.ts";
@@ -49,7 +50,10 @@ export async function openGo(request: OpenRequest, given: string): Promise<Suite
 
 async function openPackages(request: OpenRequest, given: string): Promise<Suite> {
   await prepareProcesses(request);
-  const { packages, patterns } = await findPackages(given, request.request);
+  const { packages, patterns, untested } = await findPackages(given, request.request);
+  // `go test` would fail if one of them did not compile.
+  if (untested > 0)
+    request.warn(`compiled only if a test needs it: ${counted(untested, "package")} without tests`);
   const [first] = packages as readonly [NamedPackage];
   const settings = await goSettings(first.directory).catch((error) => {
     throw error instanceof CannotCompile ? unusable(whyNoGo(error)) : error;

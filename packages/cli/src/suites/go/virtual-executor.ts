@@ -110,6 +110,10 @@ export class VirtualExecutor implements Executor {
     if (run.stopped === "late" && isUnfinished(test, outputOf(judged), longestMs)) {
       const text = `${howFar(test, run, result.realMs)} (seed ${result.job.seed})`;
       this.#parts.pending.push({ kind: "stopped", test, key: "", text });
+      // With `runs: 0`, --resume forgets this, as it makes the run again.
+      const doubt = `A run of ${test} seems to be endless: --for stopped it ${text}`;
+      if (this.#explained.passed.seemsEndless(test, run.cpuMs))
+        this.#parts.pending.push({ kind: "missing", key: test, text: doubt, runs: 0 });
       return;
     }
     if (run.exitCode !== 0) checkSpace(this.#parts.scratch);

@@ -192,14 +192,25 @@ func raftStressYield(gp *g, turns int) {
 func raftStressMaySwitch(gp *g) bool {
 	mp := gp.m
 	return gp == mp.curg && gp.lockedm == 0 && mp.locks == 0 && mp.mallocing == 0 &&
-		mp.preemptoff == "" && mp.p != 0 && !raftStressIsHidden(gp)
+		mp.preemptoff == "" && mp.p != 0 && !raftStressIsHidden(gp) && raftStressMeasurements == 0
+}
+
+// The calls of testing.AllocsPerRun that are under way. They would count the timer of a delay, and
+// what other goroutines allocate during a yield.
+var raftStressMeasurements int
+
+// RaftStressMeasure is called with 1 when such a call begins, and with -1 when it ends.
+func RaftStressMeasure(change int) {
+	raftStressMeasurements += change
+	// A long loop must still sleep, and only the first sleep of a goroutine allocates.
+	raftStressSleep(getg(), 1)
 }
 
 // raftStressEntryOf returns the function with which a new goroutine begins, for a go statement.
 func raftStressEntryOf(fn *funcval) *funcval {
 	s, own := &raftStressSchedule, &getg().raftStress
 	own.childAt, own.startDelayNs = raftStressPosition{}, raftStressNoDelay
-	if s.delayAt < raftStressAtStarts && s.isWatched == 0 || fn == nil {
+	if s.delayAt < raftStressAtStarts && s.isWatched == 0 || fn == nil || raftStressMeasurements > 0 {
 		return fn
 	}
 	code, pc := raftStressCaller(raftStressQuietCode)
