@@ -112,6 +112,23 @@ describe.runIf(has("go"))("a small server", { timeout: timeoutMs }, () => {
     expect(flat((await run(withPlan("kill:F"), fault)).stdout)).toMatch(block);
   });
 
+  it("fails for a panic in a handler of net/http, wherever it logs", async () => {
+    const folder = withFewMethods("");
+    change(join(folder, "main.go"), "go misbehave()", "go serveBadly()");
+    const source = `package main
+      import ("io"; "log"; "net"; "net/http")
+      func handle(http.ResponseWriter, *http.Request) { panic("bad handler") }
+      func serveBadly() {
+        log.SetOutput(io.Discard)
+        listener, _ := net.Listen("tcp", "127.0.0.1:7100")
+        go http.Serve(listener, http.HandlerFunc(handle))
+        http.Get("http://127.0.0.1:7100")
+      }`;
+    writeFileSync(join(folder, "web.go"), source);
+    const { stdout } = await run(withPlan("kill:L", folder));
+    expect(flat(stdout)).toMatch(/panic: bad handler.* in main\.handle \(web\.go:3\)/);
+  });
+
   it("loses a rename with loose folders, as its log and its report show", async () => {
     const [cwd, steps] = [newDirectory(), "write:L:1 wait:30 powerOff:all"];
     const args = [...withPlan(`looseFolders ${steps}`), "-o", "logs", "--report"];

@@ -174,7 +174,10 @@ func (c *cluster) demandLeaders(members []*server) {
 		leads := c.demand(func() bool {
 			leader := c.leaderAmong(members)
 			if leader != nil && leader != s {
-				answer = fmt.Sprint(resultOf(c.transfer(leader, s)))
+				answer = "Transfer returns nil, but it does not lead"
+				if err := c.transfer(leader, s); err != nil {
+					answer = err.Error()
+				}
 				return c.awaitLeader(members) == s
 			}
 			return leader == s

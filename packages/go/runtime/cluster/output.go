@@ -58,7 +58,7 @@ func (o *output) print(line string) {
 		return
 	}
 	o.c.say("S%d | %s", o.server, line)
-	// Package http keeps a server alive after a panic in a handler. The stack follows this line.
+	// HTTP/2 keeps a server alive after a panic in a handler. The stack follows this line.
 	if found := handlerPanic.FindStringSubmatch(line); found != nil {
 		o.c.nextPhase()
 		time.AfterFunc(time.Millisecond, func() { o.c.fail("recovered", o.server, found[1]) })

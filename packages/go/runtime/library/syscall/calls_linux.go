@@ -14,6 +14,8 @@ const (
 	raftStressRenameat2 = goarch.IsAmd64*316 + goarch.IsArm64*276
 	raftStressCopyRange = goarch.IsAmd64*326 + goarch.IsArm64*285
 	raftStressPwritev2  = goarch.IsAmd64*328 + goarch.IsArm64*287
+	// arm64 has no dup2, and no call 250.
+	raftStressDup2 = goarch.IsAmd64*33 + goarch.IsArm64*250
 )
 
 // What a call can act on.
@@ -64,6 +66,8 @@ var raftStressCalls = [...]struct{ on, addresses uint8 }{
 	SYS_MSYNC:           {raftStressOnFile, 0},
 	SYS_SYNC:            {raftStressOnFile, 0},
 	raftStressSyncfs:    {raftStressOnFile, 0},
+	raftStressDup2:      {raftStressOnFile, 0},
+	SYS_DUP3:            {raftStressOnFile, 0},
 }
 
 // raftStressCall is a system call whose addresses are pointers, so that they stay right when the

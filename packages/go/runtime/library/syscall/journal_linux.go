@@ -3,7 +3,10 @@
 
 package syscall
 
-import "unsafe"
+import (
+	"internal/race"
+	"unsafe"
+)
 
 //go:linkname raftStressHoldOthers runtime.raftStressHoldOthers
 func raftStressHoldOthers(holds bool)
@@ -130,6 +133,12 @@ func (c *raftStressCall) onFile() (uintptr, Errno) {
 		position := raftStressBeginChange()
 		defer raftStressEndChange()
 		return c.onName(position)
+	case raftStressDup2, SYS_DUP3:
+		// The race detector reports to stderr, so that must stay with the driver.
+		if race.Enabled && n[1] == 2 {
+			return 2, 0
+		}
+		return c.perform()
 	case SYS_MSYNC:
 		if n[2]&MS_SYNC == 0 {
 			return c.perform()

@@ -203,3 +203,6 @@ func raftStressMayCrash(call RaftStressCalls) {
 		RaftStressSignal(raftStressOwnMachine, SIGKILL)
 	}
 }
+
+// RaftStressIsServer reports whether this process runs on the machine of a real server.
+func RaftStressIsServer() bool { return raftStressOwnMachine != 0 }
