@@ -9,7 +9,8 @@ Generated from \`packages/cli/src/options/table.ts\` by
 
 The value of an option comes from the first of these that sets it: the command line, the
 environment, the profile (\`--profile\`), the configuration file, the default. The variable of
-\`--fail-fast\` is \`RAFT_STRESS_FAIL_FAST\`, and so on; \`--no-report\` is \`RAFT_STRESS_REPORT=false\`.
+\`--fail-fast\` is \`RAFT_STRESS_FAIL_FAST\`, and so on; \`--no-report\` is
+\`RAFT_STRESS_REPORT=false\`.
 
 The configuration file is \`--config\`, or \`raft-stress.config.json\`, \`.mjs\` or \`.js\` in the
 current directory. It contains options by their long names, with \`"NAME": false\` for

@@ -302,8 +302,7 @@ function fixLine(
   const { tally, found } = best;
   const runs = Math.max(best.runs, Math.min(tally.total, runsForOtherWays));
   const when = `when ${counted(runs, "new run")} of ${nameOf(tally)} pass${harsh}`;
-  if (forcing)
-    return `${when}${harsh ? " and" : " with"} this ${forcing}, and many more without it`;
+  if (forcing) return `${when}${harsh ? " and" : " with"} this ${forcing}, and many without`;
   if (runs > best.runs) return `${when}; fewer could miss a partial fix`;
   // One would expect that 600 clean runs are enough after 1 failure in 200, and not 3,801.
   if (runs < 100 || runs <= 2 * tally.total) return `${when}; fewer could be luck`;

@@ -73,7 +73,7 @@ describe.runIf(isNative())("a proof", { timeout: timeoutMs }, () => {
     const moved = await check(`// One more line.\n${source}`);
     expect(moved.stderr).toContain(`${placeOf("saves")} has moved to line`);
     expect(moved.stdout).toContain("0 passed, 3 failed");
-    expect(moved.stdout).toMatch(/fixed: .* with this --slow-lines, and many more\s+without it/);
+    expect(moved.stdout).toMatch(/fixed: .* with this --slow-lines, and many without/);
     const changed = await check(source.replace("isSaved.Store(true)", "isSaved.Swap(true)"));
     expect(changed.stdout).toContain("was changed or removed since the proof");
     expect(changed.exitCode).not.toBe(0);

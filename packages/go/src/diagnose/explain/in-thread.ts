@@ -2,9 +2,10 @@ import { fileURLToPath } from "node:url";
 import { Piscina } from "piscina";
 import { explainFailure } from "./explain-failure.ts";
 
-/** A run below both limits is explained in about the time that a thread needs to start. */
-const [fewBytes, fewEntries] = [1024 ** 2, 3000];
+/** A run below both limits is explained within about half a second, without a thread. */
+const [fewBytes, fewEntries] = [3 * 1024 ** 2, 10_000];
 const filename = fileURLToPath(new URL("../../explain-worker.mjs", import.meta.url));
+const resourceLimits = { maxYoungGenerationSizeMb: 128 };
 let thread: Piscina | undefined;
 
 /** A long run takes seconds, in which the main thread must hear Ctrl-C. Rejects at the signal. */
@@ -14,6 +15,12 @@ export async function explainAside(
 ) {
   const [, { notes = "", entries = [] }] = task;
   if (notes.length < fewBytes && entries.length < fewEntries) return explainFailure(...task);
-  thread ??= new Piscina({ filename, minThreads: 0, maxThreads: 1, idleTimeout: 60_000 });
+  thread ??= new Piscina({
+    filename,
+    minThreads: 0,
+    maxThreads: 1,
+    idleTimeout: 60_000,
+    resourceLimits,
+  });
   return (await thread.run(task, { signal })) as ReturnType<typeof explainFailure>;
 }
