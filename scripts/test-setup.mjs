@@ -17,9 +17,6 @@ export default function setUp() {
   const folder = mkdtempSync(join(tmpdir(), "t"));
   chmodSync(folder, 0o1777);
   process.env[process.platform === "win32" ? "TEMP" : "TMPDIR"] = folder;
-  // The tests keep all cores busy. With one helper thread of V8 instead of four, short commands
-  // take about 8% less processor time.
-  process.env.NODE_OPTIONS = `--v8-pool-size=1 ${process.env.NODE_OPTIONS ?? ""}`;
   return () => {
     if (process.env.KEEP_TEST_FILES) console.log(`The files of the tests are in ${folder}`);
     else remove(folder);
