@@ -16,6 +16,8 @@ export interface Sources {
   readonly files: Hashes;
   /** With --exec, the files that Git tracks; undefined outside a repository. */
   readonly tracked?: Hashes | undefined;
+  /** One hash of these files, without those that a string merely names: tests may write them. */
+  readonly inputs: string;
   /** Short hashes of the variables that are set, and that the sources name. */
   readonly variables: Hashes;
 }
@@ -40,6 +42,8 @@ function hashesOf(root: string, paths: readonly string[]): Hashes {
   });
   return Object.fromEntries(entries);
 }
+
+const hashOfAll = (hashes: Hashes) => shortHash(Object.entries(hashes).sort().join());
 
 /** Returns the first of the files below `root` that has got another content since a time. */
 export function changedFile(root: string, { files, tracked }: Sources, sinceMs: number) {
@@ -75,6 +79,8 @@ function filesBelow(folder: string): readonly string[] {
   });
 }
 
+const isSource = (path: string) => /\.go$|^go\.(?:mod|sum|work)$/.test(basename(path));
+
 /**
  * Returns the sources of a module, and the files that its tests may read: those in `testdata`, and
  * those that a string names by their name, their folder or a pattern such as `*.golden`. To take
@@ -93,7 +99,6 @@ function moduleFiles(root: string): readonly string[] {
       (words.has(basename(path)) && !packages.some((each) => each.startsWith(path + sep))) ||
       isNamed(dirname(path)));
   const isProgram = (path: string) => basename(path) === basename(dirname(path));
-  const isSource = (path: string) => /\.go$|^go\.(?:mod|sum|work)$/.test(basename(path));
   return all.filter(
     (path) =>
       isSource(path) ||
@@ -126,7 +131,11 @@ export async function goSources(
   });
   const own = moduleFiles(root);
   const variables = variablesIn(own.filter((path) => path.endsWith(".go")).map(contentOf));
-  return { files: hashesOf(root, [...own, ...compiled]), variables };
+  const isInput = (path: string) =>
+    isSource(path) || relative(root, path).split(sep).includes("testdata");
+  const inputs = hashesOf(root, [...own.filter(isInput), ...compiled]);
+  const named = own.filter((path) => !isInput(path));
+  return { files: { ...inputs, ...hashesOf(root, named) }, inputs: hashOfAll(inputs), variables };
 }
 
 /** Other files are not compared: two builds of a program differ, and a command may write a file. */
@@ -142,10 +151,12 @@ export async function commandSources(command: string, directory: string): Promis
   const options = { cwd: directory, env: await withoutRepository(), reject: false };
   const { exitCode, stdout } = await execa("git", ["ls-files", "-z"], options);
   const paths = exitCode === 0 && stdout !== "" ? stdout.split("\0") : undefined;
-  const tracked = paths?.map((path) => join(directory, path));
+  const inGit = paths?.map((path) => join(directory, path));
+  const [files, tracked] = [hashesOf(directory, scripts), inGit && hashesOf(directory, inGit)];
   return {
-    files: hashesOf(directory, scripts),
-    tracked: tracked && hashesOf(directory, tracked),
+    files,
+    tracked,
+    inputs: hashOfAll({ ...files, ...tracked }),
     variables: variablesIn([command, ...scripts.map(contentOf)]),
   };
 }

@@ -7,7 +7,7 @@ import type { Investigations } from "../reduce/reduction.ts";
 import type { EndReason } from "../results/run-result.ts";
 import { cleanBound, confidence, formatPercent } from "../results/statistics.ts";
 import { causesOf, explainedCauses, hasFailed, type Tally } from "../results/tally.ts";
-import { type Goal, isShown, isSkipped } from "../runner/goal.ts";
+import { type Goal, isShown, isSkipped, runsOfThisCode } from "../runner/goal.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import type { Paints } from "../terminal/output.ts";
 import { counted, grouped, wrap } from "../terminal/text.ts";
@@ -121,11 +121,12 @@ function causeLines(tally: Tally, options: ClosingOptions, paint: Paints): reado
  * Returns the upper bound of the failure rate of the tests without a failure. The test with the
  * fewest runs determines it. There is none for a single run, which shows little.
  */
-function proofLine({ tests }: Tally, scope: string): readonly string[] {
+function proofLine(tally: Tally, scope: string): readonly string[] {
+  const { tests } = tally;
   const clean = tests.filter((test) => test.failed === 0 && test.total > 0);
-  const totals = clean.map(({ total }) => total);
+  const totals = clean.map((test) => runsOfThisCode(tally, test));
   const least = Math.min(...totals);
-  if (clean.length === 0 || least === 1) return [];
+  if (clean.length === 0 || least <= 1) return [];
   const others = clean.length < tests.length ? "The other" : "All";
   const subject = clean.length === 1 ? clean[0]!.test.name : `${others} ${clean.length} tests`;
   const runs = `${least}${totals.some((total) => total > least) ? " or more" : ""} runs`;

@@ -1,9 +1,8 @@
-import { createHash } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { RunsBefore } from "../jobs/order.ts";
 import { ownVersion } from "../options/invocation.ts";
 import type { Shard } from "../options/shard.ts";
+import type { SourceHashes } from "../results/earlier-record.ts";
 import type { EndReason, RunFinished } from "../results/run-result.ts";
 import {
   recordFileName,
@@ -49,16 +48,13 @@ export class RunRecorder {
   readonly #command: Command;
   readonly #finished: readonly FinishedIterations[];
   #writtenMs = Number.NEGATIVE_INFINITY;
-  /** A hash of the tested sources, if the command names a directory of results. */
-  readonly sources: string | undefined;
+  readonly #hashes: SourceHashes;
   /** Set when the runs have ended. */
   reason: EndReason | undefined;
 
-  /** `sources` returns the files of the tested code. */
-  constructor(command: Command, sources: () => readonly string[] = () => []) {
+  constructor(command: Command, hashes: SourceHashes) {
     this.#command = command;
-    const { shard, output, resume } = command.session.options;
-    this.sources = (shard ?? output ?? resume) && hashOfFiles(sources());
+    this.#hashes = hashes;
     this.#finished = command.session.before.before.map((test) => new FinishedIterations(test));
   }
 
@@ -85,23 +81,17 @@ export class RunRecorder {
       subject: recordName(testedAs, options.shard),
       seed,
       codeHash: backend.origin.codeHash,
-      sources: this.sources,
+      ...this.#hashes,
       tests: [...tests, ...before.others],
       facts: [...tally.facts, ...before.factsOfOthers],
       ...(options.shard && {
         plan: {
           ...shardedCommand(this.#command, options.shard, this.reason),
-          sources: this.sources,
+          sources: this.#hashes.sources,
         },
       }),
     });
   }
-}
-
-function hashOfFiles(files: readonly string[]): string {
-  const hashOf = (content: string | Buffer) => createHash("sha256").update(content).digest("hex");
-  const hashes = files.filter(existsSync).map((file) => hashOf(readFileSync(file)));
-  return hashOf(hashes.sort().join()).slice(0, 16);
 }
 
 function shardedCommand(command: Command, shard: Shard, reason?: EndReason): ShardedCommand {

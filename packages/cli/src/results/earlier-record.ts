@@ -22,13 +22,20 @@ export interface TestRecord
   readonly coverage?: StoredCounts;
 }
 
+/** Hashes of the tested code that stay the same in another folder or release. */
+export interface SourceHashes {
+  /** Of the source files of the Go module or the user's Raft. */
+  readonly sources?: string | undefined;
+  /** See `Sources`. */
+  readonly inputs?: string | undefined;
+}
+
 /** The runs of earlier commands in an output directory. */
-export interface EarlierRuns {
+export interface EarlierRuns extends SourceHashes {
   /** Undefined if there are no earlier runs. */
   readonly seed: string | undefined;
   /** The hash of the code in the latest runs; undefined if it is unknown. */
   readonly codeHash: string | undefined;
-  readonly sources: string | undefined;
   readonly tally: Tally;
   /** The finished iterations of each test. */
   readonly before: readonly RunsBefore[];

@@ -6,13 +6,16 @@
  *
  * - `warning`: a sentence on something that the command does in another way than usual.
  * - `omission`: a sentence on something that was asked for and not done. The command fails.
- * - `missing`: a sentence on runs that `merge` lacks, or that seem endless. The command fails.
+ * - `missing`: a sentence on runs that `merge` lacks. The command fails.
  * - `realTime`: what the test does that is not simulated, such as `opens a plugin`.
  * - `slowed`: the code of a slow line that has made a goroutine late. `key` is that line.
  * - `busy`: the times of a run that is slower than in real time.
  * - `longRun`: what the longest run of a test has done. `rank` is minus its real milliseconds.
  * - `unchecked`: the name of an invariant that a Go run has not shown the inputs for.
  * - `stopped`: how far a run got that the end of --for has stopped: `after 3.0 s`.
+ * - `unfinished`: the same for a run that had worked for long, until --resume finishes it. `key` is
+ *   its iteration, and `rank` minus its processor milliseconds.
+ * - `outdated`: nothing. `runs` counts the runs from before the latest change of the code.
  * - `unknownTest`, `undetected`, `leak`: nothing. The binary has no such subtest; the run lacked
  *   the race detector; it left processes behind.
  */
@@ -25,6 +28,8 @@ export type FactKind =
   | "busy"
   | "longRun"
   | "stopped"
+  | "unfinished"
+  | "outdated"
   | "unchecked"
   | "unknownTest"
   | "undetected"
@@ -52,11 +57,19 @@ export class Facts {
 
   /** Reports whether the fact is new. The order in which facts arrive makes no difference. */
   add(fact: Fact): boolean {
-    const key = JSON.stringify([fact.kind, fact.test, fact.key ?? fact.text]);
+    const key = identityOf(fact.kind, fact.test, fact.key ?? fact.text);
     const known = this.#byKey.get(key);
     const runs = (known?.runs ?? 0) + (fact.runs ?? 1);
     this.#byKey.set(key, { ...(known && byRank(known, fact) <= 0 ? known : fact), runs });
     return known === undefined;
+  }
+
+  remove(kind: FactKind, test: string, key: string): void {
+    this.#byKey.delete(identityOf(kind, test, key));
+  }
+
+  outdatedRuns(test: string): number {
+    return this.#byKey.get(identityOf("outdated", test, ""))?.runs ?? 0;
   }
 
   /** Returns the facts of a kind, the lowest rank first. */
@@ -67,6 +80,10 @@ export class Facts {
   [Symbol.iterator](): Iterator<Fact> {
     return this.#byKey.values();
   }
+}
+
+function identityOf(kind: FactKind, test: string | undefined, key: string): string {
+  return JSON.stringify([kind, test, key]);
 }
 
 function byRank(a: Fact, b: Fact): number {

@@ -11,6 +11,7 @@ import {
   type EarlierRuns,
   readChecks,
   readCoverage,
+  type SourceHashes,
   type TestOfVersion1,
   type TestRecord,
   withShortestRuns,
@@ -24,15 +25,13 @@ import { emptyTestTally, momentsOf, named, type TestTally, tallyOf } from "./tal
 export const recordFileName = "runs.json";
 const version = 2;
 
-interface RunsRecordFile {
+interface RunsRecordFile extends SourceHashes {
   readonly v: typeof version;
   /** The tested code and the mode of the runs. */
   readonly subject: string;
   readonly seed: string;
   /** The hash of the code in the latest runs; absent if it is unknown. */
   readonly codeHash?: string | undefined;
-  /** That of its sources alone, which stays the same in another folder or release. */
-  readonly sources?: string | undefined;
   readonly tests: readonly TestRecord[];
   readonly facts?: readonly Fact[] | undefined;
   /** Only with --shard. */
@@ -157,7 +156,7 @@ function readRecord(directory: string): RunsRecordFile | undefined {
 
 function restored(
   record: Pick<EarlierRuns, "seed"> &
-    Pick<RunsRecordFile, "codeHash" | "sources" | "tests" | "facts">,
+    Pick<RunsRecordFile, "codeHash" | "sources" | "inputs" | "tests" | "facts">,
   tests: readonly TestInfo[],
 ): EarlierRuns {
   const known = tests.map((test) => record.tests.find(({ name }) => name === test.name));
@@ -169,6 +168,7 @@ function restored(
     seed: record.seed,
     codeHash: record.codeHash,
     sources: record.sources,
+    inputs: record.inputs,
     tally: {
       ...tally,
       before: tally.passed + tally.failed + tally.skipped,

@@ -171,6 +171,7 @@ export function hasFailed({ tests }: Tally): boolean {
 export function count(tally: Tally, { result, test: index, log }: RunFinished): void {
   const test = tally.tests[index]!;
   const { name } = test.test;
+  tally.facts.remove("unfinished", name, `${result.job.iteration}`);
   for (const fact of result.facts ?? []) tally.facts.add({ ...fact, test: name });
   if (ownMsOf(result) >= longRunMs) tally.facts.add({ ...longRunFact(result), test: name });
   if (result.isUnknown) tally.facts.add({ kind: "unknownTest", text: "", test: name });

@@ -9,7 +9,7 @@ import type { Demands as Recorded } from "../results/runs-record.ts";
 import { runsNeeded } from "../results/statistics.ts";
 import { hasFailed, type Tally } from "../results/tally.ts";
 import { type ExitCode, exitCodes } from "../terminal/exit-codes.ts";
-import { isShown, testsShortOf } from "./goal.ts";
+import { isShown, runsOfThisCode, testsShortOf } from "./goal.ts";
 
 interface Demands extends Recorded {
   /** For each test, the iterations of a shard. Another shard may have what this one lacks. */
@@ -49,6 +49,8 @@ export function shortfallsOf(tally: Tally, demands: Demands): readonly Shortfall
   return [
     ...withoutResult,
     ...(withoutResult.length === 0 ? allSkipped(tally, demands) : []),
+    ...outdatedTests(tally),
+    ...endlessRuns(tally),
     ...missingEvidence(tally, demands),
     ...tally.facts.of("missing").map(({ text }) => ({ status: noEvidence, text })),
     ...distinct(tally.facts.of("omission")).map(({ text }) => ({ status: incomplete, text })),
@@ -90,6 +92,30 @@ function unfinishedTests({ tests, facts }: Tally, { ranges }: Demands): readonly
   ];
 }
 
+function outdatedTests(tally: Tally): readonly Shortfall[] {
+  const names = tally.tests
+    .filter((each) => each.total > 0 && runsOfThisCode(tally, each) === 0)
+    .map(({ test }) => test.name);
+  const text = `No run since the code has changed: ${names.join(", ")}; give --resume a new folder`;
+  return names.length === 0 ? [] : [{ status: exitCodes.noEvidence, text }];
+}
+
+/** A run is probably endless after so many times the time of any that has finished. */
+const endlessFactor = 100;
+
+function endlessRuns({ tests, facts }: Tally): readonly Shortfall[] {
+  const [unfinished, longRuns] = [facts.of("unfinished"), facts.of("longRun")];
+  return tests.flatMap(({ test: { name }, real }) => {
+    const run = unfinished.find(({ test }) => test === name);
+    if (run === undefined || real.count === 0) return [];
+    // The longest run is recorded only if it takes seconds.
+    const longestMs = -(longRuns.find(({ test }) => test === name)?.rank ?? -1000 * real.mean);
+    if (-run.rank! <= endlessFactor * longestMs) return [];
+    const text = `A run of ${name} seems to be endless: --for stopped it ${run.text}`;
+    return { status: exitCodes.noEvidence, text };
+  });
+}
+
 function allSkipped({ passed, failed }: Tally, demands: Demands): readonly Shortfall[] {
   const { ranges, testArgs } = demands;
   if (passed + failed > 0 || ranges !== undefined) return [];
@@ -102,10 +128,11 @@ function missingEvidence(tally: Tally, { evidence }: Demands): readonly Shortfal
   if (evidence === undefined || isShown(tally, evidence)) return [];
   const needed = runsNeeded(evidence.rate, evidence.confidence);
   const short = testsShortOf(tally, evidence).length;
+  const since = tally.facts.of("outdated").length > 0 ? " since the code has changed" : "";
   const why =
     short === 0
       ? "all tests were skipped"
-      : `${short} of ${tally.tests.length} tests do not have them`;
+      : `${short} of ${tally.tests.length} tests do not have them${since}`;
   const text = `Not shown: ${evidence.text} needs ${needed} clean runs of each test; ${why}`;
   return [{ status: exitCodes.noEvidence, text }];
 }

@@ -32,10 +32,17 @@ export function isSkipped({ skipped, total }: TestTally): boolean {
   return skipped > 0 && total === 0;
 }
 
+/** Returns the number of runs of a test since the latest change of the code. */
+export function runsOfThisCode({ facts }: Tally, { test, total }: TestTally): number {
+  return total - facts.outdatedRuns(test.name);
+}
+
 /** Returns the tests whose runs do not show the claim. */
-export function testsShortOf({ tests }: Tally, { rate, confidence }: Evidence) {
+export function testsShortOf(tally: Tally, { rate, confidence }: Evidence) {
   const needed = runsNeeded(rate, confidence);
-  return tests.filter((test) => !isSkipped(test) && (test.failed > 0 || test.total < needed));
+  return tally.tests.filter(
+    (test) => !isSkipped(test) && (test.failed > 0 || runsOfThisCode(tally, test) < needed),
+  );
 }
 
 /** Reports whether the runs of every test show the claim. Skipped tests alone show nothing. */

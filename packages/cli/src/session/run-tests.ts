@@ -20,9 +20,10 @@ import { Runner } from "../runner/runner.ts";
 import { interruptedRuns, watchSlowRuns, watchUnusualRuns } from "../runner/slow-runs.ts";
 import type { OpenRequest, Session, SessionRequest } from "../suites/request.ts";
 import type { Command, Suite } from "../suites/suite.ts";
-import { exitCodes, UserError } from "../terminal/exit-codes.ts";
+import { UserError } from "../terminal/exit-codes.ts";
 import { type Interruption, watchForInterrupts } from "../terminal/interrupt.ts";
 import { dryRun, openRequest, openSession } from "./open-session.ts";
+import { markOutdatedRuns, sourceHashes } from "./tested-code.ts";
 
 /**
  * Runs the tests of a request and reports the results, stage by stage. Returns the exit status.
@@ -41,8 +42,9 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     const { options } = session;
     if (options.dryRun) return dryRun(session);
     const command = await startCommand(session, suite);
-    const record = new RunRecorder(command, suite.sources);
-    checkResumed(command, record.sources);
+    const hashes = await sourceHashes(session, suite);
+    markOutdatedRuns(command, hashes);
+    const record = new RunRecorder(command, hashes);
     // Not earlier: a command that is refused the directory must not empty the files of its owner.
     const files = openReportFiles(options, session.output.printReport);
     const reporting = startReporting(command, files, record);
@@ -118,22 +120,6 @@ async function startCommand(session: Session, suite: Suite): Promise<Command> {
   const saveLog = logWriter(session, backend, logs);
   const known = new KnownCauses(tests, session.acceptance, suite.codeOf);
   return { session, goal, tally: before.tally, order, backend, logs, saveLog, known };
-}
-
-/** Throws UserError if changed code would pass a test without a single run of its own. */
-function checkResumed({ session, backend, order, tally, known }: Command, sources?: string): void {
-  const { before, options } = session;
-  const differ = (then?: string, now?: string) => !!then && !!now && then !== now;
-  const done = tally.tests.find(({ total }, i) => total > 0 && order.left(i) <= 0);
-  const isClean = tally.tests.every((test) => known.unacceptedBefore(test) === 0);
-  if (differ(before.sources, sources) && done && isClean && !options.loop)
-    throw new UserError(
-      `--resume: the code has changed, and '${options.resume}' has all runs of ${done.test.name} ` +
-        "already, so nothing would test it: name a new directory",
-      exitCodes.noEvidence,
-    );
-  if (differ(before.codeHash, backend.origin.codeHash))
-    session.warn("--resume: the code has changed since the earlier runs, which still count");
 }
 
 /** Makes the runs of the order, until a signal arrives or a limit is reached. */

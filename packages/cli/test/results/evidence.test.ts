@@ -1,8 +1,11 @@
 // Tests that a command claims only what its finished runs show.
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { count, emptyTally } from "../../src/results/tally.ts";
+import { shortfallsOf } from "../../src/runner/conclusion.ts";
 import { newDirectory, runLines, start } from "../support/command.ts";
 import { project } from "../support/project.ts";
+import { finished, someTests } from "../support/tests.ts";
 
 it.runIf(has("coreutils"))("a test that --for leaves no time for is named", async () => {
   const args = ["--exec", "sleep 1.1", "A", "B", "C", "--for", "1s", "--summary", "-"];
@@ -20,6 +23,23 @@ it("a shard needs no run of a test that belongs to others", async () => {
   const merged = await start(["merge", "first"], { cwd });
   expect(merged.stdout).toMatch(/No finished run when the command ended: \w+2A, \w+2A\n/);
   expect(merged.exitCode).toBe(5);
+});
+
+it("a stopped run seems endless beside far shorter ones, until it is finished", () => {
+  const after = (...runs: (readonly [iteration: number, realMs: number])[]) => {
+    const tally = emptyTally(someTests.slice(0, 1));
+    const test = someTests[0]!.name;
+    tally.facts.add({ kind: "unfinished", test, key: "0", text: "after 60 s", rank: -60_000 });
+    for (const [iteration, realMs] of runs) {
+      const run = finished({ iteration });
+      count(tally, { ...run, result: { ...run.result, realMs, userMs: realMs } });
+    }
+    return shortfallsOf(tally, {});
+  };
+  expect(after([1, 3])).toEqual([{ status: 5, text: expect.stringContaining("to be endless") }]);
+  expect(after([1, 900])).toEqual([]);
+  expect(after([1, 3], [2, 3], [3, 3], [4, 3], [5, 2000])).toEqual([]);
+  expect(after([1, 3], [0, 3])).toEqual([]);
 });
 
 describe.runIf(has("go"))("a Go test", { timeout: 300_000 }, () => {

@@ -15,13 +15,3 @@ it("repeats a run that passes once, to learn its usual waits", async () => {
   expect(await stacks()).toContain("goroutine 1");
   expect(limits).toEqual([9000]);
 });
-
-it("takes a stopped run for endless only after far more work than any that has passed", () => {
-  const passed = new PassedRuns();
-  const add = (cpuMs: number) => passed.add({ test: "T", iteration: 0, seed: "1" }, { cpuMs });
-  expect(passed.seemsEndless("T", 60_000)).toBe(false);
-  add(3);
-  expect([2000, 60_000].map((ms) => passed.seemsEndless("T", ms))).toEqual([false, true]);
-  add(900);
-  expect(passed.seemsEndless("T", 60_000)).toBe(false);
-});

@@ -1,6 +1,13 @@
 // Tests --resume with external and built-in tests.
 
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
@@ -60,11 +67,61 @@ describe("--resume", () => {
     expect((await run("2")).stderr).toBe("");
     writeFileSync(join(cwd, "raft.mjs"), raft("export const changed = true;\n"));
     // Without a run of its own, it cannot pass, however often that is tried.
-    for (const _ of [1, 2]) expect(await run("2")).toMatchObject({ stdout: "", exitCode: 5 });
+    for (const _ of [1, 2]) {
+      const { stdout, exitCode } = await run("2");
+      expect(stdout).toContain("No run since the code has changed: TestBasicAgree2B;");
+      expect(stdout).not.toContain("failure rate");
+      expect(exitCode).toBe(5);
+    }
     expect((await run("3")).stderr).toBe(
       "raft-stress: --resume: the code has changed since the earlier runs, which still count",
     );
   });
+
+  it("shows a failure rate only with runs of today's code", async () => {
+    const cwd = project({ "test.sh": "true" });
+    const status = async (...args: string[]) =>
+      (await start(["--exec", "sh test.sh", "--resume", "d", ...args], { cwd })).exitCode;
+    // The claim needs four runs.
+    const claim = ["--require", "50%@90%"];
+    expect(await status("A", "B", "-n", "4", ...claim)).toBe(0);
+    writeFileSync(join(cwd, "test.sh"), "exit 0");
+    expect(await status("A", "-n", "7", ...claim)).toBe(5);
+    expect(await status("A", "-n", "8", ...claim)).toBe(0);
+    expect(await status("B", "-n", "4")).toBe(5);
+  });
+
+  it.runIf(has("go"))(
+    "notices each input of a Go test, and no other file",
+    { timeout: 300_000 },
+    async () => {
+      const cwd = project({
+        "a/go.mod": "module a\ngo 1.19\nrequire b v0.0.0\nreplace b => ../b\n",
+        "a/a_test.go": `package a
+          import (_ "a/loop"; _ "b"; _ "embed"; "testing")
+          //go:embed table.txt
+          var table string
+          func TestA(t *testing.T) { t.Log("debug.log") }`,
+        // Despite its name, this is an ordinary package, which gets hooks.
+        "a/loop/loop.go": "package loop_test\nfunc Spin() { for {} }",
+        "a/table.txt": "",
+        "a/testdata/input": "",
+        "b/go.mod": "module b\n",
+        "b/b.go": "package b\n",
+      });
+      const run = (folder: string) =>
+        start(["--go", "a", "-n", "1", "--resume", folder, "--engine", "native"], {
+          cwd,
+          timeoutMs: 280_000,
+        });
+      const files = ["a/debug.log", "a/testdata/input", "a/table.txt", "b/b.go"];
+      for (const [i, file] of files.entries()) {
+        expect((await run(`d${i}`)).exitCode).toBe(0);
+        appendFileSync(join(cwd, file), "\n");
+        expect((await run(`d${i}`)).exitCode, file).toBe(i === 0 ? 0 : 5);
+      }
+    },
+  );
 
   it("keeps the seed, so that the runs equal those of a single command", async () => {
     const cwd = newDirectory();

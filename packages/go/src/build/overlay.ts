@@ -53,6 +53,9 @@ export function instrument(
   const texts = new Map(helpers.map((helper) => [helper, helperFiles(helper, isRace)]));
   const plans = planSources(packages, tested);
   const cluster = clusterSources(packages, tested);
+  // The name of an ordinary package may end in _test, too.
+  const isExternalTest = (path: string, name: string) =>
+    folders.some((each) => `${each.name}_test` === name && join(each.directory) === dirname(path));
 
   /** With a reason, part X is left out. */
   async function apply(settings: GoSettings, whyNoPlans?: string): Promise<Instrumented> {
@@ -69,7 +72,7 @@ export function instrument(
     for (const { path, package: name, hooks } of files)
       for (const helper of new Set(hooks.map((hook) => hook.helper)))
         for (const [part, text] of helper === "plan" ? [] : texts.get(helper)!) {
-          const file = `zz_raft_stress_${part}${name.endsWith("_test") ? "_test" : ""}.go`;
+          const file = `zz_raft_stress_${part}${isExternalTest(path, name) ? "_test" : ""}.go`;
           const own = text.replace(/^package PACKAGE$/m, `package ${name}`);
           overlay.set(join(dirname(path), file), own);
         }

@@ -5,24 +5,15 @@ import type { Job } from "@raft-stress/harness";
 const cheapRunMs = 5000;
 /** Near its end, a run has collected its waits, and its servers are not killed yet. */
 const stoppedAfter = 0.9;
-/** A run is probably endless after so many times the work of any that has passed. */
-const endlessFactor = 100;
 
 /** Keeps the longest run of each test that has passed, to compare failed runs with it. */
 export class PassedRuns {
   readonly #longest = new Map<string, { job: Job; virtualMs: number; cpuMs: number }>();
   readonly #stacks = new Map<string, Promise<string | undefined>>();
-  readonly #mostCpuMs = new Map<string, number>();
 
   add(job: Job, { virtualMs = 0, cpuMs }: Pick<GoRun, "virtualMs" | "cpuMs">): void {
-    this.#mostCpuMs.set(job.test, Math.max(cpuMs, this.#mostCpuMs.get(job.test) ?? 0));
     if (virtualMs > this.longestMs(job.test))
       this.#longest.set(job.test, { job, virtualMs, cpuMs });
-  }
-
-  /** Reports whether a run that was stopped had worked far longer than those that pass. */
-  seemsEndless(test: string, cpuMs: number): boolean {
-    return cpuMs > Math.max(cheapRunMs, endlessFactor * (this.#mostCpuMs.get(test) ?? Infinity));
   }
 
   /** Returns virtual milliseconds; 0 if no run has passed. */

@@ -28,6 +28,9 @@ import {
   type VirtualRunsParts,
 } from "./virtual-runs.ts";
 
+/** A run that --for stops after so few processor milliseconds is never taken for endless. */
+const shortWorkMs = 5000;
+
 interface VirtualExecutorParts extends VirtualRunsParts {
   readonly realTime: RealTimeTests;
   /** The facts for `takeFacts`, to which the runner adds, too. */
@@ -110,10 +113,9 @@ export class VirtualExecutor implements Executor {
     if (run.stopped === "late" && isUnfinished(test, outputOf(judged), longestMs)) {
       const text = `${howFar(test, run, result.realMs)} (seed ${result.job.seed})`;
       this.#parts.pending.push({ kind: "stopped", test, key: "", text });
-      // With `runs: 0`, --resume forgets this, as it makes the run again.
-      const doubt = `A run of ${test} seems to be endless: --for stopped it ${text}`;
-      if (this.#explained.passed.seemsEndless(test, run.cpuMs))
-        this.#parts.pending.push({ kind: "missing", key: test, text: doubt, runs: 0 });
+      const key = `${result.job.iteration}`;
+      if (run.cpuMs > shortWorkMs)
+        this.#parts.pending.push({ kind: "unfinished", test, key, text, rank: -run.cpuMs });
       return;
     }
     if (run.exitCode !== 0) checkSpace(this.#parts.scratch);
