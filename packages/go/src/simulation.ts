@@ -17,7 +17,7 @@ import { wasmChanges } from "./wasm/target.ts";
  * Increase this when a change of run/ or wasm/ gives a seed another run. Changes of the Go sources
  * of this package, of Go's library and of the generators of plans are noticed without it.
  */
-const revision = 2;
+const revision = 3;
 
 /** Its plans have all kinds of steps. */
 const anySystem = {
