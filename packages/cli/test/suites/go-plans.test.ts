@@ -170,6 +170,7 @@ describe.runIf(has("go"))("other labs", { timeout: timeoutMs }, () => {
     );
     const { stdout, stderr } = await run(["--go", lab, "TestSnapshotInstall2D", "-n", "3"]);
     expect(stderr).toContain("AppendEntries can also install a snapshot");
+    expect(stderr).toContain("not checked: each command whose ApplyMsg looks like a snapshot");
     expect(stdout).toContain("3 passed, 0 failed");
   });
 

@@ -43,6 +43,7 @@ export function unknownNames(list: string | undefined, root: string): readonly s
 
 /** Returns a line that names the invariants that a gap concerns, and its reason. */
 export function gapLine({ inputs, reason, naming, isOccasional }: Gap): string {
+  if (inputs.length === 0) return reason;
   const [none, part] = (["none", "part"] as const).map((it) => namesWith(it, inputs).join(", "));
   const advice = naming ? `. If only the name differs from the paper's: --go-names ${naming}` : "";
   if (namesWith("all", inputs).length === 0 && part === "")

@@ -29,6 +29,7 @@ type TextReport =
   | readonly ["sample", method: string, request: string, reply: string]
   | readonly ["empty"]
   | readonly ["repeats"]
+  | readonly ["ambiguous"]
   | readonly ["make", server: number, persister: number, channel: number, ...ends: number[]]
   | readonly ["made", persister: number, server: number]
   | readonly ["kill", server: number]
@@ -51,6 +52,11 @@ export const stages = { sent: 1, arrived: 2, answered: 3, returned: 4 } as const
 const heardKilled: Gap = {
   inputs: ["allRequests", "saves"],
   reason: "in some runs, the tester delivers requests of killed servers",
+};
+
+const ambiguousMessages: Gap = {
+  inputs: [],
+  reason: "not checked: each command whose ApplyMsg looks like a snapshot, by its names or bytes",
 };
 
 /**
@@ -225,6 +231,9 @@ export class RaftReports {
             .checks.getStateReturned(call, instance.server, term, leads);
         return;
       }
+      case "ambiguous":
+        this.#clusters.gaps.set(ambiguousMessages.reason, ambiguousMessages);
+        return;
       case "snapshot":
       case "received": {
         const [kind, channel, index, command = null, isDigest = false] = report;
