@@ -8,6 +8,7 @@ import type { Options } from "../options/table.ts";
 import { checkReportFiles, openReportFiles } from "../report/report-files.ts";
 import { printResults } from "../report/reporting.ts";
 import { warningsBeforeRuns, warningsOfRuns } from "../report/warnings.ts";
+import { differ } from "../results/earlier-record.ts";
 import {
   readShard,
   replaySeed,
@@ -15,6 +16,7 @@ import {
   type ShardedCommand,
   type ShardRecord,
 } from "../results/runs-record.ts";
+import { runsNeeded } from "../results/statistics.ts";
 import { mergeTallies, type Tally } from "../results/tally.ts";
 import { exitStatus, isIncomplete, shortfallsOf } from "../runner/conclusion.ts";
 import { goalOf } from "../runner/goal.ts";
@@ -43,15 +45,15 @@ export async function run(directories: readonly string[], options: Options): Pro
   acceptance?.mark(tally);
   const { facts } = tally;
   for (const text of problems) facts.add({ kind: "missing", text });
-  // Not an error: a build may write a source with its date.
-  for (const { directory, plan } of distinct)
-    if (plan.sources !== first!.plan.sources) {
-      const text = `'${directory}' has tested other sources than '${first!.directory}'`;
-      facts.add({ kind: "warning", text, runs: 0 });
-    }
-  const { plan, seed, codeHash: code } = distinct[0]!;
+  const { plan, seed, codeHash: code, inputs } = distinct[0]!;
   const { testedAs: subject, commit, demands } = plan;
-  const evidence = options.require ?? options.until ?? demands?.evidence;
+  const evidence = options.require ?? options.until ?? strictestClaim(distinct);
+  for (const shard of distinct)
+    if (shard.plan.sources !== plan.sources || differ(shard.inputs, inputs)) {
+      const text = `'${shard.directory}' has tested other sources than '${first!.directory}'`;
+      // A build may write a source with its date, so only a claim about one code fails.
+      facts.add({ kind: evidence ? "missing" : "warning", text, runs: 0 });
+    }
   const shortfalls = shortfallsOf(tally, { ...demands, evidence });
   const night =
     options.history === undefined
@@ -85,6 +87,12 @@ export async function run(directories: readonly string[], options: Options): Pro
   await printResults(tally, ending, { options: { ...options, clock }, output }, files, heading);
   for (const problem of problems) output.notify(`raft-stress: merge: ${problem}`);
   return status;
+}
+
+function strictestClaim(shards: readonly FoundShard[]) {
+  return shards
+    .flatMap(({ plan }) => plan.demands?.evidence ?? [])
+    .toSorted((a, b) => runsNeeded(b.rate, b.confidence) - runsNeeded(a.rate, a.confidence))[0];
 }
 
 function replayCommand(plan: ShardedCommand, name: string, seed: string): string {

@@ -112,25 +112,46 @@ const compiledFiles = "Go Cgo C CXX H S Syso Embed TestEmbed XTestEmbed"
   .map((kind) => `{{range .${kind}Files}}\t{{.}}{{end}}`)
   .join("");
 
-/** Returns the files of a module, and all others that are compiled into the tests of packages. */
+/** Returns the folders of a module, and of those that go.mod and go.work name by their paths. */
+async function localModules(root: string): Promise<readonly string[]> {
+  const { stdout: workspace } = await go(root, ["env", "GOWORK"]);
+  const others = [join(root, "go.mod"), workspace.trim()].flatMap((file) => {
+    const text = `${contentOf(file)}`.replace(/\/\/.*/g, "");
+    const paths = text.match(/(?<=")[./][^"]*|(?<=\s)[./]\S*/g) ?? [];
+    return paths.map((path) => resolve(dirname(file), path));
+  });
+  return [root, ...others];
+}
+
+/** Returns the files of a module, and all others that are compiled into its tests or programs. */
 export async function goSources(
   root: string,
   directories: readonly string[],
   tags: string | undefined,
   { moduleCache }: GoSettings,
 ): Promise<Sources> {
-  const flags = ["-e", "-deps", "-test", "-json=false", ...(tags ? ["-tags", tags] : [])];
+  const flags = ["-e", "-json=false", ...(tags ? ["-tags", tags] : [])];
   const format = `{{if not .Standard}}{{.Dir}}${compiledFiles}{{end}}`;
-  const packages = directories.map((each) => `./${relative(directories[0]!, each)}`);
-  const { stdout } = await go(directories[0]!, ["list", ...flags, "-f", format, ...packages]);
-  const compiled = stdout.split("\n").flatMap((line) => {
-    const [folder = "", ...names] = line.split("\t");
-    // go.sum stands for the cache of modules. Generated files have absolute paths.
-    if (folder.startsWith(join(moduleCache, sep))) return [];
-    return names.filter((name) => !isAbsolute(name)).map((name) => join(folder, name));
-  });
+  const filesOf = async (...args: string[]) => {
+    const { stdout } = await go(directories[0]!, ["list", ...flags, "-f", format, ...args]);
+    return stdout.split("\n").flatMap((line) => {
+      const [folder = "", ...names] = line.split("\t");
+      // go.sum stands for the cache of modules. Generated files have absolute paths.
+      if (folder.startsWith(join(moduleCache, sep))) return [];
+      return names.filter((name) => !isAbsolute(name)).map((name) => join(folder, name));
+    });
+  };
   const own = moduleFiles(root);
-  const variables = variablesIn(own.filter((path) => path.endsWith(".go")).map(contentOf));
+  const code = own.filter((path) => path.endsWith(".go")).map(contentOf);
+  // Which programs the tests start is only known when they run.
+  const startsPrograms = code.some((text) => text?.includes("exec.Command"));
+  const trees = startsPrograms ? (await localModules(root)).map((each) => join(each, "...")) : [];
+  const packages = directories.map((each) => `./${relative(directories[0]!, each)}`);
+  const compiled = [
+    ...(await filesOf("-deps", "-test", ...packages)),
+    ...(startsPrograms ? await filesOf("-find", ...trees) : []),
+  ];
+  const variables = variablesIn(code);
   const isInput = (path: string) =>
     isSource(path) || relative(root, path).split(sep).includes("testdata");
   const inputs = hashesOf(root, [...own.filter(isInput), ...compiled]);
@@ -144,19 +165,51 @@ function isScript(path: string): boolean {
   return start === "#!" || /\.(?:sh|py|rb|pl|go|[cm]?[jt]s)$/.test(path);
 }
 
-/** Returns the scripts that a command names, and the files that Git tracks below its directory. */
-export async function commandSources(command: string, directory: string): Promise<Sources> {
-  const words = command.split(/[\s'";&|()<>=]+/).filter((word) => !isAbsolute(word));
+const wordsOf = (command: string) => command.split(/[\s'";&|()<>=]+/);
+
+/**
+ * Returns the scripts and programs that a command may start by their paths, also those of
+ * `./{test}.sh` and `cd sub && ./run`. On one machine, each change of them counts.
+ */
+export function programsOf(command: string, directory: string): readonly string[] {
+  const words = wordsOf(command);
+  const folders = [".", ...words.filter((_, i) => words[i - 1] === "cd")];
+  const expanded = (path: string) => {
+    const [start, end] = basename(path).split("{test}") as [string, string?];
+    if (end === undefined) return path;
+    return entriesOf(dirname(path))
+      .filter(({ name }) => name.startsWith(start) && name.endsWith(end))
+      .map(({ name }) => join(dirname(path), name));
+  };
+  return words
+    .filter((word) => word !== "{test}")
+    .flatMap((word) => folders.flatMap((folder) => expanded(resolve(directory, folder, word))))
+    .filter((path) => isScript(path) || (contentOf(path) && statSync(path).mode & 0o111));
+}
+
+/**
+ * Returns the scripts that a command names, and the files that Git tracks below its directory.
+ * `written`: the files that raft-stress itself changes, which are no inputs.
+ */
+export async function commandSources(
+  command: string,
+  directory: string,
+  written: readonly string[] = [],
+): Promise<Sources> {
+  const words = wordsOf(command).filter((word) => !isAbsolute(word));
   const scripts = words.map((word) => resolve(directory, word)).filter(isScript);
   const options = { cwd: directory, env: await withoutRepository(), reject: false };
   const { exitCode, stdout } = await execa("git", ["ls-files", "-z"], options);
   const paths = exitCode === 0 && stdout !== "" ? stdout.split("\0") : undefined;
   const inGit = paths?.map((path) => join(directory, path));
   const [files, tracked] = [hashesOf(directory, scripts), inGit && hashesOf(directory, inGit)];
+  const inputs = Object.entries({ ...files, ...tracked }).filter(
+    ([path]) => !written.includes(join(directory, path)),
+  );
   return {
     files,
     tracked,
-    inputs: hashOfAll({ ...files, ...tracked }),
+    inputs: hashOfAll(Object.fromEntries(inputs)),
     variables: variablesIn([command, ...scripts.map(contentOf)]),
   };
 }

@@ -1,7 +1,7 @@
 // What `serve` says about the subject of --go or --exec, and how a worker compares it with its own.
 // A worker runs only what its own command line names. From `serve` it takes the names of Go tests,
 // seeds, and the options in `sharedOptions`, none of which names a program or a file.
-import { dirname, relative, sep } from "node:path";
+import { dirname, relative, resolve, sep } from "node:path";
 import { moduleFile } from "@raft-stress/go/arguments";
 import { goSettings } from "@raft-stress/go/go-tool";
 import type { TestInfo } from "../jobs/select.ts";
@@ -44,7 +44,11 @@ export async function subjectOf(request: SessionRequest): Promise<Subject> {
   const { exec, shell, go, tags, testArgs } = options;
   if (go === undefined) {
     const traits = { "--exec": exec, "--shell": shell ? "on" : undefined };
-    const sources = await commandSources(exec!, directory);
+    const { history, accepted, json, junit, summary } = options;
+    const written = [history, accepted, json, junit, summary].flatMap((file) =>
+      file ? resolve(file) : [],
+    );
+    const sources = await commandSources(exec!, directory, written);
     return { ...sources, traits, folders: [directory], patterns: [] };
   }
   const { packages, patterns } = await findPackages(go, request);

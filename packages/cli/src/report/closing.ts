@@ -72,7 +72,9 @@ export function closing(tally: Tally, options: ClosingOptions, paint: Paints): r
   const unreached = unreachedLines(options.unreachedCode, width);
   // A real machine has schedules that the simulation does not make, and at other rates.
   const scope = options.clock === "virtual" ? " on simulated schedules" : "";
-  const proof = goal.evidence ? evidenceLine(tally, goal.evidence, scope) : proofLine(tally, scope);
+  const lacksRuns = options.shortfalls?.some(({ status }) => status === exitCodes.noEvidence);
+  const shown = goal.evidence && (lacksRuns ? [] : evidenceLine(tally, goal.evidence, scope));
+  const proof = shown ?? proofLine(tally, scope);
   // Like other errors of the selection, these are on stderr.
   const shortfalls = options.shortfalls?.filter(({ status }) => status !== exitCodes.noTest);
   const skipped = tally.skipped > 0 ? `, ${tally.skipped} skipped` : "";

@@ -28,7 +28,12 @@ export interface SourceHashes {
   readonly sources?: string | undefined;
   /** See `Sources`. */
   readonly inputs?: string | undefined;
+  /** Of the programs of --exec. Shards do not compare it: two builds of a program differ. */
+  readonly programs?: string | undefined;
 }
+
+/** Reports whether two hashes are known, and not the same. */
+export const differ = (a?: string, b?: string): boolean => !!a && !!b && a !== b;
 
 /** The runs of earlier commands in an output directory. */
 export interface EarlierRuns extends SourceHashes {

@@ -156,7 +156,7 @@ function readRecord(directory: string): RunsRecordFile | undefined {
 
 function restored(
   record: Pick<EarlierRuns, "seed"> &
-    Pick<RunsRecordFile, "codeHash" | "sources" | "inputs" | "tests" | "facts">,
+    Pick<RunsRecordFile, "codeHash" | keyof SourceHashes | "tests" | "facts">,
   tests: readonly TestInfo[],
 ): EarlierRuns {
   const known = tests.map((test) => record.tests.find(({ name }) => name === test.name));
@@ -169,6 +169,7 @@ function restored(
     codeHash: record.codeHash,
     sources: record.sources,
     inputs: record.inputs,
+    programs: record.programs,
     tally: {
       ...tally,
       before: tally.passed + tally.failed + tally.skipped,

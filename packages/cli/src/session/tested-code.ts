@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { isExternal } from "../options/table.ts";
-import type { SourceHashes } from "../results/earlier-record.ts";
+import { differ, type SourceHashes } from "../results/earlier-record.ts";
 import { Facts } from "../results/facts.ts";
 import type { Session } from "../suites/request.ts";
 import type { Command, Suite } from "../suites/suite.ts";
@@ -14,7 +14,9 @@ export async function sourceHashes(session: Session, suite: Suite): Promise<Sour
   const sources = (shard ?? output ?? resume) && hashOfFiles(suite.sources?.() ?? []);
   if (!(shard ?? resume) || !isExternal(options)) return { sources };
   const { subjectOf } = await import("../remote/subject.ts");
-  return { sources, inputs: (await subjectOf(request)).inputs };
+  const { programsOf } = await import("../remote/sources.ts");
+  const programs = options.exec && hashOfFiles(programsOf(options.exec, request.directory));
+  return { sources, programs, inputs: (await subjectOf(request)).inputs };
 }
 
 function hashOfFiles(files: readonly string[]): string {
@@ -26,8 +28,7 @@ function hashOfFiles(files: readonly string[]): string {
 /** If the code has changed, marks all earlier runs, also those of tests that do not run now. */
 export function markOutdatedRuns({ session, backend, tally }: Command, now: SourceHashes): void {
   const { before } = session;
-  const differ = (a?: string, b?: string) => !!a && !!b && a !== b;
-  if (differ(before.sources, now.sources) || differ(before.inputs, now.inputs)) {
+  if ((["sources", "inputs", "programs"] as const).some((of) => differ(before[of], now[of]))) {
     const known = new Facts([...tally.facts, ...before.factsOfOthers]);
     const own = tally.tests.map(({ test: { name }, total }) => ({ name, total }));
     for (const { name, total } of [...own, ...before.others]) {

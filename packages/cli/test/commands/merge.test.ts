@@ -1,4 +1,4 @@
-import { appendFileSync, cpSync, readFileSync } from "node:fs";
+import { appendFileSync, cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { fixtures, newDirectory, runLines, start } from "../support/command.ts";
@@ -67,6 +67,23 @@ describe("merge", () => {
     expect((await start(["merge", "edit1", "edit2"], { cwd })).stderr).toBe(
       "raft-stress: 'edit2' has tested other sources than 'edit1'",
     );
+  });
+
+  it("shows the strictest claim of any shard, and none for different scripts", async () => {
+    const make = (name: string, script: string, ...args: string[]) => {
+      writeFileSync(join(cwd, "t.sh"), script);
+      return start(["--exec", "sh t.sh", "-n", "4", "-o", name, "--shard", ...args], { cwd });
+    };
+    await make("weak", "true", "1/2", "--require", "50%@90%");
+    for (const [name, script, claim, status] of [
+      ["same", "true", "50%@90%", 0],
+      ["strict", "true", "1%@90%", 5],
+      ["edited", "exit 0", "50%@90%", 5],
+    ] as const) {
+      await make(name, script, "2/2", "--require", claim);
+      const { stdout, exitCode } = await start(["merge", "weak", name], { cwd });
+      expect([exitCode, stdout.includes("Shown:")], name).toEqual([status, status === 0]);
+    }
   });
 
   it("rejects shards of another command", async () => {

@@ -2,6 +2,7 @@
 
 import {
   appendFileSync,
+  chmodSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -9,6 +10,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
+import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { FinishedIterations } from "../../src/report/run-recorder.ts";
@@ -104,6 +106,8 @@ describe("--resume", () => {
           func TestA(t *testing.T) { t.Log("debug.log") }`,
         // Despite its name, this is an ordinary package, which gets hooks.
         "a/loop/loop.go": "package loop_test\nfunc Spin() { for {} }",
+        "a/tool/main.go": 'package main\nimport _ "b/late" // for exec.Command\nfunc main() {}',
+        "b/late/late.go": "package late\n",
         "a/table.txt": "",
         "a/testdata/input": "",
         "b/go.mod": "module b\n",
@@ -114,7 +118,7 @@ describe("--resume", () => {
           cwd,
           timeoutMs: 280_000,
         });
-      const files = ["a/debug.log", "a/testdata/input", "a/table.txt", "b/b.go"];
+      const files = ["a/debug.log", "a/testdata/input", "a/table.txt", "b/late/late.go"];
       for (const [i, file] of files.entries()) {
         expect((await run(`d${i}`)).exitCode).toBe(0);
         appendFileSync(join(cwd, file), "\n");
@@ -122,6 +126,17 @@ describe("--resume", () => {
       }
     },
   );
+
+  it.runIf(has("git"))("notices a program that Git does not track, and no history", async () => {
+    const cwd = project({ "sub/T.run": "true", "h.jsonl": "" });
+    chmodSync(join(cwd, "sub/T.run"), 0o755);
+    await execa("sh", ["-c", "git init && git add h.jsonl"], { cwd });
+    const args = ["--shell", "--exec", "cd sub && ./{test}.run", "T", "--history", "h.jsonl"];
+    const status = async () => (await start([...args, "--resume", "d"], { cwd })).exitCode;
+    expect([await status(), await status()]).toEqual([0, 0]);
+    writeFileSync(join(cwd, "sub/T.run"), "false");
+    expect(await status()).toBe(5);
+  });
 
   it("keeps the seed, so that the runs equal those of a single command", async () => {
     const cwd = newDirectory();
