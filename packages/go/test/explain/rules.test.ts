@@ -94,6 +94,8 @@ describe("a value that occurs twice", () => {
     expect(twice(snapshot(2), check)).toContain(
       "S0 received a snapshot up to index 2, and did not assign kv.data and kv.seen",
     );
+    const ofRaft = `S0/r 2 set "rf.seen", 1 | KV.seen <-\n${apply("S0/a", 1, "1")}\n${record}`;
+    expect(twice(`${ofRaft}\n${snapshot(2)}`, check).join()).not.toMatch(/not assign[^,]*seen/);
     // It has index 1 already.
     expect(twice(snapshot(1), check).join()).not.toContain("snapshot");
   });

@@ -59,10 +59,11 @@ describe("a panic", () => {
   });
 
   describe("after a check", () => {
-    const checked = (condition: string, changer: string) =>
+    const checked = (condition: string, changer: string, first = "wait") =>
       panicAt(
         222,
-        `S0/send 200 set "rf.role", 2 | Raft.role <-
+        `S0/send 0 ${first}
+        S0/send 200 set "rf.role", 2 | Raft.role <-
         S0/send 219 true "${condition}", 230, 2, 2 | <- Raft.role
         S0/${changer} 240 set "rf.role", 0 | Raft.role <-
         S0/send 221 set "rf.last", 5 | Raft.last <-
@@ -73,6 +74,10 @@ describe("a panic", () => {
       expect(checked("rf.role == leader", "other")).toBe(
         "- S0 checked rf.role at raft.go:219, but it changed before S0 acted",
       );
+    });
+
+    it("does not say so of a check in the constructor", () => {
+      expect(checked("rf.role == leader", "other", "boot null")).not.toContain("checked");
     });
 
     it("does not say so of the goroutine's own change, nor of values that differed", () => {

@@ -6,6 +6,7 @@ import { explainFailure } from "./explain-failure.ts";
 const [fewBytes, fewEntries] = [3 * 1024 ** 2, 10_000];
 const filename = fileURLToPath(new URL("../../explain-worker.mjs", import.meta.url));
 const resourceLimits = { maxYoungGenerationSizeMb: 128 };
+const onDemand = { minThreads: 0, maxThreads: 1, idleTimeout: 60_000 };
 let thread: Piscina | undefined;
 
 /** A long run takes seconds, in which the main thread must hear Ctrl-C. Rejects at the signal. */
@@ -15,12 +16,6 @@ export async function explainAside(
 ) {
   const [, { notes = "", entries = [] }] = task;
   if (notes.length < fewBytes && entries.length < fewEntries) return explainFailure(...task);
-  thread ??= new Piscina({
-    filename,
-    minThreads: 0,
-    maxThreads: 1,
-    idleTimeout: 60_000,
-    resourceLimits,
-  });
+  thread ??= new Piscina({ filename, resourceLimits, ...onDemand });
   return (await thread.run(task, { signal })) as ReturnType<typeof explainFailure>;
 }

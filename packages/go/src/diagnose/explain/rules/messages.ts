@@ -31,17 +31,12 @@ export function explainMessages(
   const hangs = outcome === "timeout" && last.atMs > 1000 * (result.seconds - 1);
   const hasNoProgress = kind === "noProgress" || (hangs && failure.kind !== "deadlock");
   const symptom = kind === "tooManyBytes" || kind === "tooManyIdleRpcs" ? { kind } : undefined;
-  const aspect: RunFailure["aspect"] = hasNoProgress
-    ? "progress"
-    : symptom || kind === "tooManyRpcs"
-      ? "economy"
-      : undefined;
+  const economy = symptom || kind === "tooManyRpcs" ? "economy" : undefined;
+  const aspect: RunFailure["aspect"] = hasNoProgress ? "progress" : economy;
   if (kind !== "violation" && (aspect === undefined || !isComplete)) return result;
   const about = { ...(aspect && { aspect }), ...(symptom && { symptom }) } as const;
-  const explanation = explain(
-    { event: last.event, atMs: last.atMs, ...failure, ...about },
-    entries,
-  );
+  const { event, atMs } = last;
+  const explanation = explain({ event, atMs, ...failure, ...about }, entries);
   return explanation === undefined ? result : { ...result, failure: { ...failure, explanation } };
 }
 
@@ -63,12 +58,9 @@ function messageOf({ detail: { index, isSnapshot } }: Delivery): string {
   return isSnapshot ? `the snapshot up to index ${index}` : `index ${index}`;
 }
 
-const stepOf = ({ event, atMs }: TraceEntry, server: number, text: string) => ({
-  event,
-  atMs,
-  server,
-  text,
-});
+function stepOf({ event, atMs }: TraceEntry, server: number, text: string) {
+  return { event, atMs, server, text };
+}
 
 /** Testers take what a killed server delivers for a message of its successor. */
 function late(failure: RunFailure, delivery: Delivery, entries: readonly TraceEntry[]): RunFailure {

@@ -135,7 +135,9 @@ export function ofDelivery(
   // Between the last delivery and this one, the server has left one out.
   const since = recent.slice(recent.findLastIndex((it) => it.kind === "offer" && it !== offer) + 1);
   const skips = isGap ? skipping(story, since, ["apply()"], begins.close) : {};
-  return together(from(offer ?? applied, keys, distance, text), skips);
+  const hasWaited = offer && applied.atMs > offer.atMs + 1;
+  const said = hasWaited ? text?.replace("delivered", "began to deliver") : text;
+  return together(from(offer ?? applied, keys, distance, said), skips);
 }
 
 /** Says how two commands with one index differ, and if `Start` gave one of them another index. */
@@ -170,11 +172,7 @@ export function otherCommand(story: Story, server: ServerLabel, index: number): 
 }
 
 /** Returns the innermost field in which two values differ, and its values. */
-export function differenceOf(
-  a: Value,
-  b: Value,
-  path = "Command",
-): readonly [string, Value, Value] {
+export function differenceOf(a: Value, b: Value, path = "Command"): [string, Value, Value] {
   if (!isStruct(a) || !isStruct(b)) return [path, a, b];
   const differs = (it: string) => /^\p{Lu}/u.test(it) && it in b && !isEqual(a[it], b[it]);
   const name = Object.keys(a).find(differs);

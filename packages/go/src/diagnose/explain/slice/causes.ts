@@ -31,6 +31,8 @@ export interface Dependence {
   readonly isSkip?: boolean;
 }
 
+type Dependences = readonly Dependence[];
+
 export interface Question {
   readonly story: Story;
   readonly hints: Hints;
@@ -38,10 +40,7 @@ export interface Question {
   readonly isStandstill: boolean;
 }
 
-export function dependencesOf(
-  question: Question,
-  { note, key }: Dependence,
-): readonly Dependence[] {
+export function dependencesOf(question: Question, { note, key }: Dependence): Dependences {
   const { story } = question;
   const across = (other: Note | undefined, distance: number = far.sender) =>
     other ? [{ note: other, key, distance }] : [];
@@ -123,7 +122,7 @@ export function ofReads(
     .map((cause) => ({ ...cause, distance: cause.distance + each }));
 }
 
-function originsOf(question: Question, note: Note, key: Key): readonly Dependence[] {
+function originsOf(question: Question, note: Note, key: Key): Dependences {
   const { story } = question;
   if (key === "Start()") {
     const start = story.wayTo(note).find(({ kind }) => kind === "start");
@@ -143,7 +142,7 @@ function originsOf(question: Question, note: Note, key: Key): readonly Dependenc
   return origin ? [{ note: origin, key: `~${key.replace("~", "")}`, distance: 0 }] : [];
 }
 
-function ofState(question: Question, note: Note, key: Key): readonly Dependence[] {
+function ofState(question: Question, note: Note, key: Key): Dependences {
   const { story, hints, isStandstill } = question;
   const writers = writersOf(story, note, key, hints);
   const [last] = writers;
@@ -168,7 +167,7 @@ function ofState(question: Question, note: Note, key: Key): readonly Dependence[
 }
 
 /** Follows a parameter to the argument in the caller, or in the go statement. */
-function argumentFor(question: Question, note: Note, key: Key): readonly Dependence[] {
+function argumentFor(question: Question, note: Note, key: Key): Dependences {
   const { story } = question;
   const go = story.wayTo(note).find((each) => each.kind === "go" && each.child === note.goroutine);
   for (const at of go ? [note, go] : [note]) {
@@ -231,7 +230,7 @@ function senderOf(story: Story, note: Note<"apply">, key: Key): Note | undefined
 }
 
 /** Returns the conditions that kept a service from assigning a field for a message. */
-function skipped(story: Story, note: Note<"apply">, key: Key | undefined): readonly Dependence[] {
+function skipped(story: Story, note: Note<"apply">, key: Key | undefined): Dependences {
   const skips = skipsAmong(story, story.wayFrom(note), (it) => it === key);
   return skips
     .slice(0, 2)
@@ -239,7 +238,7 @@ function skipped(story: Story, note: Note<"apply">, key: Key | undefined): reado
 }
 
 /** Returns the last save before a restart, and the assignment that it should have saved. */
-function beforeCrash(question: Question, boot: Note<"boot">, key: Key): readonly Dependence[] {
+function beforeCrash(question: Question, boot: Note<"boot">, key: Key): Dependences {
   const { story, hints } = question;
   const own = story.of(boot.server).slice(0, countBefore(story.of(boot.server), boot));
   const [last] = writersOf(story, boot, key, hints);
@@ -252,10 +251,7 @@ function beforeCrash(question: Question, boot: Note<"boot">, key: Key): readonly
 }
 
 /** Returns the last condition or early exit of a handler. */
-function lastDecision(
-  { story, isStandstill }: Question,
-  answer: Note<"answer">,
-): readonly Dependence[] {
+function lastDecision({ story, isStandstill }: Question, answer: Note<"answer">): Dependences {
   const way = story.wayTo(answer).filter(({ kind }) => kind === "test" || kind === "leave");
   const last = outermostOf(way);
   if (last?.kind !== "leave") return last ? [{ note: last, distance: 1 }] : [];
@@ -274,11 +270,15 @@ const isIn = (frame: Frame | undefined, frames: readonly Frame[]) =>
  * Returns the conditions around a note and its callers, those that it has got past, and those of
  * the helpers that its statement has called. The latest is the closest.
  */
-function conditionsOf(story: Story, note: Note, distance: number): readonly Dependence[] {
+function conditionsOf(story: Story, note: Note, distance: number): Dependences {
   const way = story.wayTo(note);
   const causes: Dependence[] = [];
   const seen = new Set<unknown>([note.kind === "test" && story.siteOf(note)]);
   const checked = new Set<Key>();
+  // A message of values that were copied along with the check is as good as it was then.
+  const isState = (key: Key) => isField(key) && !isTransient(key) && changes(story, note, key);
+  const sites = note.kind === "make" ? story.code.at(frameOf(note)) : [];
+  const acts = note.kind === "set" || sites.some(({ reads }) => reads.some(isState));
   let [frames, goroutine, around, past] = [framesOf(note), note.goroutine, 0, 0];
   for (const each of way) {
     if (each.goroutine !== goroutine) [frames, goroutine] = [framesOf(each), each.goroutine];
@@ -295,7 +295,6 @@ function conditionsOf(story: Story, note: Note, distance: number): readonly Depe
     const more = isAround ? far.outer * around++ : far.passed + far.earlierPassed * past++;
     const reads = story.siteOf(each)?.reads.filter((key) => !checked.has(key)) ?? [];
     for (const key of reads) checked.add(key);
-    const acts = note.kind === "set" || note.kind === "make";
     const change = acts && changeSince(story, each, note, reads);
     causes.push({ note: each, distance: change ? far.outdated : distance + more });
     if (change) causes.push({ note: change, distance: far.outdating, outdates: each });
@@ -309,6 +308,7 @@ function changeSince(story: Story, test: Note<"test">, use: Note, reads: readonl
     isField(key) && !isTransient(key) && test.text.includes(`.${partsOf(key)[1]}`);
   // Values that differed probably still do after a change, so the check still holds.
   if (test.text.includes(test.isTrue ? " != " : " == ")) return undefined;
+  if (story.occasionOf(test)?.kind === "boot") return undefined;
   // The goroutines between the check and the use have done what the check allowed.
   const own = new Set([use, test, ...story.before(use)].map(({ goroutine }) => goroutine));
   for (const key of reads.filter(isNamed)) {

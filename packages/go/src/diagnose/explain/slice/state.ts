@@ -13,6 +13,9 @@ export type Hints = ReadonlySet<string>;
 export const isLasting = (note: Note): note is Assignment =>
   note.kind === "set" && (note.owner === "raft" || note.owner === "object");
 
+/** A service assigns the fields of Raft, too, but only all at once: `kv.rf = raft.Make()`. */
+export const isByRaft = (note: Note): boolean => note.kind === "set" && note.owner === "raft";
+
 /** Notes lack the values of channels, pointers and interfaces. */
 export const setsUnknown = (note: Note): boolean =>
   note.kind === "set" && note.how === "set" && note.value === null;
@@ -156,8 +159,7 @@ export function snapshotWithout(story: Story, at: Note, key: Key): Note<"apply">
     return occasion?.kind !== "apply" || indexOf(occasion) === undefined;
   };
   const isRestored = since.slice(countBefore(since, snapshot)).some(isRestore);
-  const isOfRaft = since.findLast(isLasting)?.owner === "raft";
-  return !isRestored && !isOfRaft && isDurable(story, at, key) ? snapshot : undefined;
+  return !isRestored && !since.some(isByRaft) && isDurable(story, at, key) ? snapshot : undefined;
 }
 
 /** Reports whether a condition is the last part that its statement has evaluated. */

@@ -83,9 +83,8 @@ export class Story {
 
   /** Returns the last note of a server that has one of these kinds. */
   last<Each extends Kind>(server: ServerLabel | null, ...kinds: Each[]): Note<Each> | undefined {
-    return this.of(server).findLast(({ kind }) => kinds.includes(kind as Each)) as
-      | Note<Each>
-      | undefined;
+    const found = this.of(server).findLast(({ kind }) => kinds.includes(kind as Each));
+    return found as Note<Each> | undefined;
   }
 
   ofGoroutine(like: Pick<Note, "process" | "goroutine">): readonly Note[] {

@@ -8,6 +8,7 @@ import type { Assignment } from "../slice/state.ts";
 import {
   covers,
   historyOf,
+  isByRaft,
   isLasting,
   keysOf,
   setsUnknown,
@@ -121,8 +122,7 @@ function did(story: Story, note: Note, keys: readonly Key[]): string {
       const [unsaved] = fields.flatMap((key) => unsavedBefore(story, note, key) ?? []);
       if (unsaved) return `restarted, and had not saved since it set ${targetOf(unsaved)}`;
       // Without a snapshot, a service gets its state from the commands again.
-      const isRafts = (it: Note) => isLasting(it) && it.owner === "raft";
-      const wasSet = fields.some((key) => historyOf(story, note, key).slice(-1).some(isRafts));
+      const wasSet = fields.some((key) => historyOf(story, note, key).slice(-1).some(isByRaft));
       const mustRestore = wasSet || lengthOf(note.persister?.snapshot) !== 0;
       return `restarted${mustRestore ? butNot("restore") : ""}`;
     }
