@@ -183,7 +183,7 @@ function withoutPreemption({ control, start }: Finding & { type: "noPreemption" 
 function unproven({ control, last, isUnfinished }: Finding & { type: "unproven" }): string {
   const facts = [
     ...(control.runs > 0
-      ? [`${counted(control.runs, "run")} without preemption do not fail so`]
+      ? [`${counted(control.runs, "run")} without preemption did not fail so`]
       : []),
     ...(last ? [`this one needs a preemption at ${shortPlace(last)}`] : []),
   ];
