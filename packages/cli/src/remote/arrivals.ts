@@ -6,12 +6,12 @@ import { shownPath } from "@raft-stress/harness/results";
 import type { Fact } from "../results/facts.ts";
 import type { RunResult } from "../results/run-result.ts";
 import type { OnResults } from "../runner/executor.ts";
+import type { Subject } from "../session/subject.ts";
 import { Scratch } from "../suites/process/run-folder.ts";
 import type { Session } from "../suites/request.ts";
 import { type Parcel, type SentResult, unpack } from "./protocol.ts";
 import type { Receiver } from "./remote-executor.ts";
 import { leftOutWarning, writeFiles } from "./run-files.ts";
-import type { Subject } from "./subject.ts";
 
 /** Turns what workers send for --go and --exec into the results that this machine would get. */
 export class Arrivals implements Receiver {

@@ -4,6 +4,8 @@ import { formatSeed, parseSeed } from "@raft-stress/harness/seed";
 import type { RunResult } from "../results/run-result.ts";
 import { openRequest, openSession } from "../session/open-session.ts";
 import { openSuite } from "../session/run-tests.ts";
+import { changedFile } from "../session/sources.ts";
+import { type Subject, subjectOf } from "../session/subject.ts";
 import { findPackages } from "../suites/go/go-packages.ts";
 import { prepareProcesses } from "../suites/process/process-suite.ts";
 import type { Session, SessionRequest } from "../suites/request.ts";
@@ -13,15 +15,7 @@ import { namesOf } from "../terminal/text.ts";
 import type { Assignment, Progress } from "./checkout.ts";
 import { type Parcel, pack, type SentResult, type Unit, type UnitEnd } from "./protocol.ts";
 import { readFiles } from "./run-files.ts";
-import { changedFile } from "./sources.ts";
-import {
-  checkSources,
-  checkTraits,
-  type Subject,
-  simulationsOf,
-  subjectOf,
-  withShared,
-} from "./subject.ts";
+import { checkSources, checkTraits, simulationsOf, withShared } from "./subject.ts";
 
 /** A unit ends early after so many real milliseconds or bytes. `serve` sends the rest again. */
 const longestUnitMs = 10_000;

@@ -1,17 +1,14 @@
 // What `serve` says about the subject of --go or --exec, and how a worker compares it with its own.
 // A worker runs only what its own command line names. From `serve` it takes the names of Go tests,
 // seeds, and the options in `sharedOptions`, none of which names a program or a file.
-import { dirname, relative, resolve, sep } from "node:path";
-import { moduleFile } from "@raft-stress/go/arguments";
-import { goSettings } from "@raft-stress/go/go-tool";
 import type { TestInfo } from "../jobs/select.ts";
 import { optionWords, shellWord } from "../options/invocation.ts";
 import { longName, type OptionName, type Options, optionTable } from "../options/table.ts";
-import { findPackages } from "../suites/go/go-packages.ts";
+import type { Sources } from "../session/sources.ts";
+import type { Subject, Traits } from "../session/subject.ts";
 import type { SessionRequest } from "../suites/request.ts";
 import type { Backend } from "../suites/suite.ts";
 import { UserError } from "../terminal/exit-codes.ts";
-import { commandSources, goSources, type Sources, shortHash } from "./sources.ts";
 
 const sharedOptions = [
   ...(["clock", "engine", "race", "skipInvariants", "goNames", "coverage"] as const),
@@ -20,53 +17,11 @@ const sharedOptions = [
   ...(["logLimit", "archive", "verbose", "timing"] as const),
 ] satisfies readonly OptionName[];
 
-/** Texts that must be equal on both ends, by what they describe, such as `--tags`. */
-type Traits = Readonly<Record<string, string | undefined>>;
-
-export interface Subject extends Sources {
-  readonly traits: Traits;
-  /** The folders that may have other paths on another machine: the checkout first. */
-  readonly folders: readonly string[];
-  /** The words of the command line that select Go tests. */
-  readonly patterns: readonly string[];
-}
-
 /** What goes through Redis. */
 export interface ServedSubject extends Omit<Subject, "folders" | "variables"> {
   readonly options: Partial<Options>;
   /** See `simulationsOf`. */
   readonly simulations: Traits;
-}
-
-/** Describes the subject of a command line. Throws UserError. */
-export async function subjectOf(request: SessionRequest): Promise<Subject> {
-  const { options, directory } = request;
-  const { exec, shell, go, tags, testArgs } = options;
-  if (go === undefined) {
-    const traits = { "--exec": exec, "--shell": shell ? "on" : undefined };
-    const { history, accepted, json, junit, summary } = options;
-    const written = [history, accepted, json, junit, summary].flatMap((file) =>
-      file ? resolve(file) : [],
-    );
-    const sources = await commandSources(exec!, directory, written);
-    return { ...sources, traits, folders: [directory], patterns: [] };
-  }
-  const { packages, patterns } = await findPackages(go, request);
-  const directories = packages.map((each) => each.directory);
-  const root = dirname(moduleFile(directories[0]!) ?? directories[0]!);
-  const settings = await goSettings(directories[0]!);
-  const { version, system, architecture, experiment, flags, hasCgo } = settings;
-  const inRoot = (path: string) => relative(root, path).replaceAll(sep, "/") || ".";
-  const traits = {
-    "--go": directories.map(inRoot).join(" "),
-    "--tags": tags,
-    "--test-args": testArgs,
-    Go: `${version} ${system}/${architecture}`,
-    cgo: hasCgo ? "on" : "off",
-    "the hash of GOFLAGS and GOEXPERIMENT": shortHash(JSON.stringify([experiment, ...flags])),
-  };
-  const sources = await goSources(root, directories, tags, settings);
-  return { ...sources, traits, folders: [root, settings.goRoot, settings.moduleCache], patterns };
 }
 
 /** Returns how the tests of each package are simulated, which only their compilation decides. */

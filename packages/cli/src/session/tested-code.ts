@@ -13,8 +13,8 @@ export async function sourceHashes(session: Session, suite: Suite): Promise<Sour
   const { shard, output, resume } = options;
   const sources = (shard ?? output ?? resume) && hashOfFiles(suite.sources?.() ?? []);
   if (!(shard ?? resume) || !isExternal(options)) return { sources };
-  const { subjectOf } = await import("../remote/subject.ts");
-  const { programsOf } = await import("../remote/sources.ts");
+  const { subjectOf } = await import("./subject.ts");
+  const { programsOf } = await import("./sources.ts");
   const programs = options.exec && hashOfFiles(programsOf(options.exec, request.directory));
   return { sources, programs, inputs: (await subjectOf(request)).inputs };
 }

@@ -1,0 +1,49 @@
+// Describes what --go or --exec tests, to compare it with another machine or an earlier command.
+import { dirname, relative, resolve, sep } from "node:path";
+import { moduleFile } from "@raft-stress/go/arguments";
+import { goSettings } from "@raft-stress/go/go-tool";
+import { findPackages } from "../suites/go/go-packages.ts";
+import type { SessionRequest } from "../suites/request.ts";
+import { commandSources, goSources, type Sources, shortHash } from "./sources.ts";
+
+/** Texts that must be equal on both ends, by what they describe, such as `--tags`. */
+export type Traits = Readonly<Record<string, string | undefined>>;
+
+export interface Subject extends Sources {
+  readonly traits: Traits;
+  /** The folders that may have other paths on another machine: the checkout first. */
+  readonly folders: readonly string[];
+  /** The words of the command line that select Go tests. */
+  readonly patterns: readonly string[];
+}
+
+/** Describes the subject of a command line. Throws UserError. */
+export async function subjectOf(request: SessionRequest): Promise<Subject> {
+  const { options, directory } = request;
+  const { exec, shell, go, tags, testArgs } = options;
+  if (go === undefined) {
+    const traits = { "--exec": exec, "--shell": shell ? "on" : undefined };
+    const { history, accepted, json, junit, summary } = options;
+    const written = [history, accepted, json, junit, summary].flatMap((file) =>
+      file ? resolve(file) : [],
+    );
+    const sources = await commandSources(exec!, directory, written);
+    return { ...sources, traits, folders: [directory], patterns: [] };
+  }
+  const { packages, patterns } = await findPackages(go, request);
+  const directories = packages.map((each) => each.directory);
+  const root = dirname(moduleFile(directories[0]!) ?? directories[0]!);
+  const settings = await goSettings(directories[0]!);
+  const { version, system, architecture, experiment, flags, hasCgo } = settings;
+  const inRoot = (path: string) => relative(root, path).replaceAll(sep, "/") || ".";
+  const traits = {
+    "--go": directories.map(inRoot).join(" "),
+    "--tags": tags,
+    "--test-args": testArgs,
+    Go: `${version} ${system}/${architecture}`,
+    cgo: hasCgo ? "on" : "off",
+    "the hash of GOFLAGS and GOEXPERIMENT": shortHash(JSON.stringify([experiment, ...flags])),
+  };
+  const sources = await goSources(root, directories, tags, settings);
+  return { ...sources, traits, folders: [root, settings.goRoot, settings.moduleCache], patterns };
+}
