@@ -161,6 +161,7 @@ describe.runIf(has("go"))("a small server", { timeout: timeoutMs }, () => {
     expect(behind.stderr).toContain("comparing the states of servers needs State");
     const lost = await run(withPlan("write:L:1 wait:30 powerOff:all", folder), "no-sync");
     expect(lost.stdout).toContain("an acknowledged write is missing after the faults");
+    expect(lost.stdout).toMatch(/files: +\S+\.artifacts/);
     expect((await run(["--go", folder, "TestClusterWeather", "-n", "3"])).exitCode).toBe(0);
     const { stderr } = await run(withPlan("transfer:L:F", folder));
     expect(stderr).toContain("the step transfer needs the method Transfer");

@@ -222,18 +222,33 @@ func (c *cluster) demandCatchUp() {
 		highest = max(highest, now.position)
 	}
 	for _, s := range members {
-		var why string
-		if !c.demand(func() bool {
-			now, err := c.stateOf(s)
-			why = fmt.Sprintf("it is at position %d, another server at %d", now.position, highest)
-			if err != nil {
-				why = "State returns: " + err.Error()
-			}
+		var now state
+		var err error
+		if c.demand(func() bool {
+			now, err = c.stateOf(s)
 			return err == nil && now.position >= highest
 		}) {
-			c.fail("behind", s.id, why)
+			continue
+		}
+		why := fmt.Sprintf("it is at position %d and not at %d", now.position, highest)
+		if err != nil {
+			why = "State returns: " + err.Error()
+		}
+		c.fail("behind", s.id, why+c.otherPositions(s))
+	}
+}
+
+// otherPositions shows who is the odd one: a server that has applied writes twice is ahead.
+func (c *cluster) otherPositions(behind *server) (text string) {
+	for _, s := range c.members() {
+		if s == behind {
+			continue
+		}
+		if now, err := c.stateOf(s); err == nil {
+			text += fmt.Sprintf("; S%d is at %d", s.id, now.position)
 		}
 	}
+	return text
 }
 
 type state struct {

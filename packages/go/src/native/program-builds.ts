@@ -66,7 +66,8 @@ export class ProgramBuilds {
       directory,
       program,
       packages: await packagesOf(directory, target, program),
-      onCompile: () => onCompile?.(basename(resolve(directory, program[0]!), ".go")),
+      onCompile: () =>
+        onCompile?.(basename(resolve(directory, program[0]!).replace(/\/v\d+$/, ""), ".go")),
     });
   }
 }

@@ -101,7 +101,8 @@ function lossNotes({ record: { losses } }: ClusterRun): readonly string[] {
   const notes = losses.map(
     ({ server, atMs, text }) => `S${server} at its start at ${seconds(atMs)}: ${text}`,
   );
-  return [...new Set(notes)].slice(-3);
+  const all = [...new Set(notes)];
+  return all.length > 3 ? [...all.slice(-2), `the log has ${all.length - 2} earlier losses`] : all;
 }
 
 const seconds = (ms: number) => `${(ms / 1000).toFixed(3)} s`;
