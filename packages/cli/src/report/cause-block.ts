@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import type { Proof } from "@raft-stress/go/diagnose";
 import type { ShownEvent } from "@raft-stress/harness";
 import type { Investigation } from "../reduce/reduction.ts";
 import { cleanRunsToShowFix, formatInterval, wilsonInterval } from "../results/statistics.ts";
@@ -276,6 +277,14 @@ function harshOptionsIn(command: string): string {
   return found ? ` with${found.join("")}` : "";
 }
 
+/**
+ * Reports whether a proof needs only an order of goroutines. A sleep of any length restores the
+ * good order in its runs, but not on a busy machine.
+ */
+function needsNoTime({ type, command }: Proof): boolean {
+  return type === "inTurn" || /--slow-lines \S+=0(?![.\d])/.test(command);
+}
+
 /** Says how many clean runs show a fix with 95% confidence, in the test that needs the fewest. */
 function fixLine(
   { tests }: Cause,
@@ -295,7 +304,8 @@ function fixLine(
   // The replay command takes one way to the failure, and a fix may close only that.
   if (failure.proof?.rate?.failed) {
     const runs = counted(Math.max(all[0]!.runs, runsForOtherWays), "new run");
-    return `when the replay command and ${runs} of ${nameOf(all[0]!.tally)} pass${harsh}`;
+    const passes = `when the replay command and ${runs} of ${nameOf(all[0]!.tally)} pass${harsh}`;
+    return needsNoTime(failure.proof) ? `${passes}, and the fix is no sleep` : passes;
   }
   const best = all.find(({ tally }) => tally.total > 1 && !stoppedByFailures(tally, maxFailures));
   if (best === undefined) return undefined;

@@ -49,7 +49,9 @@ describe.runIf(isNative())("a proof", { timeout: timeoutMs }, () => {
   it("is made for the most frequent cause, and does not promise a fix by itself", async () => {
     const { text } = await run("something", ["TestRareCauses", "TestSlowAndFrequent", "-n", "80"]);
     expect(text).toContain(`if the goroutine at ${placeOf("saves")} is overtaken`);
-    expect(text).toContain("when the replay command and 100 new runs of TestSlowAndFrequent pass");
+    expect(text).toContain(
+      "the replay command and 100 new runs of TestSlowAndFrequent pass, and the fix is no sleep",
+    );
     expect(text).toMatch(/\d more causes?: \S+ rare/);
   });
 
