@@ -8,7 +8,6 @@ import type { Options } from "../options/table.ts";
 import { checkReportFiles, openReportFiles } from "../report/report-files.ts";
 import { printResults } from "../report/reporting.ts";
 import { warningsBeforeRuns, warningsOfRuns } from "../report/warnings.ts";
-import { differ } from "../results/earlier-record.ts";
 import {
   readShard,
   replaySeed,
@@ -18,6 +17,7 @@ import {
 } from "../results/runs-record.ts";
 import { runsNeeded } from "../results/statistics.ts";
 import { mergeTallies, type Tally } from "../results/tally.ts";
+import { fileList, otherFiles } from "../results/tested-files.ts";
 import { exitStatus, isIncomplete, shortfallsOf } from "../runner/conclusion.ts";
 import { goalOf } from "../runner/goal.ts";
 import { UserError } from "../terminal/exit-codes.ts";
@@ -45,15 +45,17 @@ export async function run(directories: readonly string[], options: Options): Pro
   acceptance?.mark(tally);
   const { facts } = tally;
   for (const text of problems) facts.add({ kind: "missing", text });
-  const { plan, seed, codeHash: code, inputs } = distinct[0]!;
+  const { plan, seed, codeHash: code } = distinct[0]!;
   const { testedAs: subject, commit, demands } = plan;
   const evidence = options.require ?? options.until ?? strictestClaim(distinct);
-  for (const shard of distinct)
-    if (shard.plan.sources !== plan.sources || differ(shard.inputs, inputs)) {
-      const text = `'${shard.directory}' has tested other sources than '${first!.directory}'`;
-      // A build may write a source with its date, so only a claim about one code fails.
-      facts.add({ kind: evidence ? "missing" : "warning", text, runs: 0 });
-    }
+  for (const shard of distinct) {
+    const others = otherFiles(distinct, distinct[0]!, shard);
+    if (others.length === 0 && shard.plan.sources === plan.sources) continue;
+    const files = others.length > 0 ? `: ${fileList(others)}` : "";
+    const text = `'${shard.directory}' has tested other sources than '${first!.directory}'${files}`;
+    // A build may write a source with its date, so only a claim about one code fails.
+    facts.add({ kind: evidence ? "missing" : "warning", text, runs: 0 });
+  }
   const shortfalls = shortfallsOf(tally, { ...demands, evidence });
   const night =
     options.history === undefined

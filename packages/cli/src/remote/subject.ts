@@ -4,6 +4,7 @@
 import type { TestInfo } from "../jobs/select.ts";
 import { optionWords, shellWord } from "../options/invocation.ts";
 import { longName, type OptionName, type Options, optionTable } from "../options/table.ts";
+import { fileList, unequal } from "../results/tested-files.ts";
 import type { Sources } from "../session/sources.ts";
 import type { Subject, Traits } from "../session/subject.ts";
 import type { SessionRequest } from "../suites/request.ts";
@@ -57,10 +58,6 @@ export function withShared(own: Options, given: Partial<Options>): Options {
   return { ...own, ...Object.fromEntries(entries) };
 }
 
-function unequal(own: Traits, other: Traits): readonly string[] {
-  return Object.keys({ ...other, ...own }).filter((name) => own[name] !== other[name]);
-}
-
 /** Throws UserError with the traits of a worker that differ from those of `serve`. */
 export function checkTraits(own: Traits, ofServe: Traits): void {
   const shown = (text: string | undefined) => (text === undefined ? "not given" : `'${text}'`);
@@ -69,9 +66,6 @@ export function checkTraits(own: Traits, ofServe: Traits): void {
   );
   if (clauses.length > 0) throw new UserError(clauses.join("; "));
 }
-
-/** The number of differing files that are named. */
-const namedFiles = 5;
 
 /** Throws UserError with the files of a worker that differ from those of `serve`. */
 export function checkSources(own: Sources, ofServe: Omit<Sources, "variables">): void {
@@ -84,7 +78,5 @@ export function checkSources(own: Sources, ofServe: Omit<Sources, "variables">):
   if (paths.length === 0) return;
   const note = (path: string) =>
     !here[path] ? " (not on the worker)" : !there[path] ? " (only on the worker)" : "";
-  const named = paths.slice(0, namedFiles).map((path) => path + note(path));
-  const more = paths.length > namedFiles ? ` and ${paths.length - namedFiles} more` : "";
-  throw new UserError(`the sources differ: ${named.join(", ")}${more}`);
+  throw new UserError(`the sources differ: ${fileList(paths.map((path) => path + note(path)))}`);
 }

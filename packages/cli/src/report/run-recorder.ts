@@ -2,7 +2,6 @@ import { join } from "node:path";
 import type { RunsBefore } from "../jobs/order.ts";
 import { ownVersion } from "../options/invocation.ts";
 import type { Shard } from "../options/shard.ts";
-import type { SourceHashes } from "../results/earlier-record.ts";
 import type { EndReason, RunFinished } from "../results/run-result.ts";
 import {
   recordFileName,
@@ -13,6 +12,7 @@ import {
   testRecord,
   writeRecord,
 } from "../results/runs-record.ts";
+import type { TestedCode } from "../results/tested-files.ts";
 import type { Backend, Command } from "../suites/suite.ts";
 import { markUnwritten } from "../terminal/output.ts";
 
@@ -48,13 +48,13 @@ export class RunRecorder {
   readonly #command: Command;
   readonly #finished: readonly FinishedIterations[];
   #writtenMs = Number.NEGATIVE_INFINITY;
-  readonly #hashes: SourceHashes;
+  code: TestedCode;
   /** Set when the runs have ended. */
   reason: EndReason | undefined;
 
-  constructor(command: Command, hashes: SourceHashes) {
+  constructor(command: Command, code: TestedCode) {
     this.#command = command;
-    this.#hashes = hashes;
+    this.code = code;
     this.#finished = command.session.before.before.map((test) => new FinishedIterations(test));
   }
 
@@ -81,13 +81,13 @@ export class RunRecorder {
       subject: recordName(testedAs, options.shard),
       seed,
       codeHash: backend.origin.codeHash,
-      ...this.#hashes,
+      ...this.code,
       tests: [...tests, ...before.others],
       facts: [...tally.facts, ...before.factsOfOthers],
       ...(options.shard && {
         plan: {
           ...shardedCommand(this.#command, options.shard, this.reason),
-          sources: this.#hashes.sources,
+          sources: this.code.sources,
         },
       }),
     });

@@ -4,6 +4,7 @@ import type { RunsBefore } from "../jobs/order.ts";
 import type { Fact } from "./facts.ts";
 import type { Buckets, MomentsState } from "./statistics.ts";
 import type { CauseCount, Tally, TestTally } from "./tally.ts";
+import type { TestedCode } from "./tested-files.ts";
 
 export interface TestRecord
   extends RunsBefore,
@@ -22,21 +23,8 @@ export interface TestRecord
   readonly coverage?: StoredCounts;
 }
 
-/** Hashes of the tested code that stay the same in another folder or release. */
-export interface SourceHashes {
-  /** Of the source files of the Go module or the user's Raft. */
-  readonly sources?: string | undefined;
-  /** See `Sources`. */
-  readonly inputs?: string | undefined;
-  /** Of the programs of --exec. Shards do not compare it: two builds of a program differ. */
-  readonly programs?: string | undefined;
-}
-
-/** Reports whether two hashes are known, and not the same. */
-export const differ = (a?: string, b?: string): boolean => !!a && !!b && a !== b;
-
 /** The runs of earlier commands in an output directory. */
-export interface EarlierRuns extends SourceHashes {
+export interface EarlierRuns extends TestedCode {
   /** Undefined if there are no earlier runs. */
   readonly seed: string | undefined;
   /** The hash of the code in the latest runs; undefined if it is unknown. */

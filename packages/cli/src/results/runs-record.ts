@@ -11,7 +11,6 @@ import {
   type EarlierRuns,
   readChecks,
   readCoverage,
-  type SourceHashes,
   type TestOfVersion1,
   type TestRecord,
   withShortestRuns,
@@ -20,12 +19,13 @@ import type { Fact } from "./facts.ts";
 import { orRemove } from "./log-store.ts";
 import { Moments, type MomentsState } from "./statistics.ts";
 import { emptyTestTally, momentsOf, named, type TestTally, tallyOf } from "./tally.ts";
+import type { TestedCode } from "./tested-files.ts";
 
 /** The file in an output directory that counts all runs. Passing runs have no logs. */
 export const recordFileName = "runs.json";
 const version = 2;
 
-interface RunsRecordFile extends SourceHashes {
+interface RunsRecordFile extends TestedCode {
   readonly v: typeof version;
   /** The tested code and the mode of the runs. */
   readonly subject: string;
@@ -156,7 +156,7 @@ function readRecord(directory: string): RunsRecordFile | undefined {
 
 function restored(
   record: Pick<EarlierRuns, "seed"> &
-    Pick<RunsRecordFile, "codeHash" | keyof SourceHashes | "tests" | "facts">,
+    Pick<RunsRecordFile, "codeHash" | keyof TestedCode | "tests" | "facts">,
   tests: readonly TestInfo[],
 ): EarlierRuns {
   const known = tests.map((test) => record.tests.find(({ name }) => name === test.name));
@@ -168,8 +168,7 @@ function restored(
     seed: record.seed,
     codeHash: record.codeHash,
     sources: record.sources,
-    inputs: record.inputs,
-    programs: record.programs,
+    tested: record.tested,
     tally: {
       ...tally,
       before: tally.passed + tally.failed + tally.skipped,

@@ -23,7 +23,7 @@ import type { Command, Suite } from "../suites/suite.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { type Interruption, watchForInterrupts } from "../terminal/interrupt.ts";
 import { dryRun, openRequest, openSession } from "./open-session.ts";
-import { markOutdatedRuns, sourceHashes } from "./tested-code.ts";
+import { markOutdatedRuns, watchCode } from "./tested-code.ts";
 
 /**
  * Runs the tests of a request and reports the results, stage by stage. Returns the exit status.
@@ -42,9 +42,9 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     const { options } = session;
     if (options.dryRun) return dryRun(session);
     const command = await startCommand(session, suite);
-    const hashes = await sourceHashes(session, suite);
-    markOutdatedRuns(command, hashes);
-    const record = new RunRecorder(command, hashes);
+    const code = await watchCode(session, suite);
+    markOutdatedRuns(command, code.atStart);
+    const record = new RunRecorder(command, code.atStart);
     // Not earlier: a command that is refused the directory must not empty the files of its owner.
     const files = openReportFiles(options, session.output.printReport);
     const reporting = startReporting(command, files, record);
@@ -66,6 +66,7 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
       const { explain } = await import("./explain.ts");
       explained = await explain(command, cancel.signal, () => record.write());
     }
+    record.code = code.atEnd();
     const unreachedCode = isInterrupted ? undefined : await backend.unreachedCode?.();
     // The threads end while the files are written.
     const closed = backend.executor.close();

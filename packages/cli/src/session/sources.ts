@@ -7,17 +7,14 @@ import { type GoSettings, go } from "@raft-stress/go/go-tool";
 import { fingerprintsOf } from "@raft-stress/go/variables";
 import { execa } from "execa";
 import { recordFileName } from "../results/runs-record.ts";
+import { type Hashes, unequal } from "../results/tested-files.ts";
 import { withoutRepository } from "../terminal/git.ts";
-
-type Hashes = Readonly<Record<string, string>>;
 
 export interface Sources {
   /** By the path from the checkout. */
   readonly files: Hashes;
   /** With --exec, the files that Git tracks; undefined outside a repository. */
   readonly tracked?: Hashes | undefined;
-  /** One hash of these files, without those that a string merely names: tests may write them. */
-  readonly inputs: string;
   /** Short hashes of the variables that are set, and that the sources name. */
   readonly variables: Hashes;
 }
@@ -35,7 +32,7 @@ function contentOf(path: string): Buffer | undefined {
   }
 }
 
-function hashesOf(root: string, paths: readonly string[]): Hashes {
+export function hashesOf(root: string, paths: readonly string[]): Hashes {
   const entries = [...new Set(paths)].flatMap((path) => {
     const content = contentOf(path);
     return content ? [[relative(root, path).replaceAll(sep, "/"), shortHash(content)]] : [];
@@ -43,16 +40,20 @@ function hashesOf(root: string, paths: readonly string[]): Hashes {
   return Object.fromEntries(entries);
 }
 
-const hashOfAll = (hashes: Hashes) => shortHash(Object.entries(hashes).sort().join());
+/** Returns today's hashes of files below `root`. It reads only those touched since a time. */
+export function rehashed(root: string, hashes: Hashes, sinceMs: number): Hashes {
+  const entries = Object.entries(hashes).flatMap(([name, hash]) => {
+    const path = join(root, name);
+    const { ctimeMs = Infinity } = statSync(path, { throwIfNoEntry: false }) ?? {};
+    return ctimeMs < sinceMs ? [[name, hash]] : Object.entries(hashesOf(root, [path]));
+  });
+  return Object.fromEntries(entries);
+}
 
 /** Returns the first of the files below `root` that has got another content since a time. */
 export function changedFile(root: string, { files, tracked }: Sources, sinceMs: number) {
-  const hasChanged = ([name, hash]: [string, string]) => {
-    const path = join(root, name);
-    const { ctimeMs = Infinity } = statSync(path, { throwIfNoEntry: false }) ?? {};
-    return ctimeMs >= sinceMs && shortHash(contentOf(path) ?? "") !== hash;
-  };
-  return Object.entries({ ...files, ...tracked }).find(hasChanged)?.[0];
+  const all = { ...files, ...tracked };
+  return unequal(all, rehashed(root, all, sinceMs))[0];
 }
 
 /**
@@ -86,7 +87,7 @@ const isSource = (path: string) => /\.go$|^go\.(?:mod|sum|work)$/.test(basename(
  * those that a string names by their name, their folder or a pattern such as `*.golden`. To take
  * all files would refuse a worker for a program that somebody has built there.
  */
-function moduleFiles(root: string): readonly string[] {
+export function moduleFiles(root: string): readonly string[] {
   const all = filesBelow(root);
   const code = all.filter((path) => path.endsWith(".go"));
   const strings = code.flatMap((path) => `${contentOf(path)}`.match(/(?<=")[\w./*-]+(?=")/g) ?? []);
@@ -151,65 +152,65 @@ export async function goSources(
     ...(await filesOf("-deps", "-test", ...packages)),
     ...(startsPrograms ? await filesOf("-find", ...trees) : []),
   ];
-  const variables = variablesIn(code);
-  const isInput = (path: string) =>
-    isSource(path) || relative(root, path).split(sep).includes("testdata");
-  const inputs = hashesOf(root, [...own.filter(isInput), ...compiled]);
-  const named = own.filter((path) => !isInput(path));
-  return { files: { ...inputs, ...hashesOf(root, named) }, inputs: hashOfAll(inputs), variables };
+  return { files: hashesOf(root, [...own, ...compiled]), variables: variablesIn(code) };
 }
 
-/** Other files are not compared: two builds of a program differ, and a command may write a file. */
-function isScript(path: string): boolean {
-  const start = contentOf(path)?.toString("latin1", 0, 2);
-  return start === "#!" || /\.(?:sh|py|rb|pl|go|[cm]?[jt]s)$/.test(path);
+const codeEndings =
+  /\.(?:sh|py|rb|pl|go|[cm]?[jt]s|[ch](?:c|pp)?|rs|java|kt|scala|cs|exs?|erl|zig)$/;
+
+/** Reports whether people write such a file. Two builds of a program differ, and so may output. */
+export function isCode(path: string): boolean {
+  return codeEndings.test(path) || contentOf(path)?.toString("latin1", 0, 2) === "#!";
 }
 
-const wordsOf = (command: string) => command.split(/[\s'";&|()<>=]+/);
+/** Returns the words of a command, with the values of variables such as `$PWD`. */
+function wordsOf(command: string): readonly string[] {
+  const values: NodeJS.ProcessEnv = { ...process.env, PWD: "." };
+  return command
+    .replaceAll(/(?<=\s|^)~(?=\/)/g, "$HOME")
+    .replaceAll(/\$(?:(\w+)|\{(\w+)\}|\(pwd\))["']?/g, (_, a, b) => values[a ?? b ?? "PWD"] ?? "")
+    .split(/[\s'";&|()<>=]+/);
+}
 
 /**
  * Returns the scripts and programs that a command may start by their paths, also those of
  * `./{test}.sh` and `cd sub && ./run`. On one machine, each change of them counts.
  */
-export function programsOf(command: string, directory: string): readonly string[] {
+export function programsOf(command: string, directory: string): Hashes {
   const words = wordsOf(command);
   const folders = [".", ...words.filter((_, i) => words[i - 1] === "cd")];
-  const expanded = (path: string) => {
-    const [start, end] = basename(path).split("{test}") as [string, string?];
-    if (end === undefined) return path;
-    return entriesOf(dirname(path))
-      .filter(({ name }) => name.startsWith(start) && name.endsWith(end))
-      .map(({ name }) => join(dirname(path), name));
+  const expanded = (name: string) => {
+    const [start, end] = basename(name).split("{test}") as [string, string?];
+    if (end === undefined) return name;
+    return entriesOf(resolve(directory, dirname(name)))
+      .filter((entry) => entry.name.startsWith(start) && entry.name.endsWith(end))
+      .map((entry) => join(dirname(name), entry.name));
   };
-  return words
+  const entries = words
     .filter((word) => word !== "{test}")
-    .flatMap((word) => folders.flatMap((folder) => expanded(resolve(directory, folder, word))))
-    .filter((path) => isScript(path) || (contentOf(path) && statSync(path).mode & 0o111));
+    .flatMap((word) => (isAbsolute(word) ? word : folders.map((folder) => join(folder, word))))
+    .flatMap(expanded)
+    .flatMap((name) => {
+      const path = resolve(directory, name);
+      const content = contentOf(path);
+      const isProgram = content && (isCode(path) || statSync(path).mode & 0o111);
+      return isProgram ? [[name.replaceAll(sep, "/"), shortHash(content)]] : [];
+    });
+  return Object.fromEntries(entries);
 }
 
-/**
- * Returns the scripts that a command names, and the files that Git tracks below its directory.
- * `written`: the files that raft-stress itself changes, which are no inputs.
- */
-export async function commandSources(
-  command: string,
-  directory: string,
-  written: readonly string[] = [],
-): Promise<Sources> {
+/** Returns the scripts that a command names, and the files that Git tracks in its repository. */
+export async function commandSources(command: string, directory: string): Promise<Sources> {
   const words = wordsOf(command).filter((word) => !isAbsolute(word));
-  const scripts = words.map((word) => resolve(directory, word)).filter(isScript);
+  const scripts = words.map((word) => resolve(directory, word)).filter(isCode);
   const options = { cwd: directory, env: await withoutRepository(), reject: false };
-  const { exitCode, stdout } = await execa("git", ["ls-files", "-z"], options);
-  const paths = exitCode === 0 && stdout !== "" ? stdout.split("\0") : undefined;
-  const inGit = paths?.map((path) => join(directory, path));
-  const [files, tracked] = [hashesOf(directory, scripts), inGit && hashesOf(directory, inGit)];
-  const inputs = Object.entries({ ...files, ...tracked }).filter(
-    ([path]) => !written.includes(join(directory, path)),
-  );
+  const listing = ["ls-files", "-z", "--recurse-submodules", ":/"];
+  const { exitCode, stdout } = await execa("git", listing, options);
+  const names = exitCode === 0 && stdout !== "" ? stdout.split("\0") : undefined;
+  const inGit = names?.map((name) => join(directory, name));
   return {
-    files,
-    tracked,
-    inputs: hashOfAll(Object.fromEntries(inputs)),
+    files: hashesOf(directory, scripts),
+    tracked: inGit && hashesOf(directory, inGit),
     variables: variablesIn([command, ...scripts.map(contentOf)]),
   };
 }

@@ -1,5 +1,5 @@
 // Describes what --go or --exec tests, to compare it with another machine or an earlier command.
-import { dirname, relative, resolve, sep } from "node:path";
+import { dirname, relative, sep } from "node:path";
 import { moduleFile } from "@raft-stress/go/arguments";
 import { goSettings } from "@raft-stress/go/go-tool";
 import { findPackages } from "../suites/go/go-packages.ts";
@@ -23,11 +23,7 @@ export async function subjectOf(request: SessionRequest): Promise<Subject> {
   const { exec, shell, go, tags, testArgs } = options;
   if (go === undefined) {
     const traits = { "--exec": exec, "--shell": shell ? "on" : undefined };
-    const { history, accepted, json, junit, summary } = options;
-    const written = [history, accepted, json, junit, summary].flatMap((file) =>
-      file ? resolve(file) : [],
-    );
-    const sources = await commandSources(exec!, directory, written);
+    const sources = await commandSources(exec!, directory);
     return { ...sources, traits, folders: [directory], patterns: [] };
   }
   const { packages, patterns } = await findPackages(go, request);

@@ -2,21 +2,25 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { isExternal } from "../options/table.ts";
-import { differ, type SourceHashes } from "../results/earlier-record.ts";
 import { Facts } from "../results/facts.ts";
+import { changedFiles, differ, fileList, type TestedCode } from "../results/tested-files.ts";
 import type { Session } from "../suites/request.ts";
 import type { Command, Suite } from "../suites/suite.ts";
 
-/** Only a command that is meant to be continued pays for `inputs`: it starts Go or Git. */
-export async function sourceHashes(session: Session, suite: Suite): Promise<SourceHashes> {
-  const { options, request } = session;
-  const { shard, output, resume } = options;
+interface WatchedCode {
+  readonly atStart: TestedCode;
+  /** Returns the same with the files that the tests have written. */
+  atEnd(): TestedCode;
+}
+
+export async function watchCode(session: Session, suite: Suite): Promise<WatchedCode> {
+  const { shard, output, resume } = session.options;
   const sources = (shard ?? output ?? resume) && hashOfFiles(suite.sources?.() ?? []);
-  if (!(shard ?? resume) || !isExternal(options)) return { sources };
-  const { subjectOf } = await import("./subject.ts");
-  const { programsOf } = await import("./sources.ts");
-  const programs = options.exec && hashOfFiles(programsOf(options.exec, request.directory));
-  return { sources, programs, inputs: (await subjectOf(request)).inputs };
+  if (!(shard ?? resume) || !isExternal(session.options))
+    return { atStart: { sources }, atEnd: () => ({ sources }) };
+  const { watchFiles } = await import("./watched-files.ts");
+  const { atStart, atEnd } = await watchFiles(session);
+  return { atStart: { sources, tested: atStart }, atEnd: () => ({ sources, tested: atEnd() }) };
 }
 
 function hashOfFiles(files: readonly string[]): string {
@@ -26,9 +30,10 @@ function hashOfFiles(files: readonly string[]): string {
 }
 
 /** If the code has changed, marks all earlier runs, also those of tests that do not run now. */
-export function markOutdatedRuns({ session, backend, tally }: Command, now: SourceHashes): void {
-  const { before } = session;
-  if ((["sources", "inputs", "programs"] as const).some((of) => differ(before[of], now[of]))) {
+export function markOutdatedRuns({ session, backend, tally }: Command, now: TestedCode): void {
+  const { before, options } = session;
+  const changed = changedFiles(before.tested, now.tested);
+  if (changed.length > 0 || differ(before.sources, now.sources)) {
     const known = new Facts([...tally.facts, ...before.factsOfOthers]);
     const own = tally.tests.map(({ test: { name }, total }) => ({ name, total }));
     for (const { name, total } of [...own, ...before.others]) {
@@ -37,7 +42,16 @@ export function markOutdatedRuns({ session, backend, tally }: Command, now: Sour
     }
   }
   // This hash also changes with the folder and the release, so it is no reason to fail.
-  const mayDiffer = !before.inputs && differ(before.codeHash, backend.origin.codeHash);
-  if (mayDiffer || tally.facts.of("outdated").length > 0)
-    session.warn("--resume: the code has changed since the earlier runs, which still count");
+  const mayDiffer = !before.tested && differ(before.codeHash, backend.origin.codeHash);
+  if (mayDiffer || tally.facts.of("outdated").length > 0) {
+    const files = changed.length > 0 ? `: ${fileList(changed)}` : "";
+    session.warn(
+      `--resume: the code has changed since the earlier runs, which still count${files}`,
+    );
+  } else if (now.tested && !before.tested && tally.before > 0) {
+    session.warn(
+      `--resume: '${options.resume}' does not list the files that its runs have tested, so they ` +
+        "count even after an edit; give --resume to the first command, too",
+    );
+  }
 }

@@ -94,36 +94,44 @@ describe("--resume", () => {
   });
 
   it.runIf(has("go"))(
-    "notices each input of a Go test, and no other file",
+    "notices each input of a Go test, but not the files that it writes",
     { timeout: 300_000 },
     async () => {
       const cwd = project({
         "a/go.mod": "module a\ngo 1.19\nrequire b v0.0.0\nreplace b => ../b\n",
         "a/a_test.go": `package a
-          import (_ "a/loop"; _ "b"; _ "embed"; "testing")
+          import (_ "a/loop"; _ "b"; _ "embed"; "os"; "testing")
           //go:embed table.txt
           var table string
-          func TestA(t *testing.T) { t.Log("debug.log") }`,
+          func TestA(t *testing.T) {
+            os.ReadFile("fixtures/input.json")
+            os.WriteFile(os.Getenv("MODULE")+"/debug.log", []byte(os.Getenv("TEXT")), 0o644)
+          }`,
         // Despite its name, this is an ordinary package, which gets hooks.
         "a/loop/loop.go": "package loop_test\nfunc Spin() { for {} }",
         "a/tool/main.go": 'package main\nimport _ "b/late" // for exec.Command\nfunc main() {}',
         "b/late/late.go": "package late\n",
         "a/table.txt": "",
         "a/testdata/input": "",
+        "a/fixtures/input.json": "",
+        "a/notes.txt": "",
         "b/go.mod": "module b\n",
         "b/b.go": "package b\n",
       });
-      const run = (folder: string) =>
-        start(["--go", "a", "-n", "1", "--resume", folder, "--engine", "native"], {
+      const run = (count: number) =>
+        start(["--go", "a", "-n", `${count}`, "--resume", "d", "--engine", "native"], {
           cwd,
+          env: { MODULE: join(cwd, "a"), TEXT: `${count}` },
           timeoutMs: 280_000,
         });
-      const files = ["a/debug.log", "a/testdata/input", "a/table.txt", "b/late/late.go"];
-      for (const [i, file] of files.entries()) {
-        expect((await run(`d${i}`)).exitCode).toBe(0);
-        appendFileSync(join(cwd, file), "\n");
-        expect((await run(`d${i}`)).exitCode, file).toBe(i === 0 ? 0 : 5);
-      }
+      await run(1);
+      appendFileSync(join(cwd, "a/notes.txt"), "\n");
+      expect((await run(2)).stderr).toMatch(/^[^\n]* taken for their output: debug.log$/);
+      const files = ["../b/late/late.go", "fixtures/input.json", "table.txt", "testdata/input"];
+      for (const file of files) appendFileSync(join(cwd, "a", file), "\n");
+      const { stderr, exitCode } = await run(2);
+      expect(stderr).toContain(`which still count: ${files.join(", ")}`);
+      expect(exitCode).toBe(5);
     },
   );
 
@@ -136,6 +144,33 @@ describe("--resume", () => {
     expect([await status(), await status()]).toEqual([0, 0]);
     writeFileSync(join(cwd, "sub/T.run"), "false");
     expect(await status()).toBe(5);
+  });
+
+  it.runIf(has("git"))("notices tracked files above it, but not those of its runs", async () => {
+    const script = "echo $RAFT_STRESS_SEED > ../last-seed";
+    const root = project({ "sub/t.sh": script, settings: "", "last-seed": "" });
+    await execa("sh", ["-c", "git init && git add settings last-seed"], { cwd: root });
+    const cwd = join(root, "sub");
+    const command = ["--shell", "--exec", 'sh "$PWD/t.sh"', "T", "-n", "4"];
+    const claim = ["--require", "50%@90%"];
+    const run = () => start([...command, ...claim, "--resume", "d"], { cwd });
+    expect((await run()).stderr).toContain(
+      "raft-stress: changed during the runs, and taken for their output: ../last-seed",
+    );
+    expect(await run()).toMatchObject({ stderr: "", exitCode: 0 });
+    for (const index of [1, 2])
+      await start([...command, "--seed", "1", "--shard", `${index}/2`, "-o", `s${index}`], { cwd });
+    expect((await start(["merge", "s1", "s2", ...claim], { cwd })).exitCode).toBe(0);
+    for (const file of ["../settings", "t.sh"]) appendFileSync(join(cwd, file), "\n");
+    const { stderr, exitCode } = await run();
+    expect(stderr).toContain("which still count: ../last-seed, ../settings, t.sh");
+    expect(exitCode).toBe(5);
+  });
+
+  it("takes a script that changes during the runs for an edit", async () => {
+    const cwd = project({ "t.sh": "echo true > t.sh" });
+    const run = () => start(["--exec", "sh t.sh", "T", "-n", "1", "--resume", "d"], { cwd });
+    expect([(await run()).exitCode, (await run()).exitCode]).toEqual([0, 5]);
   });
 
   it("keeps the seed, so that the runs equal those of a single command", async () => {
@@ -194,6 +229,7 @@ describe("--resume", () => {
     await start([...exec, "T", "-n", "6", "-o", "out"], { cwd });
     const again = await start([...exec, "T", "-n", "10", "--resume", "out"], { cwd });
     expect(lastLine(again.stdout)).toBe("9 passed, 1 failed");
+    expect(again.stderr).toContain("'out' does not list the files that its runs have tested");
   });
 
   it("resumes from an --output directory of built-in tests that has a failure", async () => {
