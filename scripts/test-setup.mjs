@@ -13,6 +13,8 @@ export default function setUp() {
   process.env.TEST_FOLDER_OF = String(process.pid);
   const launch = fileURLToPath(new URL("launch.mjs", import.meta.url));
   execFileSync(process.execPath, [launch, "--prepare"], { stdio: "inherit" });
+  // All cores are busy, so V8's other three threads only add work: 8% of a short command's CPU.
+  process.env.NODE_OPTIONS = `--v8-pool-size=1 ${process.env.NODE_OPTIONS ?? ""}`.trim();
   // The name is short, because the paths of sockets have a limit. A test changes its user.
   const folder = mkdtempSync(join(tmpdir(), "t"));
   chmodSync(folder, 0o1777);
