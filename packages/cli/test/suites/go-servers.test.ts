@@ -159,6 +159,8 @@ describe.runIf(has("go"))("a small server", { timeout: timeoutMs }, () => {
       /no write succeeds after the faults|a bare majority takes no write/,
     );
     expect(behind.stderr).toContain("comparing the states of servers needs State");
+    const alone = await run(withPlan("wait:10", folder), "no-replicas");
+    expect(alone.stdout).toContain("a bare majority takes no write");
     const lost = await run(withPlan("write:L:1 wait:30 powerOff:all", folder), "no-sync");
     expect(lost.stdout).toContain("an acknowledged write is missing after the faults");
     expect(lost.stdout).toMatch(/files: +\S+\.artifacts/);

@@ -198,8 +198,11 @@ func (c *cluster) demandMajorities(members []*server) {
 	for first := 0; spare > 0 && first < len(members); first += spare {
 		turned := slices.Concat(members[first:], members[:first])
 		c.say("a bare majority must take a write, without %s", namesOf(turned[:spare]))
+		// A client may follow a redirect to one of the others.
 		c.isolate(turned[:spare])
+		cutClients(turned[:spare], true)
 		c.demandWrite("majority", turned[spare:])
+		cutClients(turned[:spare], false)
 		c.heal()
 	}
 }

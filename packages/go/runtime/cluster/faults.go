@@ -44,6 +44,13 @@ func (c *cluster) cut(from, to int, isCut bool) {
 	c.mark(from, fmt.Sprint("cut to S", to), isCut)
 }
 
+// cutClients drops the packets from the clients to some servers, or no longer does.
+func cutClients(servers []*server, isCut bool) {
+	for _, s := range servers {
+		syscall.RaftStressCut(clientMachine, machineOf(s.id), isCut)
+	}
+}
+
 func (c *cluster) delay(from, to int, delay time.Duration) {
 	syscall.RaftStressDelay(machineOf(from), machineOf(to), int64(delay))
 	c.mark(from, fmt.Sprint("slow to S", to), delay > c.latency)

@@ -30,7 +30,9 @@ type server struct {
 	isJoining, isLeaving bool
 }
 
-// machineOf returns the engine's number for a server. The clients are on machine 0.
+const clientMachine = 0
+
+// machineOf returns the engine's number for a server.
 func machineOf(id int) int { return id + 1 }
 
 type process struct {
