@@ -1,5 +1,4 @@
 import { existsSync } from "node:fs";
-import type { Proof } from "@raft-stress/go/diagnose";
 import type { ShownEvent } from "@raft-stress/harness";
 import type { Investigation } from "../reduce/reduction.ts";
 import { cleanRunsToShowFix, formatInterval, wilsonInterval } from "../results/statistics.ts";
@@ -277,14 +276,6 @@ function harshOptionsIn(command: string): string {
   return found ? ` with${found.join("")}` : "";
 }
 
-/**
- * Reports whether a proof needs only an order of goroutines. A sleep of any length restores the
- * good order in its runs, but not on a busy machine.
- */
-function needsNoTime({ type, command }: Proof): boolean {
-  return type === "inTurn" || /--slow-lines \S+=0(?![.\d])/.test(command);
-}
-
 /** Says how many clean runs show a fix with 95% confidence, in the test that needs the fewest. */
 function fixLine(
   { tests }: Cause,
@@ -305,7 +296,9 @@ function fixLine(
   if (failure.proof?.rate?.failed) {
     const runs = counted(Math.max(all[0]!.runs, runsForOtherWays), "new run");
     const passes = `when the replay command and ${runs} of ${nameOf(all[0]!.tally)} pass${harsh}`;
-    return needsNoTime(failure.proof) ? `${passes}, and the fix is no sleep` : passes;
+    // A sleep that outlasts the late goroutine passes all these runs, but not on a busy machine.
+    const isOrder = ["slowLines", "inTurn"].includes(failure.proof.type ?? "");
+    return isOrder ? `${passes}, and the fix adds no delay` : passes;
   }
   const best = all.find(({ tally }) => tally.total > 1 && !stoppedByFailures(tally, maxFailures));
   if (best === undefined) return undefined;

@@ -50,7 +50,7 @@ describe.runIf(isNative())("a proof", { timeout: timeoutMs }, () => {
     const { text } = await run("something", ["TestRareCauses", "TestSlowAndFrequent", "-n", "80"]);
     expect(text).toContain(`if the goroutine at ${placeOf("saves")} is overtaken`);
     expect(text).toContain(
-      "the replay command and 100 new runs of TestSlowAndFrequent pass, and the fix is no sleep",
+      "the replay command and 100 new runs of TestSlowAndFrequent pass, and the fix adds no delay",
     );
     expect(text).toMatch(/\d more causes?: \S+ rare/);
   });
