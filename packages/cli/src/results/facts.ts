@@ -16,8 +16,8 @@
  * - `unfinished`: the same for a run that had worked for long, until --resume finishes it. `key` is
  *   its iteration, and `rank` minus its processor milliseconds.
  * - `outdated`: nothing. `runs` counts the runs from before the latest change of the code.
- * - `unknownTest`, `undetected`, `leak`: nothing. The binary has no such subtest; the run lacked
- *   the race detector; it left processes behind.
+ * - `unknownTest`, `skippedSubtest`, `undetected`, `leak`: nothing. The binary has no such subtest;
+ *   a subtest skipped itself; the run lacked the race detector; it left processes behind.
  */
 export type FactKind =
   | "warning"
@@ -32,6 +32,7 @@ export type FactKind =
   | "outdated"
   | "unchecked"
   | "unknownTest"
+  | "skippedSubtest"
   | "undetected"
   | "leak";
 

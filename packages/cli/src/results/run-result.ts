@@ -39,6 +39,7 @@ export interface RunResult
   readonly isSkipped?: boolean;
   /** Whether it is skipped because the test has no subtest of this name. */
   readonly isUnknown?: boolean;
+  readonly hasSkippedSubtest?: boolean;
   readonly facts?: readonly Fact[];
   /** Whether a Go test failed for slowness, and this is its run on a faster machine. */
   readonly onFastMachine?: boolean;

@@ -175,6 +175,7 @@ export function count(tally: Tally, { result, test: index, log }: RunFinished): 
   for (const fact of result.facts ?? []) tally.facts.add({ ...fact, test: name });
   if (ownMsOf(result) >= longRunMs) tally.facts.add({ ...longRunFact(result), test: name });
   if (result.isUnknown) tally.facts.add({ kind: "unknownTest", text: "", test: name });
+  if (result.hasSkippedSubtest) tally.facts.add({ kind: "skippedSubtest", text: "", test: name });
   if (result.isSkipped) {
     test.skipped++;
     tally.skipped++;

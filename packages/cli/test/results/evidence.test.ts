@@ -49,6 +49,7 @@ describe.runIf(has("go"))("a Go test", { timeout: 300_000 }, () => {
       import ("math/rand"; "testing"; "time")
       func TestPasses(t *testing.T) {}
       func TestSkips(t *testing.T) { t.Skip() }
+      func TestInPart(t *testing.T) { t.Run("flaky", func(t *testing.T) { t.Skip() }) }
       func TestEndless(t *testing.T) { for { time.Sleep(time.Microsecond) } }
       func TestBusy(t *testing.T) {
         start := time.Now()
@@ -107,6 +108,12 @@ describe.runIf(has("go"))("a Go test", { timeout: 300_000 }, () => {
     const alone = await run("TestSkips", "--require", "50%@90%");
     expect(alone.stdout).toContain("; all tests were skipped\n");
     expect(alone.exitCode).toBe(5);
+  });
+
+  it("is named if a subtest skips itself", async () => {
+    const { stdout, exitCode } = await run("TestPasses", "TestInPart", "-n", "2");
+    expect(stdout).toContain("\nPassed with skipped subtests: TestInPart\n");
+    expect(exitCode).toBe(0);
   });
 
   it("that passes only on the faster machine is counted, also after --resume", async () => {

@@ -69,6 +69,8 @@ export interface Verdict {
   readonly isSkipped?: boolean;
   /** Whether it is skipped because the test has no subtest of this name. */
   readonly isUnknown?: boolean;
+  /** Whether it has passed with a subtest that skipped itself. */
+  readonly hasSkippedSubtest?: boolean;
   /** Absent if the run passed. */
   readonly failure?: RunFailure;
 }

@@ -106,7 +106,9 @@ export function judgeGoPass(tail: string, test: string, selectsSubtests = false)
       ? { outcome: "pass", isSkipped: true }
       : verdict("no-test", "no test was run: the binary found none of this name");
   }
-  if (/PASS\r?$/m.test(tail)) return { outcome: "pass" };
+  const hasSkippedSubtest = tail.includes(`--- SKIP: ${test}/`);
+  if (/PASS\r?$/m.test(tail))
+    return { outcome: "pass", ...(hasSkippedSubtest && { hasSkippedSubtest }) };
   return verdict(
     "no-test",
     "exit status 0, but the test binary did not print PASS: the process ended before the test did",
