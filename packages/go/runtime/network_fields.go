@@ -36,7 +36,8 @@ var raftStressFieldNames = [raftStressMeanings][]string{
 	raftStressCommit:  {"leadercommit", "leadercommitindex", "commitindex", "committedindex"},
 	raftStressEntries: {"entries", "logentries", "logs", "log"},
 	raftStressYes: {
-		"votegranted", "isvotegranted", "granted", "grant", "voted", "vote", "success", "issuccess",
+		"votegranted", "isvotegranted", "votegrant", "granted", "grant", "voted", "vote",
+		"success", "issuccess",
 	},
 	raftStressMatch:        {"matchindex"},
 	raftStressValid:        {"valid", "isvalid"},
