@@ -38,7 +38,7 @@ export async function run(directories: readonly string[], options: Options): Pro
   const acceptance = Acceptance.of(options);
   const shards = directories.map(read);
   const [first] = shards;
-  for (const shard of shards) checkSamePlan(first!, shard);
+  for (const shard of shards) checkSamePlan(first!, shard, shards);
   const { distinct, problems } = withoutDuplicates(shards);
   problems.push(...missingRuns(distinct));
   const tally = mergeTallies(distinct.map(withLogsIn));
@@ -110,7 +110,9 @@ function read(directory: string): FoundShard {
   return { ...shard, directory };
 }
 
-function checkSamePlan(one: FoundShard, other: FoundShard): void {
+function checkSamePlan(one: FoundShard, other: FoundShard, all: readonly FoundShard[]): void {
+  // A test that writes a file of Git makes its checkout dirty for the next command.
+  const isSameCode = one.tested && other.tested && otherFiles(all, one, other).length === 0;
   const facts = ({ plan, seed }: FoundShard) => ({
     version: plan.version,
     subject: plan.subject,
@@ -120,7 +122,7 @@ function checkSamePlan(one: FoundShard, other: FoundShard): void {
     tests: plan.tests.map(({ name }) => name).join(" "),
     // The machines may have raft-stress in different places.
     command: plan.replay.replace(/\S*raft-stress(?:\.mjs)? /, ""),
-    commit: plan.commit,
+    commit: isSameCode ? plan.commit?.replace(/-dirty$/, "") : plan.commit,
   });
   const expected = facts(one);
   for (const [name, value] of Object.entries(facts(other))) {

@@ -57,7 +57,7 @@ export class CheckoutRuns {
       throw new UserError(`the worker runs only ${namesOf(offered)}, not ${namesOf(lacked)}`);
     const opened = await openSession(suite.opened, offered, suite.subject);
     if (named.tracked === undefined && served.tracked !== undefined)
-      opened.warn("a worker has no Git repository, so only the command's scripts are compared");
+      opened.warn("a worker has no Git repository, so the files that Git tracks are not compared");
     const leftMs = endMs === undefined ? undefined : Math.max(0, endMs - Date.now());
     const session = { ...opened, options: { ...opened.options, for: leftMs } };
     const backend = await suite.start(session, this.#order, logDirectory);

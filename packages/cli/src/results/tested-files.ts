@@ -8,8 +8,11 @@ export interface TestedFiles {
   readonly files: Hashes;
   /** The programs of --exec. Shards do not compare them: two builds of a program differ. */
   readonly programs: Hashes;
-  /** The files that have changed while the tests ran. They have the hashes that they ended with. */
-  readonly written: readonly string[];
+  /**
+   * The files that have changed while the tests ran, with their hashes from before; empty for a new
+   * one. `files` has the hashes that they ended with.
+   */
+  readonly written: Hashes;
 }
 
 /** What runs.json records of the tested code. It stays the same in another folder or release. */
@@ -38,13 +41,18 @@ export function only(hashes: Hashes, isKept: (name: string) => boolean): Hashes 
 export function changedFiles(before?: TestedFiles, now?: TestedFiles): readonly string[] {
   if (!before || !now) return [];
   const all = ({ files, programs }: TestedFiles) => ({ ...files, ...programs });
-  return unequal(all(before), all(now)).toSorted();
+  const today: Hashes = all(now);
+  // A new checkout has what the tests have written in its old state.
+  const isReset = (name: string) => before.written[name] === (today[name] ?? "");
+  return unequal(all(before), today)
+    .filter((name) => !isReset(name))
+    .toSorted();
 }
 
 /** Returns the files that differ between two shards, apart from those that tests have written. */
 export function otherFiles(shards: readonly TestedCode[], one: TestedCode, other: TestedCode) {
   if (!one.tested || !other.tested) return [];
-  const written = new Set(shards.flatMap(({ tested }) => tested?.written ?? []));
+  const written = new Set(shards.flatMap(({ tested }) => Object.keys(tested?.written ?? {})));
   const names = unequal(one.tested.files, other.tested.files);
   return names.filter((name) => !written.has(name)).toSorted();
 }

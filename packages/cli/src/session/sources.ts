@@ -1,8 +1,7 @@
 // Hashes the files of a subject, so that two checkouts can be compared whatever their folders are.
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { basename, dirname, extname, isAbsolute, join, relative, resolve, sep } from "node:path";
-import { entriesOf } from "@raft-stress/go/arguments";
 import { type GoSettings, go } from "@raft-stress/go/go-tool";
 import { fingerprintsOf } from "@raft-stress/go/variables";
 import { execa } from "execa";
@@ -13,7 +12,7 @@ import { withoutRepository } from "../terminal/git.ts";
 export interface Sources {
   /** By the path from the checkout. */
   readonly files: Hashes;
-  /** With --exec, the files that Git tracks; undefined outside a repository. */
+  /** The files that Git tracks, with --go those of the module; undefined outside a repository. */
   readonly tracked?: Hashes | undefined;
   /** Short hashes of the variables that are set, and that the sources name. */
   readonly variables: Hashes;
@@ -23,12 +22,26 @@ export function shortHash(content: string | Buffer): string {
   return createHash("sha256").update(content).digest("hex").slice(0, 12);
 }
 
-/** Returns undefined for what is no readable file, such as a submodule or a dangling link. */
+/** A link to a folder has its target as content. Returns undefined for what cannot be read. */
 function contentOf(path: string): Buffer | undefined {
   try {
-    return statSync(path).isFile() ? readFileSync(path) : undefined;
+    if (statSync(path).isFile()) return readFileSync(path);
+    return lstatSync(path).isSymbolicLink() ? readlinkSync(path, "buffer") : undefined;
   } catch {
     return undefined;
+  }
+}
+
+/** Leaves out hidden folders and dependencies. A folder that cannot be read has no entries. */
+function entriesOf(folder: string) {
+  try {
+    return readdirSync(folder, { withFileTypes: true }).filter((entry) =>
+      entry.isDirectory()
+        ? !/^[._]|^(?:vendor|node_modules)$/.test(entry.name)
+        : entry.name !== ".git",
+    );
+  } catch {
+    return [];
   }
 }
 
@@ -70,13 +83,13 @@ function variablesIn(texts: readonly (string | Buffer | undefined)[]): Hashes {
   return fingerprintsOf(new Set(names.filter((name) => !name.startsWith("RAFT_STRESS"))));
 }
 
-/** Returns the files below a folder, without those of Git and the results of commands. */
+/** Returns the files and links below a folder, without the results of commands. */
 function filesBelow(folder: string): readonly string[] {
   return entriesOf(folder).flatMap((entry) => {
     const path = join(folder, entry.name);
     if (!entry.isDirectory()) return [path];
     const isResult = entry.name.endsWith(".artifacts") || existsSync(join(path, recordFileName));
-    return isResult || entry.name === ".git" ? [] : filesBelow(path);
+    return isResult ? [] : filesBelow(path);
   });
 }
 
@@ -100,12 +113,24 @@ export function moduleFiles(root: string): readonly string[] {
       (words.has(basename(path)) && !packages.some((each) => each.startsWith(path + sep))) ||
       isNamed(dirname(path)));
   const isProgram = (path: string) => basename(path) === basename(dirname(path));
-  return all.filter(
+  const taken = all.filter(
     (path) =>
       isSource(path) ||
       words.has(`*${extname(path) || "."}`) ||
       (isNamed(path) && !isProgram(path)),
   );
+  // Some of them are links to folders.
+  return taken.flatMap((path) => [path, ...filesBelow(path)]);
+}
+
+/** `scope` is a pathspec of Git. Returns undefined outside a repository. */
+async function trackedFiles(root: string, scope: string): Promise<Hashes | undefined> {
+  const options = { cwd: root, env: await withoutRepository(), reject: false };
+  const listing = ["ls-files", "-z", "--recurse-submodules", scope];
+  const { exitCode, stdout } = await execa("git", listing, options);
+  if (exitCode !== 0 || stdout === "") return undefined;
+  const paths = stdout.split("\0").map((name) => join(root, name));
+  return hashesOf(root, paths);
 }
 
 const compiledFiles = "Go Cgo C CXX H S Syso Embed TestEmbed XTestEmbed"
@@ -152,7 +177,11 @@ export async function goSources(
     ...(await filesOf("-deps", "-test", ...packages)),
     ...(startsPrograms ? await filesOf("-find", ...trees) : []),
   ];
-  return { files: hashesOf(root, [...own, ...compiled]), variables: variablesIn(code) };
+  return {
+    files: hashesOf(root, [...own, ...compiled]),
+    tracked: await trackedFiles(root, "."),
+    variables: variablesIn(code),
+  };
 }
 
 const codeEndings =
@@ -203,14 +232,9 @@ export function programsOf(command: string, directory: string): Hashes {
 export async function commandSources(command: string, directory: string): Promise<Sources> {
   const words = wordsOf(command).filter((word) => !isAbsolute(word));
   const scripts = words.map((word) => resolve(directory, word)).filter(isCode);
-  const options = { cwd: directory, env: await withoutRepository(), reject: false };
-  const listing = ["ls-files", "-z", "--recurse-submodules", ":/"];
-  const { exitCode, stdout } = await execa("git", listing, options);
-  const names = exitCode === 0 && stdout !== "" ? stdout.split("\0") : undefined;
-  const inGit = names?.map((name) => join(directory, name));
   return {
     files: hashesOf(directory, scripts),
-    tracked: inGit && hashesOf(directory, inGit),
+    tracked: await trackedFiles(directory, ":/"),
     variables: variablesIn([command, ...scripts.map(contentOf)]),
   };
 }

@@ -33,7 +33,11 @@ function hashOfFiles(files: readonly string[]): string {
 export function markOutdatedRuns({ session, backend, tally }: Command, now: TestedCode): void {
   const { before, options } = session;
   const changed = changedFiles(before.tested, now.tested);
-  if (changed.length > 0 || differ(before.sources, now.sources)) {
+  const mayDiffer = !before.tested && differ(before.codeHash, backend.origin.codeHash);
+  const isUnlisted = now.tested !== undefined && !before.tested && tally.before > 0;
+  // The hash of the compiled code also changes with the release: 1.1 recorded no `sources`.
+  const isRecompiled = isUnlisted && mayDiffer && before.sources !== undefined;
+  if (changed.length > 0 || differ(before.sources, now.sources) || isRecompiled) {
     const known = new Facts([...tally.facts, ...before.factsOfOthers]);
     const own = tally.tests.map(({ test: { name }, total }) => ({ name, total }));
     for (const { name, total } of [...own, ...before.others]) {
@@ -41,17 +45,15 @@ export function markOutdatedRuns({ session, backend, tally }: Command, now: Test
       if (runs > 0) tally.facts.add({ kind: "outdated", test: name, text: "", runs });
     }
   }
-  // This hash also changes with the folder and the release, so it is no reason to fail.
-  const mayDiffer = !before.tested && differ(before.codeHash, backend.origin.codeHash);
   if (mayDiffer || tally.facts.of("outdated").length > 0) {
     const files = changed.length > 0 ? `: ${fileList(changed)}` : "";
     session.warn(
       `--resume: the code has changed since the earlier runs, which still count${files}`,
     );
-  } else if (now.tested && !before.tested && tally.before > 0) {
-    session.warn(
-      `--resume: '${options.resume}' does not list the files that its runs have tested, so they ` +
-        "count even after an edit; give --resume to the first command, too",
-    );
+  } else if (isUnlisted) {
+    const text =
+      `--resume: '${options.resume}' does not list the files that its first runs have tested, so ` +
+      "these count even after an edit; give --resume to the first command, too";
+    tally.facts.add({ kind: "warning", text });
   }
 }

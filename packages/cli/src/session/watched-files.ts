@@ -7,7 +7,6 @@ import {
   type Hashes,
   only,
   type TestedFiles,
-  unequal,
 } from "../results/tested-files.ts";
 import type { Session } from "../suites/request.ts";
 import { hashesOf, isCode, moduleFiles, programsOf, rehashed } from "./sources.ts";
@@ -15,40 +14,63 @@ import { subjectOf } from "./subject.ts";
 
 export async function watchFiles(session: Session) {
   const { request, options, before } = session;
-  const { exec, history, accepted, json, junit, summary, output, resume } = options;
+  const { exec, history, json, junit, summary, output, resume } = options;
   const startMs = Date.now();
   const subject = await subjectOf(request);
   const root = subject.folders[0]!;
-  const results = [history, accepted, json, junit, summary, output, resume].flatMap((path) =>
-    path ? `${relative(root, resolve(path)).replaceAll(sep, "/")}/` : [],
-  );
-  const withoutResults = (hashes: Hashes) =>
-    only(hashes, (name) => !results.some((each) => `${name}/`.startsWith(each)));
+  const ownFiles = [
+    history,
+    session.acceptance?.file,
+    json,
+    junit,
+    summary,
+    output,
+    resume,
+  ].flatMap((path) => (path ? `${relative(root, resolve(path)).replaceAll(sep, "/")}/` : []));
+  const withoutOwn = (hashes: Hashes) =>
+    only(hashes, (name) => !ownFiles.some((each) => `${name}/`.startsWith(each)));
   const programsNow = () => (exec === undefined ? {} : programsOf(exec, root));
   const atStart: TestedFiles = {
-    files: withoutResults({ ...subject.files, ...subject.tracked }),
+    files: withoutOwn({ ...subject.files, ...subject.tracked }),
     programs: programsNow(),
-    written: before.tested?.written ?? [],
+    written: before.tested?.written ?? {},
   };
+  if (exec !== undefined && before.tested && !subject.tracked)
+    session.warn("--resume: without a Git repository, only the command's own files are compared");
 
   const atEnd = (): TestedFiles => {
-    const others = exec === undefined ? moduleFiles(root) : [];
-    const now = { ...hashesOf(root, others), ...rehashed(root, atStart.files, startMs) };
-    const files = withCodeOf(root, atStart.files, withoutResults(now));
-    const programs = withCodeOf(root, atStart.programs, programsNow());
-    const written = [...new Set([...atStart.written, ...unequal(atStart.files, files)])];
-    const end = { files, programs, written };
-    const existed = (name: string) => name in atStart.files || name in atStart.programs;
-    const changed = changedFiles(atStart, end).filter(existed);
-    if (changed.length > 0)
-      session.warn(`changed during the runs, and taken for their output: ${fileList(changed)}`);
-    return end;
+    const others = hashesOf(root, exec === undefined ? moduleFiles(root) : []);
+    const files = withoutOwn({ ...others, ...rehashed(root, atStart.files, startMs) });
+    return afterRuns(session, root, atStart, { files, programs: programsNow(), written: {} });
   };
   return { atStart, atEnd };
 }
 
-/** Code that changes while the tests run has been edited, so it keeps the hash of the start. */
-function withCodeOf(root: string, start: Hashes, end: Hashes): Hashes {
-  const edited = new Set(unequal(start, end).filter((name) => isCode(resolve(root, name))));
-  return { ...only(end, (name) => !edited.has(name)), ...only(start, (name) => edited.has(name)) };
+/** Code that has changed during the runs was edited, so it keeps the hash of the start. */
+function afterRuns(session: Session, root: string, start: TestedFiles, end: TestedFiles) {
+  const changed = changedFiles({ ...start, written: {} }, end);
+  const edited = new Set(changed.filter((name) => isCode(resolve(root, name))));
+  const outputs = changed.filter((name) => !edited.has(name));
+  const report = (sentence: string, names: readonly string[]) => {
+    const known = names.filter((name) => name in start.files || name in start.programs);
+    if (known.length === 0) return;
+    const text = `${sentence}: ${fileList(known)}`;
+    session.warn(text);
+    // As a fact of the runs, it is printed again with each command that continues them.
+    session.facts.add({ kind: "warning", text });
+  };
+  report("edited during the runs, which may have tested both versions", [...edited]);
+  report("changed during the runs, and taken for their output", outputs);
+  const withoutEdits = (kind: "files" | "programs") => ({
+    ...only(end[kind], (name) => !edited.has(name)),
+    ...only(start[kind], (name) => edited.has(name)),
+  });
+  const written = Object.fromEntries(
+    outputs.map((name) => [name, start.files[name] ?? start.programs[name] ?? ""]),
+  );
+  return {
+    files: withoutEdits("files"),
+    programs: withoutEdits("programs"),
+    written: { ...written, ...start.written },
+  };
 }

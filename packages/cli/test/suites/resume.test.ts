@@ -7,6 +7,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
@@ -93,7 +94,7 @@ describe("--resume", () => {
     expect(await status("B", "-n", "4")).toBe(5);
   });
 
-  it.runIf(has("go"))(
+  it.runIf(has("go", "git"))(
     "notices each input of a Go test, but not the files that it writes",
     { timeout: 300_000 },
     async () => {
@@ -105,6 +106,7 @@ describe("--resume", () => {
           var table string
           func TestA(t *testing.T) {
             os.ReadFile("fixtures/input.json")
+            os.ReadFile(".env")
             os.WriteFile(os.Getenv("MODULE")+"/debug.log", []byte(os.Getenv("TEXT")), 0o644)
           }`,
         // Despite its name, this is an ordinary package, which gets hooks.
@@ -114,24 +116,36 @@ describe("--resume", () => {
         "a/table.txt": "",
         "a/testdata/input": "",
         "a/fixtures/input.json": "",
+        "a/.env": "",
+        "a/tracked.golden": "",
+        "shared/input": "",
         "a/notes.txt": "",
         "b/go.mod": "module b\n",
         "b/b.go": "package b\n",
       });
-      const run = (count: number) =>
-        start(["--go", "a", "-n", `${count}`, "--resume", "d", "--engine", "native"], {
+      symlinkSync("../../shared", join(cwd, "a/testdata/link"));
+      await execa("sh", ["-c", "git init && git add a/tracked.golden"], { cwd });
+      const run = (count: number, ...folder: string[]) =>
+        start(["--go", "a", "-n", `${count}`, "--engine", "native", ...folder], {
           cwd,
           env: { MODULE: join(cwd, "a"), TEXT: `${count}` },
           timeoutMs: 280_000,
         });
-      await run(1);
+      await run(1, "-o", "unlisted");
+      await run(1, "--resume", "d");
       appendFileSync(join(cwd, "a/notes.txt"), "\n");
-      expect((await run(2)).stderr).toMatch(/^[^\n]* taken for their output: debug.log$/);
-      const files = ["../b/late/late.go", "fixtures/input.json", "table.txt", "testdata/input"];
-      for (const file of files) appendFileSync(join(cwd, "a", file), "\n");
-      const { stderr, exitCode } = await run(2);
-      expect(stderr).toContain(`which still count: ${files.join(", ")}`);
-      expect(exitCode).toBe(5);
+      const { stderr } = await run(2, "--resume", "d");
+      expect(stderr).toMatch(/^[^\n]* taken for their output: debug.log$/);
+      for (const files of [
+        ["../b/late/late.go", "fixtures/input.json", "table.txt", "testdata/input"],
+        [".env", "testdata/link/input", "tracked.golden"],
+      ]) {
+        for (const file of files) appendFileSync(join(cwd, "a", file), "\n");
+        const { stderr, exitCode } = await run(2, "--resume", "d");
+        expect(stderr).toContain(`which still count: ${files.join(", ")}\n`);
+        expect(exitCode).toBe(5);
+      }
+      expect((await run(1, "--resume", "unlisted")).exitCode).toBe(5);
     },
   );
 
@@ -149,28 +163,38 @@ describe("--resume", () => {
   it.runIf(has("git"))("notices tracked files above it, but not those of its runs", async () => {
     const script = "echo $RAFT_STRESS_SEED > ../last-seed";
     const root = project({ "sub/t.sh": script, settings: "", "last-seed": "" });
-    await execa("sh", ["-c", "git init && git add settings last-seed"], { cwd: root });
+    symlinkSync("sub", join(root, "link"));
+    const git = (words: string) => execa("git", words.split(" "), { cwd: root });
+    const commit = "-c user.name=a -c user.email=a@example.org commit -m a";
+    for (const words of ["init", "add settings last-seed link", commit]) await git(words);
     const cwd = join(root, "sub");
     const command = ["--shell", "--exec", 'sh "$PWD/t.sh"', "T", "-n", "4"];
     const claim = ["--require", "50%@90%"];
     const run = () => start([...command, ...claim, "--resume", "d"], { cwd });
-    expect((await run()).stderr).toContain(
-      "raft-stress: changed during the runs, and taken for their output: ../last-seed",
-    );
-    expect(await run()).toMatchObject({ stderr: "", exitCode: 0 });
+    const output = "raft-stress: changed during the runs, and taken for their output: ../last-seed";
+    expect((await run()).stderr).toContain(output);
+    expect(await run()).toMatchObject({ stderr: output, exitCode: 0 });
+    await git("checkout .");
+    expect((await run()).exitCode).toBe(0);
     for (const index of [1, 2])
       await start([...command, "--seed", "1", "--shard", `${index}/2`, "-o", `s${index}`], { cwd });
     expect((await start(["merge", "s1", "s2", ...claim], { cwd })).exitCode).toBe(0);
+    await git("checkout .");
     for (const file of ["../settings", "t.sh"]) appendFileSync(join(cwd, file), "\n");
+    rmSync(join(root, "link"));
+    symlinkSync(".", join(root, "link"));
     const { stderr, exitCode } = await run();
-    expect(stderr).toContain("which still count: ../last-seed, ../settings, t.sh");
+    expect(stderr).toContain("which still count: ../link, ../settings, t.sh");
     expect(exitCode).toBe(5);
   });
 
   it("takes a script that changes during the runs for an edit", async () => {
     const cwd = project({ "t.sh": "echo true > t.sh" });
     const run = () => start(["--exec", "sh t.sh", "T", "-n", "1", "--resume", "d"], { cwd });
-    expect([(await run()).exitCode, (await run()).exitCode]).toEqual([0, 5]);
+    expect((await run()).stderr).toContain("may have tested both versions: t.sh");
+    const { stderr, exitCode } = await run();
+    expect(stderr).toContain("without a Git repository, only the command's own files are compared");
+    expect(exitCode).toBe(5);
   });
 
   it("keeps the seed, so that the runs equal those of a single command", async () => {
@@ -229,7 +253,7 @@ describe("--resume", () => {
     await start([...exec, "T", "-n", "6", "-o", "out"], { cwd });
     const again = await start([...exec, "T", "-n", "10", "--resume", "out"], { cwd });
     expect(lastLine(again.stdout)).toBe("9 passed, 1 failed");
-    expect(again.stderr).toContain("'out' does not list the files that its runs have tested");
+    expect(again.stderr).toContain("'out' does not list the files that its first runs have tested");
   });
 
   it("resumes from an --output directory of built-in tests that has a failure", async () => {
