@@ -49,7 +49,6 @@ describe.runIf(has("go"))("a Go test", { timeout: 300_000 }, () => {
       import ("math/rand"; "testing"; "time")
       func TestPasses(t *testing.T) {}
       func TestSkips(t *testing.T) { t.Skip() }
-      func TestInPart(t *testing.T) { t.Run("flaky", func(t *testing.T) { t.Skip() }) }
       func TestEndless(t *testing.T) { for { time.Sleep(time.Microsecond) } }
       func TestBusy(t *testing.T) {
         start := time.Now()
@@ -66,7 +65,8 @@ describe.runIf(has("go"))("a Go test", { timeout: 300_000 }, () => {
       func TestAllocs(t *testing.T) {
         c := make(chan int, 1)
         if n := testing.AllocsPerRun(1, func() { c <- 1; <-c }); n > 0 { t.Fatal(n) }
-      }`,
+      }
+      func TestInPart(t *testing.T) { t.Run("flaky", func(t *testing.T) { t.Skip() }) }`,
   });
   const run = (...args: string[]) => start(["--go", ".", ...args], { cwd, timeoutMs: 280_000 });
 
