@@ -193,7 +193,7 @@ describe("JSON lines", () => {
         workers: 4,
         clock: "virtual",
         raft: "built-in",
-        version: "1.2.0-rc.1",
+        version: "1.2.0",
         node: process.versions.node,
       },
       { ...run, ...counts, iteration: 0, seed: "0000000000000000", outcome: "pass" },
