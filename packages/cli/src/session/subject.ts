@@ -15,6 +15,8 @@ export interface Subject extends Sources {
   readonly folders: readonly string[];
   /** The words of the command line that select Go tests. */
   readonly patterns: readonly string[];
+  /** What stands before the names of the tests of each Go package. */
+  readonly prefixes?: readonly string[];
 }
 
 /** Describes the subject of a command line. Throws UserError. */
@@ -41,5 +43,6 @@ export async function subjectOf(request: SessionRequest): Promise<Subject> {
     "the hash of GOFLAGS and GOEXPERIMENT": shortHash(JSON.stringify([experiment, ...flags])),
   };
   const sources = await goSources(root, directories, tags, settings);
-  return { ...sources, traits, folders: [root, settings.goRoot, settings.moduleCache], patterns };
+  const folders = [root, settings.goRoot, settings.moduleCache];
+  return { ...sources, traits, folders, patterns, prefixes: packages.map(({ prefix }) => prefix) };
 }

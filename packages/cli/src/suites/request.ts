@@ -29,6 +29,8 @@ export interface SessionRequest {
   readonly replayedLog?: string;
   /** Whether Go tests keep the information for a debugger. */
   readonly isDebugged?: boolean;
+  /** For a worker, the prefixes that `serve` gives its Go packages: they can name the checkout. */
+  readonly prefixes?: readonly string[] | undefined;
   /** The names of the tests to run first. */
   readonly first?: ReadonlySet<string>;
   /** Called when all results are reported. */

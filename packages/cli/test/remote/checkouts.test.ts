@@ -122,7 +122,9 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
   it.runIf(has("go"))(
     "give the table, the causes, the files and the coverage of a local command",
     async () => {
-      const cwd = project(goModule);
+      // With tests at the top, the names of all tests begin with that of the checkout's folder.
+      const top = 'package two\n\nimport "testing"\n\nfunc TestTop(t *testing.T) {}\n';
+      const cwd = project({ ...goModule, "two_test.go": top });
       const args = ["--go", "./...", "TestDice", "TestSign", "-n", "12", "--coverage"];
       const all = [...args, "--explain-budget", "0", "--json", "runs.jsonl"];
       const runs = () =>

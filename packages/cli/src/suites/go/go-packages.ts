@@ -26,7 +26,7 @@ interface FoundPackages {
  */
 export async function findPackages(
   given: string,
-  { patterns: words, directory: from, options }: SessionRequest,
+  { patterns: words, directory: from, options, prefixes }: SessionRequest,
 ): Promise<FoundPackages> {
   const isDirectory = (word: string) =>
     statSync(resolve(from, word), { throwIfNoEntry: false })?.isDirectory() === true;
@@ -66,9 +66,9 @@ export async function findPackages(
     for (const directory of directories) found.set(directory, asPath(relative(from, directory)));
   }
   const above = folderAbove([...found.keys()]);
-  const packages = [...found].map(([directory, go]) => {
+  const packages = [...found].map(([directory, go], i) => {
     const prefix = found.size === 1 ? "" : `${asPath(relative(above, directory))}.`;
-    return { go, directory, prefix };
+    return { go, directory, prefix: prefixes?.[i] ?? prefix };
   });
   return { packages, patterns, untested: untested.size };
 }
