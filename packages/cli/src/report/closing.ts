@@ -86,7 +86,7 @@ export function closing(tally: Tally, options: ClosingOptions, paint: Paints): r
     ...(unreached.length > 0 ? ["", ...unreached] : []),
     ...(blocks.length + numbers.length + unreached.length > 0 ? [""] : []),
     ...proof.flatMap(wrapped),
-    ...skippedLines(tally).flatMap(wrapped),
+    ...skippedLine(tally).flatMap(wrapped),
     ...invariantsLine(tally, skippedInvariants).flatMap(wrapped),
     ...reservations(tally, { skippedInvariants, shortfalls }).flatMap(wrapped),
     ...nightPart(options, paint),
@@ -141,13 +141,10 @@ function proofLine(tally: Tally, scope: string): readonly string[] {
   return [`${subject} passed ${runs}${clean.length === 1 ? "" : " each"}: ${claim}`];
 }
 
-/** Names the tests that were skipped in all runs, and those that have passed only in part. */
-function skippedLines({ tests, facts }: Tally): readonly string[] {
-  const line = (label: string, names: readonly (string | undefined)[]) =>
-    names.length === 0 ? [] : [`${label}: ${names.join(", ")}`];
-  const whole = tests.filter(isSkipped).map(({ test }) => test.name);
-  const inPart = facts.of("skippedSubtest").map(({ test }) => test);
-  return [...line("Skipped in every run", whole), ...line("Passed with skipped subtests", inPart)];
+/** Returns the names of tests that were skipped in all runs: nothing is known of them. */
+function skippedLine({ tests }: Tally): readonly string[] {
+  const names = tests.filter(isSkipped).map(({ test }) => test.name);
+  return names.length === 0 ? [] : [`Skipped in every run: ${names.join(", ")}`];
 }
 
 /** Says that the claim of --until or --require was shown. If it was not, that is a shortfall. */

@@ -21,8 +21,11 @@ import { sentenceOf } from "./reservations.ts";
 export function junitReport(tally: Tally, options: ClosingOptions): string {
   const errors = errorsOf(tally, options);
   const errorOf = ({ test }: TestTally) => errors.find(({ tests }) => tests?.includes(test.name));
+  const inPart = new Set(tally.facts.of("skippedSubtest").map(({ test }) => test));
   const cases = [
-    ...tally.tests.map((test) => testCase(test, errorOf(test), options)),
+    ...tally.tests.map((each) =>
+      testCase(each, errorOf(each), inPart.has(each.test.name), options),
+    ),
     ...errors
       .filter(({ tests }) => tests === undefined)
       .map((error) => errorCase(caseStart("raft-stress", sentenceOf(error), 0), error)),
@@ -66,6 +69,7 @@ function errorCase(start: string, error: Shortfall): TestCase {
 function testCase(
   tally: TestTally,
   error: Shortfall | undefined,
+  hasSkippedSubtests: boolean,
   options: ClosingOptions,
 ): TestCase {
   const { test, total, real, causes } = tally;
@@ -74,13 +78,16 @@ function testCase(
   const start = caseStart(suite, test.name, real.sum);
   if (error !== undefined) return errorCase(start, error);
   if (total === 0) return { kind: "skipped", xml: `${start}><skipped/></testcase>` };
-  if (tally.failed === 0) return { kind: "pass", xml: `${start}/>` };
+  const notes = hasSkippedSubtests
+    ? ["      <system-out>some subtests were skipped</system-out>"]
+    : [];
+  if (tally.failed === 0 && notes.length === 0) return { kind: "pass", xml: `${start}/>` };
   // As Surefire and nextest report a test that passes in the end.
   const accepted = acceptedOf(tally).map(({ cause, count, acceptedFor }) => {
     const message = attribute(`${count} of ${total} runs failed: ${cause} (${acceptedFor})`);
     return `      <flakyFailure message="${message}" type="accepted"/>`;
   });
-  const end = [...accepted, "    </testcase>"];
+  const end = [...accepted, ...notes, "    </testcase>"];
   if (failed === 0) return { kind: "pass", xml: [`${start}>`, ...end].join("\n") };
   const found = [...causes.values()]
     .filter(({ acceptedFor }) => acceptedFor === undefined)

@@ -16,6 +16,7 @@ export function reservations(tally: Tally, gaps: Gaps): readonly string[] {
   const { skippedInvariants: skipped, shortfalls = [] } = gaps;
   return [
     ...(skipped ? [`Turned off by --skip-invariants: ${skipped.join(", ")}`] : []),
+    ...skippedSubtestsLine(tally),
     ...fastLine(tally),
     ...undetectedLine(tally),
     ...busyLine(tally),
@@ -27,6 +28,11 @@ export function reservations(tally: Tally, gaps: Gaps): readonly string[] {
 
 export function sentenceOf({ text }: Shortfall): string {
   return text.replace(/:?\n.*/s, "");
+}
+
+function skippedSubtestsLine({ facts }: Tally): readonly string[] {
+  const names = facts.of("skippedSubtest").map(({ test }) => test);
+  return names.length === 0 ? [] : [`Passed with skipped subtests: ${names.join(", ")}`];
 }
 
 function fastLine({ tests }: Tally): readonly string[] {

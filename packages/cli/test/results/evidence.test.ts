@@ -1,4 +1,6 @@
 // Tests that a command claims only what its finished runs show.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { count, emptyTally } from "../../src/results/tally.ts";
@@ -66,7 +68,10 @@ describe.runIf(has("go"))("a Go test", { timeout: 300_000 }, () => {
         c := make(chan int, 1)
         if n := testing.AllocsPerRun(1, func() { c <- 1; <-c }); n > 0 { t.Fatal(n) }
       }
-      func TestInPart(t *testing.T) { t.Run("flaky", func(t *testing.T) { t.Skip() }) }`,
+      func TestInPart(t *testing.T) {
+        t.Run("flaky", func(t *testing.T) { t.Run("deep", func(t *testing.T) { t.Skip() }) })
+        t.Run("sound", func(t *testing.T) {})
+      }`,
   });
   const run = (...args: string[]) => start(["--go", ".", ...args], { cwd, timeoutMs: 280_000 });
 
@@ -111,9 +116,20 @@ describe.runIf(has("go"))("a Go test", { timeout: 300_000 }, () => {
   });
 
   it("is named if a subtest skips itself", async () => {
-    const { stdout, exitCode } = await run("TestPasses", "TestInPart", "-n", "2");
-    expect(stdout).toContain("\nPassed with skipped subtests: TestInPart\n");
+    const reports = ["--summary", "-", "--junit", "in-part.xml"];
+    const { stdout, stderr, exitCode } = await run("TestInPart", "-n", "2", ...reports);
+    for (const text of [stdout, stderr])
+      expect(text).toMatch(/^`?Passed with skipped subtests: TestInPart`?$/m);
+    expect(readFileSync(join(cwd, "in-part.xml"), "utf8")).toContain("some subtests were skipped");
     expect(exitCode).toBe(0);
+  });
+
+  it.each(["virtual", "real"])("has not passed if -run selects only skips (%s)", async (clock) => {
+    const select = (pattern: string) => run("-run", pattern, "-n", "2", "--clock", clock);
+    const skipped = await select("TestInPart/flaky");
+    expect(skipped.stdout).toContain("0 passed, 0 failed, 2 skipped");
+    expect(skipped.exitCode).toBe(4);
+    expect((await select("TestInPart/flaky|TestInPart/sound")).exitCode).toBe(0);
   });
 
   it("that passes only on the faster machine is counted, also after --resume", async () => {

@@ -117,7 +117,8 @@ export const commonChanges: Changes = {
     "(c *common) Fail": { begin: "raftStressFail(c)" },
     "(c *common) FailNow": { begin: "raftStressFailNow(c)" },
     "(m *M) startAlarm": after('debug.SetTraceback("all")', "raftStressShowFailure()"),
-    // Go prints this only with -test.v.
-    "(c *common) SkipNow": { begin: `print("--- SKIP: " + c.name + "\\n")` },
+    "(c *common) SkipNow": { begin: "raftStressSkip(c)" },
+    "(t *T) report": { begin: "raftStressEnd(t)" },
+    "(m *M) stopAlarm": { begin: "raftStressShowPassed()" },
   },
 };

@@ -86,6 +86,16 @@ export function hasSkipped(tail: string, test: string): boolean {
   return skipped.includes(test);
 }
 
+/** Only one without subtests counts: Go passes a test all of whose subtests skip themselves. */
+function hasPassedSubtest(tail: string, test: string): boolean {
+  const results = [...tail.matchAll(/^[ \t]*--- (PASS|SKIP): (\S+)/gm)];
+  // Go lists the subtests after their test.
+  const hasSubtests = (i: number) => results[i + 1]?.[2]?.startsWith(`${results[i]![2]}/`);
+  return results.some(
+    ([, result, name], i) => result === "PASS" && name!.startsWith(`${test}/`) && !hasSubtests(i),
+  );
+}
+
 function failedKind(text: string): FailureKind {
   if (goOutOfMemory.test(text)) return "memory";
   if (raceReport.test(text)) return "race";
@@ -107,6 +117,8 @@ export function judgeGoPass(tail: string, test: string, selectsSubtests = false)
       : verdict("no-test", "no test was run: the binary found none of this name");
   }
   const hasSkippedSubtest = tail.includes(`--- SKIP: ${test}/`);
+  if (hasSkippedSubtest && selectsSubtests && !hasPassedSubtest(tail, test))
+    return { outcome: "pass", isSkipped: true };
   if (/PASS\r?$/m.test(tail))
     return { outcome: "pass", ...(hasSkippedSubtest && { hasSkippedSubtest }) };
   return verdict(
