@@ -1,10 +1,11 @@
+import { join } from "node:path";
 import type { CodeBlock } from "@raft-stress/go";
 import type { Job } from "@raft-stress/harness";
 import { formatSeed, parseSeed } from "@raft-stress/harness/seed";
 import type { RunResult } from "../results/run-result.ts";
 import { openRequest, openSession } from "../session/open-session.ts";
 import { openSuite } from "../session/run-tests.ts";
-import { changedFile } from "../session/sources.ts";
+import { changedSince, isCode } from "../session/sources.ts";
 import { type Subject, subjectOf } from "../session/subject.ts";
 import { findPackages } from "../suites/go/go-packages.ts";
 import { prepareProcesses } from "../suites/process/process-suite.ts";
@@ -97,9 +98,12 @@ export class CheckoutRuns {
       if (end.type === "notLoaded") throw new UserError(`${end.what ?? "a run"} ${end.why}`);
     }
     // A test may write such a file itself, so this is no reason to stop.
-    const changed = changedFile(subject.folders[0]!, subject, this.#openedMs);
-    if (changed !== undefined)
-      session.warn(`${changed} has changed on a worker during the command: its runs may differ`);
+    const root = subject.folders[0]!;
+    const changed = changedSince(root, subject, this.#openedMs);
+    if (changed.length > 0)
+      session.warn(`${changed[0]} has changed on a worker during the command: its runs may differ`);
+    for (const text of changed.filter((name) => isCode(join(root, name))))
+      session.facts.add({ kind: "edited", text });
     const facts = [...session.facts, ...(executor.takeFacts?.() ?? [])];
     const { variables } = subject;
     const folders = [logDirectory, ...subject.folders];

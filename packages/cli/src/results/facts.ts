@@ -15,6 +15,7 @@
  * - `stopped`: how far a run got that the end of --for has stopped: `after 3.0 s`.
  * - `unfinished`: the same for a run that had worked for long, until --resume finishes it. `key` is
  *   its iteration, and `rank` minus its processor milliseconds.
+ * - `edited`: the name of a file with code that has changed while the runs went on.
  * - `outdated`: nothing. `runs` counts the runs from before the latest change of the code.
  * - `unknownTest`, `skippedSubtest`, `undetected`, `leak`: nothing. The binary has no such subtest;
  *   a subtest skipped itself; the run lacked the race detector; it left processes behind.
@@ -29,6 +30,7 @@ export type FactKind =
   | "longRun"
   | "stopped"
   | "unfinished"
+  | "edited"
   | "outdated"
   | "unchecked"
   | "unknownTest"
@@ -65,7 +67,7 @@ export class Facts {
     return known === undefined;
   }
 
-  remove(kind: FactKind, test: string, key: string): void {
+  remove(kind: FactKind, test: string | undefined, key: string): void {
     this.#byKey.delete(identityOf(kind, test, key));
   }
 

@@ -8,8 +8,9 @@ import { distinct } from "../results/facts.ts";
 import type { Demands as Recorded } from "../results/runs-record.ts";
 import { runsNeeded } from "../results/statistics.ts";
 import { hasFailed, type Tally } from "../results/tally.ts";
+import { fileList } from "../results/tested-files.ts";
 import { type ExitCode, exitCodes } from "../terminal/exit-codes.ts";
-import { isShown, runsOfThisCode, testsShortOf } from "./goal.ts";
+import { isShown, testsShortOf } from "./goal.ts";
 
 interface Demands extends Recorded {
   /** For each test, the iterations of a shard. Another shard may have what this one lacks. */
@@ -94,7 +95,7 @@ function unfinishedTests({ tests, facts }: Tally, { ranges }: Demands): readonly
 
 function outdatedTests(tally: Tally): readonly Shortfall[] {
   const names = tally.tests
-    .filter((each) => each.total > 0 && runsOfThisCode(tally, each) === 0)
+    .filter(({ test, total }) => total > 0 && total === tally.facts.outdatedRuns(test.name))
     .map(({ test }) => test.name);
   const text = `No run since the code has changed: ${names.join(", ")}; give --resume a new folder`;
   return names.length === 0 ? [] : [{ status: exitCodes.noEvidence, text }];
@@ -126,6 +127,10 @@ function allSkipped({ passed, failed }: Tally, demands: Demands): readonly Short
 
 function missingEvidence(tally: Tally, { evidence }: Demands): readonly Shortfall[] {
   if (evidence === undefined || isShown(tally, evidence)) return [];
+  const notShown = (text: string) => [{ status: exitCodes.noEvidence, text: `Not shown: ${text}` }];
+  const edited = tally.facts.of("edited").map(({ text }) => text);
+  if (edited.length > 0)
+    return notShown(`${fileList(edited)} changed during the runs; make new ones of one version`);
   const needed = runsNeeded(evidence.rate, evidence.confidence);
   const short = testsShortOf(tally, evidence).length;
   const since = tally.facts.of("outdated").length > 0 ? " since the code has changed" : "";
@@ -133,8 +138,7 @@ function missingEvidence(tally: Tally, { evidence }: Demands): readonly Shortfal
     short === 0
       ? "all tests were skipped"
       : `${short} of ${tally.tests.length} tests do not have them${since}`;
-  const text = `Not shown: ${evidence.text} needs ${needed} clean runs of each test; ${why}`;
-  return [{ status: exitCodes.noEvidence, text }];
+  return notShown(`${evidence.text} needs ${needed} clean runs of each test; ${why}`);
 }
 
 /** After an edit, a number may name another line, and runs that pass would seem to show a fix. */

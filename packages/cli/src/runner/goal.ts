@@ -32,9 +32,12 @@ export function isSkipped({ skipped, total }: TestTally): boolean {
   return skipped > 0 && total === 0;
 }
 
-/** Returns the number of runs of a test since the latest change of the code. */
+/**
+ * Returns the number of runs of a test since the latest change of the code. After a change during
+ * the runs, it is not known which these are.
+ */
 export function runsOfThisCode({ facts }: Tally, { test, total }: TestTally): number {
-  return total - facts.outdatedRuns(test.name);
+  return facts.of("edited").length > 0 ? 0 : total - facts.outdatedRuns(test.name);
 }
 
 /** Returns the tests whose runs do not show the claim. */

@@ -55,6 +55,8 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     interruption.onSignal(() => cancel.abort());
     const isInterrupted = reason === "interrupted";
     const { backend, tally } = command;
+    // An edit during the runs is a shortfall.
+    record.code = code.atEnd();
     const shortfalls = shortfallsAfter(command);
     const { packageDirectory } = suite;
     let explained: Investigations = new Map();
@@ -65,8 +67,8 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
       if (options.go !== undefined) await writeReport(command, explained);
       const { explain } = await import("./explain.ts");
       explained = await explain(command, cancel.signal, () => record.write());
+      record.code = code.atEnd();
     }
-    record.code = code.atEnd();
     const unreachedCode = isInterrupted ? undefined : await backend.unreachedCode?.();
     // The threads end while the files are written.
     const closed = backend.executor.close();

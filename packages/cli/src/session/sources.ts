@@ -63,10 +63,10 @@ export function rehashed(root: string, hashes: Hashes, sinceMs: number): Hashes 
   return Object.fromEntries(entries);
 }
 
-/** Returns the first of the files below `root` that has got another content since a time. */
-export function changedFile(root: string, { files, tracked }: Sources, sinceMs: number) {
+/** Returns the files below `root` that have got another content since a time. */
+export function changedSince(root: string, { files, tracked }: Sources, sinceMs: number) {
   const all = { ...files, ...tracked };
-  return unequal(all, rehashed(root, all, sinceMs))[0];
+  return unequal(all, rehashed(root, all, sinceMs));
 }
 
 /**

@@ -32,11 +32,13 @@ function hashOfFiles(files: readonly string[]): string {
 /** If the code has changed, marks all earlier runs, also those of tests that do not run now. */
 export function markOutdatedRuns({ session, backend, tally }: Command, now: TestedCode): void {
   const { before, options } = session;
-  const changed = changedFiles(before.tested, now.tested);
   const mayDiffer = !before.tested && differ(before.codeHash, backend.origin.codeHash);
   const isUnlisted = now.tested !== undefined && !before.tested && tally.before > 0;
   // The hash of the compiled code also changes with the release: 1.1 recorded no `sources`.
   const isRecompiled = isUnlisted && mayDiffer && before.sources !== undefined;
+  // Even if an edit during the earlier runs was taken back, some of them have tested it.
+  const edited = tally.facts.of("edited").map(({ text }) => text);
+  const changed = [...new Set([...changedFiles(before.tested, now.tested), ...edited])];
   if (changed.length > 0 || differ(before.sources, now.sources) || isRecompiled) {
     const known = new Facts([...tally.facts, ...before.factsOfOthers]);
     const own = tally.tests.map(({ test: { name }, total }) => ({ name, total }));
@@ -44,6 +46,7 @@ export function markOutdatedRuns({ session, backend, tally }: Command, now: Test
       const runs = total - known.outdatedRuns(name);
       if (runs > 0) tally.facts.add({ kind: "outdated", test: name, text: "", runs });
     }
+    for (const name of edited) tally.facts.remove("edited", undefined, name);
   }
   if (mayDiffer || tally.facts.of("outdated").length > 0) {
     const files = changed.length > 0 ? `: ${fileList(changed)}` : "";

@@ -51,8 +51,10 @@ function afterRuns(session: Session, root: string, start: TestedFiles, end: Test
   const changed = changedFiles({ ...start, written: {} }, end);
   const edited = new Set(changed.filter((name) => isCode(resolve(root, name))));
   const outputs = changed.filter((name) => !edited.has(name));
+  const isKnown = (name: string) => name in start.files || name in start.programs;
+  for (const text of [...edited].filter(isKnown)) session.facts.add({ kind: "edited", text });
   const report = (sentence: string, names: readonly string[]) => {
-    const known = names.filter((name) => name in start.files || name in start.programs);
+    const known = names.filter(isKnown);
     if (known.length === 0) return;
     const text = `${sentence}: ${fileList(known)}`;
     session.warn(text);

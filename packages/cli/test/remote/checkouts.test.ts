@@ -245,7 +245,9 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
     const cwd = project({ "edits.sh": 'echo "# DB_" >> edits.sh; printenv "DB_""HOST" || true' });
     const subject = ["--exec", "sh edits.sh"];
     worker(subject, { cwd: copyOf(cwd) });
-    const { stderr } = await serve([...subject, "-n", "1"], { cwd, env: { DB_HOST: "here" } });
+    const args = [...subject, "-n", "4", "--require", "50%@90%"];
+    const { stdout, stderr } = await serve(args, { cwd, env: { DB_HOST: "here" } });
+    expect(stdout).toContain("Not shown: edits.sh changed during the runs");
     expect(stderr).toContain("edits.sh has changed on a worker during the command");
     expect(stderr).toContain("the variable DB_HOST, which is not set on a worker");
   });

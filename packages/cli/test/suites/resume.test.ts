@@ -197,6 +197,19 @@ describe("--resume", () => {
     expect(exitCode).toBe(5);
   });
 
+  it("shows no rate for runs during an edit of a script, even if it is taken back", async () => {
+    const script = 'if [ -n "$EDIT" ]; then echo true > t.sh; fi';
+    const cwd = project({ "t.sh": script });
+    const args = ["--exec", "sh t.sh", "T", "--require", "50%@90%", "--resume", "d", "-n"];
+    const edited = await start([...args, "4"], { cwd, env: { EDIT: "1" } });
+    expect(edited.stdout).toContain("Not shown: t.sh changed during the runs");
+    expect(edited.stdout).not.toMatch(/Shown:|failure rate below/);
+    expect(edited.exitCode).toBe(5);
+    writeFileSync(join(cwd, "t.sh"), script);
+    expect((await start([...args, "7"], { cwd })).exitCode).toBe(5);
+    expect((await start([...args, "8"], { cwd })).exitCode).toBe(0);
+  });
+
   it("keeps the seed, so that the runs equal those of a single command", async () => {
     const cwd = newDirectory();
     const seeds = async (args: readonly string[]) =>
