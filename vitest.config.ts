@@ -29,7 +29,7 @@ const slow = [
   "packages/cli/test/user-raft/{containment,lost-threads}",
   // They compile many Go packages, or Go's library for WebAssembly, the race detector or real time.
   "packages/cli/test/suites/{go,go-cache,go-engines,go-fallback,go-habits,go-processes,go-styles}",
-  "packages/cli/test/{reduce/lines-elsewhere,suites/go-limits}",
+  "packages/cli/test/{reduce/lines-elsewhere,suites/go-limits,suites/go-skips}",
   "packages/cli/test/{reduce/true-proofs,runner/conclusion}",
   "packages/cli/test/{conformance/go-lab-page,debug/delve,suites/go-plans,suites/go-servers}",
   "packages/go/test/bugs",

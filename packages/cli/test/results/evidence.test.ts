@@ -69,7 +69,7 @@ describe.runIf(has("go"))("a Go test", { timeout: 300_000 }, () => {
         if n := testing.AllocsPerRun(1, func() { c <- 1; <-c }); n > 0 { t.Fatal(n) }
       }
       func TestInPart(t *testing.T) {
-        t.Run("flaky", func(t *testing.T) { t.Run("deep", func(t *testing.T) { t.Skip() }) })
+        t.Run("flaky", func(t *testing.T) { t.Skip() })
         t.Run("sound", func(t *testing.T) {})
       }`,
   });
@@ -122,14 +122,6 @@ describe.runIf(has("go"))("a Go test", { timeout: 300_000 }, () => {
       expect(text).toMatch(/^`?Passed with skipped subtests: TestInPart`?$/m);
     expect(readFileSync(join(cwd, "in-part.xml"), "utf8")).toContain("some subtests were skipped");
     expect(exitCode).toBe(0);
-  });
-
-  it.each(["virtual", "real"])("has not passed if -run selects only skips (%s)", async (clock) => {
-    const select = (pattern: string) => run("-run", pattern, "-n", "2", "--clock", clock);
-    const skipped = await select("TestInPart/flaky");
-    expect(skipped.stdout).toContain("0 passed, 0 failed, 2 skipped");
-    expect(skipped.exitCode).toBe(4);
-    expect((await select("TestInPart/flaky|TestInPart/sound")).exitCode).toBe(0);
   });
 
   it("that passes only on the faster machine is counted, also after --resume", async () => {

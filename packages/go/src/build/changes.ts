@@ -117,8 +117,9 @@ export const commonChanges: Changes = {
     "(c *common) Fail": { begin: "raftStressFail(c)" },
     "(c *common) FailNow": { begin: "raftStressFailNow(c)" },
     "(m *M) startAlarm": after('debug.SetTraceback("all")', "raftStressShowFailure()"),
-    "(c *common) SkipNow": { begin: "raftStressSkip(c)" },
-    "(t *T) report": { begin: "raftStressEnd(t)" },
-    "(m *M) stopAlarm": { begin: "raftStressShowPassed()" },
+    "type common": { end: "raftStressHasSkipped bool" },
+    "(t *T) report": { begin: "raftStressEnd(&t.common)" },
+    "(f *F) report": { begin: "raftStressEnd(&f.common)" },
+    "(m *M) stopAlarm": { begin: "raftStressShowResults()" },
   },
 };

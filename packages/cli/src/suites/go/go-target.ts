@@ -1,8 +1,8 @@
 import { basename, resolve } from "node:path";
 import { runArguments, selectsSubtests } from "@raft-stress/go/arguments";
-import { judgeGoPass } from "@raft-stress/go/diagnose";
+import { judgeGoPass, resultsAt } from "@raft-stress/go/diagnose";
 import type { TestInfo } from "../../jobs/select.ts";
-import { judgeProcess } from "../output/outcome.ts";
+import { judgeProcess, type Output } from "../output/outcome.ts";
 import { namedTest, type Target } from "../process/target.ts";
 import { logCallsIn } from "./log-calls.ts";
 
@@ -37,8 +37,12 @@ export function goTarget({
   timeoutMs,
 }: GoTargetOptions): Target {
   const isLog = logCallsIn(directory);
-  const judgePass = (tail: string, test: string) =>
-    judgeGoPass(tail, test, selectsSubtests(testArgs));
+  const judgePass = (log: Output, test: string) => {
+    const tail = log.tail();
+    // TestMain may print much after the results.
+    const output = resultsAt(tail, test) === -1 ? log.whole() : tail;
+    return judgeGoPass(output, test, selectsSubtests(testArgs));
+  };
   return {
     subject:
       `--go ${basename(directory)}${race ? " with the race detector" : ""}` +

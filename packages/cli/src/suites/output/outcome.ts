@@ -44,16 +44,15 @@ export function judgedOf({ test, timeoutMs, isLog }: JudgedTest): Judged {
   return { test, limit: formatDuration(timeoutMs), isGo: isLog !== undefined, causeIn };
 }
 
-/**
- * Returns the verdict for a process. For exit status 0 this is the result of `judgePass`, which is
- * called with the end of the output.
- */
+export type Output = Pick<RunLog, "whole" | "tail">;
+
+/** Returns the verdict for a process. For exit status 0 this is the result of `judgePass`. */
 export function judgeProcess(
   ending: Ending,
-  log: Pick<RunLog, "whole" | "tail">,
+  log: Output,
   { grace, timeoutSignal, keepHung }: TimeLimits,
   test: JudgedTest,
-  judgePass: (tail: string, test: string) => Verdict,
+  judgePass: (log: Output, test: string) => Verdict,
 ): Verdict {
   const { exitCode, signal } = ending;
   const judged = judgedOf(test);
@@ -68,7 +67,7 @@ export function judgeProcess(
   }
   if (signal === undefined)
     return exitCode === 0
-      ? judgePass(log.tail(), judged.test)
+      ? judgePass(log, judged.test)
       : judgeFailure(exitCode, log.whole(), judged);
   if (signal === "SIGKILL" && ending.machineOutOfMemory)
     return verdict("memory", "killed by SIGKILL while the machine was out of memory");
@@ -79,7 +78,8 @@ export function judgeProcess(
  * Returns the verdict for exit status 0. The run fails if no test was run: Go and Cargo exit with
  * status 0 then, too.
  */
-export function judgePass(tail: string, test: string): Verdict {
+export function judgePass(log: Output, test: string): Verdict {
+  const tail = log.tail();
   if (hasSkipped(tail, test)) return { outcome: "pass", isSkipped: true };
   const counts = [...tail.matchAll(/^running (\d+) tests?$/gm)].map(([, count]) => Number(count));
   // The tail of a longer output lacks the first counts.

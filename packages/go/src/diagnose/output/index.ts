@@ -7,14 +7,12 @@ export { ginkgoFailure, goPanic, goRace, labFatal } from "./failure.ts";
 export { goTestFailure, type IsLog } from "./messages.ts";
 export {
   goSeconds,
-  hasSkipped,
   type Judged,
   judgeFailure,
-  judgeGoPass,
   judgeSignal,
-  passTailBytes,
   stillRunning,
 } from "./outcome.ts";
+export { hasSkipped, judgeGoPass, passTailBytes, resultsAt } from "./passed.ts";
 export {
   howFar,
   isUnfinished,

@@ -21,9 +21,6 @@ export interface Judged {
   causeIn(output: string): FoundCause | undefined;
 }
 
-/** Of a run that has passed, only so many bytes at the end of its output are read. */
-export const passTailBytes = 64 * 1024;
-
 /** Returns a failed verdict with what else the output shows. Empty lists are left out. */
 export function detailed(found: Verdict, details: Details): Verdict {
   const known = Object.entries(details).filter(
@@ -80,22 +77,6 @@ export function judgeFailure(
   return verdictFor(kind, isClear ? found : { ...found, reason: `${found.reason} (${status})` });
 }
 
-/** Reports whether a Go test has skipped itself. Go prints this only with `-test.v`. */
-export function hasSkipped(tail: string, test: string): boolean {
-  const skipped = [...tail.matchAll(/^[ \t]*--- SKIP: (\S+)/gm)].map(([, name]) => name);
-  return skipped.includes(test);
-}
-
-/** Only one without subtests counts: Go passes a test all of whose subtests skip themselves. */
-function hasPassedSubtest(tail: string, test: string): boolean {
-  const results = [...tail.matchAll(/^[ \t]*--- (PASS|SKIP): (\S+)/gm)];
-  // Go lists the subtests after their test.
-  const hasSubtests = (i: number) => results[i + 1]?.[2]?.startsWith(`${results[i]![2]}/`);
-  return results.some(
-    ([, result, name], i) => result === "PASS" && name!.startsWith(`${test}/`) && !hasSubtests(i),
-  );
-}
-
 function failedKind(text: string): FailureKind {
   if (goOutOfMemory.test(text)) return "memory";
   if (raceReport.test(text)) return "race";
@@ -105,27 +86,6 @@ function failedKind(text: string): FailureKind {
 
 const goOutOfMemory =
   /^(?:fatal error: (?:runtime: )?(?:out of|cannot allocate) memory|runtime: out of memory)/m;
-
-/** Returns the verdict for exit status 0 of a Go test binary, which must also print PASS. */
-export function judgeGoPass(tail: string, test: string, selectsSubtests = false): Verdict {
-  if (hasSkipped(tail, test)) return { outcome: "pass", isSkipped: true };
-  if (/^testing: warning: no tests to run/m.test(tail)) {
-    if (test.includes("/")) return { outcome: "pass", isSkipped: true, isUnknown: true };
-    // Go says this also of a test none of whose subtests is selected.
-    return selectsSubtests
-      ? { outcome: "pass", isSkipped: true }
-      : verdict("no-test", "no test was run: the binary found none of this name");
-  }
-  const hasSkippedSubtest = tail.includes(`--- SKIP: ${test}/`);
-  if (hasSkippedSubtest && selectsSubtests && !hasPassedSubtest(tail, test))
-    return { outcome: "pass", isSkipped: true };
-  if (/PASS\r?$/m.test(tail))
-    return { outcome: "pass", ...(hasSkippedSubtest && { hasSkippedSubtest }) };
-  return verdict(
-    "no-test",
-    "exit status 0, but the test binary did not print PASS: the process ended before the test did",
-  );
-}
 
 /** Returns the time that Go prints for a test, in seconds. */
 export function goSeconds(output: string): number | undefined {

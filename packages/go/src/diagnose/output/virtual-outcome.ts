@@ -6,14 +6,8 @@ import { failingCall } from "./failing-call.ts";
 import { hasFailed } from "./failure.ts";
 import { callsIn, innermostText, lineOf, moduleFrames, ownFrames } from "./frames.ts";
 import { isIn, parseGoroutines } from "./goroutines.ts";
-import {
-  detailed,
-  type Judged,
-  judgeFailure,
-  judgeGoPass,
-  judgeSignal,
-  passTailBytes,
-} from "./outcome.ts";
+import { detailed, type Judged, judgeFailure, judgeSignal } from "./outcome.ts";
+import { judgeGoPass } from "./passed.ts";
 import { processStacks, withoutServerStacks } from "./processes.ts";
 import { crashVerdict, inServer, stuckVerdict } from "./server-outcome.ts";
 import { stackSites, waitSites } from "./sites.ts";
@@ -70,7 +64,7 @@ export function judgeVirtualRun(run: GoRun, output: () => string, judged: Judged
   if (timedOutAt !== -1) return stuckVerdict(whole) ?? timeoutVerdict(test, run, whole, limit);
   if (run.signal !== undefined) return judgeSignal(run.signal, text, judged);
   return run.exitCode === 0
-    ? judgeGoPass(text.slice(-passTailBytes), test, judged.selectsSubtests)
+    ? judgeGoPass(text, test, judged.selectsSubtests)
     : judgeFailure(run.exitCode, text, judged);
 }
 
