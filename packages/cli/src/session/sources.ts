@@ -53,12 +53,21 @@ export function hashesOf(root: string, paths: readonly string[]): Hashes {
   return Object.fromEntries(entries);
 }
 
+function changeTimeMs(path: string): number {
+  try {
+    return statSync(path).ctimeMs;
+  } catch {
+    return Infinity;
+  }
+}
+
 /** Returns today's hashes of files below `root`. It reads only those touched since a time. */
 export function rehashed(root: string, hashes: Hashes, sinceMs: number): Hashes {
   const entries = Object.entries(hashes).flatMap(([name, hash]) => {
-    const path = join(root, name);
-    const { ctimeMs = Infinity } = statSync(path, { throwIfNoEntry: false }) ?? {};
-    return ctimeMs < sinceMs ? [[name, hash]] : Object.entries(hashesOf(root, [path]));
+    const path = resolve(root, name);
+    if (changeTimeMs(path) < sinceMs) return [[name, hash]];
+    const content = contentOf(path);
+    return content ? [[name, shortHash(content)]] : [];
   });
   return Object.fromEntries(entries);
 }
@@ -187,9 +196,12 @@ export async function goSources(
 const codeEndings =
   /\.(?:sh|py|rb|pl|go|[cm]?[jt]s|[ch](?:c|pp)?|rs|java|kt|scala|cs|exs?|erl|zig)$/;
 
+const recipes = /^(?:(?:GNU)?makefile|justfile|rakefile|.*\.mk)$/i;
+
 /** Reports whether people write such a file. Two builds of a program differ, and so may output. */
 export function isCode(path: string): boolean {
-  return codeEndings.test(path) || contentOf(path)?.toString("latin1", 0, 2) === "#!";
+  if (codeEndings.test(path) || recipes.test(basename(path))) return true;
+  return contentOf(path)?.toString("latin1", 0, 2) === "#!";
 }
 
 /** Returns the words of a command, with the values of variables such as `$PWD`. */

@@ -9,6 +9,7 @@ import {
   type TestedFiles,
 } from "../results/tested-files.ts";
 import type { Session } from "../suites/request.ts";
+import { watchEdits } from "./edits.ts";
 import { hashesOf, isCode, moduleFiles, programsOf, rehashed } from "./sources.ts";
 import { subjectOf } from "./subject.ts";
 
@@ -38,18 +39,27 @@ export async function watchFiles(session: Session) {
   if (exec !== undefined && before.tested && !subject.tracked)
     session.warn("--resume: without a Git repository, only the command's own files are compared");
 
+  const { files, programs } = atStart;
+  const edits = watchEdits(root, { ...programs, ...files }, startMs);
   const atEnd = (): TestedFiles => {
     const others = hashesOf(root, exec === undefined ? moduleFiles(root) : []);
-    const files = withoutOwn({ ...others, ...rehashed(root, atStart.files, startMs) });
-    return afterRuns(session, root, atStart, { files, programs: programsNow(), written: {} });
+    const now = withoutOwn({ ...others, ...rehashed(root, files, startMs) });
+    const end = { files: now, programs: programsNow(), written: {} };
+    return afterRuns(session, root, atStart, end, edits.stop());
   };
   return { atStart, atEnd };
 }
 
 /** Code that has changed during the runs was edited, so it keeps the hash of the start. */
-function afterRuns(session: Session, root: string, start: TestedFiles, end: TestedFiles) {
+function afterRuns(
+  session: Session,
+  root: string,
+  start: TestedFiles,
+  end: TestedFiles,
+  seen: ReadonlySet<string>,
+) {
   const changed = changedFiles({ ...start, written: {} }, end);
-  const edited = new Set(changed.filter((name) => isCode(resolve(root, name))));
+  const edited = new Set([...seen, ...changed.filter((name) => isCode(resolve(root, name)))]);
   const outputs = changed.filter((name) => !edited.has(name));
   const isKnown = (name: string) => name in start.files || name in start.programs;
   for (const text of [...edited].filter(isKnown)) session.facts.add({ kind: "edited", text });

@@ -210,6 +210,17 @@ describe("--resume", () => {
     expect((await start([...args, "8"], { cwd })).exitCode).toBe(0);
   });
 
+  it.runIf(has("coreutils"))("notices an edit of a Makefile that is undone meanwhile", async () => {
+    const edit = "cp Makefile old; echo '# new' >> Makefile; sleep 3; cp old Makefile";
+    const cwd = project({ Makefile: "all:\n", "t.sh": `if [ $2 = 0 ]; then ${edit}; fi` });
+    const claim = ["-n", "4", "--require", "50%@90%", "--resume", "d"];
+    const { stdout, exitCode } = await start(["--exec", "sh t.sh Makefile {iter}", ...claim], {
+      cwd,
+    });
+    expect(stdout).toContain("Not shown: Makefile changed during the runs");
+    expect(exitCode).toBe(5);
+  });
+
   it("keeps the seed, so that the runs equal those of a single command", async () => {
     const cwd = newDirectory();
     const seeds = async (args: readonly string[]) =>
