@@ -50,8 +50,8 @@ export class CheckoutRuns {
     checkSources(named, served);
     const request = await requestFor(own, named, served.patterns);
     const options = { ...withShared(own.options, served.options), before: undefined };
-    const { prefixes } = served;
-    const suite = await openSuite(await openRequest({ ...request, options, prefixes }));
+    const { packageNames } = served;
+    const suite = await openSuite(await openRequest({ ...request, options, packageNames }));
     this.#suite = suite;
     const offered = await suite.select();
     const lacked = tests.filter(({ name }) => !offered.some((test) => test.name === name));

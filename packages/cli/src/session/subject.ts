@@ -3,7 +3,7 @@ import { dirname, relative, sep } from "node:path";
 import { moduleFile } from "@raft-stress/go/arguments";
 import { goSettings } from "@raft-stress/go/go-tool";
 import { findPackages } from "../suites/go/go-packages.ts";
-import type { SessionRequest } from "../suites/request.ts";
+import type { PackageNames, SessionRequest } from "../suites/request.ts";
 import { commandSources, goSources, type Sources, shortHash } from "./sources.ts";
 
 /** Texts that must be equal on both ends, by what they describe, such as `--tags`. */
@@ -15,8 +15,7 @@ export interface Subject extends Sources {
   readonly folders: readonly string[];
   /** The words of the command line that select Go tests. */
   readonly patterns: readonly string[];
-  /** What stands before the names of the tests of each Go package. */
-  readonly prefixes?: readonly string[];
+  readonly packageNames?: readonly PackageNames[];
 }
 
 /** Describes the subject of a command line. Throws UserError. */
@@ -44,5 +43,6 @@ export async function subjectOf(request: SessionRequest): Promise<Subject> {
   };
   const sources = await goSources(root, directories, tags, settings);
   const folders = [root, settings.goRoot, settings.moduleCache];
-  return { ...sources, traits, folders, patterns, prefixes: packages.map(({ prefix }) => prefix) };
+  const packageNames = packages.map(({ prefix, folderName }) => ({ prefix, folderName }));
+  return { ...sources, traits, folders, patterns, packageNames };
 }

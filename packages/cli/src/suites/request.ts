@@ -29,14 +29,21 @@ export interface SessionRequest {
   readonly replayedLog?: string;
   /** Whether Go tests keep the information for a debugger. */
   readonly isDebugged?: boolean;
-  /** For a worker, the prefixes that `serve` gives its Go packages: they can name the checkout. */
-  readonly prefixes?: readonly string[] | undefined;
+  /** For a worker, what `serve` calls its Go packages: the checkouts may have other names. */
+  readonly packageNames?: readonly PackageNames[] | undefined;
   /** The names of the tests to run first. */
   readonly first?: ReadonlySet<string>;
   /** Called when all results are reported. */
   finished?(end: Finished): void;
   /** Returns the sentence that `replay` prints about its run. Undefined for other commands. */
   comment?(run: RunFinished, simulation?: Simulation): string | undefined;
+}
+
+export interface PackageNames {
+  /** What stands before the names of its tests, such as `election.`; empty for a single one. */
+  readonly prefix: string;
+  /** Its test binary is named after this. */
+  readonly folderName: string;
 }
 
 /** A request with valid options. */

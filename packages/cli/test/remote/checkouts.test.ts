@@ -150,6 +150,21 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
   );
 
   it.runIf(has("go"))(
+    "name the test binary that serve keeps, whatever their folder is",
+    async () => {
+      const failing = 'package top\nimport "testing"\nfunc TestTop(t *testing.T) { t.Fail() }\n';
+      const cwd = project({ "go.mod": goModule["go.mod"], "top_test.go": failing });
+      worker(["--go", "."], { cwd: copyOf(cwd) });
+      const { stdout } = await serve(["--go", ".", "-n", "1", "--clock", "real", "-o", "logs"], {
+        cwd,
+      });
+      const kept = readdirSync(join(cwd, "logs")).find((name) => name.endsWith(".test"));
+      expect(stdout).toContain(`logs/${kept}`);
+    },
+    timeoutMs,
+  );
+
+  it.runIf(has("go"))(
     "refuse other sources and options, name a variable, use real time, and stop with --for",
     async () => {
       const cwd = project(goModule);

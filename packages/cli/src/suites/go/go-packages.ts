@@ -1,16 +1,14 @@
 // Finds the packages that a command line names.
 import { type Dirent, readdirSync, readFileSync, statSync } from "node:fs";
-import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { CannotCompile, go } from "@raft-stress/go/go-tool";
-import type { SessionRequest } from "../request.ts";
+import type { PackageNames, SessionRequest } from "../request.ts";
 import { unusable, whyNoGo } from "./go-package.ts";
 
-export interface NamedPackage {
+export interface NamedPackage extends PackageNames {
   /** The directory as the user gave it, or would give it. */
   readonly go: string;
   readonly directory: string;
-  /** What stands before the names of its tests, such as `election.`; empty for a single one. */
-  readonly prefix: string;
 }
 
 interface FoundPackages {
@@ -26,7 +24,7 @@ interface FoundPackages {
  */
 export async function findPackages(
   given: string,
-  { patterns: words, directory: from, options, prefixes }: SessionRequest,
+  { patterns: words, directory: from, options, packageNames }: SessionRequest,
 ): Promise<FoundPackages> {
   const isDirectory = (word: string) =>
     statSync(resolve(from, word), { throwIfNoEntry: false })?.isDirectory() === true;
@@ -68,7 +66,7 @@ export async function findPackages(
   const above = folderAbove([...found.keys()]);
   const packages = [...found].map(([directory, go], i) => {
     const prefix = found.size === 1 ? "" : `${asPath(relative(above, directory))}.`;
-    return { go, directory, prefix: prefixes?.[i] ?? prefix };
+    return { go, directory, prefix, folderName: basename(directory), ...packageNames?.[i] };
   });
   return { packages, patterns, untested: untested.size };
 }

@@ -1,4 +1,4 @@
-import { basename, dirname, join, relative, sep } from "node:path";
+import { dirname, join, relative, sep } from "node:path";
 import {
   joinFlags,
   moduleFile,
@@ -152,7 +152,7 @@ async function openSeveral(
 
 async function openPackage(
   opened: GoRequest,
-  { go, directory, prefix }: NamedPackage,
+  { go, directory, prefix, folderName }: NamedPackage,
   select: (names: readonly string[]) => readonly TestInfo[],
 ): Promise<Suite> {
   const scratch = new Scratch();
@@ -169,7 +169,7 @@ async function openPackage(
   };
   const openReal = async (print: typeof printFindings, isOnlyWay = true) => {
     const extension = process.platform === "win32" ? ".exe" : "";
-    const binary = join(scratch.path, `${basename(directory)}.test${extension}`);
+    const binary = join(scratch.path, `${folderName}.test${extension}`);
     const build = { directory, race, tags, binary };
     const { findings, builtPrograms, whyNotFresh } = await (quiet
       ? compile(build, () => {})
