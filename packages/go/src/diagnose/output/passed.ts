@@ -4,7 +4,8 @@ import { type Verdict, verdict } from "../verdict.ts";
 /** Of a run that has passed, so many bytes at the end of its output are read first. */
 export const passTailBytes = 64 * 1024;
 
-const noTestsWarning = "testing: warning: no tests to run";
+/** The messages of a test are indented. */
+const noTestsWarning = /^(?![ \t]).*testing: warning: no tests to run/gm;
 const skipped: Verdict = { outcome: "pass", isSkipped: true };
 
 /** A test may have printed something without a line break before its result. */
@@ -40,8 +41,9 @@ export function resultsAt(output: string, test: string): number {
 
 /** Reports whether the binary itself has warned, rather than a child process before it. */
 function hasRunNoTest(ending: string): boolean {
-  const at = ending.lastIndexOf(noTestsWarning);
-  return at !== -1 && (ending.slice(at).match(/PASS\r?$/gm) ?? []).length <= 1;
+  if (!ending.includes("no tests to run")) return false;
+  const at = [...ending.matchAll(noTestsWarning)].at(-1)?.index;
+  return at !== undefined && (ending.slice(at).match(/PASS\r?$/gm) ?? []).length <= 1;
 }
 
 /** `selectsSubtests`: whether -run or -skip may leave out some. */
