@@ -159,12 +159,21 @@ export function selectsSubtests(testArgs: string | undefined): boolean {
   return alternatives.some((levels) => levels.length > 1);
 }
 
+const ownAlternatives = (test: string, args: readonly string[]) =>
+  alternativesOf("run", args).filter(([top]) => top === patternOf(test));
+
+/** Returns the level at which the arguments of a GoSelection select in a test: 2 for `TestA/b`. */
+export function selectedLevel(test: string, args: readonly string[]): number {
+  const levels = ownAlternatives(test, args).map(({ length }) => length);
+  return levels.length === 0 ? 1 : Math.min(...levels);
+}
+
 /**
  * Returns the arguments for a run of one test. `args` are those of a GoSelection, whose -test.run
  * selects subtests.
  */
 export function runArguments(test: string, args: readonly string[]): readonly string[] {
-  const own = alternativesOf("run", args).filter(([top]) => top === patternOf(test));
+  const own = ownAlternatives(test, args);
   const pattern = own.map((levels) => levels.join("/")).join("|") || patternOf(test);
   return ["-test.run", pattern, ...withoutFlag("run", args)];
 }

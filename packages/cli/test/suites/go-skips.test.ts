@@ -8,7 +8,7 @@ describe.runIf(has("go")).each(["virtual", "real"])("on the %s clock", (clock) =
   const cwd = project({
     "go.mod": "module example.org/skips\n\ngo 1.20\n",
     "skips_test.go": `package skips
-      import ("fmt"; "os"; "strings"; "testing")
+      import ("fmt"; "os"; "os/exec"; "strings"; "testing")
       func TestMain(m *testing.M) {
         status := m.Run()
         fmt.Print(strings.Repeat("stopping\\n", 10000))
@@ -22,6 +22,15 @@ describe.runIf(has("go")).each(["virtual", "real"])("on the %s clock", (clock) =
         t.Run("sound", func(t *testing.T) {})
         t.Run("GET /a", func(t *testing.T) {})
         t.Run("GET /a/b", func(t *testing.T) { t.Skip() })
+      }
+      func TestOptional(t *testing.T) { t.Run("large", func(t *testing.T) { t.Skip() }) }
+      func TestStartsItself(t *testing.T) {
+        t.Run("a", func(t *testing.T) {
+          if os.Getenv("CHILD") != "" { return }
+          child := exec.Command(os.Args[0], "-test.run="+t.Name())
+          child.Env = append(os.Environ(), "CHILD=1")
+          if out, _ := child.CombinedOutput(); !strings.HasPrefix(string(out), "PASS") { t.Fail() }
+        })
       }
       func TestParent(t *testing.T) { t.Skip(); t.Run("sub", func(t *testing.T) {}) }
       func FuzzInput(f *testing.F) { f.Add(1); f.Fuzz(func(t *testing.T, i int) {}) }`,
@@ -47,9 +56,13 @@ describe.runIf(has("go")).each(["virtual", "real"])("on the %s clock", (clock) =
   });
 
   it("does not pass a test of which -run selects nothing that runs", async () => {
-    const { stdout } = await run("-run", "TestInPart/db|FuzzInput/typo|TestPasses/any");
+    const { stdout } = await run("-run", "TestInPart/db/deep|FuzzInput/typo|TestPasses/any");
     expect(outcomes(stdout)).toEqual({ TestPasses: "pass", TestInPart: "skip", FuzzInput: "skip" });
-    expect(outcomes((await run("-run", "TestInPart/.")).stdout)).toEqual({ TestInPart: "pass" });
+  });
+
+  it("passes a test that has run, although its subtests skip themselves", async () => {
+    const { stdout } = await run("-run", "TestInPart/db|TestOptional|TestStartsItself/a");
+    expect(Object.values(outcomes(stdout))).toEqual(["pass", "pass", "pass"]);
   });
 
   it("names the subtests that do not exist, also of tests without any", async () => {

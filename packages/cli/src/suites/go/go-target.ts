@@ -1,5 +1,5 @@
 import { basename, resolve } from "node:path";
-import { runArguments, selectsSubtests } from "@raft-stress/go/arguments";
+import { runArguments, selectedLevel, selectsSubtests } from "@raft-stress/go/arguments";
 import { judgeGoPass, resultsAt } from "@raft-stress/go/diagnose";
 import type { TestInfo } from "../../jobs/select.ts";
 import { judgeProcess, type Output } from "../output/outcome.ts";
@@ -41,7 +41,10 @@ export function goTarget({
     const tail = log.tail();
     // TestMain may print much after the results.
     const output = resultsAt(tail, test) === -1 ? log.whole() : tail;
-    return judgeGoPass(output, test, selectsSubtests(testArgs));
+    return judgeGoPass(output, test, {
+      selectsSubtests: selectsSubtests(testArgs),
+      selectedLevel: selectedLevel(test, args),
+    });
   };
   return {
     subject:

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { GoJob, GoRun, GoRunner } from "@raft-stress/go";
-import { selectsSubtests } from "@raft-stress/go/arguments";
+import { selectedLevel, selectsSubtests } from "@raft-stress/go/arguments";
 import { type IsLog, judgeVirtualRun, wasOverloaded } from "@raft-stress/go/diagnose";
 import { type PlanSupport, planOf } from "@raft-stress/go/plans";
 import { dayMs } from "@raft-stress/go/variation";
@@ -37,6 +37,8 @@ export interface VirtualRunsParts {
   readonly directory: string;
   readonly scratch: Scratch;
   readonly options: Options;
+  /** The arguments of a GoSelection. */
+  readonly args: readonly string[];
   readonly plans: PlanSupport;
   readonly cluster: ClusterRuns | undefined;
 }
@@ -58,18 +60,20 @@ export class VirtualRuns {
   readonly #runner: GoRunner;
   readonly #scratch: Scratch;
   readonly #options: Options;
+  readonly #args: readonly string[];
   readonly #plans: PlanSupport;
   readonly #cluster: ClusterRuns | undefined;
   readonly #isLog: IsLog;
   readonly #dueToSpeed = new Map<string, boolean>();
   #lastNumber = 0;
 
-  constructor({ runner, directory, scratch, options, plans, cluster }: VirtualRunsParts) {
+  constructor({ runner, directory, scratch, options, args, plans, cluster }: VirtualRunsParts) {
     this.#cluster = cluster;
     this.#plans = plans;
     this.#runner = runner;
     this.#scratch = scratch;
     this.#options = options;
+    this.#args = args;
     this.#isLog = logCallsIn(directory);
   }
 
@@ -169,6 +173,7 @@ export class VirtualRuns {
     const judged = {
       ...judgedOf({ test: job.test, timeoutMs, isLog: this.#isLog }),
       selectsSubtests: selectsSubtests(this.#options.testArgs),
+      selectedLevel: selectedLevel(job.test, this.#args),
     };
     const verdict = judgeVirtualRun(run, () => outputOf({ run, outputFile }), judged);
     // In a failed run, the tester's line is about an earlier part of the test.

@@ -182,7 +182,7 @@ interface Runs {
 
 function backend(
   session: Session,
-  { go, directory, scratch, sources }: VirtualPackage,
+  { go, directory, args, scratch, sources }: VirtualPackage,
   { runner, realTime, pending, tests, cluster }: Runs,
 ): Backend {
   const { options } = session;
@@ -191,7 +191,7 @@ function backend(
   const { codeHash, simulation, plans } = tests;
   // The command then repeats the run of a Mac on Linux, too.
   const engine = tests.engine === "wasm" ? "wasm" : "auto";
-  const parts = { directory, runner, realTime, scratch, options, plans, pending, cluster };
+  const parts = { directory, runner, realTime, scratch, options, args, plans, pending, cluster };
   const executor = new VirtualExecutor(parts);
   const given = { tags, testArgs, goNames, race, coverage, timeoutMs, ...variationOf(options) };
   const experiments: Experiments = {

@@ -35,6 +35,10 @@ func raftStressEnd(c *common) {
 func raftStressShowResults() {
 	latest := raftStressLatest
 	raftStressLatest = nil
+	// Only raft-stress gives this flag. A test may compare the output of a child that it starts.
+	if !*panicOnExit0 {
+		return
+	}
 	isNeeded := strings.Contains(*match+*skip, "/")
 	for each := latest; each != nil; each = each.earlier {
 		isNeeded = isNeeded || each.isSkipped

@@ -6,17 +6,16 @@ import { guessedDeadlock } from "./deadlock.ts";
 import { failingCall } from "./failing-call.ts";
 import { goPanicAt, raceReport } from "./failure.ts";
 import { goTestFailure } from "./messages.ts";
+import type { Selection } from "./passed.ts";
 import { lastGoroutines, testGoroutine, testSites, whereIs } from "./test-goroutine.ts";
 
 /** The test whose output is judged. */
-export interface Judged {
+export interface Judged extends Selection {
   readonly test: string;
   /** Its time limit, as the user writes it: `3m`. */
   readonly limit: string;
   /** Whether it is a test binary of --go. */
   readonly isGo: boolean;
-  /** Whether -run or -skip may leave out its subtests. */
-  readonly selectsSubtests?: boolean;
   /** Returns the cause in its output, which may be that of a program in any language. */
   causeIn(output: string): FoundCause | undefined;
 }

@@ -46,8 +46,15 @@ function hasRunNoTest(ending: string): boolean {
   return at !== undefined && (ending.slice(at).match(/PASS\r?$/gm) ?? []).length <= 1;
 }
 
-/** `selectsSubtests`: whether -run or -skip may leave out some. */
-export function judgeGoPass(output: string, test: string, selectsSubtests = false): Verdict {
+export interface Selection {
+  /** Whether -run or -skip may leave out subtests. */
+  readonly selectsSubtests?: boolean;
+  /** The level at which -run selects in this test: 2 for `TestA/b`. */
+  readonly selectedLevel?: number;
+}
+
+export function judgeGoPass(output: string, test: string, selection: Selection): Verdict {
+  const { selectsSubtests = false, selectedLevel = 1 } = selection;
   const start = resultsAt(output, test);
   const ending = output.slice(Math.max(start, 0));
   const results = resultsIn(output).filter(({ name }) => topOf(name) === topOf(test));
@@ -69,15 +76,10 @@ export function judgeGoPass(output: string, test: string, selectsSubtests = fals
   }
   const subtests = selected.filter(({ name }) => levelsOf(name) > levelsOf(test));
   const hasSkippedSubtest = subtests.some(({ isSkipped }) => isSkipped);
-  // Go passes a test all of whose subtests skip themselves, and a fuzz test without an input.
-  const mayBeEmpty = selectsSubtests && (hasSkippedSubtest || /^Fuzz[^/]*$/.test(test));
-  if (mayBeEmpty && !hasPassedLeaf(subtests)) return skipped;
+  // Go passes a test whose selected subtests all skip themselves, and a fuzz test without an input.
+  const wanted = subtests.filter(({ name }) => levelsOf(name) >= selectedLevel);
+  const haveAllSkipped = wanted.length > 0 && wanted.every(({ isSkipped }) => isSkipped);
+  const hasNoInput = selectsSubtests && /^Fuzz[^/]*$/.test(test) && subtests.length === 0;
+  if ((selectedLevel > 1 && haveAllSkipped) || hasNoInput) return skipped;
   return { outcome: "pass", ...(hasSkippedSubtest && { hasSkippedSubtest }) };
-}
-
-function hasPassedLeaf(results: readonly Result[]): boolean {
-  const above = (name: string) =>
-    [...name.matchAll(/\//g)].map(({ index }) => name.slice(0, index));
-  const parents = new Set(results.flatMap(({ name }) => above(name)));
-  return results.some(({ name, isSkipped }) => !isSkipped && !parents.has(name));
 }

@@ -64,7 +64,7 @@ export function judgeVirtualRun(run: GoRun, output: () => string, judged: Judged
   if (timedOutAt !== -1) return stuckVerdict(whole) ?? timeoutVerdict(test, run, whole, limit);
   if (run.signal !== undefined) return judgeSignal(run.signal, text, judged);
   return run.exitCode === 0
-    ? judgeGoPass(text, test, judged.selectsSubtests)
+    ? judgeGoPass(text, test, judged)
     : judgeFailure(run.exitCode, text, judged);
 }
 
