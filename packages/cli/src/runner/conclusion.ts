@@ -130,7 +130,7 @@ function missingEvidence(tally: Tally, { evidence }: Demands): readonly Shortfal
   const notShown = (text: string) => [{ status: exitCodes.noEvidence, text: `Not shown: ${text}` }];
   const edited = tally.facts.of("edited").map(({ text }) => text);
   if (edited.length > 0)
-    return notShown(`${fileList(edited)} changed during the runs; make new ones of one version`);
+    return notShown(`${fileList(edited)} changed during the runs; repeat them without an edit`);
   const needed = runsNeeded(evidence.rate, evidence.confidence);
   const short = testsShortOf(tally, evidence).length;
   const since = tally.facts.of("outdated").length > 0 ? " since the code has changed" : "";

@@ -4,28 +4,28 @@ import type { Hashes } from "../results/tested-files.ts";
 import { isCode, rehashed, shortHash } from "./sources.ts";
 
 const leastPauseMs = 250;
-/** In a large repository the pauses are longer, so that looking takes 1% of the time. */
+/** In a large repository the pauses are longer, so that polling takes 1% of the time. */
 const pauseFactor = 100;
 /** `generate > file` leaves the file empty for as long as it works. */
 const emptyHash = shortHash("");
 
-/** Looks at files below `root` until `stop`, which returns the code that has had other content. */
+/** Polls files below `root`. `stop` returns the names of the code files that were edited. */
 export function watchEdits(root: string, hashes: Hashes, sinceMs: number) {
   const edited = new Set<string>();
   let previous = hashes;
-  const look = () => {
+  const poll = () => {
     const startMs = performance.now();
     const now = rehashed(root, hashes, sinceMs);
-    // A generator that writes a file anew passes through other contents, but does not stay there.
+    // Two polls must see the same content: one alone may read a file that is half written.
     for (const [name, hash] of Object.entries(now)) {
       const staysChanged = hash === previous[name] && hash !== hashes[name] && hash !== emptyHash;
       if (staysChanged && isCode(resolve(root, name))) edited.add(name);
     }
     previous = now;
     const pauseMs = Math.max(leastPauseMs, pauseFactor * (performance.now() - startMs));
-    timer = setTimeout(look, pauseMs).unref();
+    timer = setTimeout(poll, pauseMs).unref();
   };
-  let timer = setTimeout(look, leastPauseMs).unref();
+  let timer = setTimeout(poll, leastPauseMs).unref();
   return {
     stop(): ReadonlySet<string> {
       clearTimeout(timer);

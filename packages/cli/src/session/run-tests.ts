@@ -55,7 +55,7 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     interruption.onSignal(() => cancel.abort());
     const isInterrupted = reason === "interrupted";
     const { backend, tally } = command;
-    // An edit during the runs is a shortfall.
+    // Before the shortfalls, because an edit during the runs is one.
     record.code = code.atEnd();
     const shortfalls = shortfallsAfter(command);
     const { packageDirectory } = suite;
@@ -67,6 +67,7 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
       if (options.go !== undefined) await writeReport(command, explained);
       const { explain } = await import("./explain.ts");
       explained = await explain(command, cancel.signal, () => record.write());
+      // The experiments may have written files, too.
       record.code = code.atEnd();
     }
     const unreachedCode = isInterrupted ? undefined : await backend.unreachedCode?.();

@@ -8,8 +8,10 @@ describe.runIf(has("go")).each(["virtual", "real"])("on the %s clock", (clock) =
   const cwd = project({
     "go.mod": "module example.org/skips\n\ngo 1.20\n",
     "skips_test.go": `package skips
-      import ("fmt"; "os"; "os/exec"; "strings"; "testing")
+      import ("flag"; "fmt"; "os"; "os/exec"; "strings"; "testing")
       func TestMain(m *testing.M) {
+        flag.Parse()
+        flag.Set("test.paniconexit0", "false")
         status := m.Run()
         fmt.Print(strings.Repeat("stopping\\n", 10000))
         os.Exit(status)
@@ -40,7 +42,7 @@ describe.runIf(has("go")).each(["virtual", "real"])("on the %s clock", (clock) =
   const outcomes = (stdout: string) =>
     Object.fromEntries(runLines(stdout).map(({ test, outcome }) => [test, outcome]));
 
-  it("tells skipped tests from passed ones", async () => {
+  it("distinguishes skipped tests from passed ones", async () => {
     const expected = {
       TestPasses: "pass",
       TestNoLineBreak: "skip",

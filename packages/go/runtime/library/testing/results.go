@@ -3,7 +3,14 @@
 
 package testing
 
-import "strings"
+import (
+	"os"
+	"strings"
+)
+
+// Only raft-stress gives this flag, so a child process lacks it; a test may compare the output of
+// its child. The flag's value would not do, because TestMain may change it.
+var raftStressIsChild = !strings.Contains(strings.Join(os.Args, " "), " -test.paniconexit0")
 
 // A slice would not do: the race detector sees it grow, although parallel tests take turns here.
 type raftStressResult struct {
@@ -29,14 +36,13 @@ func raftStressEnd(c *common) {
 	raftStressLatest = &raftStressResult{c.name, isSkipped, raftStressLatest}
 }
 
-// raftStressShowResults prints nothing if all that was selected has run.
+// raftStressShowResults prints the list if a test has skipped itself, or a pattern names subtests.
 //
 //go:norace
 func raftStressShowResults() {
 	latest := raftStressLatest
 	raftStressLatest = nil
-	// Only raft-stress gives this flag. A test may compare the output of a child that it starts.
-	if !*panicOnExit0 {
+	if raftStressIsChild {
 		return
 	}
 	isNeeded := strings.Contains(*match+*skip, "/")

@@ -59,7 +59,7 @@ export function judgeGoPass(output: string, test: string, selection: Selection):
   const ending = output.slice(Math.max(start, 0));
   const results = resultsIn(output).filter(({ name }) => topOf(name) === topOf(test));
   const hasRunNone = hasRunNoTest(ending);
-  // Go matches a pattern level by level, and replaces spaces in names. So only the level tells.
+  // Go replaces spaces in names, so levels are compared: all that ran has matched the pattern.
   const selected = results.filter(({ name }) => levelsOf(name) >= levelsOf(test));
   const own = selected.find(({ name }) => levelsOf(name) === levelsOf(test)) ?? selected[0];
   if (own ? own.isSkipped : results.some(({ isSkipped }) => isSkipped)) return skipped;
