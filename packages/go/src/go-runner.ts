@@ -1,9 +1,9 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { compileTests } from "./compile.ts";
-import { NativeRunner } from "./native/runner.ts";
-import type { BaseRunner } from "./run/base-runner.ts";
-import type { GoJob, GoRun, GoRunnerOptions } from "./run/runner.ts";
-import { WasmRunner } from "./wasm/runner.ts";
+import { NativeRunner } from "./engine/native/runner.ts";
+import type { BaseRunner } from "./engine/run/base-runner.ts";
+import type { GoJob, GoRun, GoRunnerOptions } from "./engine/run/runner.ts";
+import { WasmRunner } from "./engine/wasm/runner.ts";
 
 /** The race detector makes a run take at most about so many times as long. */
 const detectorCost = 40;

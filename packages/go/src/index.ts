@@ -1,16 +1,23 @@
 // NeedsPrograms is the name in b704044.
+
+export { compileTests } from "./compile.ts";
 export {
   CannotCompile,
   NeedsRealTime,
   NeedsRealTime as NeedsPrograms,
   whyNotCompiled,
-} from "./build/go-tool.ts";
-export type { CodeBlock, CompiledTests, CompileRequest, Simulation } from "./build/target.ts";
-export { isTesterFile } from "./build/tester-files.ts";
-export type { Gap } from "./checks/calls.ts";
-export { gapLine, gapsInHooks, uncheckedWith, unknownNames } from "./checks/gaps.ts";
-export { compileTests } from "./compile.ts";
+} from "./engine/build/go-tool.ts";
+export type {
+  CodeBlock,
+  CompiledTests,
+  CompileRequest,
+  Simulation,
+} from "./engine/build/target.ts";
+export type { BreakPoint, GoJob, GoRun, GoRunnerOptions } from "./engine/run/runner.ts";
+export type { SwitchedLine, Switches } from "./engine/run/switches.ts";
+export type { Variation } from "./engine/run/variation.ts";
 export { GoRunner } from "./go-runner.ts";
+export { gapLine, gapsInHooks, uncheckedWith, unknownNames } from "./lab/gaps.ts";
 export {
   type Frame,
   type Note,
@@ -18,7 +25,6 @@ export {
   type ServerLabel,
   type Struct,
   type Value,
-} from "./notes/notes.ts";
-export type { BreakPoint, GoJob, GoRun, GoRunnerOptions } from "./run/runner.ts";
-export type { SwitchedLine, Switches } from "./run/switches.ts";
-export type { Variation } from "./run/variation.ts";
+} from "./lab/notes/notes.ts";
+export type { Gap } from "./raft/calls.ts";
+export { isTesterFile } from "./verdict/tester-files.ts";

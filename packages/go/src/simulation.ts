@@ -1,17 +1,17 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { hashOf } from "./build/cache.ts";
-import { commonChanges } from "./build/changes.ts";
-import { hookSources } from "./build/hooks.ts";
-import { orderChanges } from "./build/orders.ts";
-import type { Simulation, Target } from "./build/target.ts";
-import { clusterPlanOf } from "./cluster/scenarios.ts";
-import { clusterFileIn } from "./cluster/sources.ts";
-import { libraryChanges } from "./native/library.ts";
-import { networkChanges } from "./native/network.ts";
-import { type PlanSupport, planOf } from "./plans/tests.ts";
-import { wasmChanges } from "./wasm/target.ts";
+import { hashOf } from "./engine/build/cache.ts";
+import { commonChanges } from "./engine/build/changes.ts";
+import { hookSources } from "./engine/build/hooks.ts";
+import { orderChanges } from "./engine/build/orders.ts";
+import type { Simulation, Target } from "./engine/build/target.ts";
+import { libraryChanges } from "./engine/native/library.ts";
+import { networkChanges } from "./engine/native/network.ts";
+import { wasmChanges } from "./engine/wasm/target.ts";
+import { type PlanSupport, planOf } from "./lab/plans/tests.ts";
+import { clusterPlanOf } from "./servers/scenarios.ts";
+import { clusterFileIn } from "./servers/sources.ts";
 
 /**
  * Increase this when a change of run/ or wasm/ gives a seed another run. Changes of the Go sources

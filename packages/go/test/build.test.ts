@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
-import { startDateMs } from "../src/build/start-date.ts";
-import { isTesterFile } from "../src/build/tester-files.ts";
+import { startDateMs } from "../src/engine/build/start-date.ts";
+import { isTesterFile } from "../src/verdict/tester-files.ts";
 
 it.each([
   ["src/raft/config.go", true],

@@ -4,11 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { ClusterRecorder, type ClusterReport } from "../src/cluster/record.ts";
-import { clusterPlanOf, clusterScenarios } from "../src/cluster/scenarios.ts";
-import { clusterFileIn } from "../src/cluster/sources.ts";
-import { judgeCluster, LogContrast } from "../src/diagnose/cluster/index.ts";
-import { languageOf, parsePlan, planLines } from "../src/plans/index.ts";
+import { languageOf, parsePlan, planLines } from "../src/any-plan.ts";
+import { ClusterRecorder, type ClusterReport } from "../src/servers/record.ts";
+import { clusterPlanOf, clusterScenarios } from "../src/servers/scenarios.ts";
+import { clusterFileIn } from "../src/servers/sources.ts";
+import { judgeCluster, LogContrast } from "../src/servers/verdicts.ts";
 
 const system = {
   ...{ servers: 3, electionMs: 100, recoveryMs: 3000, hasStaleReads: false },

@@ -7,9 +7,9 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
-import { addedFiles } from "../src/build/added-files.ts";
-import { goSettings, replaceableRoot } from "../src/build/go-tool.ts";
-import { helperFiles, writeOverlay } from "../src/build/overlay.ts";
+import { addedFiles } from "../src/engine/build/added-files.ts";
+import { goSettings, replaceableRoot } from "../src/engine/build/go-tool.ts";
+import { helperFiles, writeOverlay } from "../src/engine/build/overlay.ts";
 
 const hasGo = has("go");
 const fileOf = (path: string) => fileURLToPath(new URL(path, import.meta.url));

@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
-import { type GoSettings, goSettings } from "../src/build/go-tool.ts";
-import { type Folder, type Helper, placeHooks } from "../src/build/hooks.ts";
-import type { Site } from "../src/notes/code.ts";
+import { type GoSettings, goSettings } from "../src/engine/build/go-tool.ts";
+import { type Folder, type Helper, placeHooks } from "../src/engine/build/hooks.ts";
+import type { Site } from "../src/lab/notes/code.ts";
 
 const compileMs = 240_000;
 

@@ -12,14 +12,14 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterEach, beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
-import { isAboutLibrary } from "../src/build/binary.ts";
-import { changedSources, commonChanges } from "../src/build/changes.ts";
-import { type GoSettings, goSettings, NotSupported } from "../src/build/go-tool.ts";
-import { orderChanges } from "../src/build/orders.ts";
-import { ownProgram } from "../src/build/own-programs.ts";
-import { changedLibrary, libraryChanges } from "../src/native/library.ts";
-import { networkChanges } from "../src/native/network.ts";
-import { realTimeChanges } from "../src/programs/real-time.ts";
+import { isAboutLibrary } from "../src/engine/build/binary.ts";
+import { changedSources, commonChanges } from "../src/engine/build/changes.ts";
+import { type GoSettings, goSettings, NotSupported } from "../src/engine/build/go-tool.ts";
+import { orderChanges } from "../src/engine/build/orders.ts";
+import { ownProgram } from "../src/engine/build/own-programs.ts";
+import { changedLibrary, libraryChanges } from "../src/engine/native/library.ts";
+import { networkChanges } from "../src/engine/native/network.ts";
+import { realTimeChanges } from "../src/engine/programs/real-time.ts";
 
 describe.runIf(has("go"))("the changes of Go's library", () => {
   let settings: GoSettings;

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { NoteCollector } from "../src/notes/collector.ts";
-import { parseNotes } from "../src/notes/notes.ts";
+import { NoteCollector } from "../src/lab/notes/collector.ts";
+import { parseNotes } from "../src/lab/notes/notes.ts";
 
 it("drops the early details of a long run, but no place and nothing about Raft", () => {
   const collector = new NoteCollector(1000);

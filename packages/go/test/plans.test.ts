@@ -11,8 +11,8 @@ import {
   planOf,
   withFewerServers,
   withSimplerStep,
-} from "../src/plans/index.ts";
-import { scenarios } from "../src/plans/scenarios.ts";
+} from "../src/any-plan.ts";
+import { scenarios } from "../src/lab/plans/scenarios.ts";
 import { PlanCollector } from "../src/plans/taken.ts";
 
 const tests = Object.keys(scenarios).map((name) => `Test${name}2X`);

@@ -7,9 +7,9 @@ import {
 } from "@raft-stress/harness/invariants";
 import { expect, it } from "vitest";
 import { History } from "../../harness/src/explain/history.ts";
-import { missingNetworkHooks } from "../src/build/hooks.ts";
-import { gapLine, gapsInHooks } from "../src/checks/gaps.ts";
-import { RaftReports } from "../src/checks/raft-reports.ts";
+import { missingNetworkHooks } from "../src/engine/build/hooks.ts";
+import { gapLine, gapsInHooks } from "../src/lab/gaps.ts";
+import { RaftReports } from "../src/lab/raft-reports.ts";
 
 /** A report of the instrumented code: a text, or the numbers of a message. */
 type Report = readonly unknown[] | Int32Array;

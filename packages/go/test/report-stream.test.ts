@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { ReportStream } from "../src/native/reports.ts";
-import { NoteCollector } from "../src/notes/collector.ts";
+import { ReportStream } from "../src/engine/native/reports.ts";
+import { NoteCollector } from "../src/lab/notes/collector.ts";
 
 function hashOf(...reports: readonly unknown[][]): string {
   const ignore = () => {};

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { testNames } from "../src/arguments.ts";
-import { scheduleOf } from "../src/run/schedule.ts";
-import { formatSlowLines, parseSlowLines, phases } from "../src/run/slow-lines.ts";
+import { testNames } from "../src/engine/arguments.ts";
+import { scheduleOf } from "../src/engine/run/schedule.ts";
+import { formatSlowLines, parseSlowLines, phases } from "../src/engine/run/slow-lines.ts";
 
 const schedulesOf = (test: string, isLab = true) =>
   new Set(

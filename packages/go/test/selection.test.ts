@@ -1,8 +1,8 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
-import { runArguments } from "../src/arguments.ts";
-import { type GoSettings, goSettings } from "../src/build/go-tool.ts";
-import { selectionOf } from "../src/selection.ts";
+import { runArguments } from "../src/engine/arguments.ts";
+import { type GoSettings, goSettings } from "../src/engine/build/go-tool.ts";
+import { selectionOf } from "../src/engine/selection.ts";
 
 describe.runIf(has("go"))("-run and -skip", { timeout: 240_000 }, () => {
   const names = ["TestPut", "TestPut2", "TestPutTwice", "TestPut_x", "TestÜber"];

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
-import { buildArguments, flagsOf, parseGoFlags } from "../src/build/flags.ts";
-import { goSettings } from "../src/build/go-tool.ts";
-import { wasmTarget } from "../src/wasm/target.ts";
+import { buildArguments, flagsOf, parseGoFlags } from "../src/engine/build/flags.ts";
+import { goSettings } from "../src/engine/build/go-tool.ts";
+import { wasmTarget } from "../src/engine/wasm/target.ts";
 
 it("adds its flags to those of GOFLAGS, with one length for a debugger and without", () => {
   const defaults = parseGoFlags(`-tags=a,b '-ldflags=-X v=1' -coverprofile=out`);

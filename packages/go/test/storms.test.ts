@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { Refusals, Repetitions } from "../src/checks/storms.ts";
+import { Refusals, Repetitions } from "../src/raft/storms.ts";
 
 /** `after`: how many events lie between the sending of a request and its reply. */
 function refusals(count: number, { after = 1, acceptsEvery = Infinity, goesBack = false } = {}) {

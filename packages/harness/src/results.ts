@@ -21,6 +21,7 @@ export {
   coverageCounters,
   coverageKeys,
 } from "./invariants/facts/coverage.ts";
+export { colouredText, jsonLine, plainText, withoutGithubCommands } from "./plain-text.ts";
 export { serversOf } from "./scenarios/lab/lab-test.ts";
 export { formatSeed, parseSeed, runSeed } from "./sim/seed.ts";
 export { machineName } from "./sim/sim-event.ts";

@@ -9,11 +9,11 @@ import type { Results } from "../runner/executor.ts";
 import { goalOf } from "../runner/goal.ts";
 import { lostProcess, lostResult } from "../runner/lost-run.ts";
 import { openSuite, runTests } from "../session/run-tests.ts";
-import { subjectOf } from "../session/subject.ts";
 import { coverageError, openBuiltIn } from "../suites/built-in/built-in-suite.ts";
 import type { OpenRequest, Session } from "../suites/request.ts";
 import type { Backend, Suite } from "../suites/suite.ts";
 import { UserError } from "../terminal/exit-codes.ts";
+import { subjectOf } from "../tested-code/subject.ts";
 
 /**
  * Runs `raft-stress serve TEST...`: like `raft-stress TEST...`, but workers on other machines make

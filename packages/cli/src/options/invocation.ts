@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { basename, delimiter, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { plainText } from "@raft-stress/harness/results";
 import { packageRoot } from "../bundles.ts";
-import { plainText } from "../terminal/plain-text.ts";
 import { formatDuration } from "./durations.ts";
 import type { OptionSpec } from "./spec.ts";
 import { longName, type OptionName, type Options, optionTable } from "./table.ts";

@@ -5,11 +5,11 @@ import type { TestInfo } from "../jobs/select.ts";
 import { optionWords, shellWord } from "../options/invocation.ts";
 import { longName, type OptionName, type Options, optionTable } from "../options/table.ts";
 import { fileList, unequal } from "../results/tested-files.ts";
-import type { Sources } from "../session/sources.ts";
-import type { Subject, Traits } from "../session/subject.ts";
 import type { SessionRequest } from "../suites/request.ts";
 import type { Backend } from "../suites/suite.ts";
 import { UserError } from "../terminal/exit-codes.ts";
+import type { Sources } from "../tested-code/sources.ts";
+import type { Subject, Traits } from "../tested-code/subject.ts";
 
 const sharedOptions = [
   ...(["clock", "engine", "race", "skipInvariants", "goNames", "coverage"] as const),

@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { appendFileSync, existsSync, statSync } from "node:fs";
 import { relative, resolve, sep } from "node:path";
+import { plainText } from "@raft-stress/harness/results";
 import { type Cause, causesOf, type Tally } from "../results/tally.ts";
-import { plainText } from "../terminal/plain-text.ts";
 import { causeBlock } from "./cause-block.ts";
 import type { ClosingOptions } from "./closing.ts";
 import { markdownSummary } from "./markdown.ts";

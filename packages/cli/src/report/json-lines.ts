@@ -1,10 +1,9 @@
-import { coverageKeys, invariantKeys, invariants } from "@raft-stress/harness/results";
+import { coverageKeys, invariantKeys, invariants, jsonLine } from "@raft-stress/harness/results";
 import { ownVersion } from "../options/invocation.ts";
 import type { RunFailure, RunFinished } from "../results/run-result.ts";
 import { acceptedOf, causesOf, checkCountsOf, named, type Tally } from "../results/tally.ts";
 import type { Goal } from "../runner/goal.ts";
 import type { Session } from "../suites/request.ts";
-import { jsonLine } from "../terminal/plain-text.ts";
 import type { ClosingOptions } from "./closing.ts";
 
 /** The version of the format. Within a version, fields can be added but not renamed. */

@@ -1,3 +1,4 @@
+import { plainText } from "@raft-stress/harness/results";
 import {
   acceptedOf,
   causesOf,
@@ -8,7 +9,6 @@ import {
 } from "../results/tally.ts";
 import type { Shortfall } from "../runner/conclusion.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
-import { plainText } from "../terminal/plain-text.ts";
 import { causeBlock } from "./cause-block.ts";
 import type { ClosingOptions } from "./closing.ts";
 import { sentenceOf } from "./reservations.ts";

@@ -1,7 +1,7 @@
+import { plainText } from "@raft-stress/harness/results";
 import { nightLines } from "../history/changes.ts";
 import { formatRate } from "../results/statistics.ts";
 import { type Cause, causesOf, hasFailed, type Tally, type TestTally } from "../results/tally.ts";
-import { plainText } from "../terminal/plain-text.ts";
 import { counted } from "../terminal/text.ts";
 import { acceptedLists } from "./accepted-lines.ts";
 import { causeBlock } from "./cause-block.ts";

@@ -1,6 +1,6 @@
+import { plainText } from "@raft-stress/harness/results";
 import type { Options } from "../options/table.ts";
 import type { Output } from "../terminal/output.ts";
-import { plainText } from "../terminal/plain-text.ts";
 import { counted } from "../terminal/text.ts";
 import { progressKind } from "./progress.ts";
 

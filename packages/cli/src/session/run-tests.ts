@@ -22,8 +22,8 @@ import type { OpenRequest, Session, SessionRequest } from "../suites/request.ts"
 import type { Command, Suite } from "../suites/suite.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { type Interruption, watchForInterrupts } from "../terminal/interrupt.ts";
+import { markOutdatedRuns, watchCode } from "../tested-code/tested-code.ts";
 import { dryRun, openRequest, openSession } from "./open-session.ts";
-import { markOutdatedRuns, watchCode } from "./tested-code.ts";
 
 /**
  * Runs the tests of a request and reports the results, stage by stage. Returns the exit status.

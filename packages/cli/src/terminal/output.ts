@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { Socket } from "node:net";
+import { colouredText, plainText, withoutGithubCommands } from "@raft-stress/harness/results";
 import pc from "picocolors";
 import { exitCodes, whyNotWritten } from "./exit-codes.ts";
-import { colouredText, plainText, withoutGithubCommands } from "./plain-text.ts";
 
 /** The value of --color. */
 type ColorChoice = "auto" | "always" | "never";

@@ -1,9 +1,9 @@
 // The runs are made up, so that their true rates are known.
 import { createHash } from "node:crypto";
 import { expect, it } from "vitest";
-import { Arm, failsMore } from "../../src/reduce/arms.ts";
-import { findLines } from "../../src/reduce/lines/find-lines.ts";
-import { Trials, type Try } from "../../src/reduce/trials.ts";
+import { Arm, failsMore } from "../../src/reduce/go/arms.ts";
+import { findLines } from "../../src/reduce/go/lines/find-lines.ts";
+import { Trials, type Try } from "../../src/reduce/go/trials.ts";
 
 const cause = "a_test.go:7: lost";
 const chanceOf = (text: string) => createHash("md5").update(text).digest().readUInt32LE() / 2 ** 32;

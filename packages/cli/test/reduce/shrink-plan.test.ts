@@ -1,8 +1,8 @@
 // go-plans.test.ts shrinks the plans of real labs. Here the runs are made up, so that a failure is
 // as rare as the test needs it.
 import { expect, it } from "vitest";
-import { shrinkPlan } from "../../src/reduce/shrink-plan.ts";
-import { noRuns, Trials } from "../../src/reduce/trials.ts";
+import { shrinkPlan } from "../../src/reduce/go/shrink-plan.ts";
+import { noRuns, Trials } from "../../src/reduce/go/trials.ts";
 
 const seed = "0000000000000001";
 const waits = Array.from({ length: 14 }, (_, i) => `crash:0 wait:${i + 1}`).join(" ");

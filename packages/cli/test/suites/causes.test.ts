@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { causeOf, normalised } from "../../../go/src/diagnose/output/cause.ts";
-import { goPanic } from "../../../go/src/diagnose/output/failure.ts";
-import { goTestFailure } from "../../../go/src/diagnose/output/messages.ts";
-import { anyCause } from "../../src/suites/output/causes.ts";
+import { anyCause } from "../../../go/src/verdict/any-cause.ts";
+import { causeOf, normalised } from "../../../go/src/verdict/cause.ts";
+import { goPanic } from "../../../go/src/verdict/failure.ts";
+import { goTestFailure } from "../../../go/src/verdict/messages.ts";
 
 describe("causes", () => {
   it.each([

@@ -15,8 +15,8 @@ import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { describe, expect, it, vi } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { anyCause } from "../../../go/src/verdict/any-cause.ts";
 import { showingProgress } from "../../src/suites/go/go-package.ts";
-import { anyCause } from "../../src/suites/output/causes.ts";
 import {
   bin,
   type CommandOptions,

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { wrongValueIn } from "../../../go/src/diagnose/output/wrong-value.ts";
-import { anyCause } from "../../src/suites/output/causes.ts";
+import { anyCause } from "../../../go/src/verdict/any-cause.ts";
+import { wrongValueIn } from "../../../go/src/verdict/wrong-value.ts";
 
 it.each([
   ["KGoQ2pLKx9", "KGoQ2KGoQ2pLKx9", "twice"],

@@ -1,6 +1,6 @@
 // The steps of a plan, and their text: `servers:5 snapshots:4 elect:0 submit:4 restart:L`.
 // runtime/plan takes them.
-import { clusterLanguage } from "./cluster-steps.ts";
+import { clusterLanguage } from "../servers/steps.ts";
 import type { Language, Meaning, Step } from "./language.ts";
 
 export type { Step };

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { explainAside, explainFailure } from "../../src/diagnose/explain/index.ts";
+import { explainAside, explainFailure } from "../../src/lab/explain/index.ts";
 
 const reason = "one(1) failed to reach agreement";
 const failure = { kind: "failed", cause: reason, reason } as const;

@@ -1,7 +1,7 @@
 // Failures of Raft itself, from short texts of notes; ../support/notes.ts has the format.
 import { Trace, tracePacket } from "@raft-stress/harness/explain";
 import { describe, expect, it } from "vitest";
-import { hasNothingToApply } from "../../src/diagnose/explain/rules/snapshots.ts";
+import { hasNothingToApply } from "../../src/lab/explain/rules/snapshots.ts";
 import { explained, storyOf } from "../support/notes.ts";
 import { apply } from "../support/requests.ts";
 

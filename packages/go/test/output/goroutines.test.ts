@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { innermostText, moduleFrames, ownFrames } from "../../src/diagnose/output/frames.ts";
-import { type Goroutine, parseGoroutines } from "../../src/diagnose/output/goroutines.ts";
-import { followWaits, lockDeadlock } from "../../src/diagnose/output/waits.ts";
+import { innermostText, moduleFrames, ownFrames } from "../../src/verdict/frames.ts";
+import { type Goroutine, parseGoroutines } from "../../src/verdict/goroutines.ts";
+import { followWaits, lockDeadlock } from "../../src/verdict/waits.ts";
 
 const id = fc.integer({ min: 1, max: 99_999 });
 

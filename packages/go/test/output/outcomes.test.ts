@@ -2,15 +2,11 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { guessedDeadlock } from "../../src/diagnose/output/deadlock.ts";
-import { parseGoroutines } from "../../src/diagnose/output/goroutines.ts";
-import { testGoroutine } from "../../src/diagnose/output/test-goroutine.ts";
-import {
-  isUnfinished,
-  judgeVirtualRun,
-  whereStopped,
-} from "../../src/diagnose/output/virtual-outcome.ts";
-import type { GoRun } from "../../src/run/runner.ts";
+import type { GoRun } from "../../src/engine/run/runner.ts";
+import { guessedDeadlock } from "../../src/verdict/deadlock.ts";
+import { parseGoroutines } from "../../src/verdict/goroutines.ts";
+import { testGoroutine } from "../../src/verdict/test-goroutine.ts";
+import { isUnfinished, judgeVirtualRun, whereStopped } from "../../src/verdict/virtual-outcome.ts";
 
 const judged = { test: "TestA", limit: "1s", isGo: true, causeIn: () => undefined };
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { normalised, withoutTimes } from "../../src/diagnose/output/cause.ts";
+import { normalised, withoutTimes } from "../../src/verdict/cause.ts";
 
 const names = (date: Date, options: Intl.DateTimeFormatOptions) =>
   date.toLocaleString("en-US", { timeZone: "UTC", ...options });

@@ -6,11 +6,12 @@
 // before it is the time. VALUES are those that the runtime writes, in JavaScript; `T("Args", {})`
 // is a struct. Line 0 is outside the user's code, line 100 in another file, and line 200 in Raft.
 // What follows the bar describes the statement, as hooks/code.go does.
-import { explainFailure } from "../../src/diagnose/explain/index.ts";
-import { Story } from "../../src/diagnose/explain/slice/story.ts";
-import type { RunFailure } from "../../src/diagnose/verdict.ts";
-import { parseNotes } from "../../src/notes/notes.ts";
-import type { GoRun } from "../../src/run/runner.ts";
+
+import type { GoRun } from "../../src/engine/run/runner.ts";
+import { explainFailure } from "../../src/lab/explain/index.ts";
+import { Story } from "../../src/lab/explain/slice/story.ts";
+import { parseNotes } from "../../src/lab/notes/notes.ts";
+import type { RunFailure } from "../../src/verdict/verdict.ts";
 
 const parts = /^(?:@(\d+) )?(\S+) +(\d+) (\w+) ?([^|]*?)(?: *\|(.*?)<-(.*?)(?:!(.*))?)?$/;
 const owners: Readonly<Record<string, string>> = { rf: "raft", kv: "object", reply: "reply" };

@@ -10,7 +10,7 @@ import {
   parseSlowLines,
   type SlowLine,
 } from "@raft-stress/go/variation";
-import { sourceOf } from "../../reduce/lines/wording.ts";
+import { sourceOf } from "../../reduce/go/lines/wording.ts";
 
 /**
  * Returns the anchor of each line of a file; none if it cannot be read. An edit that adds one

@@ -3,7 +3,7 @@ import { explainAside } from "@raft-stress/go/explain";
 import type { Job } from "@raft-stress/harness";
 import { invariants } from "@raft-stress/harness/results";
 import type { Options } from "../../options/table.ts";
-import type { Recording } from "../../reduce/experiments.ts";
+import type { Recording } from "../../reduce/go/experiments.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import { PassedRuns } from "./passed-runs.ts";
 import { discard, isVoid, type Judged, outputOf, type VirtualRuns } from "./virtual-runs.ts";

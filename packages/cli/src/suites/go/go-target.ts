@@ -1,10 +1,9 @@
 import { basename, resolve } from "node:path";
 import { runArguments, selectedLevel, selectsSubtests } from "@raft-stress/go/arguments";
-import { judgeGoPass, resultsAt } from "@raft-stress/go/diagnose";
+import { judgeGoPass, logCallsIn, resultsAt } from "@raft-stress/go/diagnose";
 import type { TestInfo } from "../../jobs/select.ts";
 import { judgeProcess, type Output } from "../output/outcome.ts";
 import { namedTest, type Target } from "../process/target.ts";
-import { logCallsIn } from "./log-calls.ts";
 
 export interface GoTargetOptions {
   /** The directory as the user gave it. */

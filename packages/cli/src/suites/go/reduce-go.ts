@@ -1,7 +1,7 @@
 import { formatDuration } from "../../options/durations.ts";
 import { replayOfLog } from "../../options/invocation.ts";
-import type { Experiments } from "../../reduce/experiments.ts";
-import { prove } from "../../reduce/prove.ts";
+import type { Experiments } from "../../reduce/go/experiments.ts";
+import { prove } from "../../reduce/go/prove.ts";
 import type { ReduceRequest, Reduction } from "../../reduce/reduction.ts";
 import type { Session } from "../request.ts";
 

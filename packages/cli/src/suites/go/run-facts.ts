@@ -1,6 +1,6 @@
 import { type GoRun, gapLine, uncheckedWith } from "@raft-stress/go";
 import { formatSlowLines, isLine, parseSlowLines } from "@raft-stress/go/variation";
-import { sourceOf } from "../../reduce/lines/wording.ts";
+import { sourceOf } from "../../reduce/go/lines/wording.ts";
 import type { Fact } from "../../results/facts.ts";
 
 /** Only native runs know their idle time, and measure processor time. */

@@ -2,8 +2,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { howFar, isUnfinished, whereStopped } from "@raft-stress/go/diagnose";
 import type { Variation } from "@raft-stress/go/variation";
 import type { Job } from "@raft-stress/harness";
-import type { Recording } from "../../reduce/experiments.ts";
-import type { Trial } from "../../reduce/trials.ts";
+import type { Recording } from "../../reduce/go/experiments.ts";
+import type { Trial } from "../../reduce/go/trials.ts";
 import type { Fact } from "../../results/facts.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import {

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { GoJob, GoRun, GoRunner } from "@raft-stress/go";
 import { selectedLevel, selectsSubtests } from "@raft-stress/go/arguments";
-import { type IsLog, judgeVirtualRun, wasOverloaded } from "@raft-stress/go/diagnose";
+import { type IsLog, judgeVirtualRun, logCallsIn, wasOverloaded } from "@raft-stress/go/diagnose";
 import { type PlanSupport, planOf } from "@raft-stress/go/plans";
 import { dayMs } from "@raft-stress/go/variation";
 import type { Job } from "@raft-stress/harness";
@@ -16,7 +16,6 @@ import { judgedOf } from "../output/outcome.ts";
 import { RunLog } from "../output/run-log.ts";
 import { filesOf, type Scratch } from "../process/run-folder.ts";
 import type { ClusterRuns } from "./cluster/cluster-runs.ts";
-import { logCallsIn } from "./log-calls.ts";
 import { withPlan } from "./plans/with-plan.ts";
 import { factsOf } from "./run-facts.ts";
 

@@ -17,7 +17,7 @@ import type { TestInfo } from "../../jobs/select.ts";
 import { externalReplayFor } from "../../options/invocation.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
 import { type Options, variationOf } from "../../options/table.ts";
-import type { Experiments } from "../../reduce/experiments.ts";
+import type { Experiments } from "../../reduce/go/experiments.ts";
 import type { Fact } from "../../results/facts.ts";
 import type { Scratch } from "../process/run-folder.ts";
 import type { OpenRequest, Session } from "../request.ts";

@@ -1,4 +1,5 @@
 import {
+  anyCause,
   hasSkipped,
   type IsLog,
   type Judged,
@@ -11,7 +12,6 @@ import {
 } from "@raft-stress/go/diagnose";
 import { formatDuration } from "../../options/durations.ts";
 import type { Options } from "../../options/table.ts";
-import { anyCause } from "./causes.ts";
 import type { RunLog } from "./run-log.ts";
 
 /** How the first process of a run ended. */

@@ -1,0 +1,192 @@
+// How the experiments with a failure of a Go test can end, and the words for each end.
+import type { Proof } from "@raft-stress/go/diagnose";
+import {
+  formatTimeOfDay,
+  type Line,
+  type StartWindow,
+  type Variation,
+} from "@raft-stress/go/variation";
+import { formatDuration } from "../../options/durations.ts";
+import { formatPercent } from "../../results/statistics.ts";
+import { counted } from "../../terminal/text.ts";
+import type { TunedLine } from "./lines/tuning.ts";
+import { clauseOf, type Row, rowOf, shortPlace } from "./lines/wording.ts";
+import type { Rate } from "./trials.ts";
+
+/** Options that repeat a failure, with seeds that fail with them. */
+interface Replay {
+  readonly variation: Variation;
+  readonly seeds: readonly string[];
+}
+
+/** The two arms of an experiment. They have the same seeds, which no search has used. */
+interface Arms {
+  readonly replay: Replay;
+  readonly rate: Rate;
+  readonly control: Rate;
+}
+
+interface PlanSize {
+  readonly steps: number;
+  readonly stepsBefore: number;
+}
+
+type SlowLinesFinding = Arms & {
+  readonly type: "slowLines";
+  readonly lines: readonly TunedLine[];
+  readonly meanwhile: readonly Row[];
+  readonly withGoTest?: string | undefined;
+  readonly size?: PlanSize;
+};
+
+export type Finding =
+  /** The failure occurs if goroutines are late at some lines. */
+  | SlowLinesFinding
+  /** It occurs if the test starts at certain times. */
+  | (Arms & { readonly type: "timeOfDay"; readonly window: StartWindow })
+  /** It occurs if goroutines run in turn. In the control they are late at `lines`, or anywhere. */
+  | (Arms & { readonly type: "inTurn"; readonly lines: readonly TunedLine[] })
+  | {
+      readonly type: "plan";
+      readonly replay: Replay;
+      readonly size: PlanSize;
+      readonly rate: Rate;
+      readonly isUnfinished: boolean;
+    }
+  /** It also occurs without preemption: in `control`, or else in the failed run. */
+  | {
+      readonly type: "noPreemption";
+      readonly control: Rate;
+      readonly start: "any" | "clockSeed" | "timeOfDay";
+    }
+  | {
+      readonly type: "unproven";
+      readonly control: Rate;
+      /** The last line at which the failed run needs a preemption. */
+      readonly last: Line | undefined;
+      readonly isUnfinished: boolean;
+    }
+  /** The budget has ended before the failed run was repeated. */
+  | { readonly type: "outOfTime"; readonly isUnfinished: true }
+  /** The failed run does not fail so as an experiment. */
+  | { readonly type: "notRepeated" }
+  /** What was found leads to the same message, but the explanation shows another fault. */
+  | { readonly type: "otherFault" };
+
+/** Returns a finding as the block, the log and the JSON lines have it. */
+export function proofOf(finding: Finding): Omit<Proof, "command"> {
+  const counts = ({ failed, runs }: Rate) => ({ failed, runs });
+  const lines = "lines" in finding ? finding.lines.map(rowOf) : [];
+  return {
+    type: finding.type,
+    sentence: sentenceOf(finding),
+    ...("rate" in finding && finding.rate.runs > 0 && { rate: counts(finding.rate) }),
+    ...("rate" in finding && "control" in finding && { control: counts(finding.control) }),
+    ...(lines.length > 0 && { lines }),
+    ...(finding.type === "slowLines" && { meanwhile: finding.meanwhile }),
+    ...("withGoTest" in finding && finding.withGoTest && { withGoTest: finding.withGoTest }),
+    ...("isUnfinished" in finding && { isUnfinished: finding.isUnfinished }),
+  };
+}
+
+const list = (clauses: readonly string[]) => new Intl.ListFormat("en-GB").format(clauses);
+
+function sentenceOf(finding: Finding): string {
+  switch (finding.type) {
+    case "slowLines": {
+      const { startTime } = finding.replay.variation;
+      const start = startTime ? `; all of them start at ${startTime} UTC` : "";
+      const size = finding.size ? `${sizeOf(finding.size, false)}, and ` : "";
+      return `${size}${compared(finding, list(finding.lines.map(clauseOf)))}${start}`;
+    }
+    case "timeOfDay":
+      return compared(finding, `the test starts ${within(finding.window)}`) + realRate(finding);
+    case "inTurn": {
+      const { lines } = finding;
+      const other = lines.length > 0 ? `if ${list(lines.map(clauseOf))}` : "with other orders";
+      return compared(finding, "each goroutine runs until it waits", other);
+    }
+    case "plan":
+      return sizeOf(finding.size, finding.isUnfinished) + planRate(finding);
+    case "noPreemption":
+      return withoutPreemption(finding);
+    case "unproven":
+      return unproven(finding);
+    case "outOfTime":
+      return "the experiments have ended before its run was repeated";
+    case "notRepeated":
+      return "no experiments were made: their first run, with this seed, did not fail in this way";
+    case "otherFault":
+      return "nothing is proven: the runs of the experiments have this message from another fault";
+  }
+}
+
+function compared({ rate, control }: Arms, condition: string, otherwise = "otherwise"): string {
+  const others = control.others > 0 ? ` (${control.others} of these fail in another way)` : "";
+  return (
+    `fails in ${rate.failed} of ${rate.runs} runs if ${condition}, and in ${control.failed} of ` +
+    `${control.runs} ${otherwise}${others}`
+  );
+}
+
+/** By the milliseconds of a period: its name, and where its part of `23:59:58.250` begins. */
+const periods = new Map([
+  [1000, { name: "second", from: 9 }],
+  [60_000, { name: "minute", from: 6 }],
+  [3_600_000, { name: "hour", from: 3 }],
+]);
+
+function within({ fromMs, widthMs, periodMs }: StartWindow): string {
+  const { name, from } = periods.get(periodMs) ?? { from: 0 };
+  const [first, last] = [fromMs, fromMs + widthMs - 1].map((ms) => formatTimeOfDay(ms).slice(from));
+  const time = widthMs === 1 ? `at ${first}` : `from ${first} to ${last}`;
+  const unit = { second: " ms", minute: " s" }[name ?? ""] ?? "";
+  return name === undefined ? `${time} UTC` : `${time}${unit} into any ${name}`;
+}
+
+/** Runs start more often just before a minute ends than real ones, so their rate is too high. */
+function realRate({ window, rate, control }: Finding & { type: "timeOfDay" }): string {
+  const { widthMs, periodMs } = window;
+  if (control.failed > 0) return "";
+  const share = (widthMs / periodMs) * (rate.failed / rate.runs);
+  const often =
+    share < 0.001
+      ? `1 in ${Math.round(1 / share).toLocaleString("en")}`
+      : `${formatPercent(share)} of`;
+  const name = periods.get(periodMs)?.name ?? "day";
+  return `: ${formatDuration(widthMs)} of each ${name}, so about ${often} real runs`;
+}
+
+function sizeOf({ steps, stepsBefore }: PlanSize, isUnfinished: boolean): string {
+  const whole = isUnfinished ? "(not shrunk yet)" : "(no shorter one was found)";
+  const before = steps < stepsBefore ? `instead of ${stepsBefore}` : whole;
+  return `the plan has ${counted(steps, "step")} ${before}`;
+}
+
+function planRate({ rate: { failed, runs }, replay }: Finding & { type: "plan" }): string {
+  if (runs === 0) return "";
+  const { schedules } = replay.variation;
+  const kind = schedules === undefined ? "" : ` and --schedules ${schedules}`;
+  const advice = failed === 0 ? ": check a fix with the whole test" : "";
+  return `, and fails in ${failed} of ${runs} runs with new seeds${kind}${advice}`;
+}
+
+function withoutPreemption({ control, start }: Finding & { type: "noPreemption" }) {
+  const { failed, runs } = control;
+  const when = start === "timeOfDay" ? " that start at its time of day" : "";
+  const which = failed > 0 ? `${failed} of ${counted(runs, "new run")}${when}` : "this run";
+  const clock = "; the date or the exact time decides, perhaps as a seed of random numbers";
+  const more = start === "clockSeed" ? clock : "";
+  return `it also fails if no goroutine is ever preempted (${which})${more}`;
+}
+
+function unproven({ control, last, isUnfinished }: Finding & { type: "unproven" }): string {
+  const facts = [
+    ...(control.runs > 0
+      ? [`${counted(control.runs, "run")} without preemption did not fail so`]
+      : []),
+    ...(last ? [`this one needs a preemption at ${shortPlace(last)}`] : []),
+  ];
+  const result = isUnfinished ? "no line is proven yet" : "no slow line makes it fail at will";
+  return facts.length === 0 ? result : `${result}: ${facts.join(", and ")}`;
+}

@@ -1,0 +1,43 @@
+// Keeps the trials of an unfinished search in a file beside the log. A search is a function of its
+// trials, so one that reads them comes to the place where this one has stopped without a run.
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { gunzipSync, gzipSync } from "node:zlib";
+import { fingerprintsOf } from "@raft-stress/go/variables";
+import { markUnwritten } from "../../terminal/output.ts";
+import type { Trial } from "./trials.ts";
+
+const version = 1;
+
+interface Stored {
+  readonly v: typeof version;
+  readonly identity: string;
+  /** By variation and seed. */
+  readonly trials: readonly (readonly [string, Trial])[];
+}
+
+const fileBeside = (log: string) => `${log.replace(/\.log$/, "")}.trials`;
+
+export function saveTrials(log: string, identity: string, trials: ReadonlyMap<string, Trial>) {
+  const stored: Stored = { v: version, identity, trials: [...trials] };
+  try {
+    writeFileSync(fileBeside(log), gzipSync(JSON.stringify(stored)));
+  } catch (error) {
+    markUnwritten(fileBeside(log), error);
+  }
+}
+
+/** Returns `outdated` if the trials are from other code, options or variables, or are damaged. */
+export function readTrials(log: string, identity: string): Map<string, Trial> | "outdated" {
+  if (!existsSync(fileBeside(log))) return new Map();
+  try {
+    const stored = JSON.parse(gunzipSync(readFileSync(fileBeside(log))).toString()) as Stored;
+    const then = Object.assign({}, ...stored.trials.map(([, trial]) => trial.fingerprints));
+    const now = fingerprintsOf(Object.keys(then));
+    const isSame = Object.keys(then).every((name) => then[name] === now[name]);
+    if (stored.v === version && stored.identity === identity && isSame)
+      return new Map(stored.trials);
+  } catch {
+    // The search can do without them.
+  }
+  return "outdated";
+}

@@ -1,0 +1,249 @@
+// Experiments with a failure of a Go test. A changed run is another run, so that one seed says
+// little: a variation is tried with several seeds, and the runs with the cause are counted.
+import { setMaxListeners } from "node:events";
+import type { Switches, Variation } from "@raft-stress/go";
+import type { TakenStep } from "@raft-stress/go/plans";
+import type { Job } from "@raft-stress/harness";
+import { formatSeed, parseSeed, runSeed } from "@raft-stress/harness/seed";
+import { leaveOut, type Reduced } from "../leave-out.ts";
+
+/** The end of a run that is neither explained nor logged. */
+export interface Trial {
+  /** Empty if it has passed. A run has several if it has several data races. */
+  readonly causes: readonly string[];
+  readonly virtualMs: number;
+  readonly startOfDayMs: number | undefined;
+  readonly switches: Switches | undefined;
+  /** The steps of its plan, with the servers that L and F stood for. */
+  readonly taken?: readonly TakenStep[] | undefined;
+  /** Short hashes of the variables that it has read, by name. */
+  readonly fingerprints?: Readonly<Record<string, string>> | undefined;
+}
+
+/** Makes one run. Returns undefined if it was stopped, as it is when the signal is aborted. */
+export type Try = (job: Job, variation: Variation, end: AbortSignal) => Promise<Trial | undefined>;
+
+export interface FailedRun {
+  readonly seed: string;
+  readonly variation: Variation;
+}
+
+/** How often a variation has failed with the cause. */
+export interface Rate {
+  readonly runs: number;
+  readonly failed: number;
+  /** The seeds of these runs. */
+  readonly seeds: readonly string[];
+  /** The runs that have failed with another cause, and those of them at the same line. */
+  readonly others: number;
+  readonly nearby: number;
+}
+
+export const noRuns: Rate = { runs: 0, failed: 0, seeds: [], others: 0, nearby: 0 };
+
+export function sumOf(first: Rate, second: Rate): Rate {
+  return {
+    runs: first.runs + second.runs,
+    failed: first.failed + second.failed,
+    seeds: [...first.seeds, ...second.seeds],
+    others: first.others + second.others,
+    nearby: first.nearby + second.nearby,
+  };
+}
+
+const placeIn = (cause: string) => /[^\s(]+\.go:\d+/.exec(cause)?.[0];
+
+export interface TrialsOptions {
+  readonly try: Try;
+  /** The number of parallel runs. */
+  readonly capacity: number;
+  /** The failed run, and its cause. */
+  readonly job: Job;
+  readonly cause: string;
+  /** Real time for all runs. */
+  readonly budgetMs: number;
+  readonly cancelSignal: AbortSignal;
+  /** The trials so far, by variation and seed. Those of an earlier search are not made again. */
+  readonly known?: Map<string, Trial>;
+  /** Called after each run, with the latest `stage`. */
+  onProgress(stage: string, runs: number): void;
+}
+
+/** The runs of a proof, and of its control, if there is time for them. */
+export const proofRuns = 20;
+/** Their runs if the rates are close. */
+export const mostProofRuns = 100;
+
+export class Trials {
+  readonly job: Job;
+  readonly capacity: number;
+  /** The repetition of the failed run. It is known after `begin`. */
+  first!: Trial;
+  /** What the search does now, for the user: `leaving out steps, 12 remain`. */
+  stage = "repeating the run";
+  /** The number of runs that this search has made. */
+  runs = 0;
+  readonly #options: TrialsOptions;
+  readonly #startMs = performance.now();
+  readonly #end: AbortSignal;
+  #cause: string;
+  #seeds = 0;
+  #countsPasses = false;
+
+  constructor(options: TrialsOptions) {
+    this.#options = options;
+    this.job = options.job;
+    this.#cause = options.cause;
+    this.capacity = options.capacity;
+    const end = new AbortController();
+    const budgetMs = Math.min(options.budgetMs, 2 ** 31 - 1);
+    setTimeout(() => end.abort(), budgetMs).unref();
+    options.cancelSignal.addEventListener("abort", () => end.abort());
+    if (options.cancelSignal.aborted) end.abort();
+    // Each parallel run listens to it.
+    setMaxListeners(0, end.signal);
+    this.#end = end.signal;
+  }
+
+  /** Repeats the failed run, and reports whether it fails again. */
+  async begin(): Promise<boolean> {
+    const first = await this.#make({}, this.job.seed);
+    if (!first?.causes.length) return false;
+    this.first = first;
+    // An explanation may have added to the cause, and trials have none.
+    const cause = first.causes.find((each) => this.#cause.startsWith(each));
+    this.#cause = cause ?? this.#cause;
+    return cause !== undefined;
+  }
+
+  hasCause(trial: Trial | undefined): trial is Trial {
+    if (this.#countsPasses) return trial?.causes.length === 0;
+    return trial?.causes.includes(this.#cause) ?? false;
+  }
+
+  /** Lets a search look for what makes runs pass: meanwhile, a pass counts as the cause. */
+  async forPasses<T>(search: () => Promise<T>): Promise<T> {
+    this.#countsPasses = true;
+    try {
+      return await search();
+    } finally {
+      this.#countsPasses = false;
+    }
+  }
+
+  /** The share of the budget that is used. */
+  get usedShare(): number {
+    return (performance.now() - this.#startMs) / this.#options.budgetMs;
+  }
+
+  /** For about how many more runs there is time. */
+  get runsLeft(): number {
+    return (this.runs * (1 - this.usedShare)) / this.usedShare;
+  }
+
+  /** Whether the budget is used up. No run is made then. */
+  get isOver(): boolean {
+    return this.#end.aborted;
+  }
+
+  /** Whether a search should end, because the proof needs the rest of the budget. */
+  get isSearchOver(): boolean {
+    return this.isOver || (this.usedShare > 0.75 && this.runsLeft < 2 * proofRuns);
+  }
+
+  /** Returns seeds that neither the command nor an earlier experiment has used. */
+  newSeeds(count: number): readonly string[] {
+    const { test, seed } = this.job;
+    const next = () => formatSeed(runSeed(parseSeed(seed)!, `trial of ${test}`, ++this.#seeds));
+    return Array.from({ length: count }, next);
+  }
+
+  newProofSeeds(): readonly string[] {
+    return this.newSeeds(mostProofRuns);
+  }
+
+  /** Makes one run, unless it is known. Returns undefined if the budget has ended. */
+  async run(variation: Variation, seed: string): Promise<Trial | undefined> {
+    const { known } = this.#options;
+    const key = `${seed} ${JSON.stringify(variation)}`;
+    const trial = known?.get(key) ?? (await this.#make(variation, seed));
+    if (trial !== undefined) known?.set(key, trial);
+    return trial;
+  }
+
+  async #make(variation: Variation, seed: string): Promise<Trial | undefined> {
+    if (this.isOver) return undefined;
+    const trial = await this.#options.try({ ...this.job, seed }, variation, this.#end);
+    if (trial !== undefined) this.#options.onProgress(this.stage, ++this.runs);
+    return trial;
+  }
+
+  /**
+   * Tries seeds in their order, until `isEnough` holds for the runs so far. The result does not
+   * depend on the number of parallel runs. It has fewer runs if the budget has ended.
+   */
+  async count(
+    variation: Variation,
+    seeds: readonly string[],
+    isEnough: (rate: Rate) => boolean = () => false,
+  ): Promise<Rate> {
+    let rate = noRuns;
+    const started: Promise<Trial | undefined>[] = [];
+    for (const [i, seed] of seeds.entries()) {
+      for (const next of seeds.slice(started.length, i + this.capacity))
+        started.push(this.run(variation, next));
+      const trial = await started[i];
+      if (trial === undefined) break;
+      rate = sumOf(rate, this.#rateOf(trial, seed));
+      if (isEnough(rate)) break;
+    }
+    await Promise.all(started);
+    return rate;
+  }
+
+  #rateOf(trial: Trial, seed: string): Rate {
+    const { causes } = trial;
+    if (this.hasCause(trial)) return { ...noRuns, runs: 1, failed: 1, seeds: [seed] };
+    const place = placeIn(this.#cause);
+    const isNearby = place !== undefined && causes.some((cause) => placeIn(cause) === place);
+    return { ...noRuns, runs: 1, others: Number(causes.length > 0), nearby: Number(isNearby) };
+  }
+
+  /** Returns the first of the seeds with which a variation fails. */
+  async firstFailing(variation: Variation, seeds: readonly string[]): Promise<string | undefined> {
+    return (await this.count(variation, seeds, ({ failed }) => failed > 0)).seeds[0];
+  }
+}
+
+export interface ShrinkOptions<T> {
+  variationOf(items: readonly T[]): Variation;
+  /** A seed with which all items fail. */
+  readonly seed: string;
+  /** The number of seeds that must pass with fewer items before these count as too few. */
+  readonly tries: number;
+  /** What the items are, for the progress: `steps`. */
+  readonly noun: string;
+}
+
+/** Leaves out items while some seed still fails. Returns the rest, with a seed that fails. */
+export async function shrink<T>(
+  trials: Trials,
+  items: readonly T[],
+  { variationOf, tries, noun, seed: first }: ShrinkOptions<T>,
+): Promise<Reduced<T> & { readonly seed: string }> {
+  let seed = first;
+  const reduced = await leaveOut(items, {
+    width: 1,
+    isOver: () => trials.isSearchOver,
+    async isEnough([fewer]) {
+      // The seed that has failed last is the most likely to fail again.
+      const seeds = [seed, ...trials.newSeeds(tries - 1)];
+      const failing = await trials.firstFailing(variationOf(fewer!), seeds);
+      if (failing === undefined) return [false];
+      seed = failing;
+      trials.stage = `leaving out ${noun}, ${fewer!.length} remain`;
+      return [true];
+    },
+  });
+  return { ...reduced, isMinimal: reduced.isMinimal && !trials.isOver, seed };
+}

@@ -1,0 +1,154 @@
+import { createHash } from "node:crypto";
+import type { NoteCollector } from "../../lab/notes/collector.ts";
+import { callsIn, isOfDependency, isOfGo, lineOf } from "../../verdict/frames.ts";
+import { SwitchCollector } from "../run/switches.ts";
+
+/** The kinds of reports, as reports_linux.go numbers them. */
+const kinds = {
+  text: 1,
+  numbers: 2,
+  end: 3,
+  question: 4,
+  realTime: 5,
+  note: 6,
+  stacks: 7,
+  switch: 8,
+  refusal: 9,
+} as const;
+const headBytes = 16;
+
+/** Replaces the stack after a reason for real time by the line that has caused it. */
+function withPlace(report: string): string {
+  const calls = callsIn(report).filter((call) => !isOfGo(call));
+  const [first, own] = [calls[0], calls.find((call) => !isOfDependency(call))];
+  const reason = report.split("\n", 1)[0]!;
+  if (first === undefined) return reason;
+  if (first === own) return `${reason} (${lineOf(own)})`;
+  const library = `${first.file.replace(/^.*\/(?:pkg\/mod|vendor)\//, "")}:${first.line}`;
+  return `${reason} (${library}${own === undefined ? "" : `, called from ${lineOf(own)}`})`;
+}
+
+/** What a program reports when it ends or prints stacks. */
+export interface ProgramReport {
+  readonly virtualMs: number;
+  readonly lastWaitMs: number;
+  readonly idleMs: number;
+  readonly wakeUps: number;
+  readonly cpuMs: number;
+  readonly systemMs: number;
+  /** Whether it has started foreign programs, which take real time. */
+  readonly hasForeign: boolean;
+  /** The number of processes that it has started on the virtual clock. */
+  readonly processes: number;
+}
+
+/** Reads the stream of reports of one program, and computes a hash of it. */
+export class ReportStream {
+  readonly #take: (report: string | Int32Array, virtualMs: number) => void;
+  readonly #ask: (question: string, virtualMs: number) => void;
+  readonly #notes: NoteCollector;
+  readonly #hash = createHash("sha256");
+  /** Bytes that have not been read yet. */
+  #bytes = new Uint8Array(0);
+  #length = 0;
+  readonly switches = new SwitchCollector();
+  /** The latest one. A program that exits while it prints stacks sends two. */
+  end: ProgramReport | undefined;
+  /** What the test does that is not simulated, if it has ended for that reason. */
+  whyRealTime: string | undefined;
+  /** The number of the error with which a limit of the system has ended it. */
+  refusal: number | undefined;
+
+  /** `ask` is called when a process waits to learn which program it is to start. */
+  constructor(
+    take: (report: string | Int32Array, virtualMs: number) => void,
+    ask: (question: string, virtualMs: number) => void,
+    notes: NoteCollector,
+  ) {
+    this.#notes = notes;
+    this.#take = take;
+    this.#ask = ask;
+  }
+
+  push(chunk: Uint8Array): void {
+    const length = this.#length + chunk.length;
+    if (length > this.#bytes.length) {
+      const larger = new Uint8Array(2 * length);
+      larger.set(this.#bytes.subarray(0, this.#length));
+      this.#bytes = larger;
+    }
+    this.#bytes.set(chunk, this.#length);
+    this.#length = length;
+    const read = this.#read();
+    this.#bytes.copyWithin(0, read, this.#length);
+    this.#length -= read;
+  }
+
+  /** Reads all complete reports. Returns their length in bytes. */
+  #read(): number {
+    const words = new Int32Array(this.#bytes.buffer, 0, this.#length >> 2);
+    let at = 0;
+    let hashed = 0;
+    const leaveOut = (end: number) => {
+      this.#hash.update(this.#bytes.subarray(hashed, at));
+      hashed = end;
+    };
+    while (at + headBytes <= this.#length) {
+      const head = at >> 2;
+      const kind = words[head];
+      const length = words[head + 1]!;
+      const start = at + headBytes;
+      const end = start + ((length + 3) & ~3);
+      if (end > this.#length) break;
+      const virtualMs = nanoseconds(words[head + 2]!, words[head + 3]!) / 1e6;
+      const bytes = () => Buffer.from(this.#bytes.buffer, start, length);
+      const text = () => bytes().toString();
+      if (kind === kinds.numbers) this.#take(words.slice(start >> 2, end >> 2), virtualMs);
+      else if (kind === kinds.text) {
+        const report = text();
+        // A server's line may contain addresses. It is hashed with the output, without them.
+        if (report.startsWith('["cluster","log"')) leaveOut(end);
+        this.#take(report, virtualMs);
+      } else {
+        // The others contain processor times, paths and notes, which differ between equal runs.
+        leaveOut(end);
+        if (kind === kinds.end) this.#end(words.slice(start >> 2, end >> 2), virtualMs);
+        else if (kind === kinds.question) this.#ask(text(), virtualMs);
+        else if (kind === kinds.note) this.#notes.add(bytes(), virtualMs);
+        else if (kind === kinds.stacks) this.#notes.addStacks(bytes());
+        else if (kind === kinds.switch) this.switches.add(text());
+        else if (kind === kinds.refusal) this.refusal = words[start >> 2];
+        else this.whyRealTime = withPlace(text());
+      }
+      at = end;
+    }
+    if (at > hashed) this.#hash.update(this.#bytes.subarray(hashed, at));
+    return at;
+  }
+
+  #end(words: Int32Array, virtualMs: number): void {
+    const number = (position: number) =>
+      nanoseconds(words[2 * position]!, words[2 * position + 1]!);
+    this.#hash.update(words.subarray(0, 6));
+    this.end = {
+      virtualMs,
+      wakeUps: number(0),
+      lastWaitMs: number(2) / 1e6,
+      cpuMs: number(3) / 1e6,
+      systemMs: number(7) / 1e6,
+      idleMs: number(4) / 1e6,
+      hasForeign: number(5) > 0,
+      processes: number(6),
+    };
+  }
+
+  /** Returns the hash of all reports and of the output. */
+  hashWith(output: Uint8Array): string {
+    return this.#hash.copy().update(output).digest("hex").slice(0, 16);
+  }
+}
+
+/** Returns a number of 64 bits from its halves. Exact up to 2^53. */
+function nanoseconds(low: number, high: number): number {
+  return (low >>> 0) + high * 2 ** 32;
+}

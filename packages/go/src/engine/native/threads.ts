@@ -1,0 +1,54 @@
+import { availableParallelism } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import { Piscina } from "piscina";
+
+/** Runs whose reports are read by one thread. Most of the work is in their own processes. */
+const runsPerThread = 4;
+
+/** Real milliseconds for which the end waits for a thread. */
+const patienceMs = 1000;
+
+/** By the number of parallel runs. A command may test a hundred packages. */
+const pools = new Map<number, { readonly threads: Piscina; users: number }>();
+
+/** Returns the threads that start runs and read their reports. Call `release` once, at the end. */
+export function sharedThreads(workers: number): { threads: Piscina; release(): Promise<void> } {
+  const pool = pools.get(workers) ?? { threads: startThreads(workers), users: 0 };
+  pools.set(workers, pool);
+  pool.users++;
+  return {
+    threads: pool.threads,
+    async release() {
+      if (--pool.users > 0) return;
+      pools.delete(workers);
+      // Each task goes to the thread with the fewest, so that each thread gets one.
+      const ends = pool.threads.threads.map(() => pool.threads.run(null, { name: "end" }));
+      const patience = new AbortController();
+      await Promise.race([
+        Promise.allSettled(ends),
+        sleep(patienceMs, null, { signal: patience.signal }).catch(() => {}),
+      ]);
+      patience.abort();
+      // This rejects the tasks that have not begun. It is not awaited, because it waits in vain for
+      // a thread that could not start, with a timer that lets Node exit meanwhile.
+      pool.threads.close({ force: true }).catch(() => {});
+    },
+  };
+}
+
+function startThreads(workers: number): Piscina {
+  const count = Math.min(Math.ceil(workers / runsPerThread), availableParallelism());
+  const threads = new Piscina({
+    filename: fileURLToPath(new URL("../../native-worker.mjs", import.meta.url)),
+    minThreads: 1,
+    maxThreads: count,
+    concurrentTasksPerWorker: Math.max(runsPerThread, Math.ceil(workers / count)),
+    idleTimeout: 60_000,
+    // The checks make many objects that are needed only for a moment.
+    resourceLimits: { maxYoungGenerationSizeMb: 64 },
+  });
+  // A thread that cannot start rejects its tasks, if it has any.
+  threads.on("error", () => {});
+  return threads;
+}

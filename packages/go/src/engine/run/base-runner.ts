@@ -1,0 +1,96 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { largeBytesOf } from "../../plans/steps.ts";
+import { runArguments, testNames } from "../arguments.ts";
+import { type FolderLayout, layOutFolder } from "./run-folder.ts";
+import type { GoJob, GoRun, GoRunnerOptions } from "./runner.ts";
+import { type Schedule, scheduleOf, scheduleVariables } from "./schedule.ts";
+import { startDateOf } from "./start-time.ts";
+import { fingerprintsOf, inheriting, userVariables, type Variables } from "./variables.ts";
+
+/** How to run a test binary, with the part of its environment that both engines need. */
+export interface Launch {
+  readonly args: readonly string[];
+  readonly schedule: Schedule;
+  readonly environment: Variables;
+  /** The user's, which it can ask for. */
+  readonly variables: Variables;
+}
+
+/** What is the same for native programs and WebAssembly. */
+export abstract class BaseRunner {
+  protected readonly options: GoRunnerOptions;
+  protected readonly folder: FolderLayout;
+  /** Read once: to list the variables of the process takes 0.2 ms. */
+  readonly #variables = userVariables();
+
+  constructor(options: GoRunnerOptions) {
+    this.options = options;
+    this.folder = layOutFolder(options.tests, options.directory);
+  }
+
+  get timeoutMs(): number {
+    return this.options.timeoutMs;
+  }
+
+  protected get outputLimitBytes(): number {
+    return this.options.outputLimitBytes ?? 64 * 1024 ** 2;
+  }
+
+  async list(onOutput?: (text: string) => void): Promise<readonly string[]> {
+    const folder = mkdtempSync(join(tmpdir(), "raft-stress-list-"));
+    try {
+      const outputFile = join(folder, "output");
+      const job = { test: "", seed: "0".repeat(16), isHarsh: false, outputFile };
+      const { args = [], directory } = this.options;
+      const { output } = await this.#launch(["-test.list", ".*", ...args], job);
+      onOutput?.(output.toString());
+      return testNames(output.toString(), directory);
+    } finally {
+      rmSync(folder, { recursive: true, force: true });
+    }
+  }
+
+  run(job: GoJob): Promise<GoRun> {
+    const limit = `-test.timeout=${job.timeoutMs ?? this.timeoutMs}ms`;
+    const { args = [] } = this.options;
+    return this.#launch(runArguments(job.test, ["-test.paniconexit0", limit, ...args]), job);
+  }
+
+  async #launch(args: readonly string[], job: GoJob): Promise<GoRun> {
+    const { seed, variation } = job;
+    const { isLab, startMs } = this.options.tests;
+    const schedule = withTimeForLog(scheduleOf(job, isLab), variation?.plan);
+    const variables = this.#variables;
+    const environment = {
+      RAFT_STRESS: "1",
+      RAFT_STRESS_SEED: seed,
+      RAFT_STRESS_START_MS: String(startDateOf(seed, schedule.startOfDayMs, startMs)),
+      ...(variation?.plan !== undefined && { RAFT_STRESS_PLAN: variation.plan }),
+      ...(variation?.plan?.startsWith("cluster") && {
+        RAFT_STRESS_HASTY: variation.isHasty ? "1" : "0",
+      }),
+      RAFT_STRESS_NAMES: this.options.names ?? "",
+      ...inheriting(variables),
+      ...scheduleVariables(seed, schedule, isLab, variation),
+    };
+    const run = await this.start({ args, schedule, environment, variables }, job);
+    const fingerprints = fingerprintsOf(run.readVariables ?? [], "", variables);
+    return { ...run, fingerprints, startMs: Number(environment.RAFT_STRESS_START_MS) };
+  }
+
+  protected abstract start(launch: Launch, job: GoJob): Promise<GoRun>;
+  abstract stopLate(): void;
+  abstract close(): Promise<void>;
+}
+
+/** If to encode its log took longer, a server would miss its heartbeats at each save. */
+const mostEncodingNs = 40e6;
+
+/** Gives a plan with megabytes of commands a machine on which a correct Raft can pass it. */
+function withTimeForLog(schedule: Schedule, plan = ""): Schedule {
+  const mostNs = Math.floor(mostEncodingNs / largeBytesOf(plan));
+  const { perEncodedByteNs = 100 } = schedule;
+  return perEncodedByteNs <= mostNs ? schedule : { ...schedule, perEncodedByteNs: mostNs };
+}

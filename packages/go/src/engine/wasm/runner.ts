@@ -1,0 +1,136 @@
+import { createHash } from "node:crypto";
+import {
+  copyFileSync,
+  existsSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { setFlagsFromString } from "node:v8";
+import { Piscina } from "piscina";
+import { BaseRunner, type Launch } from "../run/base-runner.ts";
+import { limitOutput } from "../run/log-limit.ts";
+import { repeatable, takeOutput } from "../run/output.ts";
+import { type FolderLayout, filesLeftIn, makeFolder, removeFolder } from "../run/run-folder.ts";
+import { type GoJob, type GoRun, type GoRunnerOptions, runLimitMs } from "../run/runner.ts";
+import { ownFolder } from "./host/files.ts";
+import type {} from "./host/web-assembly.ts";
+import type { ProgramTask, ProgramTaskEnd } from "./worker.ts";
+
+/** Memory limit of one run. */
+const memoryLimitBytes = 1024 ** 3;
+
+/**
+ * Runs compiled tests on worker threads, which share the compiled code. Each run has its own clock.
+ */
+export class WasmRunner extends BaseRunner {
+  readonly #threads: Piscina;
+  readonly #active = new Set<AbortController>();
+
+  constructor(options: GoRunnerOptions) {
+    super(options);
+    // At the limit, Go reports "out of memory" and prints its stacks.
+    setFlagsFromString(`--wasm-max-mem-pages=${memoryLimitBytes / 65_536}`);
+    const module = new WebAssembly.Module(readFileSync(options.tests.file));
+    this.#threads = new Piscina({
+      filename: fileURLToPath(new URL("../../wasm-worker.mjs", import.meta.url)),
+      minThreads: 1,
+      maxThreads: options.workers,
+      idleTimeout: 60_000,
+      workerData: { module, wasmExec: options.tests.wasmExec },
+      // Nested calls of Go functions use the stack of the thread.
+      resourceLimits: { stackSizeMb: 16 },
+    });
+  }
+
+  protected async start(
+    { args, schedule, environment, variables }: Launch,
+    job: GoJob,
+  ): Promise<GoRun> {
+    const { seed, outputFile, isRecorded = false } = job;
+    const folder = `${outputFile}.files`;
+    const directory = `${ownFolder}/${this.folder.directory}`;
+    const task: ProgramTask = {
+      args: ["go.test", ...args],
+      environment: { ...environment, TMPDIR: `${ownFolder}/tmp`, PWD: directory },
+      variables,
+      folder,
+      directory,
+      seed,
+      perEncodedByteNs: schedule.perEncodedByteNs ?? 100,
+      limitMs: this.timeoutMs,
+      outputFile,
+      isRecorded,
+      skippedInvariants: job.skippedInvariants ?? this.options.skippedInvariants,
+    };
+    const abort = new AbortController();
+    const beganMs = performance.now();
+    // Runs never wait, so that real time stands for processor time.
+    const timer = setTimeout(() => abort.abort("overdue"), runLimitMs);
+    const guard = setInterval(() => {
+      if (limitOutput(outputFile, this.outputLimitBytes)) abort.abort("output");
+    }, 250);
+    const close = () => abort.abort("closed");
+    job.signal?.addEventListener("abort", close);
+    if (job.signal?.aborted) close();
+    this.#active.add(abort);
+    makeOwnFolder(folder, this.folder);
+    writeFileSync(outputFile, "");
+    try {
+      const end: ProgramTaskEnd | undefined = await this.#threads
+        .run(task, { signal: abort.signal })
+        .catch((error) => {
+          if (!abort.signal.aborted) throw error;
+        });
+      const output = takeOutput(outputFile, false);
+      return {
+        // A stopped run does not report its time.
+        cpuMs: performance.now() - beganMs,
+        ...end,
+        stopped: end === undefined ? abort.signal.reason : undefined,
+        schedule,
+        memoryLimitBytes,
+        output,
+        ...(end && { traceHash: hashWith(end, output, existsSync(outputFile)) }),
+        ...(end?.exitCode !== 0 && { written: filesLeftIn(folder, this.folder) }),
+      };
+    } finally {
+      clearTimeout(timer);
+      clearInterval(guard);
+      job.signal?.removeEventListener("abort", close);
+      this.#active.delete(abort);
+      removeFolder(folder);
+    }
+  }
+
+  stopLate(): void {
+    this.#stop();
+  }
+
+  #stop(): void {
+    for (const abort of this.#active) abort.abort("closed");
+  }
+
+  async close(): Promise<void> {
+    this.#stop();
+    await this.#threads.destroy();
+  }
+}
+
+/** Adds the output to the hash of a run, without the paths that differ from machine to machine. */
+function hashWith({ traceHash, exitCode }: ProgramTaskEnd, output: Buffer, isEnd: boolean): string {
+  const same = repeatable(output, exitCode !== 0, isEnd);
+  return createHash("sha256").update(traceHash!).update(same).digest("hex").slice(0, 16);
+}
+
+/** On Windows, only some users may make links to files. */
+function makeOwnFolder(path: string, layout: FolderLayout): void {
+  const isWindows = process.platform === "win32";
+  makeFolder(path, isWindows ? { ...layout, links: [] } : layout);
+  for (const [link, target] of isWindows ? layout.links : [])
+    if (statSync(target).isDirectory()) symlinkSync(target, join(path, link), "junction");
+    else copyFileSync(target, join(path, link));
+}

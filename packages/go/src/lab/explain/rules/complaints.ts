@@ -1,0 +1,55 @@
+// Reads the message of a failed test. No other part of an explanation looks at its words.
+
+import type { RunFailure } from "../../../verdict/verdict.ts";
+import { differenceText, type WrongValue, wrongValueIn } from "../../../verdict/wrong-value.ts";
+
+/** What a run has failed at. */
+export type Complaint =
+  | { readonly kind: "violation" | "crash" | "race" | "other" }
+  /** Raft has made no progress, or something else has not happened in time. */
+  | { readonly kind: "noProgress" | "noAnswer" }
+  | { readonly kind: "tooManyRpcs" | "tooManyBytes" | "tooManyIdleRpcs" | "tooSlow" | "notTrimmed" }
+  | { readonly kind: "unwantedSnapshot" | "largeSnapshot" | "notLinearizable" | "wrongCount" }
+  | {
+      readonly kind: "outOfOrder" | "otherCommand";
+      readonly server: number;
+      readonly index: number;
+    }
+  | { readonly kind: "wrongValue"; readonly wrong: WrongValue };
+
+/** The sentences of the labs' testers from 2018 to 2026. The first that matches counts. */
+const sentences: readonly (readonly [RegExp, Complaint["kind"]])[] = [
+  [/server (?<server>\d+) apply out of order\D*(?:\d+, got )?(?<index>\d+)/, "outOfOrder"],
+  [/commit index=(?<index>\d+) server=(?<server>\d+) /, "otherCommand"],
+  [/expected one leader, got none|failed to reach agreement/i, "noProgress"],
+  [/only \d+ decided for index|term changed too often/i, "noProgress"],
+  [/not linearizable/, "notLinearizable"],
+  [/number of puts|puts on server/, "wrongCount"],
+  [/too many (?:or few )?RPC.*idleness/, "tooManyIdleRpcs"],
+  [/too many RPC bytes/, "tooManyBytes"],
+  [/too many (?:or few )?RPC/, "tooManyRpcs"],
+  [/maxraftstate (?:=|is) -1/, "unwantedSnapshot"],
+  [/snapshot too large|Raft state are too big/, "largeSnapshot"],
+  [/not trimmed|log size too large|but maxraftstate/i, "notTrimmed"],
+  [/too slow|an operation takes/i, "tooSlow"],
+  [
+    /(?:did ?n.t|never) (?:complete|finish|return|stop)|took longer|timed? ?out|completions/i,
+    "noAnswer",
+  ],
+];
+
+/** `output`: all that the run has printed. A wrong value takes several lines of it. */
+export function complaintOf({ kind, reason, symptom }: RunFailure, output = ""): Complaint {
+  if (symptom?.kind === "eventStorm") return { kind: "noProgress" };
+  if (kind === "violation" || kind === "race") return { kind };
+  if (kind === "timeout" || kind === "deadlock") return { kind: "noAnswer" };
+  for (const [sentence, kind] of sentences) {
+    const { 0: match, groups } = sentence.exec(reason) ?? {};
+    const numbers = groups && { server: Number(groups.server), index: Number(groups.index) };
+    if (match) return { kind, ...numbers } as Complaint;
+  }
+  const wrong = wrongValueIn(output);
+  if (wrong && reason.includes(differenceText(wrong))) return { kind: "wrongValue", wrong };
+  if (kind === "panic") return { kind: "crash" };
+  return { kind: "other" };
+}

@@ -1,0 +1,110 @@
+// Explains a failure by the trace of Raft's messages, as the harness does for its own runs.
+import { explain, type TraceEntry } from "@raft-stress/harness/explain";
+import type { RunFailure, TimedVerdict } from "../../../verdict/verdict.ts";
+import { complaintOf } from "./complaints.ts";
+
+/**
+ * Adds an explanation to a failure if the messages between the servers show its cause. The logs of
+ * the servers are not available. `isComplete` is false if `entries` lacks some of the messages.
+ */
+export function explainMessages(
+  result: TimedVerdict,
+  entries: readonly TraceEntry[],
+  isComplete: boolean,
+): TimedVerdict {
+  const { failure, outcome } = result;
+  const last = entries.at(-1);
+  if (failure === undefined || last === undefined) return result;
+  const complaint = complaintOf(failure);
+  if ("index" in complaint) {
+    const delivery = entries
+      .filter(isDelivery)
+      .findLast(
+        ({ server, detail }) => server === complaint.server && detail.index === complaint.index,
+      );
+    if (delivery?.detail.isKilled) return { ...result, failure: late(failure, delivery, entries) };
+    const isOutOfOrder = delivery && complaint.kind === "outOfOrder";
+    return isOutOfOrder ? { ...result, failure: outOfOrder(failure, delivery, entries) } : result;
+  }
+  const { kind } = complaint;
+  // The trace ends when the test fails, which may be long before it hangs.
+  const hangs = outcome === "timeout" && last.atMs > 1000 * (result.seconds - 1);
+  const hasNoProgress = kind === "noProgress" || (hangs && failure.kind !== "deadlock");
+  const symptom = kind === "tooManyBytes" || kind === "tooManyIdleRpcs" ? { kind } : undefined;
+  const economy = symptom || kind === "tooManyRpcs" ? "economy" : undefined;
+  const aspect: RunFailure["aspect"] = hasNoProgress ? "progress" : economy;
+  if (kind !== "violation" && (aspect === undefined || !isComplete)) return result;
+  const about = { ...(aspect && { aspect }), ...(symptom && { symptom }) } as const;
+  const { event, atMs } = last;
+  const explanation = explain({ event, atMs, ...failure, ...about }, entries);
+  return explanation === undefined ? result : { ...result, failure: { ...failure, explanation } };
+}
+
+type Delivery = TraceEntry & { readonly detail: { readonly kind: "apply" } };
+
+const isDelivery = (entry: TraceEntry): entry is Delivery => entry.detail?.kind === "apply";
+
+/** Returns the events before a delivery in which the test has crashed or started its server. */
+function restartsBefore({ event, server }: Delivery, entries: readonly TraceEntry[]) {
+  return entries.filter(
+    ({ detail, ...entry }) =>
+      entry.event < event &&
+      (detail?.kind === "crash" || detail?.kind === "start") &&
+      detail.servers.includes(server),
+  );
+}
+
+function messageOf({ detail: { index, isSnapshot } }: Delivery): string {
+  return isSnapshot ? `the snapshot up to index ${index}` : `index ${index}`;
+}
+
+function stepOf({ event, atMs }: TraceEntry, server: number, text: string) {
+  return { event, atMs, server, text };
+}
+
+/** Testers take what a killed server delivers for a message of its successor. */
+function late(failure: RunFailure, delivery: Delivery, entries: readonly TraceEntry[]): RunFailure {
+  const { server } = delivery;
+  const before = restartsBefore(delivery, entries);
+  const changes = before.slice(before.findLastIndex(({ detail }) => detail?.kind === "crash"));
+  const delivered = `S${server} delivered ${messageOf(delivery)}`;
+  const steps = changes.map((entry) => stepOf(entry, server, entry.text));
+  steps.push(stepOf(delivery, server, `the killed instance of ${delivered}`));
+  const explanation = { sentence: `${delivered} after the test had killed it`, facts: [], steps };
+  const cause = `${failure.cause} (from the killed instance of the server)`;
+  return { ...failure, cause, explanation };
+}
+
+/** States what a server had delivered before, unless the delivery follows that. */
+function outOfOrder(
+  failure: RunFailure,
+  delivery: Delivery,
+  entries: readonly TraceEntry[],
+): RunFailure {
+  const { server, event, detail } = delivery;
+  const start = restartsBefore(delivery, entries).at(-1);
+  const own = entries.filter(
+    (entry) => entry.server === server && entry.event > (start?.event ?? 0) && entry.event <= event,
+  );
+  const deliveries = own.filter(isDelivery).filter(({ detail }) => !detail.isKilled);
+  const previous = deliveries.at(-2);
+  if (detail.isSnapshot || previous?.detail.index === detail.index - 1) return failure;
+  const hasArrived = own.some(
+    ({ detail: packet }) =>
+      packet?.kind === "arrival" && packet.fields.lastIncludedIndex === detail.index - 1,
+  );
+  const snapshot = `the snapshot up to index ${detail.index - 1}`;
+  const isDelivered = deliveries.some(
+    (each) => each.detail.isSnapshot && each.detail.index === detail.index - 1,
+  );
+  const facts =
+    hasArrived && !isDelivered ? [`it had received ${snapshot}, but not delivered it`] : [];
+  const steps = deliveries
+    .slice(-2)
+    .map((each) => stepOf(each, server, `S${server} delivered ${messageOf(each)}`));
+  const sentence = previous
+    ? `S${server} delivered ${messageOf(delivery)} right after ${messageOf(previous)}`
+    : `S${server} began with ${messageOf(delivery)} after its start`;
+  const symptom = { kind: "appliedOutOfOrder", server, index: detail.index } as const;
+  return { ...failure, symptom, explanation: { sentence, facts, steps } };
+}

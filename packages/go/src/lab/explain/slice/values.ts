@@ -1,0 +1,95 @@
+import type { Note, Struct, Value } from "../../notes/notes.ts";
+
+const longestText = 20;
+const mostFields = 4;
+const mostNumbers = 12;
+
+export const isStruct = (value: Value | undefined): value is Struct =>
+  typeof value === "object" && value !== null && "#type" in value;
+
+/** Returns the names and values of a struct's fields; none for other values. */
+export const fieldsOf = (value: Value | undefined): readonly [string, Value][] =>
+  isStruct(value) ? Object.entries(value).filter(([name]) => name !== "#type") : [];
+
+/** Returns the length of a list or a map, also if the notes have left out its elements. */
+export function lengthOf(value: Value | undefined): number | undefined {
+  if (typeof value !== "object" || value === null) return undefined;
+  if (Array.isArray(value)) return value.length;
+  const { "#length": length, "#map": pairs } = value as Struct;
+  return (length as number | undefined) ?? lengthOf(pairs);
+}
+
+/** Returns a text that is the same for values that gob does not tell apart. */
+export function contentOf(value: Value | undefined): string {
+  if (typeof value !== "object" || value === null) return value ? JSON.stringify(value) : "";
+  if (lengthOf(value) === 0) return "";
+  if (Array.isArray(value)) return `[${value.map(contentOf)}]`;
+  if ("#map" in value) return `map[${(value["#map"] as Value[]).map(contentOf).toSorted()}]`;
+  if (!isStruct(value)) return JSON.stringify(value);
+  const sent = fieldsOf(value).filter(([name]) => /^\p{Lu}/u.test(name));
+  return sent.map(([name, each]) => contentOf(each) && `${name}:${contentOf(each)};`).join("");
+}
+
+export const isEqual = (a: Value | undefined, b: Value | undefined): boolean =>
+  contentOf(a) === contentOf(b);
+
+/** Returns the structs in a value, the outermost first, without those in lists and maps. */
+export const structsIn = (value: Value | undefined): readonly Struct[] =>
+  isStruct(value) ? [value, ...fieldsOf(value).flatMap(([, each]) => structsIn(each))] : [];
+
+/** Returns the values of the fields of all `structsIn` a value, or else that value itself. */
+export const leavesOf = (value: Value): readonly Value[] =>
+  isStruct(value) ? fieldsOf(value).flatMap(([, each]) => leavesOf(each)) : [value];
+
+/** Formats a value for a person: much as Go's `%+v` does, but short. */
+export function shown(value: Value | undefined): string {
+  if (typeof value === "string") {
+    if (/[\p{Cc}\ufffd]/u.test(value.replaceAll("\n", ""))) return "<bytes>";
+    return JSON.stringify(value.length > longestText ? `${value.slice(0, longestText)}...` : value);
+  }
+  if (isStruct(value)) return structText(fieldsOf(value).filter(([, each]) => contentOf(each)));
+  const numbers = Array.isArray(value) && value.every((each) => typeof each === "number");
+  if (numbers && value.length <= mostNumbers) return `[${value.join(" ")}]`;
+  if (lengthOf(value) !== undefined) return `<${counted(lengthOf(value)!, "element")}>`;
+  // A random number, such as the id of a clerk, is known by its end.
+  const digits = String((value as Struct | null)?.["#int"] ?? value ?? "nil");
+  return digits.length > 9 ? `...${digits.slice(-4)}` : digits;
+}
+
+export function structText(fields: readonly (readonly [string, Value])[]): string {
+  const texts = fields.slice(0, mostFields).map(([name, each]) => `${name}:${shown(each)}`);
+  return `{${texts.join(" ")}${fields.length > mostFields ? " ..." : ""}}`;
+}
+
+/** Returns the index of a command in an ApplyMsg; undefined for other messages. */
+export function indexOf({ message }: Note<"apply" | "offer">): number | undefined {
+  const index = message.CommandIndex ?? message.Index;
+  return message.CommandValid !== false && typeof index === "number" ? index : undefined;
+}
+
+/** Returns the last index of a snapshot in an ApplyMsg; undefined for other messages. */
+export function snapshotIndexOf({ message }: Note<"apply" | "offer">): number | undefined {
+  return message.SnapshotValid === true ? Number(message.SnapshotIndex) : undefined;
+}
+
+/** Returns the last index that an ApplyMsg covers; undefined for a message of the lab's own. */
+export const lastIndexOf = (note: Note<"apply">): number | undefined =>
+  snapshotIndexOf(note) ?? indexOf(note);
+
+export const counted = (count: number, noun: string): string =>
+  `${count} ${noun}${count === 1 ? "" : "s"}`;
+
+export const seconds = (ms: number): string =>
+  ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(ms < 9950 ? 1 : 0)} s`;
+
+/** Returns `a, b and c`, with each item once. */
+export function listed(items: readonly (string | number)[]): string {
+  const all = [...new Set(items)];
+  const named = all.length > 4 ? [...all.slice(0, 3), `${all.length - 3} more`] : all;
+  return [named.slice(0, -1).join(", "), named.at(-1)].filter((part) => part !== "").join(" and ");
+}
+
+/** Adds an item to its list in a map. */
+export function addTo<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
+  if (lists.get(key)?.push(item) === undefined) lists.set(key, [item]);
+}

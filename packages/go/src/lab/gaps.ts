@@ -1,0 +1,70 @@
+import { readFileSync } from "node:fs";
+import {
+  extentInGo,
+  type GoInput,
+  goInputs,
+  invariantKeys,
+  invariants,
+} from "@raft-stress/harness/results";
+import { sourcesBelow } from "../engine/arguments.ts";
+import { missingNetworkHooks } from "../engine/build/hooks.ts";
+import type { Gap } from "../raft/calls.ts";
+
+/** The hooks in a lab's servers, what they provide, and what a lab lacks that has none. */
+const serverHooks: readonly (Gap & { readonly hook: string })[] = [
+  { hook: "getState", inputs: ["getState"], reason: "there is no method GetState() (int, bool)" },
+  { hook: "save", inputs: ["saves"], reason: "Persister has no method Save" },
+  { hook: "receive", inputs: ["commands"], reason: "nothing receives from a chan ApplyMsg" },
+];
+
+/** Returns what cannot be checked in compiled tests that have these hooks. */
+export function gapsInHooks(hooks: readonly string[]): readonly Gap[] {
+  // Some labs have a network, but no Raft.
+  if (!["make", "getState", "receive"].some((hook) => hooks.includes(hook))) return [];
+  const lacks = missingNetworkHooks(hooks).join(", ");
+  if (lacks !== "")
+    return [{ inputs: goInputs, reason: `labrpc differs from the course's in ${lacks}` }];
+  if (hooks.includes("make")) return serverHooks.filter(({ hook }) => !hooks.includes(hook));
+  const parameters = "[]*labrpc.ClientEnd, int, *Persister and chan ApplyMsg";
+  return [{ inputs: goInputs, reason: `no function has the parameters of Make: ${parameters}` }];
+}
+
+/** Returns a line for each pair of --go-names whose name no source below `root` has. */
+export function unknownNames(list: string | undefined, root: string): readonly string[] {
+  if (!list) return [];
+  const text = sourcesBelow(root).map((path) => readFileSync(path, "utf8"));
+  const words = new Set(text.join("\n").match(/[\p{L}\d_]+/gu));
+  return list.split(",").flatMap((pair) => {
+    const name = pair.split("=")[1]!.trim();
+    if (words.has(name)) return [];
+    return `--go-names ${pair.trim()} has no effect: the lab has no method or field ${name}`;
+  });
+}
+
+/** Returns a line that names the invariants that a gap concerns, and its reason. */
+export function gapLine({ inputs, reason, naming, isOccasional }: Gap): string {
+  if (inputs.length === 0) return reason;
+  const [none, part] = (["none", "part"] as const).map((it) => namesWith(it, inputs).join(", "));
+  const advice = naming ? `. If only the name differs from the paper's: --go-names ${naming}` : "";
+  if (namesWith("all", inputs).length === 0 && part === "")
+    return `no invariant is checked: ${reason}${advice}`;
+  const lists = [none && `not checked: ${none}`, part && `checked in part: ${part}`];
+  const scope = isOccasional ? " (in the runs that show this)" : "";
+  return `${reason}; ${lists.filter((list) => list !== "").join("; ")}${scope}${advice}`;
+}
+
+/** Returns the names of the invariants that a run with these gaps has not checked to its end. */
+export function uncheckedWith(gaps: readonly Gap[]): readonly string[] {
+  return gaps.length === 0
+    ? []
+    : namesWith(
+        "none",
+        gaps.flatMap(({ inputs }) => inputs),
+      );
+}
+
+function namesWith(extent: ReturnType<typeof extentInGo>, missing: readonly GoInput[]) {
+  return invariantKeys
+    .filter((key) => extentInGo(key) === "all" && extentInGo(key, missing) === extent)
+    .map((key) => invariants[key].name);
+}

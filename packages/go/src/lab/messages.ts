@@ -1,0 +1,93 @@
+// Reads the numbers with which runtime/network_fields.go reports messages.
+import { type GoInput, type RpcKind, rpcKinds } from "@raft-stress/harness/invariants";
+import { type Gap, methodNames, type Reply, type Request } from "../raft/calls.ts";
+
+/** Stands for a field that a message does not have. */
+const missing = -(2 ** 31);
+const orUndefined = (number: number) => (number === missing ? undefined : number);
+
+/** For each kind of request: the names of its three numbers, and the inputs that need them. */
+const heads: Readonly<Record<RpcKind, { names: readonly string[]; inputs: readonly GoInput[] }>> = {
+  [rpcKinds.requestVote]: { names: ["Term", "LastLogIndex", "LastLogTerm"], inputs: ["votes"] },
+  [rpcKinds.appendEntries]: {
+    names: ["Term", "PrevLogIndex", "PrevLogTerm"],
+    inputs: ["appends", "allRequests"],
+  },
+  [rpcKinds.installSnapshot]: {
+    names: ["Term", "LastIncludedIndex", "LastIncludedTerm"],
+    inputs: ["allRequests"],
+  },
+};
+
+/** Why entries are unreadable, by the negative number that stands for their count. */
+const unreadableEntries: Readonly<Record<number, Omit<Gap, "inputs">>> = {
+  [-1]: { reason: "AppendEntries has no slice Entries", naming: "Entries=NAME" },
+  [-2]: { reason: "the entries of AppendEntries have no field Term", naming: "Term=NAME" },
+  [-3]: { reason: "an AppendEntries has a nil entry, or more than 65,000", isOccasional: true },
+  [-4]: { reason: "AppendEntries can also install a snapshot", isOccasional: true },
+};
+
+/** The flags of a request that are not in the paper. */
+const flags = { preVote: 1, other: 2 } as const;
+
+/** Returns a request unless its fields have other names, and what it does not show. */
+export function readRequest(kind: RpcKind, numbers: Int32Array): { request?: Request; gap?: Gap } {
+  const term = numbers[5]!;
+  const index = numbers[6]!;
+  const logTerm = numbers[7]!;
+  const isOther = kind === rpcKinds.requestVote && numbers[4] !== 0;
+  if (term === missing || index === missing || logTerm === missing) {
+    const { names, inputs } = heads[kind];
+    const name = names[[term, index, logTerm].indexOf(missing)];
+    const gap = {
+      inputs,
+      reason: `${methodNames[kind]} has no field ${name}`,
+      naming: `${name}=NAME`,
+      ...(kind === rpcKinds.installSnapshot && { isOccasional: true }),
+    };
+    if (kind !== rpcKinds.requestVote || term === missing || isOther) return { gap };
+    // Labs add these fields only after leader election works. For the checks, term -1 is unknown.
+    const request = { isOther, term, index: 1, logTerm: -1, commit: undefined, terms: undefined };
+    return { request: { ...request, lacksLog: true }, gap: { ...gap, inputs: ["logEnds"] } };
+  }
+  const count = numbers[9]!;
+  const commit = orUndefined(numbers[8]!);
+  const terms = count < 0 ? undefined : numbers.subarray(10);
+  const request = { isOther, term, index, logTerm, commit, terms };
+  if (isOther && numbers[4] === flags.other) {
+    const reason = "a RequestVote has a flag set that is not in the paper";
+    return { request, gap: { inputs: ["votes"], reason, isOccasional: true } };
+  }
+  if (kind === rpcKinds.installSnapshot && count > 0) {
+    const reason = "InstallSnapshot also carries entries";
+    return { request, gap: { inputs: ["allRequests"], reason, isOccasional: true } };
+  }
+  if (kind !== rpcKinds.appendEntries) return { request };
+  if (count < 0)
+    return {
+      request,
+      gap: { inputs: ["entries", "allRequests"], ...unreadableEntries[count]! },
+    };
+  if (commit !== undefined) return { request };
+  const reason = "AppendEntries has no field LeaderCommit";
+  return { request, gap: { inputs: ["leaderCommit"], reason, naming: "LeaderCommit=NAME" } };
+}
+
+/** Returns the reply to a request, and what it does not show. */
+export function readReply(
+  { kind, request }: { readonly kind: RpcKind; readonly request: Request },
+  numbers: Int32Array,
+): { reply: Reply; gap?: Gap } {
+  const isGranted = numbers[3] === missing ? undefined : numbers[3] === 1;
+  // Many handlers set the term only for old requests, or before they adopt that of the request.
+  const term = numbers[2]! < request.term ? undefined : numbers[2]!;
+  const reply = { term, isGranted, matchIndex: orUndefined(numbers[4]!) };
+  if (isGranted !== undefined || kind === rpcKinds.installSnapshot) return { reply };
+  const isVote = kind === rpcKinds.requestVote;
+  const field = isVote ? "VoteGranted" : "Success";
+  const reason = `the reply of ${methodNames[kind]} has no bool ${field}`;
+  return {
+    reply,
+    gap: { inputs: [isVote ? "votes" : "successes"], reason, naming: `${field}=NAME` },
+  };
+}

@@ -1,0 +1,237 @@
+// Rounds of faults. The scenarios repeat and mix them. Each leaves the cluster able to go on.
+import { electionMs, type PlanWriter } from "../../plans/writer.ts";
+
+export type Fault = (w: PlanWriter) => void;
+
+/** Lets commands and elections happen under a fault of the links, and mostly heals it. */
+function endure(w: PlanWriter): void {
+  w.submit();
+  if (w.chance(60)) w.wait(100, electionMs).work();
+  else w.wait(10, 300);
+  if (w.chance(70)) w.add("heal").submit().wait(2, 400);
+}
+
+export const completePartition: Fault = (w) => {
+  if (w.chance(40)) w.add("split", w.target());
+  else if (w.size > 3 && w.chance(50)) w.add("split", "LF");
+  else w.split(w.majority());
+  endure(w);
+};
+
+/** Two halves with a server in both, a ring, a ring of majorities, a chain, or a star. */
+export const partialPartition: Fault = (w) => {
+  const order = w.servers();
+  const half = w.size >> 1;
+  const ring = (width: number) => order.map((_, at) => [...order, ...order].slice(at, at + width));
+  const shapes = [
+    [order.slice(0, half + 1), order.slice(half)],
+    ring(2),
+    ring(Math.ceil(half / 2) + 1),
+    ring(2).slice(0, -1),
+    order.slice(1).map((other) => [order[0]!, other]),
+  ];
+  w.split(...w.pick(shapes));
+  endure(w);
+};
+
+export const oneWayCut: Fault = (w) => {
+  const [target, other] = [w.target(), w.pick(["all", "all", "F", String(w.below(w.size))])];
+  if (w.chance(50)) w.add("cut", target, other);
+  else w.add("cut", other, target);
+  endure(w);
+  w.add("heal");
+};
+
+/** A leader goes just after its election, or while a command is sent, stored or committed. */
+export const lostLeader: Fault = (w) => {
+  w.add("elect", "all").submit(3);
+  if (w.chance(60)) w.wait(1, 150);
+  // The leader that was lost before returns.
+  if (w.chance(60)) w.add("split", "L").add("start", "all").submit(3);
+  else w.add("heal").add("start", "all").add("crash", "L");
+};
+
+export const restart: Fault = (w) => {
+  w.work();
+  if (w.chance(60)) w.add("restart", w.target());
+  else w.add("crash", w.target()).work(12).add("start", "all");
+  w.submit().wait(2, 300);
+};
+
+const atSave = (w: PlanWriter, servers: string) =>
+  w.add(w.pick(["restartBeforeSave", "restartAfterSave"]), servers, w.about(1, 3));
+
+/** Then the leader fails, so the others must still have their votes and entries. */
+export const crashAtSave: Fault = (w) => {
+  w.add("elect", "all");
+  atSave(w, w.pick([w.target(), w.target(), w.majority().slice(1).join(""), "all"]));
+  w.add("submit", w.about(1, 4)).wait(2, 300);
+  if (w.chance(50)) w.add("crash", "L").work().add("start", "all");
+};
+
+export const clusterCrash: Fault = (w) => {
+  w.work();
+  if (w.chance(30)) atSave(w, "all").add("submit", 2).wait(5, 200);
+  else if (w.chance(50)) w.add("restart", "all");
+  else w.add("crash", "all").add("start", w.majority()).work().add("start", "all");
+};
+
+/** Two majorities hold elections at the same time, and the voters that they share restart. */
+export const sharedVoters: Fault = (w) => {
+  const order = w.servers();
+  const side = (w.size - 1) >> 1;
+  const shared = order.slice(side, -side);
+  w.split(order.slice(0, -side), order.slice(side));
+  if (w.chance(75)) w.add("restartVoters", shared);
+  // Candidates that start together are in the same term.
+  w.add("restart", w.pick(["all", "L"]))
+    .wait(500, 1500)
+    .submit()
+    .wait(5, 200);
+  w.add("calm").add("heal").wait(50, 300);
+};
+
+/** Votes arrive when their candidate is in a later term. */
+export const lateVotes: Fault = (w) => {
+  const [first, second] = w.servers() as [number, number];
+  if (w.chance(50)) w.add("lateReplies", w.about(400, 2500)).add("elect", [first]);
+  else w.add("holdReplies", "all", [first]).add("cut", "L", "all").wait(600, 1500);
+  if (w.chance(50)) w.add("isolate", [first, second]).wait(300, electionMs);
+  w.add("release").submit().wait(20, 600).add("calm").add("heal").work();
+};
+
+/** Figures 7 and 8: a majority elects a leader, whose entries reach only some of it. */
+export const conflict: Fault = (w) => {
+  const group = w.majority();
+  const [leader, ...followers] = group as [number, ...number[]];
+  w.split(group).add("elect", w.chance(50) ? [leader] : "all");
+  const reached = followers.slice(0, w.below(followers.length + 1));
+  if (reached.length < followers.length) w.add("split", ["L", ...reached].join(""));
+  if (w.chance(60)) w.add("submit", w.pick([1, 1, 3]));
+  w.wait(2, 300);
+};
+
+/** A leader loses entries, and is elected again before their acknowledgements arrive. */
+export const returningLeader: Fault = (w) => {
+  const [first, follower, second, ...others] = w.servers() as [number, number, number, ...number[]];
+  w.add("heal").add("elect", [first]).wait(20, 200);
+  w.split([first, follower]).add("holdReplies", [follower], [first]);
+  w.add("submit", w.between(2, 6)).wait(110, 300).add("pass");
+  w.add("elect", [second]).add("submit", 1).wait(110, 300);
+  w.add("split", [follower]).wait(150, 500).add("elect", [first]);
+  w.split([first, ...others.slice(0, w.below(2))]).add("submit", w.about(1, 6));
+  w.wait(5, 200).add("release").wait(50, 300);
+};
+
+/** Messages are overtaken by later ones, often by those of later terms. */
+export const heldMessages: Fault = (w) => {
+  w.add("elect", "all");
+  const other = w.pick(["all", "F"]);
+  if (w.chance(50)) w.add("holdRequests", "L", other);
+  else w.add("holdReplies", other, "L");
+  w.submit().wait(20, 400).add("pass").submit(8).wait(5, 300);
+  if (w.chance(40))
+    w.add("elect", [w.below(w.size)])
+      .submit()
+      .wait(2, 300);
+  if (w.chance(70)) w.add("release").wait(5, 200);
+};
+
+export const badWeather: Fault = (w) => {
+  if (w.chance(50)) w.add("lose", w.between(5, 30));
+  if (w.chance(50)) w.add("lateReplies", w.about(20, 2500));
+  if (w.chance(50)) w.add("lateRequests", w.about(10, 1500));
+  for (let times = w.between(1, 4); times > 0; times--) w.submit().wait(20, 400);
+  if (w.chance(60)) w.add("calm");
+};
+
+export const repeatedRequests: Fault = (w) => {
+  if (w.chance(30)) w.add("twice", w.between(20, 100));
+  w.work().add("repeat", w.about(1, 40)).wait(2, 200);
+};
+
+/** A server misses entries that the others discard. A leader has conflicting ones instead. */
+function fallBehind(w: PlanWriter, id: number): void {
+  if (w.chance(40)) w.add("elect", [id]).add("split", [id]).add("submit", w.between(1, 16));
+  else if (w.chance(30)) w.add("cut", [id], "all");
+  else w.add("split", [id]);
+  const others = w.servers().filter((other) => other !== id);
+  w.add("elect", others).add("submit", w.about(2, 16)).wait(30, 400);
+}
+
+/** Snapshots and entries arrive late and in any order, also around restarts. */
+export const snapshotRace: Fault = (w) => {
+  const id = w.below(w.size);
+  fallBehind(w, id);
+  if (w.chance(30)) w.add("slowService", [id], w.about(2, 100));
+  const held = w.below(3);
+  if (held === 1) w.add("holdRequests", "all", [id]);
+  if (held === 2) w.add("holdReplies", [id], "all");
+  w.add("heal");
+  if (held > 0) w.wait(110, 600).add("pass");
+  w.submit(8).wait(5, 500);
+  if (w.chance(30)) w.add("restart", [id]);
+  if (w.chance(40)) w.add("elect", [w.pick([id, w.below(w.size)])]).submit();
+  w.add("calm").wait(20, 200);
+};
+
+/**
+ * A former leader gets a snapshot that ends among its conflicting entries, and no entry after it.
+ * Then it starts an election, which shows whether it has kept them (Figure 13, step 6).
+ */
+export const conflictingTail: Fault = (w) => {
+  const [id, other] = w.servers() as [number, number];
+  const every = Number(w.steps.find(([verb]) => verb === "snapshots")?.[1] ?? 1);
+  w.add("heal")
+    .add("elect", [id])
+    .add("split", [id])
+    .add("submit", 2 * every + 6);
+  w.add("elect", [other])
+    .add("submit", w.between(every, 2 * every))
+    .wait(200, 400);
+  w.add("heal").wait(400, 700).add("split", [id]).add("wait", electionMs).add("heal");
+};
+
+export const snapshotCrash: Fault = (w) => {
+  const id = w.below(w.size);
+  if (w.chance(60)) fallBehind(w, id);
+  else w.work(8);
+  atSave(w, String(id)).add("heal").submit(8).wait(50, 600);
+  if (w.chance(30)) w.add("restart", w.pick(["all", "L", [id]]));
+};
+
+export const snapshotTransfer: Fault = (w) => {
+  const id = w.below(w.size);
+  w.add("crash", [id]).add("elect", "all").add("submitLarge", w.between(4, 10), w.about(200, 800));
+  w.wait(100, 300).add("start", [id]);
+  if (w.chance(50)) atSave(w, String(id));
+  else w.wait(1, 150).add("restart", [id]);
+  w.wait(100, 600);
+};
+
+export const pause: Fault = (w) => {
+  w.add("elect", "all").submit();
+  if (w.chance(50)) w.wait(1, 20);
+  w.add("pause", w.target())
+    .wait(50, 2 * electionMs)
+    .submit()
+    .wait(2, 200);
+  w.add("resume", "all").submit().wait(2, 200);
+};
+
+export const slowService: Fault = (w) => {
+  w.add("slowService", w.pick(["all", w.target()]), w.about(2, 200)).work(12);
+  w.pick([restart, completePartition, lostLeader])(w);
+};
+
+/** A snapshot of the leader arrives while the service still works on older commands. */
+export const overtakenService: Fault = (w) => {
+  w.add("elect", "all").add("slowService", "F", w.between(150, 400));
+  w.add("submit", w.between(2, 8)).wait(110, 200).add("isolate", "F");
+  w.add("submit", w.between(8, 16)).wait(10, 100).add("heal").wait(400, 1500).add("calm");
+};
+
+export const slowDisk: Fault = (w) => {
+  w.add("slowDisk", w.pick(["all", w.target()]), w.pick([2, 10, 40]));
+  w.pick([restart, completePartition, lostLeader])(w);
+};

@@ -1,0 +1,231 @@
+// The tests of part X. Those of packages/harness with the same names have the same kinds of faults.
+
+import type { Ability } from "../../plans/language.ts";
+import { electionMs, type PlanWriter } from "../../plans/writer.ts";
+import * as faults from "./faults.ts";
+
+export interface Scenario {
+  readonly title: string;
+  readonly servers: readonly number[];
+  /** Without these the test has no sense. Other steps that a Raft cannot take are left out. */
+  readonly needs: readonly Ability[];
+  /** In how many of 100 plans the services take snapshots. Default: 50. */
+  readonly snapshots?: number;
+  readonly write: faults.Fault;
+}
+
+/** The steps of most plans. That makes 5 to 10 virtual seconds. */
+const usualSteps = 60;
+
+/** Returns a scenario that repeats these faults, and then heals a majority in half of the plans. */
+function mix(...kinds: readonly faults.Fault[]): faults.Fault {
+  return (w) => {
+    if (w.chance(25)) w.add("lateFailures", w.pick([1000, 7000]));
+    w.work().rounds(usualSteps, () => w.pick(kinds)(w));
+    if (w.chance(50)) return;
+    const majority = w.majority();
+    w.split(majority).add("agree", majority);
+  };
+}
+
+/** All but repeated requests, which the course's network never has: they have their own test. */
+const weather = [
+  ...[faults.completePartition, faults.partialPartition, faults.oneWayCut, faults.lostLeader],
+  ...[faults.restart, faults.crashAtSave, faults.clusterCrash, faults.sharedVoters],
+  ...[faults.conflict, faults.heldMessages, faults.badWeather, faults.snapshotRace],
+  ...[faults.pause, faults.slowService],
+];
+
+function equalHalves(w: PlanWriter): void {
+  w.split(w.majority().slice(1))
+    .submit()
+    .wait(300, 2 * electionMs)
+    .submit()
+    .wait(5, 300);
+  w.add("heal").work();
+}
+
+function longOutage(w: PlanWriter): void {
+  const [id, ...others] = w.servers() as [number, ...number[]];
+  w.add("elect", [id]).add("split", [id]).add("submit", w.about(1, 50));
+  for (let terms = w.about(1, 5); terms > 0; terms--)
+    w.add("elect", [w.pick(others)])
+      .add("submit", w.about(5, 40))
+      .wait(110, 300);
+  const majority = [id, ...others.slice(0, w.size >> 1)];
+  w.split(majority).add("agree", majority);
+}
+
+function sharedFollowers(w: PlanWriter): void {
+  const [leader, other, ...shared] = w.servers() as [number, number, ...number[]];
+  w.add("heal").add("elect", [leader]).submit().wait(110, 300);
+  w.split([leader, ...shared], [other, ...shared])
+    .wait(600, 2 * electionMs)
+    .add("stepDown");
+}
+
+function bridge(w: PlanWriter): void {
+  const [leader, middle, ...others] = w.servers() as [number, number, ...number[]];
+  const majority = [middle, ...others.slice(0, 2)];
+  w.add("heal").add("elect", [leader]).submit().wait(110, 300);
+  w.split([leader, middle], majority).add("agree", majority);
+}
+
+function catchingUp(w: PlanWriter): void {
+  w.add("elect", "all")
+    .add(w.pick(["crash", "isolate"]), "F")
+    .add("submit", w.about(1, 30));
+  w.wait(110, electionMs).add("catchUp");
+}
+
+function largeCommands(w: PlanWriter): void {
+  w.work().add("isolate", "F").add("submitLarge", 1, w.about(9000, 100_000));
+  w.submit().wait(5, 200).add("heal").wait(50, 200);
+}
+
+function oldMessages(w: PlanWriter): void {
+  const { repeatedRequests, heldMessages, badWeather, lostLeader, restart, snapshotRace } = faults;
+  w.rounds(usualSteps, () => {
+    w.pick([heldMessages, badWeather, lostLeader, restart, snapshotRace])(w);
+    repeatedRequests(w);
+  });
+  if (w.chance(30)) w.add("flood");
+}
+
+const usual = { servers: [3, 5], needs: [] } as const;
+const crashes = { ...usual, needs: ["crashes"] } as const;
+const commands = { ...usual, needs: ["commands"] } as const;
+const snapshots = { ...usual, needs: ["snapshots", "crashes"], snapshots: 100 } as const;
+
+/** By name: `RandomWeather` for TestRandomWeather2X. */
+export const scenarios: Readonly<Record<string, Scenario>> = {
+  RandomWeather: {
+    ...usual,
+    title: "a random mix of faults",
+    // Some bugs appear only if other faults are absent.
+    write: (w) => mix(...w.shuffled(weather).slice(0, w.between(2, 6)))(w),
+  },
+  OldMessages: {
+    ...usual,
+    title: "messages that arrive late, twice, or in a later term",
+    write: oldMessages,
+  },
+  Partitions: {
+    ...usual,
+    servers: [3, 5, 7],
+    title: "complete and partial partitions",
+    write: mix(faults.completePartition, faults.partialPartition),
+  },
+  OneWayCuts: {
+    ...usual,
+    title: "links that work in one direction only",
+    write: mix(faults.oneWayCut),
+  },
+  LostLeaders: {
+    ...usual,
+    title: "leaders crash or are isolated at chosen moments",
+    write: mix(faults.lostLeader),
+  },
+  CrashesAtSaves: {
+    ...crashes,
+    title: "servers crash before and after a save",
+    write: mix(faults.crashAtSave),
+  },
+  ClusterCrashes: {
+    ...crashes,
+    title: "all servers crash at once",
+    write: mix(faults.clusterCrash, faults.clusterCrash, faults.restart),
+  },
+  ElectionsUnderFire: {
+    ...usual,
+    snapshots: 0,
+    title: "voters restart during elections, and votes are late",
+    write: mix(faults.sharedVoters, faults.sharedVoters, faults.lateVotes),
+  },
+  SingleConflicts: {
+    ...commands,
+    snapshots: 25,
+    title: "logs that conflict in single entries",
+    write: mix(faults.conflict),
+  },
+  ReturningLeaders: {
+    ...commands,
+    servers: [5],
+    snapshots: 25,
+    title: "a leader is elected again while old replies to it are in flight",
+    write: (w) => w.rounds(20, () => faults.returningLeader(w)),
+  },
+  SnapshotRaces: {
+    ...snapshots,
+    title: "snapshots arrive together with late messages and conflicting entries",
+    write: mix(faults.snapshotRace, faults.snapshotRace, faults.conflictingTail),
+  },
+  SnapshotCrashes: {
+    ...snapshots,
+    title: "servers crash before and after they save a snapshot",
+    write: mix(faults.snapshotCrash),
+  },
+  SnapshotTransfers: {
+    ...snapshots,
+    title: "followers restart while they receive a large snapshot",
+    write: (w) => w.rounds(20, () => faults.snapshotTransfer(w)),
+  },
+  PausedServers: { ...usual, title: "servers are paused for up to 2 s", write: mix(faults.pause) },
+  SlowServices: {
+    ...commands,
+    snapshots: 80,
+    title: "services that apply entries slowly",
+    write: mix(faults.slowService, faults.overtakenService),
+  },
+  SlowDisks: { ...crashes, title: "saves that take up to 40 ms", write: mix(faults.slowDisk) },
+  EqualHalves: {
+    ...usual,
+    servers: [4, 6],
+    snapshots: 0,
+    title: "partitions into equal halves",
+    write: (w) => w.work().rounds(20, () => equalHalves(w)),
+  },
+  LongOutages: {
+    // Part C demands that a leader backs up quickly.
+    ...crashes,
+    title: "a server misses many entries and terms",
+    write: longOutage,
+  },
+  SharedFollowers: {
+    ...usual,
+    snapshots: 0,
+    title: "a leader and its successor reach the same followers but not each other",
+    write: (w) => w.rounds(12, () => sharedFollowers(w)),
+  },
+  Economy: {
+    ...commands,
+    snapshots: 0,
+    title: "a new leader sends no entries that its followers have",
+    write: (w) => w.add("elect", "all").add("submitLarge", w.between(5, 10), 2000).add("economy"),
+  },
+  Bridges: {
+    ...usual,
+    servers: [5],
+    snapshots: 0,
+    title: "a leader keeps one follower that a new majority needs",
+    write: (w) => w.rounds(10, () => bridge(w)),
+  },
+  CatchingUp: {
+    ...commands,
+    title: "a follower returns while no command is proposed",
+    write: (w) => w.rounds(15, () => catchingUp(w)),
+  },
+  Heartbeats: {
+    ...usual,
+    servers: [3],
+    snapshots: 0,
+    title: "leaders that are elected again send no more heartbeats than before",
+    write: (w) => w.work().add("heartbeats"),
+  },
+  LargeCommands: {
+    ...commands,
+    servers: [3],
+    title: "commands of up to 100 KB beside small ones",
+    write: (w) => w.rounds(12, () => largeCommands(w)),
+  },
+};

@@ -1,0 +1,74 @@
+// Which tests of part X a package has, and the plan of each run.
+import { readFileSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { declaredTests, goFilesIn } from "../../engine/arguments.ts";
+import type { Ability } from "../../plans/language.ts";
+import { formatPlan, meanings } from "../../plans/steps.ts";
+import { PlanWriter } from "../../plans/writer.ts";
+import { type Scenario, scenarios } from "./scenarios.ts";
+
+/** Returns the scenario of a test such as TestPartitions3X, or undefined. */
+export function scenarioOf(test: string): Scenario | undefined {
+  const name = /^Test(\w+)[23]X$/.exec(test)?.[1] ?? "";
+  return Object.hasOwn(scenarios, name) ? scenarios[name] : undefined;
+}
+
+/**
+ * Returns the names of the tests of part X if a directory looks like a lab's Raft; hooks/plan.go
+ * knows for sure. A lab that declares a test of such a name keeps its own.
+ */
+export function planTestsIn(directory: string): readonly string[] {
+  // A command asks several times for each package. With --watch, the sources may change.
+  const paths = goFilesIn(directory).map((name) => join(directory, name));
+  const stamp = paths.map((path) => `${path} ${statSync(path).mtimeMs}`).join();
+  if (known.get(directory)?.stamp !== stamp)
+    known.set(directory, { stamp, tests: read(directory) });
+  return known.get(directory)!.tests;
+}
+
+const known = new Map<string, { readonly stamp: string; readonly tests: readonly string[] }>();
+
+function read(directory: string): readonly string[] {
+  const text = goFilesIn(directory)
+    .filter((name) => !name.endsWith("_test.go"))
+    .map((name) => readFileSync(join(directory, name), "utf8"))
+    .join("\n");
+  const isConstructor = (head: string) =>
+    ["ClientEnd", "Persister", "ApplyMsg"].every((type) => head.includes(type));
+  if (!text.match(/^func \w+\([^{]*/gm)?.some(isConstructor) || !/\) GetState\(/.test(text))
+    return [];
+  const declared = declaredTests(directory);
+  const part = declared.some((name) => /3[A-D]$/.test(name)) ? "3X" : "2X";
+  const names = Object.keys(scenarios).map((name) => `Test${name}${part}`);
+  return names.filter((name) => !declared.includes(name));
+}
+
+/** Which plans compiled tests can take. hooks/plan.go finds that out. */
+export interface PlanSupport {
+  /** The tests that raft-stress has added. */
+  readonly tests: readonly string[];
+  /** By ability, why the Raft lacks it: `this Raft saves nothing yet`. */
+  readonly lacks: Readonly<Partial<Record<Ability, string>>>;
+  /** Why there are no tests, although the package looks like a lab's Raft. */
+  readonly whyNone?: string;
+}
+
+/** Returns the plan of a run, or undefined for another test. The seed has 16 hexadecimal digits. */
+export function planOf(test: string, seed: string, support: PlanSupport): string | undefined {
+  const scenario = scenarioOf(test);
+  if (scenario === undefined || !support.tests.includes(test)) return undefined;
+  // Both names of a test have the same plans.
+  const w = new PlanWriter(seed, test.slice(0, -2));
+  w.size = w.pick(scenario.servers);
+  w.add("servers", w.size).add(
+    "snapshots",
+    w.chance(scenario.snapshots ?? 50) ? w.about(1, 12) : 0,
+  );
+  scenario.write(w);
+  return formatPlan(
+    w.steps.filter(([verb]) => {
+      const { needs } = meanings[verb]!;
+      return needs === undefined || !(needs in support.lacks);
+    }),
+  );
+}

@@ -1,0 +1,217 @@
+import { isDeepStrictEqual } from "node:util";
+import { goInputs } from "@raft-stress/harness/invariants";
+import type { Gap, ViolationReport } from "../raft/calls.ts";
+import { RaftGroupChecks } from "../raft/group-checks.ts";
+import { Recording } from "../raft/recording.ts";
+
+/**
+ * The servers of one Raft group. A test can have several. The servers of a group have the same
+ * list of peers.
+ */
+export interface RaftGroup {
+  readonly names: readonly string[];
+  readonly checks: RaftGroupChecks;
+  readonly recording: Recording | undefined;
+  /**
+   * The servers that have started, each with the number of services before its last start. The
+   * service of the running instance has a higher number.
+   */
+  readonly started: Map<number, number>;
+  /** The reasons of the gaps that its checks know of. */
+  readonly gaps: Set<string>;
+}
+
+/** A server from its start until it is killed. */
+export interface Instance {
+  readonly group: RaftGroup;
+  readonly server: number;
+  /** The calls of constructors that have not returned. One may call another. */
+  constructors: number;
+  isKilled: boolean;
+}
+
+/** A `ClientEnd` of package labrpc, through which a server calls another one. */
+interface End {
+  /** The name of the server that it leads to. */
+  name?: string;
+  isEnabled: boolean;
+  /** The caller, and the number of the server that it calls. Undefined for ends of clients. */
+  from?: Instance;
+  to?: number | undefined;
+}
+
+export const notInPaper = "is no RPC of the paper";
+const sharedEnds: Gap = { inputs: goInputs, reason: "a server starts with the ends of another" };
+
+/** Follows which servers a lab's test has started, and to which group each belongs. */
+export class RaftGroups {
+  readonly all: RaftGroup[] = [];
+  /** By number, as network.go assigns them. */
+  readonly ends: End[] = [];
+  /** By their address, and those of their `Persister` and their channel of committed commands. */
+  readonly byAddress = new Map<number, Instance>();
+  /** By their reasons. */
+  readonly gaps = new Map<string, Gap>();
+  /** Methods that are not in the paper, or whose messages lack the fields of the paper. */
+  readonly unreadable = new Set<string>();
+  /** The number and the time of the current event. */
+  events = 0;
+  nowMs = 0;
+  /** The number of services of labrpc so far. */
+  services = 0;
+  readonly #report: ViolationReport;
+  readonly #isRecorded: boolean;
+  /** The running instances by the name of their server. */
+  readonly #running = new Map<string, Instance>();
+  readonly #otherMethods = new Map<string, Gap | undefined>();
+  #latest: RaftGroup | undefined;
+  #failed: RaftGroup | undefined;
+
+  constructor(report: ViolationReport, isRecorded: boolean) {
+    this.#report = report;
+    this.#isRecorded = isRecorded;
+  }
+
+  /** The group whose trace explains the failure, or else the one that started last. */
+  get shown(): RaftGroup | undefined {
+    return this.#failed ?? this.#latest;
+  }
+
+  testFailed(): void {
+    this.#failed ??= this.#latest;
+    for (const group of this.all) this.now(group).recording?.end("the test has failed");
+  }
+
+  /**
+   * A method that is not in the paper is called for the first time, in any group. Calls of
+   * clients do not concern Raft.
+   */
+  sentOther(method: string, end: number): void {
+    if (this.ends[end]?.from === undefined) return;
+    const inputs = [/vote|elect/i.test(method) ? "votes" : "allRequests"] as const;
+    // A pre-vote changes nothing.
+    const gap = /prevote/i.test(method)
+      ? undefined
+      : { inputs, reason: `${method} ${notInPaper}`, naming: `NAME=${method}`, isOccasional: true };
+    this.#otherMethods.set(method, gap);
+    for (const group of this.all) this.cannotRead(group, method, gap);
+  }
+
+  #endOf(number: number): End {
+    this.ends[number] ??= { isEnabled: false };
+    return this.ends[number];
+  }
+
+  connect(number: number, server: string): void {
+    const end = this.#endOf(number);
+    end.name = server;
+    // A server that has started calls another one from now on.
+    const to = end.from?.group.names.indexOf(server) ?? -1;
+    if (end.from !== undefined) end.to = to === -1 ? undefined : to;
+  }
+
+  enable(number: number, isEnabled: boolean): void {
+    const end = this.#endOf(number);
+    end.isEnabled = isEnabled;
+    this.#showEnabled(number, end);
+  }
+
+  #showEnabled(number: number, { from, to, isEnabled }: End): void {
+    if (from !== undefined && to !== undefined)
+      this.now(from.group).recording?.enabled(number, to, isEnabled);
+  }
+
+  /**
+   * A server starts, without saved state if it `isEmpty`. The names that its ends lead to identify
+   * its group.
+   */
+  make(
+    server: number,
+    addresses: readonly number[],
+    numbers: readonly number[],
+    isEmpty: boolean,
+  ): void {
+    const ends = numbers.map((number) => this.#endOf(number));
+    const names = ends.flatMap(({ name }) => name ?? []);
+    const own = names[server];
+    if (own === undefined || names.length < ends.length) {
+      // Without the hooks in labrpc, which is reported once for all runs, ends have no numbers.
+      const reason = "a server starts before it has a connected end for each server";
+      if (numbers.some((number) => number !== 0))
+        this.gaps.set(reason, { inputs: goInputs, reason });
+      return;
+    }
+    this.kill(own);
+    const known = this.all.findLast((each) => isDeepStrictEqual(each.names, names));
+    // The tests of shards delete a group of servers, and make another one with the same names.
+    const isReplaced = isEmpty && known?.checks.hasSaved(server);
+    const group = known === undefined || isReplaced ? this.#newCluster(names) : known;
+    this.#latest = group;
+    group.started.set(server, this.services);
+    if (ends.some(({ from }) => from !== undefined)) this.lacks(group, sharedEnds);
+    const { checks, recording } = this.now(group);
+    checks.booted(server);
+    recording?.started(server);
+    const instance = { group, server, constructors: 1, isKilled: false };
+    this.#running.set(own, instance);
+    for (const address of addresses) this.byAddress.set(address, instance);
+    for (const [to, end] of ends.entries()) {
+      Object.assign(end, { from: instance, to });
+      this.#showEnabled(numbers[to]!, end);
+    }
+  }
+
+  kill(name: string): void {
+    const instance = this.#running.get(name);
+    if (instance === undefined) return;
+    this.#running.delete(name);
+    instance.isKilled = true;
+    const { checks, recording } = this.now(instance.group);
+    checks.crashed(instance.server);
+    recording?.crashed(instance.server);
+  }
+
+  #newCluster(names: readonly string[]): RaftGroup {
+    const group: RaftGroup = {
+      names,
+      checks: new RaftGroupChecks(names.length, (violation) => {
+        // Servers whose lists of peers differ are seen as groups of one server each.
+        if (group.started.size <= names.length / 2) {
+          const reason = "fewer than a majority of the servers start with the same list of peers";
+          this.gaps.set(reason, { inputs: goInputs, reason });
+          return;
+        }
+        this.#failed ??= group;
+        this.#report(violation);
+      }),
+      recording: this.#isRecorded ? new Recording() : undefined,
+      started: new Map(),
+      gaps: new Set(),
+    };
+    for (const [method, gap] of this.#otherMethods) this.cannotRead(group, method, gap);
+    this.all.push(group);
+    return group;
+  }
+
+  /** Passes the number and the time of the current event to a group. */
+  now(group: RaftGroup): RaftGroup {
+    group.checks.events = this.events;
+    group.checks.nowUs = this.nowMs * 1000;
+    group.recording?.begin(this.events, this.nowMs);
+    return group;
+  }
+
+  lacks(group: RaftGroup, gap: Gap): void {
+    if (group.gaps.has(gap.reason)) return;
+    group.gaps.add(gap.reason);
+    group.checks.lacks(gap.inputs);
+    this.gaps.set(gap.reason, gap);
+  }
+
+  cannotRead(group: RaftGroup, method: string, gap?: Gap): void {
+    if (gap !== undefined && group.gaps.has(gap.reason)) return;
+    if (gap !== undefined) this.lacks(group, gap);
+    this.unreadable.add(method);
+    this.now(group).recording?.missed(`${method} is not readable`);
+  }
+}

@@ -1,0 +1,326 @@
+import type { TraceEntry } from "@raft-stress/harness/explain";
+import {
+  Digest,
+  extentInGo,
+  type GoInput,
+  invariantKeys,
+  type RpcKind,
+  rpcKinds,
+} from "@raft-stress/harness/invariants";
+import { PlanCollector, type PlanReport } from "../plans/taken.ts";
+import { type Gap, methodNames, type SentCall, type ViolationReport } from "../raft/calls.ts";
+import { Repetitions } from "../raft/storms.ts";
+import { ClusterRecorder, type ClusterReport } from "../servers/record.ts";
+import { isTesterFile } from "../verdict/tester-files.ts";
+import { readReply, readRequest } from "./messages.ts";
+import { type Instance, notInPaper, type RaftGroup, RaftGroups } from "./raft-groups.ts";
+
+/** The reports that the instrumented code sends as JSON. Frequent ones are sent as numbers. */
+type TextReport =
+  | PlanReport
+  | ClusterReport
+  | readonly ["failed"]
+  | readonly ["reached", block: number]
+  | readonly ["service"]
+  | readonly ["connect", end: number, server: string]
+  | readonly ["enable", end: number, isEnabled: boolean]
+  | readonly ["stop", server: string]
+  | readonly ["other", method: string, end: number]
+  | readonly ["sample", method: string, request: string, reply: string]
+  | readonly ["empty"]
+  | readonly ["repeats"]
+  | readonly ["ambiguous"]
+  | readonly ["make", server: number, persister: number, channel: number, ...ends: number[]]
+  | readonly ["made", persister: number, server: number]
+  | readonly ["kill", server: number]
+  | readonly ["save", persister: number, caller: string]
+  | readonly ["getState", call: number, server: number]
+  | readonly ["state", call: number, term: number, leads: boolean]
+  | readonly ["received", channel: number, index: number, command: string | null, isDigest: boolean]
+  | readonly ["snapshot", channel: number, index: number];
+
+interface Call extends SentCall {
+  readonly group: RaftGroup;
+  /** Whether it has returned, or the handler has. The caller does not wait for a lost reply. */
+  isHalfOver?: boolean;
+}
+
+/** The stages of a call, as network.go numbers them. */
+export const stages = { sent: 1, arrived: 2, answered: 3, returned: 4 } as const;
+
+/** The tester of 2025 connects killed servers again, and their goroutines may still run. */
+const heardKilled: Gap = {
+  inputs: ["allRequests", "saves"],
+  reason: "in some runs, the tester delivers requests of killed servers",
+};
+
+const ambiguousMessages: Gap = {
+  inputs: [],
+  reason: "not checked: each command whose ApplyMsg looks like a snapshot, by its names or bytes",
+};
+
+/**
+ * Checks the invariants of Raft on the reports of an instrumented Go lab. Methods and fields are
+ * recognised by their names in Figure 2 of the paper and by the variants in network_fields.go.
+ * Others leave a gap.
+ */
+export class RaftReports {
+  readonly #groups: RaftGroups;
+  readonly #repetitions: Repetitions;
+  /** Whether the server that starts next has no saved state. */
+  #isEmpty = false;
+  /** Whether a plan of part X delivers requests again, so that no call may be forgotten. */
+  #hasRepeats = false;
+  readonly #calls = new Map<number, Call>();
+  /** Pending calls that killed instances have made. */
+  readonly #callsOfKilled = new Map<number, RaftGroup>();
+  readonly #stateCalls = new Map<number, Instance>();
+  /** The inputs whose requests have not been sent. A lab may have other names for them. */
+  readonly #unsent = new Set<GoInput>(["votes", "appends"]);
+  /** The numbers of the blocks of code that were reached; see build/coverage.ts. */
+  readonly reached = new Set<number>();
+  readonly plan = new PlanCollector();
+  readonly cluster = new ClusterRecorder();
+  /** The error of a check, after which nothing was checked; undefined if there was none. */
+  fault: string | undefined;
+
+  /** `isRecorded`: whether to record traces of the groups. */
+  constructor(report: ViolationReport, isRecorded = false) {
+    this.#groups = new RaftGroups(report, isRecorded);
+    this.#repetitions = new Repetitions(report);
+  }
+
+  /** The number of the current event. */
+  get events(): number {
+    return this.#groups.events;
+  }
+
+  get unreadable(): ReadonlySet<string> {
+    return this.#groups.unreadable;
+  }
+
+  /**
+   * Returns the trace until the test failed or, at `endMs`, the program ended. Empty if nothing was
+   * recorded.
+   */
+  entries(endMs: number): readonly TraceEntry[] {
+    const recording = this.#groups.shown?.recording;
+    if (recording === undefined) return [];
+    recording.begin(this.#groups.events, endMs);
+    recording.end("the program has ended");
+    return recording.entries;
+  }
+
+  /**
+   * Returns how often each invariant was checked, in the order of `invariantKeys`. Empty if there
+   * was no group.
+   */
+  checkCounts(): readonly number[] {
+    const counts = this.#groups.all.map(({ checks }) => checks.checkCounts());
+    const [first = [], ...rest] = counts;
+    const missing = this.gaps().flatMap(({ inputs }) => inputs);
+    // A line says of these that they are not checked, although another group may have been.
+    return rest
+      .reduce((sums, each) => sums.map((sum, i) => sum + each[i]!), first)
+      .map((sum, i) => (extentInGo(invariantKeys[i]!, missing) === "none" ? 0 : sum));
+  }
+
+  /** Returns why invariants were left out. */
+  gaps(): readonly Gap[] {
+    return [...this.#groups.gaps.values()].map((gap) =>
+      gap.reason.endsWith(notInPaper) ? { ...gap, inputs: [...gap.inputs, ...this.#unsent] } : gap,
+    );
+  }
+
+  /** Handles a report. Each is a separate event, because goroutines can switch between reports. */
+  take(report: string | Int32Array, nowMs: number): void {
+    this.#groups.events++;
+    this.#groups.nowMs = nowMs;
+    try {
+      if (typeof report === "string") this.#takeText(JSON.parse(report) as TextReport);
+      else if (this.fault === undefined) this.#takeNumbers(report);
+    } catch (error) {
+      // An error of ours must not fail the test.
+      this.fault ??= error instanceof Error ? String(error.stack) : String(error);
+    }
+  }
+
+  #takeText(report: TextReport): void {
+    if (report[0] === "plan") this.plan.take(report, this.#groups.nowMs);
+    if (report[0] === "cluster") this.cluster.take(report, this.#groups.nowMs);
+    if (this.fault !== undefined) return;
+    switch (report[0]) {
+      case "failed":
+        this.#groups.testFailed();
+        return;
+      case "reached":
+        this.reached.add(report[1]);
+        return;
+      case "service":
+        this.#groups.services++;
+        return;
+      case "connect":
+        this.#groups.connect(report[1], report[2]);
+        return;
+      case "enable":
+        this.#groups.enable(report[1], report[2]);
+        return;
+      case "stop":
+        this.#groups.kill(report[1]);
+        return;
+      case "other":
+        this.#groups.sentOther(report[1].split(".").at(-1)!, report[2]);
+        return;
+      case "sample": {
+        const [, method, request, reply] = report;
+        const now = { event: this.events, atUs: this.#groups.nowMs * 1000 };
+        this.#repetitions.sampled({ method, request, reply }, now);
+        return;
+      }
+      case "repeats":
+        this.#hasRepeats = true;
+        return;
+      case "empty":
+        this.#isEmpty = true;
+        return;
+      case "make": {
+        const [, server, persister, channel, ...ends] = report;
+        const starting = this.#groups.byAddress.get(persister);
+        if (starting?.constructors) starting.constructors++;
+        else this.#groups.make(server, [persister, channel], ends, this.#isEmpty);
+        this.#isEmpty = false;
+        this.#repetitions.progressed();
+        return;
+      }
+      case "made": {
+        const instance = this.#groups.byAddress.get(report[1]);
+        if (!instance?.constructors) return;
+        instance.constructors--;
+        this.#groups.byAddress.set(report[2], instance);
+        return;
+      }
+      case "kill": {
+        const instance = this.#groups.byAddress.get(report[1]);
+        if (instance !== undefined && !instance.isKilled)
+          this.#groups.now(instance.group).checks.toldToStop(instance.server);
+        return;
+      }
+      case "save": {
+        const [, persister, caller] = report;
+        // Testers save, too, also for a Raft that does not persist its state yet.
+        if (isTesterFile(caller) && !caller.endsWith("/persister.go")) return;
+        const instance = this.#groups.byAddress.get(persister);
+        if (instance !== undefined && !instance.isKilled)
+          this.#groups.now(instance.group).checks.saved(instance.server);
+        return;
+      }
+      case "getState": {
+        const instance = this.#groups.byAddress.get(report[2]);
+        if (instance === undefined) return;
+        this.#stateCalls.set(report[1], instance);
+        this.#groups.now(instance.group).checks.getStateCalled(report[1], instance.server);
+        return;
+      }
+      case "state": {
+        const [, call, term, leads] = report;
+        const instance = this.#stateCalls.get(call);
+        this.#stateCalls.delete(call);
+        if (instance !== undefined && !instance.isKilled)
+          this.#groups
+            .now(instance.group)
+            .checks.getStateReturned(call, instance.server, term, leads);
+        return;
+      }
+      case "ambiguous":
+        this.#groups.gaps.set(ambiguousMessages.reason, ambiguousMessages);
+        return;
+      case "snapshot":
+      case "received": {
+        const [kind, channel, index, command = null, isDigest = false] = report;
+        this.#repetitions.progressed();
+        const instance = this.#groups.byAddress.get(channel);
+        if (instance === undefined) return;
+        const { server, isKilled } = instance;
+        const { checks, recording } = this.#groups.now(instance.group);
+        const message = { index, isSnapshot: kind === "snapshot", isKilled };
+        recording?.applied(server, message, isDigest ? null : command);
+        if (message.isSnapshot && !isKilled) checks.deliveredSnapshot(server);
+        if (command !== null && !isKilled)
+          checks.applied(server, index, isDigest ? new Digest(command) : command);
+      }
+    }
+  }
+
+  /** Handles a stage of a call; see network.go for the order of the numbers. */
+  #takeNumbers(numbers: Int32Array): void {
+    // Iterating over the numbers to name them would be slow.
+    const stage = numbers[0]!;
+    const id = numbers[1]!;
+    if (stage === stages.sent) {
+      this.#sent(numbers);
+      return;
+    }
+    const call = this.#calls.get(id);
+    if (call === undefined) {
+      const group = this.#callsOfKilled.get(id);
+      if (group !== undefined && stage === stages.arrived) {
+        this.#groups.lacks(group, heardKilled);
+        this.#groups.now(group).recording?.missed("a request of a killed server arrives");
+      }
+      this.#callsOfKilled.delete(id);
+      return;
+    }
+    const { checks, recording } = this.#groups.now(call.group);
+    if (stage === stages.returned) {
+      recording?.returned(id, numbers[2] === 1);
+      if (numbers[2] === 1) checks.returned(call);
+      if (!this.#hasRepeats && (call.isHalfOver || call.boots === undefined))
+        this.#calls.delete(id);
+      call.isHalfOver = true;
+    } else if (stage === stages.arrived) {
+      recording?.arrived(id);
+      // Around a restart, the labs' network may give a request to the old instance or the new one.
+      const service = numbers[2] || Infinity;
+      if (service > (call.group.started.get(call.to) ?? 0)) checks.arrived(call);
+    } else {
+      const { reply, gap } = readReply(call, numbers);
+      if (gap !== undefined) this.#groups.cannotRead(call.group, methodNames[call.kind], gap);
+      recording?.answered(id, reply);
+      if (!checks.isHandledByRunning(call)) recording?.missed("a killed server answers");
+      checks.answered(call, reply);
+      if (!this.#hasRepeats && call.isHalfOver) this.#calls.delete(id);
+      call.isHalfOver = true;
+    }
+  }
+
+  #sent(numbers: Int32Array): void {
+    const id = numbers[1]!;
+    const { from, to } = this.#groups.ends[numbers[2]!] ?? {};
+    if (from?.isKilled) this.#callsOfKilled.set(id, from.group);
+    if (from === undefined || to === undefined || from.isKilled) return;
+    const kind = numbers[3] as RpcKind;
+    const { group } = from;
+    const { request, gap } = readRequest(kind, numbers);
+    // Explanations do without LeaderCommit.
+    if (gap?.inputs.includes("leaderCommit")) this.#groups.lacks(group, gap);
+    else if (gap !== undefined) this.#groups.cannotRead(group, methodNames[kind], gap);
+    if (request === undefined) return;
+    if (this.#unsent.size > 0)
+      this.#unsent.delete(kind === rpcKinds.requestVote ? "votes" : "appends");
+    const route = { from: from.server, to, kind };
+    const { checks, recording } = this.#groups.now(group);
+    recording?.sent(id, { ...route, request });
+    // Pre-votes have the term of an election that may not take place.
+    if (request.isOther) return;
+    const sent = checks.sent(route, request);
+    if (sent !== undefined) this.#calls.set(id, { ...sent, group });
+    else {
+      const reason = "AppendEntries numbers entries from 0, but earlier requests from 1";
+      this.#groups.cannotRead(group, methodNames[kind], {
+        inputs: ["entries", "allRequests"],
+        reason,
+        isOccasional: true,
+      });
+    }
+  }
+}

@@ -1,0 +1,184 @@
+import {
+  type CheckedRun,
+  Checks,
+  type Digest,
+  extentInGo,
+  type GoInput,
+  ImpliedCall,
+  InvariantViolation,
+  invariantKeys,
+  invariants,
+  MessageMonitor,
+  rpcKinds,
+} from "@raft-stress/harness/invariants";
+import {
+  fieldsOf,
+  type Reply,
+  type Request,
+  type Route,
+  type SentCall,
+  type ViolationReport,
+} from "./calls.ts";
+import { ImpliedChecks } from "./implied-checks.ts";
+import { Refusals } from "./storms.ts";
+
+const keysByName = new Map(invariantKeys.map((key) => [invariants[key].name, key]));
+
+/** Persisted state is not readable in Go runs. */
+const noDisks = { voted() {}, acknowledged() {} };
+
+/** Checks the invariants of the harness on the servers of one Go group. */
+export class RaftGroupChecks implements CheckedRun {
+  events = 0;
+  nowUs = 0;
+  readonly stopped = false;
+  readonly trace = { state() {} };
+  readonly #report: ViolationReport;
+  readonly #checks: Checks;
+  readonly #messages: MessageMonitor;
+  readonly #implied: ImpliedChecks;
+  readonly #refusals = new Refusals((violation) => this.fail(violation));
+  /** For each pending call of GetState, the latest known term of the server before it. */
+  readonly #termAtCall = new Map<number, number>();
+  /** For each server whose method Kill was called since its last start, the event of that. */
+  readonly #killEvents: (number | undefined)[] = [];
+  /** The inputs that have turned out to be missing. */
+  readonly #missing: GoInput[] = [];
+  readonly servers: number;
+
+  constructor(servers: number, report: ViolationReport) {
+    this.servers = servers;
+    this.#report = report;
+    this.#checks = new Checks(this, servers, true);
+    // Its bounds are for the harness's machine. storms.ts has those for Go.
+    this.#checks.skippedInvariants = [invariants.eventStorm.name];
+    this.#messages = new MessageMonitor(this.#checks, noDisks);
+    this.#implied = new ImpliedChecks(servers, (violation) => this.fail(violation));
+  }
+
+  /** Called by all checks for each violation. */
+  fail(thrown: unknown): void {
+    if (!(thrown instanceof InvariantViolation)) throw thrown;
+    const { property, evidence } = thrown.details;
+    if (extentInGo(keysByName.get(property)!, this.#missing) === "none") return;
+    // Neither the paper nor the course says what a server does after Kill.
+    const isAfterKill = evidence.some(
+      ({ server = -1, event }) => event > (this.#killEvents[server] ?? Infinity),
+    );
+    if (!isAfterKill) this.#report(thrown);
+  }
+
+  /** From now on, the checks that need one of these inputs are left out. */
+  lacks(inputs: readonly GoInput[]): void {
+    for (const input of inputs) if (!this.#missing.includes(input)) this.#missing.push(input);
+    if (inputs.includes("allRequests"))
+      this.#checks.hasOtherRequests = this.#checks.hasOtherEntries = true;
+  }
+
+  /** Returns how often each invariant was checked, in the order of `invariantKeys`. */
+  checkCounts(): readonly number[] {
+    const own: Readonly<Record<string, number>> = this.#implied.counts;
+    const counts = this.#checks.checkCounts();
+    return invariantKeys.map((key, i) =>
+      extentInGo(key, this.#missing) === "none" ? 0 : (own[key] ?? counts[i]!),
+    );
+  }
+
+  booted(server: number): void {
+    this.#checks.records[server]!.begin();
+    this.#implied.booted(server, this.#now());
+    this.#killEvents[server] = undefined;
+  }
+
+  /** The test calls Kill, perhaps while the server is still in the network. */
+  toldToStop(server: number): void {
+    this.#killEvents[server] ??= this.events;
+  }
+
+  crashed(server: number): void {
+    this.#checks.records[server]!.end();
+    this.#implied.crashed(server, this.#now());
+  }
+
+  #now() {
+    return { event: this.events, atUs: this.nowUs };
+  }
+
+  saved(server: number): void {
+    this.#checks.records[server]!.saves++;
+    this.#checks.saved();
+  }
+
+  hasSaved(server: number): boolean {
+    return this.#checks.records[server]!.saves > 0;
+  }
+
+  /** Returns undefined if the request does not fit the earlier ones in its numbers of entries. */
+  sent(route: Route, request: Request): SentCall | undefined {
+    const { from, kind } = route;
+    this.#implied.hasKeptTerm(from, request.term, this.#now());
+    // A request that was not seen may have replaced the entry that the server has acknowledged.
+    if (this.#checks.hasOtherRequests) this.#checks.records[from]!.durable.at = undefined;
+    const paper = this.#messages.requestSent(from, kind, fieldsOf(kind, request));
+    const indexShift = paper === undefined ? 0 : paper.index - request.index;
+    const implied = new ImpliedCall(route, request, indexShift, this.#now());
+    this.#implied.sent(implied);
+    return paper && { ...route, paper, request, implied };
+  }
+
+  arrived(call: SentCall): void {
+    const record = this.#checks.records[call.to]!;
+    if (!record.isRunning) return;
+    call.boots = record.boots;
+    this.#messages.requestArrived(call.to, call.paper);
+  }
+
+  /** Reports whether the instance that received a request has not been killed since. */
+  isHandledByRunning({ to, boots }: SentCall): boolean {
+    const record = this.#checks.records[to]!;
+    return record.isRunning && record.boots === boots;
+  }
+
+  answered(call: SentCall, { term, isGranted, matchIndex }: Reply): void {
+    // A handler may still run after its server has crashed. The network drops its reply.
+    if (!this.isHandledByRunning(call)) return;
+    call.isGranted = isGranted;
+    if (isGranted) {
+      const accepted =
+        term === undefined ? `accepted a request of term ${call.request.term}` : undefined;
+      this.#implied.hasKeptTerm(call.to, term ?? call.request.term, this.#now(), accepted);
+    }
+    const fields = { term, voteGranted: isGranted, success: isGranted, matchIndex };
+    this.#messages.replySent(call.to, call.paper, fields);
+    this.#implied.answered(call.implied, term, isGranted === true, this.#now());
+  }
+
+  /** The caller has got the reply. */
+  returned(call: SentCall): void {
+    if (call.kind === rpcKinds.appendEntries && call.isGranted !== undefined)
+      this.#refusals.returned(call, call.isGranted, this.#now());
+  }
+
+  deliveredSnapshot(server: number): void {
+    this.#implied.deliveredSnapshot(server);
+  }
+
+  /** Called when GetState begins. The term may increase before it returns. */
+  getStateCalled(call: number, server: number): void {
+    this.#termAtCall.set(call, this.#checks.records[server]?.knownTerm ?? 0);
+  }
+
+  getStateReturned(call: number, server: number, term: number, leads: boolean): void {
+    const former = this.#termAtCall.get(call) ?? 0;
+    this.#termAtCall.delete(call);
+    if (!this.#implied.hasKeptTerm(server, term, this.#now())) return;
+    // Before its first message, nothing is known of its term. In some labs it begins at -1.
+    if (former > 0) this.#checks.monotoneTerm.compare(server, former, term, "GetState");
+    if (leads) this.#checks.leads(server, term, "returned isLeader from GetState()");
+  }
+
+  applied(server: number, index: number, command: string | Digest): void {
+    this.#checks.stateMachineSafety.applies(server, index, command);
+    this.#checks.commitBeforeApply.applied(server, index, command);
+  }
+}

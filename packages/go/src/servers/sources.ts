@@ -1,0 +1,81 @@
+// Finds the user's type RaftStressCluster, and makes the sources that turn it into tests.
+import { readdirSync, readFileSync, realpathSync } from "node:fs";
+import { join } from "node:path";
+import { declaredTests, goFilesIn } from "../engine/arguments.ts";
+import { clusterScenarios } from "./scenarios.ts";
+
+export interface ClusterFile {
+  readonly path: string;
+  /** The name in its package clause, which may end in `_test`. */
+  readonly packageName: string;
+  /** The tests that raft-stress adds. */
+  readonly tests: readonly string[];
+  /** Those that it does not add, because the package has tests of these names. */
+  readonly taken: readonly string[];
+}
+
+/** Returns the test file of a directory that declares RaftStressCluster, if there is one. */
+export function clusterFileIn(directory: string): ClusterFile | undefined {
+  for (const name of goFilesIn(directory).filter((each) => each.endsWith("_test.go"))) {
+    const path = join(directory, name);
+    const text = readFileSync(path, "utf8");
+    if (!text.includes("RaftStressCluster")) continue;
+    const code = text.replaceAll(commentsAndStrings, "");
+    const packageName = packageClause.exec(code)?.[1];
+    if (packageName === undefined || !declaration.test(code)) continue;
+    const declared = declaredTests(directory);
+    const names = Object.keys(clusterScenarios);
+    const taken = names.filter((test) => declared.includes(test));
+    return { path, packageName, taken, tests: names.filter((test) => !taken.includes(test)) };
+  }
+  return undefined;
+}
+
+/** Returns the name of the package in a directory; undefined if that has no Go file. */
+export function packageNameIn(directory: string): string | undefined {
+  return goFilesIn(directory)
+    .map((name) => readFileSync(join(directory, name), "utf8"))
+    .filter((text) => !/^\/\/go:build ignore/m.test(text))
+    .map((text) => packageClause.exec(text.replaceAll(commentsAndStrings, ""))?.[1])[0];
+}
+
+const packageClause = /^package\s+(\S+)/m;
+const commentsAndStrings = /\/\/.*|\/\*[\s\S]*?\*\/|`[^`]*`|"(?:\\.|[^"\n])*"|'(?:\\.|[^'\n])*'/g;
+const declaration = /^(?:type\s+|\t)RaftStressCluster\s+(?:struct\b|=\s|[\w.]+$)/m;
+
+/** Returns the paths and the texts that the overlay adds for the tests in `tested`, if any. */
+export function clusterSources(
+  packages: readonly { readonly directory: string; readonly importPath: string }[],
+  tested: string | undefined,
+): readonly (readonly [string, string])[] {
+  const file = tested === undefined ? undefined : clusterFileIn(tested);
+  if (file === undefined) return [];
+  const own = packages.find(({ directory }) => realpathSync(directory) === realpathSync(tested!));
+  if (own === undefined) return [];
+  const runtime = new URL("../../runtime/", import.meta.url);
+  const names = readdirSync(new URL("cluster", runtime)).filter((name) => name.endsWith(".go"));
+  const driver = ["plan/report.go", ...names.toSorted().map((name) => `cluster/${name}`)];
+  return [
+    [join(own.directory, "zz_raft_stress_cluster_linux_test.go"), testFile(file, own.importPath)],
+    ...driver.map((name): [string, string] => [
+      join(own.directory, "raftStressCluster", `zz_raft_stress_${name.split("/")[1]}`),
+      readFileSync(new URL(name, runtime), "utf8").replace(
+        /^package .*/m,
+        "package raftStressCluster",
+      ),
+    ]),
+  ];
+}
+
+function testFile({ path, packageName, tests }: ClusterFile, importPath: string): string {
+  const run = "raftStressCluster.Run(t, new(RaftStressCluster))";
+  return [
+    // The type may exist only with some tags.
+    /^\/\/go:build .*\n/m.exec(readFileSync(path, "utf8"))?.[0] ?? "",
+    `package ${packageName}`,
+    'import raftStressTesting "testing"',
+    `import "${importPath}/raftStressCluster"`,
+    ...tests.map((test) => `func ${test}(t *raftStressTesting.T) { ${run} }`),
+    "",
+  ].join("\n");
+}

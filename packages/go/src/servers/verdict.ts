@@ -1,0 +1,183 @@
+// Judges a run of real servers.
+
+import type { GoRun } from "../engine/run/runner.ts";
+import type { TakenStep } from "../plans/taken.ts";
+import { causeOf } from "../verdict/cause.ts";
+import { goPanic } from "../verdict/failure.ts";
+import { callsIn, innermostText } from "../verdict/frames.ts";
+import { processStacks } from "../verdict/processes.ts";
+import { siteOf, stackSites } from "../verdict/sites.ts";
+import type { RunFailure, Verdict } from "../verdict/verdict.ts";
+import { historyFailure } from "./history.ts";
+import { patternOf, repeatedLine, shownLine } from "./log-lines.ts";
+import type { ClusterRecord } from "./record.ts";
+import { waitsIn } from "./waits.ts";
+
+export interface ClusterRun {
+  readonly record: ClusterRecord;
+  readonly steps: readonly TakenStep[];
+  output(): string;
+  /** The places at which goroutines of healthy servers wait. */
+  readonly usualWaits: ReadonlySet<string>;
+}
+
+export function clusterRunOf(
+  run: GoRun,
+  output: () => string,
+  usualWaits: ReadonlySet<string> = new Set(),
+) {
+  const record = run.cluster;
+  return record && { record, steps: run.planRun?.steps ?? [], output, usualWaits };
+}
+
+/** `general` is the verdict for any Go test. It knows data races, and runs that were stopped. */
+export function judgeCluster(general: Verdict, run: ClusterRun): Verdict {
+  const { end } = run.record;
+  if (general.failure?.kind === "race") return general;
+  const failed = (failure: RunFailure): Verdict => ({
+    outcome: failure.kind === "panic" ? "crash" : "fail",
+    failure: { kind: "failed", ...failure, notes: [...(failure.notes ?? []), ...lossNotes(run)] },
+  });
+  const certain = end && certainFailure(run);
+  if (certain !== undefined) return failed(certain);
+  const wrong = historyFailure(run.record);
+  if (wrong !== undefined) return failed(wrong);
+  if (end === undefined) return general;
+  return end.kind === "none" ? { outcome: "pass" } : failed(standstill(run));
+}
+
+export const mistakeCause = "a mistake in RaftStressCluster, not in the servers";
+
+/** Returns a failure that needs no history and no waiting. */
+function certainFailure(run: ClusterRun): RunFailure | undefined {
+  const { kind, details } = run.record.end!;
+  const [text = "", stack = ""] = details;
+  if (kind === "mistake") return { cause: mistakeCause, reason: text };
+  if (kind === "states") return { cause: "two states differ at one position", reason: text };
+  if (kind === "exit") return exitFailure(run);
+  if (kind === "recovered") return handlerPanic(run.record, text);
+  if (kind !== "panic") return undefined;
+  const calls = callsIn(stack);
+  const reason = `it panics in ${innermostText(calls)}: ${text}`;
+  return { cause: mistakeCause, reason, sites: stackSites(calls) };
+}
+
+/** Package http has printed the stack below the message. */
+function handlerPanic({ lines, end }: ClusterRecord, message: string): RunFailure {
+  const own = lines.filter(({ server }) => server === end!.server).map(({ text }) => text);
+  const stack = own.slice(own.findLastIndex((line) => line.includes(": panic serving ")));
+  const calls = callsIn(stack.join("\n"));
+  const { cause, reason } = causeOf(`panic in an HTTP handler: ${message}`, innermostText(calls));
+  return {
+    kind: "panic",
+    cause,
+    reason: `${reason}, in S${end!.server}`,
+    sites: stackSites(calls),
+  };
+}
+
+function exitFailure({ record, output }: ClusterRun): RunFailure {
+  const { server, details } = record.end!;
+  const [process] = [...record.processes].findLast(([, id]) => id === server)!;
+  const stacks = processStacks(output()).find((each) => each.process === process);
+  // The driver's lines follow, which begin with their time.
+  const [ownText = ""] = stacks?.text.split(/^ *\d+\.\d{3} S\d |^=== PLAN /m, 1) ?? [];
+  const panic = stacks?.kind === "CRASH" ? goPanic(ownText) : undefined;
+  if (panic !== undefined)
+    return { ...panic, kind: "panic", reason: `${panic.reason}, in S${server}` };
+  const last = record.lines
+    .filter((line) => line.server === server)
+    .slice(-4)
+    .map(({ text }) => text);
+  return {
+    cause: `a server exits${last.length > 0 ? `: ${patternOf(last.at(-1)!)}` : " without a word"}`,
+    reason: `S${server} has ended by itself: ${details[0]}`,
+    excerpt: last.slice(0, -1).map(shownLine),
+    sites: stackSites(callsIn(ownText)),
+  };
+}
+
+/** Returns the last few things that power losses have undone. */
+function lossNotes({ record: { losses } }: ClusterRun): readonly string[] {
+  const notes = losses.map(
+    ({ server, atMs, text }) => `S${server} at its start at ${seconds(atMs)}: ${text}`,
+  );
+  const all = [...new Set(notes)];
+  return all.length > 3 ? [...all.slice(-2), `the log has ${all.length - 2} earlier losses`] : all;
+}
+
+const seconds = (ms: number) => `${(ms / 1000).toFixed(3)} s`;
+
+const symptoms: Readonly<Record<string, string>> = {
+  start: "no write succeeds after the first start",
+  write: "no write succeeds after the faults",
+  majority: "a bare majority takes no write after the faults",
+  read: "no read succeeds after the faults",
+  behind: "a server stays behind after the faults",
+  lead: "a server cannot become the leader after the faults",
+  change: "a change of members does not end after the faults",
+};
+
+/**
+ * One symptom has several causes. So the cause also has the best clue: the leader's answer, else
+ * the line that repeats, else the place of an unusual wait.
+ */
+function standstill(run: ClusterRun): RunFailure {
+  const { record } = run;
+  const { kind, server, details, atMs } = record.end!;
+  const hasAnswers = ["start", "write", "majority", "read"].includes(kind);
+  const answer = hasAnswers ? details[server] : kind === "lead" ? details[0] : undefined;
+  const repeated = repeatedLine(record, atMs, server);
+  const waits = unusualWaits(run);
+  const clue =
+    answer !== undefined && answer !== noAnswer
+      ? patternOf(answer)
+      : (repeated?.pattern ?? waits.find(({ isSelect }) => !isSelect)?.place);
+  const after = `after ${record.system!.recoveryMs / 1000} s`;
+  const answers = details.flatMap((text, id) =>
+    text === ""
+      ? []
+      : `S${id}${id === server ? ", which leads," : ""} answers "${shownLine(text)}"`,
+  );
+  const last = repeated?.lines.at(-1);
+  return {
+    cause: symptoms[kind] + (clue === undefined ? "" : `: ${clue}`),
+    reason: [
+      hasAnswers ? `${after}, ${answers.join("; ")}` : `S${server} ${after}: ${details[0]}`,
+      ...(last
+        ? [
+            `S${last.server} prints this ${repeated!.lines.length} times meanwhile: ` +
+              shownLine(last.text),
+          ]
+        : []),
+      ...waits.map(({ sentence }) => sentence),
+    ].join("\n"),
+    sites: waits.map(({ frame }) => siteOf("waits", frame)),
+  };
+}
+
+/** See errNoAnswer in runtime/cluster. */
+const noAnswer = "no answer in time";
+
+/** Returns two waits: rather those of the server at fault, and those without another way out. */
+function unusualWaits({ record, steps, output, usualWaits }: ClusterRun) {
+  const { server, atMs } = record.end!;
+  const rank = (wait: { server: number; isSelect: boolean }) =>
+    2 * Number(wait.server !== server) + Number(wait.isSelect);
+  return waitsIn(record, output())
+    .filter(
+      ({ place, sinceMs }) => !usualWaits.has(place) && sinceMs < (record.demandMs + atMs) / 2,
+    )
+    .filter((wait) => wait.server === server || !wait.isSelect)
+    .sort((a, b) => rank(a) - rank(b))
+    .filter(({ place }, at, all) => all.findIndex((other) => other.place === place) === at)
+    .slice(0, 2)
+    .map((wait) => {
+      const step = steps.findLast((each) => each.atMs <= wait.sinceMs + 1)?.position ?? 0;
+      const since = `${seconds(wait.sinceMs)}, step ${step + 1}`;
+      return {
+        ...wait,
+        sentence: `a goroutine of S${wait.server} has waited since ${since}, in ${wait.place}`,
+      };
+    });
+}

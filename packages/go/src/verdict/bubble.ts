@@ -1,0 +1,30 @@
+// Reads the panic with which testing/synctest ends a bubble whose goroutines all wait.
+import type { FoundCause } from "./details.ts";
+import { goPanicAt } from "./failure.ts";
+import { innermostText } from "./frames.ts";
+import { isIn, parseGoroutines } from "./goroutines.ts";
+import { waitSites } from "./sites.ts";
+import { testSites, whereIs } from "./test-goroutine.ts";
+
+/** Returns where the goroutines wait. The panic itself has only the line of `synctest.Test`. */
+export function bubbleDeadlock(output: string): FoundCause | undefined {
+  const at = goPanicAt(output);
+  if (at === -1 || !/^panic: deadlock: .*bubble/.test(output.slice(at))) return undefined;
+  const waiting = parseGoroutines(output.slice(at))
+    .filter(({ isInBubble, frames }) => isInBubble && innermostText(frames) !== undefined)
+    .filter(({ state }) => state !== "running")
+    .map((each) => ({ ...each, state: each.state.replace(/ \((?:durable|synctest)\)$/, "") }));
+  const own = waiting.find((each) => isIn(each, "testing.tRunner"));
+  const others = waiting.filter((each) => each !== own);
+  if (own !== undefined) {
+    const cause = `deadlock: all goroutines in the synctest bubble wait for ever${whereIs(own)}`;
+    return { cause, reason: cause, sites: [...testSites(own), ...waitSites(others)] };
+  }
+  // The order of goroutines varies between runs.
+  const [first] = others
+    .map(({ state, frames }) => `(${state}) in ${innermostText(frames)}`)
+    .toSorted();
+  if (first === undefined) return undefined;
+  const cause = `deadlock: when the test in the synctest bubble ends, a goroutine waits ${first}`;
+  return { cause, reason: cause, sites: waitSites(others) };
+}

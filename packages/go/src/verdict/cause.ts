@@ -1,0 +1,117 @@
+import { realpathSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { stripVTControlCharacters } from "node:util";
+import type { FoundCause } from "./details.ts";
+
+export type { FoundCause };
+
+/** The start and the end of a longer message are kept: either may contain the reason. */
+const longestReason = 500;
+
+/** A word of this length with digits and both cases is data, such as a random command. */
+const data = /[\w-]{200,}/g;
+const isMixed = (word: string) => [/\d/, /[a-z]/, /[A-Z]/].every((kind) => kind.test(word));
+const shortened = (word: string) => `${word.slice(0, 8)}...[${word.length} characters]`;
+const shortenedData = /[\w-]{8}\.\.\.\[\d+ characters\]/g;
+
+let ownPaths: RegExp | undefined;
+
+/** Returns a pattern for paths in the temporary folders of commands, wherever TMPDIR is. */
+function ownTemporaryPaths(): RegExp {
+  const starts = [resolve(tmpdir()), realpathSync(tmpdir())].map((folder) =>
+    // Programs also print the paths of Windows with slashes, or with doubled backslashes.
+    join(folder, "raft-stress-").replaceAll(/([\\/])|[^\w]/g, (found, divider) =>
+      divider ? "[\\\\/]+" : `\\${found}`,
+    ),
+  );
+  return new RegExp(`(?:${starts.join("|")})[^\\s:'"]+`, "g");
+}
+
+/** Replaces addresses, ids, times, numbers and temporary paths, which vary between runs. */
+export function normalised(message: string): string {
+  ownPaths ??= ownTemporaryPaths();
+  return withoutTimes(
+    stripVTControlCharacters(message)
+      .replace(ownPaths, "/tmp/#")
+      .replace(/\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b/gi, "#")
+      .replace(shortenedData, "#")
+      .replace(/\b0x[0-9a-f]+\b/gi, "#")
+      .replace(/\/(?:tmp|var\/folders)\/[^\s:'"]+/g, "/tmp/#")
+      .replace(/(?<![A-Za-z_])\b\d+(?:\.\d+)?(?:ns|µs|ms|s|m|h)?\b/g, "#")
+      .replace(/\b[0-9a-f]{12,}\b/gi, "#")
+      // Digits at the end of a word are part of a name: `TestBackup2B`, `S2`, `http2`.
+      .replace(/(?<![A-Za-z_\d])\d+/g, "#")
+      .replace(/\s+/g, " ")
+      .trim(),
+  );
+}
+
+const month =
+  "(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)(?:uary|ruary|ch|il|e|y|ust|t?ember|ober)?";
+const weekday = "(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)(?:(?:s|nes|rs|ur)?day)?";
+
+/** What is left of dates, times and durations when their numbers are masked, with its mask. */
+const timeParts: readonly (readonly [RegExp, string])[] = [
+  // `2027-01-01T15:04:05.250Z`, `20270101T150405Z`. Go leaves out a fraction of 0.
+  [/#T\d+/g, "#T#"],
+  [/(?<=#:#:#)\.#/g, ""],
+  // `Fri, 01 Jan 2027`, `January 1`, `01-Jan-27`, `3:04PM`
+  [new RegExp(`(?<=#[ /-])${month}\\b|\\b${month}(?=[ /-]#)`, "g"), "#"],
+  [new RegExp(`\\b${weekday}(?=,? #)`, "g"), "#"],
+  [/(?<=#:# ?)[AP]M\b/gi, ""],
+  // The header of glog and klog: `E0101 15:04:05`.
+  [/(?<=\b[IWEF])\d{4}(?= #:#)/g, "#"],
+  // `1h2m3.5s`
+  [/#(?:\.#)?[hm](?:\d+m)?\d+(?:\.#)?s?/g, "#"],
+];
+
+/** Masks times in a message whose numbers are masked. It also updates the causes stored by 1.1. */
+export function withoutTimes(masked: string): string {
+  return timeParts.reduce((text, [pattern, mask]) => text.replace(pattern, mask), masked);
+}
+
+/** `frame`: the position in the code. */
+export function causeOf(message: string, frame: string | undefined): FoundCause {
+  const text = message.trim().replace(data, (word) => (isMixed(word) ? shortened(word) : word));
+  const at = frame === undefined ? "" : ` in ${frame}`;
+  // Masked first: where a text is cut depends on the lengths of its numbers.
+  const cause = withoutMiddle(normalised(text), "#");
+  return { cause: `${cause}${at}`, reason: `${withoutMiddle(text, text.length)}${at}` };
+}
+
+function withoutMiddle(text: string, length: number | "#"): string {
+  if (text.length <= longestReason) return text;
+  const [start, end] = [text.slice(0, longestReason / 2), text.slice(-longestReason / 2)];
+  return `${start} ... (${length} characters) ... ${end}`;
+}
+
+/** `\r` is a carriage return in `plainText`: programs print it after their progress. */
+const failureWords =
+  /(?<=\b|\\r)(?:error|failed|failure|fatal|panic|assert\w*|exception|(?:un)?expected|abort\w*)\b/i;
+const failureMark = /(?<=\b|\\r)(?:FAIL|not ok)\b/;
+/** Matches lines that report a failure without its cause. */
+const uninformative =
+  /^(?:FAIL(?:\t.*)?|(?:=== [A-Z]+|--- FAIL:|make:) .*|exit status \d+|\d+ passed, \d+ failed)$/;
+
+const searchedCharacters = 4 * 1024 ** 2;
+/** An earlier line with "error" is probably about an error that the program has handled. */
+const recentLines = 1000;
+
+/** Returns the last line with a word such as "error", else with FAIL, else the last line. */
+export function lastErrorLine(output: string): string | undefined {
+  const lines = output
+    .slice(output.lastIndexOf("\n", output.length - searchedCharacters) + 1)
+    .split("\n")
+    .map((line) => line.trim())
+    .filter((line) => line !== "" && !uninformative.test(line));
+  const last =
+    lines.slice(-recentLines).findLast((line) => failureWords.test(line)) ??
+    lines.findLast((line) => failureMark.test(line)) ??
+    lines.at(-1);
+  if (last === undefined) return undefined;
+  // `causeOf` removes the middle of a long line.
+  const at = (failureWords.exec(last) ?? failureMark.exec(last))?.index ?? 0;
+  if (last.length > longestReason && at > longestReason / 4) return `... ${last.slice(at)}`;
+  return last.replace(/^\d{4}[/-]\d{2}[/-]\d{2}[ T]\d{2}:\d{2}:\d{2}(?:[.,]\d+)?Z? /, "");
+}

@@ -1,0 +1,50 @@
+// Reads the call with which a test has failed first. On the virtual clock, package testing prints
+// it; see failure.go in runtime/library/testing.
+import type { Frame } from "../lab/notes/notes.ts";
+import { callsIn, moduleFrames } from "./frames.ts";
+import { sourceLines } from "./sites.ts";
+
+export interface FailingCall {
+  readonly test: string;
+  /** `Errorf`, `FailNow` and so on. */
+  readonly method: string;
+  /** How many messages the test had made, that of this call included; undefined with `-test.v`. */
+  readonly messages: number | undefined;
+  /** The offset in the output at which it was made. */
+  readonly at: number;
+  /** Its callers, the innermost first. */
+  readonly frames: readonly Frame[];
+}
+
+const printed = new RegExp(
+  /raft-stress: (\S+) calls t\.(\w+)(?: \(messages so far: (\d+)\))?:\n/.source +
+    /((?:.*\(\.\.\.\)\n\t.*\n)*)/.source,
+);
+
+export function failingCall(output: string): FailingCall | undefined {
+  const found = printed.exec(output);
+  if (found === null) return undefined;
+  const [, test, method, count, stack] = found;
+  const messages = count === undefined ? undefined : Number(count);
+  return { test: test!, method: method!, messages, at: found.index, frames: callsIn(stack!) };
+}
+
+/**
+ * Returns where the reason of a call is. `Fail` and `FailNow` have no message, so the statements
+ * beside them tell: `t.Log(reason); t.FailNow()`. A message from far above is about something else.
+ */
+export function reasonOf({ method, frames }: FailingCall): "before" | "after" | "printed" | "none" {
+  if (!method.startsWith("Fail")) return "before";
+  for (const frame of moduleFrames(frames)) {
+    const lines = sourceLines(frame).map((line) => line.replace(/(?:^|\s)\/\/.*/, "").trim());
+    if (lines.length === 0) return "before";
+    const own = lines[frame.line - 1] ?? "";
+    const previous = lines.slice(0, frame.line - 1).findLast((line) => line !== "") ?? "";
+    // A helper that does nothing else leaves the reason to its caller.
+    if (own.startsWith("func ") || /^func .*\{$|\.Helper\(\)$/.test(previous)) continue;
+    if (/^(?:fmt|log)\.F?[Pp]rint/.test(previous)) return "printed";
+    if (!own.startsWith("if ") && previous.endsWith(")")) return "before";
+    return /\.(?:Log|Error|Fatal)f?\(/.test(lines[frame.line] ?? "") ? "after" : "none";
+  }
+  return "none";
+}

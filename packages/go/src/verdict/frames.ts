@@ -1,0 +1,98 @@
+// The calls in Go's stacks, and whose code they are in.
+import { basename } from "node:path";
+import type { Frame } from "../lab/notes/notes.ts";
+import { isTesterFile } from "./tester-files.ts";
+
+/** A call in a stack that Go has printed. */
+export interface Call extends Frame {
+  /** As Go prints them, such as `0xc000012340, {0x1, 0x2}`. A method's receiver is the first. */
+  readonly args: string;
+}
+
+/** A call has two lines: `FUNCTION(ARGUMENTS)` and `FILE:LINE`. Reports of races indent them. */
+const twoLines = /^ *(?!created by )(\S.*)\(([^()\n]*)\)\r?\n[ \t]+(\S.*?\.go):(\d+)(?!\S)/gm;
+
+/** Returns the calls in a text with stacks, the innermost first. */
+export function callsIn(text: string): readonly Call[] {
+  return Array.from(text.matchAll(twoLines), ([, name, args, file, line]) => ({
+    name: name!,
+    args: args!,
+    file: file!,
+    line: Number(line),
+  }));
+}
+
+/** The folders of Go's library. No other import path can begin with one of them. */
+const goLibrary = new Set(
+  (
+    "archive bufio bytes cmp compress container context crypto database debug embed encoding " +
+    "errors expvar flag fmt go hash html image index internal io iter log maps math mime net os " +
+    "panic path plugin reflect regexp runtime slices sort strconv strings sync syscall testing " +
+    "text time unicode unique vendor weak"
+  ).split(" "),
+);
+
+/**
+ * Whose code a frame is in. `go` includes what the Go tool generates and what raft-stress adds.
+ * `tester` is what would be a test or the course's tester if the package were a lab.
+ */
+type Author = "go" | "dependency" | "tester" | "user";
+
+/** Notes share their frames, and a long run has millions. */
+const authors = new WeakMap<Frame, Author>();
+
+function authorOf(frame: Frame): Author {
+  const author = authors.get(frame) ?? findAuthor(frame);
+  authors.set(frame, author);
+  return author;
+}
+
+function findAuthor({ name, file }: Frame): Author {
+  const [path] = name.split(/[([]/) as [string];
+  const isInLibrary = goLibrary.has(path.split(path.includes("/") ? "/" : ".")[0]!);
+  const isGenerated =
+    !file.endsWith(".go") || /^(?:_testmain\.go$|zz_raft_stress)/.test(basename(file));
+  if (isInLibrary || isGenerated || /[.*]raftStress/.test(name)) return "go";
+  if (/\/(?:pkg\/mod|vendor)\//.test(file)) return "dependency";
+  return isTesterFile(file) ? "tester" : "user";
+}
+
+/** Reports whether a frame is in Go's own code, such as `log.Panicf`, or in that of raft-stress. */
+export const isOfGo = (frame: Frame): boolean => authorOf(frame) === "go";
+
+export const isOfDependency = (frame: Frame): boolean => authorOf(frame) === "dependency";
+
+/** The compiler makes these for `go f(x)` and `defer f(x)`. */
+const isWrapper = ({ name }: Frame) => /\.(?:defer|go)wrap/.test(name);
+
+/** Returns the frames in the user's module, with its tests, the innermost first. */
+export function moduleFrames<Each extends Frame>(frames: readonly Each[]): readonly Each[] {
+  return frames.filter((frame) => /^(?:user|tester)$/.test(authorOf(frame)) && !isWrapper(frame));
+}
+
+/**
+ * Returns the frames in the code under test, the innermost first. Only in a lab do names such as
+ * `config.go` and `models/` stand for the tester.
+ */
+export function ownFrames<Each extends Frame>(
+  frames: readonly Each[],
+  isLab = true,
+): readonly Each[] {
+  const isOwn = (frame: Frame) =>
+    authorOf(frame) === "user" ||
+    (!isLab && authorOf(frame) === "tester" && !frame.file.endsWith("_test.go"));
+  return frames.filter((frame) => isOwn(frame) && !isWrapper(frame));
+}
+
+/** Returns `raft.go:12`. */
+export const lineOf = ({ file, line }: Pick<Frame, "file" | "line">): string =>
+  `${basename(file)}:${line}`;
+
+/** Returns `raft.(*Raft).tick (raft.go:12)`. Stored causes have this form. */
+export const callText = (frame: Frame): string => `${basename(frame.name)} (${lineOf(frame)})`;
+
+/** Returns the `callText` of the innermost function that is not Go's own. */
+export function innermostText(frames: readonly Frame[]): string | undefined {
+  const frame = frames.find((each) => !isOfGo(each));
+  return frame && callText(frame);
+}

@@ -1,0 +1,61 @@
+// Parses the stacks of goroutines that Go prints at a panic or a signal. The virtual clock adds
+// whom each one waits for; see waits_linux.go in runtime/library/runtime.
+import type { ServerLabel } from "../lab/notes/notes.ts";
+import { type Call, callsIn } from "./frames.ts";
+
+export interface Goroutine {
+  readonly id: number;
+  /** As Go prints it, such as `chan send`. */
+  readonly state: string;
+  /** For how many whole minutes Go says that it has waited. */
+  readonly minutes: number;
+  /** Whether it belongs to a bubble of `testing/synctest`. */
+  readonly isInBubble: boolean;
+  /** The innermost first. */
+  readonly frames: readonly Call[];
+  /** The function that has started it; empty for the main goroutine. */
+  readonly creator: string;
+  /** The server of a lab that it works for. This and the rest are known in native runs only. */
+  readonly server: ServerLabel | undefined;
+  readonly waitedMs: number;
+  /** The goroutine that has last used the other end of the channel that it waits for. */
+  readonly partner: number | undefined;
+  /** The goroutines that have the lock that it waits for. */
+  readonly holders: readonly Holder[];
+}
+
+export interface Holder {
+  readonly id: number;
+  /** Where it took the lock: `raft.go:27`. */
+  readonly line: string;
+}
+
+/** Matches `goroutine 7 [chan send, 2 minutes]:`. After a signal, Go adds `gp=0x1 m=nil`. */
+const heading = /^goroutine (\d+) (?:\w+=\S+ )*\[([^\n]*?)\](?: \{.*\})?:\r?$/gm;
+
+/** Returns the goroutines in the output of one process, in the order in which Go printed them. */
+export function parseGoroutines(text: string): readonly Goroutine[] {
+  const headings = [...text.matchAll(heading)];
+  return headings.map(({ 1: id, 2: status, index }, i) => {
+    const [stack] = text.slice(index, headings[i + 1]?.index).split(/\n\r?\n/, 1) as [string];
+    const label = /^server: (\["\w+",-?\d+,-?\d+,(?:true|false)\])$/m.exec(stack)?.[1];
+    const holders = stack.matchAll(/^lock: taken by goroutine (\d+) at .*?([^/]+:\d+)$/gm);
+    return {
+      id: Number(id),
+      state: status!.split(/,| labels:/)[0]!,
+      minutes: Number(/, (\d+) minutes/.exec(status!)?.[1] ?? 0),
+      isInBubble: /, synctest (?:bubble|group) /.test(status!),
+      frames: callsIn(stack),
+      creator: /^created by (\S+)/m.exec(stack)?.[1] ?? "",
+      server: label === undefined ? undefined : JSON.parse(label),
+      waitedMs: Number(/^waited: (\d+) ms$/m.exec(stack)?.[1] ?? 0),
+      partner: Number(/^channel: last used by goroutine (\d+)$/m.exec(stack)?.[1]) || undefined,
+      holders: Array.from(holders, ([, id, line]) => ({ id: Number(id), line: line! })),
+    };
+  });
+}
+
+/** Reports whether a function of this name, such as `testing.tRunner`, is on the stack. */
+export function isIn({ frames }: Goroutine, name: string): boolean {
+  return frames.some((frame) => frame.name === name);
+}

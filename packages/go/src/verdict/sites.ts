@@ -1,0 +1,48 @@
+// Chooses the lines of a stack that a block shows, and reads their text.
+import { readFileSync } from "node:fs";
+import { shownPath } from "@raft-stress/harness/results";
+import type { Frame } from "../lab/notes/notes.ts";
+import type { Site } from "./details.ts";
+import { moduleFrames } from "./frames.ts";
+import type { Goroutine } from "./goroutines.ts";
+
+/** Returns the lines of a frame's file; none if it cannot be read. */
+export function sourceLines({ file }: Frame): readonly string[] {
+  try {
+    return readFileSync(file, "utf8").split("\n");
+  } catch {
+    return [];
+  }
+}
+
+export function siteOf(role: string, frame: Frame): Site {
+  const source = sourceLines(frame)[frame.line - 1]?.trim().slice(0, 200);
+  return { role, place: `${shownPath(frame.file)}:${frame.line}`, ...(source && { source }) };
+}
+
+/**
+ * Returns the innermost line of a stack in the user's module, its caller, and the line of the test
+ * that has led there: a helper such as `wait()` does not show which call it serves.
+ */
+export function stackSites(frames: readonly Frame[], role = "at"): readonly Site[] {
+  // That the network of a lab has called a handler is no news.
+  const isNetwork = ({ file }: Frame) => /\/(?:labrpc|sockrpc|demux)\//.test(file);
+  const [first, second, ...others] = moduleFrames(frames).filter(
+    (each, i) => i === 0 || !isNetwork(each),
+  );
+  if (first === undefined) return [];
+  const third = others.findLast(({ file }) => file.endsWith("_test.go")) ?? others[0];
+  const callers = [second, third].filter((frame) => frame !== undefined);
+  return [siteOf(role, first), ...callers.map((frame) => siteOf("from", frame))];
+}
+
+const mostWaits = 4;
+
+/** Returns the lines at which goroutines wait, each once. The newest goroutines are first. */
+export function waitSites(all: readonly Goroutine[]): readonly Site[] {
+  const frames = all
+    .toSorted((a, b) => b.id - a.id)
+    .flatMap(({ frames }) => moduleFrames(frames).slice(0, 1));
+  const distinct = new Map(frames.map((frame) => [`${frame.file}:${frame.line}`, frame]));
+  return [...distinct.values()].slice(0, mostWaits).map((frame) => siteOf("waits", frame));
+}
