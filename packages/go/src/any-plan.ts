@@ -1,5 +1,29 @@
+// Plans of either language, for code that gets one from the user or shrinks one.
+import { labLanguage } from "./lab/plans/steps.ts";
+import type { Language, Step } from "./plans/language.ts";
+import { BadPlan, parseSteps } from "./plans/text.ts";
+import { clusterLanguage } from "./servers/steps.ts";
+
+export { meanings } from "./lab/plans/steps.ts";
 export { type PlanSupport, planOf, planTestsIn, scenarioOf } from "./lab/plans/tests.ts";
 export { withFewerServers, withSimplerStep } from "./plans/smaller.ts";
-export { BadPlan, formatPlan, languageOf, meanings, parsePlan, type Step } from "./plans/steps.ts";
-export { asTaken, type PlanRun, type TakenStep } from "./plans/taken.ts";
-export { planLines, planNotes } from "./plans/words.ts";
+export { asTaken, type TakenStep } from "./plans/taken.ts";
+export { formatPlan } from "./plans/text.ts";
+export { BadPlan, type Step };
+
+/** The first step says whether a plan is for a lab or for real servers. Throws BadPlan. */
+export function languageOf([first]: readonly (readonly string[])[]): Language {
+  const begins = ({ meanings }: Language) => meanings[first![0]!.toLowerCase()]?.position === 0;
+  const language = [labLanguage, clusterLanguage].find(begins);
+  if (language !== undefined) return language;
+  throw new BadPlan(
+    "it must begin with a step such as servers:3, or cluster:3 for real servers, " +
+      `not with '${first!.join(":")}'`,
+  );
+}
+
+/** Throws BadPlan. */
+export function parsePlan(text: string): readonly Step[] {
+  const [first = ""] = text.trim().split(/\s/, 1);
+  return parseSteps(languageOf([first.split(":")]), text);
+}

@@ -1,16 +1,23 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { compileTests } from "./compile.ts";
+import { selectedLevel } from "./engine/arguments.ts";
 import { NativeRunner } from "./engine/native/runner.ts";
 import type { BaseRunner } from "./engine/run/base-runner.ts";
-import type { GoJob, GoRun, GoRunnerOptions } from "./engine/run/runner.ts";
+import { wholeOutput } from "./engine/run/output.ts";
+import type { RunSetup } from "./engine/run/runner.ts";
 import { WasmRunner } from "./engine/wasm/runner.ts";
+import type { GoJob, GoRun, GoRunnerOptions } from "./go-run.ts";
+import type { KindFindings, TestKind } from "./kind/test-kind.ts";
+import { createReader, instrument, type Known, kindOf, type Reading } from "./kinds.ts";
+import { noLab } from "./lab/instrumentation.ts";
+import { failureBeforeStop, withPlace } from "./verdict/stopped.ts";
 
 /** The race detector makes a run take at most about so many times as long. */
 const detectorCost = 40;
 /** A test is quick if a run takes less than this share of the time at which one was stopped. */
 const quickShare = 1 / 4;
 
-/** Runs compiled tests. Each run has its own virtual clock. */
+/** Runs and judges compiled tests. Each run has its own virtual clock. */
 export class GoRunner {
   /** The virtual milliseconds that a run may take. */
   readonly timeoutMs: number;
@@ -20,17 +27,34 @@ export class GoRunner {
   readonly #usual: BaseRunner;
   /** By test, the least processor time of a run that has passed or found a race with it. */
   readonly #leastMs = new Map<string, number>();
+  #known: Known;
   #withoutDetector: Promise<BaseRunner> | undefined;
 
   constructor(options: GoRunnerOptions) {
     this.#options = options;
     this.timeoutMs = options.timeoutMs;
-    this.#usual = new (options.tests.engine === "wasm" ? WasmRunner : NativeRunner)(options);
+    this.#known = { ...noLab, ...options.tests.placed };
+    const Runner = options.tests.engine === "wasm" ? WasmRunner : NativeRunner;
+    this.#usual = new Runner({ ...options, instrument });
+  }
+
+  kindOf(test: string): TestKind<Known> {
+    return kindOf(test, this.#known);
+  }
+
+  /** Returns the plan of a seed, or undefined for a test without plans. */
+  planOf({ test, seed }: Pick<GoJob, "test" | "seed">): string | undefined {
+    return this.kindOf(test).planOf(test, seed, this.#known);
+  }
+
+  /** Makes the results of a trial run available to later plans and verdicts. */
+  learn(facts: Partial<Known>): void {
+    this.#known = { ...this.#known, ...facts };
   }
 
   /** Returns the names of all tests, examples and fuzz tests. */
   list(onOutput?: (text: string) => void): Promise<readonly string[]> {
-    return this.#usual.list(onOutput);
+    return this.#usual.list(this.#setupOf({ test: "" }), onOutput);
   }
 
   async run(job: GoJob): Promise<GoRun> {
@@ -42,11 +66,12 @@ export class GoRunner {
   async #run(job: GoJob): Promise<GoRun> {
     const { test, outputFile } = job;
     if (this.undetected.has(test)) return this.#runUndetected(job);
-    const run = await this.#usual.run(job);
+    const run = await this.#runWith(this.#usual, job);
     const leastMs = this.#leastMs.get(test) ?? Infinity;
     if (run.stopped === undefined && (run.exitCode === 0 || run.output.includes("DATA RACE")))
       this.#leastMs.set(test, Math.min(leastMs, run.cpuMs));
     if (run.stopped !== "busy") return { ...run, wasOverdue: run.stopped === "overdue" };
+    if (run.failedBeforeStop) return run;
     // Either the detector makes the test too slow, or this run hangs. Another run of the test
     // decides that: an earlier one, or else one without the detector.
     if (leastMs < quickShare * run.cpuMs) return run;
@@ -70,12 +95,54 @@ export class GoRunner {
     const { coverage, hasDebugInformation: debug } = this.#options.tests;
     const request = { directory, tags, debug, cover: coverage !== undefined };
     this.#withoutDetector ??= compileTests(request).then(async (tests) => {
-      const runner = new NativeRunner({ ...this.#options, tests });
+      const runner = new NativeRunner({ ...this.#options, tests, instrument });
       // The watchdog needs an earlier run to recognise a loop that keeps the processor.
-      await runner.list();
+      await runner.list(this.#setupOf({ test: "" }));
       return runner;
     });
-    return { ...(await (await this.#withoutDetector).run(job)), isUndetected: true };
+    const run = await this.#runWith(await this.#withoutDetector, job);
+    return { ...run, ranWithoutRaceDetector: true };
+  }
+
+  async #runWith(engine: BaseRunner, job: GoJob): Promise<GoRun> {
+    const setup = this.#setupOf(job);
+    const { findings, ...run } = await engine.run(job, setup);
+    const output = () => wholeOutput(job.outputFile, run.output);
+    return {
+      ...run,
+      // There are no findings if the run never began, or if its worker thread had to be ended.
+      ...((findings as KindFindings) ?? createReader(setup.reading).finish(run, output())),
+      ...(run.stopped &&
+        failureBeforeStop({ run, output: output() }) && { failedBeforeStop: true }),
+      whyRealTime: run.whyRealTime && withPlace(run.whyRealTime),
+    };
+  }
+
+  #setupOf(job: Partial<GoJob> & Pick<GoJob, "test">): RunSetup {
+    const { test, variation = {}, timeoutMs = this.timeoutMs, isRecorded = false } = job;
+    const { directory, names = "", args = [], selectsSubtests = false } = this.#options;
+    const [kind, { plan }] = [this.kindOf(test), variation];
+    const limit = this.#options.formatLimit?.(timeoutMs) ?? `${timeoutMs}ms`;
+    const reading: Reading = {
+      known: this.#known,
+      directory,
+      plan,
+      isRecorded,
+      skippedInvariants: job.skippedInvariants ?? this.#options.skippedInvariants ?? [],
+      judged: {
+        test,
+        limit,
+        isGo: true,
+        selectsSubtests,
+        selectedLevel: selectedLevel(test, args),
+      },
+    };
+    const environment = {
+      ...(plan !== undefined && { RAFT_STRESS_PLAN: plan }),
+      ...kind.environment?.(variation),
+      RAFT_STRESS_NAMES: names,
+    };
+    return { profile: kind.profile(test, plan), environment, reading };
   }
 
   /** Makes all current runs print their stacks and end, because the time for them is over. */

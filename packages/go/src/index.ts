@@ -1,6 +1,6 @@
 // NeedsPrograms is the name in b704044.
 
-export { compileTests } from "./compile.ts";
+export { type CompiledTests, compileTests } from "./compile.ts";
 export {
   CannotCompile,
   NeedsRealTime,
@@ -9,13 +9,14 @@ export {
 } from "./engine/build/go-tool.ts";
 export type {
   CodeBlock,
-  CompiledTests,
   CompileRequest,
   Simulation,
 } from "./engine/build/target.ts";
-export type { BreakPoint, GoJob, GoRun, GoRunnerOptions } from "./engine/run/runner.ts";
+export { wholeOutput } from "./engine/run/output.ts";
+export type { BreakPoint } from "./engine/run/runner.ts";
 export type { SwitchedLine, Switches } from "./engine/run/switches.ts";
 export type { Variation } from "./engine/run/variation.ts";
+export type { GoJob, GoRun, GoRunnerOptions } from "./go-run.ts";
 export { GoRunner } from "./go-runner.ts";
 export { gapLine, gapsInHooks, uncheckedWith, unknownNames } from "./lab/gaps.ts";
 export {

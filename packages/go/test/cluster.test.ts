@@ -4,11 +4,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { languageOf, parsePlan, planLines } from "../src/any-plan.ts";
+import { parsePlan } from "../src/any-plan.ts";
+import { planLines } from "../src/plans/words.ts";
+import { clusterCheckers } from "../src/servers/checkers.ts";
 import { ClusterRecorder, type ClusterReport } from "../src/servers/record.ts";
 import { clusterPlanOf, clusterScenarios } from "../src/servers/scenarios.ts";
 import { clusterFileIn } from "../src/servers/sources.ts";
-import { judgeCluster, LogContrast } from "../src/servers/verdicts.ts";
+import { clusterLanguage } from "../src/servers/steps.ts";
+import { LogContrast } from "../src/servers/verdicts.ts";
+import { judge } from "../src/verdict/checker.ts";
 
 const system = {
   ...{ servers: 3, electionMs: 100, recoveryMs: 3000, hasStaleReads: false },
@@ -28,9 +32,9 @@ it("a plan has only steps that its system can take", () => {
       if (own.servers < leastServers || needs?.every((it) => !own.methods.includes(it))) continue;
       const plan = clusterPlanOf(test, seed, { ...system, ...own, actions });
       const steps = parsePlan(plan);
-      const called = steps.flatMap(([verb]) => languageOf(steps).meanings[verb]!.method ?? []);
+      const called = steps.flatMap(([verb]) => clusterLanguage.meanings[verb]!.method ?? []);
       expect(own.methods).toEqual(expect.arrayContaining(called));
-      expect(planLines(plan).join()).not.toContain("undefined");
+      expect(planLines(clusterLanguage, plan).join()).not.toContain("undefined");
     }
   });
   fc.assert(property, { seed: 1, numRuns: 40 });
@@ -61,12 +65,13 @@ function recordOf(reports: readonly (Report | number)[], own = {}) {
   for (const report of [["system", { ...system, ...own }], ...reports])
     if (typeof report === "number") nowMs += report;
     else recorder.take(["cluster", ...report] as unknown as ClusterReport, nowMs);
-  return recorder.result()!;
+  return recorder.record;
 }
 
 function causeOf(reports: readonly (Report | number)[], own = {}) {
   const run = { record: recordOf(reports, own), steps: [], usualWaits: new Set<string>() };
-  return judgeCluster({ outcome: "pass" }, { ...run, output: () => "" }).failure?.cause;
+  return judge([...clusterCheckers, () => ({ outcome: "pass" })], { ...run, output: "" }).failure
+    ?.cause;
 }
 
 describe("the history of the clients", () => {

@@ -9,7 +9,8 @@ import { expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
 import { addedFiles } from "../src/engine/build/added-files.ts";
 import { goSettings, replaceableRoot } from "../src/engine/build/go-tool.ts";
-import { helperFiles, writeOverlay } from "../src/engine/build/overlay.ts";
+import { helperFiles } from "../src/engine/build/instrumentation.ts";
+import { writeOverlay } from "../src/engine/build/overlay.ts";
 
 const hasGo = has("go");
 const fileOf = (path: string) => fileURLToPath(new URL(path, import.meta.url));

@@ -1,12 +1,12 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
 import { type GoSettings, goSettings } from "../src/engine/build/go-tool.ts";
-import { type Folder, type Helper, placeHooks } from "../src/engine/build/hooks.ts";
+import { type Folder, placeHooks } from "../src/engine/build/hooks.ts";
 import type { Site } from "../src/lab/notes/code.ts";
 
 const compileMs = 240_000;
 
-function folder(name: string, text: string, helpers: readonly Helper[]): Folder {
+function folder(name: string, text: string, helpers: readonly string[]): Folder {
   const directory = `/src/${name}`;
   const sources = [{ path: `${directory}/any.go`, text: `package ${name}; ${text}` }];
   return { name, importPath: `lab/${name}`, directory, sources, helpers };
@@ -23,12 +23,12 @@ describe.runIf(has("go"))("hooks", () => {
   let settings: GoSettings;
   beforeAll(async () => {
     settings = await goSettings(import.meta.dirname);
-    await placeHooks([], settings);
+    await placeHooks({ folders: [] }, settings);
   }, compileMs);
 
   /** Returns `NAME:LINE` of the hooks, and the changed text without the numbers in our names. */
   async function placed(own: Folder) {
-    const [file] = await placeHooks([...course, own], settings);
+    const [file] = await placeHooks({ folders: [...course, own] }, settings);
     const text = file?.text.replace(/(raftStress[A-Za-z]*)\d+/g, "$1") ?? "";
     const hooks = (file?.hooks ?? []).filter(({ name }) => name !== "receivers");
     const [lines] = text.split(/\n(?:func raftStress|func init|var _ = gob)/);

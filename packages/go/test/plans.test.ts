@@ -6,14 +6,14 @@ import {
   formatPlan,
   meanings,
   parsePlan,
-  planLines,
-  planNotes,
   planOf,
   withFewerServers,
   withSimplerStep,
 } from "../src/any-plan.ts";
 import { scenarios } from "../src/lab/plans/scenarios.ts";
+import { labLanguage } from "../src/lab/plans/steps.ts";
 import { PlanCollector } from "../src/plans/taken.ts";
+import { planLines } from "../src/plans/words.ts";
 
 const tests = Object.keys(scenarios).map((name) => `Test${name}2X`);
 const lacking = (...abilities: string[]) => ({
@@ -37,14 +37,14 @@ describe("the plan of a seed", () => {
     forRuns((test, seed) => {
       const plan = planOf(test, seed, finished)!;
       expect(formatPlan(parsePlan(plan))).toBe(plan);
-      expect(planLines(plan).join("\n")).not.toMatch(/undefined|NaN/);
+      expect(planLines(labLanguage, plan).join("\n")).not.toMatch(/undefined|NaN/);
       expect(planOf(test.replace("2X", "3X"), seed, finished)).toBe(plan);
     });
   });
 
   it("has repeated requests and even sizes only in their own tests", () => {
     forRuns((test, seed) => {
-      const [note = ""] = planNotes(planOf(test, seed, finished)!);
+      const [note = ""] = labLanguage.notes!(parsePlan(planOf(test, seed, finished)!));
       if (test !== "TestOldMessages2X") expect(note).not.toContain("twice");
       expect(note.includes("even number")).toBe(test === "TestEqualHalves2X");
     });
@@ -91,7 +91,7 @@ describe("the text of a plan", () => {
     ["servers:3 toString", "the verb must be one of"],
     ["servers:3 crash:3", "digits from 0 to 2"],
     ["servers:3 cut:0", "cut needs 2 values"],
-    ["servers:3 heal snapshots:2", "snapshots the second"],
+    ["servers:3 heal snapshots:2", "snapshots must be step 2"],
     ["servers:5 agree:001L", "those of a majority"],
   ])("'%s' is refused", (text, message) => {
     expect(() => parsePlan(text)).toThrow(BadPlan);
@@ -100,7 +100,7 @@ describe("the text of a plan", () => {
 
   it("is told with the times and the servers of a run, up to its end", () => {
     const { steps } = runOf([0, "step", 1, "elect:all"], [10_400, "step", 2, "split:23"]);
-    expect(planLines("servers:5 elect:all split:LF heal", steps)).toEqual([
+    expect(planLines(labLanguage, "servers:5 elect:all split:LF heal", steps)).toEqual([
       " 0.000 s  start 5 servers",
       " 0.000 s  wait for a leader",
       "10.400 s  split the network: the leader (S2) and a follower (S3) | the others",
@@ -111,7 +111,7 @@ describe("the text of a plan", () => {
 it("tells waits by the times, and explains a step once", () => {
   const plan = "servers:3 elect:0 wait:3 elect:1 wait:9";
   const taken = parsePlan(plan).map((step, at) => [at, "step", at, step.join(":")] as const);
-  expect(planLines(plan, runOf(...(taken as never[])).steps).slice(1)).toEqual([
+  expect(planLines(labLanguage, plan, runOf(...(taken as never[])).steps).slice(1)).toEqual([
     "0.001 s  let S0 win an election: until then, the requests of the others are lost",
     "0.003 s  let S1 win an election",
     "0.004 s  wait 9 ms",
@@ -120,13 +120,19 @@ it("tells waits by the times, and explains a step once", () => {
 
 describe("smaller plans", () => {
   it("lose the servers that no step names, and number the others anew", () => {
-    const [first] = withFewerServers(parsePlan("servers:5 submit:4 split:04/24 crash:4"));
+    const [first] = withFewerServers(
+      labLanguage,
+      parsePlan("servers:5 submit:4 split:04/24 crash:4"),
+    );
     expect(formatPlan(first!)).toBe("servers:3 submit:4 split:02/12 crash:2");
   });
 
   it("keep an odd size odd, and demand no progress of a minority", () => {
     forRuns((test, seed) => {
-      for (const smaller of withFewerServers(parsePlan(planOf(test, seed, finished)!))) {
+      for (const smaller of withFewerServers(
+        labLanguage,
+        parsePlan(planOf(test, seed, finished)!),
+      )) {
         const [[, size]] = parsePlan(formatPlan(smaller)) as [[string, string]];
         if (test !== "TestEqualHalves2X") expect(Number(size) % 2).toBe(1);
       }
@@ -145,7 +151,9 @@ describe("smaller plans", () => {
   });
 
   it("join equal steps and have fewer commands", () => {
-    const plans = withSimplerStep(parsePlan("servers:3 submit:8 submit:1"), 1).map(formatPlan);
+    const plans = withSimplerStep(labLanguage, parsePlan("servers:3 submit:8 submit:1"), 1).map(
+      formatPlan,
+    );
     expect(plans).toEqual([
       "servers:3 submit:9",
       ...[1, 2, 4, 7].map((count) => `servers:3 submit:${count} submit:1`),

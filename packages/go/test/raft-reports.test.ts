@@ -7,8 +7,8 @@ import {
 } from "@raft-stress/harness/invariants";
 import { expect, it } from "vitest";
 import { History } from "../../harness/src/explain/history.ts";
-import { missingNetworkHooks } from "../src/engine/build/hooks.ts";
 import { gapLine, gapsInHooks } from "../src/lab/gaps.ts";
+import { missingNetworkHooks } from "../src/lab/instrumentation.ts";
 import { RaftReports } from "../src/lab/raft-reports.ts";
 
 /** A report of the instrumented code: a text, or the numbers of a message. */

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import { ReportStream } from "../src/engine/native/reports.ts";
-import { NoteCollector } from "../src/lab/notes/collector.ts";
+import { serversReader } from "../src/servers/reader.ts";
 
 function hashOf(...reports: readonly unknown[][]): string {
   const ignore = () => {};
-  const stream = new ReportStream(ignore, ignore, new NoteCollector());
+  const stream = new ReportStream(ignore, ignore, serversReader({} as never, {}));
   for (const report of reports) {
     const text = JSON.stringify(report);
     const bytes = Buffer.alloc(16 + 4 * Math.ceil(text.length / 4));

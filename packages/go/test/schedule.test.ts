@@ -3,10 +3,15 @@ import { expect, it } from "vitest";
 import { testNames } from "../src/engine/arguments.ts";
 import { scheduleOf } from "../src/engine/run/schedule.ts";
 import { formatSlowLines, parseSlowLines, phases } from "../src/engine/run/slow-lines.ts";
+import { plainProfile } from "../src/kind/plain.ts";
+import { labProfile } from "../src/lab/schedule.ts";
 
+const profileOf = (test: string, isLab: boolean) => (isLab ? labProfile(test) : plainProfile);
 const schedulesOf = (test: string, isLab = true) =>
   new Set(
-    ["00", "01", "02", "03"].map((seed) => scheduleOf({ test, seed, isHarsh: false }, isLab).name),
+    ["00", "01", "02", "03"].map(
+      (seed) => scheduleOf({ seed, isHarsh: false }, profileOf(test, isLab)).name,
+    ),
   );
 
 it.each([
@@ -28,7 +33,7 @@ it("every order occurs with every kind of delay", () => {
   const seeds = Array.from({ length: 256 }, (_, seed) => seed.toString(16).padStart(2, "0"));
   const pairs = (isLab: boolean) =>
     seeds
-      .map((seed) => scheduleOf({ test: "TestA", seed, isHarsh: false }, isLab))
+      .map((seed) => scheduleOf({ seed, isHarsh: false }, profileOf("TestA", isLab)))
       .map(({ name, order }) => `${name} ${order?.name}`);
   expect([new Set(pairs(true)).size, new Set(pairs(false)).size]).toEqual([4 * 3, 5 * 3]);
 });

@@ -9,6 +9,7 @@ import { variationOf } from "../options/table.ts";
 import type { RunFailure, RunResult } from "../results/run-result.ts";
 import { openRequest } from "../session/open-session.ts";
 import { openGo } from "../suites/go/go-suite.ts";
+import { timeoutOf } from "../suites/go/virtual-runs.ts";
 import type { SessionRequest } from "../suites/request.ts";
 import type { Suite } from "../suites/suite.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
@@ -73,8 +74,6 @@ async function stopInDelve(
   if (goRuns?.tests.engine !== "native") throw new UserError(needsNative);
   const { runner, tests, scratch } = goRuns;
   const plan = opened.options.plan ?? (await goRuns.planOf(job));
-  // A check of real servers ends the run with a panic.
-  const isCluster = plan?.startsWith("cluster") ?? false;
   const { notify } = opened.output;
   const run = (more: Partial<GoJob>) => {
     const outputFile = scratch.newFolder().output;
@@ -86,6 +85,7 @@ async function stopInDelve(
       variation,
       machine: onFastMachine ? ("fast" as const) : undefined,
       outputFile,
+      timeoutMs: timeoutOf(runner, job.test, options),
       ...more,
     });
   };
@@ -99,7 +99,7 @@ async function stopInDelve(
   const isReported = ["violation", "failed", "race"].includes(failure?.kind ?? "");
   const delivery = event === undefined ? failure?.delivery : undefined;
   const ended = run({
-    breakAt: event ?? delivery?.event ?? (isReported && !isCluster ? "failure" : "end"),
+    breakAt: event ?? delivery?.event ?? (isReported ? runner.kindOf(job.test).breakAt : "end"),
     async onBreak(point) {
       delve = await Delve.attach(point.pid);
       onAttached(point);

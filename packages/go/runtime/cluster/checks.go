@@ -118,9 +118,11 @@ func (c *cluster) endFaults() {
 	c.latency = 0
 	c.heal()
 	for _, s := range c.members() {
-		c.arm(s, 0, 0, false)
-		c.stallDisk(s, false)
-		c.pause(s, false)
+		for _, f := range faults {
+			if f.end != nil {
+				f.end(c, s)
+			}
+		}
 		c.start(s)
 	}
 }

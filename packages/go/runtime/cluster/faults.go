@@ -7,9 +7,71 @@ package raftStressCluster
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"syscall"
 	"time"
 )
+
+type fault struct {
+	steps handlers
+	// end removes the fault from a server before the final checks. It is nil if healing the network
+	// and starting the server are enough.
+	end func(c *cluster, s *server)
+}
+
+const writes, syncs = syscall.RaftStressWrites, syscall.RaftStressSyncs
+
+// faults corresponds to the table in ../../src/servers/faults.ts.
+var faults = []fault{
+	{steps: handlers{"isolate": func(c *cluster, st step) { c.isolate(st.set(0)) }}},
+	{steps: handlers{"split": func(c *cluster, st step) {
+		c.split(strings.Split(st.values[0], "/"))
+	}}},
+	{steps: handlers{"cut": cutting(true), "mend": cutting(false)}},
+	{steps: handlers{"slow": func(c *cluster, st step) {
+		st.links(func(from, to *server) { c.delay(from.id, to.id, st.ms(2)) })
+	}}},
+	{steps: handlers{"reset": func(_ *cluster, st step) {
+		st.links(func(a, b *server) { syscall.RaftStressReset(machineOf(a.id), machineOf(b.id)) })
+	}}},
+	stopping("kill", sigkill),
+	stopping("powerOff", syscall.RaftStressPowerOff),
+	crashingAt("killAtWrite", writes, false),
+	crashingAt("killAtSync", syncs, false),
+	crashingAt("powerOffAt", writes|syncs, true),
+	lasting("stallDisk", "resumeDisk", (*cluster).stallDisk),
+	lasting("pause", "resume", (*cluster).pause),
+}
+
+func cutting(isCut bool) handler {
+	return func(c *cluster, st step) {
+		st.links(func(from, to *server) { c.cut(from.id, to.id, isCut) })
+	}
+}
+
+func stopping(verb string, kill func(machine int)) fault {
+	stop := func(c *cluster, s *server, _ step) { c.stop(s, kill) }
+	return fault{steps: handlers{verb: onServers(stop)}}
+}
+
+func crashingAt(verb string, calls syscall.RaftStressCalls, losesPower bool) fault {
+	arm := func(c *cluster, s *server, st step) { c.arm(s, calls, st.number(1), losesPower) }
+	return fault{
+		steps: handlers{verb: onServers(arm)},
+		end:   func(c *cluster, s *server) { c.arm(s, 0, 0, false) },
+	}
+}
+
+// lasting is a fault of one server that one step turns on and another turns off.
+func lasting(begin, end string, set func(c *cluster, s *server, isOn bool)) fault {
+	return fault{
+		steps: handlers{
+			begin: onServers(func(c *cluster, s *server, _ step) { set(c, s, true) }),
+			end:   onServers(func(c *cluster, s *server, _ step) { set(c, s, false) }),
+		},
+		end: func(c *cluster, s *server) { set(c, s, false) },
+	}
+}
 
 type mark struct {
 	server int

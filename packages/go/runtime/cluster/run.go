@@ -2,7 +2,7 @@
 
 // Package raftStressCluster takes real servers through a plan of faults. The overlay adds it to the
 // user's module, with report.go of ../plan. It tells the host what clients and servers do, and
-// ../../src/cluster judges the history and finds the words.
+// ../../src/servers judges the history and finds the words.
 package raftStressCluster
 
 import (
@@ -144,7 +144,7 @@ func (c *cluster) blameFile() {
 	}
 }
 
-// tell sends a report to the host; see ../../src/cluster/record.ts.
+// tell sends a report to the host; see ../../src/servers/record.ts.
 func (c *cluster) tell(kind string, values ...any) {
 	list, _ := json.Marshal(append([]any{"cluster", kind}, values...))
 	c.report.send(string(list))

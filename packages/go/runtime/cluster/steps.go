@@ -1,6 +1,6 @@
 //go:build go1.23
 
-// The steps of a plan; ../../src/cluster/steps.ts has their words. The host has checked their text.
+// The steps of a plan; ../../src/servers/steps.ts has their words. The host has checked their text.
 // A step that cannot be taken, such as the pause of a server that is down, does nothing.
 
 package raftStressCluster
@@ -60,9 +60,30 @@ func (c *cluster) take(position int, text string) {
 	c.report.step(position, strings.TrimSuffix(verb+":"+strings.Join(st.values, ":"), ":"))
 	c.nextPhase()
 	c.nextKey()
-	if !c.takeForCluster(verb, st) && !c.takeForLinks(verb, st) {
+	handlerOf(verb)(c, st)
+}
+
+type handler func(c *cluster, st step)
+type handlers map[string]handler
+
+func handlerOf(verb string) handler {
+	for _, f := range faults {
+		if found := f.steps[verb]; found != nil {
+			return found
+		}
+	}
+	if found := commonSteps[verb]; found != nil {
+		return found
+	}
+	// Skipping the step would let a test pass without the fault that it claims to inject.
+	return func(c *cluster, _ step) { c.fail("internal", -1, "the driver has no step "+verb) }
+}
+
+// onServers applies a step to each member that its first value names.
+func onServers(apply func(c *cluster, s *server, st step)) handler {
+	return func(c *cluster, st step) {
 		for _, s := range st.set(0) {
-			c.takeForServer(verb, st, s)
+			apply(c, s, st)
 		}
 	}
 }
@@ -74,90 +95,48 @@ func (c *cluster) digitOf(letter rune) rune {
 	return letter
 }
 
-func (c *cluster) takeForCluster(verb string, st step) bool {
-	switch verb {
-	case "wait":
-		time.Sleep(st.ms(0))
-	case "leader":
+// commonSteps are the steps that do not belong to a single fault.
+var commonSteps = handlers{
+	"wait": func(_ *cluster, st step) { time.Sleep(st.ms(0)) },
+	"leader": func(c *cluster, _ step) {
 		c.nameRoles()
 		c.report.winner(c.named[0])
-	case "successor":
+	},
+	"successor": func(c *cluster, _ step) {
 		others := slices.DeleteFunc(c.members(), func(s *server) bool { return s.id == c.named[0] })
 		if s := c.awaitLeader(others); s != nil {
 			c.report.winner(s.id)
 		}
-	case "load":
-		c.setLoad(st.ms(0))
-	case "quiet":
-		c.setLoad(0)
-	case "tornWrites":
-		c.locked(func() { c.disk |= syscall.RaftStressTornWrites })
-	case "looseFolders":
-		c.locked(func() { c.disk |= syscall.RaftStressLooseFolders })
-	case "add":
-		c.beginChange(nil)
-	case "do":
-		for _, s := range st.set(1) {
-			go c.act(st.values[0], s)
-		}
-	default:
-		return false
-	}
-	return true
-}
-
-func (c *cluster) takeForLinks(verb string, st step) bool {
-	switch verb {
-	case "isolate":
-		c.isolate(st.set(0))
-	case "split":
-		c.split(strings.Split(st.values[0], "/"))
-	case "cut", "mend":
-		st.links(func(from, to *server) { c.cut(from.id, to.id, verb == "cut") })
-	case "slow":
-		st.links(func(from, to *server) { c.delay(from.id, to.id, st.ms(2)) })
-	case "latency":
-		c.setLatency(st.ms(0))
-	case "reset":
-		st.links(func(a, b *server) { syscall.RaftStressReset(machineOf(a.id), machineOf(b.id)) })
-	case "heal":
-		c.heal()
-	case "transfer":
-		st.links(func(from, to *server) { go c.transfer(from, to) })
-	default:
-		return false
-	}
-	return true
-}
-
-func (c *cluster) takeForServer(verb string, st step, s *server) {
-	const writes, syncs = syscall.RaftStressWrites, syscall.RaftStressSyncs
-	switch verb {
-	case "write":
+	},
+	"load":  func(c *cluster, st step) { c.setLoad(st.ms(0)) },
+	"quiet": func(c *cluster, _ step) { c.setLoad(0) },
+	"write": onServers(func(c *cluster, s *server, st step) {
 		for range st.number(1) {
 			go c.write(s, c.patience())
 		}
-	case "read":
+	}),
+	"read": onServers(func(c *cluster, s *server, _ step) {
 		go c.read(s, with(c, func() string { return c.load.latest }), c.patience())
-	case "pause", "resume":
-		c.pause(s, verb == "pause")
-	case "kill":
-		c.stop(s, sigkill)
-	case "powerOff":
-		c.stop(s, syscall.RaftStressPowerOff)
-	case "start":
-		c.start(s)
-	case "killAtWrite":
-		c.arm(s, writes, st.number(1), false)
-	case "killAtSync":
-		c.arm(s, syncs, st.number(1), false)
-	case "powerOffAt":
-		c.arm(s, writes|syncs, st.number(1), true)
-	case "stallDisk", "resumeDisk":
-		c.stallDisk(s, verb == "stallDisk")
-	case "remove":
-		c.beginChange(s)
-	}
+	}),
+	"latency":      func(c *cluster, st step) { c.setLatency(st.ms(0)) },
+	"heal":         func(c *cluster, _ step) { c.heal() },
+	"start":        onServers(func(c *cluster, s *server, _ step) { c.start(s) }),
+	"tornWrites":   allowOnDisk(syscall.RaftStressTornWrites),
+	"looseFolders": allowOnDisk(syscall.RaftStressLooseFolders),
+	"transfer": func(c *cluster, st step) {
+		st.links(func(from, to *server) { go c.transfer(from, to) })
+	},
+	"do": func(c *cluster, st step) {
+		for _, s := range st.set(1) {
+			go c.act(st.values[0], s)
+		}
+	},
+	"add":    func(c *cluster, _ step) { c.beginChange(nil) },
+	"remove": onServers(func(c *cluster, s *server, _ step) { c.beginChange(s) }),
+}
+
+func allowOnDisk(damage syscall.RaftStressDisk) handler {
+	return func(c *cluster, _ step) { c.locked(func() { c.disk |= damage }) }
 }
 
 func (c *cluster) transfer(from, to *server) error {

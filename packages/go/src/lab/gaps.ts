@@ -7,8 +7,8 @@ import {
   invariants,
 } from "@raft-stress/harness/results";
 import { sourcesBelow } from "../engine/arguments.ts";
-import { missingNetworkHooks } from "../engine/build/hooks.ts";
 import type { Gap } from "../raft/calls.ts";
+import { missingNetworkHooks } from "./instrumentation.ts";
 
 /** The hooks in a lab's servers, what they provide, and what a lab lacks that has none. */
 const serverHooks: readonly (Gap & { readonly hook: string })[] = [

@@ -10,7 +10,6 @@ import {
 import { PlanCollector, type PlanReport } from "../plans/taken.ts";
 import { type Gap, methodNames, type SentCall, type ViolationReport } from "../raft/calls.ts";
 import { Repetitions } from "../raft/storms.ts";
-import { ClusterRecorder, type ClusterReport } from "../servers/record.ts";
 import { isTesterFile } from "../verdict/tester-files.ts";
 import { readReply, readRequest } from "./messages.ts";
 import { type Instance, notInPaper, type RaftGroup, RaftGroups } from "./raft-groups.ts";
@@ -18,9 +17,7 @@ import { type Instance, notInPaper, type RaftGroup, RaftGroups } from "./raft-gr
 /** The reports that the instrumented code sends as JSON. Frequent ones are sent as numbers. */
 type TextReport =
   | PlanReport
-  | ClusterReport
   | readonly ["failed"]
-  | readonly ["reached", block: number]
   | readonly ["service"]
   | readonly ["connect", end: number, server: string]
   | readonly ["enable", end: number, isEnabled: boolean]
@@ -77,10 +74,7 @@ export class RaftReports {
   readonly #stateCalls = new Map<number, Instance>();
   /** The inputs whose requests have not been sent. A lab may have other names for them. */
   readonly #unsent = new Set<GoInput>(["votes", "appends"]);
-  /** The numbers of the blocks of code that were reached; see build/coverage.ts. */
-  readonly reached = new Set<number>();
   readonly plan = new PlanCollector();
-  readonly cluster = new ClusterRecorder();
   /** The error of a check, after which nothing was checked; undefined if there was none. */
   fault: string | undefined;
 
@@ -147,14 +141,10 @@ export class RaftReports {
 
   #takeText(report: TextReport): void {
     if (report[0] === "plan") this.plan.take(report, this.#groups.nowMs);
-    if (report[0] === "cluster") this.cluster.take(report, this.#groups.nowMs);
     if (this.fault !== undefined) return;
     switch (report[0]) {
       case "failed":
         this.#groups.testFailed();
-        return;
-      case "reached":
-        this.reached.add(report[1]);
         return;
       case "service":
         this.#groups.services++;

@@ -1,8 +1,5 @@
 // What the steps of labs and those of real servers have in common.
 
-/** What a lab's Raft must have for a step or a test. */
-export type Ability = "commands" | "crashes" | "snapshots";
-
 /** A verb and its values, such as `["cut", "0", "12"]`. */
 export type Step = readonly [verb: string, ...values: string[]];
 
@@ -16,15 +13,24 @@ export interface Meaning {
   readonly values: readonly ValueKind[];
   /** Gets sets as words, and numbers. */
   words(...values: string[]): string;
-  readonly needs?: Ability;
-  /** The method of RaftStressCluster that it calls. */
-  readonly method?: string;
-  /** Continues "the course's tests never ...". */
-  readonly never?: string;
+  /** The only position in a plan at which the step may stand. */
+  readonly position?: number;
+  /** Whether its first number is a count that shrinking may lower. */
+  readonly shrinksCount?: boolean;
+  /** Whether two such steps in a row equal one step with the sum of their numbers. */
+  readonly addsUp?: boolean;
+  /** Whether it adds a server, which later steps can name. */
+  readonly addsServer?: boolean;
+  /** Returns what is wrong with values that have the right form, or undefined. */
+  check?(values: readonly string[], servers: number): string | undefined;
 }
 
-export interface Language {
-  readonly meanings: Readonly<Record<string, Meaning>>;
+export interface Language<Verb extends Meaning = Meaning> {
+  readonly meanings: Readonly<Record<string, Verb>>;
+  /** Whether shrinking may remove servers. */
+  readonly canDropServers: boolean;
+  /** Remarks on the steps that a failed run has taken. */
+  notes?(steps: readonly Step[]): readonly string[];
   /** The words for the letters that stand for servers. */
   readonly roles: Readonly<Record<string, string>>;
   /** The words for what follows the last step. */

@@ -1,11 +1,12 @@
 // Plans that are smaller than another one in other ways than by fewer steps.
-import { BadPlan, formatPlan, meanings, parsePlan, type Step, sizeOf } from "./steps.ts";
+import type { Language, Step } from "./language.ts";
+import { BadPlan, formatPlan, parseSteps, sizeOf } from "./text.ts";
 
 type Plan = readonly Step[];
 
-function isValid(steps: Plan): boolean {
+function isValid(language: Language, steps: Plan): boolean {
   try {
-    return parsePlan(formatPlan(steps)).length > 0;
+    return parseSteps(language, formatPlan(steps)).length > 0;
   } catch (error) {
     if (error instanceof BadPlan) return false;
     throw error;
@@ -13,19 +14,19 @@ function isValid(steps: Plan): boolean {
 }
 
 /** Numbers the other servers anew, and leaves out the steps that concern only those that go. */
-function withoutServers(steps: Plan, gone: readonly number[]): Plan {
+function withoutServers(language: Language, steps: Plan, gone: readonly number[]): Plan {
   const renumbered = (digit: string) => {
     const id = Number(digit);
     return gone.includes(id) ? "" : String(id - gone.filter((each) => each < id).length);
   };
   const [, ...rest] = steps.map(([verb, ...values]): Step => {
     const changed = (value: string, at: number) =>
-      typeof meanings[verb]!.values[at] === "string"
+      typeof language.meanings[verb]!.values[at] === "string"
         ? value.replace(/\d/g, renumbered).split("/").filter(Boolean).join("/")
         : value;
     return [verb, ...values.map(changed)];
   });
-  const head: Step = ["servers", String(sizeOf(steps) - gone.length)];
+  const head: Step = [steps[0]![0], String(sizeOf(steps) - gone.length)];
   return [head, ...rest.filter((step) => !step.includes(""))];
 }
 
@@ -33,13 +34,12 @@ function withoutServers(steps: Plan, gone: readonly number[]): Plan {
 const serverChoices = 4;
 
 /** Returns plans with fewer servers, first without those that steps name least. Odd stays odd. */
-export function withFewerServers(steps: Plan): readonly Plan[] {
-  // The user's file says how many real servers there are.
-  if (steps[0]![0] === "cluster") return [];
+export function withFewerServers(language: Language, steps: Plan): readonly Plan[] {
+  if (!language.canDropServers) return [];
   const size = sizeOf(steps);
   const sets = steps
     .flatMap(([verb, ...values]) =>
-      values.filter((_, at) => typeof meanings[verb]!.values[at] === "string"),
+      values.filter((_, at) => typeof language.meanings[verb]!.values[at] === "string"),
     )
     .join("");
   const ids = Array.from({ length: size }, (_, id) => id);
@@ -50,26 +50,30 @@ export function withFewerServers(steps: Plan): readonly Plan[] {
     choices
       .toSorted((a, b) => mentions(a) - mentions(b))
       .slice(0, serverChoices)
-      .map((gone) => withoutServers(steps, gone)),
+      .map((gone) => withoutServers(language, steps, gone)),
   );
-  return [...new Map(plans.filter(isValid).map((plan) => [formatPlan(plan), plan])).values()];
+  return [
+    ...new Map(
+      plans.filter((plan) => isValid(language, plan)).map((plan) => [formatPlan(plan), plan]),
+    ).values(),
+  ];
 }
 
 /** Returns plans in which one step is simpler, the simplest first. */
-export function withSimplerStep(steps: Plan, at: number): readonly Plan[] {
+export function withSimplerStep(language: Language, steps: Plan, at: number): readonly Plan[] {
   const [step, next] = [steps[at]!, steps[at + 1]];
   const [verb] = step;
-  const place = verb === "write" ? 2 : 1;
+  const { values, addsUp, shrinksCount } = language.meanings[verb]!;
+  const place = 1 + values.findIndex((kind) => typeof kind !== "string");
   const replacing = (count: number, other: Step) => steps.toSpliced(at, count, other);
-  const isSum = verb === next?.[0] && (verb === "wait" || verb === "submit");
+  const isSum = verb === next?.[0] && addsUp;
   const number = Number(step[place]);
   // Times stay: a shorter wait says no more, and fails with fewer seeds.
-  const isCount = ["submit", "submitLarge", "repeat", "snapshots", "write"].includes(verb);
-  const counts = isCount ? new Set([1, number >> 2, number >> 1, number - 1]) : [];
+  const counts = shrinksCount ? new Set([1, number >> 2, number >> 1, number - 1]) : [];
   return [
     ...(isSum ? [replacing(2, [verb, String(number + Number(next[1]))])] : []),
     ...[...counts]
       .filter((count) => count < number)
       .map((count) => replacing(1, [verb, ...step.slice(1).with(place - 1, String(count))])),
-  ].filter(isValid);
+  ].filter((plan) => isValid(language, plan));
 }

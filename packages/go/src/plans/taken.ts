@@ -1,6 +1,6 @@
 // What a run has made of its plan, from the reports of runtime/plan/report.go.
 import type { Symptom } from "@raft-stress/harness/explain";
-import type { Step } from "./steps.ts";
+import type { Step } from "./language.ts";
 
 export type PlanReport =
   | readonly ["plan", "step", position: number, text: string]

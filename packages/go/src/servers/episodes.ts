@@ -1,5 +1,5 @@
 // The parts of a plan for real servers. Times are in election timeouts.
-import type { Fault } from "./faults.ts";
+import type { Inject } from "./faults.ts";
 import type { ClusterWriter } from "./writer.ts";
 
 /** What an operator or a client does during a fault, and just after it. */
@@ -25,8 +25,8 @@ export const changeMembers: Action = (w, victim) => {
 
 /** What one plan consists of. */
 export interface Swarm {
-  readonly own: readonly Fault[];
-  readonly mixed: readonly Fault[];
+  readonly own: readonly Inject[];
+  readonly mixed: readonly Inject[];
   readonly actions: readonly Action[];
   /** The gaps between the calls of a client, in milliseconds; 0 for no calls. */
   readonly gapsMs: readonly number[];

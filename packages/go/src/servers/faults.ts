@@ -1,56 +1,162 @@
-// The faults of real servers. Each writes its steps for a victim, and returns those that end it.
+// The faults of real servers. A new fault needs an entry here and one in runtime/cluster/faults.go.
+import type { Meaning } from "../plans/language.ts";
+import { ms, pair, some, someAndCount } from "./values.ts";
 import type { ClusterWriter, End } from "./writer.ts";
 
-export type Fault = (w: ClusterWriter, victim: string) => readonly End[];
+/** Writes the steps that inject a fault at a victim, and returns the steps that end it. */
+export type Inject = (w: ClusterWriter, victim: string) => readonly End[];
 
-export const isolation: Fault = (w, victim) => {
-  w.add("isolate", victim);
-  if (w.chance(70)) return [["heal"]];
-  return [
-    ["mend", "all", victim],
-    ["mend", victim, "all"],
-  ];
-};
+interface Fault {
+  /** The steps that it adds to the language of plans. */
+  readonly steps: Readonly<Record<string, Meaning>>;
+  /** The tests that inject it, without the prefix TestCluster. */
+  readonly tests: readonly string[];
+  readonly inject: Inject;
+}
 
-/** Two sides, or two sides with a server in both. */
-export const split: Fault = (w, victim) => {
-  const [bridge = "", ...others] = w.shuffled(w.roles.filter((role) => role !== victim));
-  const side = victim + others.splice(0, w.below(others.length || 1)).join("");
-  w.add("split", w.chance(50) && bridge ? `${side}${bridge}/${bridge}${others.join("")}` : side);
-  return [["heal"]];
-};
+const withOperator = ["Weather", "Transfers", "Members"];
+/** Weather is not among these, because some systems do not promise to survive a power loss. */
+const powerTests = ["PowerLoss", "TornWrites", "LooseFolders"];
+
+export const faults = {
+  isolation: {
+    steps: { isolate: { values: some, words: (set) => `cut all links of ${set}` } },
+    tests: ["Partitions", ...withOperator],
+    inject(w, victim) {
+      w.add("isolate", victim);
+      if (w.chance(70)) return [["heal"]];
+      return [
+        ["mend", "all", victim],
+        ["mend", victim, "all"],
+      ];
+    },
+  },
+  split: {
+    steps: { split: { values: ["groups"], words: (groups) => `split the network: ${groups}` } },
+    tests: ["Partitions", ...withOperator],
+    // Two sides, or two sides with a server in both.
+    inject(w, victim) {
+      const [bridge = "", ...others] = w.shuffled(w.roles.filter((role) => role !== victim));
+      const side = victim + others.splice(0, w.below(others.length || 1)).join("");
+      w.add(
+        "split",
+        w.chance(50) && bridge ? `${side}${bridge}/${bridge}${others.join("")}` : side,
+      );
+      return [["heal"]];
+    },
+  },
+  oneWayCut: {
+    steps: {
+      cut: { values: pair, words: (from, to) => `drop all packets from ${from} to ${to}` },
+      mend: { values: pair, words: (from, to) => `let packets pass from ${from} to ${to}` },
+    },
+    tests: ["OneWayCuts", ...withOperator],
+    inject(w, victim) {
+      const links = linksOf(w, victim);
+      w.add("cut", ...links);
+      return [["mend", ...links]];
+    },
+  },
+  slowLink: {
+    steps: {
+      slow: {
+        values: [...pair, ms],
+        words: (from, to, time) => `packets take ${time} ms from ${from} to ${to}`,
+      },
+    },
+    tests: ["SlowLinks", "Weather"],
+    inject(w, victim) {
+      w.add("slow", ...linksOf(w, victim), w.ms(0.05, 2));
+      return [["heal"]];
+    },
+  },
+  reset: {
+    steps: {
+      reset: { values: pair, words: (a, b) => `reset the connections between ${a} and ${b}` },
+    },
+    tests: ["Resets", "Weather"],
+    inject(w, victim) {
+      w.add("reset", victim, w.othersOf(victim));
+      return [];
+    },
+  },
+  pause: {
+    steps: {
+      pause: { values: some, words: (set) => `pause ${set}` },
+      resume: { values: some, words: (set) => `let ${set} go on after the pause` },
+    },
+    tests: ["Pauses", ...withOperator],
+    inject: lasting("pause", "resume"),
+  },
+  kill: {
+    steps: { kill: { values: some, words: (set) => `kill ${set}` } },
+    tests: ["Kills", ...withOperator],
+    inject: stop("kill"),
+  },
+  killAtWrite: {
+    steps: { killAtWrite: before("kill and restart", "write") },
+    tests: ["KillsAtWrites", "Weather"],
+    inject: crashAt("killAtWrite", 16),
+  },
+  killAtSync: {
+    steps: { killAtSync: before("kill and restart", "sync") },
+    tests: ["KillsAtWrites", "Weather"],
+    inject: crashAt("killAtSync", 8),
+  },
+  stalledDisk: {
+    steps: {
+      stallDisk: { values: some, words: (set) => `stall the disk of ${set}: no sync returns` },
+      resumeDisk: { values: some, words: (set) => `let the disk of ${set} go on` },
+    },
+    tests: ["StalledDisks", "Weather"],
+    inject: lasting("stallDisk", "resumeDisk"),
+  },
+  powerOff: {
+    steps: { powerOff: { values: some, words: (set) => `cut the power of ${set}` } },
+    tests: powerTests,
+    inject: stop("powerOff"),
+  },
+  powerOffAt: {
+    steps: { powerOffAt: before("cut the power and restart", "write or sync") },
+    tests: powerTests,
+    inject: crashAt("powerOffAt", 24),
+  },
+} satisfies Record<string, Fault>;
+
+export function faultsOf(test: string): readonly Inject[] {
+  return Object.values(faults)
+    .filter(({ tests }) => tests.some((name) => `TestCluster${name}` === test))
+    .map(({ inject }) => inject);
+}
+
+/** A step that acts just before the nth system call of some kind. */
+function before(action: string, calls: string): Meaning {
+  return {
+    values: someAndCount,
+    words: (set, count) =>
+      count === "1"
+        ? `${action} before the next ${calls} of ${set}`
+        : `${action} before ${calls} ${count} of ${set} from now`,
+  };
+}
+
+function lasting(begin: string, end: string): Inject {
+  return (w, victim) => {
+    w.add(begin, victim);
+    return [[end, victim]];
+  };
+}
 
 function linksOf(w: ClusterWriter, victim: string): readonly [string, string] {
   return w.chance(50) ? [victim, w.othersOf(victim)] : [w.othersOf(victim), victim];
 }
-
-export const oneWayCut: Fault = (w, victim) => {
-  const links = linksOf(w, victim);
-  w.add("cut", ...links);
-  return [["mend", ...links]];
-};
-
-export const slowLink: Fault = (w, victim) => {
-  w.add("slow", ...linksOf(w, victim), w.ms(0.05, 2));
-  return [["heal"]];
-};
-
-export const reset: Fault = (w, victim) => {
-  w.add("reset", victim, w.othersOf(victim));
-  return [];
-};
-
-export const pause: Fault = (w, victim) => {
-  w.add("pause", victim);
-  return [["resume", victim]];
-};
 
 /** What a majority has not saved shows only if that majority goes down. */
 function withOthers(w: ClusterWriter, victim: string): string {
   return w.chance(60) ? victim : victim + w.othersOf(victim);
 }
 
-function stop(verb: "kill" | "powerOff"): Fault {
+function stop(verb: string): Inject {
   return (w, victim) => {
     const set = withOthers(w, victim);
     w.add(verb, set);
@@ -58,7 +164,7 @@ function stop(verb: "kill" | "powerOff"): Fault {
   };
 }
 
-function crashAt(verb: "killAtWrite" | "killAtSync" | "powerOffAt", most: number): Fault {
+function crashAt(verb: string, most: number): Inject {
   return (w, victim) => {
     // The victim may be the one whose election the others take part in.
     w.add(
@@ -69,14 +175,3 @@ function crashAt(verb: "killAtWrite" | "killAtSync" | "powerOffAt", most: number
     return [];
   };
 }
-
-export const kill = stop("kill");
-export const powerOff = stop("powerOff");
-export const killAtWrite = crashAt("killAtWrite", 16);
-export const killAtSync = crashAt("killAtSync", 8);
-export const powerOffAt = crashAt("powerOffAt", 24);
-
-export const stalledDisk: Fault = (w, victim) => {
-  w.add("stallDisk", victim);
-  return [["resumeDisk", victim]];
-};

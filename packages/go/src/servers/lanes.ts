@@ -4,6 +4,7 @@ import type { TakenStep } from "../plans/taken.ts";
 import { planWords } from "../plans/words.ts";
 import { shownLine } from "./log-lines.ts";
 import type { ClusterRecord } from "./record.ts";
+import { clusterLanguage } from "./steps.ts";
 
 export interface LaneEvent {
   /** -1 for a step. */
@@ -51,7 +52,7 @@ export function lanesOf(
   const lines = [...record.lines, ...record.losses].map(({ server, atMs, text }) => ({
     ...{ server, kind: "log" as const, fromMs: atMs, toMs: atMs, text: shownLine(text) },
   }));
-  const words = planWords(plan, taken);
+  const words = planWords(clusterLanguage, plan, taken);
   const steps = taken.map(({ position, atMs }) => ({
     ...{ server: -1, kind: "step" as const, fromMs: atMs, toMs: atMs, text: words[position]! },
   }));

@@ -12,7 +12,7 @@ export interface System {
 
 /** Why the driver has ended a run. `none` ends the trial of the user's file, if all is well. */
 type EndKind =
-  | ("none" | "mistake" | "panic" | "recovered" | "exit" | "states")
+  | ("none" | "internal" | "mistake" | "panic" | "recovered" | "exit" | "states")
   | ("start" | "write" | "majority" | "read" | "behind" | "lead" | "change");
 
 type Outcome = "done" | "refused" | "unknown";
@@ -80,21 +80,15 @@ export interface ClusterRecord {
 const instantMs = 2 ** -20;
 
 export class ClusterRecorder {
-  #record: ClusterRecord | undefined;
+  readonly record: ClusterRecord = {
+    ...{ calls: new Map(), processes: new Map() },
+    ...{ lines: [], losses: [], faults: [], demandMs: 0 },
+  };
   #lastMs = 0;
 
   take(report: ClusterReport, nowMs: number): void {
-    this.#record ??= {
-      ...{ calls: new Map(), processes: new Map() },
-      ...{ lines: [], losses: [], faults: [], demandMs: 0 },
-    };
     this.#lastMs = Math.max(nowMs, this.#lastMs + instantMs);
-    if (this.#record.end === undefined) add(this.#record, report, this.#lastMs);
-  }
-
-  /** Returns undefined for another kind of test. */
-  result(): ClusterRecord | undefined {
-    return this.#record;
+    if (this.record.end === undefined) add(this.record, report, this.#lastMs);
   }
 }
 

@@ -1,7 +1,7 @@
 // The tests of real servers, and the plan of each run. A plan has only some of its test's faults,
 // actions and loads, because one kind often hides what another would show (swarm testing, Groce et
 // al. 2012).
-import { formatPlan } from "../plans/steps.ts";
+import { formatPlan } from "../plans/text.ts";
 import {
   type Action,
   changeMembers,
@@ -12,16 +12,14 @@ import {
   underFaults,
   writes,
 } from "./episodes.ts";
-import * as faults from "./faults.ts";
+import { faults, faultsOf, type Inject } from "./faults.ts";
 import type { System } from "./record.ts";
 import { ClusterWriter } from "./writer.ts";
 
 interface ClusterScenario {
   readonly title: string;
-  /** Each episode has one of these. */
-  readonly own: readonly faults.Fault[];
-  /** Those that may come with it. */
-  readonly mixed?: readonly faults.Fault[];
+  /** Faults that may accompany those that name this test in faults.ts. */
+  readonly mixed?: readonly Inject[];
   /** The test needs one of these methods of RaftStressCluster. */
   readonly needs?: readonly string[];
   /** Default: 1. */
@@ -34,42 +32,33 @@ interface ClusterScenario {
   readonly disk?: "tornWrites" | "looseFolders";
 }
 
-const { isolation, split, oneWayCut, slowLink, reset, pause, kill, stalledDisk } = faults;
-const cuts = [isolation, split, oneWayCut];
-const outages = [isolation, pause, kill];
-const killsAtCalls = [faults.killAtWrite, faults.killAtSync];
-/** Power loss is not among them: some systems do not promise to survive it. */
-const weather = [...cuts, slowLink, reset, pause, kill, ...killsAtCalls, stalledDisk];
-const powerLoss = { own: [faults.powerOff, faults.powerOffAt], mixed: [isolation, stalledDisk] };
+const injecting = (...names: (keyof typeof faults)[]) => names.map((name) => faults[name].inject);
+const powerLoss = { mixed: injecting("isolation", "stalledDisk") };
 
 export const clusterScenarios: Readonly<Record<string, ClusterScenario>> = {
   TestClusterPartitions: {
     title: "cuts in both directions",
-    own: [isolation, split],
     leastServers: 2,
   },
-  TestClusterOneWayCuts: { title: "cuts in one direction", own: [oneWayCut], leastServers: 2 },
-  TestClusterSlowLinks: { title: "slow links", own: [slowLink], leastServers: 2 },
+  TestClusterOneWayCuts: { title: "cuts in one direction", leastServers: 2 },
+  TestClusterSlowLinks: { title: "slow links", leastServers: 2 },
   TestClusterResets: {
     title: "reset connections",
-    own: [reset],
-    mixed: [slowLink],
+    mixed: injecting("slowLink"),
     leastServers: 2,
   },
-  TestClusterPauses: { title: "paused servers", own: [pause], mixed: [slowLink, isolation] },
+  TestClusterPauses: { title: "paused servers", mixed: injecting("slowLink", "isolation") },
   TestClusterStaleLeaders: {
     title: "a leader that has missed an election",
-    own: [],
     episode: staleLeader,
     leastServers: 3,
   },
-  TestClusterKills: { title: "killed servers", own: [kill] },
+  TestClusterKills: { title: "killed servers" },
   TestClusterKillsAtWrites: {
     title: "kills at a write or sync",
-    own: killsAtCalls,
-    mixed: outages,
+    mixed: injecting("isolation", "pause", "kill"),
   },
-  TestClusterStalledDisks: { title: "stalled disks", own: [stalledDisk] },
+  TestClusterStalledDisks: { title: "stalled disks" },
   TestClusterPowerLoss: { title: "power loss", ...powerLoss },
   TestClusterTornWrites: {
     title: "power loss that tears writes",
@@ -83,26 +72,24 @@ export const clusterScenarios: Readonly<Record<string, ClusterScenario>> = {
   },
   TestClusterTransfers: {
     title: "transfers of leadership under faults",
-    own: [...cuts, pause, kill],
     needs: ["Transfer"],
     action: transfer,
     leastServers: 2,
   },
   TestClusterMembers: {
     title: "changes of members under faults",
-    own: [...cuts, pause, kill],
     needs: ["AddMember", "RemoveMember"],
     action: changeMembers,
     leastServers: 3,
   },
-  TestClusterWeather: { title: "all faults but power loss", own: weather, mixed: weather },
+  TestClusterWeather: { title: "all faults but power loss", mixed: faultsOf("TestClusterWeather") },
 };
 
 const episodes = 3;
 
 /** Returns the plan of a run. The seed has 16 hexadecimal digits. */
 export function clusterPlanOf(test: string, seed: string, system: System): string {
-  const { own, mixed = [], action, disk, episode = underFaults } = clusterScenarios[test]!;
+  const { mixed = [], action, disk, episode = underFaults } = clusterScenarios[test]!;
   const w = new ClusterWriter(seed, test, system);
   const actions = [
     ...[writes, read],
@@ -110,7 +97,7 @@ export function clusterPlanOf(test: string, seed: string, system: System): strin
     ...(w.has("Transfer") && system.servers > 1 ? [transfer] : []),
   ];
   const swarm = {
-    own: w.some(own),
+    own: w.some(faultsOf(test)),
     mixed: w.some(mixed),
     actions: [writes, ...w.some(actions), ...(action ? [action, action, action] : [])],
     gapsMs: w.some([0, 0, w.ms(0.02, 0.2), w.ms(0.2, 1)]),

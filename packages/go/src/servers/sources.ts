@@ -2,6 +2,8 @@
 import { readdirSync, readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { declaredTests, goFilesIn } from "../engine/arguments.ts";
+import type { Build, Instrumentation, Instrumented } from "../engine/build/instrumentation.ts";
+import type { GoPackage } from "../engine/build/packages.ts";
 import { clusterScenarios } from "./scenarios.ts";
 
 export interface ClusterFile {
@@ -43,15 +45,27 @@ const packageClause = /^package\s+(\S+)/m;
 const commentsAndStrings = /\/\/.*|\/\*[\s\S]*?\*\/|`[^`]*`|"(?:\\.|[^"\n])*"|'(?:\\.|[^'\n])*'/g;
 const declaration = /^(?:type\s+|\t)RaftStressCluster\s+(?:struct\b|=\s|[\w.]+$)/m;
 
-/** Returns the paths and the texts that the overlay adds for the tests in `tested`, if any. */
-export function clusterSources(
-  packages: readonly { readonly directory: string; readonly importPath: string }[],
-  tested: string | undefined,
-): readonly (readonly [string, string])[] {
+/** Adds the driver and its tests, if the package under test declares RaftStressCluster. */
+export function withDriver({ packages, tested }: Build, inner: Instrumentation): Instrumentation {
   const file = tested === undefined ? undefined : clusterFileIn(tested);
-  if (file === undefined) return [];
+  if (file === undefined) return inner;
   const own = packages.find(({ directory }) => realpathSync(directory) === realpathSync(tested!));
-  if (own === undefined) return [];
+  if (own === undefined) return inner;
+  const sources = driverSources(file, own);
+  const extend = ({ overlay, placed }: Instrumented) => ({
+    overlay: new Map([...overlay, ...sources]),
+    placed: { ...placed, clusterTests: file.tests },
+  });
+  const { fallback } = inner;
+  return {
+    ...inner,
+    identity: [inner.identity, sources],
+    apply: (place) => inner.apply(place).then(extend),
+    ...(fallback && { fallback: (place, why) => fallback(place, why).then(extend) }),
+  };
+}
+
+function driverSources(file: ClusterFile, own: GoPackage): readonly (readonly [string, string])[] {
   const runtime = new URL("../../runtime/", import.meta.url);
   const names = readdirSync(new URL("cluster", runtime)).filter((name) => name.endsWith(".go"));
   const driver = ["plan/report.go", ...names.toSorted().map((name) => `cluster/${name}`)];

@@ -2,11 +2,11 @@
 
 import { StepWriter } from "../plans/writer.ts";
 import type { System } from "./record.ts";
-import { type ClusterVerb, clusterRoles } from "./steps.ts";
+import { clusterRoles } from "./values.ts";
 
-export type End = readonly [ClusterVerb, ...string[]];
+export type End = readonly [verb: string, ...values: string[]];
 
-export class ClusterWriter extends StepWriter<ClusterVerb> {
+export class ClusterWriter extends StepWriter<string> {
   readonly system: System;
   /** The letters of the first members, the leader first. */
   readonly roles: readonly string[];

@@ -1,6 +1,6 @@
 // Reads the call with which a test has failed first. On the virtual clock, package testing prints
 // it; see failure.go in runtime/library/testing.
-import type { Frame } from "../lab/notes/notes.ts";
+import type { Frame } from "./frames.ts";
 import { callsIn, moduleFrames } from "./frames.ts";
 import { sourceLines } from "./sites.ts";
 

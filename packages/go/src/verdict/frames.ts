@@ -1,7 +1,16 @@
 // The calls in Go's stacks, and whose code they are in.
 import { basename } from "node:path";
-import type { Frame } from "../lab/notes/notes.ts";
 import { isTesterFile } from "./tester-files.ts";
+
+export interface Frame {
+  /** For example `example.org/lab/raft.(*Raft).Start`. */
+  readonly name: string;
+  readonly file: string;
+  readonly line: number;
+}
+
+/** The package of a server's constructor, its group or 0, its number, and whether it is killed. */
+export type ServerLabel = readonly [kind: string, group: number, me: number, isKilled: boolean];
 
 /** A call in a stack that Go has printed. */
 export interface Call extends Frame {

@@ -1,6 +1,6 @@
 // Parses the stacks of goroutines that Go prints at a panic or a signal. The virtual clock adds
 // whom each one waits for; see waits_linux.go in runtime/library/runtime.
-import type { ServerLabel } from "../lab/notes/notes.ts";
+import type { ServerLabel } from "./frames.ts";
 import { type Call, callsIn } from "./frames.ts";
 
 export interface Goroutine {

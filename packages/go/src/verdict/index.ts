@@ -14,11 +14,11 @@ export {
   stillRunning,
 } from "./outcome.ts";
 export { hasSkipped, judgeGoPass, passTailBytes, resultsAt } from "./passed.ts";
-export { type Proof, type RunFailure, type Verdict, verdict } from "./verdict.ts";
 export {
+  failureBeforeStop,
   howFar,
   isUnfinished,
-  judgeVirtualRun,
   wasOverloaded,
   whereStopped,
-} from "./virtual-outcome.ts";
+} from "./stopped.ts";
+export { type Proof, type RunFailure, type Verdict, verdict } from "./verdict.ts";

@@ -1,8 +1,8 @@
 // Chooses the lines of a stack that a block shows, and reads their text.
 import { readFileSync } from "node:fs";
 import { shownPath } from "@raft-stress/harness/results";
-import type { Frame } from "../lab/notes/notes.ts";
 import type { Site } from "./details.ts";
+import type { Frame } from "./frames.ts";
 import { moduleFrames } from "./frames.ts";
 import type { Goroutine } from "./goroutines.ts";
 

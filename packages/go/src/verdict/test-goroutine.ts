@@ -1,6 +1,7 @@
 // Finds the goroutine of a test among those of its process.
-import type { Frame } from "../lab/notes/notes.ts";
+
 import type { Site } from "./details.ts";
+import type { Frame } from "./frames.ts";
 import { innermostText, isOfGo } from "./frames.ts";
 import { type Goroutine, isIn, parseGoroutines } from "./goroutines.ts";
 import { stackSites } from "./sites.ts";

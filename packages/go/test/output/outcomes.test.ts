@@ -2,11 +2,15 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { GoRun } from "../../src/engine/run/runner.ts";
+import type { GoRun } from "../../src/go-run.ts";
+import { checkViolation } from "../../src/raft/violation.ts";
+import { judge } from "../../src/verdict/checker.ts";
+import { endCheckers, stopCheckers } from "../../src/verdict/checkers.ts";
 import { guessedDeadlock } from "../../src/verdict/deadlock.ts";
 import { parseGoroutines } from "../../src/verdict/goroutines.ts";
+import type { Judged } from "../../src/verdict/outcome.ts";
+import { isUnfinished, whereStopped } from "../../src/verdict/stopped.ts";
 import { testGoroutine } from "../../src/verdict/test-goroutine.ts";
-import { isUnfinished, judgeVirtualRun, whereStopped } from "../../src/verdict/virtual-outcome.ts";
 
 const judged = { test: "TestA", limit: "1s", isGo: true, causeIn: () => undefined };
 
@@ -166,3 +170,8 @@ it.each([
   const stack = `goroutine 7 [${state}]:\nlab/kv.TestA(0x2)\n\t/lab/kv/a_test.go:5 +0x2\n`;
   expect(isUnfinished("TestA", stack, ms)).toBe(expected);
 });
+
+function judgeVirtualRun(run: GoRun, output: () => string, judged: Judged) {
+  const evidence = { run, output: output(), judged, violation: run.violation };
+  return judge([...stopCheckers, checkViolation, ...endCheckers], evidence);
+}

@@ -7,7 +7,7 @@
 // is a struct. Line 0 is outside the user's code, line 100 in another file, and line 200 in Raft.
 // What follows the bar describes the statement, as hooks/code.go does.
 
-import type { GoRun } from "../../src/engine/run/runner.ts";
+import type { GoRun } from "../../src/go-run.ts";
 import { explainFailure } from "../../src/lab/explain/index.ts";
 import { Story } from "../../src/lab/explain/slice/story.ts";
 import { parseNotes } from "../../src/lab/notes/notes.ts";

@@ -21,6 +21,8 @@ export interface Experiments extends Tested {
   readonly try: Try;
   /** Returns undefined for a test without plans. */
   planOf(job: Job): string | undefined;
+  /** The default of --explain-budget for a test. */
+  budgetMs(test: string): number;
   /** Makes a run with its explanation. Its files exist only during the call of `onResult`. */
   record(job: Job, how: Recording, onResult: (result: RunResult) => void): Promise<void>;
   /** Returns the command line that makes this run, and then others with the same variation. */

@@ -3,6 +3,7 @@
 import {
   asTaken,
   formatPlan,
+  languageOf,
   parsePlan,
   type Step,
   withFewerServers,
@@ -94,7 +95,7 @@ function variationOf({ steps, schedules, slowLines }: Candidate): Variation {
 
 /** The search need not wait for the end of a livelock. The rate that is shown must. */
 function hastily(candidate: Candidate): Variation {
-  return { ...variationOf(candidate), isHasty: true };
+  return { ...variationOf(candidate), stopsLivelockEarly: true };
 }
 
 function rateOf(trials: Trials, candidate: Candidate, runs: number, how = hastily): Promise<Rate> {
@@ -151,6 +152,7 @@ function failsAsOften(trials: Trials, before: Pick<Rate, "failed" | "runs">): Ju
 
 /** Leaves out steps, then servers, then commands. */
 async function pass(trials: Trials, from: Candidate, judge: Judge): Promise<Candidate> {
+  const language = languageOf(from.steps);
   let best = from;
   const takes = async (steps: Steps) => {
     trials.stage = `shrinking the plan, ${best.steps.length} steps remain`;
@@ -171,10 +173,10 @@ async function pass(trials: Trials, from: Candidate, judge: Judge): Promise<Cand
   };
   await withoutSteps();
   const before = best;
-  await descend(withFewerServers);
+  await descend((steps) => withFewerServers(language, steps));
   // Fewer servers need fewer faults.
   if (best !== before) await withoutSteps();
   for (let at = best.steps.length - 1; at > 0; at--)
-    await descend((steps) => withSimplerStep(steps, at));
+    await descend((steps) => withSimplerStep(language, steps, at));
   return best;
 }

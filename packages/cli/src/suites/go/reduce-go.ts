@@ -5,10 +5,6 @@ import { prove } from "../../reduce/go/prove.ts";
 import type { ReduceRequest, Reduction } from "../../reduce/reduction.ts";
 import type { Session } from "../request.ts";
 
-/** The default of --explain-budget. Each run needs a process. */
-const usualBudgetMs = 20_000;
-/** For real servers, whose runs take ten times as long. */
-const clusterBudgetMs = 120_000;
 /** With --for, the time after the budget for the run that is shown. */
 const recordingWithForMs = 10_000;
 
@@ -20,7 +16,7 @@ export async function reduceGo(
 ): Promise<Reduction> {
   const { explainBudget, plan, slowLines } = options;
   const { job, log } = request.run;
-  const usualMs = experiments.planOf(job)?.startsWith("cluster") ? clusterBudgetMs : usualBudgetMs;
+  const usualMs = experiments.budgetMs(job.test);
   // A command with --plan or --slow-lines repeats what an earlier one has reduced.
   const budgetMs = slowLines ? 0 : (explainBudget ?? (plan ? 0 : usualMs));
   const progress = await request.startProgress(budgetMs);

@@ -90,14 +90,14 @@ export class VirtualExecutor implements Executor {
     let judged: Judged | undefined;
     try {
       judged = await this.runs.runWithRetryIfOverloaded(job, { signal });
-      const { whyRealTime, stopped } = judged.run;
+      const { whyRealTime, failedBeforeStop = false } = judged.run;
       const tellPlace = this.#locating.get(job);
       tellPlace?.(whereStopped(job.test, judged.run));
       if (tellPlace !== undefined) return true;
       this.#ended.set(job, judged.result);
       if (whyRealTime !== undefined) this.#parts.realTime.add(job.test, whyRealTime);
-      else if (stopped !== "closed") await this.#finish(judged, onResult);
-      return whyRealTime === undefined;
+      if (!isVoid(judged)) await this.#finish(judged, onResult);
+      return whyRealTime === undefined || failedBeforeStop;
     } finally {
       if (judged) discard(judged);
       this.#active.delete(job);

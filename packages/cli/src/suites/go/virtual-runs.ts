@@ -1,10 +1,7 @@
-import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { GoJob, GoRun, GoRunner } from "@raft-stress/go";
-import { selectedLevel, selectsSubtests } from "@raft-stress/go/arguments";
-import { type IsLog, judgeVirtualRun, logCallsIn, wasOverloaded } from "@raft-stress/go/diagnose";
-import { type PlanSupport, planOf } from "@raft-stress/go/plans";
-import { dayMs } from "@raft-stress/go/variation";
+import { type GoJob, type GoRun, type GoRunner, wholeOutput } from "@raft-stress/go";
+import { wasOverloaded } from "@raft-stress/go/diagnose";
 import type { Job } from "@raft-stress/harness";
 import { explanationLines } from "@raft-stress/harness/explain";
 import { formatSeed, parseSeed, runSeed } from "@raft-stress/harness/seed";
@@ -12,11 +9,9 @@ import { type Options, variationOf } from "../../options/table.ts";
 import type { RunFailure, RunResult } from "../../results/run-result.ts";
 import { awaitInterrupt } from "../../terminal/interrupt.ts";
 import { parseLabLine } from "../output/lab-line.ts";
-import { judgedOf } from "../output/outcome.ts";
 import { RunLog } from "../output/run-log.ts";
 import { filesOf, type Scratch } from "../process/run-folder.ts";
 import type { ClusterRuns } from "./cluster/cluster-runs.ts";
-import { withPlan } from "./plans/with-plan.ts";
 import { factsOf } from "./run-facts.ts";
 
 /** How a run differs from the usual one of its job. */
@@ -32,13 +27,8 @@ export interface Judged {
 
 export interface VirtualRunsParts {
   readonly runner: GoRunner;
-  /** The directory of the Go package. */
-  readonly directory: string;
   readonly scratch: Scratch;
   readonly options: Options;
-  /** The arguments of a GoSelection. */
-  readonly args: readonly string[];
-  readonly plans: PlanSupport;
   readonly cluster: ClusterRuns | undefined;
 }
 
@@ -59,26 +49,20 @@ export class VirtualRuns {
   readonly #runner: GoRunner;
   readonly #scratch: Scratch;
   readonly #options: Options;
-  readonly #args: readonly string[];
-  readonly #plans: PlanSupport;
   readonly #cluster: ClusterRuns | undefined;
-  readonly #isLog: IsLog;
   readonly #dueToSpeed = new Map<string, boolean>();
   #lastNumber = 0;
 
-  constructor({ runner, directory, scratch, options, args, plans, cluster }: VirtualRunsParts) {
+  constructor({ runner, scratch, options, cluster }: VirtualRunsParts) {
     this.#cluster = cluster;
-    this.#plans = plans;
     this.#runner = runner;
     this.#scratch = scratch;
     this.#options = options;
-    this.#args = args;
-    this.#isLog = logCallsIn(directory);
   }
 
   /** Returns undefined for a test without plans. */
   planOf(job: Job): string | undefined {
-    const own = this.#cluster?.planOf(job) ?? planOf(job.test, job.seed, this.#plans);
+    const own = this.#runner.planOf(job);
     return own && (this.#options.plan ?? own);
   }
 
@@ -90,23 +74,18 @@ export class VirtualRuns {
     const variation = { ...variationOf(this.#options), plan: this.planOf(job), ...how.variation };
     // With --race, schedules have more and longer delays.
     const isHarsh = this.#options.race;
-    // Each step and each check of real servers has its own limit.
-    const isLimited = this.#cluster?.has(test) && this.#options.timeout === undefined;
-    const limit = isLimited && { timeoutMs: dayMs };
     const run = await this.#runner.run({
       seed,
       test,
       isHarsh,
-      ...limit,
+      timeoutMs: timeoutOf(this.#runner, test, this.#options),
       ...how,
       variation,
       outputFile,
     });
     await awaitInterrupt(run.signal);
-    const general = this.#judge(job, run, outputFile, performance.now() - startMs);
-    const output = () => outputOf({ run, outputFile });
-    const judged = this.#cluster?.judge(general, run, output, variation) ?? general;
-    const result = withPlan(judged, variation.plan, run.planRun);
+    const own = this.#resultOf(job, run, performance.now() - startMs);
+    const result = this.#cluster?.compared(own, run, variation) ?? own;
     const isFast = how.machine === "fast";
     return { run, outputFile, result: isFast ? { ...result, onFastMachine: true } : result };
   }
@@ -167,14 +146,8 @@ export class VirtualRuns {
     return true;
   }
 
-  #judge(job: Job, run: GoRun, outputFile: string, realMs: number): RunResult {
-    const { timeoutMs } = this.#runner;
-    const judged = {
-      ...judgedOf({ test: job.test, timeoutMs, isLog: this.#isLog }),
-      selectsSubtests: selectsSubtests(this.#options.testArgs),
-      selectedLevel: selectedLevel(job.test, this.#args),
-    };
-    const verdict = judgeVirtualRun(run, () => outputOf({ run, outputFile }), judged);
+  #resultOf(job: Job, run: GoRun, realMs: number): RunResult {
+    const { verdict } = run;
     // In a failed run, the tester's line is about an earlier part of the test.
     const { seconds = (run.virtualMs ?? 0) / 1000, ...lab } =
       (verdict.outcome === "pass" && parseLabLine(run.output.toString())) || {};
@@ -189,7 +162,7 @@ export class VirtualRuns {
       ...(run.wakeUps !== undefined && { events: run.wakeUps }),
       ...(run.traceHash !== undefined && { traceHash: run.traceHash }),
       ...(run.checkCounts?.length && { checkCounts: run.checkCounts }),
-      ...(run.isUndetected && { isUndetected: true }),
+      ...(run.ranWithoutRaceDetector && { isUndetected: true }),
       facts: factsOf(run, this.#options.slowLines),
       ...(run.violationAt !== undefined && { violationAt: run.violationAt }),
       schedule: run.schedule.name,
@@ -227,16 +200,15 @@ export function discard({ outputFile }: Judged): void {
 
 /** Returns the output of a run. The middle of a very long one is left out. */
 export function outputOf({ run, outputFile }: Omit<Judged, "result">): string {
-  if (!existsSync(outputFile)) return run.output.toString();
-  const log = new RunLog(outputFile, Number.POSITIVE_INFINITY);
-  try {
-    return log.whole() + run.output.toString();
-  } finally {
-    log.close();
-  }
+  return wholeOutput(outputFile, run.output);
+}
+
+/** The virtual time that a run of a test may take. */
+export function timeoutOf(runner: GoRunner, test: string, { timeout, plan }: Options): number {
+  return timeout ?? runner.kindOf(test).timeoutMs?.(plan) ?? runner.timeoutMs;
 }
 
 /** Reports whether a run has no verdict, because the command is ending or it needs real time. */
 export function isVoid({ run }: Judged): boolean {
-  return run.stopped === "closed" || run.stopped === "unsimulated";
+  return run.stopped === "closed" || (run.stopped === "unsimulated" && !run.failedBeforeStop);
 }

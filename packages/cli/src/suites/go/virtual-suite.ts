@@ -10,10 +10,11 @@ import {
   unknownNames,
   whyNotCompiled,
 } from "@raft-stress/go";
+import { selectsSubtests } from "@raft-stress/go/arguments";
 import { clusterFileIn } from "@raft-stress/go/cluster";
-import { planOf } from "@raft-stress/go/plans";
 import { shownPath } from "@raft-stress/harness/results";
 import type { TestInfo } from "../../jobs/select.ts";
+import { formatDuration } from "../../options/durations.ts";
 import { externalReplayFor } from "../../options/invocation.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
 import { type Options, variationOf } from "../../options/table.ts";
@@ -25,7 +26,7 @@ import type { Backend, Suite } from "../suite.ts";
 import { lineNamer } from "./anchors.ts";
 import { ClusterRuns } from "./cluster/cluster-runs.ts";
 import { builtAnew, showingProgress } from "./go-package.ts";
-import { namesPlans, selectWithPlans, timeOfPlanMs } from "./plans/select-plans.ts";
+import { namesPlans, selectWithPlans } from "./plans/select-plans.ts";
 import { RealTimeTests } from "./real-time-tests.ts";
 import { VirtualExecutor } from "./virtual-executor.ts";
 
@@ -50,12 +51,6 @@ interface VirtualPackage {
 
 /** `findings` is the output of `go vet`; empty if it finds nothing. */
 type VirtualSuite = Suite & Pick<CompiledTests, "findings">;
-
-/**
- * The default time limit of a lab test, in virtual milliseconds. The course's tester allows 120 s.
- * A much longer limit would waste processor time on clusters that hang.
- */
-const labTimeoutMs = 180_000;
 
 const libraryLine =
   "that includes Go's library, which takes about a minute and happens once; " +
@@ -83,20 +78,20 @@ export async function openVirtual(
   };
   try {
     const engine = options.engine === "auto" ? undefined : options.engine;
-    const hasPlans = namesPlans(tested);
-    const request = { directory, tags, race, engine, cover, debug, hasPlans };
+    const hasSelfContainedTests = namesPlans(tested);
+    const request = { directory, tags, race, engine, cover, debug, hasSelfContainedTests };
     const compiling = compileTests({ ...request, onCompile: onCompileTests });
     const tests = await showingProgress(compiling, directory, announce);
     for (const gap of gapsInHooks(tests.hooks)) notify(gapLine(gap));
     for (const line of uselessSchedules(options, tests.isLab)) notify(line);
     for (const line of unknownNames(options.goNames, tests.root)) notify(line);
-    const labMs = Math.max(labTimeoutMs, labTimeoutMs / 3 + timeOfPlanMs(options.plan));
-    const timeoutMs = options.timeout ?? (tests.isLab ? labMs : runTimeoutMs(options));
     const runner = new GoRunner({
       tests,
       directory,
       workers,
-      timeoutMs,
+      timeoutMs: runTimeoutMs(options),
+      formatLimit: formatDuration,
+      selectsSubtests: selectsSubtests(options.testArgs),
       tags,
       args: tested.args,
       onCompile,
@@ -129,7 +124,7 @@ export async function openVirtual(
         ...{ runner, tests, scratch },
         async planOf(job) {
           if (cluster?.has(job.test)) await cluster.prepare();
-          return cluster?.planOf(job) ?? planOf(job.test, job.seed, tests.plans);
+          return runner.planOf(job);
         },
       },
       codeBlocks: tests.coverage?.blocks,
@@ -182,16 +177,16 @@ interface Runs {
 
 function backend(
   session: Session,
-  { go, directory, args, scratch, sources }: VirtualPackage,
+  { go, scratch, sources }: VirtualPackage,
   { runner, realTime, pending, tests, cluster }: Runs,
 ): Backend {
   const { options } = session;
   const { tags, testArgs, goNames, race, timeout: timeoutMs } = options;
   const coverage = options.coverage || undefined;
-  const { codeHash, simulation, plans } = tests;
+  const { codeHash, simulation } = tests;
   // The command then repeats the run of a Mac on Linux, too.
   const engine = tests.engine === "wasm" ? "wasm" : "auto";
-  const parts = { directory, runner, realTime, scratch, options, args, plans, pending, cluster };
+  const parts = { runner, realTime, scratch, options, pending, cluster };
   const executor = new VirtualExecutor(parts);
   const given = { tags, testArgs, goNames, race, coverage, timeoutMs, ...variationOf(options) };
   const experiments: Experiments = {
@@ -204,6 +199,7 @@ function backend(
     },
     try: (...trial) => executor.try(...trial),
     record: (...shown) => executor.record(...shown),
+    budgetMs: (test) => runner.kindOf(test).explainBudgetMs,
     planOf: (job) => executor.runs.planOf(job),
     command({ test, seed }, variation, runs) {
       const all = { ...options, ...variation, go, engine } as const;

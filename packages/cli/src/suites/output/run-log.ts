@@ -1,9 +1,6 @@
 import { passTailBytes } from "@raft-stress/go/diagnose";
-import { LimitedLog } from "@raft-stress/go/log-limit";
+import { LimitedLog, mostParsedBytes } from "@raft-stress/go/log-limit";
 import { decode } from "../../terminal/text-file.ts";
-
-/** Parsing more would take seconds, and V8 has no strings of more than 512 MB. */
-const mostParsedBytes = 64 * 1024 * 1024;
 
 /** The file with a run's output, as text. */
 export class RunLog extends LimitedLog {
@@ -27,8 +24,6 @@ export class RunLog extends LimitedLog {
   /** Returns the output as text. The middle of a very long one is left out. */
   whole(): string {
     const { size } = this;
-    if (size <= mostParsedBytes) return this.tail(size);
-    const half = mostParsedBytes / 2;
-    return `${this.read(0, half).toString("utf8")}\n${this.tail(half)}`;
+    return size <= mostParsedBytes ? this.tail(size) : this.text();
   }
 }

@@ -3,9 +3,11 @@ import { join } from "node:path";
 import { vetArguments } from "../arguments.ts";
 import { cachedFile, findingsFile, hooksFile, keepInCache } from "./cache.ts";
 import { doesNotCompile } from "./changes.ts";
-import { CannotCompile, go, HooksDoNotCompile } from "./go-tool.ts";
+import { CannotCompile, go, HooksDoNotCompile, whyNotCompiled } from "./go-tool.ts";
+import { hookSources, placeHooks } from "./hooks.ts";
+import type { Instrument, Instrumented, PlaceHooks } from "./instrumentation.ts";
 import { hasLibrary, markLibrary } from "./library-mark.ts";
-import { instrument, type Overlay, writeOverlay } from "./overlay.ts";
+import { type Overlay, writeOverlay } from "./overlay.ts";
 import type { GoPackage } from "./packages.ts";
 import type { CompileRequest, Target } from "./target.ts";
 
@@ -18,6 +20,7 @@ export interface Binary {
   readonly program?: readonly string[];
   /** All packages that it needs. */
   readonly packages: readonly GoPackage[];
+  readonly instrument: Instrument;
   /** Called before the compiler runs, if the binary is not in the cache. */
   readonly onCompile?: CompileRequest["onCompile"];
 }
@@ -26,21 +29,30 @@ export interface Binary {
 export async function cachedBinary(binary: Binary): Promise<string> {
   const { target, program, packages } = binary;
   const tested = program ? undefined : binary.directory;
-  const instrumentation = instrument(packages, target.flags.includes("-race"), tested);
+  const isRace = target.flags.includes("-race");
+  const instrumentation = binary.instrument({ packages, isRace, tested });
   const file = cachedFile([
     target,
     [...target.settings.overlay],
     program,
     packages.map((each) => [each.directory, ...each.sources, ...each.otherHashes]),
+    hookSources(),
     instrumentation.identity,
   ]);
   await keepInCache(file, async (folder) => {
     const isFirst = !hasLibrary(target);
     binary.onCompile?.(isFirst);
     const library = new Map([...target.settings.overlay, ...(await target.library())]);
-    const { result: findings, placed } = await instrumentation.compiling(
-      target.settings,
-      (overlay) => compile(binary, library, overlay, folder),
+    const place: PlaceHooks = (request) => placeHooks(request, target.settings);
+    const build = async ({ overlay, placed }: Instrumented) => ({
+      findings: await compile(binary, library, overlay, folder),
+      placed,
+    });
+    const { findings, placed } = await build(await instrumentation.apply(place)).catch(
+      async (error) => {
+        if (!instrumentation.fallback || !(error instanceof HooksDoNotCompile)) throw error;
+        return build(await instrumentation.fallback(place, whyNotCompiled(error)));
+      },
     );
     if (isFirst) await markLibrary(target, binary.directory, writeOverlay(library, folder));
     renameSync(join(folder, output), file);

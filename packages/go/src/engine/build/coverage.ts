@@ -2,7 +2,6 @@
 // or is killed. So Go's tool only finds the blocks, and each sends a report when first reached.
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { isTesterFile } from "../../verdict/tester-files.ts";
 import { newWorkFolder } from "./cache.ts";
 import { CannotCompile, go } from "./go-tool.ts";
 import type { GoPackage } from "./packages.ts";
@@ -16,18 +15,18 @@ export async function coverPackage(
   directory: string,
   packages: readonly GoPackage[],
   { flags, environment }: Target,
+  isLeftOut?: (file: string) => boolean,
 ): Promise<Coverage> {
   const format = "{{.Dir}}{{range .GoFiles}}\t{{.}}{{end}}{{range .CgoFiles}}\t{{.}}{{end}}";
   const listed = await go(directory, ["list", "-json=false", ...flags, "-f", format], environment);
   const [folder = "", ...names] = listed.stdout.split("\t");
   const own = packages.find((each) => each.directory === folder);
   if (own === undefined) throw new CannotCompile(listed.all);
-  const isLab = packages.some(({ name }) => name === "labrpc");
   const blocks: CodeBlock[] = [];
   const overlay = new Map<string, string>();
   for (const name of names) {
     const file = join(folder, name);
-    if (isLab && isTesterFile(file)) continue;
+    if (isLeftOut?.(file)) continue;
     const [code, table] = await withCounters(directory, own.sources.get(name)!);
     const counter = new RegExp(`${variable}\\.Count\\[(\\d+)\\] = 1`, "g");
     const reporting = code.replace(counter, (_, own: string) => {

@@ -1,4 +1,3 @@
-import type { PlanSupport } from "../../lab/plans/tests.ts";
 import type { GoSettings } from "./go-tool.ts";
 import type { Overlay } from "./overlay.ts";
 
@@ -14,8 +13,8 @@ export interface CompileRequest {
   readonly debug?: boolean | undefined;
   /** Default: native programs, if this system and this version of Go can run them. */
   readonly engine?: Target["engine"] | undefined;
-  /** Whether tests of part X are to run. They start no programs, whatever the other tests do. */
-  readonly hasPlans?: boolean;
+  /** Whether some selected tests are known to start no programs, whatever the others do. */
+  readonly hasSelfContainedTests?: boolean;
   /** Called before the compiler runs, if the tests are not in the cache. */
   readonly onCompile?: ((withLibrary: boolean) => void) | undefined;
 }
@@ -60,16 +59,9 @@ export interface Simulation extends Pick<Target, "engine"> {
   readonly version: string;
 }
 
-/** What raft-stress has found in the sources of tests, and added to them. */
-export interface Placed {
-  /** The names of the hooks; see hooks.ts. */
-  readonly hooks: readonly string[];
-  readonly plans: PlanSupport;
-  /** The name of a package that is like labrpc, if there is no labrpc. */
-  readonly otherNetwork?: string | undefined;
-}
-
-export interface CompiledTests extends Placed, Pick<Target, "engine" | "wasmExec"> {
+export interface TestBinary extends Pick<Target, "engine" | "wasmExec"> {
+  /** See `Instrumented`. */
+  readonly placed: object;
   readonly simulation: Simulation;
   /** Why they do not run natively, and what helps; undefined if WebAssembly was asked for. */
   readonly whyNotNative: string | undefined;
@@ -87,8 +79,6 @@ export interface CompiledTests extends Placed, Pick<Target, "engine" | "wasmExec
   readonly top: string;
   /** The date at which the clock of a run starts. */
   readonly startMs: number;
-  /** Whether the tests use the labs' package labrpc. */
-  readonly isLab: boolean;
   /** Whether they may start other programs. */
   readonly startsPrograms: boolean;
   /** Whether they report data races. */

@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket } from "node:net";
 import { constants } from "node:os";
 import { getSystemErrorMap } from "node:util";
-import type { GoRun } from "../run/runner.ts";
+import type { EngineRun } from "../run/runner.ts";
 
 /** See `Request` in the launcher. */
 export interface Request {
@@ -16,7 +16,7 @@ export interface Request {
   readonly folder: string;
 }
 
-export type Ending = Pick<GoRun, "exitCode" | "signal">;
+export type Ending = Pick<EngineRun, "exitCode" | "signal">;
 
 /** The first process of a run. */
 export interface Launched {

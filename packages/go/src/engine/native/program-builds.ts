@@ -11,7 +11,7 @@ import {
   type ProgramSource,
   programsBelow,
 } from "../programs/module-programs.ts";
-import type { GoRunnerOptions } from "../run/runner.ts";
+import type { EngineOptions } from "../run/runner.ts";
 import { nativeTarget } from "./target.ts";
 
 /** A program to build, as a test gives it to `go build`. */
@@ -24,12 +24,12 @@ export interface ProgramBuild extends ProgramSource {
 
 /** Builds the programs that the tests of one command start, each once and when it is needed. */
 export class ProgramBuilds {
-  readonly #options: GoRunnerOptions;
+  readonly #options: EngineOptions;
   readonly #files = new Map<string, Promise<string>>();
   readonly #infos = new Map<string, Promise<BinaryInfo | undefined>>();
   #byName: ReadonlyMap<string, ProgramSource> | undefined;
 
-  constructor(options: GoRunnerOptions) {
+  constructor(options: EngineOptions) {
     this.#options = options;
   }
 
@@ -55,7 +55,7 @@ export class ProgramBuilds {
   }
 
   async #build({ directory, program, flags, variables }: ProgramBuild): Promise<string> {
-    const { tests, tags, onCompile } = this.#options;
+    const { tests, tags, onCompile, instrument } = this.#options;
     // The race detector watches all processes of a run, or none.
     const given = new Map([...flagsOf({ tags, debug: tests.hasDebugInformation }), ...flags]);
     given.set("race", String(tests.hasRaceDetector));
@@ -65,6 +65,7 @@ export class ProgramBuilds {
       target,
       directory,
       program,
+      instrument,
       packages: await packagesOf(directory, target, program),
       onCompile: () =>
         onCompile?.(basename(resolve(directory, program[0]!).replace(/\/v\d+$/, ""), ".go")),

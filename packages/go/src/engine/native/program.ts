@@ -1,12 +1,10 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { constants } from "node:os";
 import type { MessagePort } from "node:worker_threads";
-import { RunChecks } from "../../lab/found-violation.ts";
-import { NoteCollector } from "../../lab/notes/collector.ts";
-import { historyFailure } from "../../servers/history.ts";
-import { repeatable, takeOutput } from "../run/output.ts";
+import { repeatable, takeOutput, wholeOutput } from "../run/output.ts";
+import { type CreateReader, collectReached, type Report, type RunReader } from "../run/reader.ts";
 import { type FolderLayout, filesLeftIn, removeFolder } from "../run/run-folder.ts";
-import type { BreakPoint, GoJob, GoRun, StopReason } from "../run/runner.ts";
+import type { BreakPoint, EngineJob, RunEnd, StopReason } from "../run/runner.ts";
 import { encodeVariables, type Variables } from "../run/variables.ts";
 import { BreakFinder } from "./break-point.ts";
 import { ownFolder } from "./descriptors.ts";
@@ -34,14 +32,12 @@ export interface ProgramTask {
   /** Whether to return the trace of the servers. */
   readonly isRecorded: boolean;
   readonly isTrial: boolean;
-  readonly skippedInvariants: readonly string[] | undefined;
+  readonly reading: unknown;
   /** Whether it has the race detector. */
   readonly isRace: boolean;
   readonly violationAt: number | undefined;
-  readonly breakAt: GoJob["breakAt"];
+  readonly breakAt: EngineJob["breakAt"];
 }
-
-export type ProgramEnd = Omit<GoRun, "schedule">;
 
 /** What the main thread sends: why a run is to stop, or the answer to a question of the run. */
 export type Order = "closed" | "late" | "attached" | Answer;
@@ -61,21 +57,27 @@ const raceStatus = 66;
  * Runs a program. If an invariant is violated, the program runs again and panics at the report that
  * shows it.
  */
-export async function runProgram(task: ProgramTask, orders: MessagePort): Promise<ProgramEnd> {
+export async function runProgram(
+  task: ProgramTask,
+  orders: MessagePort,
+  createReader: CreateReader,
+): Promise<RunEnd> {
+  const programFor = (panicAt: number, debugged?: BreakFinder) =>
+    new Program(task, createReader(task.reading), panicAt, orders, debugged);
   if (task.violationAt !== undefined) {
-    const { end } = await new Program(task, task.violationAt, orders).run();
+    const { end } = await programFor(task.violationAt).run();
     if (end.violationAt === task.violationAt || end.stopped !== undefined) return end;
   }
-  const program = new Program(task, 0, orders);
+  const program = programFor(0);
   const first = await program.run();
   if (task.breakAt !== undefined) {
     const { finder } = program;
     const isMissing = finder.report === 0 && typeof task.breakAt === "number";
     if (isMissing || first.end.stopped === "closed") return first.end;
-    return (await new Program(task, finder.report, orders, finder).run()).end;
+    return (await programFor(finder.report, finder).run()).end;
   }
-  if (first.violationAt === 0 || first.end.stopped !== undefined || task.isTrial) return first.end;
-  const again = await new Program(task, first.violationAt, orders).run();
+  if (first.end.findings !== undefined) return first.end;
+  const again = await programFor(first.violationAt).run();
   return { ...again.end, cpuMs: first.end.cpuMs + again.end.cpuMs };
 }
 
@@ -94,14 +96,10 @@ class Program {
   readonly finder: BreakFinder;
   #firstPid = 0;
   #hasWaited = false;
-  readonly #checks: RunChecks;
+  readonly #reader: RunReader;
   readonly #orders: MessagePort;
-  readonly #notes = new NoteCollector();
-  readonly #stream = new ReportStream(
-    (...report) => this.#take(...report),
-    (...question) => this.#ask(...question),
-    this.#notes,
-  );
+  readonly #stream: ReportStream;
+  readonly #reached = new Set<number>();
   #watchdog: Watchdog | undefined;
   #reports = 0;
   /** The report that has shown a violation; 0 for none. */
@@ -113,21 +111,31 @@ class Program {
   /** Whether the run has asked a question, and has not got the answer yet. */
   #isWaiting = false;
 
-  constructor(task: ProgramTask, panicAt: number, orders: MessagePort, debugged?: BreakFinder) {
+  constructor(
+    task: ProgramTask,
+    reader: RunReader,
+    panicAt: number,
+    orders: MessagePort,
+    debugged?: BreakFinder,
+  ) {
     this.#task = task;
     this.#debugged = debugged;
-    this.finder = new BreakFinder(task.breakAt);
+    this.finder = new BreakFinder(task.breakAt, reader);
     this.#orders = orders;
     this.#panicAt = panicAt;
-    this.#checks = new RunChecks(task.isRecorded, task.skippedInvariants);
+    this.#reader = reader;
+    this.#stream = new ReportStream(
+      (report, virtualMs) => this.#take(report, virtualMs),
+      (question, virtualMs) => this.#ask(question, virtualMs),
+      reader,
+    );
   }
 
-  #take(report: string | Int32Array, virtualMs: number): void {
+  #take(report: Report, virtualMs: number): void {
     this.#reports++;
-    this.#notes.reported(report, this.#checks.violation !== undefined);
     if (this.#violationAt !== 0) return;
-    this.#checks.reports.take(report, virtualMs);
-    const isViolation = this.#checks.violation !== undefined;
+    collectReached(report, this.#reached);
+    const isViolation = this.#reader.take(report, virtualMs);
     this.finder.take(report, this.#reports, isViolation);
     if (isViolation) this.#firstViolationAt ||= this.#reports;
     // A debugger may continue after a violation.
@@ -182,18 +190,20 @@ class Program {
     );
   }
 
-  async run(): Promise<{ end: ProgramEnd; violationAt: number }> {
-    const { path, folder, file, isTrial } = this.#task;
+  async run(): Promise<{ end: RunEnd; violationAt: number }> {
+    const { path, folder, file, isTrial, outputFile } = this.#task;
     if (!existsSync(path)) makeRunFolder(path, folder, file);
     let isReusable = false;
     try {
       const end = this.#resultOf(await this.#execute());
       isReusable = isUnchanged(path, folder);
-      // The driver of a cluster does not know that its history is wrong.
-      const hasFailed = () => end.exitCode !== 0 || (end.cluster && historyFailure(end.cluster));
-      const keepsFiles = !isTrial && !isReusable && hasFailed();
+      const violationAt = this.#violationAt;
+      // Only the repetition is judged, because its panic shows where the violation happened.
+      if (violationAt !== 0 && end.stopped === undefined && !isTrial) return { violationAt, end };
+      const findings = this.#reader.finish(end, wholeOutput(outputFile, end.output));
+      const keepsFiles = !isTrial && !isReusable && findings.verdict.outcome !== "pass";
       const written = keepsFiles ? { written: filesLeftIn(path, folder) } : {};
-      return { violationAt: this.#violationAt, end: { ...end, ...written } };
+      return { violationAt, end: { ...end, findings, ...written } };
     } finally {
       if (!isReusable) removeFolder(path);
     }
@@ -240,7 +250,7 @@ class Program {
     return ending;
   }
 
-  #resultOf(ending: Ending): ProgramEnd {
+  #resultOf(ending: Ending): RunEnd {
     const { outputFile, isRace, folder } = this.#task;
     const { end } = this.#stream;
     const { stopped, cpuMs, memoryLimitBytes } = this.#watchdog!;
@@ -282,8 +292,8 @@ class Program {
         }),
       }),
       ...this.#stream.switches.result(),
-      ...this.#notes.result(this.#checks.violation),
-      ...this.#checks.result(end?.virtualMs ?? 0),
+      ...(this.#stream.stacks.length > 0 && { stacks: `${Buffer.concat(this.#stream.stacks)}` }),
+      reached: [...this.#reached],
     };
   }
 

@@ -1,6 +1,5 @@
 import { createHash } from "node:crypto";
-import type { NoteCollector } from "../../lab/notes/collector.ts";
-import { callsIn, isOfDependency, isOfGo, lineOf } from "../../verdict/frames.ts";
+import type { RunReader } from "../run/reader.ts";
 import { SwitchCollector } from "../run/switches.ts";
 
 /** The kinds of reports, as reports_linux.go numbers them. */
@@ -16,17 +15,6 @@ const kinds = {
   refusal: 9,
 } as const;
 const headBytes = 16;
-
-/** Replaces the stack after a reason for real time by the line that has caused it. */
-function withPlace(report: string): string {
-  const calls = callsIn(report).filter((call) => !isOfGo(call));
-  const [first, own] = [calls[0], calls.find((call) => !isOfDependency(call))];
-  const reason = report.split("\n", 1)[0]!;
-  if (first === undefined) return reason;
-  if (first === own) return `${reason} (${lineOf(own)})`;
-  const library = `${first.file.replace(/^.*\/(?:pkg\/mod|vendor)\//, "")}:${first.line}`;
-  return `${reason} (${library}${own === undefined ? "" : `, called from ${lineOf(own)}`})`;
-}
 
 /** What a program reports when it ends or prints stacks. */
 export interface ProgramReport {
@@ -46,12 +34,13 @@ export interface ProgramReport {
 export class ReportStream {
   readonly #take: (report: string | Int32Array, virtualMs: number) => void;
   readonly #ask: (question: string, virtualMs: number) => void;
-  readonly #notes: NoteCollector;
+  readonly #reader: Pick<RunReader, "note" | "isVolatile">;
   readonly #hash = createHash("sha256");
   /** Bytes that have not been read yet. */
   #bytes = new Uint8Array(0);
   #length = 0;
   readonly switches = new SwitchCollector();
+  readonly stacks: Buffer[] = [];
   /** The latest one. A program that exits while it prints stacks sends two. */
   end: ProgramReport | undefined;
   /** What the test does that is not simulated, if it has ended for that reason. */
@@ -63,9 +52,9 @@ export class ReportStream {
   constructor(
     take: (report: string | Int32Array, virtualMs: number) => void,
     ask: (question: string, virtualMs: number) => void,
-    notes: NoteCollector,
+    reader: Pick<RunReader, "note" | "isVolatile">,
   ) {
-    this.#notes = notes;
+    this.#reader = reader;
     this.#take = take;
     this.#ask = ask;
   }
@@ -106,19 +95,18 @@ export class ReportStream {
       if (kind === kinds.numbers) this.#take(words.slice(start >> 2, end >> 2), virtualMs);
       else if (kind === kinds.text) {
         const report = text();
-        // A server's line may contain addresses. It is hashed with the output, without them.
-        if (report.startsWith('["cluster","log"')) leaveOut(end);
+        if (this.#reader.isVolatile?.(report)) leaveOut(end);
         this.#take(report, virtualMs);
       } else {
         // The others contain processor times, paths and notes, which differ between equal runs.
         leaveOut(end);
         if (kind === kinds.end) this.#end(words.slice(start >> 2, end >> 2), virtualMs);
         else if (kind === kinds.question) this.#ask(text(), virtualMs);
-        else if (kind === kinds.note) this.#notes.add(bytes(), virtualMs);
-        else if (kind === kinds.stacks) this.#notes.addStacks(bytes());
+        else if (kind === kinds.note) this.#reader.note?.(bytes(), virtualMs);
+        else if (kind === kinds.stacks) this.stacks.push(Buffer.from(bytes()));
         else if (kind === kinds.switch) this.switches.add(text());
         else if (kind === kinds.refusal) this.refusal = words[start >> 2];
-        else this.whyRealTime = withPlace(text());
+        else this.whyRealTime = text();
       }
       at = end;
     }

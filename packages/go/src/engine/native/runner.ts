@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { MessageChannel, type MessagePort } from "node:worker_threads";
 import { CannotCompile, whyNotCompiled } from "../build/go-tool.ts";
 import { BaseRunner, type Launch } from "../run/base-runner.ts";
-import type { BreakPoint, GoJob, GoRun, GoRunnerOptions } from "../run/runner.ts";
-import type { Order, ProgramEnd, ProgramTask } from "./program.ts";
+import type { BreakPoint, EngineJob, EngineOptions, EngineRun, RunEnd } from "../run/runner.ts";
+import type { Order, ProgramTask } from "./program.ts";
 
 import { ProgramBuilds } from "./program-builds.ts";
 import { RunFolders } from "./run-folders.ts";
@@ -27,16 +27,16 @@ export class NativeRunner extends BaseRunner {
   readonly #folders = new RunFolders();
   #isClosed = false;
 
-  constructor(options: GoRunnerOptions) {
+  constructor(options: EngineOptions) {
     super(options);
     this.#builds = new ProgramBuilds(options);
     this.#pool = sharedThreads(options.workers);
   }
 
   protected async start(
-    { args, schedule, environment, variables }: Launch,
-    job: GoJob,
-  ): Promise<GoRun> {
+    { args, schedule, environment, variables, reading }: Launch,
+    job: EngineJob,
+  ): Promise<EngineRun> {
     const { tests } = this.options;
     const task: ProgramTask = {
       file: tests.file,
@@ -56,7 +56,7 @@ export class NativeRunner extends BaseRunner {
       outputLimitBytes: this.outputLimitBytes,
       launcher: tests.launcher!,
       isRecorded: job.isRecorded ?? false,
-      skippedInvariants: job.skippedInvariants ?? this.options.skippedInvariants,
+      reading,
       isTrial: job.isTrial ?? false,
       violationAt: job.violationAt,
       breakAt: job.breakAt,
@@ -81,7 +81,7 @@ export class NativeRunner extends BaseRunner {
       port1.postMessage(order);
     });
     try {
-      const end: ProgramEnd = await this.#pool.threads.run(
+      const end: RunEnd = await this.#pool.threads.run(
         { ...task, port: port2 },
         { transferList: [port2] },
       );
@@ -134,6 +134,6 @@ export class NativeRunner extends BaseRunner {
   }
 }
 
-function closed(schedule: GoRun["schedule"]): GoRun {
+function closed(schedule: EngineRun["schedule"]): EngineRun {
   return { stopped: "closed", schedule, output: Buffer.alloc(0), cpuMs: 0 };
 }

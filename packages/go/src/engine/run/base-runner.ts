@@ -1,10 +1,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { largeBytesOf } from "../../plans/steps.ts";
 import { runArguments, testNames } from "../arguments.ts";
 import { type FolderLayout, layOutFolder } from "./run-folder.ts";
-import type { GoJob, GoRun, GoRunnerOptions } from "./runner.ts";
+import type { EngineJob, EngineOptions, EngineRun, RunSetup } from "./runner.ts";
 import { type Schedule, scheduleOf, scheduleVariables } from "./schedule.ts";
 import { startDateOf } from "./start-time.ts";
 import { fingerprintsOf, inheriting, userVariables, type Variables } from "./variables.ts";
@@ -16,16 +15,17 @@ export interface Launch {
   readonly environment: Variables;
   /** The user's, which it can ask for. */
   readonly variables: Variables;
+  readonly reading: unknown;
 }
 
 /** What is the same for native programs and WebAssembly. */
 export abstract class BaseRunner {
-  protected readonly options: GoRunnerOptions;
+  protected readonly options: EngineOptions;
   protected readonly folder: FolderLayout;
   /** Read once: to list the variables of the process takes 0.2 ms. */
   readonly #variables = userVariables();
 
-  constructor(options: GoRunnerOptions) {
+  constructor(options: EngineOptions) {
     this.options = options;
     this.folder = layOutFolder(options.tests, options.directory);
   }
@@ -38,13 +38,13 @@ export abstract class BaseRunner {
     return this.options.outputLimitBytes ?? 64 * 1024 ** 2;
   }
 
-  async list(onOutput?: (text: string) => void): Promise<readonly string[]> {
+  async list(setup: RunSetup, onOutput?: (text: string) => void): Promise<readonly string[]> {
     const folder = mkdtempSync(join(tmpdir(), "raft-stress-list-"));
     try {
       const outputFile = join(folder, "output");
       const job = { test: "", seed: "0".repeat(16), isHarsh: false, outputFile };
       const { args = [], directory } = this.options;
-      const { output } = await this.#launch(["-test.list", ".*", ...args], job);
+      const { output } = await this.#launch(["-test.list", ".*", ...args], job, setup);
       onOutput?.(output.toString());
       return testNames(output.toString(), directory);
     } finally {
@@ -52,45 +52,32 @@ export abstract class BaseRunner {
     }
   }
 
-  run(job: GoJob): Promise<GoRun> {
+  run(job: EngineJob, setup: RunSetup): Promise<EngineRun> {
     const limit = `-test.timeout=${job.timeoutMs ?? this.timeoutMs}ms`;
     const { args = [] } = this.options;
-    return this.#launch(runArguments(job.test, ["-test.paniconexit0", limit, ...args]), job);
+    return this.#launch(runArguments(job.test, ["-test.paniconexit0", limit, ...args]), job, setup);
   }
 
-  async #launch(args: readonly string[], job: GoJob): Promise<GoRun> {
+  async #launch(args: readonly string[], job: EngineJob, setup: RunSetup): Promise<EngineRun> {
     const { seed, variation } = job;
-    const { isLab, startMs } = this.options.tests;
-    const schedule = withTimeForLog(scheduleOf(job, isLab), variation?.plan);
+    const { profile, reading } = setup;
+    const { startMs } = this.options.tests;
+    const schedule = scheduleOf(job, profile);
     const variables = this.#variables;
     const environment = {
       RAFT_STRESS: "1",
       RAFT_STRESS_SEED: seed,
       RAFT_STRESS_START_MS: String(startDateOf(seed, schedule.startOfDayMs, startMs)),
-      ...(variation?.plan !== undefined && { RAFT_STRESS_PLAN: variation.plan }),
-      ...(variation?.plan?.startsWith("cluster") && {
-        RAFT_STRESS_HASTY: variation.isHasty ? "1" : "0",
-      }),
-      RAFT_STRESS_NAMES: this.options.names ?? "",
+      ...setup.environment,
       ...inheriting(variables),
-      ...scheduleVariables(seed, schedule, isLab, variation),
+      ...scheduleVariables(seed, schedule, profile, variation),
     };
-    const run = await this.start({ args, schedule, environment, variables }, job);
+    const run = await this.start({ args, schedule, environment, variables, reading }, job);
     const fingerprints = fingerprintsOf(run.readVariables ?? [], "", variables);
     return { ...run, fingerprints, startMs: Number(environment.RAFT_STRESS_START_MS) };
   }
 
-  protected abstract start(launch: Launch, job: GoJob): Promise<GoRun>;
+  protected abstract start(launch: Launch, job: EngineJob): Promise<EngineRun>;
   abstract stopLate(): void;
   abstract close(): Promise<void>;
-}
-
-/** If to encode its log took longer, a server would miss its heartbeats at each save. */
-const mostEncodingNs = 40e6;
-
-/** Gives a plan with megabytes of commands a machine on which a correct Raft can pass it. */
-function withTimeForLog(schedule: Schedule, plan = ""): Schedule {
-  const mostNs = Math.floor(mostEncodingNs / largeBytesOf(plan));
-  const { perEncodedByteNs = 100 } = schedule;
-  return perEncodedByteNs <= mostNs ? schedule : { ...schedule, perEncodedByteNs: mostNs };
 }

@@ -5,6 +5,9 @@ const reserveBytes = 64 * 1024 * 1024;
 /** What stays of the end during the run, however low the limit is: the verdict is read from it. */
 const runningTailBytes = 1024 * 1024;
 
+/** Parsing more would take seconds, and V8 has no strings of more than 512 MB. */
+export const mostParsedBytes = 64 * 1024 * 1024;
+
 const markOf = (cut: number) => `\nraft-stress: ${cut} bytes are left out here (--log-limit)\n`;
 const anyMark = /^\nraft-stress: (\d+) bytes are left out here \(--log-limit\)\n/;
 
@@ -55,6 +58,14 @@ export class LimitedLog {
     this.cutBytes = Number(earlierCut) + size - headBytes - earlierMark.length - tail.length;
     ftruncateSync(this.descriptor, headBytes);
     this.append(Buffer.concat([Buffer.from(markOf(this.cutBytes)), tail]));
+  }
+
+  /** Returns the output as text. The middle of a very long one is left out. */
+  text(): string {
+    const { size } = this;
+    if (size <= mostParsedBytes) return this.read(0, size).toString();
+    const half = mostParsedBytes / 2;
+    return `${this.read(0, half)}\n${this.read(size - half, half)}`;
   }
 
   close(): void {

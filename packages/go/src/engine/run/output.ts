@@ -1,4 +1,13 @@
-import { closeSync, fstatSync, ftruncateSync, openSync, readSync, rmSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  fstatSync,
+  ftruncateSync,
+  openSync,
+  readSync,
+  rmSync,
+} from "node:fs";
+import { LimitedLog } from "./log-limit.ts";
 
 /** Output up to this size is taken from its file as a whole. */
 const wholeBytes = 1024 * 1024;
@@ -20,6 +29,17 @@ export function takeOutput(file: string, hasFailed: boolean): Buffer {
     return hasFailed ? withoutThreadStacks(bytes) : bytes;
   } finally {
     closeSync(descriptor);
+  }
+}
+
+/** Joins the output that has stayed in its file with the `rest` that `takeOutput` returned. */
+export function wholeOutput(file: string, rest: Buffer): string {
+  if (!existsSync(file)) return rest.toString();
+  const log = new LimitedLog(file, Number.POSITIVE_INFINITY);
+  try {
+    return log.text() + rest.toString();
+  } finally {
+    log.close();
   }
 }
 

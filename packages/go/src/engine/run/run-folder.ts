@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import type { GoPackage } from "../build/packages.ts";
-import type { CompiledTests } from "../build/target.ts";
+import type { TestBinary } from "../build/target.ts";
 
 /**
  * The folder of a run: `tmp`, and `work` with links to the files of the user's module. So tests
@@ -71,7 +71,7 @@ function namesBetween(outer: string, inner: string): readonly string[] {
 
 /** Returns how to make the folder of a run for a package. */
 export function layOutFolder(
-  { root, top: source }: Pick<CompiledTests, "root" | "top">,
+  { root, top: source }: Pick<TestBinary, "root" | "top">,
   directory: string,
 ): FolderLayout {
   // The labs find their programs by the folder `src` in the path of the working directory.

@@ -1,16 +1,14 @@
-import type { TraceEntry } from "@raft-stress/harness/explain";
-import type { FoundViolation } from "../../lab/found-violation.ts";
-import type { PlanRun } from "../../plans/taken.ts";
-import type { Gap } from "../../raft/calls.ts";
-import type { ClusterRecord } from "../../servers/record.ts";
-import type { CodeBlock, CompiledTests } from "../build/target.ts";
-import type { Schedule } from "./schedule.ts";
+import type { Instrument } from "../build/instrumentation.ts";
+import type { TestBinary } from "../build/target.ts";
+import type { Schedule, ScheduleProfile } from "./schedule.ts";
 import type { Switches } from "./switches.ts";
-import type { Fingerprints } from "./variables.ts";
+import type { Fingerprints, Variables } from "./variables.ts";
 import type { Variation } from "./variation.ts";
 
-export interface GoRunnerOptions {
-  readonly tests: CompiledTests;
+export interface EngineOptions {
+  readonly tests: TestBinary;
+  /** For the programs that the tests start. */
+  readonly instrument: Instrument;
   /** The folder of the package, in which its tests run. */
   readonly directory: string;
   /** Number of parallel runs. */
@@ -19,10 +17,6 @@ export interface GoRunnerOptions {
   readonly timeoutMs: number;
   /** The middle of a longer output is removed while the run goes on. Default: 64 MB. */
   readonly outputLimitBytes?: number;
-  /** The names of invariants whose violations are ignored. */
-  readonly skippedInvariants?: readonly string[] | undefined;
-  /** What the lab calls the RPCs and fields of the paper: `LeaderCommit=Committed`. */
-  readonly names?: string | undefined;
   /** The build tags of the tests. */
   readonly tags?: string | undefined;
   /** Arguments for the test binary, such as `-test.short`. */
@@ -33,7 +27,7 @@ export interface GoRunnerOptions {
   readonly onReplace?: (path: string) => void;
 }
 
-export interface GoJob {
+export interface EngineJob {
   /** 16 hexadecimal digits. */
   readonly seed: string;
   readonly test: string;
@@ -43,8 +37,6 @@ export interface GoJob {
   readonly outputFile: string;
   /** Whether to return the trace of the servers. */
   readonly isRecorded?: boolean;
-  /** Replaces that of the runner's options. */
-  readonly skippedInvariants?: readonly string[] | undefined;
   /** Replaces that of the runner's options. */
   readonly timeoutMs?: number;
   readonly variation?: Variation;
@@ -66,6 +58,15 @@ export interface GoJob {
   readonly breakAt?: number | "failure" | "end";
   /** Called there. The process executes a breakpoint when the promise has resolved. */
   onBreak?(point: BreakPoint): Promise<void>;
+}
+
+/** What the caller of the engine adds to a job. */
+export interface RunSetup {
+  readonly profile: ScheduleProfile;
+  /** For the code that the instrumentation has added. */
+  readonly environment: Variables;
+  /** Sent to the worker thread, which creates the reader of the run from it. */
+  readonly reading: unknown;
 }
 
 /** Where a run waits for a debugger. */
@@ -96,22 +97,18 @@ export type StopReason =
   | "closed"
   | "unsimulated";
 
-export interface GoRun {
+export interface EngineRun {
   /** Undefined if the program did not end by itself. */
   readonly exitCode?: number | undefined;
   /** The signal that ended the program. */
   readonly signal?: string | undefined;
   /** Undefined if the program ended itself. */
   readonly stopped: StopReason | undefined;
-  /** If `stopped` is `unsimulated`: what the test does, such as "opens a plugin". */
+  /** If `stopped` is `unsimulated`, a line such as "opens a plugin". A stack may follow it. */
   readonly whyRealTime?: string | undefined;
-  /** Whether `stopped` is `overdue`; for programs of b704044. */
-  readonly wasOverdue?: boolean;
   readonly schedule: Schedule;
   /** Of a watched run, or one with slow lines. */
   readonly switches?: Switches;
-  /** Whether it lacked the race detector, with which its test takes too long. */
-  readonly isUndetected?: boolean;
   /** The output. If `outputFile` exists, that contains the beginning, and this the rest. */
   readonly output: Buffer;
   /** The memory that it may use. */
@@ -133,34 +130,25 @@ export interface GoRun {
   /** The names of the user's variables that it has read; `*` for the whole environment. */
   readonly readVariables?: readonly string[];
   readonly fingerprints?: Fingerprints;
-  /** With coverage: the blocks that it has reached, and their numbers. */
-  readonly reachedBlocks?: readonly CodeBlock[];
+  /** With coverage, the numbers of the blocks that it has reached. */
   readonly reached?: readonly number[];
   /** The files that a failed run has left, by path. */
   readonly written?: ReadonlyMap<string, Uint8Array>;
-  /** The first violation of an invariant of Raft, which ended the program. */
-  readonly violation?: FoundViolation | undefined;
-  /** The number of the report that has shown it. Only native runs have it. */
+  /** The number of the report that has shown a violation. Only native runs have it. */
   readonly violationAt?: number;
-  /** How often each invariant was checked, in the order of `invariantKeys`; may be empty. */
-  readonly checkCounts?: readonly number[];
-  /** Methods that are not checked, because their names or fields are not those of the paper. */
-  readonly unreadable?: readonly string[];
-  /** Why invariants were left out, beside what `gapsInHooks` finds for all runs. */
-  readonly gaps?: readonly Gap[];
-  /** An error of the checks, after which nothing was checked. */
-  readonly fault?: string | undefined;
-  /** What has become of its plan; no steps if it has none. */
-  readonly planRun?: PlanRun;
-  /** What real servers and their clients have done under a plan. */
-  readonly cluster?: ClusterRecord | undefined;
-  /** The trace of the servers; empty if it was not recorded. */
-  readonly entries?: readonly TraceEntry[];
-  /** What a recorded lab did until it failed, for `parseNotes`. Absent if that was too much. */
-  readonly notes?: string;
-  /** The stacks of all processes at the moment at which the test of a lab failed. */
+  /** The result of its reader. Absent if the run was stopped before a worker could judge it. */
+  readonly findings?: Findings;
+  /** The stacks of all processes at the moment when the test failed. */
   readonly stacks?: string;
 }
 
 /** Processor milliseconds that a run may take. After them, Go prints its stacks and ends. */
 export const runLimitMs = 300_000;
+
+/** A finished run, as its worker thread knows it. */
+export type RunEnd = Omit<EngineRun, "schedule">;
+
+/** What a reader has concluded. The engine only needs to know whether to keep the run's files. */
+export interface Findings {
+  readonly verdict: { readonly outcome: string };
+}

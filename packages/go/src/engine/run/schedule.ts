@@ -1,5 +1,4 @@
 import { createHash } from "node:crypto";
-import { testerEndings } from "../../verdict/tester-files.ts";
 import { encodeLines, parseSlowLines } from "./slow-lines.ts";
 import { anyTimeOfDay, timeIn } from "./start-time.ts";
 import { parseKinds, parseTimeOfDay, type ScheduleKind, type Variation } from "./variation.ts";
@@ -35,7 +34,7 @@ export interface Schedule {
    */
   readonly perEncodedByteNs?: number;
   /**
-   * Whether timers of labs end at whole milliseconds. Then more events coincide, such as a crash
+   * Whether timers end at the ticks of the profile. Then more events coincide, such as a crash
    * and the delivery of a command.
    */
   readonly hasTicks?: boolean;
@@ -60,19 +59,46 @@ const harsh = {
   replies: { name: "replies", rate: 2, maxMs: 400 },
 } as const;
 
+/** The delays that a profile can choose from. */
+function delaysOf(isHarsh: boolean) {
+  return { ...(isHarsh ? harsh : gentle), plain, points, stalls, heldReplies, lateStarts };
+}
+
+/** Adapts schedules to the time scale and the needs of a test. */
+export interface ScheduleProfile {
+  /** The delays among which a seed chooses if --schedules is not given. */
+  usualMix(delays: ReturnType<typeof delaysOf>, isHarsh: boolean): readonly Schedule[];
+  readonly hasLateStarts: boolean;
+  /** Whether runs start at different times of day by default. */
+  readonly variesStartTime: boolean;
+  /** Replaces all delays, for a test that measures time. */
+  readonly onlyDelays?: Schedule;
+  /** An upper limit for `perEncodedByteNs`. */
+  readonly maxEncodedByteNs?: number;
+  /** The slow line is among so many first lines of a run. Default: 8 to 64, by the seed. */
+  readonly candidateLines?: number;
+  /** The unit of `maxMs` for goroutines, and the other settings of `raftStressSchedule`. */
+  readonly scale: Readonly<Record<"unitNs" | "share" | "loopUnits" | "endMs", number>>;
+  readonly tickNs: number;
+  /** How the paths of a test framework's files or folders end. */
+  readonly frameworkPaths: readonly string[];
+}
+
 /** Returns the delays among which a seed chooses. */
-function mixOf(kinds: readonly ScheduleKind[] | undefined, isHarsh: boolean, isLab: boolean) {
-  const { locks, starts, replies } = isHarsh ? harsh : gentle;
-  if (kinds === undefined && !isLab)
-    return [plain, locks, starts, points, isHarsh ? locks : plain, stalls, lateStarts, points];
-  if (kinds === undefined)
-    return isHarsh ? [locks, starts, replies, heldReplies] : [plain, locks, starts, replies];
+function mixOf(
+  kinds: readonly ScheduleKind[] | undefined,
+  isHarsh: boolean,
+  profile: ScheduleProfile,
+) {
+  const delays = delaysOf(isHarsh);
+  if (kinds === undefined) return profile.usualMix(delays, isHarsh);
+  const { locks, starts, replies } = delays;
   const byKind: Readonly<Record<ScheduleKind, readonly Schedule[]>> = {
     "in-turn": [{ ...plain, order: inTurn }],
     plain: [plain],
     locks: [locks],
     points: [points],
-    starts: isLab ? [starts] : [starts, lateStarts],
+    starts: profile.hasLateStarts ? [starts, lateStarts] : [starts],
     replies: [replies],
     "held-replies": [heldReplies],
     stalls: [stalls],
@@ -89,46 +115,33 @@ const orders: readonly Order[] = [
   ...[4, 16, 256].map((rate) => ({ name: "by priority", rate }) as const),
 ];
 
-/**
- * The labs' tests that count messages, measure speed, or allow two seconds for many operations on
- * shards. Delays would fail correct code, so these only start goroutines in random order, in 2 ms.
- */
-const timedTests =
-  /^Test(?:RPCBytes|Count|Speed|StaticShards|Progress\w+5|Rejection5|JoinLeave5B)\d?[A-D]?$/;
-const briefStarts: Schedule = { name: "starts", rate: 1, maxMs: 2 };
-
 interface ScheduledRun {
-  readonly test: string;
   /** 16 hexadecimal digits. */
   readonly seed: string;
   readonly isHarsh: boolean;
   readonly variation?: Variation;
 }
 
-export function scheduleOf(run: ScheduledRun, isLab: boolean): Schedule {
-  const { test, seed, isHarsh, variation = {} } = run;
+export function scheduleOf(run: ScheduledRun, profile: ScheduleProfile): Schedule {
+  const { seed, isHarsh, variation = {} } = run;
   const { schedules = variation.slowLines && "in-turn", maxStall } = variation;
   const kinds = schedules ? parseKinds(schedules) : undefined;
   const bits = Number.parseInt(seed.slice(-2), 16);
   const random = createHash("sha256").update(seed).digest();
   // Who asks for stalls gets them in a third of the runs of the usual mix.
   const stallsNow = !kinds && maxStall !== undefined && random[14]! % 3 === 0;
-  const mix = stallsNow ? [stalls] : mixOf(kinds, isHarsh, isLab);
+  const mix = stallsNow ? [stalls] : mixOf(kinds, isHarsh, profile);
   const chosen: Schedule =
     mix[(kinds ? random.readUInt16LE(12) : (bits % 4) + 4 * (bits >> 7)) % mix.length]!;
-  const hasTimes = kinds?.includes("times") ?? !isLab;
+  const hasTimes = kinds?.includes("times") ?? profile.variesStartTime;
+  const { onlyDelays, maxEncodedByteNs = 100 } = profile;
   const common = {
+    ...(maxEncodedByteNs < 100 && { perEncodedByteNs: maxEncodedByteNs }),
     order: chosen.order ?? orders[(bits >> 2) % orders.length]!,
     startOfDayMs: startOf(seed, variation, hasTimes ? anyTimeOfDay(random) : undefined),
   };
-  if (isLab && timedTests.test(test))
-    return {
-      ...(kinds && chosen.rate === 0 ? chosen : briefStarts),
-      ...common,
-      perEncodedByteNs: 10,
-    };
-  // A short test has a handful of lines, and a lab a hundred.
-  const rank = 1 + (random[1]! % (isLab ? 128 : 8 << (random[2]! % 4)));
+  if (onlyDelays) return { ...(kinds && chosen.rate === 0 ? chosen : onlyDelays), ...common };
+  const rank = 1 + (random[1]! % (profile.candidateLines ?? 8 << (random[2]! % 4)));
   return {
     ...chosen,
     ...common,
@@ -143,30 +156,20 @@ function startOf(seed: string, { starts, startTime }: Variation, ownMs: number |
 }
 
 /**
- * The unit in which `maxMs` counts for goroutines, and the other settings of `raftStressSchedule`.
- * The timeouts of the labs are hundreds of milliseconds; other packages have some of a few. The
- * tester fails a test after 120 s, which 40,000 calls in a row would take if their delays went on.
- */
-const scales = {
-  lab: { unitNs: 1_000_000, share: 0, loopUnits: 1, endMs: 60_000 },
-  other: { unitNs: 30_000, share: 4, loopUnits: 10, endMs: 0 },
-};
-
-/**
  * Returns the environment variables that pass a schedule on. All but that of the lines have
  * one length for all runs.
  */
 export function scheduleVariables(
   seed: string,
   { name, rate, maxMs, hasTicks, order = inTurn }: Schedule,
-  isLab: boolean,
+  profile: ScheduleProfile,
   { slowLines, probe }: Variation = {},
 ): Readonly<Record<string, string>> {
   const random = Number.parseInt(seed.slice(0, 7), 16) ^ Number.parseInt(seed.slice(-7), 16);
   const numbers = (...values: readonly (number | boolean)[]) =>
     values.map((value) => String(Number(value)).padStart(9, "0")).join(",");
   const orderNumber = ["in turn", "at random", "by priority"].indexOf(order.name);
-  const { unitNs, share, loopUnits, endMs } = isLab ? scales.lab : scales.other;
+  const { unitNs, share, loopUnits, endMs } = profile.scale;
   const delays = [delayNames.indexOf(name), rate, maxMs, unitNs, share, loopUnits, endMs];
   const { only, isListed = false, lastSwitch = 999_999_999 } = probe ?? {};
   const isWatched = probe !== undefined || slowLines !== undefined || name === "slow line";
@@ -174,7 +177,7 @@ export function scheduleVariables(
   return {
     RAFT_STRESS_SCHEDULE: numbers(random, orderNumber, order.rate, ...delays, ...watched),
     RAFT_STRESS_LINES: encodeLines(only ?? ((slowLines && parseSlowLines(slowLines)) || [])),
-    RAFT_STRESS_TICK: numbers(isLab && hasTicks ? 1_000_000 : 1),
-    RAFT_STRESS_TESTER: isLab ? testerEndings.map((end) => `${end},`).join("") : "",
+    RAFT_STRESS_TICK: numbers(hasTicks ? profile.tickNs : 1),
+    RAFT_STRESS_TESTER: profile.frameworkPaths.map((end) => `${end},`).join(""),
   };
 }

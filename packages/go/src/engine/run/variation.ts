@@ -18,7 +18,7 @@ export interface Variation {
   /** Only for experiments. It replaces `startTime` and the schedule `times`. */
   readonly starts?: StartWindow | "usual";
   /** Only for the search for a smaller plan: a livelock of real servers ends early. */
-  readonly isHasty?: boolean;
+  readonly stopsLivelockEarly?: boolean;
   /** Only for experiments. */
   readonly probe?: Probe;
 }

@@ -1,24 +1,22 @@
-import { createHash } from "node:crypto";
-import {
-  copyFileSync,
-  existsSync,
-  readFileSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { copyFileSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { setFlagsFromString } from "node:v8";
 import { Piscina } from "piscina";
 import { BaseRunner, type Launch } from "../run/base-runner.ts";
 import { limitOutput } from "../run/log-limit.ts";
-import { repeatable, takeOutput } from "../run/output.ts";
+import { takeOutput } from "../run/output.ts";
 import { type FolderLayout, filesLeftIn, makeFolder, removeFolder } from "../run/run-folder.ts";
-import { type GoJob, type GoRun, type GoRunnerOptions, runLimitMs } from "../run/runner.ts";
+import {
+  type EngineJob,
+  type EngineOptions,
+  type EngineRun,
+  type RunEnd,
+  runLimitMs,
+} from "../run/runner.ts";
 import { ownFolder } from "./host/files.ts";
 import type {} from "./host/web-assembly.ts";
-import type { ProgramTask, ProgramTaskEnd } from "./worker.ts";
+import type { ProgramTask } from "./task.ts";
 
 /** Memory limit of one run. */
 const memoryLimitBytes = 1024 ** 3;
@@ -30,7 +28,7 @@ export class WasmRunner extends BaseRunner {
   readonly #threads: Piscina;
   readonly #active = new Set<AbortController>();
 
-  constructor(options: GoRunnerOptions) {
+  constructor(options: EngineOptions) {
     super(options);
     // At the limit, Go reports "out of memory" and prints its stacks.
     setFlagsFromString(`--wasm-max-mem-pages=${memoryLimitBytes / 65_536}`);
@@ -47,9 +45,9 @@ export class WasmRunner extends BaseRunner {
   }
 
   protected async start(
-    { args, schedule, environment, variables }: Launch,
-    job: GoJob,
-  ): Promise<GoRun> {
+    { args, schedule, environment, variables, reading }: Launch,
+    job: EngineJob,
+  ): Promise<EngineRun> {
     const { seed, outputFile, isRecorded = false } = job;
     const folder = `${outputFile}.files`;
     const directory = `${ownFolder}/${this.folder.directory}`;
@@ -64,7 +62,7 @@ export class WasmRunner extends BaseRunner {
       limitMs: this.timeoutMs,
       outputFile,
       isRecorded,
-      skippedInvariants: job.skippedInvariants ?? this.options.skippedInvariants,
+      reading,
     };
     const abort = new AbortController();
     const beganMs = performance.now();
@@ -80,12 +78,12 @@ export class WasmRunner extends BaseRunner {
     makeOwnFolder(folder, this.folder);
     writeFileSync(outputFile, "");
     try {
-      const end: ProgramTaskEnd | undefined = await this.#threads
+      const end: RunEnd | undefined = await this.#threads
         .run(task, { signal: abort.signal })
         .catch((error) => {
           if (!abort.signal.aborted) throw error;
         });
-      const output = takeOutput(outputFile, false);
+      const output = end ? Buffer.from(end.output) : takeOutput(outputFile, false);
       return {
         // A stopped run does not report its time.
         cpuMs: performance.now() - beganMs,
@@ -94,7 +92,6 @@ export class WasmRunner extends BaseRunner {
         schedule,
         memoryLimitBytes,
         output,
-        ...(end && { traceHash: hashWith(end, output, existsSync(outputFile)) }),
         ...(end?.exitCode !== 0 && { written: filesLeftIn(folder, this.folder) }),
       };
     } finally {
@@ -118,12 +115,6 @@ export class WasmRunner extends BaseRunner {
     this.#stop();
     await this.#threads.destroy();
   }
-}
-
-/** Adds the output to the hash of a run, without the paths that differ from machine to machine. */
-function hashWith({ traceHash, exitCode }: ProgramTaskEnd, output: Buffer, isEnd: boolean): string {
-  const same = repeatable(output, exitCode !== 0, isEnd);
-  return createHash("sha256").update(traceHash!).update(same).digest("hex").slice(0, 16);
 }
 
 /** On Windows, only some users may make links to files. */

@@ -1,13 +1,14 @@
 // Explains the failure of a lab from its trace, its notes and its stacks. The complaint of the test
 // says where to begin; way-back.ts chooses the events from there.
 import { basename } from "node:path";
-import type { GoRun } from "../../engine/run/runner.ts";
+import type { RunEnd } from "../../engine/run/runner.ts";
 import { lineOf } from "../../verdict/frames.ts";
 import { crashIn, goroutinesOf } from "../../verdict/processes.ts";
 import { isTesterFile } from "../../verdict/tester-files.ts";
 import type { RunFailure, TimedVerdict } from "../../verdict/verdict.ts";
 import { isField, type Key, overlap, partsOf } from "../notes/code.ts";
 import { type Note, parseNotes } from "../notes/notes.ts";
+import type { LabFindings } from "../reader.ts";
 import { type Complaint, complaintOf } from "./rules/complaints.ts";
 import { divergence } from "./rules/damage.ts";
 import { explainMessages } from "./rules/messages.ts";
@@ -33,7 +34,8 @@ const shortStep = 48;
  */
 export function explainFailure(
   verdict: TimedVerdict,
-  run: Pick<GoRun, "notes" | "stacks" | "entries" | "unreadable" | "virtualMs" | "startMs">,
+  run: Pick<RunEnd, "stacks" | "virtualMs" | "startMs"> &
+    Pick<LabFindings, "notes" | "entries" | "unreadable">,
   output: string,
   usualStacks?: string,
 ): TimedVerdict {

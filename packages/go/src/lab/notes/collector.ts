@@ -1,4 +1,4 @@
-import type { FoundViolation } from "../found-violation.ts";
+import type { FoundViolation } from "../../raft/violation.ts";
 
 /** More notes would take many seconds to read. This limits the early ones, and the late ones. */
 const mostBytes = 48 * 1024 ** 2;
@@ -14,7 +14,7 @@ const detail =
 /** What a service has become. In a run that hangs, that may have happened at any time. */
 const essential = /^\S+ \S+ \["(?:boot|code|set.*?\],"set","object)"/;
 
-/** Keeps the notes of a run until its failure, and the stacks of that moment. */
+/** Keeps the notes of a run until its failure. */
 export class NoteCollector {
   // Latin-1, because a part may end within a character.
   #notes = "";
@@ -22,7 +22,6 @@ export class NoteCollector {
   #early = "";
   /** Whether `#early` has grown so long that it got only essential notes. */
   #isCut = false;
-  #stacks = "";
   #events = 0;
   #isOver = false;
   #isAtLineStart = true;
@@ -73,11 +72,7 @@ export class NoteCollector {
     ];
   }
 
-  addStacks(part: Buffer): void {
-    this.#stacks += part.toString("latin1");
-  }
-
-  result(violation?: FoundViolation): { readonly notes?: string; readonly stacks?: string } {
+  result(violation?: FoundViolation): { readonly notes?: string } {
     if (violation?.symptom?.kind === "eventStorm" && this.#notes.length > 3 * stormBytes)
       this.#dropStorm();
     const decoded = (text: string) => Buffer.from(text, "latin1").toString();
@@ -86,7 +81,6 @@ export class NoteCollector {
       ...(this.#early.length <= 2 * this.#mostBytes && {
         notes: decoded(this.#early + gap + this.#notes),
       }),
-      ...(this.#stacks !== "" && { stacks: decoded(this.#stacks) }),
     };
   }
 }

@@ -1,4 +1,7 @@
 // Reads what runtime/library/runtime/notes.go writes for the hooks of hooks/notes.go.
+import type { Frame, ServerLabel } from "../../verdict/frames.ts";
+
+export type { Frame, ServerLabel };
 
 /**
  * A value of Go. A struct is an object with its fields and the name of its `#type`. Other objects
@@ -8,16 +11,6 @@ export type Value = null | boolean | number | string | readonly Value[] | Struct
 export interface Struct {
   readonly [field: string]: Value;
 }
-
-export interface Frame {
-  /** For example `example.org/lab/raft.(*Raft).Start`. */
-  readonly name: string;
-  readonly file: string;
-  readonly line: number;
-}
-
-/** The package of a server's constructor, its group or 0, its number, and whether it is killed. */
-export type ServerLabel = readonly [kind: string, group: number, me: number, isKilled: boolean];
 
 /** The fields of each kind of note. */
 interface Fields {

@@ -1,5 +1,5 @@
 // Rounds of faults. The scenarios repeat and mix them. Each leaves the cluster able to go on.
-import { electionMs, type PlanWriter } from "../../plans/writer.ts";
+import { electionMs, type PlanWriter } from "./writer.ts";
 
 export type Fault = (w: PlanWriter) => void;
 

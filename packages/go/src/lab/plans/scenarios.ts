@@ -1,8 +1,8 @@
 // The tests of part X. Those of packages/harness with the same names have the same kinds of faults.
 
-import type { Ability } from "../../plans/language.ts";
-import { electionMs, type PlanWriter } from "../../plans/writer.ts";
 import * as faults from "./faults.ts";
+import type { Ability } from "./steps.ts";
+import { electionMs, type PlanWriter } from "./writer.ts";
 
 export interface Scenario {
   readonly title: string;

@@ -2,10 +2,11 @@
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { declaredTests, goFilesIn } from "../../engine/arguments.ts";
-import type { Ability } from "../../plans/language.ts";
-import { formatPlan, meanings } from "../../plans/steps.ts";
-import { PlanWriter } from "../../plans/writer.ts";
+import { formatPlan } from "../../plans/text.ts";
 import { type Scenario, scenarios } from "./scenarios.ts";
+import type { Ability } from "./steps.ts";
+import { meanings } from "./steps.ts";
+import { PlanWriter } from "./writer.ts";
 
 /** Returns the scenario of a test such as TestPartitions3X, or undefined. */
 export function scenarioOf(test: string): Scenario | undefined {

@@ -2,10 +2,11 @@
 import {
   type ClusterFile,
   clusterFileIn,
+  clusterLanguage,
   clusterScenarios,
   type System,
 } from "@raft-stress/go/cluster";
-import { BadPlan, languageOf, parsePlan } from "@raft-stress/go/plans";
+import { BadPlan, parsePlan } from "@raft-stress/go/plans";
 import { shownPath } from "@raft-stress/harness/results";
 import type { TestInfo } from "../../../jobs/select.ts";
 import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
@@ -70,7 +71,7 @@ export function checkClusterPlan(plan: string, { servers, methods, actions }: Sy
     if (steps[0]!.join(":") !== `cluster:${servers}`)
       throw new BadPlan(`for these servers it must begin with cluster:${servers}`);
     for (const [verb, name = ""] of steps) {
-      const { method } = languageOf(steps).meanings[verb]!;
+      const { method } = clusterLanguage.meanings[verb]!;
       if (method !== undefined && !methods.includes(method))
         throw new BadPlan(`the step ${verb} needs the method ${method} of RaftStressCluster`);
       if (verb === "do" && !actions.includes(name))

@@ -1,20 +1,13 @@
 // Before any fault, a run without faults shows whether the user's file and servers work at all.
-import { existsSync, readFileSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
-import type { GoRun, GoRunner } from "@raft-stress/go";
-import type { ClusterFile, System } from "@raft-stress/go/cluster";
-import {
-  clusterRunOf,
-  judgeCluster,
-  mistakeCause,
-  shownLine,
-  waitsIn,
-} from "@raft-stress/go/cluster-verdict";
-import { judgeVirtualRun, type RunFailure } from "@raft-stress/go/diagnose";
+import { type GoRun, type GoRunner, wholeOutput } from "@raft-stress/go";
+import { type ClusterFile, type System, trialPlan } from "@raft-stress/go/cluster";
+import { mistakeCause, shownLine, waitsIn } from "@raft-stress/go/cluster-verdict";
+import type { RunFailure } from "@raft-stress/go/diagnose";
 import { shownPath } from "@raft-stress/harness/results";
 import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
 import { awaitInterrupt } from "../../../terminal/interrupt.ts";
-import { judgedOf } from "../../output/outcome.ts";
 import type { Scratch } from "../../process/run-folder.ts";
 
 /** What the trial has learnt. */
@@ -35,7 +28,7 @@ export async function tryCluster(
   scratch: Scratch,
 ): Promise<Tried> {
   const [test, outputFile] = [file.tests[0]!, join(scratch.path, "output-of-trial")];
-  const variation = { plan: "trial", schedules: "in-turn" };
+  const variation = { plan: trialPlan, schedules: "in-turn" };
   let complaint = "";
   for (const seed of seeds) {
     const run = await runner.run({
@@ -48,16 +41,13 @@ export async function tryCluster(
       timeoutMs,
     });
     await awaitInterrupt(run.signal);
-    const output = (existsSync(outputFile) ? readFileSync(outputFile, "utf8") : "") + run.output;
+    const output = wholeOutput(outputFile, run.output);
     rmSync(outputFile, { force: true });
     refuseRealTime(file, run);
-    const own = clusterRunOf(run, () => output);
-    const general = judgeVirtualRun(run, () => output, judgedOf({ test, timeoutMs }));
-    // The tests report a data race.
-    const { failure } = own?.record.end ? judgeCluster({ outcome: "pass" }, own) : general;
-    if (failure === undefined && own !== undefined) {
-      const usualWaits = new Set(waitsIn(own.record, output).map(({ place }) => place));
-      return { system: own.record.system!, usualWaits };
+    const [{ failure }, record] = [run.verdict, run.cluster!];
+    if (failure === undefined && record.end !== undefined) {
+      const usualWaits = new Set(waitsIn(record, output).map(({ place }) => place));
+      return { system: record.system!, usualWaits };
     }
     const skipped = { cause: mistakeCause, reason: "Setup calls t.Skip, or TestMain runs no test" };
     complaint ||= complaintOf(file, failure ?? skipped, run);

@@ -32,13 +32,6 @@ export function namesPlans({ directory, select }: Package): boolean {
   }
 }
 
-/** Returns the virtual time that a correct Raft may need for the plan of --plan. */
-export function timeOfPlanMs(plan = ""): number {
-  // The slowest other step, `heartbeats`, has four elections and waits for 5 s.
-  const msOf = (step: string) => Number(/^wait:(\d{1,5})$/.exec(step)?.[1] ?? 10_000);
-  return plan.split(/\s+/).reduce((sum, step) => sum + msOf(step), 0);
-}
-
 /**
  * Returns the selected tests among `names`, which the package declares, and those with plans.
  * Throws UserError.
@@ -47,14 +40,9 @@ export async function selectWithPlans(
   opened: OpenRequest,
   { directory, select, notify }: Package,
   names: readonly string[],
-  { plans, otherNetwork: other }: CompiledTests,
+  { plans }: CompiledTests,
   cluster: ClusterRuns | undefined,
 ): Promise<readonly TestInfo[]> {
-  if (other !== undefined)
-    notify(
-      `no invariant is checked, and there is no part X: package ${other} is like the labrpc of ` +
-        "MIT's course, but both need the names of that course",
-    );
   const selected = select([...names, ...planTestsIn(directory)]);
   const { plan } = opened.options;
   if (cluster !== undefined && selected.some(({ name }) => cluster.has(name)))

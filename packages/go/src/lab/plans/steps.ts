@@ -1,9 +1,17 @@
 // The steps of a plan, and their text: `servers:5 snapshots:4 elect:0 submit:4 restart:L`.
 // runtime/plan takes them.
-import { clusterLanguage } from "../servers/steps.ts";
-import type { Language, Meaning, Step } from "./language.ts";
 
-export type { Step };
+import type { Language, Meaning, Step } from "../../plans/language.ts";
+import { sizeOf } from "../../plans/text.ts";
+
+/** What a lab's Raft must have for a step or a test. */
+export type Ability = "commands" | "crashes" | "snapshots";
+
+interface LabMeaning extends Meaning {
+  readonly needs?: Ability;
+  /** Continues "the course's tests never ...". */
+  readonly never?: string;
+}
 
 const ms = [1, 20_000] as const;
 const count = [1, 1000] as const;
@@ -21,20 +29,25 @@ const repeats = "deliver a request twice";
 const atSaves = "crash a server at a save on purpose";
 
 const table = {
-  servers: { values: [[3, 7]], words: (size) => `start ${size} servers` },
+  servers: { position: 0, values: [[3, 7]], words: (size) => `start ${size} servers` },
   snapshots: {
+    position: 1,
+    shrinksCount: true,
     values: [count],
     words: (every) =>
       `services take a snapshot after every ${every === "1" ? "command" : `${every} commands`}`,
     needs: "snapshots",
   },
-  wait: { values: [ms], words: (time) => `wait ${time} ms` },
+  wait: { addsUp: true, values: [ms], words: (time) => `wait ${time} ms` },
   submit: {
+    addsUp: true,
+    shrinksCount: true,
     values: [count],
     words: (number) => `give each leader ${counted(number, "command")}`,
     needs: "commands",
   },
   submitLarge: {
+    shrinksCount: true,
     values: [count, [1, 2 ** 20]],
     words: (number, bytes) => `give each leader ${counted(number, "command")} of ${bytes} bytes`,
     needs: "commands",
@@ -83,6 +96,7 @@ const table = {
     never: repeats,
   },
   repeat: {
+    shrinksCount: true,
     values: [count],
     words: (number) => `deliver ${counted(number, "earlier request")} again`,
     never: repeats,
@@ -121,7 +135,15 @@ const table = {
     never: "have a slow disk",
   },
   calm: { values: [], words: () => "end all losses, delays and planned crashes" },
-  agree: { values: some, words: (set) => `end the faults of ${set}, which must agree` },
+  agree: {
+    values: some,
+    words: (set) => `end the faults of ${set}, which must agree`,
+    // No Raft could pass otherwise.
+    check: ([set = ""], size) =>
+      set === "all" || new Set(set.match(/\d/g)).size > size / 2
+        ? undefined
+        : "the digits must be those of a majority",
+  },
   catchUp: {
     values: [],
     words: () => "end all faults: all servers must catch up without a new command",
@@ -146,90 +168,33 @@ const table = {
     words: () => "elect another leader: it must not send the log to servers that have it",
     needs: "commands",
   },
-} satisfies Record<string, Meaning>;
+} satisfies Record<string, LabMeaning>;
 
 export type Verb = keyof typeof table;
-export const meanings: Language["meanings"] = table;
+export const meanings: Language<LabMeaning>["meanings"] = table;
 
-const labLanguage: Language = {
+export const labLanguage: Language<LabMeaning> = {
+  canDropServers: true,
+  notes: unusualFaults,
   meanings,
   roles: { L: "the leader", F: "a follower" },
   end: "end all faults: all servers must agree",
 };
 
-/** The first step says whether a plan is for a lab or for real servers. */
-export function languageOf(steps: readonly Step[]): Language {
-  return steps[0]![0].toLowerCase() === "cluster" ? clusterLanguage : labLanguage;
-}
-
-/** A text is no plan. The message says why. */
-export class BadPlan extends Error {}
-
-export function formatPlan(steps: readonly Step[]): string {
-  return steps.map((step) => step.join(":")).join(" ");
-}
-
-export function sizeOf(steps: readonly Step[]): number {
-  return Number(steps[0]![1]);
+/** Returns a sentence on the faults that the course never injects, if the steps have any. */
+function unusualFaults(steps: readonly Step[]): readonly string[] {
+  const overlaps = ([verb, groups = ""]: Step) => verb === "split" && /([\dLF]).*\1/.test(groups);
+  const never = new Set([
+    ...(sizeOf(steps) % 2 === 0 ? ["have an even number of servers"] : []),
+    ...(steps.some(overlaps) ? ["connect a server to two sides of a partition"] : []),
+    ...steps.flatMap(([verb]) => meanings[verb]!.never ?? []),
+  ]);
+  if (never.size === 0) return [];
+  return [`unlike this plan, the course's tests never ${[...never].join(", or ")}`];
 }
 
 /** Returns the size of all large commands in the text of a plan. */
 export function largeBytesOf(plan: string): number {
   const steps = [...plan.matchAll(/\bsubmitLarge:(\d+):(\d+)/g)];
   return steps.reduce((sum, [, count, bytes]) => sum + Number(count) * Number(bytes), 0);
-}
-
-/** Returns the steps in a text. Throws BadPlan. */
-export function parsePlan(text: string): readonly Step[] {
-  const steps = text
-    .trim()
-    .split(/\s+/)
-    .map((word) => word.split(":")) as unknown as Step[];
-  if (/[,;]/.test(text))
-    throw new BadPlan(
-      "it must have no commas or semicolons: spaces separate the steps, as in 'servers:3 crash:02'",
-    );
-  if (!["servers", "cluster"].includes(steps[0]![0].toLowerCase()))
-    throw new BadPlan(
-      "it must begin with a step such as servers:3, or cluster:3 for real servers, " +
-        `not with '${steps[0]!.join(":")}'`,
-    );
-  for (const [at, step] of steps.entries()) {
-    const fault = faultOf(step, at, steps);
-    if (fault !== undefined) throw new BadPlan(`in step ${at + 1}, '${step.join(":")}', ${fault}`);
-  }
-  return steps;
-}
-
-function faultOf([verb, ...values]: Step, at: number, steps: readonly Step[]): string | undefined {
-  const [{ meanings, roles }, size] = [languageOf(steps), sizeOf(steps)];
-  if (!Object.hasOwn(meanings, verb)) {
-    const verbs = Object.keys(meanings);
-    const meant = verbs.find((each) => each.toLowerCase() === verb.toLowerCase());
-    return meant ? `the verb is written ${meant}` : `the verb must be one of ${verbs.join(", ")}`;
-  }
-  const second = "snapshots" in meanings ? ", and snapshots the second" : "";
-  if (at !== ({ servers: 0, cluster: 0, snapshots: 1 }[verb] ?? at))
-    return `the place is wrong: ${steps[0]![0]} must be the first step${second}`;
-  const kinds = meanings[verb]!.values;
-  if (values.length !== kinds.length)
-    return `${verb} needs ${counted(String(kinds.length), "value")}, each after a colon`;
-  for (const [i, kind] of kinds.entries()) {
-    const value = values[i]!;
-    if (typeof kind !== "string") {
-      if (!/^\d+$/.test(value) || Number(value) < kind[0] || Number(value) > kind[1])
-        return `'${value}' must be a number from ${kind[0]} to ${kind[1]}`;
-      continue;
-    }
-    if (kind === "name") continue;
-    const added = steps.filter(([each]) => each === "add").length;
-    const letters = Object.keys(roles).slice(0, size + added);
-    const isSet = new RegExp(`^(?:all|[0-${size - 1}${letters.join("")}]+)$`);
-    if (!(kind === "groups" ? value.split("/") : [value]).every((set) => isSet.test(set)))
-      return `servers must be all, ${letters.join(", ")}, or digits from 0 to ${size - 1}`;
-  }
-  // No Raft could pass otherwise.
-  if (verb === "agree" && values[0] !== "all" && new Set(values[0]!.match(/\d/g)).size <= size / 2)
-    return "the digits must be those of a majority";
-  return undefined;
 }

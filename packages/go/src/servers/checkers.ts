@@ -1,13 +1,13 @@
 // Judges a run of real servers.
 
-import type { GoRun } from "../engine/run/runner.ts";
 import type { TakenStep } from "../plans/taken.ts";
 import { causeOf } from "../verdict/cause.ts";
+import type { Checker } from "../verdict/checker.ts";
 import { goPanic } from "../verdict/failure.ts";
 import { callsIn, innermostText } from "../verdict/frames.ts";
 import { processStacks } from "../verdict/processes.ts";
 import { siteOf, stackSites } from "../verdict/sites.ts";
-import type { RunFailure, Verdict } from "../verdict/verdict.ts";
+import type { RunFailure } from "../verdict/verdict.ts";
 import { historyFailure } from "./history.ts";
 import { patternOf, repeatedLine, shownLine } from "./log-lines.ts";
 import type { ClusterRecord } from "./record.ts";
@@ -16,34 +16,27 @@ import { waitsIn } from "./waits.ts";
 export interface ClusterRun {
   readonly record: ClusterRecord;
   readonly steps: readonly TakenStep[];
-  output(): string;
+  readonly output: string;
   /** The places at which goroutines of healthy servers wait. */
   readonly usualWaits: ReadonlySet<string>;
 }
 
-export function clusterRunOf(
-  run: GoRun,
-  output: () => string,
-  usualWaits: ReadonlySet<string> = new Set(),
-) {
-  const record = run.cluster;
-  return record && { record, steps: run.planRun?.steps ?? [], output, usualWaits };
-}
+/** In order of precedence. Liveness comes last, because a safety failure often causes a stall. */
+export const clusterCheckers: readonly Checker<ClusterRun>[] = [
+  failing((run) => run.record.end && certainFailure(run)),
+  failing(({ record }) => historyFailure(record)),
+  ({ record }) => (record.end?.kind === "none" ? { outcome: "pass" } : undefined),
+  failing((run) => run.record.end && livenessFailure(run)),
+];
 
-/** `general` is the verdict for any Go test. It knows data races, and runs that were stopped. */
-export function judgeCluster(general: Verdict, run: ClusterRun): Verdict {
-  const { end } = run.record;
-  if (general.failure?.kind === "race") return general;
-  const failed = (failure: RunFailure): Verdict => ({
-    outcome: failure.kind === "panic" ? "crash" : "fail",
-    failure: { kind: "failed", ...failure, notes: [...(failure.notes ?? []), ...lossNotes(run)] },
-  });
-  const certain = end && certainFailure(run);
-  if (certain !== undefined) return failed(certain);
-  const wrong = historyFailure(run.record);
-  if (wrong !== undefined) return failed(wrong);
-  if (end === undefined) return general;
-  return end.kind === "none" ? { outcome: "pass" } : failed(standstill(run));
+function failing(find: (run: ClusterRun) => RunFailure | undefined): Checker<ClusterRun> {
+  return (run) => {
+    const failure = find(run);
+    if (failure === undefined) return undefined;
+    const notes = [...(failure.notes ?? []), ...lossNotes(run)];
+    const outcome = failure.kind === "panic" ? "crash" : "fail";
+    return { outcome, failure: { kind: "failed", ...failure, notes } };
+  };
 }
 
 export const mistakeCause = "a mistake in RaftStressCluster, not in the servers";
@@ -52,6 +45,7 @@ export const mistakeCause = "a mistake in RaftStressCluster, not in the servers"
 function certainFailure(run: ClusterRun): RunFailure | undefined {
   const { kind, details } = run.record.end!;
   const [text = "", stack = ""] = details;
+  if (kind === "internal") throw new Error(text);
   if (kind === "mistake") return { cause: mistakeCause, reason: text };
   if (kind === "states") return { cause: "two states differ at one position", reason: text };
   if (kind === "exit") return exitFailure(run);
@@ -79,7 +73,7 @@ function handlerPanic({ lines, end }: ClusterRecord, message: string): RunFailur
 function exitFailure({ record, output }: ClusterRun): RunFailure {
   const { server, details } = record.end!;
   const [process] = [...record.processes].findLast(([, id]) => id === server)!;
-  const stacks = processStacks(output()).find((each) => each.process === process);
+  const stacks = processStacks(output).find((each) => each.process === process);
   // The driver's lines follow, which begin with their time.
   const [ownText = ""] = stacks?.text.split(/^ *\d+\.\d{3} S\d |^=== PLAN /m, 1) ?? [];
   const panic = stacks?.kind === "CRASH" ? goPanic(ownText) : undefined;
@@ -122,7 +116,7 @@ const symptoms: Readonly<Record<string, string>> = {
  * One symptom has several causes. So the cause also has the best clue: the leader's answer, else
  * the line that repeats, else the place of an unusual wait.
  */
-function standstill(run: ClusterRun): RunFailure {
+function livenessFailure(run: ClusterRun): RunFailure {
   const { record } = run;
   const { kind, server, details, atMs } = record.end!;
   const hasAnswers = ["start", "write", "majority", "read"].includes(kind);
@@ -164,7 +158,7 @@ function unusualWaits({ record, steps, output, usualWaits }: ClusterRun) {
   const { server, atMs } = record.end!;
   const rank = (wait: { server: number; isSelect: boolean }) =>
     2 * Number(wait.server !== server) + Number(wait.isSelect);
-  return waitsIn(record, output())
+  return waitsIn(record, output)
     .filter(
       ({ place, sinceMs }) => !usualWaits.has(place) && sinceMs < (record.demandMs + atMs) / 2,
     )

@@ -1,0 +1,96 @@
+// How the user's packages are changed for a build. The caller of the engine decides what is added.
+import { readdirSync, readFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import type { ChangedFile, Folder, HookRequest } from "./hooks.ts";
+import type { Overlay } from "./overlay.ts";
+import type { GoPackage } from "./packages.ts";
+
+export interface Build {
+  readonly packages: readonly GoPackage[];
+  readonly isRace: boolean;
+  /** The directory of the package under test, or undefined when a program is built. */
+  readonly tested: string | undefined;
+}
+
+/** Runs the Go program that inserts calls into sources. */
+export type PlaceHooks = (request: HookRequest) => Promise<readonly ChangedFile[]>;
+
+export interface Instrumented {
+  readonly overlay: Overlay;
+  /** Describes what was added. It is cached as JSON with the binary. */
+  readonly placed: object;
+}
+
+export interface Instrumentation {
+  /** The cache key: it changes whenever the result of `apply` would change. */
+  readonly identity: unknown;
+  apply(place: PlaceHooks): Promise<Instrumented>;
+  /** A smaller set of changes, for when the result of `apply` does not compile. */
+  fallback?(place: PlaceHooks, why: string): Promise<Instrumented>;
+  /** Whether a file belongs to a test framework, and is therefore left out of code coverage. */
+  isFramework?(path: string): boolean;
+}
+
+export type Instrument = (build: Build) => Instrumentation;
+
+export function folderOf(own: GoPackage, helpers: readonly string[]): Folder {
+  const { name, importPath, directory } = own;
+  const sources = [...own.sources].map(([file, text]) => ({ path: join(directory, file), text }));
+  return { name, importPath, directory, sources, helpers };
+}
+
+/** The files of each helper, as `helperFiles` returns them. */
+export type HelperTexts = Readonly<Record<string, readonly (readonly [string, string])[]>>;
+
+/** Returns the changed files, together with the helper files that their hooks call. */
+export function withHelpers(
+  files: readonly ChangedFile[],
+  folders: readonly Folder[],
+  texts: HelperTexts,
+): Overlay {
+  // The name of an ordinary package may end in _test, too.
+  const isExternalTest = (path: string, name: string) =>
+    folders.some((each) => `${each.name}_test` === name && join(each.directory) === dirname(path));
+  const overlay: Overlay = new Map(files.map(({ path, text }) => [path, text]));
+  for (const { path, package: name, hooks } of files)
+    for (const helper of new Set(hooks.map((hook) => hook.helper)))
+      for (const [part, text] of texts[helper] ?? []) {
+        const file = `zz_raft_stress_${part}${isExternalTest(path, name) ? "_test" : ""}.go`;
+        const own = text.replace(/^package PACKAGE$/m, `package ${name}`);
+        overlay.set(join(dirname(path), file), own);
+      }
+  return overlay;
+}
+
+/**
+ * Returns the files of a helper in `runtime/`, such as codec.go and codec_read.go, by name without
+ * `.go`. The race detector ignores the functions of a hidden helper.
+ */
+export function helperFiles(helper: string, isHidden = false): readonly [string, string][] {
+  const folder = new URL("../../../runtime/", import.meta.url);
+  return readdirSync(folder)
+    .filter((name) => name.startsWith(helper))
+    .toSorted()
+    .map((name) => {
+      const text = readFileSync(new URL(name, folder), "utf8");
+      return [basename(name, ".go"), withOwnImports(isHidden ? hiddenFromDetector(text) : text)];
+    });
+}
+
+/** Renames the imports of a helper. The user's package may declare a `path` or `time` itself. */
+function withOwnImports(helper: string): string {
+  const imports = /^(import |\t)("(?:\w+\/)*(\w+)")$/gm;
+  const names = [...helper.matchAll(imports)].map(([, , , name]) => name);
+  return helper
+    .replace(imports, "$1raftStress_$3 $2")
+    .replace(new RegExp(`(?<![\\w.])(?:${names.join("|")})\\.[A-Z]`, "g"), "raftStress_$&");
+}
+
+/** Makes the race detector ignore a helper's functions. */
+function hiddenFromDetector(helper: string): string {
+  const heads = /^(?:func raftStress\w+\(.*|\) .*|.*\bfunc\(\) )\{$/gm;
+  const hide = "raftStressRace.RaftStressHide(); defer raftStressRace.RaftStressShow();";
+  return helper
+    .replace(/^package PACKAGE$/m, '$&\nimport raftStressRace "runtime"')
+    .replace(heads, (head) => `${head} ${hide}`);
+}

@@ -1,0 +1,102 @@
+import { readFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { moduleFile, sourcesBelow } from "./arguments.ts";
+import { cachedBinary } from "./build/binary.ts";
+import { findingsFile, hashOf, hooksFile } from "./build/cache.ts";
+import { covering, coverPackage } from "./build/coverage.ts";
+import { flagsOf, unsuitableIn } from "./build/flags.ts";
+import {
+  CannotCompile,
+  goSettings,
+  NeedsRealTime,
+  NotSupported,
+  whyNotCompiled,
+} from "./build/go-tool.ts";
+import type { Instrument } from "./build/instrumentation.ts";
+import { ownProgram } from "./build/own-programs.ts";
+import { packagesOf } from "./build/packages.ts";
+import { startDateMs } from "./build/start-date.ts";
+import type { CompileRequest, Target, TestBinary } from "./build/target.ts";
+import { nativeTarget } from "./native/target.ts";
+import { textOf } from "./programs/module-programs.ts";
+import { topFolder } from "./run/run-folder.ts";
+import { simulationOf } from "./simulation.ts";
+import { wasmTarget } from "./wasm/target.ts";
+
+type BinaryRequest = CompileRequest & { readonly instrument: Instrument };
+
+/**
+ * Compiles the tests of a package for the virtual clock, unless the cache contains them: natively
+ * if possible, otherwise to WebAssembly. An engine that the request names is the only one. Throws
+ * CannotCompile or NeedsRealTime.
+ */
+export async function compileBinary(request: BinaryRequest): Promise<TestBinary> {
+  const settings = await goSettings(request.directory);
+  const flags = flagsOf(request);
+  const asWasm = async () => compileFor(wasmTarget(settings, flags), request);
+  if (request.engine === "wasm") return asWasm();
+  let native: NotSupported;
+  try {
+    return await compileFor(nativeTarget(settings, flags), request);
+  } catch (error) {
+    if (!(error instanceof NotSupported) || request.engine === "native") throw error;
+    native = error;
+  }
+  try {
+    return { ...(await asWasm()), whyNotNative: whyNotCompiled(native) };
+  } catch (error) {
+    if (!(error instanceof CannotCompile)) throw error;
+    // Both engines may lack the same place.
+    if (error.message === native.message) throw native;
+    const why = error instanceof NotSupported ? error.message : whyNotCompiled(error);
+    throw new NotSupported(`${native.message}; as WebAssembly, ${why}`, false, native.remedy);
+  }
+}
+
+async function compileFor(plain: Target, request: BinaryRequest): Promise<TestBinary> {
+  const { directory, onCompile, instrument } = request;
+  const { engine, wasmExec, flags } = plain;
+  const original = await packagesOf(directory, plain);
+  const build = { packages: original, isRace: false, tested: directory };
+  const coverage = request.cover
+    ? await coverPackage(directory, original, plain, instrument(build).isFramework)
+    : undefined;
+  const target = covering(plain, coverage);
+  const packages = coverage ? await packagesOf(directory, target) : original;
+  const own = packages
+    .filter(({ isOwn }) => isOwn)
+    .flatMap(({ sources }) => [...sources.values()])
+    .join("\n");
+  const startsPrograms = /\bexec\.Command/.test(own);
+  if (startsPrograms && engine === "wasm" && !request.hasSelfContainedTests)
+    throw new NotSupported("the tests cannot start programs", true);
+  // The labs from before 2016 make partitions in this way.
+  if (/\bos\.Link\(/.test(own) && own.includes('"unix"'))
+    throw new NeedsRealTime("the tests make links to sockets, which are in memory");
+  const file = await cachedBinary({ target, directory, packages, onCompile, instrument });
+  const placed = JSON.parse(readFileSync(hooksFile(file), "utf8")) as object;
+  const moduleOf = moduleFile(directory);
+  // Tests may read files outside the folder of their package.
+  const root = dirname(moduleOf ?? directory);
+  return {
+    engine,
+    simulation: simulationOf(target),
+    ...(wasmExec !== undefined && { wasmExec }),
+    ...(engine === "native" && { launcher: await ownProgram("launcher", plain.settings) }),
+    whyNotNative: undefined,
+    ignoredFlags: unsuitableIn(plain.settings.flags),
+    file,
+    // Which programs the tests start is only known when they run.
+    codeHash: hashOf([file, startsPrograms && sourcesBelow(root).map(textOf)]).slice(0, 16),
+    root,
+    top: topFolder(root, directory, packages),
+    startMs: startDateMs(own, moduleOf === undefined ? directory : dirname(moduleOf)),
+    startsPrograms,
+    hasRaceDetector: flags.includes("-race"),
+    coverage,
+    hasDebugInformation: request.debug === true,
+    ownPackages: packages.filter(({ isOwn }) => isOwn).map(({ importPath }) => importPath),
+    placed,
+    findings: readFileSync(findingsFile(file), "utf8"),
+  };
+}

@@ -1,0 +1,27 @@
+// The engine does not interpret what instrumented code reports. It passes the reports to a reader.
+import type { Findings, RunEnd } from "./runner.ts";
+
+/** A JSON array. Frequent reports are sent as numbers instead. */
+export type Report = string | Int32Array;
+
+/** Reads the reports of one run in its worker thread, and judges the run when it has ended. */
+export interface RunReader<Result extends Findings = Findings> {
+  /** Returns true once the reports have shown a violation. The engine then ends the run. */
+  take(report: Report, virtualMs: number): boolean;
+  /** Receives a note of a recorded run, or a part of one. */
+  note?(part: Buffer, virtualMs: number): void;
+  /** Whether a report can differ between equal runs, and must stay out of the trace hash. */
+  isVolatile?(report: string): boolean;
+  /** For a debugger: the id of the request whose handler begins or ends with this report. */
+  handlerOf?(report: Report): { readonly id: number; readonly begins: boolean } | undefined;
+  finish(end: RunEnd, output: string): Result;
+}
+
+/** Creates a reader from `RunSetup.reading`. */
+export type CreateReader = (reading: unknown) => RunReader;
+
+/** Adds the block that a report of build/coverage.ts names. Ignores other reports. */
+export function collectReached(report: Report, reached: Set<number>): void {
+  if (typeof report === "string" && report.startsWith('["reached",'))
+    reached.add(JSON.parse(report)[1]);
+}

@@ -1,0 +1,34 @@
+// The options, jobs and results of GoRunner: those of the engine, and what the kinds of tests add.
+import type { CompiledTests } from "./compile.ts";
+import type { CodeBlock } from "./engine/build/target.ts";
+import type { EngineJob, EngineOptions, EngineRun } from "./engine/run/runner.ts";
+import type { LabFindings } from "./lab/reader.ts";
+import type { ServerFindings } from "./servers/reader.ts";
+
+export interface GoRunnerOptions extends Omit<EngineOptions, "instrument"> {
+  readonly tests: CompiledTests;
+  /** The names of invariants whose violations are ignored. */
+  readonly skippedInvariants?: readonly string[] | undefined;
+  /** What the lab calls the RPCs and fields of the paper: `LeaderCommit=Committed`. */
+  readonly names?: string | undefined;
+  /** Whether the user's -run pattern selects subtests. */
+  readonly selectsSubtests?: boolean;
+  /** Formats a time limit for a verdict, as the user would write it. */
+  readonly formatLimit?: (ms: number) => string;
+}
+
+export interface GoJob extends EngineJob {
+  /** Replaces that of the runner's options. */
+  readonly skippedInvariants?: readonly string[] | undefined;
+}
+
+export interface GoRun extends Omit<EngineRun, "findings">, LabFindings, ServerFindings {
+  /** Whether `stopped` is `overdue`; for programs of b704044. */
+  readonly wasOverdue?: boolean;
+  /** Whether the race detector was left out because the test takes too long with it. */
+  readonly ranWithoutRaceDetector?: boolean;
+  /** Whether the run had already failed when it was stopped, so that no fallback may replace it. */
+  readonly failedBeforeStop?: boolean;
+  /** With coverage, the blocks that it has reached. */
+  readonly reachedBlocks?: readonly CodeBlock[];
+}

@@ -1,0 +1,53 @@
+import {
+  folderOf,
+  helperFiles,
+  type Instrument,
+  withHelpers,
+} from "../engine/build/instrumentation.ts";
+import type { ScheduleProfile } from "../engine/run/schedule.ts";
+import { judge } from "../verdict/checker.ts";
+import { endCheckers, stopCheckers } from "../verdict/checkers.ts";
+import type { TestKind } from "./test-kind.ts";
+
+export const plainProfile: ScheduleProfile = {
+  usualMix: ({ plain, locks, starts, points, stalls, lateStarts }, isHarsh) => [
+    ...[plain, locks, starts, points],
+    ...[isHarsh ? locks : plain, stalls, lateStarts, points],
+  ],
+  hasLateStarts: true,
+  variesStartTime: true,
+  // Ordinary packages have timeouts of a few milliseconds, so delays must be much shorter.
+  scale: { unitNs: 30_000, share: 4, loopUnits: 10, endMs: 0 },
+  tickNs: 1,
+  frameworkPaths: [],
+};
+
+/** The hooks that every package gets, so that schedules can delay its loops and goroutines. */
+export const scheduleHooks: Instrument = ({ packages }) => {
+  const folders = packages.filter(({ isOwn }) => isOwn).map((own) => folderOf(own, ["schedule"]));
+  const texts = { schedule: helperFiles("schedule") };
+  return {
+    identity: [folders.map(({ importPath }) => importPath), texts],
+    apply: async (place) => ({
+      overlay: withHelpers(await place({ folders }), folders, texts),
+      placed: {},
+    }),
+  };
+};
+
+/** Any Go test. It is judged by its output and its exit status alone. */
+export const plainKind: TestKind = {
+  addedTests: () => [],
+  instrument: (_, inner) => inner,
+  owns: () => true,
+  planOf: () => undefined,
+  profile: () => plainProfile,
+  reader: ({ judged }) => ({
+    take: () => false,
+    finish: (run, output) => ({
+      verdict: judge([...stopCheckers, ...endCheckers], { run, output, judged }),
+    }),
+  }),
+  explainBudgetMs: 20_000,
+  breakAt: "failure",
+};

@@ -1,0 +1,61 @@
+import type { TraceEntry } from "@raft-stress/harness/explain";
+import type { Build, Instrumentation } from "../engine/build/instrumentation.ts";
+import type { RunReader } from "../engine/run/reader.ts";
+import type { ScheduleProfile } from "../engine/run/schedule.ts";
+import type { Variables } from "../engine/run/variables.ts";
+import type { Variation } from "../engine/run/variation.ts";
+import type { PlanRun } from "../plans/taken.ts";
+import type { Gap } from "../raft/calls.ts";
+import type { FoundViolation } from "../raft/violation.ts";
+import type { Judged } from "../verdict/outcome.ts";
+import type { Verdict } from "../verdict/verdict.ts";
+
+/**
+ * Everything that differs between a plain Go test, a test of a lab and a test of real servers.
+ * `Known` is what the kind has learned about the package, from its build or from a trial run. It is
+ * plain data, because worker threads get a copy.
+ */
+export interface TestKind<Known = unknown> {
+  /** The names of the tests that this kind adds to the package in a directory. */
+  addedTests(directory: string): readonly string[];
+  /** Extends or replaces the instrumentation of a build, or returns `inner` if it does not apply. */
+  instrument(build: Build, inner: Instrumentation): Instrumentation;
+  /** Whether a test of the compiled package is of this kind. */
+  owns(test: string, known: Known): boolean;
+  /** The faults that a seed injects, or undefined if the test has no plan. */
+  planOf(test: string, seed: string, known: Known): string | undefined;
+  profile(test: string, plan: string | undefined): ScheduleProfile;
+  environment?(variation: Variation): Variables;
+  /** Creates the reader that judges one run. */
+  reader(request: ReadRequest, known: Known): RunReader<KindFindings>;
+  /** The default of --timeout in virtual time, if it is not the general one. */
+  timeoutMs?(givenPlan: string | undefined): number;
+  /** The default of --explain-budget. */
+  readonly explainBudgetMs: number;
+  /** Where a debugger stops for a failed check: at its report, or at the panic that ends the run. */
+  readonly breakAt: "failure" | "end";
+}
+
+export interface ReadRequest {
+  readonly judged: Judged;
+  readonly plan: string | undefined;
+  /** Whether to record the trace of the servers. */
+  readonly isRecorded: boolean;
+  readonly skippedInvariants: readonly string[];
+}
+
+/** The verdict on a run, and what the checks of plans and of Raft's invariants have seen. */
+export interface KindFindings {
+  readonly verdict: Verdict;
+  /** The first violation of an invariant of Raft, which ended the program. */
+  readonly violation?: FoundViolation | undefined;
+  /** How often each invariant was checked, in the order of `invariantKeys`; may be empty. */
+  readonly checkCounts?: readonly number[];
+  /** Why some invariants could not be checked in this run. */
+  readonly gaps?: readonly Gap[];
+  /** An internal error of the checks, after which nothing was checked. */
+  readonly fault?: string | undefined;
+  readonly planRun?: PlanRun;
+  /** The trace of the servers; empty if it was not recorded. */
+  readonly entries?: readonly TraceEntry[];
+}

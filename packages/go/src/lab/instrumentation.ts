@@ -1,0 +1,99 @@
+// Adds the hooks that report a lab's messages, saves and applied commands, and the tests of part X.
+import type { ChangedFile } from "../engine/build/hooks.ts";
+import {
+  type Build,
+  folderOf,
+  helperFiles,
+  type Instrumentation,
+  type Instrumented,
+  type PlaceHooks,
+  withHelpers,
+} from "../engine/build/instrumentation.ts";
+import type { GoPackage } from "../engine/build/packages.ts";
+import { isTesterFile } from "../verdict/tester-files.ts";
+import { planSources } from "./plans/sources.ts";
+import type { PlanSupport } from "./plans/tests.ts";
+
+/** What the build has found out about a lab. */
+export interface LabFacts {
+  /** Whether the tests use the labs' network: labrpc, or a renamed copy of it. */
+  readonly isLab: boolean;
+  /** The names of the hooks that were placed. */
+  readonly hooks: readonly string[];
+  readonly plans: PlanSupport;
+}
+
+export const noLab: LabFacts = { isLab: false, hooks: [], plans: { tests: [], lacks: {} } };
+
+/** The checks would draw false conclusions from some of these hooks without the others. */
+const networkHooks = [
+  ...["ClientEnd.Call", "reqMsg", "Service.dispatch", "MakeService", "MakeNetwork"],
+  ...["Network.MakeEnd", "Network.Connect", "Network.DeleteServer"],
+];
+
+/** Returns the hooks that package labrpc must have and that are not among `names`. */
+export function missingNetworkHooks(names: readonly string[]): readonly string[] {
+  return networkHooks.filter((name) => !names.includes(name));
+}
+
+/** Finds labrpc, also under another name, as in CMU's 15-440. */
+function networkIn(packages: readonly GoPackage[]): GoPackage | undefined {
+  const marks = [/^func \(\w+ \*\w+\) MakeEnd\(/m, /^func \(\w+ \*\w+\) Call\(/m];
+  const isCopy = ({ isOwn, sources }: GoPackage) =>
+    isOwn && marks.every((mark) => [...sources.values()].some((text) => mark.test(text)));
+  return packages.find(({ name }) => name === "labrpc") ?? packages.find(isCopy);
+}
+
+/** Returns undefined if the packages are not a lab. */
+export function labHooks({ packages, isRace, tested }: Build): Instrumentation | undefined {
+  const network = networkIn(packages);
+  if (network === undefined) return undefined;
+  const helpersOf = (own: GoPackage) => {
+    // The codec's lock would hide data races.
+    if (own.name === "labgob") return isRace ? [] : ["codec"];
+    return own === network ? ["network", "notes"] : ["server", "schedule", "notes"];
+  };
+  const folders = packages
+    .filter(({ isOwn }) => isOwn)
+    .map((own) => folderOf(own, helpersOf(own)))
+    .map((folder) => ({
+      ...folder,
+      sources: folder.sources.map((each) => ({ ...each, isTester: isTesterFile(each.path) })),
+    }));
+  const texts = Object.fromEntries([
+    ...["codec", "network", "server"].map((name) => [name, helperFiles(name, isRace)]),
+    ...["notes", "schedule"].map((name) => [name, helperFiles(name)]),
+  ]);
+  const plans = planSources(packages, network, tested);
+
+  /** With a reason, part X is left out. */
+  async function apply(place: PlaceHooks, whyNoPlans?: string): Promise<Instrumented> {
+    const hasPlans = plans !== undefined && whyNoPlans === undefined;
+    const request = { folders, planTests: hasPlans ? plans.tests : {} };
+    const found: readonly (ChangedFile & { plans?: PlanSupport })[] = await place(request);
+    const names = found.flatMap(({ hooks }) => hooks.map(({ name }) => name));
+    const lacked = missingNetworkHooks(names);
+    if (hasPlans && lacked.length > 0)
+      return apply(place, `labrpc differs from the course's in ${lacked.join(", ")}`);
+    const files = found.filter(
+      ({ hooks }) => lacked.length === 0 || hooks[0]?.helper !== "network",
+    );
+    const overlay = withHelpers(files, folders, texts);
+    if (hasPlans) for (const [path, text] of plans.interpreter) overlay.set(path, text);
+    const none = { ...noLab.plans, ...(whyNoPlans && { whyNone: whyNoPlans }) };
+    const placed: LabFacts = {
+      isLab: true,
+      hooks: [...new Set(names)].sort(),
+      plans: found.find((file) => file.plans)?.plans ?? none,
+    };
+    return { overlay, placed };
+  }
+
+  return {
+    identity: [folders, texts, plans],
+    apply,
+    // If part X does not compile, the lab's own tests must still run.
+    ...(plans && { fallback: apply }),
+    isFramework: isTesterFile,
+  };
+}

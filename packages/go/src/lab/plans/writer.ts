@@ -1,0 +1,43 @@
+import { StepWriter } from "../../plans/writer.ts";
+import type { Verb } from "./steps.ts";
+
+/** The course's tests allow election timeouts of about this length. */
+export const electionMs = 1000;
+
+/** Writes the plan of a lab. */
+export class PlanWriter extends StepWriter<Verb> {
+  size = 0;
+
+  wait(leastMs: number, mostMs: number): this {
+    return this.add("wait", this.about(leastMs, mostMs));
+  }
+
+  /** Gives each leader up to so many commands, perhaps none. */
+  submit(most = 4): this {
+    return this.add("submit", this.chance(20) ? 0 : this.about(1, most));
+  }
+
+  /** Lets a leader commit some commands. */
+  work(most = 4): this {
+    return this.add("elect", "all").submit(most).wait(2, 300);
+  }
+
+  split(...groups: readonly (readonly number[])[]): this {
+    return this.add("split", groups.map((group) => group.toSorted().join("")).join("/"));
+  }
+
+  /** Returns all servers in a random order. */
+  servers(): number[] {
+    return this.shuffled(Array.from({ length: this.size }, (_, id) => id));
+  }
+
+  /** Returns a smallest majority. */
+  majority(): number[] {
+    return this.servers().slice(0, Math.floor(this.size / 2) + 1);
+  }
+
+  /** Returns the leader in half of the cases, and otherwise any server. */
+  target(): string {
+    return this.chance(50) ? "L" : String(this.below(this.size));
+  }
+}

@@ -1,0 +1,79 @@
+// Reads the reports of one run of a lab, and judges it.
+import type { RunReader } from "../engine/run/reader.ts";
+import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
+import { withPlan } from "../plans/report.ts";
+import type { PlanRun } from "../plans/taken.ts";
+import { checkViolation, type FoundViolation, foundViolation } from "../raft/violation.ts";
+import { type Checker, type Ended, judge } from "../verdict/checker.ts";
+import { endCheckers, stopCheckers } from "../verdict/checkers.ts";
+import type { Verdict } from "../verdict/verdict.ts";
+import { NoteCollector } from "./notes/collector.ts";
+import { labLanguage } from "./plans/steps.ts";
+import { RaftReports, stages } from "./raft-reports.ts";
+
+export interface LabFindings extends KindFindings {
+  /** Methods that are not checked, because their names or fields are not those of the paper. */
+  readonly unreadable?: readonly string[];
+  /** What a recorded lab did until it failed, for `parseNotes`. Absent if that was too much. */
+  readonly notes?: string;
+}
+
+interface LabEvidence extends Ended {
+  readonly violation: FoundViolation | undefined;
+  readonly planRun: PlanRun;
+}
+
+/** In order of precedence. */
+const checkers: readonly Checker<LabEvidence>[] = [
+  ...stopCheckers,
+  checkViolation,
+  checkPlan,
+  ...endCheckers,
+];
+
+/** A check of part X has failed. A panic or data race in the same run takes precedence. */
+function checkPlan(evidence: LabEvidence): Verdict | undefined {
+  const found = evidence.planRun.failure;
+  if (found === undefined) return undefined;
+  const general = judge(endCheckers, evidence);
+  if (general.failure?.kind !== "failed") return general;
+  return { ...general, failure: { ...general.failure, ...found } };
+}
+
+export function labReader(request: ReadRequest): RunReader<LabFindings> {
+  const { judged, plan, isRecorded, skippedInvariants } = request;
+  const notes = new NoteCollector();
+  let violation: FoundViolation | undefined;
+  const reports: RaftReports = new RaftReports((found) => {
+    if (!skippedInvariants.includes(found.details.property))
+      violation ??= foundViolation(found, reports.events);
+  }, isRecorded);
+  return {
+    take(report, virtualMs) {
+      notes.reported(report, violation !== undefined);
+      reports.take(report, virtualMs);
+      return violation !== undefined;
+    },
+    note: (part, virtualMs) => notes.add(part, virtualMs),
+    handlerOf(report) {
+      const [stage, id = 0] = typeof report === "string" ? [] : report;
+      const begins = stage === stages.arrived;
+      return begins || stage === stages.answered ? { id, begins } : undefined;
+    },
+    finish(run, output) {
+      const planRun = reports.plan.result();
+      const verdict = judge(checkers, { run, output, judged, violation, planRun });
+      return {
+        verdict: withPlan(labLanguage, verdict, plan, planRun),
+        violation,
+        planRun,
+        checkCounts: reports.checkCounts(),
+        unreadable: [...reports.unreadable],
+        gaps: reports.gaps(),
+        fault: reports.fault,
+        entries: reports.entries(run.virtualMs ?? 0),
+        ...notes.result(violation),
+      };
+    },
+  };
+}

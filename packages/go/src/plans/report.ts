@@ -1,0 +1,34 @@
+import type { Verdict } from "../verdict/verdict.ts";
+import type { Language } from "./language.ts";
+import type { PlanRun } from "./taken.ts";
+import { parseSteps } from "./text.ts";
+import { planLines } from "./words.ts";
+
+/** Adds the steps that a run has taken to its failure. The outcome stays the same. */
+export function withPlan(
+  language: Language,
+  verdict: Verdict,
+  plan: string | undefined,
+  run: PlanRun,
+): Verdict {
+  const { failure } = verdict;
+  if (plan === undefined || failure === undefined) return verdict;
+  const lines = planLines(language, plan, run.steps);
+  const taken = (run.steps.at(-1)?.position ?? Infinity) + 1;
+  const remarks = language.notes?.(parseSteps(language, plan).slice(0, taken)) ?? [];
+  const notes = [...(failure.notes ?? []), ...run.notes, ...remarks];
+  // The last line before a log.Fatal is treated as its message, but the lab may log to a file.
+  const withoutOurLine = (text: string) => text.replace(/^=== PLAN .*? in /, "log.Fatal in ");
+  return {
+    ...verdict,
+    failure: {
+      ...failure,
+      reason: withoutOurLine(failure.reason),
+      cause: withoutOurLine(failure.cause),
+      // Code of raft-stress says nothing to the user.
+      sites: failure.sites?.filter(({ place }) => !place.includes("zz_raft_stress")) ?? [],
+      plan: lines,
+      ...(notes.length > 0 && { notes }),
+    },
+  };
+}

@@ -1,0 +1,63 @@
+// The text of a plan: steps separated by spaces, and values separated by colons.
+import type { Language, Step } from "./language.ts";
+
+/** A text is no plan. The message says why. */
+export class BadPlan extends Error {}
+
+export function formatPlan(steps: readonly Step[]): string {
+  return steps.map((step) => step.join(":")).join(" ");
+}
+
+export function sizeOf(steps: readonly Step[]): number {
+  return Number(steps[0]![1]);
+}
+
+/** Returns the steps in a text. Throws BadPlan. */
+export function parseSteps(language: Language, text: string): readonly Step[] {
+  const steps = text
+    .trim()
+    .split(/\s+/)
+    .map((word) => word.split(":")) as unknown as Step[];
+  if (/[,;]/.test(text))
+    throw new BadPlan(
+      "it must have no commas or semicolons: spaces separate the steps, as in 'servers:3 crash:02'",
+    );
+  for (const [at, step] of steps.entries()) {
+    const fault = faultOf(language, step, at, steps);
+    if (fault !== undefined) throw new BadPlan(`in step ${at + 1}, '${step.join(":")}', ${fault}`);
+  }
+  return steps;
+}
+
+function faultOf(
+  { meanings, roles }: Language,
+  [verb, ...values]: Step,
+  at: number,
+  steps: readonly Step[],
+): string | undefined {
+  const size = sizeOf(steps);
+  if (!Object.hasOwn(meanings, verb)) {
+    const verbs = Object.keys(meanings);
+    const meant = verbs.find((each) => each.toLowerCase() === verb.toLowerCase());
+    return meant ? `the verb is written ${meant}` : `the verb must be one of ${verbs.join(", ")}`;
+  }
+  const { values: kinds, position = at, check } = meanings[verb]!;
+  if (at !== position) return `the position is wrong: ${verb} must be step ${position + 1}`;
+  const needed = `${kinds.length} value${kinds.length === 1 ? "" : "s"}`;
+  if (values.length !== kinds.length) return `${verb} needs ${needed}, each after a colon`;
+  for (const [i, kind] of kinds.entries()) {
+    const value = values[i]!;
+    if (typeof kind !== "string") {
+      if (!/^\d+$/.test(value) || Number(value) < kind[0] || Number(value) > kind[1])
+        return `'${value}' must be a number from ${kind[0]} to ${kind[1]}`;
+      continue;
+    }
+    if (kind === "name") continue;
+    const added = steps.filter(([each]) => meanings[each]?.addsServer).length;
+    const letters = Object.keys(roles).slice(0, size + added);
+    const isSet = new RegExp(`^(?:all|[0-${size - 1}${letters.join("")}]+)$`);
+    if (!(kind === "groups" ? value.split("/") : [value]).every((set) => isSet.test(set)))
+      return `servers must be all, ${letters.join(", ")}, or digits from 0 to ${size - 1}`;
+  }
+  return check?.(values, size);
+}

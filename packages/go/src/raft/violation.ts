@@ -1,0 +1,50 @@
+import { basename } from "node:path";
+import type { InvariantViolation, ViolationDetails } from "@raft-stress/harness/invariants";
+import type { Ended } from "../verdict/checker.ts";
+import { callsIn, lineOf, ownFrames } from "../verdict/frames.ts";
+import type { Verdict } from "../verdict/verdict.ts";
+
+/** A violation of an invariant of Raft. */
+export interface FoundViolation extends ViolationDetails {
+  readonly sentence: string;
+  /** Whether it was reported after its last event: the program did not end where it happened. */
+  readonly isLate: boolean;
+}
+
+/** `events` is the number of the report that has revealed the violation. */
+export function foundViolation(
+  { details, message }: InvariantViolation,
+  events: number,
+): FoundViolation {
+  const sentence = message.slice(`${details.property}: `.length);
+  return { ...details, sentence, isLate: details.evidence.every(({ event }) => event < events) };
+}
+
+/** A violated invariant has ended the run with a panic where the message was sent. */
+export function checkViolation({
+  violation,
+  output: text,
+}: Ended & { readonly violation?: FoundViolation | undefined }): Verdict | undefined {
+  if (violation === undefined) return undefined;
+  const { sentence, isLate, ...details } = violation;
+  const stack = text.slice(text.indexOf("panic: an invariant of Raft is violated"));
+  // Deferred functions run on top of the panic, and may have panicked, too.
+  const panicked = stack.slice(stack.lastIndexOf("\npanic(") + 1);
+  // A reply is sent after its handler has returned, so the handler is not on the stack.
+  const [, handler, position] =
+    /^panic: .* by the reply of (\S+) \((\S+\.go:\d+)\)/.exec(stack) ?? [];
+  const [own] = ownFrames(callsIn(panicked));
+  const place =
+    handler === undefined
+      ? own && `${lineOf(own)} (${basename(own.name)})`
+      : `${basename(position!)} (${basename(handler)})`;
+  return {
+    outcome: "fail",
+    failure: {
+      ...details,
+      kind: "violation",
+      reason: sentence,
+      ...(place !== undefined && !isLate && { place }),
+    },
+  };
+}

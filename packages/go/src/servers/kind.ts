@@ -1,0 +1,28 @@
+import { dayMs } from "../engine/run/variation.ts";
+import { plainProfile } from "../kind/plain.ts";
+import type { TestKind } from "../kind/test-kind.ts";
+import { type ServerFacts, serversReader } from "./reader.ts";
+import { clusterPlanOf } from "./scenarios.ts";
+import { clusterFileIn, withDriver } from "./sources.ts";
+
+/** Stands in for the user's system before the trial run. Its plans have all kinds of steps. */
+const anySystem = {
+  ...{ servers: 5, electionMs: 1000, recoveryMs: 0, hasStaleReads: false },
+  ...{ methods: ["Transfer", "AddMember", "RemoveMember"], actions: ["snapshot"] },
+};
+
+/** The fault-injection tests of a package that declares RaftStressCluster. */
+export const serversKind: TestKind<ServerFacts> = {
+  addedTests: (directory) => clusterFileIn(directory)?.tests ?? [],
+  instrument: withDriver,
+  owns: (test, { clusterTests }) => clusterTests?.includes(test) ?? false,
+  planOf: (test, seed, { system = anySystem }) => clusterPlanOf(test, seed, system),
+  profile: () => plainProfile,
+  environment: ({ stopsLivelockEarly }) => ({ RAFT_STRESS_HASTY: stopsLivelockEarly ? "1" : "0" }),
+  reader: serversReader,
+  // Each step and each check has its own limit.
+  timeoutMs: () => dayMs,
+  // A run takes about ten times as long as one of a lab.
+  explainBudgetMs: 120_000,
+  breakAt: "end",
+};

@@ -1,0 +1,25 @@
+import type { RunEnd } from "../engine/run/runner.ts";
+import type { Judged } from "./outcome.ts";
+import type { Verdict } from "./verdict.ts";
+
+/** What every checker gets to see. A kind of test adds what it has read from the reports. */
+export interface Ended {
+  readonly run: RunEnd;
+  readonly output: string;
+  readonly judged: Judged;
+}
+
+/** Returns a verdict, or undefined to leave the decision to the next checker. */
+export type Checker<Evidence = Ended> = (evidence: Evidence) => Verdict | undefined;
+
+/** Returns the verdict of the first checker that has one, so their order is their precedence. */
+export function judge<Evidence>(
+  checkers: readonly Checker<Evidence>[],
+  evidence: Evidence,
+): Verdict {
+  for (const check of checkers) {
+    const found = check(evidence);
+    if (found !== undefined) return found;
+  }
+  throw new Error("no checker has judged the run");
+}

@@ -1,0 +1,78 @@
+// The checkers that judge every Go test on the virtual clock.
+
+import type { RunEnd } from "../engine/run/runner.ts";
+import { type Checker, type Ended, judge } from "./checker.ts";
+import { guessedDeadlock } from "./deadlock.ts";
+import { hasFailed, raceReport } from "./failure.ts";
+import { isIn } from "./goroutines.ts";
+import { detailed, judgeFailure, judgeSignal } from "./outcome.ts";
+import { judgeGoPass } from "./passed.ts";
+import { withoutServerStacks } from "./processes.ts";
+import { crashVerdict, stuckVerdict } from "./server-outcome.ts";
+import { waitSites } from "./sites.ts";
+import { checkLimits, failureBeforeStop } from "./stopped.ts";
+import { lastGoroutines, testGoroutine, testSites, whereIs } from "./test-goroutine.ts";
+import { type Verdict, verdict } from "./verdict.ts";
+import { lockDeadlock } from "./waits.ts";
+
+/** For a run that raft-stress has stopped, in order of precedence. */
+export const stopCheckers: readonly Checker[] = [failureBeforeStop, checkLimits];
+/** For a run that has ended by itself, in order of precedence. The last one always decides. */
+export const endCheckers: readonly Checker[] = [checkCrash, checkTimeout, checkExit];
+
+/** For tests whose own checkers come before `endCheckers`, but must not hide a data race. */
+export function checkRace(ended: Ended): Verdict | undefined {
+  if (!raceReport.test(ended.output)) return undefined;
+  const found = judge([...stopCheckers, ...endCheckers], ended);
+  return found.failure?.kind === "race" ? found : undefined;
+}
+
+function checkCrash({ run, output }: Ended): Verdict | undefined {
+  return run.exitCode === 0 ? undefined : crashVerdict(output);
+}
+
+function checkTimeout({ run, output, judged }: Ended): Verdict | undefined {
+  if (run.exitCode === 0) return undefined;
+  const text = withoutServerStacks(output);
+  const timedOutAt = text.search(/^panic: test timed out after /m);
+  if (timedOutAt === -1) return undefined;
+  const before = text.slice(0, timedOutAt);
+  // A test that has already failed often hangs as a consequence.
+  if (hasFailed(before)) return judgeFailure(run.exitCode, before, judged);
+  return stuckVerdict(output) ?? timeoutVerdict(judged.test, run, output, judged.limit);
+}
+
+function checkExit({ run, output, judged }: Ended): Verdict {
+  const text = withoutServerStacks(output);
+  if (run.signal !== undefined) return judgeSignal(run.signal, text, judged);
+  return run.exitCode === 0
+    ? judgeGoPass(text, judged.test, judged)
+    : judgeFailure(run.exitCode, text, judged);
+}
+
+/** Finds out why a test reached its time limit, from the stacks that Go prints then. */
+function timeoutVerdict(test: string, run: RunEnd, text: string, limit: string): Verdict {
+  const all = lastGoroutines(withoutServerStacks(text));
+  const own = testGoroutine(all, test);
+  const where = whereIs(own);
+  // WebAssembly does not record who has a lock.
+  const guessed = guessedDeadlock(own, all);
+  const isKnown = guessed !== undefined && own!.holders.length > 0;
+  const deadlock = isKnown ? lockDeadlock(own!, all) : guessed;
+  const sites = testSites(own);
+  if (deadlock !== undefined) return detailed(verdict("deadlock", deadlock), { sites });
+  // All goroutines waited for more than a second until the limit, and none of them in a sleep.
+  const sleeps = lastGoroutines(text).some(({ state }) => /^sleep\b/.test(state));
+  if ((run.lastWaitMs ?? 0) > 1000 && !sleeps) {
+    const others = all.filter((each) => each !== own && !isIn(each, "testing.tRunner"));
+    const found = verdict("deadlock", `deadlock: all goroutines wait for ever${where}`);
+    return detailed(found, { sites: [...sites, ...waitSites(others)] });
+  }
+  const sentence = `still running after ${limit} of virtual time (--timeout)${where}`;
+  const waitedMs = own && own.state !== "sleep" ? own.waitedMs || own.minutes * 60_000 : 0;
+  const since = waitedMs > 0 &&
+    run.virtualMs !== undefined && {
+      waitedSinceMs: Math.max(0, Math.round(run.virtualMs - waitedMs)),
+    };
+  return detailed(verdict("timeout", sentence), { sites, ...since });
+}

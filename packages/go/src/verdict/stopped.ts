@@ -1,0 +1,148 @@
+// Judges and describes runs that raft-stress has stopped.
+import type { RunEnd, StopReason } from "../engine/run/runner.ts";
+import type { Ended } from "./checker.ts";
+import { failingCall } from "./failing-call.ts";
+import { goRace, hasFailed } from "./failure.ts";
+import { callsIn, innermostText, isOfDependency, isOfGo, lineOf, moduleFrames } from "./frames.ts";
+import { parseGoroutines } from "./goroutines.ts";
+import { detailed, verdictFor } from "./outcome.ts";
+import { processStacks } from "./processes.ts";
+import { crashVerdict, inServer, stuckVerdict } from "./server-outcome.ts";
+import { stackSites } from "./sites.ts";
+import { lastGoroutines, testGoroutine, whereIs, whereTestIs } from "./test-goroutine.ts";
+import { type Verdict, verdict } from "./verdict.ts";
+
+/** The reasons to stop a run that are not failures in themselves. */
+const harmlessStops: Partial<Record<StopReason, string>> = {
+  late: "--for ends",
+  busy: "the time limit of the race detector",
+  unsimulated: "it needs real time",
+};
+
+/** Finds a failure in a run that would otherwise be dropped, or repeated in another way. */
+export function failureBeforeStop({ run, output }: Omit<Ended, "judged">): Verdict | undefined {
+  const until = run.stopped && harmlessStops[run.stopped];
+  if (until === undefined) return undefined;
+  const race = goRace(output);
+  if (race !== undefined) return verdictFor("race", race);
+  // Go prints the message only when the test ends, so only its position is known.
+  const frames = failingCall(output)?.frames ?? [];
+  const [failed] = moduleFrames(frames);
+  if (failed === undefined) return undefined;
+  const sentence = `${lineOf(failed)}: the test fails here, and goes on until ${until}`;
+  return detailed(verdict("failed", sentence), { sites: stackSites(frames) });
+}
+
+/** Judges a run that has exceeded a limit of memory, processor time or output. */
+export function checkLimits({ run, output, judged: { test } }: Ended): Verdict | undefined {
+  if (run.stopped === undefined) return undefined;
+  const inLoop = loopSentences[run.stopped];
+  if (inLoop !== undefined) return spinningVerdict(inLoop, output);
+  const where = whereTestIs(output, test);
+  switch (run.stopped) {
+    case "memory": {
+      const sentence = `the run used more than ${run.memoryLimitBytes! / 1024 ** 3} GB of memory`;
+      return inServer(stoppedServer(output)?.server, verdict("memory", sentence, sentence + where));
+    }
+    case "overdue": {
+      const sentence = `spinning: 5 minutes of processor time${where}`;
+      return stuckVerdict(output) ?? verdict("spinning", sentence);
+    }
+    case "busy": {
+      const sentence = `still running after 20 s of processor time with the race detector${where}`;
+      return stuckVerdict(output) ?? verdict("timeout", sentence);
+    }
+    case "late": {
+      const waited = `${where} for ${minutesWaited(test, output)}m`;
+      const sentence = `still running at the end of --for${waited}`;
+      return crashVerdict(output) ?? stuckVerdict(output) ?? verdict("timeout", sentence);
+    }
+    default:
+      return undefined;
+  }
+}
+
+/** By the reason for which a run was stopped. */
+const loopSentences: Readonly<Record<string, string>> = {
+  spinning: "spinning: 20 s of processor time without a switch of goroutines",
+  output: "spinning: printed more than 1 GB",
+};
+
+/** A loop ran for too long. Go has printed the stack of its goroutine, unless it is WebAssembly. */
+function spinningVerdict(sentence: string, text: string): Verdict {
+  const stopped = stoppedServer(text);
+  const running = parseGoroutines(stopped?.text ?? text).find(({ state }) =>
+    /^(?:running|syscall)$/.test(state),
+  );
+  const place = running && innermostText(running.frames);
+  const where = place === undefined ? "" : ` in ${place}`;
+  const sites = stackSites(running?.frames ?? []);
+  return inServer(stopped?.server, detailed(verdict("spinning", `${sentence}${where}`), { sites }));
+}
+
+/** Returns the stacks of the server that was running when the run was stopped, if one was. */
+function stoppedServer(output: string) {
+  return processStacks(output).findLast(
+    ({ kind, text }) => kind === "CRASH" && /^SIGQUIT/.test(text),
+  );
+}
+
+/**
+ * For how many minutes the test has waited in one place, from the stacks of all goroutines. A sleep
+ * does not count, because it ends.
+ */
+function minutesWaited(test: string, text: string): number {
+  const own = testGoroutine(lastGoroutines(text), test);
+  return own === undefined || own.state === "sleep" ? 0 : own.minutes;
+}
+
+/**
+ * Reports whether the end of --for stopped a run whose test had not failed, and was not waiting in
+ * vain. `longestMs`: the virtual time of the test's longest run that has passed, or 0.
+ */
+export function isUnfinished(test: string, output: string, longestMs: number): boolean {
+  if (hasFailed(output) || failingCall(output) !== undefined) return false;
+  return minutesWaited(test, output) * 60_000 <= 2 * longestMs;
+}
+
+/**
+ * Says where a run was that has been stopped from outside: its virtual time, the test, and the
+ * goroutine that was running, which may be in a busy loop or may retry without end.
+ */
+export function whereStopped(test: string, { virtualMs, output }: RunEnd): string {
+  const text = output.toString();
+  const stopped = stoppedServer(text);
+  const all = lastGoroutines(stopped?.text ?? text);
+  const own = testGoroutine(stopped ? lastGoroutines(text) : all, test);
+  const places = all
+    .filter((each) => each !== own && /^runn/.test(each.state))
+    .toSorted((a, b) => Number(b.state === "running") - Number(a.state === "running"))
+    .flatMap(({ frames }) => innermostText(moduleFrames(frames)) ?? []);
+  const who = stopped?.server ?? "a goroutine";
+  const time = virtualMs === undefined ? "" : `, at ${seconds(virtualMs)} of virtual time`;
+  return `${time}${whereIs(own)}${places[0] ? `, ${who} runs in ${places[0]}` : ""}`.slice(2);
+}
+
+const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
+
+/** Says how far a stopped run got: `after 3.0 s, at 41.2 s of virtual time`, and where. */
+export function howFar(test: string, run: RunEnd, realMs: number): string {
+  const where = whereStopped(test, run);
+  return `after ${seconds(realMs)}${where === "" ? "" : `, ${where}`}`;
+}
+
+/** Reports whether a run failed by itself, and its goroutines worked for most of its time. */
+export function wasOverloaded({ exitCode, stopped, virtualMs = 0, idleMs }: RunEnd): boolean {
+  return exitCode !== 0 && stopped === undefined && idleMs !== undefined && idleMs < virtualMs / 2;
+}
+
+/** Replaces the stack after a reason for real time by the line that has caused it. */
+export function withPlace(report: string): string {
+  const calls = callsIn(report).filter((call) => !isOfGo(call));
+  const [first, own] = [calls[0], calls.find((call) => !isOfDependency(call))];
+  const reason = report.split("\n", 1)[0]!;
+  if (first === undefined) return reason;
+  if (first === own) return `${reason} (${lineOf(own)})`;
+  const library = `${first.file.replace(/^.*\/(?:pkg\/mod|vendor)\//, "")}:${first.line}`;
+  return `${reason} (${library}${own === undefined ? "" : `, called from ${lineOf(own)}`})`;
+}
