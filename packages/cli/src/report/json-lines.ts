@@ -5,6 +5,7 @@ import { acceptedOf, causesOf, checkCountsOf, named, type Tally } from "../resul
 import type { Goal } from "../runner/goal.ts";
 import type { Session } from "../suites/request.ts";
 import type { ClosingOptions } from "./closing.ts";
+import { lostCheckCounts } from "./lost-checks.ts";
 
 /** The version of the format. Within a version, fields can be added but not renamed. */
 const v = 1;
@@ -52,6 +53,7 @@ export function runLine({
     excused: result.excused,
     onFastMachine: result.onFastMachine,
     withoutRaceDetector: result.isUndetected,
+    lostChecks: result.lostChecks?.length ? result.lostChecks : undefined,
     log,
     seconds: rounded(result.seconds, 6),
     realMs: rounded(result.realMs, 3),
@@ -117,6 +119,7 @@ export function summaryLine(tally: Tally, ending: ClosingOptions): string {
     ),
     ...(checks.length > 0 && checksAndLooks(checks, skippedInvariants)),
     skippedInvariants,
+    lostChecks: lostCheckCounts(tally),
     ...proofsOf(tally),
     ...(ending.accepted && { accepted: acceptedFailures(tally) }),
     tests: tally.tests.map(({ test, failed, total, skipped, seconds, coverage }) => ({
@@ -124,6 +127,7 @@ export function summaryLine(tally: Tally, ending: ClosingOptions): string {
       failed,
       total,
       ...(skipped > 0 && { skipped }),
+      lostChecks: lostCheckCounts(tally, test.name),
       mean: rounded(seconds.mean, 4),
       sd: rounded(seconds.deviation, 4),
       ...(coverage.length > 0 && { reached: named(coverageKeys, coverage) }),

@@ -11,6 +11,7 @@ import type { Shortfall } from "../runner/conclusion.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import { causeBlock } from "./cause-block.ts";
 import type { ClosingOptions } from "./closing.ts";
+import { lostCheckCounts } from "./lost-checks.ts";
 import { sentenceOf } from "./reservations.ts";
 
 /**
@@ -22,10 +23,14 @@ export function junitReport(tally: Tally, options: ClosingOptions): string {
   const errors = errorsOf(tally, options);
   const errorOf = ({ test }: TestTally) => errors.find(({ tests }) => tests?.includes(test.name));
   const inPart = new Set(tally.facts.of("skippedSubtest").map(({ test }) => test));
-  const cases = [
-    ...tally.tests.map((each) =>
-      testCase(each, errorOf(each), inPart.has(each.test.name), options),
+  const remarksOn = ({ test, total }: TestTally) => [
+    ...(inPart.has(test.name) ? ["some subtests were skipped"] : []),
+    ...Object.entries(lostCheckCounts(tally, test.name) ?? {}).map(
+      ([check, runs]) => `${runs} of ${total} runs lacked ${check}`,
     ),
+  ];
+  const cases = [
+    ...tally.tests.map((each) => testCase(each, errorOf(each), remarksOn(each), options)),
     ...errors
       .filter(({ tests }) => tests === undefined)
       .map((error) => errorCase(caseStart("raft-stress", sentenceOf(error), 0), error)),
@@ -69,7 +74,7 @@ function errorCase(start: string, error: Shortfall): TestCase {
 function testCase(
   tally: TestTally,
   error: Shortfall | undefined,
-  hasSkippedSubtests: boolean,
+  remarks: readonly string[],
   options: ClosingOptions,
 ): TestCase {
   const { test, total, real, causes } = tally;
@@ -78,9 +83,8 @@ function testCase(
   const start = caseStart(suite, test.name, real.sum);
   if (error !== undefined) return errorCase(start, error);
   if (total === 0) return { kind: "skipped", xml: `${start}><skipped/></testcase>` };
-  const notes = hasSkippedSubtests
-    ? ["      <system-out>some subtests were skipped</system-out>"]
-    : [];
+  const notes =
+    remarks.length > 0 ? [`      <system-out>${escaped(remarks.join("\n"))}</system-out>`] : [];
   if (tally.failed === 0 && notes.length === 0) return { kind: "pass", xml: `${start}/>` };
   // As Surefire and nextest report a test that passes in the end.
   const accepted = acceptedOf(tally).map(({ cause, count, acceptedFor }) => {

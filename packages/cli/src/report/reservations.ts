@@ -3,6 +3,7 @@ import type { Tally } from "../results/tally.ts";
 import type { Shortfall } from "../runner/conclusion.ts";
 import { counted } from "../terminal/text.ts";
 import { longRunLines } from "./long-runs.ts";
+import { lostCheckLines } from "./lost-checks.ts";
 
 /** What a command has left out. */
 export interface Gaps {
@@ -18,6 +19,7 @@ export function reservations(tally: Tally, gaps: Gaps): readonly string[] {
     ...(skipped ? [`Turned off by --skip-invariants: ${skipped.join(", ")}`] : []),
     ...skippedSubtestsLine(tally),
     ...fastLine(tally),
+    ...lostCheckLines(tally),
     ...undetectedLine(tally),
     ...busyLine(tally),
     ...longRunLines(tally),

@@ -12,6 +12,7 @@
  * - `busy`: the times of a run that is slower than in real time.
  * - `longRun`: what the longest run of a test has done. `rank` is minus its real milliseconds.
  * - `unchecked`: the name of an invariant that a Go run has not shown the inputs for.
+ * - `lostCheck`: a requested check that the run lacked, such as `the virtual clock`.
  * - `stopped`: how far a run got that the end of --for has stopped: `after 3.0 s`.
  * - `unfinished`: the same for a run that had worked for long, until --resume finishes it. `key` is
  *   its iteration, and `rank` minus its processor milliseconds.
@@ -33,6 +34,7 @@ export type FactKind =
   | "edited"
   | "outdated"
   | "unchecked"
+  | "lostCheck"
   | "unknownTest"
   | "skippedSubtest"
   | "undetected"

@@ -45,6 +45,8 @@ export interface RunResult
   readonly onFastMachine?: boolean;
   /** Whether a Go test lacked the race detector that --race asks for. */
   readonly isUndetected?: boolean;
+  /** The requested checks that this run lacked, as noun phrases: `the race detector`. */
+  readonly lostChecks?: readonly string[];
   /** See `GoRun`. */
   readonly violationAt?: number;
   /** What happened in a failed run of real servers. */

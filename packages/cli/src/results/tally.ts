@@ -181,6 +181,8 @@ export function count(tally: Tally, { result, test: index, log }: RunFinished): 
     tally.skipped++;
     return;
   }
+  for (const text of new Set(result.lostChecks))
+    tally.facts.add({ kind: "lostCheck", text, test: name });
   countRun(test, result, log);
   if (result.outcome === "pass") tally.passed++;
   else tally.failed++;

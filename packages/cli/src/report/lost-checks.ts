@@ -1,0 +1,28 @@
+import { distinct, runsOf } from "../results/facts.ts";
+import type { Tally } from "../results/tally.ts";
+import { counted } from "../terminal/text.ts";
+
+/** A whole package can lose a check. JSON and JUnit have the counts of all its tests. */
+const maxNamedTests = 8;
+
+/** Returns how many runs lacked each check, in one test or in all; undefined if none did. */
+export function lostCheckCounts({ facts }: Tally, test?: string) {
+  const lost = facts.of("lostCheck").filter((fact) => test === undefined || fact.test === test);
+  if (lost.length === 0) return undefined;
+  const runsWithout = (check: string) => runsOf(lost.filter(({ text }) => text === check));
+  return Object.fromEntries(distinct(lost).map(({ text }) => [text, runsWithout(text)]));
+}
+
+/** Returns a sentence for each check: `3 runs lacked the race detector: TestBackup 3/10`. */
+export function lostCheckLines(tally: Tally): readonly string[] {
+  const totals = new Map(tally.tests.map(({ test, total }) => [test.name, total]));
+  return Object.entries(lostCheckCounts(tally) ?? {}).map(([check, runs]) => {
+    const tests = tally.facts
+      .of("lostCheck")
+      .filter(({ text }) => text === check)
+      .map(({ test, runs }) => `${test} ${runs}/${totals.get(test!)}`);
+    const others = tests.splice(maxNamedTests);
+    const more = others.length > 0 ? ` and ${counted(others.length, "more test")}` : "";
+    return `${counted(runs, "run")} lacked ${check}: ${tests.join(", ")}${more}`;
+  });
+}
