@@ -86,7 +86,7 @@ function sentencesOf(failure: RunFailure, cause: string, hasSubtests: boolean) {
   const sentences = explanation ? [explanation.sentence] : [first, ...others];
   const isCause = (text: string) => hasWordsOf(text, failure.cause) || hasWordsOf(text, cause);
   const instance = [...(explanation ? [explanation.sentence] : []), own].find(isCause);
-  const headline = instance === undefined ? cause : instance.replace(/(?<!\.)\.$/, "");
+  const headline = failure.headline ?? instance?.replace(/(?<!\.)\.$/, "") ?? cause;
   return {
     headline,
     sentences: sentences.filter(

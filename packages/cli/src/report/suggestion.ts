@@ -63,6 +63,12 @@ function otherSchedules({
       why: "other runs before you call it fixed",
       command: command([], Math.max(100, iter)),
     };
+  const ofServers = tests.filter(({ name, title }) => name.includes("TestCluster") && title !== "");
+  if (ofServers.length > 0 && !ofServers.some(({ onlyWhenNamed }) => onlyWhenNamed))
+    return {
+      why: "the opt-in tests of liveness under minority faults and of I/O errors",
+      command: runCommand([...words, "TestClusterLiveness", "TestClusterIOErrors"], options),
+    };
   if ((schedules ?? maxStall) !== undefined || tests.some(({ part }) => part !== "")) return;
   const why = "stalls longer than 50 ms, as on a busy machine";
   return { why, command: command(["--max-stall", "500ms"], iter) };

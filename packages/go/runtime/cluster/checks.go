@@ -1,12 +1,11 @@
 //go:build go1.23
 
-// What a cluster must do. Each demand comes after all faults have ended, so any part of a plan is a
-// fair plan. The host checks the history of the clients.
+// What a cluster must do. These checks come after all faults have ended, so any part of a plan is
+// a fair plan. The host checks the history of the clients.
 
 package raftStressCluster
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"slices"
@@ -88,8 +87,8 @@ func (c *cluster) demandWrite(kind string, servers []*server) (taker *server, ke
 	return taker, key
 }
 
-func (c *cluster) demandRead(key string, servers []*server) {
-	c.demandOfAny("read", servers, func(s *server) error {
+func (c *cluster) demandRead(kind, key string, servers []*server) {
+	c.demandOfAny(kind, servers, func(s *server) error {
 		_, err := c.read(s, key, c.patience())
 		return err
 	})
@@ -105,7 +104,7 @@ func (c *cluster) demandReads(keys []string, servers []*server) {
 		}
 		for i, key := range some {
 			if <-errs[i] != nil {
-				c.demandRead(key, servers)
+				c.demandRead("read", key, servers)
 			}
 		}
 	}
@@ -151,8 +150,8 @@ func (c *cluster) demandRecovery() {
 }
 
 func (c *cluster) demandChange() {
-	if !c.demand(func() bool { return with(c, func() bool { return c.change == nil }) }) {
-		ch := with(c, func() change { return *c.change })
+	if !c.demand(func() bool { return with(c, func() bool { return len(c.changes) == 0 }) }) {
+		ch := with(c, func() change { return *c.changes[0] })
 		c.fail("change", ch.server, fmt.Sprint(ch.err))
 	}
 }
@@ -194,143 +193,26 @@ func (c *cluster) demandLeaders(members []*server) {
 	}
 }
 
+// demandEachServer makes up for the checks that State and Transfer would allow.
+func (c *cluster) demandEachServer() {
+	if c.State == nil || c.Transfer == nil {
+		c.demandMajorities("majority", c.members())
+	}
+}
+
 // demandMajorities needs each server for a write: a majority would hide one that stays behind.
-func (c *cluster) demandMajorities(members []*server) {
+func (c *cluster) demandMajorities(kind string, members []*server) {
 	spare := (len(members) - 1) / 2
 	for first := 0; spare > 0 && first < len(members); first += spare {
 		turned := slices.Concat(members[first:], members[:first])
 		c.say("a bare majority must take a write, without %s", namesOf(turned[:spare]))
+		c.report.report("check", "cut off "+namesOf(turned[:spare])+": the others must take a write")
 		// A client may follow a redirect to one of the others.
 		c.isolate(turned[:spare])
 		cutClients(turned[:spare], true)
-		c.demandWrite("majority", turned[spare:])
+		c.demandWrite(kind, turned[spare:])
 		cutClients(turned[:spare], false)
 		c.heal()
-	}
-}
-
-func namesOf(servers []*server) (names []string) {
-	for _, s := range servers {
-		names = append(names, fmt.Sprint("S", s.id))
-	}
-	return names
-}
-
-// demandCatchUp waits until each server has reached the highest position that any has now.
-func (c *cluster) demandCatchUp() {
-	if c.State == nil {
-		return
-	}
-	members, highest := c.members(), uint64(0)
-	for _, s := range members {
-		now, _ := c.stateOf(s)
-		highest = max(highest, now.position)
-	}
-	for _, s := range members {
-		var now state
-		var err error
-		if c.demand(func() bool {
-			now, err = c.stateOf(s)
-			return err == nil && now.position >= highest
-		}) {
-			continue
-		}
-		why := fmt.Sprintf("it is at position %d and not at %d", now.position, highest)
-		if err != nil {
-			why = "State returns: " + err.Error()
-		}
-		c.fail("behind", s.id, why+c.otherPositions(s))
-	}
-}
-
-// otherPositions shows who is the odd one: a server that has applied writes twice is ahead.
-func (c *cluster) otherPositions(behind *server) (text string) {
-	for _, s := range c.members() {
-		if s == behind {
-			continue
-		}
-		if now, err := c.stateOf(s); err == nil {
-			text += fmt.Sprintf("; S%d is at %d", s.id, now.position)
-		}
-	}
-	return text
-}
-
-type state struct {
-	server   int
-	position uint64
-	hash     string
-}
-
-// stateOf asks for the state of a server, and compares it with the others at its position.
-func (c *cluster) stateOf(s *server) (state, error) {
-	now, err := call(c, c.patience(), func(ctx context.Context) (state, error) {
-		position, hash, err := c.State(ctx, s.id)
-		return state{s.id, position, hash}, err
-	})
-	if err != nil {
-		return state{}, err
-	}
-	first := with(c, func() state {
-		s.isJoining = false
-		if _, isKnown := c.hashes[now.position]; !isKnown && now.hash != "" {
-			c.hashes[now.position] = now
-		}
-		return c.hashes[now.position]
-	})
-	if now.hash != "" && now.hash != first.hash {
-		c.fail("states", s.id, fmt.Sprintf("at position %d, S%d has the hash %s, but S%d had %s",
-			now.position, s.id, now.hash, first.server, first.hash))
-	}
-	return now, nil
-}
-
-// watchState also sees a wrong state that a snapshot replaces later. All ask at the same times.
-func (c *cluster) watchState(s *server) {
-	for {
-		time.Sleep(c.election - time.Since(c.report.began)%c.election)
-		if c.canAnswer(s) {
-			c.stateOf(s)
-		}
-	}
-}
-
-// tryState makes sure that the checks of states can fail.
-func (c *cluster) tryState() {
-	if c.State == nil {
-		return
-	}
-	s := c.lastTaker
-	before, _ := c.stateOf(s)
-	c.demandWrite("write", c.members())
-	var now state
-	if !c.demand(func() bool { now, _ = c.stateOf(s); return now.position > before.position }) {
-		c.fail("mistake", -1, "the position that State returns does not grow with a write")
-	}
-	if now.hash != "" && now.hash == before.hash {
-		c.fail("mistake", -1, `the hash that State returns does not change with a write; `+
-			`return "" if there is none`)
-	}
-}
-
-// tryActions makes sure that each action works somewhere. In a plan, its errors are expected.
-func (c *cluster) tryActions() {
-	for _, name := range c.actionNames() {
-		var err error
-		works := func(s *server) bool { err = c.act(name, s); return err == nil }
-		if !slices.ContainsFunc(c.members(), works) {
-			c.fail("mistake", -1, fmt.Sprintf("the action %s fails at each server: %v", name, err))
-		}
-	}
-	if c.AddMember != nil {
-		c.beginChange(nil)
-		c.demandChange()
-		c.demandWrite("write", c.members())
-		c.demandCatchUp()
-	}
-	if c.RemoveMember != nil {
-		c.beginChange(c.members()[0])
-		c.demandChange()
-		c.demandWrite("write", c.members())
+		c.report.report("check", "")
 	}
 }

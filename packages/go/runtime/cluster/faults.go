@@ -39,6 +39,9 @@ var faults = []fault{
 	crashingAt("killAtWrite", writes, false),
 	crashingAt("killAtSync", syncs, false),
 	crashingAt("powerOffAt", writes|syncs, true),
+	failing("failWrites", writes),
+	failing("failSyncs", syncs),
+	lasting("fillDisk", "freeDisk", (*cluster).fillDisk),
 	lasting("stallDisk", "resumeDisk", (*cluster).stallDisk),
 	lasting("pause", "resume", (*cluster).pause),
 }
@@ -60,6 +63,12 @@ func crashingAt(verb string, calls syscall.RaftStressCalls, losesPower bool) fau
 		steps: handlers{verb: onServers(arm)},
 		end:   func(c *cluster, s *server) { c.arm(s, 0, 0, false) },
 	}
+}
+
+func failing(verb string, call syscall.RaftStressCalls) fault {
+	set := func(s *server, n int) { syscall.RaftStressFailCalls(machineOf(s.id), call, n) }
+	begin := func(_ *cluster, s *server, st step) { set(s, st.number(1)) }
+	return fault{handlers{verb: onServers(begin)}, func(_ *cluster, s *server) { set(s, 0) }}
 }
 
 // lasting is a fault of one server that one step turns on and another turns off.
@@ -158,6 +167,11 @@ func (c *cluster) heal() {
 func (c *cluster) stallDisk(s *server, isStalled bool) {
 	syscall.RaftStressStallDisk(machineOf(s.id), isStalled)
 	c.mark(s.id, "disk stalled", isStalled)
+}
+
+func (c *cluster) fillDisk(s *server, isFull bool) {
+	syscall.RaftStressFillDisk(machineOf(s.id), isFull)
+	c.mark(s.id, "disk full", isFull)
 }
 
 func (c *cluster) pause(s *server, isPaused bool) {

@@ -66,32 +66,42 @@ type change struct {
 	err error
 }
 
-// beginChange removes a server, or with nil adds one, as a careful operator would: one change at a
-// time, repeated until it succeeds. A number is never used again, and only the first servers are
+// beginChange removes a server, or with nil adds one, as a careful operator would: the request is
+// repeated until it succeeds. A number is never used again, and only the first servers are
 // removed. So a request that arrives late changes nothing.
 func (c *cluster) beginChange(leaving *server) {
-	members := len(c.members())
+	members := c.members()
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	staying, isAdding := len(members), false
+	for _, other := range c.changes {
+		if isAdding = isAdding || other.isAddition; !other.isAddition {
+			staying--
+		}
+	}
+	hasRoom := len(members) < mostMembers && len(c.servers) < mostServers
+	var ch *change
 	switch {
-	case c.change != nil:
+	case len(c.changes) > 0 && !c.mayOverlap:
 		return
-	case leaving == nil && members >= 2 && members < mostMembers && len(c.servers) < mostServers:
-		c.change = &change{server: len(c.servers), isAddition: true}
-	case leaving != nil && members >= 3 && leaving.id < c.size:
-		c.change, leaving.isLeaving = &change{server: leaving.id}, true
+	case leaving == nil && !isAdding && staying >= 2 && hasRoom:
+		ch = &change{server: len(c.servers), isAddition: true}
+	case leaving != nil && !leaving.isLeaving && staying >= 3 && leaving.id < c.size:
+		ch, leaving.isLeaving = &change{server: leaving.id}, true
 	default:
 		return
 	}
-	go c.finishChange(c.change, leaving)
+	c.changes = append(c.changes, ch)
+	// L is asked first, so that a change can reach a leader that has only just won.
+	go c.finishChange(ch, leaving, max(0, slices.Index(members, c.servers[c.named[0]])))
 }
 
-func (c *cluster) finishChange(ch *change, leaving *server) {
+func (c *cluster) finishChange(ch *change, leaving *server, firstTurn int) {
 	method, verb := c.RemoveMember, "remove"
 	if ch.isAddition {
 		method, verb = c.AddMember, "add"
 	}
-	for turn, isDone := 0, false; !isDone; turn++ {
+	for turn, isDone := firstTurn, false; !isDone; turn++ {
 		members := c.members()
 		via := members[turn%len(members)]
 		err := c.do(c.patience(), func(ctx context.Context) error {
@@ -109,5 +119,8 @@ func (c *cluster) finishChange(ch *change, leaving *server) {
 		c.locked(func() { leaving.isMember = false })
 		c.stop(leaving, sigkill)
 	}
-	c.locked(func() { c.change = nil })
+	c.tell("changed")
+	c.locked(func() {
+		c.changes = slices.DeleteFunc(c.changes, func(other *change) bool { return other == ch })
+	})
 }

@@ -47,11 +47,14 @@ type cluster struct {
 	servers []*server
 	// disk says what a power loss may do beside losing whole writes.
 	disk syscall.RaftStressDisk
-	// change is the change of members that is under way, or nil.
-	change *change
-	load   load
-	// hashes has the first state that was seen at each position.
-	hashes map[uint64]state
+	// changes are the membership changes that are under way: one at most, unless mayOverlap is set.
+	changes    []*change
+	mayOverlap bool
+	isFormed   bool
+	load       load
+	// states has the states that were seen at each position.
+	states      map[uint64][]state
+	hasDiverged bool
 	// startedAt is the time of the latest start of a server.
 	startedAt time.Time
 	// marks has the faults that the host knows of.
@@ -66,13 +69,13 @@ func Run(t *testing.T, user any) {
 		report:  reporter{runtime.RaftStressReport, time.Now()},
 		load:    load{changed: make(chan struct{})},
 		printed: make(chan struct{}, 1),
-		hashes:  map[uint64]state{},
+		states:  map[uint64][]state{},
 		marks:   map[mark]bool{},
 	}
 	c.prepare(t, user)
 	plan := strings.Fields(os.Getenv("RAFT_STRESS_PLAN"))
 	c.report.step(0, plan[0])
-	c.begin()
+	c.form()
 	if plan[0] == "trial" {
 		c.try()
 	}
@@ -81,12 +84,14 @@ func Run(t *testing.T, user any) {
 	}
 	c.report.end(len(plan))
 	c.demandRecovery()
-	if c.State == nil || c.Transfer == nil {
-		c.demandMajorities(c.members())
-	}
+	c.demandEachServer()
 	// A server may fail only some time after its start.
 	time.Sleep(10*c.election - time.Since(with(c, func() time.Time { return c.startedAt })))
 	c.killAll()
+	// Wait for a failure that is being reported right now, rather than pass.
+	if with(c, func() bool { return c.hasDiverged }) {
+		select {}
+	}
 }
 
 func (c *cluster) prepare(t *testing.T, user any) {
@@ -112,30 +117,6 @@ func (c *cluster) prepare(t *testing.T, user any) {
 	}
 }
 
-// begin starts the servers, and waits until they work.
-func (c *cluster) begin() {
-	c.nextPhase()
-	for range c.size {
-		c.start(c.newServer())
-	}
-	c.demandWrite("start", c.members())
-	c.nameRoles()
-}
-
-// try uses each part of the user's file, and ends with the stacks of servers that are well.
-func (c *cluster) try() {
-	if !c.demand(func() bool { return c.leaderAmong(c.members()) != nil }) && c.Leads != nil {
-		c.fail("mistake", -1, "Leads is true for no server, although a write has succeeded")
-	}
-	c.demandRead("never-written", c.members())
-	c.setLoad(c.election / 10)
-	time.Sleep(2 * c.election)
-	c.demandRecovery()
-	c.tryState()
-	c.tryActions()
-	c.fail("none", -1, "")
-}
-
 // blameFile must be deferred. A panic in the user's file says nothing about the servers.
 func (c *cluster) blameFile() {
 	if value := recover(); value != nil {
@@ -157,11 +138,13 @@ func (c *cluster) say(format string, values ...any) {
 
 // fail ends the run. A panic of this process makes each server print its stacks.
 func (c *cluster) fail(kind string, server int, details ...string) {
-	c.failing.Do(func() {
-		c.tell("failure", kind, server, append([]string{}, details...))
-		go panic("raft-stress ends the run here; the stacks of the servers follow")
-	})
+	c.failing.Do(func() { c.end(kind, server, details...) })
 	select {}
+}
+
+func (c *cluster) end(kind string, server int, details ...string) {
+	c.tell("failure", kind, server, append([]string{}, details...))
+	go panic("raft-stress ends the run here; the stacks of the servers follow")
 }
 
 // with returns a value that mu guards.

@@ -28,6 +28,12 @@ type server struct {
 	// A new member may exit until it has answered, if it cannot join yet. One that is being
 	// removed may exit when it learns of that.
 	isJoining, isLeaving bool
+	// earlyExits counts its exits before the cluster has formed.
+	earlyExits int
+	// errorsAtStart is the number of I/O errors on its machine before its latest start.
+	errorsAtStart int
+	// agreed is the latest state in which it matched another server.
+	agreed state
 }
 
 const clientMachine = 0
@@ -83,6 +89,7 @@ func (c *cluster) start(s *server) {
 		c.say("S%d after the power loss, %s", s.id, line)
 		c.tell("lost", s.id, line)
 	}
+	c.locked(func() { s.errorsAtStart, _ = syscall.RaftStressErrors(machineOf(s.id)) })
 	command := c.commandOf(s)
 	if err := command.Start(); err != nil {
 		c.fail("mistake", -1, fmt.Sprintf("the result of Command(%d) cannot be started: %v", s.id, err))
@@ -120,7 +127,7 @@ func (c *cluster) commandOf(s *server) *exec.Cmd {
 		c.fail("mistake", -1, "Command returns nil")
 	}
 	command.Env = append(command.Environ(), syscall.RaftStressOn(machineOf(s.id)))
-	command.Stdout = &output{c: c, server: s.id}
+	command.Stdout = &output{c: c, server: s.id, hadIOError: s.hadIOError}
 	command.Stderr = command.Stdout
 	// A child of the server may keep the pipe open.
 	command.WaitDelay = time.Second
@@ -135,8 +142,12 @@ func (c *cluster) watch(s *server, p *process) {
 	c.mu.Lock()
 	isKilled, hasCrashed := p.isKilled, s.isArmed && !syscall.RaftStressIsArmed(machineOf(s.id))
 	const panicStatus = 2
-	mayExit := (s.isJoining || s.isLeaving) && end.Exited() && end.ExitCode() != panicStatus
-	isJoining := s.isJoining
+	if !c.isFormed {
+		s.earlyExits++
+	}
+	isJoining := s.isJoining || !c.isFormed && s.earlyExits <= mostEarlyExits
+	mayExit := (isJoining || s.isLeaving) && end.Exited() && end.ExitCode() != panicStatus
+	hadError := s.hadIOError()
 	s.process, s.isPaused, s.isArmed = nil, false, s.isArmed && !hasCrashed
 	c.mu.Unlock()
 	c.say("S%d has ended: %v", s.id, end)
@@ -147,12 +158,22 @@ func (c *cluster) watch(s *server, p *process) {
 	case isKilled:
 	case hasCrashed:
 		c.start(s)
+	case hadError:
+		c.say("S%d may exit after an I/O error, and will be restarted", s.id)
+		time.Sleep(c.election)
+		c.start(s)
 	case !mayExit:
 		c.fail("exit", s.id, end.String())
 	case isJoining:
 		time.Sleep(2 * c.election)
 		c.start(s)
 	}
+}
+
+// hadIOError reports whether an injected error has reached the latest process. It needs mu.
+func (s *server) hadIOError() bool {
+	count, _ := syscall.RaftStressErrors(machineOf(s.id))
+	return count > s.errorsAtStart
 }
 
 // stop ends the processes of a server by `kill`, and waits for that.

@@ -131,8 +131,10 @@ var commonSteps = handlers{
 			go c.act(st.values[0], s)
 		}
 	},
-	"add":    func(c *cluster, _ step) { c.beginChange(nil) },
-	"remove": onServers(func(c *cluster, s *server, _ step) { c.beginChange(s) }),
+	"progress": func(c *cluster, _ step) { c.demandProgress() },
+	"overlap":  func(c *cluster, _ step) { c.locked(func() { c.mayOverlap = true }) },
+	"add":      func(c *cluster, _ step) { c.beginChange(nil) },
+	"remove":   onServers(func(c *cluster, s *server, _ step) { c.beginChange(s) }),
 }
 
 func allowOnDisk(damage syscall.RaftStressDisk) handler {

@@ -25,6 +25,7 @@ type system struct {
 	Read    func(ctx context.Context, server int, key string) (string, error)
 
 	Setup           func(t testing.TB)
+	AfterFirstStart func(ctx context.Context, server int) error
 	Refused         func(err error) bool
 	Leads           func(ctx context.Context, server int) (bool, error)
 	State           func(ctx context.Context, server int) (position uint64, hash string, err error)

@@ -27,7 +27,9 @@ export function withPlan(
       cause: withoutOurLine(failure.cause),
       // Code of raft-stress says nothing to the user.
       sites: failure.sites?.filter(({ place }) => !place.includes("zz_raft_stress")) ?? [],
-      plan: lines,
+      plan: run.check
+        ? [...lines, `${(run.check.atMs / 1000).toFixed(3)} s  ${run.check.text}`]
+        : lines,
       ...(notes.length > 0 && { notes }),
     },
   };

@@ -5,7 +5,7 @@ import type { Step } from "./language.ts";
 export type PlanReport =
   | readonly ["plan", "step", position: number, text: string]
   | readonly ["plan", "winner", server: number]
-  | readonly ["plan", "note", text: string]
+  | readonly ["plan", "note" | "check", text: string]
   | readonly ["plan", "failure", cause: string, reason: string, ...ReportedSymptom];
 
 type ReportedSymptom = [kind?: Symptom["kind"] | "", server?: number, index?: number];
@@ -24,6 +24,8 @@ export interface TakenStep {
 export interface PlanRun {
   readonly steps: readonly TakenStep[];
   readonly notes: readonly string[];
+  /** The fault that a final check had injected when the run ended. */
+  readonly check?: { readonly atMs: number; readonly text: string } | undefined;
   /** What a check of the plan has found. */
   readonly failure?: {
     readonly cause: string;
@@ -36,6 +38,7 @@ export interface PlanRun {
 export class PlanCollector {
   readonly #steps: TakenStep[] = [];
   readonly #notes: string[] = [];
+  #check: PlanRun["check"];
   #failure: PlanRun["failure"];
 
   take(report: PlanReport, atMs: number): void {
@@ -45,6 +48,8 @@ export class PlanCollector {
     else if (report[1] === "winner")
       this.#steps.push({ ...this.#steps.pop()!, winner: String(report[2]) });
     else if (report[1] === "note") this.#notes.push(report[2]);
+    else if (report[1] !== "failure")
+      this.#check = report[2] ? { atMs, text: report[2] } : undefined;
     else {
       const [, , cause, reason, kind, server = 0, index] = report;
       const symptom = kind && { kind, server, ...(index && { index }) };
@@ -54,7 +59,12 @@ export class PlanCollector {
 
   result(): PlanRun {
     const failure = this.#failure;
-    return { steps: this.#steps, notes: this.#notes, ...(failure && { failure }) };
+    return {
+      steps: this.#steps,
+      notes: this.#notes,
+      check: this.#check,
+      ...(failure && { failure }),
+    };
   }
 }
 

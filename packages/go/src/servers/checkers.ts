@@ -8,9 +8,10 @@ import { callsIn, innermostText } from "../verdict/frames.ts";
 import { processStacks } from "../verdict/processes.ts";
 import { siteOf, stackSites } from "../verdict/sites.ts";
 import type { RunFailure } from "../verdict/verdict.ts";
+import { divergence } from "./divergence.ts";
 import { historyFailure } from "./history.ts";
-import { patternOf, repeatedLine, shownLine } from "./log-lines.ts";
-import type { ClusterRecord } from "./record.ts";
+import { patternOf, repeatedLine, seconds, shownLine } from "./log-lines.ts";
+import type { ClusterRecord, LogLine } from "./record.ts";
 import { waitsIn } from "./waits.ts";
 
 export interface ClusterRun {
@@ -33,7 +34,7 @@ function failing(find: (run: ClusterRun) => RunFailure | undefined): Checker<Clu
   return (run) => {
     const failure = find(run);
     if (failure === undefined) return undefined;
-    const notes = [...(failure.notes ?? []), ...lossNotes(run)];
+    const notes = [...(failure.notes ?? []), ...lossNotes(run.record, failure)];
     const outcome = failure.kind === "panic" ? "crash" : "fail";
     return { outcome, failure: { kind: "failed", ...failure, notes } };
   };
@@ -47,7 +48,7 @@ function certainFailure(run: ClusterRun): RunFailure | undefined {
   const [text = "", stack = ""] = details;
   if (kind === "internal") throw new Error(text);
   if (kind === "mistake") return { cause: mistakeCause, reason: text };
-  if (kind === "states") return { cause: "two states differ at one position", reason: text };
+  if (kind === "states") return divergence(run.record);
   if (kind === "exit") return exitFailure(run);
   if (kind === "recovered") return handlerPanic(run.record, text);
   if (kind !== "panic") return undefined;
@@ -79,30 +80,48 @@ function exitFailure({ record, output }: ClusterRun): RunFailure {
   const panic = stacks?.kind === "CRASH" ? goPanic(ownText) : undefined;
   if (panic !== undefined)
     return { ...panic, kind: "panic", reason: `${panic.reason}, in S${server}` };
-  const last = record.lines
-    .filter((line) => line.server === server)
+  const restart = record.faults.findLast(
+    (each) => each.server === server && each.fault === "down" && each.toMs !== undefined,
+  );
+  const all = record.lines.filter((line) => line.server === server);
+  const last = all
+    .filter(({ atMs }) => atMs > (restart?.fromMs ?? 0))
     .slice(-4)
     .map(({ text }) => text);
   return {
     cause: `a server exits${last.length > 0 ? `: ${patternOf(last.at(-1)!)}` : " without a word"}`,
+    ...(last.length > 0 && { headline: `a server exits: ${shownLine(last.at(-1)!)}` }),
     reason: `S${server} has ended by itself: ${details[0]}`,
     excerpt: last.slice(0, -1).map(shownLine),
     sites: stackSites(callsIn(ownText)),
   };
 }
 
-/** Returns the last few things that power losses have undone. */
-function lossNotes({ record: { losses } }: ClusterRun): readonly string[] {
-  const notes = losses.map(
-    ({ server, atMs, text }) => `S${server} at its start at ${seconds(atMs)}: ${text}`,
-  );
+const stricterThanExt4 =
+  "the simulated disk is stricter than ext4's default (auto_da_alloc), which flushes a file " +
+  "that replaces another by rename or truncation, even without fsync";
+
+/** Returns a few things that power losses have undone, preferring those related to the failure. */
+function lossNotes({ losses, end }: ClusterRecord, failure: RunFailure): readonly string[] {
+  const said = [failure.headline, failure.reason, ...(failure.excerpt ?? [])].join(" ");
+  const words = new Set(said.split(/[^\w.-]+/));
+  const rank = ({ server, text }: LogLine) =>
+    2 * Number(server === end?.server) + Number(words.has(text.split(/[ /]/).at(-1)!));
+  const notes = losses
+    .toSorted((a, b) => rank(b) - rank(a) || b.atMs - a.atMs)
+    .map(({ server, atMs, text }) => `S${server} at its start at ${seconds(atMs)}: ${text}`);
   const all = [...new Set(notes)];
-  return all.length > 3 ? [...all.slice(-2), `the log has ${all.length - 2} earlier losses`] : all;
+  const shown =
+    all.length > 3 ? [...all.slice(0, 2), `the log has ${all.length - 2} more losses`] : all;
+  const isAllLost = shown.some((text) => /lost: (\d+) of \1 unsynced writes/.test(text));
+  return isAllLost ? [...shown, stricterThanExt4] : shown;
 }
 
-const seconds = (ms: number) => `${(ms / 1000).toFixed(3)} s`;
-
 const symptoms: Readonly<Record<string, string>> = {
+  hook: "AfterFirstStart keeps failing",
+  form: "the cluster does not form",
+  unwritten: 'Read must return "" and nil for a key that was never written, but it fails',
+  progress: "no write succeeds while a minority is faulty",
   start: "no write succeeds after the first start",
   write: "no write succeeds after the faults",
   majority: "a bare majority takes no write after the faults",
@@ -119,7 +138,7 @@ const symptoms: Readonly<Record<string, string>> = {
 function livenessFailure(run: ClusterRun): RunFailure {
   const { record } = run;
   const { kind, server, details, atMs } = record.end!;
-  const hasAnswers = ["start", "write", "majority", "read"].includes(kind);
+  const hasAnswers = !["behind", "lead", "change", "hook"].includes(kind);
   const answer = hasAnswers ? details[server] : kind === "lead" ? details[0] : undefined;
   const repeated = repeatedLine(record, atMs, server);
   const waits = unusualWaits(run);
@@ -134,9 +153,19 @@ function livenessFailure(run: ClusterRun): RunFailure {
       : `S${id}${id === server ? ", which leads," : ""} answers "${shownLine(text)}"`,
   );
   const last = repeated?.lines.at(-1);
+  const line = answer !== undefined && answer !== noAnswer ? answer : last?.text;
+  const shownClue = line === undefined ? clue : shownLine(line);
+  const shownSymptom = symptoms[kind]!.replace("change of members", "membership change").replace(
+    "takes no write after the faults",
+    "takes no write in the final check",
+  );
   return {
     cause: symptoms[kind] + (clue === undefined ? "" : `: ${clue}`),
+    headline: shownSymptom + (shownClue === undefined ? "" : `: ${shownClue}`),
     reason: [
+      ...(kind === "form"
+        ? [`no write has reached ${record.silent}, so not all servers take part`]
+        : []),
       hasAnswers ? `${after}, ${answers.join("; ")}` : `S${server} ${after}: ${details[0]}`,
       ...(last
         ? [
@@ -154,7 +183,7 @@ function livenessFailure(run: ClusterRun): RunFailure {
 const noAnswer = "no answer in time";
 
 /** Returns two waits: rather those of the server at fault, and those without another way out. */
-function unusualWaits({ record, steps, output, usualWaits }: ClusterRun) {
+function unusualWaits({ record, output, usualWaits }: ClusterRun) {
   const { server, atMs } = record.end!;
   const rank = (wait: { server: number; isSelect: boolean }) =>
     2 * Number(wait.server !== server) + Number(wait.isSelect);
@@ -167,11 +196,8 @@ function unusualWaits({ record, steps, output, usualWaits }: ClusterRun) {
     .filter(({ place }, at, all) => all.findIndex((other) => other.place === place) === at)
     .slice(0, 2)
     .map((wait) => {
-      const step = steps.findLast((each) => each.atMs <= wait.sinceMs + 1)?.position ?? 0;
-      const since = `${seconds(wait.sinceMs)}, step ${step + 1}`;
-      return {
-        ...wait,
-        sentence: `a goroutine of S${wait.server} has waited since ${since}, in ${wait.place}`,
-      };
+      const holds = wait.heldLock && `, holding the lock that it took at ${wait.heldLock}`;
+      const since = `has waited since ${seconds(wait.sinceMs)}, in ${wait.place}`;
+      return { ...wait, sentence: `a goroutine of S${wait.server} ${since}${holds ?? ""}` };
     });
 }

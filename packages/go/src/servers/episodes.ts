@@ -105,3 +105,69 @@ export function staleLeader(w: ClusterWriter, swarm: Swarm): boolean {
   w.add("write", "L", 1).add("read", "L").wait(1, 3);
   return true;
 }
+
+/**
+ * Each leader is partitioned off as soon as it has won, and its predecessor returns, as in Figure 8
+ * of the paper. Voters restart in between, so rivals ask them again within one term.
+ */
+export function leaderChurn(w: ClusterWriter, swarm: Swarm): boolean {
+  const tripMs = w.ms(0.02, 0.15);
+  w.add("latency", tripMs);
+  for (let reign = 0; reign < 4; reign++) {
+    if (swarm.actions.includes(changeMembers) && w.chance(40))
+      for (let count = w.about(1, 3); count > 0; count--) changeMembers(w, w.follower());
+    if (w.chance(40)) w.add("write", "L", w.about(1, 8)).add("wait", w.about(tripMs, 8 * tripMs));
+    const side = w.roles.length > 3 && w.chance(60) ? `L${w.follower()}` : "L";
+    w.add("heal").add("split", side).add("write", "L", w.about(1, 8));
+    const voters = w.othersOf("L");
+    if (w.chance(40)) w.add("kill", voters).add("start", voters);
+    else if (w.chance(50)) w.add("killAtSync", voters, w.about(2, 6));
+    w.add("successor").add("leader");
+  }
+  w.add("write", "L", 2).wait(0.3, 1).add("heal").wait(0.5, 2);
+  return true;
+}
+
+/**
+ * The leader acknowledges a write, but cannot tell its followers that it is committed. The next
+ * leader gets reads before it has committed an entry of its own term (section 8 of the paper).
+ */
+export function readAtNewLeader(w: ClusterWriter): boolean {
+  const tripMs = Math.max(w.ms(0.05, 0.2), 2);
+  const followers = w.roles.slice(1).join("");
+  w.add("latency", tripMs).wait(0.5, 1).add("write", "L", w.about(1, 3));
+  w.add("wait", w.about(tripMs, 2 * tripMs))
+    .add("cut", "L", followers)
+    .add("successor");
+  for (let reads = 0; reads < 3; reads++) w.add("read", followers).add("wait", w.about(1, tripMs));
+  w.wait(0.3, 1).add("heal").wait(0.5, 2);
+  return true;
+}
+
+/** A follower falls behind the leader's snapshot, and crashes while it installs that snapshot. */
+export function crashInSnapshot(w: ClusterWriter, swarm: Swarm): boolean {
+  const victim = w.follower();
+  w.setLoad(0);
+  w.add("isolate", victim);
+  for (let round = w.about(1, 3); round > 0; round--)
+    w.add("write", "L", w.about(24, 96)).wait(0.5, 1);
+  for (const action of w.system.actions) w.add("do", action, "L").wait(0.2, 0.5);
+  // Otherwise TCP would deliver the missed entries, and no snapshot would be needed.
+  w.add("reset", victim, "all");
+  w.setLoad(w.pick(swarm.gapsMs));
+  if (w.chance(50)) w.add("killAtWrite", victim, w.about(2, 24));
+  else w.add("killAtSync", victim, w.about(1, 8));
+  w.add("heal").wait(3, 8);
+  return true;
+}
+
+/** One server has a fault, and the others must keep accepting writes. */
+export function faultyMinority(w: ClusterWriter, swarm: Swarm): boolean {
+  w.setLoad(w.pick(swarm.gapsMs));
+  const ends = w.pick(swarm.own)(w, w.chance(swarm.leaderPerCent) ? "L" : w.follower());
+  w.wait(0.1, 2).setLoad(0);
+  w.add("progress");
+  for (const [verb, ...values] of ends) w.add(verb, ...values);
+  w.wait(2, 6);
+  return true;
+}

@@ -21,7 +21,7 @@ const powerTests = ["PowerLoss", "TornWrites", "LooseFolders"];
 export const faults = {
   isolation: {
     steps: { isolate: { values: some, words: (set) => `cut all links of ${set}` } },
-    tests: ["Partitions", ...withOperator],
+    tests: ["Partitions", "LivenessPartitions", ...withOperator],
     inject(w, victim) {
       w.add("isolate", victim);
       if (w.chance(70)) return [["heal"]];
@@ -50,7 +50,7 @@ export const faults = {
       cut: { values: pair, words: (from, to) => `drop all packets from ${from} to ${to}` },
       mend: { values: pair, words: (from, to) => `let packets pass from ${from} to ${to}` },
     },
-    tests: ["OneWayCuts", ...withOperator],
+    tests: ["OneWayCuts", "LivenessOneWayCuts", ...withOperator],
     inject(w, victim) {
       const links = linksOf(w, victim);
       w.add("cut", ...links);
@@ -85,7 +85,7 @@ export const faults = {
       pause: { values: some, words: (set) => `pause ${set}` },
       resume: { values: some, words: (set) => `let ${set} go on after the pause` },
     },
-    tests: ["Pauses", ...withOperator],
+    tests: ["Pauses", "LivenessPauses", ...withOperator],
     inject: lasting("pause", "resume"),
   },
   kill: {
@@ -108,7 +108,7 @@ export const faults = {
       stallDisk: { values: some, words: (set) => `stall the disk of ${set}: no sync returns` },
       resumeDisk: { values: some, words: (set) => `let the disk of ${set} go on` },
     },
-    tests: ["StalledDisks", "Weather"],
+    tests: ["StalledDisks", "LivenessStalledDisks", "Weather"],
     inject: lasting("stallDisk", "resumeDisk"),
   },
   powerOff: {
@@ -120,6 +120,28 @@ export const faults = {
     steps: { powerOffAt: before("cut the power and restart", "write or sync") },
     tests: powerTests,
     inject: crashAt("powerOffAt", 24),
+  },
+  minorityKill: { steps: {}, tests: ["LivenessKills"], inject: lasting("kill", "start") },
+  ioError: {
+    steps: { failWrites: failing("write"), failSyncs: failing("sync") },
+    tests: ["IOErrors"],
+    inject(w, victim) {
+      const set = w.chance(50) ? victim : w.othersOf(victim) || victim;
+      w.add(w.pick(["failWrites", "failSyncs"]), set, w.about(1, 4));
+      w.add("write", "L", w.about(1, 8));
+      return [];
+    },
+  },
+  fullDisk: {
+    steps: {
+      fillDisk: {
+        values: some,
+        words: (set) => `fill the disk of ${set}: writes and syncs fail with ENOSPC`,
+      },
+      freeDisk: { values: some, words: (set) => `free the disk of ${set}` },
+    },
+    tests: ["IOErrors"],
+    inject: lasting("fillDisk", "freeDisk"),
   },
 } satisfies Record<string, Fault>;
 
@@ -137,6 +159,15 @@ function before(action: string, calls: string): Meaning {
       count === "1"
         ? `${action} before the next ${calls} of ${set}`
         : `${action} before ${calls} ${count} of ${set} from now`,
+  };
+}
+
+function failing(call: string): Meaning {
+  return {
+    values: someAndCount,
+    shrinksCount: true,
+    words: (set, count) =>
+      `fail the next ${count === "1" ? call : `${count} ${call}s`} of ${set} with EIO`,
   };
 }
 

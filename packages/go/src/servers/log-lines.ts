@@ -5,6 +5,8 @@ const time = /\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(?:Z|[+-][\d:]+)?\s*/g;
 const varying = /\b(?:0x)?[\da-f]{8,}\b|\d+(?:\.\d+)*(?:[nµm]?s\b)?/g;
 const longest = 200;
 
+export const seconds = (ms: number) => `${(ms / 1000).toFixed(3)} s`;
+
 /** Returns a line without its time. */
 export function shownLine(text: string): string {
   const line = text.replace(time, "").replace(/\s+/g, " ").trim();

@@ -13,7 +13,8 @@ export interface System {
 /** Why the driver has ended a run. `none` ends the trial of the user's file, if all is well. */
 type EndKind =
   | ("none" | "internal" | "mistake" | "panic" | "recovered" | "exit" | "states")
-  | ("start" | "write" | "majority" | "read" | "behind" | "lead" | "change");
+  | ("start" | "write" | "majority" | "read" | "behind" | "lead" | "change")
+  | ("hook" | "form" | "unwritten" | "progress");
 
 type Outcome = "done" | "refused" | "unknown";
 
@@ -24,7 +25,9 @@ export type ClusterReport =
   | readonly ["cluster", "log" | "lost", server: number, text: string]
   | readonly ["cluster", "write" | "read", id: number, server: number, key: string, value?: string]
   | readonly ["cluster", "return", id: number, outcome: Outcome, text: string]
-  | readonly ["cluster", "calm" | "demand" | "fresh"]
+  | readonly ["cluster", "calm" | "demand" | "fresh" | "changed" | "unchecked"]
+  | readonly ["cluster", "silent", servers: string]
+  | readonly ["cluster", "replica", Replica]
   | readonly ["cluster", "failure", kind: EndKind, server: number, details: readonly string[]];
 
 export interface ClientCall {
@@ -51,7 +54,24 @@ interface FaultSpan {
   toMs?: number;
 }
 
+/** A server's state at the position where replicas diverged. Positions can exceed 2^53. */
+export interface Replica {
+  readonly server: number;
+  readonly position: string;
+  readonly hash: string;
+  /** When it last matched another server. The time is 0 if it never did. */
+  readonly agreedPosition: string;
+  readonly agreedMs: number;
+}
+
 export interface ClusterRecord {
+  replicas?: readonly Replica[];
+  /** The servers that showed no sign of the first writes, such as "S1 and S2". */
+  silent?: string;
+  /** The number of membership changes that have completed. */
+  changed?: number;
+  /** The number of `progress` steps that checked nothing, because no majority was healthy. */
+  unchecked?: number;
   system?: System;
   /** By their ids, in the order of their calls. */
   readonly calls: Map<number, ClientCall>;
@@ -96,6 +116,16 @@ function add(record: ClusterRecord, report: ClusterReport, atMs: number): void {
   switch (report[1]) {
     case "system":
       record.system = report[2];
+      break;
+    case "replica":
+      record.replicas = [...(record.replicas ?? []), report[2]];
+      break;
+    case "silent":
+      record.silent = report[2];
+      break;
+    case "changed":
+    case "unchecked":
+      record[report[1]] = (record[report[1]] ?? 0) + 1;
       break;
     case "process":
       record.processes.set(report[3], report[2]);

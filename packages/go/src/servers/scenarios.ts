@@ -5,8 +5,12 @@ import { formatPlan } from "../plans/text.ts";
 import {
   type Action,
   changeMembers,
+  crashInSnapshot,
+  faultyMinority,
+  leaderChurn,
   named,
   read,
+  readAtNewLeader,
   staleLeader,
   transfer,
   underFaults,
@@ -28,12 +32,20 @@ interface ClusterScenario {
   readonly action?: Action;
   /** Default: `underFaults`. */
   readonly episode?: typeof underFaults;
-  /** What a power loss may do beside losing whole writes. */
-  readonly disk?: "tornWrites" | "looseFolders";
+  /** A step that changes the rules for the whole plan. */
+  readonly mode?: "tornWrites" | "looseFolders" | "overlap";
+  /** Whether the test runs only on request, because not every system promises to pass it. */
+  readonly isOptIn?: boolean;
 }
 
 const injecting = (...names: (keyof typeof faults)[]) => names.map((name) => faults[name].inject);
 const powerLoss = { mixed: injecting("isolation", "stalledDisk") };
+const liveness = (fault: string) => ({
+  title: `liveness while a minority has ${fault}`,
+  episode: faultyMinority,
+  leastServers: 3,
+  isOptIn: true,
+});
 
 export const clusterScenarios: Readonly<Record<string, ClusterScenario>> = {
   TestClusterPartitions: {
@@ -63,12 +75,12 @@ export const clusterScenarios: Readonly<Record<string, ClusterScenario>> = {
   TestClusterTornWrites: {
     title: "power loss that tears writes",
     ...powerLoss,
-    disk: "tornWrites",
+    mode: "tornWrites",
   },
   TestClusterLooseFolders: {
     title: "power loss that undoes renames",
     ...powerLoss,
-    disk: "looseFolders",
+    mode: "looseFolders",
   },
   TestClusterTransfers: {
     title: "transfers of leadership under faults",
@@ -77,19 +89,52 @@ export const clusterScenarios: Readonly<Record<string, ClusterScenario>> = {
     leastServers: 2,
   },
   TestClusterMembers: {
-    title: "changes of members under faults",
+    title: "membership changes under faults",
     needs: ["AddMember", "RemoveMember"],
     action: changeMembers,
     leastServers: 3,
   },
   TestClusterWeather: { title: "all faults but power loss", mixed: faultsOf("TestClusterWeather") },
+  TestClusterLeaderChurn: {
+    title: "leader churn with restarting voters",
+    episode: leaderChurn,
+    leastServers: 3,
+  },
+  TestClusterNewLeaderReads: {
+    title: "reads at a leader that has just won",
+    episode: readAtNewLeader,
+    leastServers: 3,
+  },
+  TestClusterSnapshotCrashes: {
+    title: "crashes while a snapshot is being installed",
+    episode: crashInSnapshot,
+    leastServers: 3,
+  },
+  TestClusterOverlappingChanges: {
+    title: "overlapping membership changes during leader churn",
+    episode: leaderChurn,
+    mode: "overlap",
+    needs: ["AddMember", "RemoveMember"],
+    action: changeMembers,
+    leastServers: 3,
+  },
+  TestClusterLivenessPartitions: liveness("no network"),
+  TestClusterLivenessOneWayCuts: liveness("one-way partitions"),
+  TestClusterLivenessPauses: liveness("been paused"),
+  TestClusterLivenessKills: liveness("been killed"),
+  TestClusterLivenessStalledDisks: liveness("stalled disks"),
+  TestClusterIOErrors: {
+    title: "EIO and ENOSPC on writes and syncs",
+    mixed: injecting("isolation", "kill"),
+    isOptIn: true,
+  },
 };
 
 const episodes = 3;
 
 /** Returns the plan of a run. The seed has 16 hexadecimal digits. */
 export function clusterPlanOf(test: string, seed: string, system: System): string {
-  const { mixed = [], action, disk, episode = underFaults } = clusterScenarios[test]!;
+  const { mixed = [], action, mode, episode = underFaults } = clusterScenarios[test]!;
   const w = new ClusterWriter(seed, test, system);
   const actions = [
     ...[writes, read],
@@ -105,7 +150,7 @@ export function clusterPlanOf(test: string, seed: string, system: System): strin
     leaderPerCent: action ? 30 : 70,
   };
   w.add("cluster", system.servers);
-  if (disk !== undefined) w.add(disk);
+  if (mode !== undefined) w.add(mode);
   if (w.chance(50)) w.add("latency", w.ms(0.01, 0.2));
   let isHealed = true;
   for (let count = 0; count < episodes; count++) {

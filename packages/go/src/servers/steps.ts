@@ -23,6 +23,8 @@ const table = {
   leader: { values: [], words: () => "wait for a leader, and call it L" },
   successor: { values: [], words: () => "wait until another server than L leads" },
   load: { values: [ms], words: (gap) => `from now on each client calls about every ${gap} ms` },
+  progress: { values: [], words: () => "a write must succeed while the faults last" },
+  overlap: { values: [], words: () => "from now on membership changes may overlap" },
   quiet: { values: [], words: () => "the clients stop" },
   write: {
     shrinksCount: true,

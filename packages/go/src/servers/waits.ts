@@ -1,8 +1,9 @@
 // Finds goroutines that wait where those of healthy servers do not.
 
-import { callText, isOfGo } from "../verdict/frames.ts";
+import { callText, innermostText, isOfGo } from "../verdict/frames.ts";
 import { parseGoroutines } from "../verdict/goroutines.ts";
 import { processStacks } from "../verdict/processes.ts";
+import { followWaits, holderOf } from "../verdict/waits.ts";
 import type { ClusterRecord } from "./record.ts";
 
 /** A goroutine that sleeps or reads a socket waits for something outside of its server. */
@@ -13,12 +14,38 @@ export function waitsIn({ processes, end }: ClusterRecord, output: string) {
   return processStacks(output)
     .filter(({ kind, process }) => kind === "STACKS" && processes.has(process))
     .flatMap(({ process, text }) =>
-      parseGoroutines(text).flatMap(({ state, frames, waitedMs }) => {
-        const frame = frames.find((each) => !isOfGo(each));
-        if (frame === undefined || !forGoroutine.test(state)) return [];
-        const [server, sinceMs] = [processes.get(process)!, end!.atMs - waitedMs];
-        return { server, frame, place: callText(frame), sinceMs, isSelect: state === "select" };
+      parseGoroutines(text).flatMap((waiter, _, all) => {
+        if (!forGoroutine.test(waiter.state)) return [];
+        // The waiters for a lock vary from run to run, but the defect is in its holder.
+        const {
+          links,
+          end: how,
+          other,
+        } = followWaits(waiter, all, ({ holders }) => holders.length > 0);
+        const holder = waiter.holders.length > 0 && how === "busy" ? other : undefined;
+        const frame = (holder ?? waiter).frames.find((each) => !isOfGo(each));
+        if (frame === undefined) return [];
+        return {
+          server: processes.get(process)!,
+          frame,
+          place: callText(frame),
+          sinceMs: end!.atMs - Math.max(waiter.waitedMs, holder?.waitedMs ?? 0),
+          isSelect: waiter.state === "select",
+          heldLock: holder && holderOf(links.at(-1)!).line,
+        };
       }),
     )
     .sort((a, b) => a.sinceMs - b.sinceMs);
+}
+
+/** Returns the place of a loop that keeps an idle server busy, from the stacks at a run's end. */
+export function busyLoopIn(output: string): string | undefined {
+  const busy = processStacks(output)
+    .filter(({ kind }) => kind === "STACKS")
+    .flatMap(({ text }) => parseGoroutines(text))
+    .find(
+      ({ state, frames }) =>
+        /^runn/.test(state) || frames.some(({ name }) => name.endsWith(".raftStressLoop")),
+    );
+  return busy && innermostText(busy.frames);
 }

@@ -20,6 +20,8 @@ export interface RunFailure extends Omit<Failure, "atMs" | "event">, Details {
   readonly atMs?: number;
   readonly event?: number;
   readonly kind?: FailureKind;
+  /** Shown in place of the cause, whose stored text has no values and must not change. */
+  readonly headline?: string;
   /** For a test of part X, its plan in plain words, a step to a line. */
   readonly plan?: readonly string[];
   readonly proof?: Proof;

@@ -76,9 +76,13 @@ export function selectGoTests(
   const named = all.filter(({ name }) => isNamed(name));
   const namesAdded = named.length > 0 && named.every((it) => added.has(it.prefix + it.name));
   const isWhole = catalogue.length === 0 || (namesAdded && patterns.length === 0);
+  // A broad pattern such as -run TestCluster does not ask for the opt-in tests that it matches.
+  const isBroad = catalogue.some(({ onlyWhenNamed }) => !onlyWhenNamed);
+  const isWanted = ({ onlyWhenNamed, name, alias = name }: TestInfo) =>
+    !isBroad || !onlyWhenNamed || testArgs!.includes(alias);
   const selection =
     isWhole && all.length > 0
-      ? { tests: catalogue, warnings: [] }
+      ? { tests: catalogue.filter(isWanted), warnings: [] }
       : selectTests(patterns, catalogue);
   if (selection.tests.length > 0) return selection;
   const why = testArgs

@@ -17,7 +17,7 @@ import { Scratch } from "../process/run-folder.ts";
 import type { OpenRequest } from "../request.ts";
 import type { Suite } from "../suite.ts";
 import { codeOfCause, followAnchors } from "./anchors.ts";
-import { leaveOutCluster } from "./cluster/select-cluster.ts";
+import { clusterTests, leaveOutCluster } from "./cluster/select-cluster.ts";
 import { engineLines, oldProgramsLine, realTimeLine } from "./engine-lines.ts";
 import { withCoverage } from "./go-coverage.ts";
 import {
@@ -41,6 +41,10 @@ type Select = (names: ReadonlyMap<string, readonly string[]>) => readonly TestIn
 type GoRequest = OpenRequest & { readonly args: readonly string[] };
 
 const matcherLine = "raft-stress: compiling the matcher for -run and -skip, which happens once ...";
+
+const ownFolderAdvice =
+  "If this package cannot run tests, for example because it parses flags in init, move the file " +
+  "with RaftStressCluster into a folder of its own.";
 
 /** Compiles the tests of `--go`. Throws UserError if that is not possible. */
 export async function openGo(request: OpenRequest, given: string): Promise<Suite> {
@@ -167,7 +171,8 @@ async function openPackage(
     if (findings !== "")
       output.notify(`${findings}\nraft-stress: these are findings of go vet; the runs go on`);
   };
-  const openReal = async (print: typeof printFindings, isOnlyWay = true) => {
+  /** `why` is the reason if the whole package runs in real time, and not just single tests. */
+  const openReal = async (print: typeof printFindings, why: string | undefined) => {
     const extension = process.platform === "win32" ? ".exe" : "";
     const binary = join(scratch.path, `${folderName}.test${extension}`);
     const build = { directory, race, tags, binary };
@@ -177,14 +182,24 @@ async function openPackage(
     print(findings);
     if (whyNotFresh !== undefined) notify(oldProgramsLine(whyNotFresh));
     const omit = (line: string) => opened.warn(`${label}${line}`, "omission");
-    if (isOnlyWay) leaveOutCluster(directory, () => select(testsIn(directory)), omit);
-    const names = await listTests(build, withoutFlag("run", args));
+    const names = await listTests(build, withoutFlag("run", args)).catch((error) => {
+      if (!(error instanceof UserError) || clusterTests(directory).length === 0) throw error;
+      // The only tests of the package may be those that raft-stress adds.
+      if (error instanceof NoTests) return [];
+      error.message += `\n${ownFolderAdvice}`;
+      throw error;
+    });
+    if (why !== undefined) leaveOutCluster(directory, why, () => select(testsIn(directory)), omit);
     const target = goTarget({ ...build, go, testArgs, args, timeoutMs: runTimeoutMs(options) });
     const warnings = () => builtPrograms().map(builtAnew);
-    return processSuite(opened, { ...target, warnings }, scratch, async () => select(names));
+    const lost = options.clock !== "real" && { lostChecks: ["the virtual clock"] };
+    return processSuite(opened, { ...target, ...lost, warnings }, scratch, async () =>
+      select(names),
+    );
   };
   const own = { packageDirectory: directory, sources: () => sourcesOfModule(directory) };
-  if (options.clock === "real") return { ...(await openReal(printFindings)), ...own };
+  if (options.clock === "real")
+    return { ...(await openReal(printFindings, "--clock real was given")), ...own };
 
   const { openVirtual } = await import("./virtual-suite.ts");
   const tested = {
@@ -196,7 +211,7 @@ async function openPackage(
     notify,
     announce,
     args,
-    openReal: () => openReal(() => {}, false),
+    openReal: () => openReal(() => {}, undefined),
   };
   const onVirtualClock = (suite: Suite & { findings: string }, whyNotNative?: string) => {
     const { tests } = suite.goRuns!;
@@ -209,7 +224,7 @@ async function openPackage(
   if (!("why" in virtual)) return onVirtualClock(virtual);
   // This throws if the fault is in the user's code, with all errors of the compiler.
   let findings = "";
-  const real = await openReal((text) => (findings = text));
+  const real = await openReal((text) => (findings = text), virtual.why);
   if (options.engine !== "auto") {
     await real.close();
     throw unusable(`--engine ${options.engine} cannot be used: ${virtual.why}`);

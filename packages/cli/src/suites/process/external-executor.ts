@@ -104,6 +104,7 @@ export class ExternalExecutor implements Executor {
       onResult({
         ...this.#result(job, ending, log, folder),
         ...time,
+        ...(target.lostChecks && { lostChecks: target.lostChecks }),
         external: {
           command: commandText(target.launch(started, keepDirectory), variables),
           load,

@@ -32,6 +32,8 @@ export interface Target {
   judge(job: Job, ending: Ending, log: RunLog, limits: TimeLimits): Verdict;
   /** A file that the user needs to start the process later. It is copied to `keepDirectory`. */
   readonly keep?: string;
+  /** The checks that all runs lack, because this target is a fallback. */
+  readonly lostChecks?: readonly string[];
   /** Returns sentences on what the runs so far have got in another way than usual. */
   warnings?(): readonly string[];
 }

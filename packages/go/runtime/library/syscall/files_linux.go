@@ -1,5 +1,5 @@
-// Makes the folder of a run look like the user's own; see src/run/run-folder.ts. These functions
-// stand in the place of those of package syscall; see src/native/library.ts.
+// Makes the folder of a run look like the user's own; see src/engine/run/run-folder.ts. These
+// functions stand in the place of those of package syscall; see src/engine/native/library.ts.
 
 package syscall
 

@@ -1,5 +1,5 @@
 // Folders in the folder of a run. These functions stand in the place of those of package syscall;
-// see src/native/library.ts.
+// see src/engine/native/library.ts.
 
 package syscall
 

@@ -181,6 +181,9 @@ func raftStressMarkDurable(file uint64, position int64) {
 // sync makes a call that syncs a file.
 func (c *raftStressCall) sync(file uint64) (uintptr, Errno) {
 	raftStressMayCrash(RaftStressSyncs)
+	if err := raftStressErrorOf(RaftStressSyncs); err != 0 {
+		return 0, err
+	}
 	raftStressBeginChange()
 	result, err := c.perform()
 	if raftStressEndChange(); err == 0 {
@@ -206,6 +209,12 @@ func raftStressAwaitSync(file uint64) {
 func (c *raftStressCall) write(fd int, file uint64) (uintptr, Errno) {
 	const syncFlags = 0b110 // RWF_DSYNC and RWF_SYNC
 	raftStressMayCrash(RaftStressWrites)
+	// Truncation needs no space, and it is how a log recovers from a failed write.
+	if c.trap != SYS_FTRUNCATE {
+		if err := raftStressErrorOf(RaftStressWrites); err != 0 {
+			return 0, err
+		}
+	}
 	raftStressBeginChange()
 	record := c.describe(fd)
 	record.saveOldBytes(_AT_FDCWD, raftStressPathOf(fd))

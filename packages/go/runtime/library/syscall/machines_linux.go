@@ -39,6 +39,7 @@ type raftStressMachine struct {
 	crashCalls RaftStressCalls
 	callsLeft  int
 	losesPower bool
+	errors     raftStressErrors
 	// The part of the journal that was written since the machine has booted.
 	journalStart, journalEnd int64
 }
@@ -202,6 +203,11 @@ func raftStressMayCrash(call RaftStressCalls) {
 	} else if m.callsLeft == 0 {
 		RaftStressSignal(raftStressOwnMachine, SIGKILL)
 	}
+}
+
+// RaftStressDiskActivity returns a number that grows whenever a machine changes a file.
+func RaftStressDiskActivity(machine int) int64 {
+	return raftStressFaults.machines[machine].journalEnd
 }
 
 // RaftStressIsServer reports whether this process runs on the machine of a real server.

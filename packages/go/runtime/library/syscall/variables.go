@@ -1,6 +1,6 @@
-// The user's environment variables; see src/run/variables.ts. They lie outside the heap, so that
-// those which a program does not ask for have no effect on its run. These functions stand in the
-// place of those of package syscall.
+// The user's environment variables; see src/engine/run/variables.ts. They lie outside the heap, so
+// that those which a program does not ask for have no effect on its run. These functions stand in
+// the place of those of package syscall.
 //
 // WebAssembly compiles this file, too, so it has only what Go 1.20 has.
 

@@ -1,4 +1,4 @@
-// Gets the user's variables from the host; see src/wasm/host/world.ts.
+// Gets the user's variables from the host; see src/engine/wasm/host/world.ts.
 
 package syscall
 

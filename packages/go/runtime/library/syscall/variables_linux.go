@@ -1,4 +1,4 @@
-// Gets the user's variables from the host; see src/native/program.ts.
+// Gets the user's variables from the host; see src/engine/native/program.ts.
 
 package syscall
 

@@ -1,5 +1,5 @@
 // System calls that wait. The goroutine that makes one lets the other goroutines and processes run.
-// These functions stand in the place of those of package syscall; see src/native/library.ts.
+// These functions stand in the place of those of package syscall; see src/engine/native/library.ts.
 
 package syscall
 

@@ -1,5 +1,6 @@
 import { mkdirSync, realpathSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
+import { goFilesIn, moduleFile } from "../arguments.ts";
 import { parseFlags } from "../build/flags.ts";
 import { CannotCompile } from "../build/go-tool.ts";
 import type { ProgramSource } from "../programs/module-programs.ts";
@@ -102,7 +103,13 @@ export class Starts {
   async #runGo({ directory: current, args, variables }: Question): Promise<Answer | undefined> {
     const [, command, ...more] = args;
     const { flags, rest } = parseFlags(more);
-    const directory = this.#inModule(current);
+    const { path, layout } = this.#parts;
+    // A server may get its data folder as `cmd.Dir`. Its program is then found from the package.
+    const isInData =
+      command === "run" && !moduleFile(realPath(current)) && goFilesIn(current).length === 0;
+    const directory =
+      this.#inModule(current) ??
+      (isInData ? this.#inModule(join(path, layout.directory)) : undefined);
     if ((command !== "build" && command !== "run") || directory === undefined) return undefined;
     const files = rest.findIndex((each) => !each.endsWith(".go"));
     const count = command === "build" || files === -1 ? rest.length : Math.max(files, 1);

@@ -39,6 +39,7 @@ export class ClusterRuns {
     notify: (line: string) => void,
   ) {
     const system = await this.prepare();
+    for (const line of this.#tried!.warnings) notify(line);
     if (plan !== undefined) checkClusterPlan(plan, system);
     return possibleTests(this.#file, system, selected, notify);
   }
@@ -63,6 +64,11 @@ export class ClusterRuns {
         text: `the simulated power loss kept unsynced data that a real one could lose: ${text}`,
       }));
     const facts = [...(result.facts ?? []), ...kept.slice(0, 1)];
+    if (record.unchecked)
+      facts.push({
+        kind: "warning",
+        text: "a progress step checked nothing, because no majority was healthy",
+      });
     if (failure === undefined) return { ...result, facts };
     const only = this.#contrast.sentences(record, plan, failure.cause);
     return {

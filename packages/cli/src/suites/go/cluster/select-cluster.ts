@@ -17,12 +17,14 @@ export function clusterTests(directory: string): readonly TestInfo[] {
   return (clusterFileIn(directory)?.tests ?? []).map((name) => ({
     ...namedTest("go", name),
     title: clusterScenarios[name]!.title,
+    ...(clusterScenarios[name]!.isOptIn && { onlyWhenNamed: true, isBeyond: true }),
   }));
 }
 
 /** Says that the tests of faults need the native engine. Throws UserError if no test is left. */
 export function leaveOutCluster(
   directory: string,
+  why: string,
   selected: () => readonly TestInfo[],
   omit: (line: string) => void,
 ): void {
@@ -31,7 +33,7 @@ export function leaveOutCluster(
   const areOurs = selected().map(({ name }) => file.tests.includes(name));
   const line =
     `the tests of faults for ${shownPath(file.path)} are left out: they need the native engine, ` +
-    "so use Linux (or a container) and Go 1.23 or later, without --clock real or --engine wasm";
+    `which cannot be used: ${why}`;
   if (!areOurs.includes(false)) throw new UserError(line, exitCodes.notLoaded);
   if (areOurs.includes(true)) omit(`${line}; -skip TestCluster runs only the others`);
 }

@@ -3,7 +3,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { type GoRun, type GoRunner, wholeOutput } from "@raft-stress/go";
 import { type ClusterFile, type System, trialPlan } from "@raft-stress/go/cluster";
-import { mistakeCause, shownLine, waitsIn } from "@raft-stress/go/cluster-verdict";
+import { busyLoopIn, mistakeCause, shownLine, waitsIn } from "@raft-stress/go/cluster-verdict";
 import type { RunFailure } from "@raft-stress/go/diagnose";
 import { shownPath } from "@raft-stress/harness/results";
 import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
@@ -15,6 +15,7 @@ export interface Tried {
   readonly system: System;
   /** The places at which goroutines of healthy servers wait. */
   readonly usualWaits: ReadonlySet<string>;
+  readonly warnings: readonly string[];
 }
 
 /** What fails with only some of these seeds is a bug of the system, which the tests will show. */
@@ -30,6 +31,7 @@ export async function tryCluster(
   const [test, outputFile] = [file.tests[0]!, join(scratch.path, "output-of-trial")];
   const variation = { plan: trialPlan, schedules: "in-turn" };
   let complaint = "";
+  const warnings: string[] = [];
   for (const seed of seeds) {
     const run = await runner.run({
       test,
@@ -45,13 +47,22 @@ export async function tryCluster(
     rmSync(outputFile, { force: true });
     refuseRealTime(file, run);
     const [{ failure }, record] = [run.verdict, run.cluster!];
-    if (failure === undefined && record.end !== undefined) {
-      const usualWaits = new Set(waitsIn(record, output).map(({ place }) => place));
-      return { system: record.system!, usualWaits };
+    const waits = record.end === undefined ? [] : waitsIn(record, output);
+    // A server that blocks under a lock in a partition has a bug, which the tests will report.
+    const isBug = record.end?.kind === "majority" && waits.some(({ heldLock }) => heldLock);
+    if (isBug || (failure === undefined && record.end !== undefined)) {
+      const usualWaits = new Set(waits.filter((it) => !it.heldLock).map(({ place }) => place));
+      const loop = run.idleMs! < run.virtualMs! / 2 && busyLoopIn(output);
+      if (loop)
+        warnings.push(
+          `runs will be slow, because a server never sleeps in ${loop}; add a time.Sleep there`,
+        );
+      return { system: record.system!, usualWaits, warnings };
     }
     const skipped = { cause: mistakeCause, reason: "Setup calls t.Skip, or TestMain runs no test" };
     complaint ||= complaintOf(file, failure ?? skipped, run);
     if (failure?.cause === mistakeCause) break;
+    if (failure) warnings.push(`a trial run without faults failed: ${failure.cause}`);
   }
   throw new UserError(complaint, exitCodes.notLoaded);
 }
@@ -63,7 +74,11 @@ export function refuseRealTime({ path }: ClusterFile, { whyRealTime }: GoRun): v
   throw new UserError(`${shownPath(path)}: ${why}; see docs/go-simulation.md`, exitCodes.notLoaded);
 }
 
-function complaintOf({ path }: ClusterFile, { cause, reason }: RunFailure, run: GoRun): string {
+function complaintOf(
+  { path }: ClusterFile,
+  { cause, reason, headline = cause }: RunFailure,
+  run: GoRun,
+): string {
   if (cause === mistakeCause)
     return [
       `${shownPath(path)}: RaftStressCluster cannot be used: ${reason}`,
@@ -71,12 +86,14 @@ function complaintOf({ path }: ClusterFile, { cause, reason }: RunFailure, run: 
     ].join("\n");
   const hint = /linearizable|missing/.test(cause)
     ? ["If reads may be stale, add a method StaleReads that returns true."]
-    : [];
+    : run.cluster?.end?.kind === "form"
+      ? ["If the servers must be joined or bootstrapped, add a method AfterFirstStart."]
+      : [];
   return [
     `${shownPath(path)}: the cluster does not work even without any fault, so no test was run. ` +
       "Check this file and the settings of the servers.",
     ...new Set(
-      [cause.replace(" after the faults", ""), ...reason.split("\n")].map((line) => `  ${line}`),
+      [headline.replace(" after the faults", ""), ...reason.split("\n")].map((line) => `  ${line}`),
     ),
     ...hint,
     ...lastLines(run),

@@ -1,0 +1,58 @@
+//go:build go1.23
+
+// The check of liveness while a minority of the servers is faulty.
+
+package raftStressCluster
+
+import (
+	"fmt"
+	"math/bits"
+	"slices"
+	"strings"
+	"syscall"
+)
+
+// demandProgress checks nothing without a healthy majority. Shrinking may drop any step of a plan,
+// and the rest must still be fair to a correct system.
+func (c *cluster) demandProgress() {
+	members := c.members()
+	if !with(c, func() bool { return c.hasHealthyMajority(members) }) {
+		c.tell("unchecked")
+		c.say("progress is not checked, because no majority is healthy")
+		return
+	}
+	c.demandWrite("progress", slices.DeleteFunc(members, func(s *server) bool {
+		return !c.canAnswer(s)
+	}))
+}
+
+// hasHealthyMajority reports whether some majority has no faults and good links. It needs mu.
+func (c *cluster) hasHealthyMajority(members []*server) bool {
+	if len(c.changes) > 0 || c.latency > c.election/5 {
+		return false
+	}
+	for set := uint(0); set < 1<<len(members); set++ {
+		isHealthy := 2*bits.OnesCount(set) > len(members)
+		for i, from := range members {
+			for j, to := range members {
+				isHealthy = isHealthy && (set>>i&(set>>j)&1 == 0 || c.canServe(from, to))
+			}
+		}
+		if isHealthy {
+			return true
+		}
+	}
+	return false
+}
+
+// canServe reports whether a server has no fault of its own, and none on its link to a peer.
+func (c *cluster) canServe(s, peer *server) bool {
+	for m, isOn := range c.marks {
+		_, target, isOfLink := strings.Cut(m.fault, " to S")
+		if isOn && m.server == s.id && (!isOfLink || target == fmt.Sprint(peer.id)) {
+			return false
+		}
+	}
+	_, arePending := syscall.RaftStressErrors(machineOf(s.id))
+	return !s.isArmed && !arePending
+}

@@ -1,0 +1,129 @@
+//go:build go1.23
+
+// The checks that use the method State.
+
+package raftStressCluster
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+)
+
+// demandCatchUp waits until each server has reached the highest position that any has now.
+func (c *cluster) demandCatchUp() {
+	if c.State == nil {
+		return
+	}
+	members, highest := c.members(), uint64(0)
+	for _, s := range members {
+		now, _ := c.stateOf(s)
+		highest = max(highest, now.position)
+	}
+	for _, s := range members {
+		var now state
+		var err error
+		if c.demand(func() bool {
+			now, err = c.stateOf(s)
+			return err == nil && now.position >= highest
+		}) {
+			continue
+		}
+		why := fmt.Sprintf("it is at position %d and not at %d", now.position, highest)
+		if err != nil {
+			why = "State returns: " + err.Error()
+		}
+		c.fail("behind", s.id, why+c.otherPositions(s))
+	}
+}
+
+// otherPositions shows who is the odd one: a server that has applied writes twice is ahead.
+func (c *cluster) otherPositions(behind *server) (text string) {
+	for _, s := range c.members() {
+		if s == behind {
+			continue
+		}
+		if now, err := c.stateOf(s); err == nil {
+			text += fmt.Sprintf("; S%d is at %d", s.id, now.position)
+		}
+	}
+	return text
+}
+
+type state struct {
+	server   int
+	position uint64
+	hash     string
+	seenAt   time.Duration
+}
+
+// stateOf asks for the state of a server, and compares it with the others at its position.
+func (c *cluster) stateOf(s *server) (state, error) {
+	now, err := call(c, c.patience(), func(ctx context.Context) (state, error) {
+		position, hash, err := c.State(ctx, s.id)
+		return state{s.id, position, hash, time.Since(c.report.began)}, err
+	})
+	if err != nil {
+		return state{}, err
+	}
+	if with(c, func() bool { s.isJoining = false; return c.addState(now) }) {
+		c.failDiverged(now)
+	}
+	return now, nil
+}
+
+// addState reports whether a state is the first of the run to contradict another. It needs mu.
+func (c *cluster) addState(now state) (isFirst bool) {
+	if now.hash == "" {
+		return false
+	}
+	seen := c.states[now.position]
+	for _, other := range seen {
+		if other.hash != now.hash {
+			isFirst = !c.hasDiverged
+		} else if other.server != now.server && !c.hasDiverged {
+			c.servers[now.server].agreed = now
+			if peer := c.servers[other.server]; peer.agreed.seenAt < other.seenAt {
+				peer.agreed = other
+			}
+		}
+	}
+	c.hasDiverged = c.hasDiverged || isFirst
+	c.states[now.position] = append(slices.DeleteFunc(seen, func(other state) bool {
+		return other.server == now.server && other.hash == now.hash
+	}), now)
+	return isFirst
+}
+
+// failDiverged tells the host all hashes at a position, from which it finds the odd server.
+func (c *cluster) failDiverged(now state) {
+	// From here on the run has failed, whatever else happens while the other servers are asked.
+	c.failing.Do(func() {
+		for _, s := range c.members() {
+			go c.stateOf(s)
+		}
+		time.Sleep(10 * time.Millisecond)
+		c.locked(func() {
+			for _, each := range c.states[now.position] {
+				agreed := c.servers[each.server].agreed
+				c.tell("replica", map[string]any{
+					"server": each.server, "position": fmt.Sprint(each.position), "hash": each.hash,
+					"agreedPosition": fmt.Sprint(agreed.position), "agreedMs": agreed.seenAt.Milliseconds(),
+				})
+			}
+		})
+		c.end("states", now.server)
+	})
+	select {}
+}
+
+// watchState also sees a wrong state that a snapshot replaces later. All ask at the same times.
+func (c *cluster) watchState(s *server) {
+	for {
+		time.Sleep(c.election - time.Since(c.report.began)%c.election)
+		if c.canAnswer(s) {
+			c.stateOf(s)
+		}
+	}
+}

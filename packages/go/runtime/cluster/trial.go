@@ -1,0 +1,67 @@
+//go:build go1.23
+
+// The fault-free run that checks the user's file before any test.
+
+package raftStressCluster
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// try uses each part of the user's file, and ends with the stacks of servers that are well.
+func (c *cluster) try() {
+	if !c.demand(func() bool { return c.leaderAmong(c.members()) != nil }) && c.Leads != nil {
+		c.fail("mistake", -1, "Leads is true for no server, although a write has succeeded")
+	}
+	c.demandRead("read", with(c, func() string { return c.load.latest }), c.members())
+	c.demandRead("unwritten", "never-written", c.members())
+	c.setLoad(c.election / 10)
+	time.Sleep(2 * c.election)
+	c.demandRecovery()
+	c.tryState()
+	c.demandEachServer()
+	c.tryActions()
+	c.fail("none", -1, "")
+}
+
+// tryState makes sure that the checks of states can fail.
+func (c *cluster) tryState() {
+	if c.State == nil {
+		return
+	}
+	s := c.lastTaker
+	before, _ := c.stateOf(s)
+	c.demandWrite("write", c.members())
+	var now state
+	if !c.demand(func() bool { now, _ = c.stateOf(s); return now.position > before.position }) {
+		c.fail("mistake", -1, "the position that State returns does not grow with a write")
+	}
+	if now.hash != "" && now.hash == before.hash {
+		c.fail("mistake", -1, `the hash that State returns does not change with a write; `+
+			`return "" if there is none`)
+	}
+}
+
+// tryActions makes sure that each action works somewhere. In a plan, its errors are expected.
+func (c *cluster) tryActions() {
+	for _, name := range c.actionNames() {
+		var err error
+		works := func(s *server) bool { err = c.act(name, s); return err == nil }
+		if !slices.ContainsFunc(c.members(), works) {
+			c.fail("mistake", -1, fmt.Sprintf("the action %s fails at each server: %v", name, err))
+		}
+	}
+	if c.AddMember != nil {
+		c.beginChange(nil)
+		c.demandChange()
+		c.demandWrite("write", c.members())
+		c.demandCatchUp()
+	}
+	if c.RemoveMember != nil {
+		c.beginChange(c.members()[0])
+		c.demandChange()
+		c.demandWrite("write", c.members())
+	}
+}

@@ -1,0 +1,43 @@
+// I/O errors on the machines of servers. A failed write changes nothing, and after a failed sync
+// the data is still unsynced.
+
+package syscall
+
+type raftStressErrors struct {
+	// For writes and for syncs, how many more calls fail with EIO.
+	left   [RaftStressSyncs + 1]int
+	isFull bool
+	// The number of errors that have been returned.
+	count int
+}
+
+// RaftStressFailCalls makes the next n writes, or the next n syncs, of a machine fail with EIO.
+func RaftStressFailCalls(machine int, call RaftStressCalls, n int) {
+	raftStressFaults.machines[machine].errors.left[call] = n
+}
+
+// RaftStressFillDisk makes the writes and syncs of a machine fail with ENOSPC, or ends that.
+func RaftStressFillDisk(machine int, isFull bool) {
+	raftStressFaults.machines[machine].errors.isFull = isFull
+}
+
+// RaftStressErrors returns how many calls of a machine have failed, and whether more will.
+func RaftStressErrors(machine int) (count int, arePending bool) {
+	e := &raftStressFaults.machines[machine].errors
+	return e.count, e.isFull || e.left[RaftStressWrites]+e.left[RaftStressSyncs] > 0
+}
+
+// raftStressErrorOf returns the error that a call on a file must fail with, or 0.
+func raftStressErrorOf(call RaftStressCalls) Errno {
+	e, err := &raftStressOwn().errors, ENOSPC
+	if e.left[call] > 0 {
+		e.left[call]--
+		err = EIO
+	} else if !e.isFull {
+		return 0
+	}
+	e.count++
+	// Otherwise a server that retries at once would make a huge number of calls.
+	raftStressAwaitDisk()
+	return err
+}
