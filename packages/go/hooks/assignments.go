@@ -30,7 +30,8 @@ func raftTypes(p *Package) typeSet {
 	for _, name := range p.types.Scope().Names() {
 		t := p.types.Scope().Lookup(name).Type()
 		methods := types.NewMethodSet(types.NewPointer(t))
-		if methods.Lookup(nil, "GetState") != nil && methods.Lookup(nil, "Start") != nil {
+		if methods.Lookup(nil, "GetState") != nil &&
+			(methods.Lookup(nil, "Start") != nil || methods.Lookup(nil, "PutCommand") != nil) {
 			set.add(t, p.types)
 		}
 	}

@@ -1,5 +1,5 @@
 // Describes what each statement reads and writes. A package notes that when it is initialized, so
-// that the notes of a run are all that its explanation needs; see src/notes/code.ts.
+// that the notes of a run are all that its explanation needs; see src/lab/notes/code.ts.
 
 package main
 
@@ -65,7 +65,7 @@ func (d *describer) add(at ast.Node, s site, reads keySet) {
 
 func (d *describer) describe(function *ast.FuncDecl) {
 	d.function = function
-	if name := function.Name.Name; name == "GetState" || name == "Start" {
+	if name := function.Name.Name; name == "GetState" || isStart(name) {
 		d.from, d.to = 0, 0
 		d.add(function, site{Writes: []string{name + "()"}}, d.resultsOf(function))
 	}

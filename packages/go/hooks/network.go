@@ -28,6 +28,11 @@ var networkHooks = map[string]struct {
 // The types that get a field for their number.
 var numberedTypes = map[string]bool{"ClientEnd": true, "Network": true, "reqMsg": true}
 
+// isNetwork reports whether the package is labrpc, under any name.
+func (p *Package) isNetwork() bool {
+	return p.name == p.Name && len(p.Helpers) > 0 && p.Helpers[0] == "network"
+}
+
 // placeNetwork reports requests, replies, connections and servers, and delays replies.
 func placeNetwork(p *Package) {
 	if !hasNumberedTypes(p) {

@@ -1,4 +1,4 @@
-// The hooks of ../runtime/notes.go. src/notes/notes.ts lists the values of each kind of note.
+// The hooks of ../runtime/notes.go. src/lab/notes/notes.ts lists the values of each kind of note.
 
 package main
 
@@ -19,7 +19,7 @@ var trifle = regexp.MustCompile(
 
 // placeNotes labels goroutines with their servers, and notes what explains a failure.
 func placeNotes(p *Package) {
-	if p.name == "labrpc" {
+	if p.isNetwork() {
 		// Its notes are made by ../runtime/network.go.
 		return
 	}
@@ -111,7 +111,7 @@ func labelConstructor(f *File, function *ast.FuncDecl, signature *types.Signatur
 			applied = i
 		}
 	}
-	if peers < 0 || me < 0 || persister < 0 {
+	if peers < 0 || me < 0 || persister < 0 && (applied < 0 || f.pkg.hasPersister()) {
 		return
 	}
 	names := f.names(function.Type.Params)
@@ -123,7 +123,8 @@ func labelConstructor(f *File, function *ast.FuncDecl, signature *types.Signatur
 	}
 	f.begin("label", function.Body,
 		"defer raftStressLeave(raftStressConstruct(%q, int(%s), int(%s), %s, %s))",
-		f.pkg.name, nameOr(group, "0"), names[me], names[persister], nameOr(applied, "nil"))
+		f.pkg.name, nameOr(group, "0"), names[me], nameOr(persister, "nil"),
+		nameOr(applied, "nil"))
 }
 
 // noteMethod notes the calls of Raft's interface, which the tester's goroutines make, too.
@@ -138,7 +139,7 @@ func noteMethod(f *File, function *ast.FuncDecl, signature *types.Signature, raf
 			f.names(function.Recv)[0])
 	}
 	switch count := parameters.NumFields(); {
-	case name == "Kill":
+	case name == "Kill" || name == "Stop" && member(receiver, "PutCommand") != nil:
 		f.begin("label", function.Body, "raftStressKilled(%s)", f.names(function.Recv)[0])
 	case pointsTo(receiver, "Persister") && isSave(name) && count == 2:
 		f.begin("noteSave", function.Body, `raftStressNote("save", %s)`, f.names(parameters)[1])
@@ -152,7 +153,7 @@ func noteMethod(f *File, function *ast.FuncDecl, signature *types.Signature, raf
 			`raftStressNoteWhole("begin", %s); defer raftStressNoteWhole(%s)`, strings.Join(values, ", "),
 			strings.Join(append([]string{`"end"`}, f.names(results)...), ", &"))
 	case !raft.has(receiver):
-	case name == "Start" && count == 1 && results.NumFields() == 3:
+	case isStart(name) && count == 1 && results.NumFields() == 3:
 		enter()
 		f.begin("noteStart", function.Body, `defer raftStressNoteWhole("start", %s, &%s)`,
 			f.names(parameters)[0], strings.Join(f.names(results), ", &"))

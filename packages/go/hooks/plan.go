@@ -38,7 +38,7 @@ type PlanSupport struct {
 func placePlan(all []*Package, tests map[string][]string) []ChangedFile {
 	l := &lab{}
 	for _, p := range all {
-		if p.helper = "plan"; p.name == "labrpc" {
+		if p.helper = "plan"; p.isNetwork() {
 			l.network = p
 		} else if p.name == p.Name && len(tests[p.Directory]) > 0 {
 			l.raft, l.tests = p, tests[p.Directory]
@@ -80,7 +80,7 @@ func (l *lab) findConstructor() string {
 			return
 		}
 		signature := object.Type().(*types.Signature)
-		at := constructorParameters(signature)
+		at := constructorParameters(signature, true)
 		parameters, results := signature.Params(), signature.Results()
 		if at != nil && parameters.Len() == 4 && results.Len() == 1 && isRaft(results.At(0).Type()) {
 			l.constructor, l.at, l.result = object, at, results.At(0).Type()

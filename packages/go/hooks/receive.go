@@ -39,6 +39,9 @@ func raftStressOffer#(message MESSAGE) MESSAGE {
 func messageOf(t types.Type) *types.TypeName {
 	if t != nil {
 		if channel, ok := t.Underlying().(*types.Chan); ok {
+			if message := named(channel.Elem(), "ApplyCommand"); message != nil {
+				return message
+			}
 			return named(channel.Elem(), "ApplyMsg")
 		}
 	}

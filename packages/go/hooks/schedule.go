@@ -31,7 +31,8 @@ var atomicFunction = regexp.MustCompile(
 	`^(Add|And|CompareAndSwap|Load|Or|Store|Swap)(Int32|Int64|Uint32|Uint64|Uintptr|Pointer)$`)
 
 // placeAtomic replaces a function of sync/atomic by its twin, before which the goroutine may yield.
-// All other operations that synchronize have their points in Go's library; see src/build/orders.ts.
+// All other operations that synchronize have their points in Go's library; see
+// src/engine/build/orders.ts.
 func placeAtomic(f *File, node ast.Node) {
 	n, ok := node.(*ast.SelectorExpr)
 	if !ok || !atomicFunction.MatchString(n.Sel.Name) {

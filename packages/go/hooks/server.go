@@ -1,4 +1,5 @@
-// The hooks of ../runtime/server.go. They rely on the names that the course's tester uses.
+// The hooks of ../runtime/server.go. They rely on the names that the testers of MIT's 6.5840 and
+// CMU's 15-440 use.
 
 package main
 
@@ -11,6 +12,7 @@ import (
 // placeServer reports when a server starts, saves, returns its state or is killed, and what its
 // service receives.
 func placeServer(p *Package) {
+	hasPersister := p.hasPersister()
 	p.functions(func(f *File, function *ast.FuncDecl) {
 		object := p.info.Defs[function.Name]
 		if object == nil {
@@ -21,7 +23,7 @@ func placeServer(p *Package) {
 			return
 		}
 		name := function.Name.Name
-		switch parameters := constructorParameters(signature); {
+		switch parameters := constructorParameters(signature, hasPersister); {
 		case parameters != nil:
 			placeConstructor(f, function, parameters)
 		case signature.Recv() == nil || !is[*types.Pointer](signature.Recv().Type()):
@@ -30,8 +32,8 @@ func placeServer(p *Package) {
 		case name == "GetState" && returnsState(signature):
 			results := f.names(function.Type.Results)
 			f.begin("getState", function.Body, "defer raftStressState(%s, &%s, &%s)()",
-				f.names(function.Recv)[0], results[0], results[1])
-		case name == "Kill":
+				f.names(function.Recv)[0], results[len(results)-2], results[len(results)-1])
+		case name == "Kill" || name == "Stop" && member(signature.Recv().Type(), "PutCommand") != nil:
 			f.begin("kill", function.Body, "raftStressKill(%s)", f.names(function.Recv)[0])
 		}
 	})
@@ -45,15 +47,28 @@ func isSave(name string) bool {
 	return strings.HasPrefix(name, "Save") && name != "SaveSnapshot"
 }
 
+func (p *Package) hasPersister() (found bool) {
+	p.nodes(func(_ *File, node ast.Node) {
+		name, ok := node.(*ast.Ident)
+		found = found || ok && name.Name == "Persister"
+	})
+	return found
+}
+
+func isStart(name string) bool { return name == "Start" || name == "PutCommand" }
+
+// returnsState accepts (term, isLeader), and the (me, term, isLeader) of 15-440.
 func returnsState(signature *types.Signature) bool {
-	results := signature.Results()
-	return results.Len() == 2 && types.Identical(results.At(0).Type(), types.Typ[types.Int]) &&
-		types.Identical(results.At(1).Type(), types.Typ[types.Bool])
+	results, count := signature.Results(), signature.Results().Len()
+	hasMe := count == 3 && member(signature.Recv().Type(), "PutCommand") != nil
+	return (count == 2 || hasMe) &&
+		types.Identical(results.At(count-2).Type(), types.Typ[types.Int]) &&
+		types.Identical(results.At(count-1).Type(), types.Typ[types.Bool])
 }
 
 // constructorParameters returns the positions of the peers, the server's number, the persister and
 // the channel of committed commands among the parameters. It returns nil if one is missing.
-func constructorParameters(signature *types.Signature) []int {
+func constructorParameters(signature *types.Signature, hasPersister bool) []int {
 	peers, me, persister, applied := -1, -1, -1, -1
 	for i := 0; i < signature.Params().Len(); i++ {
 		t := signature.Params().At(i).Type()
@@ -69,6 +84,11 @@ func constructorParameters(signature *types.Signature) []int {
 		case messageOf(t) != nil:
 			applied = i
 		}
+	}
+	// In a lab without persistence, the channel identifies the server instead.
+	if results := signature.Results(); persister < 0 && results.Len() == 1 &&
+		member(results.At(0).Type(), "GetState") != nil && !hasPersister {
+		persister = applied
 	}
 	if peers < 0 || me < 0 || persister < 0 || applied < 0 {
 		return nil

@@ -13,7 +13,7 @@ import { missingNetworkHooks } from "./instrumentation.ts";
 /** The hooks in a lab's servers, what they provide, and what a lab lacks that has none. */
 const serverHooks: readonly (Gap & { readonly hook: string })[] = [
   { hook: "getState", inputs: ["getState"], reason: "there is no method GetState() (int, bool)" },
-  { hook: "save", inputs: ["saves"], reason: "Persister has no method Save" },
+  { hook: "save", inputs: ["saves"], reason: "there is no Persister with a method Save" },
   { hook: "receive", inputs: ["commands"], reason: "nothing receives from a chan ApplyMsg" },
 ];
 

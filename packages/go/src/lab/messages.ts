@@ -25,6 +25,10 @@ const unreadableEntries: Readonly<Record<number, Omit<Gap, "inputs">>> = {
   [-2]: { reason: "the entries of AppendEntries have no field Term", naming: "Term=NAME" },
   [-3]: { reason: "an AppendEntries has a nil entry, or more than 65,000", isOccasional: true },
   [-4]: { reason: "AppendEntries can also install a snapshot", isOccasional: true },
+  [-5]: {
+    reason: "an AppendEntries has a single entry of term 0, which may mark a heartbeat",
+    isOccasional: true,
+  },
 };
 
 /** The flags of a request that are not in the paper. */
@@ -50,9 +54,13 @@ export function readRequest(kind: RpcKind, numbers: Int32Array): { request?: Req
     const request = { isOther, term, index: 1, logTerm: -1, commit: undefined, terms: undefined };
     return { request: { ...request, lacksLog: true }, gap: { ...gap, inputs: ["logEnds"] } };
   }
-  const count = numbers[9]!;
+  // Some labs mark a heartbeat with one entry of a negative term, which no follower stores. A zero
+  // value may be such a marker, too, or a real entry whose term was never set.
+  const onlyTerm =
+    numbers[9] === 1 && kind === rpcKinds.appendEntries && index >= 0 ? numbers[10]! : 1;
+  const count = onlyTerm < 0 ? 0 : onlyTerm === 0 && term > 0 ? -5 : numbers[9]!;
   const commit = orUndefined(numbers[8]!);
-  const terms = count < 0 ? undefined : numbers.subarray(10);
+  const terms = count < 0 ? undefined : numbers.subarray(10, 10 + count);
   const request = { isOther, term, index, logTerm, commit, terms };
   if (isOther && numbers[4] === flags.other) {
     const reason = "a RequestVote has a flag set that is not in the paper";

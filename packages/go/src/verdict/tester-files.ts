@@ -1,8 +1,8 @@
 /** The packages that come with the labs. The tester of 2026 has packages of its own. */
 const folders = [
   ...["labrpc", "labgob", "porcupine", "linearizability", "raftapi", "shardcfg", "models"],
-  ...["models1", "kvtest1", "tester1", "tester1/demux", "tester1/sockrpc"],
-  // The overlay adds this one; see plan-sources.ts.
+  ...["models1", "kvtest1", "tester1", "tester1/demux", "tester1/sockrpc", "cmu440/rpc"],
+  // The overlay adds this one; see lab/plans/sources.ts.
   "raftStressPlan",
 ];
 /** The tester's files beside the user's. In all other folders, server.go is the user's service. */
