@@ -1,4 +1,5 @@
-// Command launcher starts the test binaries of runs, one at a time; see src/native/launcher.ts.
+// Command launcher starts the test binaries of runs, one at a time; see
+// src/engine/native/launcher.ts.
 //
 // For Node to start a process costs more than a short test, because the kernel copies the tables of
 // its large memory. And Node does not wait for the processes that a test leaves behind, which as

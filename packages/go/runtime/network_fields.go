@@ -53,7 +53,7 @@ var raftStressFieldNames = [raftStressMeanings][]string{
 	},
 }
 
-// The user's list of PAPER=OWN, separated by commas; see src/checks/names.ts.
+// The user's list of PAPER=OWN, separated by commas; see src/lab/names.ts.
 var raftStressOwnNames = strings.Split(os.Getenv("RAFT_STRESS_NAMES"), ",")
 
 // raftStressPaperName returns what the paper calls a method or a field, if the user has said so.
@@ -222,7 +222,7 @@ func raftStressInt32(v reflect.Value) int32 {
 	return int32(v.Uint())
 }
 
-// sent reports a request. src/checks/messages.ts reads the numbers in this order.
+// sent reports a request. src/lab/messages.ts reads the numbers in this order.
 func (s *raftStressShape) sent(id, end, kind int32, v reflect.Value) {
 	n := &raftStressNumbers
 	n[1], n[2], n[3], n[4], n[5] = 1, id, end, kind, 0

@@ -38,6 +38,10 @@ export class GoRunner {
     this.#usual = new Runner({ ...options, instrument });
   }
 
+  get hasRaceDetector(): boolean {
+    return this.#options.tests.hasRaceDetector;
+  }
+
   kindOf(test: string): TestKind<Known> {
     return kindOf(test, this.#known);
   }

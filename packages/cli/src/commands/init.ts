@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import { readFile, rm, writeFile } from "node:fs/promises";
-import { dirname, extname, isAbsolute, join } from "node:path";
+import { dirname, extname, isAbsolute, join, resolve } from "node:path";
 import { builtFile } from "../bundles.ts";
 import { testCommandFor } from "../options/invocation.ts";
 import type { Options } from "../options/table.ts";
@@ -41,6 +41,11 @@ async function writeCluster([name = "cluster_test.go"]: readonly string[], optio
   if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory())
     throw new UserError(`'${folder}' is no folder: give that of a Go package, or an empty one`);
   const { clusterFileIn, packageNameIn } = await import("@raft-stress/go/cluster");
+  const { moduleFile } = await import("@raft-stress/go/arguments");
+  if (moduleFile(resolve(folder)) === undefined)
+    throw new UserError(
+      `'${folder}' is not in a Go module: give your server's folder, or run go mod init`,
+    );
   const existing = clusterFileIn(folder);
   if (existing !== undefined)
     throw new UserError(`'${existing.path}' already declares RaftStressCluster`);

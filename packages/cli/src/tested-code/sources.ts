@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { basename, dirname, extname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { moduleFile } from "@raft-stress/go/arguments";
 import { type GoSettings, go } from "@raft-stress/go/go-tool";
 import { fingerprintsOf } from "@raft-stress/go/variables";
 import { execa } from "execa";
@@ -132,10 +133,10 @@ export function moduleFiles(root: string): readonly string[] {
   return taken.flatMap((path) => [path, ...filesBelow(path)]);
 }
 
-/** `scope` is a pathspec of Git. Returns undefined outside a repository. */
-async function trackedFiles(root: string, scope: string): Promise<Hashes | undefined> {
+/** `scopes` are pathspecs of Git. Returns undefined outside a repository. */
+async function trackedFiles(root: string, ...scopes: string[]): Promise<Hashes | undefined> {
   const options = { cwd: root, env: await withoutRepository(), reject: false };
-  const listing = ["ls-files", "-z", "--recurse-submodules", scope];
+  const listing = ["ls-files", "-z", "--recurse-submodules", ...scopes];
   const { exitCode, stdout } = await execa("git", listing, options);
   if (exitCode !== 0 || stdout === "") return undefined;
   const paths = stdout.split("\0").map((name) => join(root, name));
@@ -176,7 +177,9 @@ export async function goSources(
       return names.filter((name) => !isAbsolute(name)).map((name) => join(folder, name));
     });
   };
-  const own = moduleFiles(root);
+  // In a workspace, the packages can belong to several modules.
+  const roots = [...new Set(directories.map((each) => dirname(moduleFile(each) ?? each)))];
+  const own = roots.flatMap(moduleFiles);
   const code = own.filter((path) => path.endsWith(".go")).map(contentOf);
   // Which programs the tests start is only known when they run.
   const startsPrograms = code.some((text) => text?.includes("exec.Command"));
@@ -188,7 +191,7 @@ export async function goSources(
   ];
   return {
     files: hashesOf(root, [...own, ...compiled]),
-    tracked: await trackedFiles(root, "."),
+    tracked: await trackedFiles(root, ...roots.map((each) => relative(root, each) || ".")),
     variables: variablesIn(code),
   };
 }

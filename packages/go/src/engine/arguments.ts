@@ -23,10 +23,21 @@ export function vetArguments(flags: readonly string[]): readonly string[] {
 
 /** The go.mod of the module that contains a folder; undefined if there is none. */
 export function moduleFile(directory: string): string | undefined {
-  const file = join(directory, "go.mod");
+  return nearestFile(directory, "go.mod");
+}
+
+function nearestFile(directory: string, name: string): string | undefined {
+  const file = join(directory, name);
   if (existsSync(file)) return file;
   const above = dirname(directory);
-  return above === directory ? undefined : moduleFile(above);
+  return above === directory ? undefined : nearestFile(above, name);
+}
+
+/** Whether a folder without Go files of its own, such as the root, belongs to a Go workspace. */
+function isInWorkspace(directory: string): boolean {
+  const { GOWORK } = process.env;
+  const file = GOWORK && GOWORK !== "auto" ? GOWORK : nearestFile(directory, "go.work");
+  return file !== undefined && file !== "off" && goFilesIn(directory).length === 0;
 }
 
 /**
@@ -35,7 +46,7 @@ export function moduleFile(directory: string): string | undefined {
  * the parent of `src`. That of 2020 imports "../labrpc", which the go tool refuses within GOPATH.
  */
 export function goEnvironment(directory: string): Readonly<Record<string, string>> {
-  if (moduleFile(directory) !== undefined) return {};
+  if (moduleFile(directory) !== undefined || isInWorkspace(directory)) return {};
   const { GOPATH } = process.env;
   const workspace = hasRelativeImports(directory) ? undefined : parentOfSrc(directory);
   const paths = [workspace, GOPATH].filter((path) => path !== undefined && path !== "");

@@ -18,7 +18,7 @@ import type { Verdict } from "../verdict/verdict.ts";
 export interface TestKind<Known = unknown> {
   /** The names of the tests that this kind adds to the package in a directory. */
   addedTests(directory: string): readonly string[];
-  /** Extends or replaces the instrumentation of a build, or returns `inner` if it does not apply. */
+  /** Extends or replaces the instrumentation of a build, or returns `inner` unchanged. */
   instrument(build: Build, inner: Instrumentation): Instrumentation;
   /** Whether a test of the compiled package is of this kind. */
   owns(test: string, known: Known): boolean;
@@ -32,7 +32,7 @@ export interface TestKind<Known = unknown> {
   timeoutMs?(givenPlan: string | undefined): number;
   /** The default of --explain-budget. */
   readonly explainBudgetMs: number;
-  /** Where a debugger stops for a failed check: at its report, or at the panic that ends the run. */
+  /** Where a debugger stops for a failed check: at its report, or at the final panic. */
   readonly breakAt: "failure" | "end";
 }
 

@@ -50,6 +50,10 @@ function checkExit({ run, output, judged }: Ended): Verdict {
     : judgeFailure(run.exitCode, text, judged);
 }
 
+const endedEarly =
+  "the run was ended early, because the test had been blocked for a minute while goroutines " +
+  "piled up behind a lock; -T 20m lets it run on";
+
 /** Finds out why a test reached its time limit, from the stacks that Go prints then. */
 function timeoutVerdict(test: string, run: RunEnd, text: string, limit: string): Verdict {
   const all = lastGoroutines(withoutServerStacks(text));
@@ -60,6 +64,16 @@ function timeoutVerdict(test: string, run: RunEnd, text: string, limit: string):
   const isKnown = guessed !== undefined && own!.holders.length > 0;
   const deadlock = isKnown ? lockDeadlock(own!, all) : guessed;
   const sites = testSites(own);
+  if (/^raft-stress: ending the run early/m.test(text)) {
+    const [first] = all
+      .filter(({ holders }) => holders.length > 0)
+      .sort((a, b) => b.waitedMs - a.waitedMs);
+    const cause = deadlock ?? (first ? lockDeadlock(first, all) : `deadlock${where}`);
+    return {
+      outcome: "stuck",
+      failure: { kind: "deadlock", cause, reason: cause, sites, notes: [endedEarly] },
+    };
+  }
   if (deadlock !== undefined) return detailed(verdict("deadlock", deadlock), { sites });
   // All goroutines waited for more than a second until the limit, and none of them in a sleep.
   const sleeps = lastGoroutines(text).some(({ state }) => /^sleep\b/.test(state));

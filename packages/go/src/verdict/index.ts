@@ -15,7 +15,7 @@ export {
 } from "./outcome.ts";
 export { hasSkipped, judgeGoPass, passTailBytes, resultsAt } from "./passed.ts";
 export {
-  failureBeforeStop,
+  hasOtherFailure,
   howFar,
   isUnfinished,
   wasOverloaded,

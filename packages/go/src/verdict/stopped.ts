@@ -2,7 +2,7 @@
 import type { RunEnd, StopReason } from "../engine/run/runner.ts";
 import type { Ended } from "./checker.ts";
 import { failingCall } from "./failing-call.ts";
-import { goRace, hasFailed } from "./failure.ts";
+import { goRace, hasFailed, raceReport } from "./failure.ts";
 import { callsIn, innermostText, isOfDependency, isOfGo, lineOf, moduleFrames } from "./frames.ts";
 import { parseGoroutines } from "./goroutines.ts";
 import { detailed, verdictFor } from "./outcome.ts";
@@ -31,6 +31,11 @@ export function failureBeforeStop({ run, output }: Omit<Ended, "judged">): Verdi
   if (failed === undefined) return undefined;
   const sentence = `${lineOf(failed)}: the test fails here, and goes on until ${until}`;
   return detailed(verdict("failed", sentence), { sites: stackSites(frames) });
+}
+
+/** Whether a run shows a failure besides that of its verdict, which a retry must not hide. */
+export function hasOtherFailure({ failure }: Verdict, output: string): boolean {
+  return raceReport.test(output) || (failure?.kind === "timeout" && !!failingCall(output));
 }
 
 /** Judges a run that has exceeded a limit of memory, processor time or output. */

@@ -35,6 +35,8 @@ type SlowLinesFinding = Arms & {
   readonly type: "slowLines";
   readonly lines: readonly TunedLine[];
   readonly meanwhile: readonly Row[];
+  /** How often the lines delayed a goroutine in the run that is shown, and for how long in all. */
+  readonly delays?: { readonly count: number; readonly totalMs: number } | undefined;
   readonly withGoTest?: string | undefined;
   readonly size?: PlanSize;
 };
@@ -97,7 +99,11 @@ function sentenceOf(finding: Finding): string {
       const { startTime } = finding.replay.variation;
       const start = startTime ? `; all of them start at ${startTime} UTC` : "";
       const size = finding.size ? `${sizeOf(finding.size, false)}, and ` : "";
-      return `${size}${compared(finding, list(finding.lines.map(clauseOf)))}${start}`;
+      const { count = 0, totalMs = 0 } = finding.delays ?? {};
+      const total = `${Number(totalMs.toPrecision(3))} ms in total`;
+      const sum =
+        count > finding.lines.length ? `; this run is delayed at ${count} visits, ${total}` : "";
+      return `${size}${compared(finding, list(finding.lines.map(clauseOf)))}${sum}${start}`;
     }
     case "timeOfDay":
       return compared(finding, `the test starts ${within(finding.window)}`) + realRate(finding);

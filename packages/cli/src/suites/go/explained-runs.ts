@@ -85,6 +85,12 @@ export class ExplainedRuns {
     if (again.run.traceHash === run.traceHash) return by(again);
     // The end of --for, a limit, a signal or a race has ended this run, but not the first one.
     const hasNewRace = kind !== "race" && again.result.failure?.kind === "race";
+    if (hasNewRace && result.failure === undefined) {
+      const notes = [
+        "the race was detected when the run was repeated, so its log does not show it",
+      ];
+      return { ...result, outcome: "fail", failure: { ...again.result.failure!, notes } };
+    }
     if (again.run.stopped !== undefined || again.run.signal !== undefined || hasNewRace)
       return by(first);
     const cause = "the same seed gave another run";
@@ -101,6 +107,8 @@ export class ExplainedRuns {
   async #explained(first: Judged, { run: noted }: Judged): Promise<RunResult> {
     const { result } = first;
     if (result.failure === undefined) return result;
+    // The checks of real servers have described who waits for whom already.
+    if (noted.cluster && result.failure.kind === "failed") return result;
     const mayWait =
       !!noted.notes && ["failed", "timeout", "deadlock"].includes(result.failure.kind ?? "");
     const usual = mayWait ? await this.#usualStacks(result.job.test) : undefined;
@@ -146,7 +154,7 @@ export class ExplainedRuns {
       const [reason] = failure.reason.split("\n");
       return [`the test itself fails in this run, too: ${reason}; ${skip} explains that failure`];
     }
-    // No grader runs a plan, and that this run has got away would only play the fault down.
+    // No grader runs a plan, so do not say that the test passed: the violation is a bug anyway.
     if (this.#runs.planOf(job)) return [];
     return ["the test itself passes in this run: go test does not check this invariant"];
   }

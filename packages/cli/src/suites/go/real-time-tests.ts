@@ -40,7 +40,8 @@ export class RealTimeTests {
     }
     return this.#backend.executor.run({ jobs: [job] }, (results) => {
       const facts = [{ kind: "realTime", text: this.#reasons.get(job.test)! } as const];
-      for (const [, result] of results) onResult({ ...result, facts });
+      for (const [, result] of results)
+        onResult({ ...result, facts: [...(result.facts ?? []), ...facts] });
     });
   }
 

@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type GoJob, type GoRun, type GoRunner, wholeOutput } from "@raft-stress/go";
-import { wasOverloaded } from "@raft-stress/go/diagnose";
+import { hasOtherFailure, wasOverloaded } from "@raft-stress/go/diagnose";
 import type { Job } from "@raft-stress/harness";
 import { explanationLines } from "@raft-stress/harness/explain";
 import { formatSeed, parseSeed, runSeed } from "@raft-stress/harness/seed";
@@ -111,6 +111,7 @@ export class VirtualRuns {
     const hasWorked = wasOverloaded(run) && run.virtualMs! - run.idleMs! >= leastWorkMs;
     if (!hasWorked || !failure || failure.kind === "violation" || failure.kind === "race")
       return usual;
+    if (hasOtherFailure(run.verdict, outputOf(usual))) return usual;
     if (!(await this.#isDueToSpeed(job, how, failure))) return usual;
     const fast = await this.once(job, { ...how, machine: "fast" });
     const counts = fast.result.failure?.cause !== failure.cause;
@@ -148,6 +149,12 @@ export class VirtualRuns {
 
   #resultOf(job: Job, run: GoRun, realMs: number): RunResult {
     const { verdict } = run;
+    const lacksDetector =
+      run.ranWithoutRaceDetector || (this.#options.race && !this.#runner.hasRaceDetector);
+    const lostChecks = [
+      ...(lacksDetector ? ["the race detector"] : []),
+      ...(run.fault === undefined ? [] : ["the invariant checks"]),
+    ];
     // In a failed run, the tester's line is about an earlier part of the test.
     const { seconds = (run.virtualMs ?? 0) / 1000, ...lab } =
       (verdict.outcome === "pass" && parseLabLine(run.output.toString())) || {};
@@ -163,6 +170,7 @@ export class VirtualRuns {
       ...(run.traceHash !== undefined && { traceHash: run.traceHash }),
       ...(run.checkCounts?.length && { checkCounts: run.checkCounts }),
       ...(run.ranWithoutRaceDetector && { isUndetected: true }),
+      ...(lostChecks.length > 0 && { lostChecks }),
       facts: factsOf(run, this.#options.slowLines),
       ...(run.violationAt !== undefined && { violationAt: run.violationAt }),
       schedule: run.schedule.name,

@@ -1,4 +1,4 @@
-// The network in memory: what Go's sockets for GOOS=js lack; see src/native/network.ts.
+// The network in memory: what Go's sockets for GOOS=js lack; see src/engine/native/network.ts.
 
 package net
 

@@ -1,4 +1,4 @@
-// Stops a run for a debugger; see src/native/break-point.ts.
+// Stops a run for a debugger; see src/engine/native/break-point.ts.
 
 package runtime
 

@@ -1,5 +1,5 @@
 // The functions of host_linux.go for WebAssembly. Each kind of message has a file descriptor of its
-// own, so no output of the program is taken for one. src/wasm/host/program.ts reads them.
+// own, so no output of the program is taken for one. src/engine/wasm/host/program.ts reads them.
 
 package runtime
 

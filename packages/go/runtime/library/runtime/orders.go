@@ -1,7 +1,7 @@
 // The order of goroutines. They share one processor, and each would run until it waits, so that
 // most of the orders of a real machine would never occur. Therefore every operation that
 // synchronizes is a point at which the schedule of the seed may let others go first; see
-// src/run/schedule.ts.
+// src/engine/run/schedule.ts.
 //
 // WebAssembly compiles this file, too, so it has only what Go 1.20 has.
 

@@ -1,6 +1,6 @@
 //go:build race
 
-// What the race detector does not see; see hiddenFromDetector in src/build/overlay.ts.
+// What the race detector does not see; see hiddenFromDetector in src/engine/build/overlay.ts.
 
 package runtime
 

@@ -1,4 +1,4 @@
-// Reports to the host, the command raft-stress. src/native/reports.ts reads them.
+// Reports to the host, the command raft-stress. src/engine/native/reports.ts reads them.
 
 package runtime
 

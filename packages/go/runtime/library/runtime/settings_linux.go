@@ -1,5 +1,5 @@
 // The start of a process: its settings and its seed. The changed places of Go's runtime call the
-// functions of this folder; see src/native/library.ts.
+// functions of this folder; see src/engine/native/library.ts.
 
 package runtime
 
@@ -8,7 +8,7 @@ import (
 	"unsafe"
 )
 
-// raftStress contains the settings from the environment; see src/native/runner.ts.
+// raftStress contains the settings from the environment; see src/engine/native/runner.ts.
 var raftStress struct {
 	// One source of random numbers for all threads.
 	random m

@@ -9,7 +9,7 @@ import (
 )
 
 // The descriptors that all processes of a run have. Those below are left to exec.Cmd.ExtraFiles.
-// Package syscall and src/native/descriptors.ts have these numbers, too.
+// Package syscall and src/engine/native/descriptors.ts have these numbers, too.
 const (
 	raftStressFolderFile = 40 + iota
 	raftStressLifelineFile
@@ -24,7 +24,7 @@ const (
 const raftStressSlots = 256
 
 type raftStressSharedMemory struct {
-	// src/native/shared-memory.ts knows the places of the fields up to pids.
+	// src/engine/native/shared-memory.ts knows the places of the fields up to pids.
 
 	// How often a goroutine has continued after a wait.
 	switches uint64

@@ -7,7 +7,7 @@ import (
 	"unsafe"
 )
 
-// The targets of two links in the folder of the run; see src/native/program.ts.
+// The targets of two links in the folder of the run; see src/engine/native/program.ts.
 var raftStressSources struct {
 	// The user's folder, and the one that stands for it in the run.
 	real, own string

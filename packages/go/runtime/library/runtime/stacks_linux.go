@@ -1,5 +1,5 @@
 // Shows in the log of a run what its processes were doing. The command reads the headings; see
-// src/suites/output/go-processes.ts in its package.
+// src/verdict/processes.ts.
 
 package runtime
 

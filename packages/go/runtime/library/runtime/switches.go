@@ -9,7 +9,7 @@
 
 package runtime
 
-// What the host gets; see src/run/switches.ts.
+// What the host gets; see src/engine/run/switches.ts.
 const (
 	raftStressSwitched = 's'
 	// A slow line has delayed a goroutine for the first time.

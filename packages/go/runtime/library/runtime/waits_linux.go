@@ -13,6 +13,9 @@ import "unsafe"
 type raftStressHold struct {
 	lock, pc uintptr
 	goid     uint64
+	sinceNs  int64
+	// The number of goroutines that have asked for the lock after it was held for a long time.
+	lateCallers int
 }
 
 // The locks that are held, by a hash of their address. One that finds its row full is left out.
@@ -26,6 +29,9 @@ func raftStressRowOf(lock uintptr) *[8]raftStressHold {
 //
 //go:linkname raftStressLocking
 func raftStressLocking(lock unsafe.Pointer) uintptr {
+	if RaftStressOnDeadlock != nil && faketime-raftStress.start > raftStressStuckNs {
+		raftStressCheckPileUp(uintptr(lock))
+	}
 	own := &getg().raftStress
 	own.lock, own.isLocking = uintptr(lock), true
 	code, pc := raftStressCaller(raftStressQuietCode)
@@ -39,7 +45,7 @@ func raftStressLocked(lock unsafe.Pointer, pc uintptr) {
 	row := raftStressRowOf(uintptr(lock))
 	for i := range row {
 		if row[i].lock == 0 {
-			row[i] = raftStressHold{uintptr(lock), pc, getg().goid}
+			row[i] = raftStressHold{uintptr(lock), pc, getg().goid, faketime, 0}
 			return
 		}
 	}

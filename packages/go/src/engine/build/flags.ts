@@ -45,6 +45,9 @@ export function buildArguments(
   const current = (name: string) => given.get(name) ?? defaults.get(name) ?? "";
   const allTags = [...tags, ...current("tags").split(/[, ]/)].filter((tag) => tag !== "");
   if (allTags.length > 0) flags.set("tags", allTags.join(","));
+  // Git refuses to describe a checkout of another user, which fails `go list` and `go build`,
+  // although `go test` works. The stamp would also change the runs with each commit.
+  if (current("buildvcs") !== "true") flags.set("buildvcs", "false");
   // Go's tool for coverage does not read overlays.
   if ([...defaults.keys()].some((name) => name.startsWith("cover"))) flags.set("cover", "false");
   // The binary records its flags. With another length, its variables would have other addresses.

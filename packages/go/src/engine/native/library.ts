@@ -131,6 +131,7 @@ export const libraryChanges: Changes = {
     direntType: { from: "return ModeSymlink", to: "return ^FileMode(0)" },
   },
   "net/http": { "(*conn) serve": before("const size =", "raftStressRecovered(err)") },
+  testing: { "(m *M) startAlarm": { begin: "raftStressWatchDeadlock(m)" } },
   "os/exec": {
     "(c *Cmd) environ": { from: "env := c.Env", to: "env := syscall.RaftStressWithoutUser(c.Env)" },
   },

@@ -33,6 +33,8 @@ export interface GapLine extends Line {
 export interface Switches {
   /** The number of the last one. This and `lines` are known only if they were listed. */
   readonly count: number;
+  /** The listed switches that took time, and the sum of their times. */
+  readonly delays?: { readonly count: number; readonly totalMs: number };
   /** The latest first. */
   readonly lines: readonly SwitchedLine[];
   /** The slow lines that have made a goroutine late. */
@@ -46,6 +48,7 @@ const kinds = { switched: "s", slowed: "l", meanwhile: "m", sharedLock: "k", cal
 
 export class SwitchCollector {
   #count = 0;
+  readonly #delays = { count: 0, totalMs: 0 };
   readonly #lines = new Map<string, SwitchedLine>();
   readonly #slowed: Line[] = [];
   readonly #meanwhile: GapLine[] = [];
@@ -65,6 +68,8 @@ export class SwitchCollector {
     if (kind !== kinds.switched || at.line === 0) return;
     const key = `${phase},${line},${at.file}`;
     const delayMs = Number(ns) / 1e6;
+    if (delayMs > 0) this.#delays.count++;
+    this.#delays.totalMs += delayMs;
     this.#lines.set(key, {
       ...at,
       lastSwitch: this.#count,
@@ -82,6 +87,7 @@ export class SwitchCollector {
     const lines = [...this.#lines.values()].toSorted((a, b) => b.lastSwitch - a.lastSwitch);
     const switches = {
       count: this.#count,
+      delays: this.#delays,
       lines,
       slowed: this.#slowed,
       meanwhile: this.#meanwhile,

@@ -83,7 +83,9 @@ async function proveLines(
   if (!(await failsMore(trials, slow, control))) return undefined;
   const { rate } = slow;
   trials.stage = "finding out who acts meanwhile";
+  const listed = await trials.run({ ...slow.variation, probe: { isListed: true } }, rate.seeds[0]!);
   return {
+    delays: listed?.switches?.delays,
     type: "slowLines",
     lines,
     rate,

@@ -1,5 +1,5 @@
 // Tests that run in real time start the programs of their module as they are built from today's
-// sources; see src/programs/real-time.ts.
+// sources; see src/engine/programs/real-time.ts.
 
 package exec
 
