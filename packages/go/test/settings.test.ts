@@ -11,7 +11,9 @@ it("adds its flags to those of GOFLAGS, with one length for a debugger and witho
   const defaults = parseGoFlags(`-tags=a,b '-ldflags=-X v=1' -coverprofile=out`);
   const argumentsFor = (debug: boolean) =>
     buildArguments(flagsOf({ tags: undefined, debug }), defaults, ["faketime"]).join(" ");
-  expect(argumentsFor(false)).toBe("-tags=faketime,a,b -cover=false -ldflags=-X v=1 -w=1");
+  expect(argumentsFor(false)).toBe(
+    "-tags=faketime,a,b -buildvcs=false -cover=false -ldflags=-X v=1 -w=1",
+  );
   expect(argumentsFor(true)).toBe(argumentsFor(false).replace("-w=1", "-w=0"));
 });
 

@@ -157,7 +157,7 @@ export function crashInSnapshot(w: ClusterWriter, swarm: Swarm): boolean {
   w.setLoad(w.pick(swarm.gapsMs));
   if (w.chance(50)) w.add("killAtWrite", victim, w.about(2, 24));
   else w.add("killAtSync", victim, w.about(1, 8));
-  w.add("heal").wait(3, 8);
+  w.add("heal").wait(3, 6);
   return true;
 }
 

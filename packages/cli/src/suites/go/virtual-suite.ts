@@ -123,7 +123,7 @@ export async function openVirtual(
       goRuns: {
         ...{ runner, tests, scratch },
         async planOf(job) {
-          if (cluster?.has(job.test)) await cluster.prepare();
+          if (cluster?.has(job.test)) await cluster.prepare(job.test);
           return runner.planOf(job);
         },
       },

@@ -11,14 +11,14 @@ import { refuseRealTime, type Tried, tryCluster } from "./trial.ts";
 export class ClusterRuns {
   readonly #file: ClusterFile;
   readonly #runner: GoRunner;
-  readonly #try: () => Promise<Tried>;
+  readonly #try: (test: string) => Promise<Tried>;
   #tried: Tried | undefined;
   readonly #contrast = new LogContrast();
 
   constructor(file: ClusterFile, runner: GoRunner, scratch: Scratch) {
     this.#file = file;
     this.#runner = runner;
-    this.#try = () => tryCluster(file, runner, scratch);
+    this.#try = (test) => tryCluster(file, runner, scratch, test);
   }
 
   has(test: string): boolean {
@@ -26,8 +26,8 @@ export class ClusterRuns {
   }
 
   /** Must be called before a run. Throws UserError if the cluster does not work. */
-  async prepare(): Promise<System> {
-    this.#tried ??= await this.#try();
+  async prepare(test: string): Promise<System> {
+    this.#tried ??= await this.#try(test);
     this.#runner.learn(this.#tried);
     return this.#tried.system;
   }
@@ -38,7 +38,7 @@ export class ClusterRuns {
     plan: string | undefined,
     notify: (line: string) => void,
   ) {
-    const system = await this.prepare();
+    const system = await this.prepare(selected.find(({ name }) => this.has(name))!.name);
     for (const line of this.#tried!.warnings) notify(line);
     if (plan !== undefined) checkClusterPlan(plan, system);
     return possibleTests(this.#file, system, selected, notify);

@@ -22,13 +22,14 @@ export interface Tried {
 const seeds = ["1", "2", "3"].map((digit) => digit.repeat(16));
 const timeoutMs = 3_600_000;
 
-/** Throws UserError unless one of a few runs without faults passes. */
+/** Throws UserError unless one of a few runs without faults passes. -skip must allow `test`. */
 export async function tryCluster(
   file: ClusterFile,
   runner: GoRunner,
   scratch: Scratch,
+  test: string,
 ): Promise<Tried> {
-  const [test, outputFile] = [file.tests[0]!, join(scratch.path, "output-of-trial")];
+  const outputFile = join(scratch.path, "output-of-trial");
   const variation = { plan: trialPlan, schedules: "in-turn" };
   let complaint = "";
   const warnings: string[] = [];
@@ -51,7 +52,8 @@ export async function tryCluster(
     // A server that blocks under a lock in a partition has a bug, which the tests will report.
     const isBug = record.end?.kind === "majority" && waits.some(({ heldLock }) => heldLock);
     if (isBug || (failure === undefined && record.end !== undefined)) {
-      const usualWaits = new Set(waits.filter((it) => !it.heldLock).map(({ place }) => place));
+      const usualWaits = new Set(waits.map(({ place }) => place));
+      for (const { place, heldLock } of waits) if (heldLock) usualWaits.delete(place);
       const loop = run.idleMs! < run.virtualMs! / 2 && busyLoopIn(output);
       if (loop)
         warnings.push(

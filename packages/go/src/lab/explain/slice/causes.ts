@@ -135,9 +135,11 @@ function originsOf(question: Question, note: Note, key: Key): Dependences {
     !isTransient(key) && historyOf(story, note, key).some(({ kind }) => kind === "set");
   if (isState) return ofState(question, note, key);
   // The literal in a case of select has no note of its own.
-  const inPlace =
-    note.kind === "offer" && story.code.at(frameOf(note)).find((it) => it.writes?.includes(key));
-  if (inPlace) return ofReads(question, note, inPlace.reads, far.literal);
+  const sites = note.kind === "offer" ? story.code.at(frameOf(note)) : [];
+  const writerOf = (written: Key) => sites.find(({ writes }) => writes?.includes(written));
+  // A literal may copy a field from another value of its own type, which would lead back here.
+  const inPlace = writerOf(key)?.reads.filter((read) => !writerOf(read));
+  if (inPlace) return ofReads(question, note, inPlace, far.literal);
   const origin = originOfTransient(story, note, `~${key.replace("~", "")}`);
   return origin ? [{ note: origin, key: `~${key.replace("~", "")}`, distance: 0 }] : [];
 }

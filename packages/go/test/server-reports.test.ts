@@ -1,0 +1,83 @@
+// The black-box failure reports of real servers, from made-up reports of their driver.
+import { expect, it } from "vitest";
+import type { RunEnd } from "../src/engine/run/runner.ts";
+import { serversReader } from "../src/servers/reader.ts";
+
+/** The reports are one second apart. */
+function failureOf(reports: readonly unknown[][], output = "") {
+  const judged = { test: "TestClusterKills", limit: "1m", isGo: true, causeIn: () => undefined };
+  const reader = serversReader(
+    { judged, plan: "cluster:3", isRecorded: false, skippedInvariants: [] },
+    {},
+  );
+  const start = [
+    ["system", { servers: 3, recoveryMs: 3000, methods: [], actions: [] }],
+    ["process", 1, 2],
+  ];
+  for (const [at, report] of [...start, ...reports].entries())
+    reader.take(JSON.stringify(["cluster", ...report]), 1000 * at);
+  return reader.finish({ exitCode: 2 } as RunEnd, output).verdict.failure!;
+}
+
+it("an exit shows the last line of that process, and first the loss that the line names", () => {
+  const lost = (server: number, file: string) => [
+    "lost",
+    server,
+    `lost: 1 of 1 unsynced writes to ${file}`,
+  ];
+  const { cause, headline, excerpt, notes } = failureOf([
+    ["log", 1, "ready"],
+    ["fault", 1, "down", true],
+    ...[lost(1, "identity"), lost(1, "stats"), lost(1, "trace"), lost(2, "identity")],
+    ["fault", 1, "down", false],
+    ["log", 1, "identity has 0 bytes"],
+    ["failure", "exit", 1, ["exit status 1"]],
+  ]);
+  expect(cause).toBe("a server exits: identity has # bytes");
+  expect([headline, excerpt]).toEqual(["a server exits: identity has 0 bytes", []]);
+  expect(notes![0]).toMatch(/^S1 .* identity$/);
+  expect(notes!.at(-1)).toContain("stricter than ext4");
+});
+
+it("a divergence names the odd replica, and what happened to it since it last agreed", () => {
+  const replica = (server: number, hash: string) => [
+    "replica",
+    { server, hash, position: "9", agreedPosition: "5", agreedMs: 2500 },
+  ];
+  const { cause, reason } = failureOf([
+    ["log", 1, "took snapshot 2"],
+    ["fault", 1, "down", true],
+    ["log", 1, "restored snapshot 2"],
+    ...[replica(1, "b"), replica(0, "a"), replica(2, "a")],
+    ["failure", "states", 0, []],
+  ]);
+  expect(cause).toBe("two states differ at one position");
+  expect(reason.split("\n").slice(1)).toEqual([
+    "S1 last agreed with a peer at index 5 (2.500 s); faults since: down at 3.000 s",
+    "S1 printed at 4.000 s: restored snapshot 2",
+  ]);
+});
+
+it("the clue to a stall is the holder of a lock, and not a goroutine that waits for it", () => {
+  const stacks = `
+--- STACKS: process 2: server
+
+goroutine 5 [sync.Mutex.Lock]:
+main.serve()
+\t/app/main.go:67 +0x1
+waited: 2000 ms
+lock: taken by goroutine 6 at /app/main.go:145
+
+goroutine 6 [IO wait]:
+main.dial()
+\t/app/main.go:146 +0x1
+waited: 2500 ms
+`;
+  const { cause, reason } = failureOf([["demand"], ["failure", "write", -1, []]], stacks);
+  expect(cause).toBe("no write succeeds after the faults: main.dial (main.go:146)");
+  expect(reason).toContain("S1 has waited since 0.500 s");
+});
+
+it("a step that the driver lacks is an error of raft-stress, and not of the servers", () => {
+  expect(() => failureOf([["failure", "internal", -1, ["no step fly"]]])).toThrow("no step fly");
+});
