@@ -3,6 +3,8 @@
  * users' Rafts implement it. The harness uses nothing else of them.
  */
 
+export type { RaftMessage, RaftReply, RaftRequest } from "./raft-message.ts";
+
 /**
  * Builds one server: at first boot and again after every restart. No state outside `env.persister`
  * may survive a restart.
