@@ -1,12 +1,24 @@
 /** The invariants, for implementations that run outside the simulation. */
+export type { Members, RaftReply, RaftRequest, RaftView } from "@raft-stress/raft/api";
 export type { ViolationDetails } from "../failure.ts";
 export { InvariantViolation } from "../failure.ts";
-export { extentInGo, type GoInput, goInputs, invariantKeys, invariants } from "./catalogue.ts";
+export {
+  extentInGo,
+  type GoInput,
+  goInputs,
+  type InvariantKey,
+  invariantKeys,
+  invariants,
+} from "./catalogue.ts";
 export { Digest } from "./facts/digest.ts";
-export { type PaperCall, type RpcKind, rpcKinds } from "./facts/figure2.ts";
+export { type PaperCall, type RpcKind, readRequest, rpcKinds } from "./facts/figure2.ts";
 export { ImpliedCall, type RequestNumbers } from "./facts/implied-call.ts";
 export { ImpliedCluster } from "./facts/implied-cluster.ts";
+export { membersText } from "./facts/members.ts";
 export type { CheckedRun } from "./facts/run-facts.ts";
+export type { ServerRecord } from "./facts/server-record.ts";
 export { Checks } from "./monitor/checks.ts";
+export { checkMembers } from "./monitor/members.ts";
 export { MessageMonitor } from "./monitor/messages.ts";
-export { evidence } from "./violation.ts";
+export { StateMonitor } from "./monitor/state.ts";
+export { evidence, type Violation } from "./violation.ts";

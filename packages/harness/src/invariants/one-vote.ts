@@ -81,6 +81,12 @@ export class OneVote extends Check {
       if (later > term && candidate === server) votes.delete(later);
   }
 
+  /** A crash has lost the votes of some terms before they left the server. */
+  forget(server: number, isLost: (term: number) => boolean): void {
+    const votes = this.votes[server]!;
+    for (const term of votes.keys()) if (isLost(term)) votes.delete(term);
+  }
+
   /** Returns the candidate for which the server sent its first vote in the term, if any. */
   of(server: number, term: number): number | undefined {
     return this.votes[server]!.get(term)?.candidate;

@@ -82,6 +82,16 @@ export class StableStorage extends Check {
     );
   }
 
+  /** The server restarted with a vote that the candidate had not requested from it in that term. */
+  voteInvented(server: number, term: number, candidate: number): void {
+    const what = `S${server} restarted in term ${term} with ${voteText(candidate)}`;
+    const sentence = [
+      `${what}, a vote that S${candidate} had not requested`,
+      "a term and its vote must be saved atomically",
+    ];
+    this.violated(server, sentence, [this.now(server, what)]);
+  }
+
   /** A server without inspect() requested votes. */
   requestedVotes(record: ServerRecord, { index, logTerm }: PaperCall): void {
     const { server, durable } = record;

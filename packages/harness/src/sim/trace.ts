@@ -52,6 +52,14 @@ export type Detail =
   // A server called persister.write(), or the promise of its oldest open call was settled.
   | { readonly kind: "write"; readonly state: "called" | "resolved" | "rejected" }
   | { readonly kind: "clock"; readonly server: number; readonly rate: number }
+  // A real server says that it is the leader; the moment at which a run of real servers fails.
+  | { readonly kind: "leads" | "failure" }
+  // A fault of a real server begins, or a client's call with this outcome.
+  | {
+      readonly kind: "span";
+      readonly type: "fault" | "done" | "refused" | "unknown";
+      readonly toMs: number;
+    }
   | FaultDetail;
 
 export interface PacketDetail {
