@@ -29,6 +29,9 @@ func (c *cluster) leads(s *server) bool {
 	leads, err := call(c, c.election, func(ctx context.Context) (bool, error) {
 		return c.Leads(ctx, s.id)
 	})
+	if leads && err == nil {
+		c.tell("leads", s.id)
+	}
 	return leads && err == nil
 }
 

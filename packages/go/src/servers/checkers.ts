@@ -102,7 +102,7 @@ const stricterThanExt4 =
   "that replaces another by rename or truncation, even without fsync";
 
 /** Returns a few things that power losses have undone, preferring those related to the failure. */
-function lossNotes({ losses, end }: ClusterRecord, failure: RunFailure): readonly string[] {
+export function lossNotes({ losses, end }: ClusterRecord, failure: RunFailure): readonly string[] {
   const said = [failure.headline, failure.reason, ...(failure.excerpt ?? [])].join(" ");
   const words = new Set(said.split(/[^\w.-]+/));
   const rank = ({ server, text }: LogLine) =>

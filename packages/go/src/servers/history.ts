@@ -50,6 +50,7 @@ export function historyFailure(record: ClusterRecord): RunFailure | undefined {
       ? "an acknowledged write is missing after the faults"
       : "the history of the clients is not linearizable",
     reason: example.sentence,
+    atMs: Math.max(...example.operations.map(({ returnMs }) => returnMs).filter(Number.isFinite)),
     timeline: drawTimeline(example, 96).map((row) => row.replace(/^client (\d)/, "  via S$1")),
   };
 }

@@ -26,6 +26,7 @@ export type ClusterReport =
   | readonly ["cluster", "write" | "read", id: number, server: number, key: string, value?: string]
   | readonly ["cluster", "return", id: number, outcome: Outcome, text: string]
   | readonly ["cluster", "calm" | "demand" | "fresh" | "changed" | "unchecked"]
+  | readonly ["cluster", "leads", server: number]
   | readonly ["cluster", "silent", servers: string]
   | readonly ["cluster", "replica", Replica]
   | readonly ["cluster", "failure", kind: EndKind, server: number, details: readonly string[]];
@@ -72,6 +73,9 @@ export interface ClusterRecord {
   changed?: number;
   /** The number of `progress` steps that checked nothing, because no majority was healthy. */
   unchecked?: number;
+  /** When processes have started, and when `Leads` has returned true. */
+  starts?: Omit<LogLine, "text">[];
+  leaders?: Omit<LogLine, "text">[];
   system?: System;
   /** By their ids, in the order of their calls. */
   readonly calls: Map<number, ClientCall>;
@@ -129,6 +133,12 @@ function add(record: ClusterRecord, report: ClusterReport, atMs: number): void {
       break;
     case "process":
       record.processes.set(report[3], report[2]);
+      record.starts ??= [];
+      record.starts.push({ server: report[2], atMs });
+      break;
+    case "leads":
+      record.leaders ??= [];
+      record.leaders.push({ server: report[2], atMs });
       break;
     case "fault": {
       const [, , server, fault, isOn] = report;
