@@ -11,6 +11,9 @@ func (p *Package) apply(change Change) error {
 	if change.Twin != "" {
 		return p.addTwins(change.Twin, change.Head)
 	}
+	if change.Head == "*" {
+		return p.replaceEverywhere(change.From, change.To, change.Count)
+	}
 	key, head, err := parseHead(change.Head)
 	if err != nil {
 		return err
@@ -52,7 +55,7 @@ func (d Declaration) apply(change Change, head *ast.FuncDecl) error {
 			return errors.New("has no body")
 		}
 		if change.Begin != "" {
-			d.file.insert(opening+1, "\n"+change.Begin+";")
+			d.file.insert(opening+1, change.Begin+";")
 		} else {
 			d.file.insert(closing, "\n"+change.End+"\n")
 		}
@@ -90,6 +93,20 @@ func (d Declaration) replace(from, to string, count int) error {
 		} else {
 			d.file.edits = append(d.file.edits, edit{start + place.start, start + place.end, to})
 		}
+	}
+	return nil
+}
+
+// replaceEverywhere changes a sequence of tokens in all files. It must occur at least count times.
+func (p *Package) replaceEverywhere(from, to string, count int) error {
+	for _, f := range p.files {
+		for _, place := range find(tokensOf(f.text), tokensOf(from)) {
+			f.edits = append(f.edits, edit{place.start, place.end, to})
+			count--
+		}
+	}
+	if count > 0 {
+		return fmt.Errorf("`%s` is missing", from)
 	}
 	return nil
 }

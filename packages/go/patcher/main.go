@@ -1,4 +1,5 @@
-// Command patcher makes the changes of raft-stress in the sources of Go's library.
+// Command patcher makes the changes of raft-stress in the sources of the standard library and of
+// Raft libraries.
 //
 // It finds each place by the name of its declaration, so a new version of Go may move it to another
 // file, reword its comments and rename its parameters. It reads a Request as JSON from its input,
@@ -19,6 +20,10 @@ type Request struct {
 	Root    string
 	Tags    []string
 	Changes []Change
+	// Sources replace the files at these paths.
+	Sources map[string]string
+	// KeepsLines puts the statements of Begin on the line of the opening brace.
+	KeepsLines bool
 }
 
 // Change is an edit of the declaration Head in Package.
@@ -63,11 +68,15 @@ func patch(request Request) (map[string]string, error) {
 		p := packages[change.Package]
 		if p == nil {
 			var err error
-			p, err = parse(&context, filepath.Join(request.Root, filepath.FromSlash(change.Package)))
+			folder := filepath.Join(request.Root, filepath.FromSlash(change.Package))
+			p, err = parse(&context, folder, request.Sources)
 			if err != nil {
 				return nil, fmt.Errorf("package %s cannot be read: %w", change.Package, err)
 			}
 			packages[change.Package] = p
+		}
+		if change.Begin != "" && !request.KeepsLines {
+			change.Begin = "\n" + change.Begin
 		}
 		if err := p.apply(change); err != nil {
 			return nil, fmt.Errorf("in package %s, %w", change.Package, err)

@@ -38,7 +38,7 @@ type edit struct {
 	text       string
 }
 
-func parse(context *build.Context, folder string) (*Package, error) {
+func parse(context *build.Context, folder string, sources map[string]string) (*Package, error) {
 	entries, err := os.ReadDir(folder)
 	if err != nil {
 		return nil, err
@@ -58,6 +58,9 @@ func parse(context *build.Context, folder string) (*Package, error) {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			return nil, err
+		}
+		if source := sources[path]; source != "" {
+			text = []byte(source)
 		}
 		syntax, err := parser.ParseFile(token.NewFileSet(), path, text, parser.SkipObjectResolution)
 		if err != nil {

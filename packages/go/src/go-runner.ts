@@ -23,6 +23,8 @@ export class GoRunner {
   readonly timeoutMs: number;
   /** Tests that run without the race detector, because their runs take too long with it. */
   readonly undetected = new Set<string>();
+  /** What the builds have found out about the tests, and the programs that these have started. */
+  readonly binaries: object[];
   readonly #options: GoRunnerOptions;
   readonly #usual: BaseRunner;
   /** By test, the least processor time of a run that has passed or found a race with it. */
@@ -35,7 +37,9 @@ export class GoRunner {
     this.timeoutMs = options.timeoutMs;
     this.#known = { ...noLab, ...options.tests.placed };
     const Runner = options.tests.engine === "wasm" ? WasmRunner : NativeRunner;
-    this.#usual = new Runner({ ...options, instrument });
+    this.binaries = [options.tests.placed];
+    const onProgram = (placed: object) => this.binaries.push(placed);
+    this.#usual = new Runner({ ...options, instrument, onProgram });
   }
 
   get hasRaceDetector(): boolean {

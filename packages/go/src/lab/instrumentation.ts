@@ -91,7 +91,7 @@ export function labHooks({ packages, isRace, tested }: Build): Instrumentation |
 
   return {
     identity: [folders, texts, plans],
-    apply,
+    apply: (place) => apply(place),
     // If part X does not compile, the lab's own tests must still run.
     ...(plans && { fallback: apply }),
     isFramework: isTesterFile,

@@ -60,8 +60,8 @@ export function withDriver({ packages, tested }: Build, inner: Instrumentation):
   return {
     ...inner,
     identity: [inner.identity, sources],
-    apply: (place) => inner.apply(place).then(extend),
-    ...(fallback && { fallback: (place, why) => fallback(place, why).then(extend) }),
+    apply: (...tools) => inner.apply(...tools).then(extend),
+    ...(fallback && { fallback: (...tools) => fallback(...tools).then(extend) }),
   };
 }
 

@@ -1,5 +1,5 @@
 // Chooses the lines of a stack that a block shows, and reads their text.
-import { readFileSync } from "node:fs";
+import { readFileSync, realpathSync } from "node:fs";
 import { shownPath } from "@raft-stress/harness/results";
 import type { Site } from "./details.ts";
 import type { Frame } from "./frames.ts";
@@ -17,7 +17,10 @@ export function sourceLines({ file }: Frame): readonly string[] {
 
 export function siteOf(role: string, frame: Frame): Site {
   const source = sourceLines(frame)[frame.line - 1]?.trim().slice(0, 200);
-  return { role, place: `${shownPath(frame.file)}:${frame.line}`, ...(source && { source }) };
+  // A patched dependency is compiled through a link; see engine/build/dependencies.ts.
+  const isLinked = source !== undefined && /\/links-\w+\/pkg\/mod\//.test(frame.file);
+  const file = isLinked ? realpathSync(frame.file) : frame.file;
+  return { role, place: `${shownPath(file)}:${frame.line}`, ...(source && { source }) };
 }
 
 /**

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { vetArguments } from "../arguments.ts";
 import { cachedFile, findingsFile, hooksFile, keepInCache } from "./cache.ts";
 import { doesNotCompile } from "./changes.ts";
+import { type PackagePatch, patchPackage } from "./dependencies.ts";
 import { CannotCompile, go, HooksDoNotCompile, whyNotCompiled } from "./go-tool.ts";
 import { hookSources, placeHooks } from "./hooks.ts";
 import type { Instrument, Instrumented, PlaceHooks } from "./instrumentation.ts";
@@ -21,16 +22,18 @@ export interface Binary {
   /** All packages that it needs. */
   readonly packages: readonly GoPackage[];
   readonly instrument: Instrument;
+  /** See `Build`. */
+  readonly startedBy?: object;
   /** Called before the compiler runs, if the binary is not in the cache. */
   readonly onCompile?: CompileRequest["onCompile"];
 }
 
 /** Returns the path of a binary in the cache, and builds it if necessary. Throws CannotCompile. */
 export async function cachedBinary(binary: Binary): Promise<string> {
-  const { target, program, packages } = binary;
+  const { target, program, packages, startedBy } = binary;
   const tested = program ? undefined : binary.directory;
   const isRace = target.flags.includes("-race");
-  const instrumentation = binary.instrument({ packages, isRace, tested });
+  const instrumentation = binary.instrument({ packages, isRace, tested, startedBy });
   const file = cachedFile([
     target,
     [...target.settings.overlay],
@@ -44,14 +47,16 @@ export async function cachedBinary(binary: Binary): Promise<string> {
     binary.onCompile?.(isFirst);
     const library = new Map([...target.settings.overlay, ...(await target.library())]);
     const place: PlaceHooks = (request) => placeHooks(request, target.settings);
+    const patch = (change: PackagePatch, overlay: Overlay) =>
+      patchPackage(target, binary.directory, change, overlay);
     const build = async ({ overlay, placed }: Instrumented) => ({
       findings: await compile(binary, library, overlay, folder),
       placed,
     });
-    const { findings, placed } = await build(await instrumentation.apply(place)).catch(
+    const { findings, placed } = await build(await instrumentation.apply(place, patch)).catch(
       async (error) => {
         if (!instrumentation.fallback || !(error instanceof HooksDoNotCompile)) throw error;
-        return build(await instrumentation.fallback(place, whyNotCompiled(error)));
+        return build(await instrumentation.fallback(place, whyNotCompiled(error), patch));
       },
     );
     if (isFirst) await markLibrary(target, binary.directory, writeOverlay(library, folder));

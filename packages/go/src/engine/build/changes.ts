@@ -32,7 +32,8 @@ export type Edit = Versions &
 /**
  * Edits by package and declaration. A declaration is `type g`, `var x`, `const x`, or the head of a
  * function without the types of its parameters: `(c *Cond) Signal`, `Read(p) (n, err)`. The head
- * needs parameters only if an edit uses some. Go may have other names for them.
+ * needs parameters only if an edit uses some. Go may have other names for them. With `*` instead of
+ * a declaration, `from` is replaced in the whole package, and `count` is a minimum.
  */
 export type Changes = Readonly<Record<string, Readonly<Record<string, Edit | readonly Edit[]>>>>;
 
@@ -86,9 +87,22 @@ export function doesNotCompile(settings: GoSettings, output: string): NotSupport
 /** Returns the changed sources of Go's library. Throws NotSupported if a place is missing. */
 export async function changedSources(
   settings: GoSettings,
-  { system, architecture, tags }: Platform,
+  platform: Platform,
   ...tables: readonly Changes[]
 ): Promise<Overlay> {
+  const root = join(replaceableRoot(settings), "src");
+  const { files, missing } = await runPatcher(settings, platform, { root }, tables);
+  if (missing !== "") throw notSupported(settings, missing);
+  return new Map(Object.entries(files));
+}
+
+/** See `Request` and `Reply` in patcher/main.go. */
+export async function runPatcher(
+  settings: GoSettings,
+  { system, architecture, tags }: Platform,
+  request: { root: string; sources?: Record<string, string>; keepsLines?: boolean },
+  tables: readonly Changes[],
+): Promise<{ files: Record<string, string>; missing: string }> {
   const { minorVersion, experiment } = settings;
   const changes = tables
     .flatMap((table) => Object.entries(table))
@@ -99,12 +113,10 @@ export async function changedSources(
     )
     .filter(({ since = 0, until = Infinity }) => since <= minorVersion && minorVersion <= until);
   const { stdout } = await execa(await ownProgram("patcher", settings), {
-    input: JSON.stringify({ root: join(replaceableRoot(settings), "src"), tags, changes }),
+    input: JSON.stringify({ ...request, tags, changes }),
     env: { GOOS: system, GOARCH: architecture, GOEXPERIMENT: experiment, GOGC: "off" },
   });
-  const reply = JSON.parse(stdout) as { files: Record<string, string>; missing: string };
-  if (reply.missing !== "") throw notSupported(settings, reply.missing);
-  return new Map(Object.entries(reply.files));
+  return JSON.parse(stdout);
 }
 
 /** What both engines change, besides the orders. The functions are in runtime/library. */

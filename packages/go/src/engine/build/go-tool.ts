@@ -158,7 +158,11 @@ export function replaceableRoot({ goRoot, moduleCache, version }: GoSettings): s
 }
 
 function linkTo(folder: string, name: string): string {
-  const link = join(cacheFolder(), `${name}-${hashOf(folder).slice(0, 8)}`);
+  return ensureLink(folder, join(cacheFolder(), `${name}-${hashOf(folder).slice(0, 8)}`));
+}
+
+/** Creates a link to a folder unless it exists, and returns its path. */
+export function ensureLink(folder: string, link: string): string {
   try {
     symlinkSync(folder, link, "junction");
   } catch (error) {

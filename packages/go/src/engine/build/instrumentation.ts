@@ -1,6 +1,7 @@
 // How the user's packages are changed for a build. The caller of the engine decides what is added.
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import type { PackagePatch } from "./dependencies.ts";
 import type { ChangedFile, Folder, HookRequest } from "./hooks.ts";
 import type { Overlay } from "./overlay.ts";
 import type { GoPackage } from "./packages.ts";
@@ -10,10 +11,15 @@ export interface Build {
   readonly isRace: boolean;
   /** The directory of the package under test, or undefined when a program is built. */
   readonly tested: string | undefined;
+  /** For a program: `Instrumented.placed` of the tests that start it. */
+  readonly startedBy?: object | undefined;
 }
 
 /** Runs the Go program that inserts calls into sources. */
 export type PlaceHooks = (request: HookRequest) => Promise<readonly ChangedFile[]>;
+
+/** Returns `overlay` with edits of any package. Throws CannotCompile if they do not fit. */
+type PatchPackage = (patch: PackagePatch, overlay: Overlay) => Promise<Overlay>;
 
 export interface Instrumented {
   readonly overlay: Overlay;
@@ -24,9 +30,9 @@ export interface Instrumented {
 export interface Instrumentation {
   /** The cache key: it changes whenever the result of `apply` would change. */
   readonly identity: unknown;
-  apply(place: PlaceHooks): Promise<Instrumented>;
+  apply(place: PlaceHooks, patch: PatchPackage): Promise<Instrumented>;
   /** A smaller set of changes, for when the result of `apply` does not compile. */
-  fallback?(place: PlaceHooks, why: string): Promise<Instrumented>;
+  fallback?(place: PlaceHooks, why: string, patch: PatchPackage): Promise<Instrumented>;
   /** Whether a file belongs to a test framework, and is therefore left out of code coverage. */
   isFramework?(path: string): boolean;
 }

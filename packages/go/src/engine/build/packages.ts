@@ -5,6 +5,14 @@ import { goFilesIn, isSource } from "../arguments.ts";
 import { CannotCompile, go } from "./go-tool.ts";
 import type { Target } from "./target.ts";
 
+export interface GoModule {
+  readonly path: string;
+  /** The required version, even if the module is replaced. Empty for the user's own. */
+  readonly version: string;
+  /** Empty if it is vendored. */
+  readonly directory: string;
+}
+
 /** A package that the tests need, except those of the standard library. */
 export interface GoPackage {
   readonly name: string;
@@ -12,6 +20,8 @@ export interface GoPackage {
   readonly directory: string;
   /** Whether it belongs to the user's module, not to a dependency. */
   readonly isOwn: boolean;
+  readonly module?: GoModule;
+  readonly hasCgo?: boolean;
   /** The sources by file name. */
   readonly sources: ReadonlyMap<string, string>;
   /** The names and hashes of its other files that are compiled in: C, assembly, embedded files. */
@@ -25,7 +35,9 @@ const otherFiles = ["C", "CXX", "H", "S", "Syso", "Embed", "TestEmbed", "XTestEm
 const foreign =
   '{{if eq .ImportPath "command-line-arguments"}}true{{else}}' +
   "{{with .Module}}{{not .Main}}{{end}}{{end}}";
-const fields = `{{.Name}}\t{{.ImportPath}}\t{{.Dir}}\t${foreign}${otherFiles}`;
+const ofModule = ["Path", "Version", "Dir"].map((name) => `{{with .Module}}{{.${name}}}{{end}}`);
+const columns = ["{{.Name}}", "{{.ImportPath}}", "{{.Dir}}", foreign, "{{len .CgoFiles}}"];
+const fields = [...columns, ...ofModule].join("\t") + otherFiles;
 const format = `{{if not .Standard}}${fields}{{end}}`;
 
 /**
@@ -43,7 +55,8 @@ export async function packagesOf(
   if (exitCode !== 0) throw new CannotCompile(all);
   const found = new Map<string, GoPackage>();
   for (const line of stdout.split("\n").filter((line) => line !== "")) {
-    const [name = "", listed = "", directory = "", isForeign, ...others] = line.split("\t");
+    const [name = "", listed = "", directory = "", isForeign, cgoFiles, ...rest] = line.split("\t");
+    const [path = "", version = "", root = "", ...others] = rest;
     // The generated main package of the tests has the same folder and comes last.
     if (found.has(directory)) continue;
     const sources = sourcesIn(directory, settings.overlay);
@@ -56,7 +69,8 @@ export async function packagesOf(
     // A package that is compiled again for the tests is listed as "raft [raft.test]".
     const importPath = listed.replace(/ \[.*\]$/, "");
     const isOwn = isForeign !== "true";
-    found.set(directory, { name, importPath, directory, isOwn, sources, otherHashes });
+    const origin = { isOwn, module: { path, version, directory: root }, hasCgo: cgoFiles !== "0" };
+    found.set(directory, { name, importPath, directory, ...origin, sources, otherHashes });
   }
   return [...found.values()];
 }

@@ -1,6 +1,7 @@
-import { statSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { cachedBinary } from "../build/binary.ts";
+import { hooksFile } from "../build/cache.ts";
 import { covering } from "../build/coverage.ts";
 import { flagsOf } from "../build/flags.ts";
 import { goSettings } from "../build/go-tool.ts";
@@ -61,15 +62,18 @@ export class ProgramBuilds {
     given.set("race", String(tests.hasRaceDetector));
     const settings = await goSettings(directory, variables);
     const target = covering(nativeTarget(settings, given), tests.coverage);
-    return cachedBinary({
+    const file = await cachedBinary({
       target,
       directory,
       program,
       instrument,
+      startedBy: tests.placed,
       packages: await packagesOf(directory, target, program),
       onCompile: () =>
         onCompile?.(basename(resolve(directory, program[0]!).replace(/\/v\d+$/, ""), ".go")),
     });
+    this.#options.onProgram?.(JSON.parse(readFileSync(hooksFile(file), "utf8")));
+    return file;
   }
 }
 

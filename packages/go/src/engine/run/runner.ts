@@ -25,6 +25,8 @@ export interface EngineOptions {
   readonly onCompile?: (program: string) => void;
   /** Called when a test gets a program from today's sources instead of the binary at a path. */
   readonly onReplace?: (path: string) => void;
+  /** Called with `Instrumented.placed` of each program that the tests start. */
+  readonly onProgram?: (placed: object) => void;
 }
 
 export interface EngineJob {
