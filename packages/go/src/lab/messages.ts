@@ -1,6 +1,21 @@
 // Reads the numbers with which runtime/network_fields.go reports messages.
-import { type GoInput, type RpcKind, rpcKinds } from "@raft-stress/harness/invariants";
-import { type Gap, methodNames, type Reply, type Request } from "../raft/calls.ts";
+import {
+  type GoInput,
+  type RequestNumbers,
+  type RpcKind,
+  rpcKinds,
+} from "@raft-stress/harness/invariants";
+import { type Gap, methodNames, type SentCall } from "../raft/calls.ts";
+import type { SeenReply, SeenRequest } from "../raft/event.ts";
+
+/** A request, as the instrumented code reports it. Indices have the values of the message. */
+interface Request extends RequestNumbers {
+  readonly terms: Int32Array | undefined;
+  /** Whether it is a RequestVote with a flag that is not in the paper, such as a pre-vote. */
+  readonly isOther: boolean;
+  /** Whether it is a RequestVote without the end of the log. */
+  readonly lacksLog?: boolean;
+}
 
 /** Stands for a field that a message does not have. */
 const missing = -(2 ** 31);
@@ -81,17 +96,60 @@ export function readRequest(kind: RpcKind, numbers: Int32Array): { request?: Req
   return { request, gap: { inputs: ["leaderCommit"], reason, naming: "LeaderCommit=NAME" } };
 }
 
+/** Returns a request with the field names of the paper. */
+export function messageOf(kind: RpcKind, request: Request): SeenRequest {
+  const { term, index, logTerm, terms, commit: leaderCommit, isOther, lacksLog } = request;
+  if (kind === rpcKinds.appendEntries) {
+    const entries = terms === undefined ? [] : entriesWith(terms);
+    const message: SeenRequest = {
+      type: "AppendEntries",
+      term,
+      prevLogIndex: index,
+      prevLogTerm: logTerm,
+      entries,
+      leaderCommit,
+    };
+    return terms === undefined ? { ...message, unreadable: "entries" } : message;
+  }
+  const message: SeenRequest =
+    kind === rpcKinds.installSnapshot
+      ? { type: "InstallSnapshot", term, lastIncludedIndex: index, lastIncludedTerm: logTerm }
+      : { type: "RequestVote", term, lastLogIndex: index, lastLogTerm: logTerm };
+  // Spreads are slow, so only unusual requests get them.
+  if (!isOther && !lacksLog && leaderCommit === undefined) return message;
+  return {
+    ...(isOther && { isOther }),
+    ...message,
+    ...(leaderCommit !== undefined && { leaderCommit }),
+    ...(lacksLog && { unreadable: "logEnd" }),
+  };
+}
+
+/** Only the terms of entries are known, so that successive entries of a term are one object. */
+function entriesWith(terms: Int32Array): readonly { readonly term: number }[] {
+  const entries = new Array<{ readonly term: number }>(terms.length);
+  let entry = { term: -1 };
+  for (let i = 0; i < terms.length; i++) {
+    if (terms[i] !== entry.term) entry = { term: terms[i]! };
+    entries[i] = entry;
+  }
+  return entries;
+}
+
 /** Returns the reply to a request, and what it does not show. */
 export function readReply(
-  { kind, request }: { readonly kind: RpcKind; readonly request: Request },
+  { kind, request }: Pick<SentCall, "kind" | "request">,
   numbers: Int32Array,
-): { reply: Reply; gap?: Gap } {
+): { reply: SeenReply; gap?: Gap } {
   const isGranted = numbers[3] === missing ? undefined : numbers[3] === 1;
   // Many handlers set the term only for old requests, or before they adopt that of the request.
   const term = numbers[2]! < request.term ? undefined : numbers[2]!;
-  const reply = { term, isGranted, matchIndex: orUndefined(numbers[4]!) };
-  if (isGranted !== undefined || kind === rpcKinds.installSnapshot) return { reply };
+  const matchIndex = orUndefined(numbers[4]!);
   const isVote = kind === rpcKinds.requestVote;
+  const reply: SeenReply = isVote
+    ? { type: "RequestVoteReply", term, voteGranted: isGranted, matchIndex }
+    : { type: "AppendEntriesReply", term, success: isGranted, matchIndex };
+  if (isGranted !== undefined || kind === rpcKinds.installSnapshot) return { reply };
   const field = isVote ? "VoteGranted" : "Success";
   const reason = `the reply of ${methodNames[kind]} has no bool ${field}`;
   return {

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { goInputs } from "@raft-stress/harness/invariants";
 import type { Gap, ViolationReport } from "../raft/calls.ts";
+import type { RaftEvent } from "../raft/event.ts";
 import { RaftGroupChecks } from "../raft/group-checks.ts";
 import { Recording } from "../raft/recording.ts";
 
@@ -149,9 +150,7 @@ export class RaftGroups {
     this.#latest = group;
     group.started.set(server, this.services);
     if (ends.some(({ from }) => from !== undefined)) this.lacks(group, sharedEnds);
-    const { checks, recording } = this.now(group);
-    checks.booted(server);
-    recording?.started(server);
+    this.emit(group, { type: "started", server });
     const instance = { group, server, constructors: 1, isKilled: false };
     this.#running.set(own, instance);
     for (const address of addresses) this.byAddress.set(address, instance);
@@ -166,9 +165,7 @@ export class RaftGroups {
     if (instance === undefined) return;
     this.#running.delete(name);
     instance.isKilled = true;
-    const { checks, recording } = this.now(instance.group);
-    checks.crashed(instance.server);
-    recording?.crashed(instance.server);
+    this.emit(instance.group, { type: "crashed", server: instance.server });
   }
 
   #newCluster(names: readonly string[]): RaftGroup {
@@ -191,6 +188,11 @@ export class RaftGroups {
     for (const [method, gap] of this.#otherMethods) this.cannotRead(group, method, gap);
     this.all.push(group);
     return group;
+  }
+
+  emit(group: RaftGroup, event: RaftEvent): void {
+    this.now(group).recording?.take(event);
+    group.checks.take(event);
   }
 
   /** Passes the number and the time of the current event to a group. */

@@ -8,10 +8,10 @@ import {
   rpcKinds,
 } from "@raft-stress/harness/invariants";
 import { PlanCollector, type PlanReport } from "../plans/taken.ts";
-import { type Gap, methodNames, type SentCall, type ViolationReport } from "../raft/calls.ts";
+import { type Gap, methodNames, type ViolationReport } from "../raft/calls.ts";
 import { Repetitions } from "../raft/storms.ts";
 import { isTesterFile } from "../verdict/tester-files.ts";
-import { readReply, readRequest } from "./messages.ts";
+import { messageOf, readReply, readRequest } from "./messages.ts";
 import { type Instance, notInPaper, type RaftGroup, RaftGroups } from "./raft-groups.ts";
 
 /** The reports that the instrumented code sends as JSON. Frequent ones are sent as numbers. */
@@ -36,10 +36,10 @@ type TextReport =
   | readonly ["received", channel: number, index: number, command: string | null, isDigest: boolean]
   | readonly ["snapshot", channel: number, index: number];
 
-interface Call extends SentCall {
+interface Call {
   readonly group: RaftGroup;
   /** Whether it has returned, or the handler has. The caller does not wait for a lost reply. */
-  isHalfOver?: boolean;
+  isHalfOver: boolean;
 }
 
 /** The stages of a call, as network.go numbers them. */
@@ -201,7 +201,7 @@ export class RaftReports {
         if (isTesterFile(caller) && !caller.endsWith("/persister.go")) return;
         const instance = this.#groups.byAddress.get(persister);
         if (instance !== undefined && !instance.isKilled)
-          this.#groups.now(instance.group).checks.saved(instance.server);
+          this.#groups.emit(instance.group, { type: "saved", server: instance.server });
         return;
       }
       case "getState": {
@@ -260,27 +260,31 @@ export class RaftReports {
       this.#callsOfKilled.delete(id);
       return;
     }
-    const { checks, recording } = this.#groups.now(call.group);
-    if (stage === stages.returned) {
-      recording?.returned(id, numbers[2] === 1);
-      if (numbers[2] === 1) checks.returned(call);
-      if (!this.#hasRepeats && (call.isHalfOver || call.boots === undefined))
-        this.#calls.delete(id);
-      call.isHalfOver = true;
-    } else if (stage === stages.arrived) {
-      recording?.arrived(id);
+    const { group } = call;
+    const { checks, recording } = this.#groups.now(group);
+    const sent = checks.calls.get(id)!;
+    if (stage === stages.arrived) {
+      const event = { type: "requestArrived", server: sent.to, call: id } as const;
+      recording?.take(event);
       // Around a restart, the labs' network may give a request to the old instance or the new one.
       const service = numbers[2] || Infinity;
-      if (service > (call.group.started.get(call.to) ?? 0)) checks.arrived(call);
-    } else {
-      const { reply, gap } = readReply(call, numbers);
-      if (gap !== undefined) this.#groups.cannotRead(call.group, methodNames[call.kind], gap);
-      recording?.answered(id, reply);
-      if (!checks.isHandledByRunning(call)) recording?.missed("a killed server answers");
-      checks.answered(call, reply);
-      if (!this.#hasRepeats && call.isHalfOver) this.#calls.delete(id);
-      call.isHalfOver = true;
+      if (service > (group.started.get(sent.to) ?? 0)) checks.take(event);
+      return;
     }
+    if (stage === stages.returned) {
+      const type = numbers[2] === 1 ? "replyArrived" : "callFailed";
+      this.#groups.emit(group, { type, server: sent.from, call: id });
+    } else {
+      const { reply, gap } = readReply(sent, numbers);
+      if (gap !== undefined) this.#groups.cannotRead(group, methodNames[sent.kind], gap);
+      this.#groups.emit(group, { type: "replySent", server: sent.to, call: id, message: reply });
+      if (!checks.isHandledByRunning(sent)) recording?.missed("a killed server answers");
+    }
+    const isOver = call.isHalfOver || (stage === stages.returned && sent.boots === undefined);
+    call.isHalfOver = true;
+    if (!isOver || this.#hasRepeats) return;
+    this.#calls.delete(id);
+    checks.calls.delete(id);
   }
 
   #sent(numbers: Int32Array): void {
@@ -297,14 +301,10 @@ export class RaftReports {
     if (request === undefined) return;
     if (this.#unsent.size > 0)
       this.#unsent.delete(kind === rpcKinds.requestVote ? "votes" : "appends");
-    const route = { from: from.server, to, kind };
-    const { checks, recording } = this.#groups.now(group);
-    recording?.sent(id, { ...route, request });
-    // Pre-votes have the term of an election that may not take place.
-    if (request.isOther) return;
-    const sent = checks.sent(route, request);
-    if (sent !== undefined) this.#calls.set(id, { ...sent, group });
-    else {
+    const message = messageOf(kind, request);
+    this.#groups.emit(group, { type: "requestSent", server: from.server, to, call: id, message });
+    if (group.checks.calls.has(id)) this.#calls.set(id, { group, isHalfOver: false });
+    else if (!request.isOther) {
       const reason = "AppendEntries numbers entries from 0, but earlier requests from 1";
       this.#groups.cannotRead(group, methodNames[kind], {
         inputs: ["entries", "allRequests"],

@@ -7,6 +7,7 @@ import {
   type RpcKind,
   rpcKinds,
 } from "@raft-stress/harness/invariants";
+import type { SeenRequest } from "./event.ts";
 
 export type ViolationReport = (violation: InvariantViolation) => void;
 
@@ -33,25 +34,7 @@ export const methodNames: Readonly<Record<RpcKind, string>> = {
   [rpcKinds.installSnapshot]: "InstallSnapshot",
 };
 
-/** A request, as the instrumented code reports it. Indices have the values of the message. */
-export interface Request extends RequestNumbers {
-  readonly terms: Int32Array | undefined;
-  /** Whether it is a RequestVote with a flag that is not in the paper, such as a pre-vote. */
-  readonly isOther: boolean;
-  /** Whether it is a RequestVote without the end of the log. */
-  readonly lacksLog?: boolean;
-}
-
-/** A reply. Fields are undefined if the message does not have them. */
-export interface Reply {
-  /** Also undefined if it is lower than that of the request: then it tells nothing. */
-  readonly term: number | undefined;
-  /** `voteGranted` or `success`. */
-  readonly isGranted: boolean | undefined;
-  readonly matchIndex: number | undefined;
-}
-
-export interface Route {
+interface Route {
   readonly from: number;
   readonly to: number;
   readonly kind: RpcKind;
@@ -60,31 +43,47 @@ export interface Route {
 export interface SentCall extends Route {
   readonly paper: PaperCall;
   readonly implied: ImpliedCall;
-  readonly request: Request;
+  readonly request: RequestNumbers;
   /** The number of starts of the receiver when the request arrived; undefined before. */
   boots?: number;
   /** `voteGranted` or `success` in the reply, once there is one. */
   isGranted?: boolean | undefined;
 }
 
-/** Returns the fields of a request by their names in the paper. */
-export function fieldsOf(kind: RpcKind, { term, index, logTerm, terms, isOther }: Request): object {
-  const other = isOther ? { isOther } : {};
-  if (kind === rpcKinds.requestVote)
-    return { ...other, term, lastLogIndex: index, lastLogTerm: logTerm };
-  if (kind === rpcKinds.installSnapshot)
-    return { term, lastIncludedIndex: index, lastIncludedTerm: logTerm };
-  const entries = terms === undefined ? "unreadable" : entriesWith(terms);
-  return { term, prevLogIndex: index, prevLogTerm: logTerm, entries };
+/** Returns the RPC of the paper to which a request corresponds. */
+export function kindOf({ type }: SeenRequest): RpcKind {
+  if (type === "RequestVote" || type === "PreVote") return rpcKinds.requestVote;
+  return type === "InstallSnapshot" ? rpcKinds.installSnapshot : rpcKinds.appendEntries;
 }
 
-/** Only the terms of entries are known, so that successive entries of a term are one object. */
-function entriesWith(terms: Int32Array): readonly { readonly term: number }[] {
-  const entries = new Array<{ readonly term: number }>(terms.length);
-  let entry = { term: -1 };
-  for (let i = 0; i < terms.length; i++) {
-    if (terms[i] !== entry.term) entry = { term: terms[i]! };
-    entries[i] = entry;
+/** Returns a request as the harness's monitor reads it. */
+export function fieldsOf(request: SeenRequest): object {
+  if (request.type === "Heartbeat") return { term: request.term, prevLogIndex: 0, prevLogTerm: 0 };
+  return request.unreadable === "entries" ? { ...request, entries: "unreadable" } : request;
+}
+
+export function numbersOf(request: SeenRequest): RequestNumbers {
+  const { term } = request;
+  const commit = "leaderCommit" in request ? request.leaderCommit : undefined;
+  const at = (index: number, logTerm: number, terms?: readonly number[]) => ({
+    term,
+    index,
+    logTerm,
+    terms,
+    commit,
+  });
+  switch (request.type) {
+    case "AppendEntries":
+      return at(
+        request.prevLogIndex,
+        request.prevLogTerm,
+        request.entries.map((entry) => entry.term),
+      );
+    case "InstallSnapshot":
+      return at(request.lastIncludedIndex, request.lastIncludedTerm);
+    case "Heartbeat":
+      return at(0, 0);
+    default:
+      return at(request.lastLogIndex, request.lastLogTerm);
   }
-  return entries;
 }

@@ -11,14 +11,8 @@ import {
   MessageMonitor,
   rpcKinds,
 } from "@raft-stress/harness/invariants";
-import {
-  fieldsOf,
-  type Reply,
-  type Request,
-  type Route,
-  type SentCall,
-  type ViolationReport,
-} from "./calls.ts";
+import { fieldsOf, kindOf, numbersOf, type SentCall, type ViolationReport } from "./calls.ts";
+import type { CallEvent, RaftEvent, SeenReply } from "./event.ts";
 import { ImpliedChecks } from "./implied-checks.ts";
 import { Refusals } from "./storms.ts";
 
@@ -27,7 +21,7 @@ const keysByName = new Map(invariantKeys.map((key) => [invariants[key].name, key
 /** Persisted state is not readable in Go runs. */
 const noDisks = { voted() {}, acknowledged() {} };
 
-/** Checks the invariants of the harness on the servers of one Go group. */
+/** Checks the harness's invariants on servers that show their messages, but not their state. */
 export class RaftGroupChecks implements CheckedRun {
   events = 0;
   nowUs = 0;
@@ -45,6 +39,8 @@ export class RaftGroupChecks implements CheckedRun {
   /** The inputs that have turned out to be missing. */
   readonly #missing: GoInput[] = [];
   readonly servers: number;
+  /** The calls that are being checked, by number. The caller deletes those that are over. */
+  readonly calls = new Map<number, SentCall>();
 
   constructor(servers: number, report: ViolationReport) {
     this.servers = servers;
@@ -84,7 +80,19 @@ export class RaftGroupChecks implements CheckedRun {
     );
   }
 
-  booted(server: number): void {
+  take(event: RaftEvent): void {
+    if (event.type === "requestSent") this.#sent(event);
+    else if ("call" in event) {
+      const call = this.calls.get(event.call)!;
+      if (event.type === "requestArrived") this.#arrived(call);
+      else if (event.type === "replySent") this.#answered(call, event.message);
+      else if (event.type === "replyArrived") this.#returned(call);
+    } else if (event.type === "started") this.#booted(event.server);
+    else if (event.type === "crashed") this.#crashed(event.server);
+    else if (event.type === "saved") this.#saved(event.server);
+  }
+
+  #booted(server: number): void {
     this.#checks.records[server]!.begin();
     this.#implied.booted(server, this.#now());
     this.#killEvents[server] = undefined;
@@ -95,7 +103,7 @@ export class RaftGroupChecks implements CheckedRun {
     this.#killEvents[server] ??= this.events;
   }
 
-  crashed(server: number): void {
+  #crashed(server: number): void {
     this.#checks.records[server]!.end();
     this.#implied.crashed(server, this.#now());
   }
@@ -104,7 +112,7 @@ export class RaftGroupChecks implements CheckedRun {
     return { event: this.events, atUs: this.nowUs };
   }
 
-  saved(server: number): void {
+  #saved(server: number): void {
     this.#checks.records[server]!.saves++;
     this.#checks.saved();
   }
@@ -113,20 +121,23 @@ export class RaftGroupChecks implements CheckedRun {
     return this.#checks.records[server]!.saves > 0;
   }
 
-  /** Returns undefined if the request does not fit the earlier ones in its numbers of entries. */
-  sent(route: Route, request: Request): SentCall | undefined {
-    const { from, kind } = route;
+  /** Adds no call if the request does not fit the earlier ones in its numbers of entries. */
+  #sent({ server: from, to, call, message }: CallEvent & { type: "requestSent" }): void {
+    // Pre-votes have the term of an election that may not take place.
+    if (message.isOther) return;
+    const [kind, request] = [kindOf(message), numbersOf(message)];
+    const route = { from, to, kind };
     this.#implied.hasKeptTerm(from, request.term, this.#now());
     // A request that was not seen may have replaced the entry that the server has acknowledged.
     if (this.#checks.hasOtherRequests) this.#checks.records[from]!.durable.at = undefined;
-    const paper = this.#messages.requestSent(from, kind, fieldsOf(kind, request));
+    const paper = this.#messages.requestSent(from, kind, fieldsOf(message));
     const indexShift = paper === undefined ? 0 : paper.index - request.index;
     const implied = new ImpliedCall(route, request, indexShift, this.#now());
     this.#implied.sent(implied);
-    return paper && { ...route, paper, request, implied };
+    if (paper !== undefined) this.calls.set(call, { from, to, kind, paper, request, implied });
   }
 
-  arrived(call: SentCall): void {
+  #arrived(call: SentCall): void {
     const record = this.#checks.records[call.to]!;
     if (!record.isRunning) return;
     call.boots = record.boots;
@@ -139,7 +150,9 @@ export class RaftGroupChecks implements CheckedRun {
     return record.isRunning && record.boots === boots;
   }
 
-  answered(call: SentCall, { term, isGranted, matchIndex }: Reply): void {
+  #answered(call: SentCall, reply: SeenReply): void {
+    const { term } = reply;
+    const isGranted = reply.voteGranted ?? reply.success;
     // A handler may still run after its server has crashed. The network drops its reply.
     if (!this.isHandledByRunning(call)) return;
     call.isGranted = isGranted;
@@ -148,13 +161,12 @@ export class RaftGroupChecks implements CheckedRun {
         term === undefined ? `accepted a request of term ${call.request.term}` : undefined;
       this.#implied.hasKeptTerm(call.to, term ?? call.request.term, this.#now(), accepted);
     }
-    const fields = { term, voteGranted: isGranted, success: isGranted, matchIndex };
-    this.#messages.replySent(call.to, call.paper, fields);
+    this.#messages.replySent(call.to, call.paper, reply);
     this.#implied.answered(call.implied, term, isGranted === true, this.#now());
   }
 
   /** The caller has got the reply. */
-  returned(call: SentCall): void {
+  #returned(call: SentCall): void {
     if (call.kind === rpcKinds.appendEntries && call.isGranted !== undefined)
       this.#refusals.returned(call, call.isGranted, this.#now());
   }

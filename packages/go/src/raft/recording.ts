@@ -1,10 +1,23 @@
 import { Trace, type TraceEntry, testerEntry, tracePacket } from "@raft-stress/harness/explain";
-import { type RpcKind, rpcKinds } from "@raft-stress/harness/invariants";
-import { fieldsOf, methodNames, type Reply, type SentCall } from "./calls.ts";
+import { membersText } from "@raft-stress/harness/invariants";
+import type { CallEvent, RaftEvent, SeenReply, SeenRequest } from "./event.ts";
 
-type RecordedCall = Omit<SentCall, "paper" | "implied">;
+interface RecordedCall {
+  readonly from: number;
+  readonly to: number;
+  readonly request: SeenRequest;
+  reply?: SeenReply;
+}
 
 const mostCalls = 100_000;
+
+const packetKinds = {
+  requestSent: "request",
+  requestArrived: "arrival",
+  replySent: "answer",
+  replyArrived: "reply",
+  callFailed: "lost",
+} as const;
 
 /**
  * Records the events of one cluster as a trace in the format of simulated runs, so that failures
@@ -13,8 +26,8 @@ const mostCalls = 100_000;
 export class Recording {
   /** Number and time of the current event. */
   readonly #moment = { events: 0, nowMs: 0 };
-  readonly #trace = new Trace("trace", this.#moment);
-  readonly #calls = new Map<number, { readonly call: RecordedCall; reply?: Reply }>();
+  readonly trace = new Trace("trace", this.#moment);
+  readonly #calls = new Map<number, RecordedCall>();
   /** All entries; undefined until the recording has ended. */
   #entries: readonly TraceEntry[] | undefined;
   readonly #running = new Set<number>();
@@ -22,7 +35,7 @@ export class Recording {
   readonly #openEnds: Set<number>[] = [];
 
   get entries(): readonly TraceEntry[] {
-    return this.#entries ?? this.#trace.entries;
+    return this.#entries ?? this.trace.entries;
   }
 
   begin(event: number, nowMs: number): void {
@@ -33,19 +46,29 @@ export class Recording {
   /** Ends the recording: later events are ignored. */
   end(why: string): void {
     if (this.#entries !== undefined) return;
-    this.#trace.test(why);
-    this.#entries = [...this.#trace.entries];
+    this.trace.test(why);
+    this.#entries = [...this.trace.entries];
   }
 
-  started(server: number): void {
-    this.#running.add(server);
-    this.#trace.test(`start S${server}`, { kind: "start", servers: [server] });
-  }
-
-  crashed(server: number): void {
-    // The tester also stops servers that have not started yet.
-    if (!this.#running.delete(server)) return;
-    this.#trace.test(`crash S${server}`, { kind: "crash", servers: [server] });
+  /** Changes of a server's state are recorded by the checks, which know the whole state. */
+  take(event: RaftEvent): void {
+    const { server } = event;
+    if ("call" in event) this.#packet(event);
+    else if (event.type === "started") {
+      this.#running.add(server);
+      this.trace.test(`start S${server}`, { kind: "start", servers: [server] });
+    } else if (event.type === "crashed") {
+      // The tester also stops servers that have not started yet.
+      if (this.#running.delete(server))
+        this.trace.test(`crash S${server}`, { kind: "crash", servers: [server] });
+    } else if (event.type === "saved" && event.state !== undefined) {
+      const { term, votedFor } = event.state;
+      const vote = votedFor === undefined ? "no vote" : `vote for S${votedFor}`;
+      this.trace.line("SAVE", server, `term ${term}, ${vote}`);
+    } else if (event.type === "members")
+      this.trace.line("CONF", server, `uses the members ${membersText(event.members)}`);
+    else if (event.type === "storageFailed")
+      this.trace.line("DISK", server, "a write to the log has failed");
   }
 
   /** A server is connected while any client end to it is enabled. */
@@ -58,7 +81,7 @@ export class Recording {
     const isConnected = ends.size > 0;
     if (isConnected === wasConnected) return;
     const kind = isConnected ? "connect" : "disconnect";
-    this.#trace.test(`${kind} S${server}`, { kind, servers: [server] });
+    this.trace.test(`${kind} S${server}`, { kind, servers: [server] });
   }
 
   /** `isKilled`: whether the server was killed before. `command` is null if it is not known. */
@@ -68,60 +91,34 @@ export class Recording {
     command: string | null,
   ): void {
     const what = command ?? (message.isSnapshot ? "a snapshot" : "a command");
-    this.#trace.line("APPL", server, `${message.index}: ${what}`, { kind: "apply", ...message });
+    this.trace.line("APPL", server, `${message.index}: ${what}`, { kind: "apply", ...message });
   }
 
   /** From now on, the messages of the trace do not show all that the servers do. */
   missed(what: string): void {
-    this.#trace.line("MISS", testerEntry, what);
+    this.trace.line("MISS", testerEntry, what);
   }
 
-  sent(id: number, call: RecordedCall): void {
-    this.#calls.set(id, { call });
-    // The trace keeps only its end, too. An old call may still be repeated, but seldom so late.
-    this.#calls.delete(id - mostCalls);
-    this.#packet("request", id);
-  }
-
-  arrived(id: number): void {
-    this.#packet("arrival", id);
-  }
-
-  answered(id: number, reply: Reply): void {
-    const known = this.#calls.get(id);
+  #packet(event: CallEvent): void {
+    const { call } = event;
+    if (event.type === "requestSent") {
+      this.#calls.set(call, { from: event.server, to: event.to, request: event.message });
+      // The trace keeps only its end, too. An old call may still be repeated, but seldom so late.
+      this.#calls.delete(call - mostCalls);
+    }
+    const known = this.#calls.get(call);
     if (known === undefined) return;
-    known.reply = reply;
-    this.#packet("answer", id);
-  }
-
-  /** Called when a call returns, with or without a reply. */
-  returned(id: number, hasReply: boolean): void {
-    this.#packet(hasReply ? "reply" : "lost", id);
-  }
-
-  #packet(kind: "request" | "arrival" | "answer" | "reply" | "lost", id: number): void {
-    const known = this.#calls.get(id);
-    if (known === undefined) return;
-    const { call, reply } = known;
-    const { from, to, request } = call;
+    if (event.type === "replySent") known.reply = event.message;
+    const { from, to, request, reply } = known;
+    const kind = packetKinds[event.type];
     const isRequest = kind === "request" || kind === "arrival";
-    const value = isRequest ? requestValue(call.kind, request) : reply && replyValue(call, reply);
-    tracePacket(
-      this.#trace,
-      { kind, from, to, call: id, method: methodNames[call.kind] },
-      kind === "lost" ? undefined : value,
-    );
+    const value = isRequest ? requestValue(request) : reply && { ...reply, type: undefined };
+    const packet = { kind, from, to, call, method: request.type };
+    tracePacket(this.trace, packet, kind === "lost" ? undefined : value);
   }
 }
 
-function requestValue(kind: RpcKind, request: SentCall["request"]): object {
-  const { term, commit, lacksLog } = request;
-  if (lacksLog) return { term };
-  return { ...fieldsOf(kind, request), ...(commit !== undefined && { leaderCommit: commit }) };
-}
-
-function replyValue({ kind }: RecordedCall, { term, isGranted, matchIndex }: Reply): object {
-  const result =
-    kind === rpcKinds.requestVote ? { voteGranted: isGranted } : { success: isGranted };
-  return { term, ...result, matchIndex };
+function requestValue({ type: _, unreadable, ...fields }: SeenRequest): object {
+  if (unreadable === "logEnd") return { term: fields.term };
+  return unreadable === "entries" ? { ...fields, entries: "unreadable" } : fields;
 }

@@ -1,0 +1,70 @@
+// What a Raft server does, independent of its transport, its storage and its implementation. The
+// hooks in labs and in Raft libraries are translated into these events for checks and traces.
+import type { Members, RaftReply, RaftRequest, RaftView } from "@raft-stress/harness/invariants";
+
+export type RaftEvent = LifeEvent | CallEvent | StateEvent;
+
+export interface LogEntry {
+  readonly term: number;
+  /** A hash of the command; undefined for an entry that changes the membership. */
+  readonly hash: number | undefined;
+}
+
+export interface LogPosition {
+  readonly index: number;
+  readonly term: number;
+}
+
+export interface HardState {
+  readonly term: number;
+  readonly votedFor: number | undefined;
+}
+
+/** What a server has read from its storage when it starts. */
+export interface PersistedState extends HardState {
+  readonly snapshot: LogPosition;
+  /** The entries after the snapshot. */
+  readonly entries: readonly LogEntry[];
+}
+
+/** `server` is the one at which the event happens. */
+type Event<Type, Fields = unknown> = Readonly<{ type: Type; server: number } & Fields>;
+
+/** `state` is absent if the storage format is unknown, as in a lab. */
+type LifeEvent =
+  | Event<"started", { state?: PersistedState }>
+  | Event<"saved", { state?: HardState }>
+  | Event<"crashed">;
+
+/** A lab's request may lack fields of the paper, or have others. */
+export type SeenRequest = RaftRequest & {
+  /** A RequestVote has a flag that is not in the paper, such as one for pre-votes. */
+  readonly isOther?: true;
+  /** These fields are placeholders: the end of a candidate's log, or the entries. */
+  readonly unreadable?: "logEnd" | "entries";
+};
+
+/** Any `RaftReply`. A field is undefined if a lab's reply does not show it. */
+export interface SeenReply {
+  readonly type: RaftReply["type"];
+  readonly term: number | undefined;
+  readonly voteGranted?: boolean | undefined;
+  readonly success?: boolean | undefined;
+  readonly matchIndex?: number | undefined;
+}
+
+/** A request and its reply have the same number `call`, even if they are one-way messages. */
+export type CallEvent =
+  | Event<"requestSent", { call: number; to: number; message: SeenRequest }>
+  | Event<"replySent", { call: number; message: SeenReply }>
+  | Event<"requestArrived" | "replyArrived" | "callFailed", { call: number }>;
+
+type StateEvent =
+  | Event<"role", { role: RaftView["role"]; term: number }>
+  | Event<"committed", { index: number }>
+  /** The entries replace the log from the index `from` to its end. */
+  | Event<"log", { from: number; entries: readonly LogEntry[] }>
+  | Event<"snapshot", LogPosition>
+  | Event<"members", { members: Members }>
+  /** A write to the log has returned an error, so the server may not know its own log. */
+  | Event<"storageFailed">;
