@@ -43,17 +43,6 @@ export interface CodeRow {
   readonly source?: string;
 }
 
-/** Something that happened to a real server, or a step of the plan. */
-export interface LaneEvent {
-  /** -1 for a step. */
-  readonly server: number;
-  /** An operation of a client has its outcome. */
-  readonly kind: "step" | "fault" | "done" | "refused" | "unknown" | "log";
-  readonly fromMs: number;
-  readonly toMs: number;
-  readonly text: string;
-}
-
 /** One cause of failures, over all tests. */
 export interface CauseReport {
   /** What went wrong, in a sentence. */
@@ -69,8 +58,6 @@ export interface CauseReport {
   };
   /** The steps of a test of part X, in plain words. */
   readonly plan?: readonly string[];
-  /** A run of real servers, in the order of time. */
-  readonly lanes?: readonly LaneEvent[];
   /** Where the run failed or waited. */
   readonly sites?: readonly CodeRow[];
   /** The lines of a long message, or a diagram of the operations that contradict each other. */

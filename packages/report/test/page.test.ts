@@ -106,6 +106,34 @@ describe.runIf(has("chromium"))("the report", () => {
     expect(await page.locator(".key-events li.cause").count()).toBe(1);
   });
 
+  it("opens a run of real servers at its failure, with its leader and faults", async () => {
+    const happened: Pick<TraceEntry, "server" | "text" | "detail">[] = [
+      { server: -1, text: "start", detail: { kind: "start", servers: [0, 1] } },
+      { server: -1, text: "connect", detail: { kind: "connect", servers: [0, 1] } },
+      { server: 0, text: "leads", detail: { kind: "leads" } },
+      { server: 0, text: "cut to S1", detail: { kind: "span", type: "fault", toMs: 5500 } },
+      { server: 0, text: "read k1", detail: { kind: "span", type: "done", toMs: 5000 } },
+      { server: -1, text: "a stale read", detail: { kind: "failure" } },
+      { server: 1, text: "leads", detail: { kind: "leads" } },
+    ];
+    const entries = happened.map((it, event) => ({
+      ...it,
+      event,
+      atMs: 1000 * event,
+      topic: "TEST",
+    }));
+    const runs = [{ label: "run", test: "T", seed: "1", servers: 2, entries, failureRates: [] }];
+    const causes = [{ sentence: "", facts: [], tests: [], keyEvents: [], commands: [], runs }];
+    const head = { command: "", version: "", subject: "", createdAtMs: 0, tests: [] };
+    const own = join(directory, "servers.html");
+    writeFileSync(own, renderReport({ ...head, causes }));
+    const page = await open();
+    await page.goto(`${pathToFileURL(own)}`);
+    expect(await selected(page)).toContain("a stale read");
+    expect(await page.locator("tr.leader").textContent()).toBe("S0leader, cut to S1");
+    expect(await page.locator(".legend").textContent()).toContain("Client calls");
+  });
+
   it("shows a proof before the facts, and a plan before the events", async () => {
     // biome-ignore lint/performance/useDomNodeTextContent: only what a reader sees counts
     expect(await (await open()).locator("article").innerText()).toMatch(

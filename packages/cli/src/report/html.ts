@@ -59,8 +59,7 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
   const { job, log: path, sources = {} } = run;
   // A run without events has no diagram.
   const runs = (investigation ? runsOf(investigation) : []).filter((it) => it.entries.length);
-  const lanes = investigation?.failing[0]?.lanes;
-  const output = runs.length === 0 && !lanes && path !== undefined && endOfLog(path);
+  const output = runs.length === 0 && path !== undefined && endOfLog(path);
   const log = path === undefined ? [] : [{ label: "log", line: path }];
   const [sentence = headline, ...others] = sentences;
   const title = property === undefined ? headline : `${property}, ${failure.source}`;
@@ -85,7 +84,6 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
       },
     }),
     ...(plan && { plan }),
-    ...(lanes && { lanes }),
     sites: shown.sites.map(({ role, ...site }) => ({ text: role, ...site })),
     ...((timeline ?? excerpt) && { timeline: timeline ?? excerpt! }),
     ...((sentence !== headline || property !== undefined) && { source: title }),

@@ -13,6 +13,8 @@
  * - `longRun`: what the longest run of a test has done. `rank` is minus its real milliseconds.
  * - `unchecked`: the name of an invariant that a Go run has not shown the inputs for.
  * - `lostCheck`: a requested check that the run lacked, such as `the virtual clock`.
+ * - `covered`: how to make real servers do the event `key`. `runs` counts how often they did.
+ * - `notCovered`: something that a passing run of real servers has not checked or simulated.
  * - `stopped`: how far a run got that the end of --for has stopped: `after 3.0 s`.
  * - `unfinished`: the same for a run that had worked for long, until --resume finishes it. `key` is
  *   its iteration, and `rank` minus its processor milliseconds.
@@ -34,6 +36,8 @@ export type FactKind =
   | "edited"
   | "outdated"
   | "unchecked"
+  | "covered"
+  | "notCovered"
   | "lostCheck"
   | "unknownTest"
   | "skippedSubtest"

@@ -1,5 +1,4 @@
 import type { CodeBlock, Variation } from "@raft-stress/go";
-import type { LaneEvent } from "@raft-stress/go/cluster-verdict";
 import type { RunFailure } from "@raft-stress/go/diagnose";
 import type { IterationResult } from "@raft-stress/harness";
 import type { Fact } from "./facts.ts";
@@ -49,8 +48,6 @@ export interface RunResult
   readonly lostChecks?: readonly string[];
   /** See `GoRun`. */
   readonly violationAt?: number;
-  /** What happened in a failed run of real servers. */
-  readonly lanes?: readonly LaneEvent[];
   /** What an experiment has changed in this run of a Go test. */
   readonly variation?: Variation;
   /** Short hashes of the user's variables that a Go test has read, by name. */

@@ -2,6 +2,7 @@
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { gunzipSync } from "node:zlib";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
@@ -137,7 +138,13 @@ describe.runIf(has("go"))("a small server", { timeout: timeoutMs }, () => {
     const log = /log: +(\S+)/.exec(stdout)![1]!;
     expect(readFileSync(join(cwd, log), "utf8")).toMatch(/^ +[\d.]+ S\d \| .* leads in term 1$/m);
     const page = readFileSync(join(cwd, "logs", "report.html"), "utf8");
-    for (const kind of ["step", "fault", "done", "log"]) expect(page).toContain(`"kind":"${kind}"`);
+    const packed = Buffer.from(/"packed":"([^"]+)"/.exec(page)![1]!, "base64");
+    const topics = JSON.parse(gunzipSync(packed).toString()).map(
+      (entry: { topic: string }) => entry.topic,
+    );
+    expect(topics).toEqual(
+      expect.arrayContaining(["TEST", "CALL", "LEAD", "LOGS", "DISK", "FAIL"]),
+    );
     const replayed = await start(["replay", log], {
       env: { FAULT: "no-folder-sync" },
       cwd,

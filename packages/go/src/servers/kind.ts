@@ -1,6 +1,7 @@
 import { dayMs } from "../engine/run/variation.ts";
 import { plainProfile } from "../kind/plain.ts";
 import type { TestKind } from "../kind/test-kind.ts";
+import { withLibraryHooks } from "./libraries/instrumentation.ts";
 import { type ServerFacts, serversReader } from "./reader.ts";
 import { clusterPlanOf } from "./scenarios.ts";
 import { clusterFileIn, withDriver } from "./sources.ts";
@@ -14,7 +15,12 @@ const anySystem = {
 /** The fault-injection tests of a package that declares RaftStressCluster. */
 export const serversKind: TestKind<ServerFacts> = {
   addedTests: (directory) => clusterFileIn(directory)?.tests ?? [],
-  instrument: withDriver,
+  instrument(build, inner) {
+    const driven = withDriver(build, inner);
+    // A server is a program that the driver starts, or the test binary itself.
+    const mayBeServer = driven !== inner || "clusterTests" in (build.startedBy ?? {});
+    return mayBeServer ? withLibraryHooks(build, driven) : inner;
+  },
   owns: (test, { clusterTests }) => clusterTests?.includes(test) ?? false,
   planOf: (test, seed, { system = anySystem }) => clusterPlanOf(test, seed, system),
   profile: () => plainProfile,

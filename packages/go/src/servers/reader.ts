@@ -1,13 +1,20 @@
 // Reads the reports of one run of real servers, and judges it.
+import type { TraceEntry } from "@raft-stress/harness/explain";
 import type { RunReader } from "../engine/run/reader.ts";
 import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
 import { withPlan } from "../plans/report.ts";
-import { PlanCollector } from "../plans/taken.ts";
+import { PlanCollector, type PlanRun } from "../plans/taken.ts";
+import { uncheckedFor } from "../raft/library-invariants.ts";
 import { type Checker, type Ended, judge } from "../verdict/checker.ts";
 import { checkRace, endCheckers, stopCheckers } from "../verdict/checkers.ts";
-import { type ClusterRun, clusterCheckers } from "./checkers.ts";
+import type { RunFailure, Verdict } from "../verdict/verdict.ts";
+import { type ClusterRun, clusterCheckers, lossNotes, mistakeCause } from "./checkers.ts";
+import { type Covered, coveredBy } from "./covered.ts";
+import { isFrameReport, LibraryReports } from "./libraries/reports.ts";
+import { checkLibraryRun } from "./libraries/run-checks.ts";
 import { type ClusterRecord, ClusterRecorder, type System } from "./record.ts";
 import { clusterLanguage, trialPlan } from "./steps.ts";
+import { Timeline } from "./timeline.ts";
 
 /** What the build and the fault-free trial have found out about the user's servers. */
 export interface ServerFacts {
@@ -21,6 +28,18 @@ export interface ServerFacts {
 export interface ServerFindings extends KindFindings {
   /** What the servers and their clients have done. */
   readonly cluster?: ClusterRecord;
+  readonly covered?: readonly Covered[];
+  /** Only if the servers' Raft library has hooks. */
+  readonly hooks?:
+    | {
+        readonly library: string;
+        /** The names of the invariants that this library does not allow to check. */
+        readonly unchecked: readonly string[];
+        readonly whyIncomplete: string | undefined;
+      }
+    | undefined;
+  /** The trace for report.html. Unlike `entries`, it is not for the explanations of labs. */
+  readonly trace?: readonly TraceEntry[] | undefined;
 }
 
 /** In order of precedence. The driver ends a run with a panic, so `endCheckers` come last. */
@@ -34,28 +53,74 @@ const checkers: readonly Checker<Ended & ClusterRun>[] = [
 const trialCheckers = checkers.filter((check) => check !== checkRace);
 
 export function serversReader(
-  { judged, plan }: ReadRequest,
+  { judged, plan, isRecorded, skippedInvariants }: ReadRequest,
   { usualWaits = new Set() }: ServerFacts,
 ): RunReader<ServerFindings> {
   const [steps, recorder] = [new PlanCollector(), new ClusterRecorder()];
+  const reports = new LibraryReports();
   return {
     take(text, virtualMs) {
-      if (typeof text !== "string") return false;
+      if (reports.take(text, virtualMs) || typeof text !== "string") return false;
       const report = JSON.parse(text);
       if (report[0] === "plan") steps.take(report, virtualMs);
       if (report[0] === "cluster") recorder.take(report, virtualMs);
       return false;
     },
     // A server's line may contain addresses. It is hashed with the output, without them.
-    isVolatile: (report) => report.startsWith('["cluster","log"'),
+    isVolatile: (report) => report.startsWith('["cluster","log"') || isFrameReport(report),
     finish(run, output) {
       const [{ record }, planRun] = [recorder, steps.result()];
       const evidence = { run, output, judged, record, steps: planRun.steps, usualWaits };
-      const verdict =
-        plan === trialPlan
-          ? judge(trialCheckers, evidence)
-          : withPlan(clusterLanguage, judge(checkers, evidence), plan, planRun);
-      return { verdict, planRun, cluster: record };
+      if (plan === undefined || plan === trialPlan)
+        return { verdict: judge(trialCheckers, evidence), planRun, cluster: record };
+      const outside = judge(checkers, evidence);
+      // A run with a data race is never repeated to record it.
+      const isRace = outside.failure?.kind === "race";
+      const endMs = record.end?.atMs ?? run.virtualMs ?? 0;
+      const timeline = new Timeline({ ...evidence, plan, endMs }, isRecorded || isRace);
+      const hooked = checkLibraryRun(reports, timeline, skippedInvariants);
+      const violation =
+        isRace || outside.failure?.cause === mistakeCause ? undefined : hooked?.failure;
+      const found = violation ? violated(violation, outside, record) : outside;
+      const failedMs = found.failure?.atMs;
+      const taken = failedMs === undefined ? planRun : takenUntil(failedMs, planRun);
+      return {
+        verdict: withPlan(clusterLanguage, found, plan, taken),
+        planRun: violation ? taken : planRun,
+        cluster: record,
+        covered: coveredBy(record, hooked),
+        hooks: hooked && {
+          library: hooked.library.name,
+          unchecked: uncheckedFor(hooked.library.traits),
+          whyIncomplete: hooked.whyIncomplete,
+        },
+        checkCounts: hooked?.checkCounts ?? [],
+        fault: hooked?.fault,
+        trace: timeline.finish(found.failure),
+      };
     },
   };
+}
+
+/** A run goes on after a violation or a wrong read, but its later steps have no part in that. */
+function takenUntil(atMs: number, { steps, check }: PlanRun): PlanRun {
+  return {
+    steps: steps.filter((step) => step.atMs <= atMs),
+    notes: [],
+    check: check && check.atMs <= atMs ? check : undefined,
+  };
+}
+
+/** A violation takes precedence over what the clients saw, because it is closer to the bug. */
+function violated(violation: RunFailure, { failure }: Verdict, record: ClusterRecord): Verdict {
+  const losses = record.losses.filter(
+    ({ server, atMs }) => server === violation.server && atMs <= violation.atMs!,
+  );
+  const notes = [
+    ...lossNotes({ ...record, losses }, violation),
+    ...(failure
+      ? [`the run also fails without invariants: ${failure.headline ?? failure.cause}`]
+      : []),
+  ];
+  return { outcome: "fail", failure: { ...violation, notes } };
 }

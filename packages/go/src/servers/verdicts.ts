@@ -1,4 +1,5 @@
 export { mistakeCause } from "./checkers.ts";
-export { type LaneEvent, lanesOf } from "./lanes.ts";
+export type { CoveredEvent } from "./covered.ts";
+export type { BinaryFacts } from "./libraries/instrumentation.ts";
 export { LogContrast, shownLine } from "./log-lines.ts";
 export { busyLoopIn, waitsIn } from "./waits.ts";

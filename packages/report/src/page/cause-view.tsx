@@ -1,6 +1,5 @@
 import { useState } from "preact/hooks";
 import type { CodeRow } from "../data.ts";
-import { LanesView } from "./lanes-view.tsx";
 import type { Place } from "./location.ts";
 import type { PackedRun, PageCause } from "./run-model.ts";
 import { RunView } from "./run-view.tsx";
@@ -50,7 +49,6 @@ export function CauseView({ cause, place, goTo }: CauseProps) {
           <pre>{cause.output}</pre>
         </figure>
       )}
-      {cause.lanes !== undefined && <LanesView events={cause.lanes} />}
       {run !== undefined && (
         <>
           <div class="bar">

@@ -1,7 +1,7 @@
 import { useEffect, useRef } from "preact/hooks";
 import type { RunData } from "../data.ts";
 import { type Drawing, draw, entryAt, timeAt } from "./diagram.ts";
-import { messageKinds } from "./run-model.ts";
+import { messageKinds, spanColors } from "./run-model.ts";
 import { pan, type View, zoom } from "./view.ts";
 
 interface DiagramProps extends Drawing {
@@ -118,7 +118,7 @@ function FailureRates({
 const roles = ["leader", "candidate", "follower", "down"];
 
 /** Explains the colours and the lines of the diagram. */
-export function Legend() {
+export function Legend({ hasSpans }: { readonly hasSpans: boolean }) {
   return (
     <p class="legend faint">
       Servers:{" "}
@@ -134,6 +134,13 @@ export function Legend() {
         </span>
       ))}{" "}
       pale: replies; with a cross: lost. Dots: key events.
+      {hasSpans && " Shaded: faults. Client calls, below a lane: "}
+      {hasSpans &&
+        (["done", "refused", "unknown"] as const).map((outcome) => (
+          <span key={outcome} style={{ borderColor: `var(--${spanColors[outcome]})` }}>
+            {outcome}
+          </span>
+        ))}
     </p>
   );
 }

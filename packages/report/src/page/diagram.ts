@@ -1,6 +1,13 @@
 import type { CauseReport } from "../data.ts";
 import type { Filter } from "./filter.tsx";
-import { type LaneState, type Message, messageKinds, type RunModel } from "./run-model.ts";
+import {
+  faultsAt,
+  type LaneState,
+  type Message,
+  messageKinds,
+  type RunModel,
+  spanColors,
+} from "./run-model.ts";
 import { ticks, timeText, type View } from "./view.ts";
 
 /** If more messages are visible, lanes show their density instead of each message. */
@@ -41,8 +48,11 @@ export function draw(canvas: HTMLCanvasElement, drawing: Drawing): void {
   context.rect(laneLabelWidth, 0, width - laneLabelWidth, height);
   context.clip();
   painter.scale();
+  painter.faults();
   painter.lanes();
+  painter.calls();
   painter.messages();
+  painter.terms();
   painter.marks();
 }
 
@@ -134,6 +144,65 @@ class Painter {
     context.setLineDash(state.isUp && (!state.isConnected || state.isPaused) ? [4, 4] : []);
     this.line(fromX, y, toX, y);
     context.setLineDash([]);
+  }
+
+  /** Shades a lane while its server has faults, and names them where there is room. */
+  faults(): void {
+    const { context, drawing } = this;
+    const faults = drawing.model.spans.filter(({ type }) => type === "fault");
+    context.fillStyle = this.color(spanColors.fault);
+    for (const server of drawing.model.lanes.keys()) {
+      const times = faults
+        .flatMap((fault) => (fault.server === server ? [fault.fromMs, fault.toMs] : []))
+        .sort((a, b) => a - b);
+      for (const [i, fromMs] of times.entries()) {
+        const text = faultsAt(faults, server, fromMs);
+        if (text === "") continue;
+        const [toMs, y] = [times[i + 1]!, this.y(server)];
+        context.globalAlpha = 0.12;
+        context.fillRect(this.x(fromMs), y - 4, this.x(toMs) - this.x(fromMs), 28);
+        context.globalAlpha = 1;
+        this.label(text, fromMs, toMs, y + 18);
+      }
+    }
+  }
+
+  /** Draws the calls of clients as bars below the lane of their server. */
+  calls(): void {
+    const { context, drawing } = this;
+    for (const { server, type, fromMs, toMs } of drawing.model.spans) {
+      if (type === "fault" || drawing.hidden.has(server)) continue;
+      context.fillStyle = this.color(spanColors[type]);
+      const y = this.y(server) + (type === "done" ? 5 : 9);
+      context.fillRect(this.x(fromMs), y, Math.max(this.x(toMs) - this.x(fromMs), 2), 3);
+    }
+  }
+
+  /** Writes its term above each period of leadership. */
+  terms(): void {
+    const { lanes, endMs } = this.drawing.model;
+    const ledIn = (state?: LaneState) =>
+      state?.shown?.role === "leader" ? state.shown.currentTerm : undefined;
+    this.context.fillStyle = this.color("leader");
+    for (const [server, states] of lanes.entries()) {
+      const changes = states.filter((state, i) => ledIn(state) !== ledIn(states[i - 1]));
+      for (const [i, state] of changes.entries())
+        if (ledIn(state) !== undefined)
+          this.label(
+            `term ${ledIn(state)}`,
+            state.atMs,
+            changes[i + 1]?.atMs ?? endMs,
+            this.y(server) - 12,
+          );
+    }
+  }
+
+  /** Writes a text into the visible part of a period, if it fits. */
+  private label(text: string, fromMs: number, toMs: number, y: number): void {
+    const { context } = this;
+    const x = Math.max(this.x(fromMs), laneLabelWidth) + 2;
+    context.textAlign = "left";
+    if (x + context.measureText(text).width <= this.x(toMs)) context.fillText(text, x, y);
   }
 
   messages(): void {

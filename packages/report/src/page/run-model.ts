@@ -15,8 +15,22 @@ export interface RunModel {
   /** Whether the states of the servers are only those that their messages show. */
   readonly isImplied: boolean;
   readonly messages: readonly Message[];
+  /** Only real servers have any. */
+  readonly spans: readonly Span[];
   /** For each server, its states in order. Each is valid until the time of the next one. */
   readonly lanes: readonly (readonly LaneState[])[];
+}
+
+/** The colours of faults, and of client calls by their outcome. */
+export const spanColors = { fault: "failed", done: "leader", refused: "faint", unknown: "vote" };
+
+/** A fault of a server, or a call of a client to it. */
+export interface Span {
+  readonly server: number;
+  readonly type: keyof typeof spanColors;
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly text: string;
 }
 
 export interface Message {
@@ -65,8 +79,23 @@ function modelOf(entries: readonly TraceEntry[], servers: number): RunModel {
     servers,
     endMs: entries.at(-1)?.atMs ?? 0,
     messages: messagesOf(entries),
+    spans: entries.flatMap(({ server, atMs, text, detail }) =>
+      detail?.kind === "span"
+        ? { server, type: detail.type, fromMs: atMs, toMs: detail.toMs, text }
+        : [],
+    ),
     lanes: lanesOf(entries, servers, isImplied),
   };
+}
+
+/** Returns the faults that a server has at a time, such as `cut to S1, disk stalled`. */
+export function faultsAt(spans: readonly Span[], server: number, atMs: number): string {
+  return spans
+    .filter(
+      (it) => it.type === "fault" && it.server === server && it.fromMs <= atMs && atMs < it.toMs,
+    )
+    .map(({ text }) => text)
+    .join(", ");
 }
 
 /** The changes to a server's state by the actions of the test. */
@@ -89,6 +118,9 @@ function lanesOf(entries: readonly TraceEntry[], servers: number, isImplied: boo
       lanes[each]?.push({ ...(lanes[each].at(-1) ?? down), ...changed, entry: position, atMs });
     implied?.read(entry);
     if (detail?.kind === "state") change(server, { shown: detail });
+    else if (detail?.kind === "leads" && isImplied)
+      for (const each of lanes.keys())
+        change(each, { shown: each === server ? { role: "leader" } : undefined });
     else if (detail && "servers" in detail)
       for (const each of detail.servers) change(each, changes[detail.kind]);
     else if (implied?.callOf(entry)) {
@@ -128,6 +160,6 @@ function messagesOf(entries: readonly TraceEntry[]): readonly Message[] {
 function kindOf({ method, fields }: PacketDetail, isRequest: boolean): Message["kind"] {
   if (/vote/i.test(method)) return "vote";
   if (/snapshot/i.test(method)) return "snapshot";
-  if (!/append/i.test(method)) return "other";
+  if (!/append|heartbeat/i.test(method)) return "other";
   return isRequest && Number(fields.entries ?? fields.Entries ?? 0) > 0 ? "entries" : "heartbeat";
 }

@@ -44,13 +44,21 @@ interface LoadedProps extends RunProps {
 }
 
 function LoadedRun({ run, otherRun, model, otherModel, keyEvents, select, ...props }: LoadedProps) {
+  const { entries, endMs } = model;
+  const failedAt = useMemo(
+    () => entries.findIndex(({ detail }) => detail?.kind === "failure"),
+    [entries],
+  );
+  const failure = entries[failedAt];
   // Without a selected event, select the cause.
   const event =
-    props.event ?? (keyEvents.find(({ isCause }) => isCause) ?? keyEvents.at(-1))?.event;
-  const { entries, endMs } = model;
-  // Without key events, show the last second of the run.
-  const keyTimesMs =
-    keyEvents.length > 0 ? keyEvents.map(({ atMs }) => atMs) : [Math.max(endMs - 1000, 0), endMs];
+    props.event ?? (keyEvents.find(({ isCause }) => isCause) ?? keyEvents.at(-1) ?? failure)?.event;
+  // Without key events, show the last second before the failure. Real servers have few key events,
+  // so they always get that context.
+  const failedMs = failure?.atMs ?? endMs;
+  const lastSecond =
+    failure || keyEvents.length === 0 ? [Math.max(failedMs - 1000, 0), failedMs] : [];
+  const keyTimesMs = [...keyEvents.map(({ atMs }) => atMs), ...lastSecond];
   const [view, setView] = useState<View>(() =>
     props.startsWhole ? whole(endMs) : around(keyTimesMs, endMs),
   );
@@ -60,7 +68,7 @@ function LoadedRun({ run, otherRun, model, otherModel, keyEvents, select, ...pro
     [entries, filter],
   );
   /** Position of the chosen entry: several entries can belong to one event. */
-  const [chosen, setChosen] = useState(-1);
+  const [chosen, setChosen] = useState(failedAt);
   const position =
     entries[chosen]?.event === event ? chosen : entries.findIndex((entry) => entry.event === event);
   const selected = position === -1 ? undefined : position;
@@ -129,7 +137,7 @@ function LoadedRun({ run, otherRun, model, otherModel, keyEvents, select, ...pro
           choose={() => {}}
         />
       )}
-      <Legend />
+      <Legend hasSpans={model.spans.length > 0} />
       <div class="columns">
         <ServerTable model={model} selected={selected} />
         <EventList entries={entries} shown={shown} selected={selected} choose={choose} />

@@ -1,4 +1,4 @@
-import type { LaneState, RunModel, ShownState } from "./run-model.ts";
+import { faultsAt, type LaneState, type RunModel, type ShownState } from "./run-model.ts";
 
 interface TableProps {
   readonly model: RunModel;
@@ -7,14 +7,15 @@ interface TableProps {
 }
 
 /** Shows the state of every server after an event. */
-export function ServerTable({ model: { entries, lanes, isImplied }, selected }: TableProps) {
-  const event = entries.at(selected ?? -1)?.event ?? 0;
+export function ServerTable({ model, selected }: TableProps) {
+  const { entries, lanes, isImplied, spans } = model;
+  const { event = 0, atMs = 0 } = entries.at(selected ?? -1) ?? {};
   const end = entries.findLastIndex((entry) => entry.event <= event);
   return (
     <table>
       <caption>
         Servers after event #{event}
-        {isImplied && ", as their last messages show them"}
+        {isImplied && spans.length === 0 && ", as their last messages show them"}
       </caption>
       <thead>
         <tr>
@@ -30,10 +31,11 @@ export function ServerTable({ model: { entries, lanes, isImplied }, selected }: 
         {lanes.map((states, server) => {
           const state = states.findLast(({ entry }) => entry <= end);
           const shown = state?.shown;
+          const conditions = [shown?.role, conditionOf(state), faultsAt(spans, server, atMs)];
           return (
             <tr key={server} class={state?.isUp ? (shown?.role ?? "") : "down"}>
               <th>S{server}</th>
-              <td>{[shown?.role, conditionOf(state)].filter(Boolean).join(", ") || "running"}</td>
+              <td>{conditions.filter(Boolean).join(", ") || "running"}</td>
               <td>{shown?.currentTerm}</td>
               <td>{shown?.votedFor === undefined ? "" : `S${shown.votedFor}`}</td>
               <td>{shown && logText(shown)}</td>

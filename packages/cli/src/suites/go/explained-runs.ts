@@ -60,13 +60,15 @@ export class ExplainedRuns {
     }
     const result = await this.#explained(judged, judged);
     if (this.#closing.signal.aborted) return void discard(judged);
-    const { entries = [] } = judged.run;
+    const entries = judged.run.trace ?? judged.run.entries ?? [];
     const servers = 1 + entries.reduce((highest, { server }) => Math.max(highest, server), -1);
     const { failure } = result;
-    const noted = failure?.kind === "violation" && {
-      ...failure,
-      notes: [...(failure.notes ?? []), ...(await this.#ownVerdict(job, how, failure.property))],
-    };
+    // Real servers go on after a violation, so their own verdict is already known.
+    const noted = failure?.kind === "violation" &&
+      !judged.run.cluster && {
+        ...failure,
+        notes: [...(failure.notes ?? []), ...(await this.#ownVerdict(job, how, failure.property))],
+      };
     return { ...judged, result: { ...result, ...(noted && { failure: noted }), entries, servers } };
   }
 
@@ -109,6 +111,7 @@ export class ExplainedRuns {
     if (result.failure === undefined) return result;
     // The checks of real servers have described who waits for whom already.
     if (noted.cluster && result.failure.kind === "failed") return result;
+    if (noted.cluster && result.failure.kind === "violation") return result;
     const mayWait =
       !!noted.notes && ["failed", "timeout", "deadlock"].includes(result.failure.kind ?? "");
     const usual = mayWait ? await this.#usualStacks(result.job.test) : undefined;

@@ -1,9 +1,10 @@
 import type { GoRun, GoRunner, Variation } from "@raft-stress/go";
 import type { ClusterFile, System } from "@raft-stress/go/cluster";
-import { LogContrast, lanesOf } from "@raft-stress/go/cluster-verdict";
+import { LogContrast } from "@raft-stress/go/cluster-verdict";
 import type { TestInfo } from "../../../jobs/select.ts";
 import type { RunResult } from "../../../results/run-result.ts";
 import type { Scratch } from "../../process/run-folder.ts";
+import { coveredFacts } from "./covered-facts.ts";
 import { checkClusterPlan, possibleTests } from "./select-cluster.ts";
 import { refuseRealTime, type Tried, tryCluster } from "./trial.ts";
 
@@ -69,13 +70,13 @@ export class ClusterRuns {
         kind: "warning",
         text: "a progress step checked nothing, because no majority was healthy",
       });
-    if (failure === undefined) return { ...result, facts };
+    if (failure === undefined)
+      return { ...result, facts: [...facts, ...coveredFacts(run, this.#runner.binaries)] };
     const only = this.#contrast.sentences(record, plan, failure.cause);
     return {
       ...result,
       facts,
       failure: { ...failure, notes: [...(failure.notes ?? []), ...only] },
-      lanes: lanesOf(record, run.planRun!.steps, plan, run.virtualMs ?? 0),
     };
   }
 }

@@ -1,0 +1,37 @@
+import type { GoRun } from "@raft-stress/go";
+import type { BinaryFacts } from "@raft-stress/go/cluster-verdict";
+import type { Fact } from "../../../results/facts.ts";
+
+const noLibrary = "the servers use neither hashicorp/raft nor etcd-io/raft";
+
+/** Returns what a passing run has covered, and the limits of its checks. */
+export function coveredFacts(
+  { covered = [], hooks }: Pick<GoRun, "covered" | "hooks">,
+  binaries: readonly BinaryFacts[],
+): readonly Fact[] {
+  const limits: string[] = [];
+  if (hooks === undefined) {
+    const why = binaries.find(({ whyUnhooked }) => whyUnhooked)?.whyUnhooked ?? noLibrary;
+    limits.push(`Raft's invariants and the counts of truncations and snapshots, because ${why}`);
+  } else if (hooks.whyIncomplete !== undefined) {
+    limits.push(`Raft's invariants in the runs in which ${hooks.whyIncomplete}`);
+  } else if (hooks.unchecked.length > 0) {
+    limits.push(`${hooks.unchecked.join(", ")}, which cannot be checked in ${hooks.library}`);
+  }
+  const cgo = [...new Set(binaries.flatMap(({ cgoPackages = [] }) => cgoPackages))];
+  if (cgo.length > 0)
+    limits.push(
+      `disk faults for writes from C code, which are never lost (cgo: ${cgo.join(", ")})`,
+    );
+  return [
+    ...covered.map(
+      ({ event, count, advice }): Fact => ({
+        kind: "covered",
+        key: event,
+        text: advice,
+        runs: count,
+      }),
+    ),
+    ...limits.map((text): Fact => ({ kind: "notCovered", text })),
+  ];
+}

@@ -1,0 +1,170 @@
+//go:build go1.21
+
+// Reports from inside a Raft library; src/servers/libraries/reports.ts reads them. The files of
+// this folder are added to the library's own package. The build constraint allows generics even if
+// the library's go.mod names an older version of Go.
+//
+// The scheduler never switches goroutines inside these files, so they need no locks, and a report
+// is atomic with the change that it describes.
+
+package raft
+
+import (
+	"runtime"
+	"strconv"
+	"syscall"
+	"unsafe"
+)
+
+// The kinds of reports.
+const (
+	raftStressKindBoot = 1 + iota
+	raftStressKindState
+	raftStressKindCommit
+	raftStressKindStored
+	raftStressKindDeleted
+	raftStressKindSnapshot
+	raftStressKindMembers
+	raftStressKindStable
+	raftStressKindStoreError
+	raftStressKindMisread
+	raftStressKindSend
+	raftStressKindReceive
+	raftStressKindUnsupported
+)
+
+// The reasons for raftStressKindUnsupported.
+const (
+	raftStressSeveralNodes = iota
+	raftStressLargeNumbers
+	raftStressRewrittenLog
+	raftStressUnreadableStore
+)
+
+// The types of messages. The type of a reply is that of its request plus raftStressReply.
+const (
+	raftStressVote = 1 + iota
+	raftStressPreVote
+	raftStressAppend
+	raftStressHeartbeat
+	raftStressInstall
+	raftStressReply = raftStressInstall
+)
+
+// The roles of a server.
+const (
+	raftStressFollower = iota
+	raftStressCandidate
+	raftStressLeader
+)
+
+// The sets to which a member can belong.
+const (
+	raftStressVoters = iota
+	raftStressOutgoingVoters
+	raftStressLearners
+)
+
+// raftStressMembershipEntry replaces the hash of an entry that changes the membership. Founding
+// servers write such entries independently, and may list the members in different orders.
+const raftStressMembershipEntry = 0
+
+const raftStressMaxNumber = 1<<31 - 1
+
+type raftStressMessage struct {
+	kind, term, index, logTerm, commit uint64
+	accepts                            bool
+	entryTerms                         []uint64
+}
+
+type raftStressStack [8]uintptr
+
+var (
+	// The number of this server, or -1 in a process that is no server.
+	raftStressServer = raftStressMachineOf(int32(syscall.RaftStressProcess())) - 1
+	raftStressSites  = map[raftStressStack]int32{}
+	raftStressNodes  int
+	raftStressBuffer []int32
+	// Paths are not put on the heap, because their lengths would then affect the run.
+	raftStressText [8192]byte
+)
+
+//go:linkname raftStressMachineOf runtime.raftStressMachineOf
+func raftStressMachineOf(process int32) int32
+
+// raftStressIsObserved is called when a node starts, and reports whether its hooks are active.
+func raftStressIsObserved() bool {
+	defer raftStressHide()()
+	if raftStressNodes++; raftStressNodes == 2 {
+		raftStressReport(raftStressKindUnsupported, raftStressSeveralNodes)
+	}
+	return raftStressNodes == 1 && raftStressServer >= 0
+}
+
+func raftStressReport(kind int32, values ...uint64) {
+	if raftStressServer < 0 {
+		return
+	}
+	defer raftStressHide()()
+	site := raftStressSite()
+	numbers := append(raftStressBuffer[:0], kind, raftStressServer, site)
+	for _, value := range values {
+		if value > raftStressMaxNumber {
+			raftStressReport(raftStressKindUnsupported, raftStressLargeNumbers)
+			return
+		}
+		numbers = append(numbers, int32(value))
+	}
+	raftStressBuffer = numbers
+	runtime.RaftStressReportNumbers(numbers)
+}
+
+// report sends or receives a message. A received request and its reply have the same handling.
+func (m raftStressMessage) report(kind int32, peer, handling uint64) {
+	if m.kind == 0 {
+		return
+	}
+	values := []uint64{peer, handling, m.kind, m.term, m.index, m.logTerm, m.commit, 0}
+	if m.accepts {
+		values[len(values)-1] = 1
+	}
+	raftStressReport(kind, append(values, m.entryTerms...)...)
+}
+
+// raftStressSite returns a number for the current call stack, and describes a new one to the host.
+func raftStressSite() int32 {
+	var stack raftStressStack
+	depth := runtime.Callers(4, stack[:])
+	site := raftStressSites[stack]
+	if site != 0 {
+		return site
+	}
+	site = int32(len(raftStressSites) + 1)
+	raftStressSites[stack] = site
+	frames := runtime.CallersFrames(append([]uintptr(nil), stack[:depth]...))
+	for level, hasMore := 0, depth > 0; hasMore; level++ {
+		var frame runtime.Frame
+		frame, hasMore = frames.Next()
+		raftStressDescribe(int(site), level, frame)
+	}
+	return site
+}
+
+func raftStressDescribe(site, level int, frame runtime.Frame) {
+	defer raftStressHide()()
+	text := append(raftStressText[:0], "frame\t"...)
+	for _, number := range [...]int{int(raftStressServer), site, level, frame.Line} {
+		text = append(strconv.AppendInt(text, int64(number), 10), '\t')
+	}
+	text = append(append(append(text, frame.Function...), '\t'), frame.File...)
+	runtime.RaftStressReport(unsafe.String(&text[0], len(text)))
+}
+
+// raftStressHash returns a positive number that identifies a name or a command (FNV-1a).
+func raftStressHash[Bytes ~string | ~[]byte](bytes Bytes) uint64 {
+	hash := uint32(2166136261)
+	for i := 0; i < len(bytes); i++ {
+		hash = (hash ^ uint32(bytes[i])) * 16777619
+	}
+	return 1 + uint64(hash)%raftStressMaxNumber
+}

@@ -1,0 +1,298 @@
+import {
+  type CheckedRun,
+  Checks,
+  checkMembers,
+  type InvariantKey,
+  InvariantViolation,
+  invariantKeys,
+  MessageMonitor,
+  type PaperCall,
+  readRequest,
+  rpcKinds,
+  type ServerRecord,
+  StateMonitor,
+  type Violation,
+} from "@raft-stress/harness/invariants";
+import { fieldsOf, kindOf, type Moment, type ViolationReport } from "./calls.ts";
+import type { CallEvent, LogEntry, PersistedState, RaftEvent, SeenReply } from "./event.ts";
+import { invariantsFor, type LibraryTraits, needKnownLog } from "./library-invariants.ts";
+import { Promises } from "./promises.ts";
+import { ServerView } from "./server-view.ts";
+
+interface Call {
+  readonly paper: PaperCall;
+  /** Whether its sender had already stepped down. */
+  readonly isFromDeposed: boolean;
+  accepted?: { readonly by: ServerRecord; readonly boots: number; readonly at: Moment };
+}
+
+/** A library numbers entries in one way only, so all indices can be compared. */
+class ComparableChecks extends Checks {
+  override report(violation: Violation): void {
+    super.report({ ...violation, compares: undefined });
+  }
+}
+
+/**
+ * Passes the events of servers that show their whole state to the harness's monitors. Those expect
+ * a server to handle one message at a time, whereas a library has several goroutines. So this class
+ * decides at which events a server's state is consistent enough for each check.
+ */
+export class LibraryChecks implements CheckedRun {
+  events = 0;
+  nowUs = 0;
+  readonly stopped = false;
+  trace: CheckedRun["trace"] = { state() {} };
+  readonly #traits: LibraryTraits;
+  readonly #checked: readonly InvariantKey[];
+  readonly #report: ViolationReport;
+  readonly #checks: Checks;
+  readonly #messages: MessageMonitor;
+  readonly #states: StateMonitor;
+  readonly #promises: readonly Promises[];
+  readonly #views: ServerView[] = [];
+  readonly #calls = new Map<number, Call>();
+  /** `VOTER TERM CANDIDATE` for each vote that was requested, or found at a first start. */
+  readonly #possibleVotes = new Set<string>();
+  #current: RaftEvent | undefined;
+
+  constructor(servers: number, traits: LibraryTraits, report: ViolationReport) {
+    this.#traits = traits;
+    this.#checked = invariantsFor(traits);
+    this.#report = report;
+    const checks = new ComparableChecks(this, servers, false);
+    checks.initialVoters = [];
+    checks.writesTakeTime = true;
+    checks.saved();
+    this.#checks = checks;
+    this.#messages = new MessageMonitor(checks, {
+      voted: (server, term, candidate) => this.#checkSavedVote(server, term, candidate),
+      // The log of a view is the stored one, so Acknowledged Entries covers this.
+      acknowledged() {},
+    });
+    this.#states = new StateMonitor(checks, false, () => false);
+    this.#promises = checks.records.map((record) => new Promises(checks, record));
+  }
+
+  /** Called by all checks for each violation. */
+  fail(thrown: unknown): void {
+    if (!(thrown instanceof InvariantViolation)) throw thrown;
+    const key = thrown.details.symptom!.kind as InvariantKey;
+    const { type, server } = this.#current!;
+    if (!this.#checked.includes(key)) return;
+    if (this.#views[server]!.hasStorageFailed && needKnownLog.includes(key)) return;
+    // A heartbeat may raise the term while another goroutine stores entries that it has accepted.
+    if (key === "staleRequests" && type !== "replySent") return;
+    this.#report(thrown);
+  }
+
+  /** Returns how often each invariant was checked, in the order of `invariantKeys`. */
+  checkCounts(): readonly number[] {
+    const counts = this.#checks.checkCounts();
+    return invariantKeys.map((key, i) => (this.#checked.includes(key) ? counts[i]! : 0));
+  }
+
+  take(event: RaftEvent): void {
+    this.#current = event;
+    const record = this.#checks.records[event.server]!;
+    const view = this.#views[event.server]!;
+    switch (event.type) {
+      case "started":
+        this.#started(record, event.state!);
+        break;
+      case "crashed":
+        record.end();
+        break;
+      case "saved":
+        view.saved = event.state!;
+        break;
+      case "storageFailed":
+        view.hasStorageFailed = true;
+        break;
+      case "role":
+        this.#roleChanged(record, event.role, event.term);
+        break;
+      case "committed":
+        this.#committed(record, event.index);
+        break;
+      case "log":
+        view.replace(event.from, event.entries);
+        this.#logChanged(record, event.from, event.entries);
+        // For a membership entry, the event with the new members follows.
+        if (view.role === "leader" && event.entries.every(({ hash }) => hash !== undefined))
+          this.#checkMembers(record);
+        break;
+      case "snapshot":
+        view.compact(event);
+        this.#logChanged(record, view.firstIndex, []);
+        break;
+      case "members":
+        view.members = event.members;
+        if (view.role === "leader" || this.#traits.membersChangeWhen === "applied")
+          this.#checkMembers(record);
+        break;
+      default:
+        this.#takeCall(record, event);
+    }
+  }
+
+  #checkState(record: ServerRecord): void {
+    this.#states.check(record, this.#views[record.server]!);
+    record.savesAtLastEventEnd = record.saves;
+    for (const check of record.atEventEnd.splice(0)) check();
+  }
+
+  #started(record: ServerRecord, state: PersistedState): void {
+    const { committed, electionSafety, stableStorage, now } = this.#checks;
+    const { server } = record;
+    const { term, votedFor, snapshot, entries } = state;
+    const view = new ServerView(state);
+    this.#views[server] = view;
+    this.#promises[server]!.restarting(view);
+    record.begin();
+    record.hasInspect = true;
+    // A cluster may be founded with a snapshot, whose entries nobody was seen to commit.
+    if (electionSafety.leaders === 0)
+      while (committed.lastIndex < snapshot.index)
+        committed.append(snapshot.term, { ...now, server, commitTerm: 0 });
+    this.#logChanged(record, view.firstIndex, entries);
+    if (votedFor === undefined || votedFor === server) return;
+    const vote = `${server} ${term} ${votedFor}`;
+    if (record.boots === 1) this.#possibleVotes.add(vote);
+    if (!this.#possibleVotes.has(vote)) stableStorage.voteInvented(server, term, votedFor);
+  }
+
+  #roleChanged(record: ServerRecord, role: ServerView["role"], term: number): void {
+    const { server } = record;
+    const view = this.#views[server]!;
+    const isElected = role === "leader" && !view.leads(term);
+    const campaigns = role === "candidate" && view.role !== role;
+    if (term !== view.currentTerm) view.votedFor = undefined;
+    view.role = role;
+    view.currentTerm = term;
+    this.#checkState(record);
+    if (isElected || campaigns) this.#checkMembers(record);
+    // A candidate may request votes before it saves its own, which counts only once it has won.
+    if (!isElected || !view.members.voterSets.flat().includes(server)) return;
+    view.votedFor = server;
+    this.#checks.oneVote.voted(server, term, server);
+    this.#checkSavedVote(server, term, server);
+    if (this.#traits.doesIo) this.#promises[server]!.voted(term, this.#checks.now);
+  }
+
+  #checkSavedVote(server: number, term: number, candidate: number): void {
+    if (!this.#traits.doesIo) return;
+    const view = this.#views[server]!;
+    const baseIndex = view.firstIndex - 1;
+    this.#checks.writeAhead.voteOnDisk(server, term, candidate, {
+      currentTerm: view.saved.term,
+      votedFor: view.saved.votedFor,
+      isComplete: true,
+      baseIndex,
+      baseServiceIndex: baseIndex,
+      lastIndex: view.lastIndex,
+      termAt: (index) => view.termAt(index),
+    });
+  }
+
+  #logChanged(record: ServerRecord, from: number, entries: readonly LogEntry[]): void {
+    const { logMatching, electionSafety } = this.#checks;
+    const { server } = record;
+    // Founding servers write the entries of term 1 themselves.
+    if (electionSafety.of(1) === undefined)
+      for (let i = 0; entries[i]?.term === 1; i++) logMatching.mayHold(server, from + i, 1);
+    record.saves++;
+    this.#checkState(record);
+    this.#promises[server]!.logChanged();
+    for (const [i, { term, hash }] of entries.entries()) {
+      const known = logMatching.find(from + i, term);
+      const command = hash === undefined ? "membership change" : `hash ${hash.toString(16)}`;
+      if (known) logMatching.commandSeen(known, server, command, "in log");
+    }
+  }
+
+  #committed(record: ServerRecord, index: number): void {
+    const { committed, electionSafety, voterMajority } = this.#checks;
+    const view = this.#views[record.server]!;
+    // A commit index that goes back does no harm, because libraries never apply an entry twice.
+    if (index <= view.commitIndex) return;
+    const isFirst = index > committed.lastIndex && electionSafety.leaders > 0;
+    view.commitIndex = index;
+    this.#checkState(record);
+    const { used } = record;
+    if (!isFirst || used === undefined) return;
+    // Another goroutine may have counted the copies just before the latest change was appended.
+    const isEarlier = this.#traits.membersChangeWhen === "appended" && index < used.index;
+    const members = (isEarlier && used.previous) || view.members;
+    voterMajority.committed(record, [{ ...used, members }, used]);
+  }
+
+  #checkMembers(record: ServerRecord): void {
+    // `#committed` has already checked the quorum of each commit.
+    record.used &&= { ...record.used, commitIndex: record.commitIndex };
+    checkMembers(this.#checks, record, this.#views[record.server]!.members);
+  }
+
+  #takeCall(record: ServerRecord, event: CallEvent): void {
+    const call = this.#calls.get(event.call);
+    if (event.type === "requestSent") this.#requestSent(record, event);
+    else if (call === undefined) return;
+    else if (event.type === "requestArrived") this.#requestArrived(record, call);
+    else if (event.type === "replySent") this.#replySent(record, call, event.message);
+    else {
+      if (event.type === "replyArrived") this.#replyHasLeft(call);
+      this.#calls.delete(event.call);
+    }
+  }
+
+  #requestSent(record: ServerRecord, { call, message }: CallEvent & { type: "requestSent" }): void {
+    if (message.type === "PreVote") return;
+    const { server } = record;
+    const [kind, fields] = [kindOf(message), fieldsOf(message)];
+    const isVote = kind === rpcKinds.requestVote;
+    // The goroutines of a deposed leader may still send from a log that its successor is changing.
+    // That alone does no harm, so only the effects on the receiver are checked.
+    const isFromDeposed =
+      !this.#views[server]!.leads(message.term) &&
+      this.#checks.electionSafety.of(message.term) === server;
+    const paper =
+      isVote || isFromDeposed
+        ? readRequest(kind, server, fields, this.events, this.nowUs)
+        : this.#messages.requestSent(server, kind, fields);
+    if (paper === undefined) return;
+    this.#calls.set(call, { paper, isFromDeposed });
+    // A request may leave after its term has got a leader, and the log may have changed by then.
+    const isOpen = this.#checks.electionSafety.of(paper.term) === undefined;
+    if (isVote && isOpen && record.currentTerm === paper.term)
+      this.#checks.electionRestriction.requested(record, paper);
+    this.#checkState(record);
+  }
+
+  #requestArrived(record: ServerRecord, { paper, isFromDeposed }: Call): void {
+    if (paper.kind === rpcKinds.requestVote)
+      this.#possibleVotes.add(`${record.server} ${paper.term} ${paper.from}`);
+    // It may bring a later leader's entries, which replace those acknowledged in its own term.
+    else if (isFromDeposed) record.acknowledgedToLeader = undefined;
+    this.#messages.requestArrived(record.server, paper);
+  }
+
+  #replySent(record: ServerRecord, call: Call, reply: SeenReply): void {
+    const { paper } = call;
+    const view = this.#views[record.server]!;
+    if ((reply.voteGranted ?? reply.success) === false) return;
+    if (reply.voteGranted && paper.term === view.currentTerm) view.votedFor = paper.from;
+    // Saved state is compared directly, so the monitor must not infer it from the number of saves.
+    record.saves++;
+    this.#messages.replySent(record.server, paper, { success: true, ...reply });
+    this.#checkState(record);
+    // A follower's members agree with its log again once it has handled the whole request.
+    if (paper.count > 0) this.#checkMembers(record);
+    call.accepted = { by: record, boots: record.boots, at: this.#checks.now };
+    if (this.#traits.doesIo) this.#replyHasLeft(call);
+  }
+
+  #replyHasLeft({ paper, accepted }: Call): void {
+    if (accepted !== undefined && accepted.boots === accepted.by.boots)
+      this.#promises[accepted.by.server]!.accepted(paper, accepted.at);
+  }
+}

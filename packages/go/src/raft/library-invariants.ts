@@ -1,0 +1,63 @@
+import { type InvariantKey, invariants } from "@raft-stress/harness/invariants";
+
+/** The ways in which Raft libraries differ, as far as the checks are concerned. */
+export interface LibraryTraits {
+  /**
+   * Whether the library persists its state and sends its messages itself. Otherwise it queues both
+   * for the application, and a message is known to have left only when it arrives.
+   */
+  readonly doesIo: boolean;
+  /** When a membership change takes effect. The paper's rules are for `appended`. */
+  readonly membersChangeWhen: "appended" | "applied";
+}
+
+/**
+ * Voter Majority takes the place of Election Quorum and Durable Quorum, which assume fixed members.
+ * Candidates Yield, Server States and Log Terms are left out because libraries break them without
+ * harm: in a leadership transfer, or by saving entries before their term.
+ */
+const always: readonly InvariantKey[] = [
+  "electionSafety",
+  "oneVote",
+  "electionRestriction",
+  "monotoneTerm",
+  "messageTerms",
+  "staleRequests",
+  "stableStorage",
+  "logMatching",
+  "entryOrigin",
+  "sentEntries",
+  "leaderAppendOnly",
+  "logTruncation",
+  "acknowledgedEntries",
+  "commitRule",
+  "leaderCompleteness",
+  "stateMachineSafety",
+  "monotoneCommit",
+  "snapshotConsistency",
+  "voterMajority",
+];
+
+/** Returns the invariants that are checked in a library. */
+export function invariantsFor(traits: LibraryTraits): readonly InvariantKey[] {
+  const keys = [...always];
+  if (traits.doesIo) keys.push("writeAhead");
+  if (traits.membersChangeWhen === "appended") keys.push("memberChanges", "logMembers");
+  return keys;
+}
+
+/** Returns the names of the invariants that are checked only in other libraries. */
+export function uncheckedFor(traits: LibraryTraits): readonly string[] {
+  const own = invariantsFor(traits);
+  return invariantsFor({ doesIo: true, membersChangeWhen: "appended" })
+    .filter((key) => !own.includes(key))
+    .map((key) => invariants[key].name);
+}
+
+/** These assume that a server knows its own log, which it may not after a failed write. */
+export const needKnownLog: readonly InvariantKey[] = [
+  "electionRestriction",
+  "leaderAppendOnly",
+  "logTruncation",
+  "logMembers",
+];

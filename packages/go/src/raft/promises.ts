@@ -1,0 +1,71 @@
+import {
+  type Checks,
+  type PaperCall,
+  rpcKinds,
+  type ServerRecord,
+} from "@raft-stress/harness/invariants";
+import type { Moment } from "./calls.ts";
+import type { ServerView } from "./server-view.ts";
+
+const nothing = { value: 0, at: { event: 0, atUs: 0 } };
+
+/**
+ * What one server must still know after a crash: the votes and acknowledgements that have left its
+ * process. The monitors record every message, but a library may lose those that it has only queued.
+ */
+export class Promises {
+  readonly #checks: Checks;
+  readonly #record: ServerRecord;
+  #term = nothing;
+  #index = nothing;
+  #snapshot = nothing;
+  readonly #voteTerms = new Set<number>();
+
+  constructor(checks: Checks, record: ServerRecord) {
+    this.#checks = checks;
+    this.#record = record;
+  }
+
+  voted(term: number, at: Moment): void {
+    this.#voteTerms.add(term);
+    if (term > this.#term.value) this.#term = { value: term, at };
+  }
+
+  /** The server has accepted a request at the moment `at`, and its reply has left the process. */
+  accepted({ kind, term, index, count, lastTerm }: PaperCall, at: Moment): void {
+    if (kind === rpcKinds.requestVote) {
+      this.voted(term, at);
+      return;
+    }
+    const isSnapshot = kind === rpcKinds.installSnapshot;
+    if (count === 0 && !isSnapshot) return;
+    if (term > this.#term.value) this.#term = { value: term, at };
+    const value = index + count;
+    // A later leader may have replaced the entries while the reply was on its way.
+    if (this.#record.currentTerm !== term || !this.#record.holds(value, lastTerm)) return;
+    if (isSnapshot && value > this.#snapshot.value) this.#snapshot = { value, at };
+    if (!isSnapshot && value > this.#index.value) this.#index = { value, at };
+  }
+
+  /** Releases the entries that were deleted. Other invariants check that this was allowed. */
+  logChanged(): void {
+    const { acknowledgedIndex: value } = this.#record;
+    if (value < this.#index.value) this.#index = { ...this.#index, value };
+  }
+
+  /** Limits the server's record to its promises, which Stable Storage compares with `view`. */
+  restarting(view: ServerView): void {
+    const record = this.#record;
+    const base = view.firstIndex - 1;
+    // A leader's snapshot was saved just before the crash, and has replaced a conflicting log.
+    if (!record.holds(base, view.termAt(base))) this.#index = nothing;
+    ({ value: record.highestSentTerm, at: record.highestSentTermAt } = this.#term);
+    ({ value: record.acknowledgedIndex, at: record.acknowledgedAt } = this.#index);
+    ({ value: record.acknowledgedSnapshot, at: record.acknowledgedSnapshotAt } = this.#snapshot);
+    const firstLost = view.currentTerm + (view.votedFor === undefined ? 0 : 1);
+    this.#checks.oneVote.forget(
+      record.server,
+      (term) => term >= firstLost && !this.#voteTerms.has(term),
+    );
+  }
+}

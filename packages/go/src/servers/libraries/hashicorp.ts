@@ -1,0 +1,50 @@
+import type { Changes } from "../../engine/build/changes.ts";
+import type { Library } from "./library.ts";
+
+const caller = "(raftStressCaller{r})";
+const requests = ["RequestVote", "AppendEntries", "AppendEntriesPipeline", "InstallSnapshot"];
+const rewritesLog = "raftStressReport(raftStressKindUnsupported, raftStressRewrittenLog)";
+
+const edits: Changes[string] = {
+  NewRaft: {
+    from: "trans.SetHeartbeatHandler(",
+    to: "if !conf.skipStartup { raftStressBoot(r) }; $&",
+  },
+  "(r *raftState) setState": { begin: "defer r.raftStressState()" },
+  "(r *raftState) setCurrentTerm": { begin: "defer r.raftStressState()" },
+  "(r *raftState) setCommitIndex": { begin: "defer r.raftStressCommit()" },
+  "(r *raftState) setLastSnapshot(index, term)": {
+    begin: "r.raftStressChanged(raftStressKindSnapshot, index, term)",
+  },
+  "(r *Raft) setLatestConfiguration": { begin: "defer r.raftStressMembers()" },
+  "(r *Raft) processRPC(rpc)": { begin: "r.raftStressHandle(rpc)" },
+  "(r *Raft) processHeartbeat(rpc)": { begin: "r.raftStressHandle(rpc)" },
+  "(r *RPC) Respond(resp, err)": { begin: "raftStressRespond(r, resp, err)" },
+  "(r *Raft) pipelineDecode": { from: "ready.Response()", to: "raftStressPipelined(p, ready)" },
+  "(r *Raft) restoreUserSnapshot": { begin: rewritesLog },
+  RecoverCluster: { begin: rewritesLog },
+  "*": [
+    ...requests.map((method) => ({ from: `r.trans.${method}(`, to: `${caller}.${method}(` })),
+    { from: "r.logs.(", to: "raftStressUnwrap(r.logs).(", count: 0 },
+    { from: "r.stable.(", to: "raftStressUnwrap(r.stable).(", count: 0 },
+    {
+      from: "prevoteTrans.RequestPreVote(",
+      to: `${caller}.RequestPreVote(prevoteTrans, `,
+      count: 0,
+    },
+  ],
+};
+
+export const hashicorp: Library = {
+  name: "hashicorp/raft",
+  importPath: "github.com/hashicorp/raft",
+  formerPaths: [],
+  versions: "v1.1.2 to v1.8",
+  traits: { doesIo: true, membersChangeWhen: "appended" },
+  snapshotAdvice: "lower SnapshotThreshold, SnapshotInterval and TrailingLogs",
+  hooks(source) {
+    const names = ["node", "stores", "messages"];
+    if (source.includes("type WithPreVote ")) names.push("prevote");
+    return { edits, files: names.map((name) => `hashicorp/${name}.go`) };
+  },
+};

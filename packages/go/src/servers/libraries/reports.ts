@@ -1,0 +1,80 @@
+// Collects the reports of runtime/rafts. They are checked when the run has ended, because servers
+// mention each other's names before it is known which process has which name.
+import type { Report } from "../../engine/run/reader.ts";
+import type { Frame } from "../../verdict/frames.ts";
+
+/** The kinds of reports as runtime/rafts/common/reports.go numbers them, with their values. */
+export const reportKinds = {
+  /** Library, name, address, term, term of the vote, vote, snapshot index and term, entries. */
+  boot: 1,
+  /** Role, term. */
+  state: 2,
+  /** Index. */
+  commit: 3,
+  /** First index, entries. Each entry is a term and a hash. */
+  stored: 4,
+  /** First and last index. */
+  deleted: 5,
+  /** Index, term. */
+  snapshot: 6,
+  /** A name and a set for each member. */
+  members: 7,
+  /** Key, value. */
+  stable: 8,
+  storeError: 9,
+  /** Store, index. */
+  misread: 10,
+  /** Peer, handling, type, term, index, log term, commit index, acceptance, terms of entries. */
+  send: 11,
+  receive: 12,
+  /** Reason. */
+  unsupported: 13,
+} as const;
+
+export interface LibraryReport {
+  readonly kind: number;
+  readonly server: number;
+  readonly atMs: number;
+  readonly values: readonly number[];
+  /** The innermost call first. */
+  readonly stack: readonly Frame[];
+}
+
+/** Only a livelock makes more reports, and they must not fill the memory. */
+const mostReports = 500_000;
+
+export function isFrameReport(report: string): boolean {
+  return report.startsWith("frame\t");
+}
+
+export class LibraryReports {
+  readonly all: LibraryReport[] = [];
+  /** By server and site. A restarted server numbers its sites anew. */
+  readonly #stacks: Frame[][][] = [];
+
+  get isFull(): boolean {
+    return this.all.length >= mostReports;
+  }
+
+  /** Returns false if the report is not from a library. */
+  take(report: Report, atMs: number): boolean {
+    if (typeof report !== "string") {
+      const [kind = 0, server = 0, site = 0, ...values] = report;
+      const stack = this.#stacks[server]?.[site] ?? [];
+      if (!this.isFull) this.all.push({ kind, server, atMs, values, stack });
+      return true;
+    }
+    if (!isFrameReport(report)) return false;
+    const fields = report.split("\t");
+    const [server = 0, site = 0, level = 0, line = 0] = fields.slice(1, 5).map(Number);
+    this.#stacks[server] ??= [];
+    if (level === 0) this.#stacks[server][site] = [];
+    this.#stacks[server][site]!.push({ name: fields[5]!, file: fields.slice(6).join("\t"), line });
+    return true;
+  }
+
+  /** Returns the type of a server's store, with the position of its writing method. */
+  storeOf(server: number, store: number): Frame | undefined {
+    return this.#stacks[server]?.[0]?.[store];
+  }
+}

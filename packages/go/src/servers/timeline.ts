@@ -1,0 +1,130 @@
+// Puts everything that happened in a run of real servers into one numbered sequence, and records it
+// as the trace that report.html draws.
+import { type TraceEntry, testerEntry } from "@raft-stress/harness/explain";
+import type { TakenStep } from "../plans/taken.ts";
+import { planWords } from "../plans/words.ts";
+import type { RaftEvent } from "../raft/event.ts";
+import { Recording } from "../raft/recording.ts";
+import type { RunFailure } from "../verdict/verdict.ts";
+import { shownLine } from "./log-lines.ts";
+import type { ClientCall, ClusterRecord } from "./record.ts";
+import { clusterLanguage } from "./steps.ts";
+
+type Entry = Omit<TraceEntry, "event">;
+
+export interface DriverRun {
+  readonly record: ClusterRecord;
+  readonly steps: readonly TakenStep[];
+  readonly plan: string;
+  readonly endMs: number;
+}
+
+export class Timeline {
+  readonly recording: Recording | undefined;
+  readonly #run: DriverRun;
+  /** What the driver has seen and what is not yet in the sequence, the earliest last. */
+  readonly #pending: Entry[];
+  #events = 0;
+
+  constructor(run: DriverRun, isRecorded: boolean) {
+    this.#run = run;
+    this.recording = isRecorded ? new Recording() : undefined;
+    this.#pending = entriesOf(run)
+      .sort((a, b) => a.atMs - b.atMs)
+      .reverse();
+  }
+
+  /** Adds an event of a Raft library, after all that came before it. Returns its number. */
+  add(event: RaftEvent, atMs: number): number {
+    this.#advanceTo(atMs);
+    this.recording?.begin(this.#events + 1, atMs);
+    // The driver has already reported the start of the process.
+    if (event.type !== "started") this.recording?.take(event);
+    return ++this.#events;
+  }
+
+  /** Returns the trace with a mark at the failure. It ends at a violation, as the checks do. */
+  finish(failure: RunFailure | undefined): readonly TraceEntry[] | undefined {
+    if (this.recording === undefined) return undefined;
+    if (failure?.kind !== "violation") this.#advanceTo(Infinity);
+    const { entries } = this.recording;
+    if (failure === undefined) return entries;
+    const atMs = failure.atMs ?? this.#run.record.end?.atMs ?? this.#run.endMs;
+    const position = 1 + entries.findLastIndex((entry) => entry.atMs <= atMs);
+    return entries.toSpliced(position, 0, {
+      event: entries[position - 1]?.event ?? 0,
+      atMs,
+      server: testerEntry,
+      topic: "FAIL",
+      text: failure.headline ?? failure.cause,
+      detail: { kind: "failure" },
+    });
+  }
+
+  #advanceTo(nowMs: number): void {
+    while (this.#pending.length > 0 && this.#pending.at(-1)!.atMs <= nowMs) {
+      const { atMs, topic, server, text, detail } = this.#pending.pop()!;
+      this.#events++;
+      this.recording?.begin(this.#events, atMs);
+      this.recording?.trace.line(topic, server, topic === "LOGS" ? shownLine(text) : text, detail);
+    }
+  }
+}
+
+function entriesOf({ record, steps, plan, endMs }: DriverRun): Entry[] {
+  const words = planWords(clusterLanguage, plan, steps);
+  return [
+    ...steps.map(({ position, atMs }) => ofTest(atMs, words[position] ?? "")),
+    ...(record.starts ?? []).flatMap(({ server, atMs }) =>
+      (["start", "connect"] as const).map((kind) => change(kind, server, atMs)),
+    ),
+    ...faultEntries(record, endMs),
+    ...[...record.calls.values()].flatMap((call) => callEntries(call, endMs)),
+    ...(record.leaders ?? []).map(
+      (seen): Entry => ({
+        ...seen,
+        topic: "LEAD",
+        text: "says that it is the leader",
+        detail: { kind: "leads" },
+      }),
+    ),
+    ...record.losses.map((loss) => ({ ...loss, topic: "DISK" })),
+    ...record.lines.map((line) => ({ ...line, topic: "LOGS" })),
+  ];
+}
+
+function ofTest(atMs: number, text: string): Entry {
+  return { atMs, server: testerEntry, topic: "TEST", text };
+}
+
+type Change = "start" | "connect" | "crash" | "pause" | "resume";
+
+function change(kind: Change, server: number, atMs: number): Entry {
+  return { ...ofTest(atMs, `${kind} S${server}`), detail: { kind, servers: [server] } };
+}
+
+function faultEntries({ faults, processes }: ClusterRecord, endMs: number): Entry[] {
+  const servers = new Set(processes.values());
+  return faults.flatMap(({ server, fault, fromMs, toMs = endMs }): Entry[] => {
+    // The engine also cuts the links of the server that may be added next.
+    if (!servers.has(server) || !servers.has(Number(/\d+/.exec(fault) ?? server))) return [];
+    if (fault === "down") return [change("crash", server, fromMs)];
+    if (fault === "paused")
+      return [change("pause", server, fromMs), change("resume", server, toMs)];
+    const detail = { kind: "span", type: "fault", toMs } as const;
+    return [
+      { atMs: fromMs, server, topic: "FALT", text: fault, detail },
+      { atMs: toMs, server, topic: "HEAL", text: `ends: ${fault}` },
+    ];
+  });
+}
+
+function callEntries({ server, key, value, callMs, end }: ClientCall, endMs: number): Entry[] {
+  const call = value === undefined ? `read ${key}` : `write ${key} ${value}`;
+  const { atMs = endMs, outcome = "unknown", text = "" } = end ?? {};
+  const detail = { kind: "span", type: outcome, toMs: atMs } as const;
+  return [
+    { atMs: callMs, server, topic: "CALL", text: call, detail },
+    { atMs, server, topic: "RETN", text: `${call}: ${outcome}${text && `, ${text}`}` },
+  ];
+}

@@ -1,0 +1,245 @@
+// The invariants of real servers, on made-up reports of the hooks in Raft libraries.
+import { describe, expect, it } from "vitest";
+import { LibraryReports, reportKinds } from "../src/servers/libraries/reports.ts";
+import { checkLibraryRun } from "../src/servers/libraries/run-checks.ts";
+import { ClusterRecorder } from "../src/servers/record.ts";
+import { Timeline } from "../src/servers/timeline.ts";
+
+const [hashicorp, etcd] = [0, 1];
+const [follower, candidate, leader] = [0, 1, 2];
+const [vote, preVote, append, reply] = [1, 2, 3, 5];
+const nameOf = (server: number) => 100 + server;
+const entriesOf = (terms: number[]) => terms.flatMap((term) => [term, 7]);
+
+/** Three servers in term 1, each with the entry that has founded the cluster. */
+class Run {
+  reports = new LibraryReports();
+  library: number;
+
+  constructor(library = hashicorp) {
+    this.library = library;
+    for (const server of [0, 1, 2]) this.boot(server);
+  }
+
+  tell(kind: keyof typeof reportKinds, server: number, ...values: number[]) {
+    const report = Int32Array.of(reportKinds[kind], server, 1, ...values);
+    this.reports.take(report, this.reports.all.length);
+    return this;
+  }
+
+  boot(server: number, { term = 1, votedFor = -1, log = [1] } = {}) {
+    for (const [store, type] of ["main.logs", "main.votes", "main.snapshots"].entries())
+      this.reports.take(["frame", server, 0, store, 1, type, "none.go"].join("\t"), 0);
+    const state = [term, ...(votedFor < 0 ? [0, 0] : [term, nameOf(votedFor)]), 0, 0];
+    this.tell(
+      "boot",
+      server,
+      this.library,
+      nameOf(server),
+      nameOf(server),
+      ...state,
+      ...entriesOf(log),
+    );
+    return this.members(server, [0, 1, 2]);
+  }
+
+  members(server: number, voters: number[], learners: number[] = []) {
+    const set = (all: number[], number: number) => all.flatMap((each) => [nameOf(each), number]);
+    return this.tell("members", server, ...set(voters, 0), ...set(learners, 2));
+  }
+
+  enter(server: number, term: number, role = follower) {
+    return this.tell("stable", server, 1, term).tell("state", server, role, term);
+  }
+
+  saveVote(server: number, term: number, votedFor: number) {
+    return this.tell("stable", server, 2, term).tell("stable", server, 3, nameOf(votedFor));
+  }
+
+  /** `head`: type, term, index and log term. */
+  ask(from: number, to: number, head: number[], terms: number[] = []) {
+    const contents = [...head, 0, 0, ...terms];
+    return this.tell("send", from, nameOf(to), 0, ...contents).tell(
+      "receive",
+      to,
+      nameOf(from),
+      1,
+      ...contents,
+    );
+  }
+
+  accept(server: number, to: number, [type = 0, term = 0, index = 0], arrives = true) {
+    const contents = [type + reply, term, index, 0, 0, 1];
+    this.tell("send", server, 0, 1, ...contents);
+    return arrives ? this.tell("receive", to, nameOf(server), 0, ...contents) : this;
+  }
+
+  grant(
+    voter: number,
+    to: number,
+    term: number,
+    { end = [1, 1], saves = true, arrives = true } = {},
+  ) {
+    this.enter(to, term, candidate)
+      .ask(to, voter, [vote, term, ...end])
+      .enter(voter, term);
+    if (saves) this.saveVote(voter, term, to);
+    return this.accept(voter, to, [vote, term], arrives);
+  }
+
+  elect(server: number, voter: number, term: number, end = [1, 1]) {
+    return this.grant(voter, server, term, { end })
+      .saveVote(server, term, server)
+      .enter(server, term, leader);
+  }
+
+  store(server: number, index: number, term: number) {
+    return this.tell("stored", server, index, ...entriesOf([term]));
+  }
+
+  /** S0 leads term 2, and S1 acknowledges its entry 2. */
+  replicate({ stores = true, arrives = true } = {}) {
+    this.elect(0, 1, 2).store(0, 2, 2).ask(0, 1, [append, 2, 1, 1], [2]);
+    if (stores) this.store(1, 2, 2);
+    return this.accept(1, 0, [append, 2, 2], arrives);
+  }
+
+  /** S0 appends a membership entry in term 2. */
+  change(index: number, voters: number[], learners: number[] = []) {
+    return this.tell("stored", 0, index, 2, 0).members(0, voters, learners);
+  }
+
+  check(skipped: string[] = []) {
+    const driver = { record: new ClusterRecorder().record, steps: [], plan: "cluster:3", endMs: 0 };
+    const result = checkLibraryRun(this.reports, new Timeline(driver, false), skipped)!;
+    expect(result.fault).toBeUndefined();
+    return result;
+  }
+}
+
+const committed = () => new Run().replicate().tell("commit", 0, 2);
+
+describe("a violation", () => {
+  it.each<[string, Run]>([
+    ["One Vote per Term", new Run().grant(1, 0, 2).grant(1, 2, 2)],
+    ["Write-Ahead Rule", new Run().grant(1, 0, 2, { saves: false })],
+    ["Election Safety", new Run().elect(0, 1, 2).enter(2, 2, leader)],
+    ["Election Restriction", new Run().replicate().grant(1, 2, 3)],
+    ["Acknowledged Entries", new Run().replicate({ stores: false })],
+    ["Acknowledged Entries", new Run().replicate().tell("deleted", 1, 2, 2)],
+    [
+      "Stale Requests Refused",
+      new Run().replicate().enter(2, 3).ask(0, 2, [append, 2, 1, 1]).accept(2, 0, [append, 3, 1]),
+    ],
+    ["Log Matching", new Run().replicate().enter(2, 2).tell("stored", 2, 2, 2, 8)],
+    ["Entry Origin", new Run().replicate().store(1, 3, 2)],
+    ["Voter Majority", new Run().enter(0, 2, candidate).enter(0, 2, leader)],
+    [
+      "Voter Majority",
+      committed().change(3, [0, 2], [1]).tell("stored", 1, 3, 2, 0).tell("commit", 0, 3),
+    ],
+    [
+      "Commit Rule",
+      new Run()
+        .replicate()
+        .elect(1, 2, 3, [2, 2])
+        .ask(1, 2, [append, 3, 2, 2])
+        .tell("commit", 1, 2),
+    ],
+    ["Member Changes", committed().change(3, [0, 1, 2, 3]).change(4, [0, 1, 2, 3, 4])],
+    [
+      "Stable Storage",
+      new Run()
+        .grant(1, 0, 2)
+        .enter(1, 3)
+        .tell("stable", 1, 2, 3)
+        .boot(1, { term: 3, votedFor: 0 }),
+    ],
+  ])("of %s is attributed to the library, and can be skipped (%#)", (name, run) => {
+    expect(run.check().failure?.cause).toBe(`${name} is violated in hashicorp/raft`);
+    expect(run.check([name]).failure?.property).not.toBe(name);
+  });
+
+  it.each<[string, Run]>([
+    ["the StableStore main.votes", new Run().grant(1, 0, 2).boot(1, { term: 2 })],
+    ["the LogStore main.logs", new Run().replicate().boot(1, { term: 2, votedFor: 0 })],
+    [
+      "the StableStore main.votes",
+      new Run().grant(1, 0, 2).tell("misread", 1, 1, 0).grant(1, 2, 2),
+    ],
+    ["the state that the application restores", new Run(etcd).grant(1, 0, 2).boot(1)],
+    [
+      "the state that the application restores",
+      new Run(etcd).replicate().boot(1, { term: 2, votedFor: 0 }),
+    ],
+  ])("is attributed to %s if that has lost data (%#)", (culprit, run) => {
+    expect(run.check().failure?.cause).toContain(`is violated by ${culprit}`);
+  });
+});
+
+it.each<[string, Run]>([
+  [
+    "a pre-vote for a rival",
+    new Run().grant(1, 0, 2).ask(2, 1, [preVote, 2, 1, 1]).accept(1, 2, [preVote, 2]),
+  ],
+  [
+    "a candidate that crashes before it saves its own vote",
+    new Run().grant(1, 0, 2).boot(0, { term: 2 }).grant(0, 2, 2),
+  ],
+  [
+    "a vote request that leaves after the election",
+    new Run().replicate().ask(0, 2, [vote, 2, 1, 1]),
+  ],
+  [
+    "a queued vote that a crash loses",
+    new Run(etcd).grant(1, 0, 2, { arrives: false }).boot(1).grant(1, 2, 2),
+  ],
+  [
+    "a queued acknowledgement that a crash loses",
+    new Run(etcd).replicate({ arrives: false }).boot(1, { term: 2, votedFor: 0 }),
+  ],
+  [
+    "an entry that was stored during a crash",
+    new Run().elect(0, 1, 2).boot(0, { term: 2, votedFor: 0, log: [1, 2] }),
+  ],
+  [
+    "a commit that was counted just before a membership change",
+    committed().store(0, 3, 2).store(1, 3, 2).change(4, [0, 1, 2, 3]).tell("commit", 0, 3),
+  ],
+  [
+    "a term that rises while entries are stored",
+    new Run()
+      .replicate()
+      .enter(2, 2)
+      .ask(0, 2, [append, 2, 1, 1], [2])
+      .enter(2, 3)
+      .store(2, 2, 2)
+      .accept(2, 0, [append, 2, 2]),
+  ],
+  [
+    "a deposed leader that sends its successor's entries",
+    new Run()
+      .elect(0, 2, 2)
+      .elect(1, 0, 3)
+      .store(1, 2, 3)
+      .store(0, 2, 3)
+      .ask(0, 2, [append, 2, 1, 1], [3])
+      .store(2, 2, 3)
+      .accept(2, 0, [append, 2, 2]),
+  ],
+])("%s is no violation", (_, run) => {
+  expect(run.check()).toMatchObject({ failure: undefined, whyIncomplete: undefined });
+});
+
+it("checks nothing if a process has several nodes, and says so", () => {
+  const run = new Run().elect(0, 1, 2).enter(2, 2, leader).tell("unsupported", 2, 0);
+  const { failure, checkCounts, whyIncomplete } = run.check();
+  expect([failure, checkCounts]).toEqual([undefined, undefined]);
+  expect(whyIncomplete).toBe("a process starts more than one Raft node");
+});
+
+it("counts elections and truncations, but not compactions", () => {
+  const run = committed().tell("snapshot", 0, 2, 2).tell("deleted", 0, 1, 2).store(0, 3, 2);
+  run.elect(1, 2, 3, [2, 2]).enter(0, 3).tell("deleted", 0, 3, 3);
+  expect(run.check().counts).toEqual({ elections: 2, truncations: 1, snapshotsInstalled: 0 });
+});
