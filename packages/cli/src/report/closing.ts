@@ -13,6 +13,7 @@ import type { Paints } from "../terminal/output.ts";
 import { counted, grouped, wrap } from "../terminal/text.ts";
 import { type AcceptedReport, acceptedLists } from "./accepted-lines.ts";
 import { blockWidth, causeBlock } from "./cause-block.ts";
+import { coveredLines } from "./covered.ts";
 import { type Gaps, reservations } from "./reservations.ts";
 import { fitted } from "./rows.ts";
 import { shownCause } from "./shown-cause.ts";
@@ -88,6 +89,7 @@ export function closing(tally: Tally, options: ClosingOptions, paint: Paints): r
     ...proof.flatMap(wrapped),
     ...skippedLine(tally).flatMap(wrapped),
     ...invariantsLine(tally, skippedInvariants).flatMap(wrapped),
+    ...coveredLines(tally).flatMap(wrapped),
     ...reservations(tally, { skippedInvariants, shortfalls }).flatMap(wrapped),
     ...nightPart(options, paint),
     ...wrapped(speedLine(tally, options)),

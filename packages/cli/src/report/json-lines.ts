@@ -5,6 +5,7 @@ import { acceptedOf, causesOf, checkCountsOf, named, type Tally } from "../resul
 import type { Goal } from "../runner/goal.ts";
 import type { Session } from "../suites/request.ts";
 import type { ClosingOptions } from "./closing.ts";
+import { coveredSummary } from "./covered.ts";
 import { lostCheckCounts } from "./lost-checks.ts";
 
 /** The version of the format. Within a version, fields can be added but not renamed. */
@@ -120,6 +121,7 @@ export function summaryLine(tally: Tally, ending: ClosingOptions): string {
     ...(checks.length > 0 && checksAndLooks(checks, skippedInvariants)),
     skippedInvariants,
     lostChecks: lostCheckCounts(tally),
+    covered: coveredSummary(tally),
     ...proofsOf(tally),
     ...(ending.accepted && { accepted: acceptedFailures(tally) }),
     tests: tally.tests.map(({ test, failed, total, skipped, seconds, coverage }) => ({

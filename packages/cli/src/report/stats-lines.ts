@@ -54,7 +54,7 @@ export function invariantUse(tally: Tally, skipped: readonly string[] = []) {
   const checked = all.filter((each) => each.checks > 0);
   if (tally.tests.every(({ test }) => test.suite === "go")) {
     // The warnings of the suite name what a lab does not show.
-    const never = invariantKeys.filter((key) => extentInGo(key) === "none");
+    const never = invariantKeys.filter((key, i) => extentInGo(key) === "none" && checks[i] === 0);
     const notInGo: readonly Invariant[] = never.map((key) => invariants[key]);
     const notExercised = idle.filter((invariant) => !notInGo.includes(invariant));
     return { checked, notExercised, notVisible: [], missing: [], notInGo };
@@ -89,7 +89,8 @@ function invariantLines(tally: Tally, skipped?: readonly string[]): readonly str
   const use = invariantUse(tally, skipped);
   if (!use) return [];
   const { checked, notExercised, notVisible, missing, notInGo } = use;
-  const idle = notInGo ? "Not exercised, or not shown by this lab" : "Not exercised";
+  const subject = tally.facts.of("covered").length > 0 ? "these servers" : "this lab";
+  const idle = notInGo ? `Not exercised, or not shown by ${subject}` : "Not exercised";
   const counts = checked.map(({ invariant, checks }) => `${invariant.name} ${grouped(checks)}`);
   return [
     `Checks of each invariant: ${counts.join(", ")}`,

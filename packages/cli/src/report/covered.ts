@@ -1,0 +1,47 @@
+// What the passing runs of real servers have exercised, and what they have not.
+import type { CoveredEvent } from "@raft-stress/go/cluster-verdict";
+import { distinct, runsOf } from "../results/facts.ts";
+import type { Tally } from "../results/tally.ts";
+import { grouped } from "../terminal/text.ts";
+
+const words: Readonly<Record<CoveredEvent, readonly [one: string, many: string]>> = {
+  acknowledgedWrites: ["acknowledged write", "acknowledged writes"],
+  restarts: ["restart", "restarts"],
+  elections: ["election", "elections"],
+  leaderChanges: ["observed leader change", "observed leader changes"],
+  truncations: ["log truncation", "log truncations"],
+  snapshotsInstalled: ["snapshot installation", "snapshot installations"],
+  membershipChanges: ["membership change", "membership changes"],
+  lostDiskWrites: ["disk write lost to a power failure", "disk writes lost to power failures"],
+};
+
+/** Returns the field `covered` of the JSON summary; undefined unless real servers have passed. */
+export function coveredSummary({ facts }: Pick<Tally, "facts">) {
+  const all = facts.of("covered");
+  if (all.length === 0) return undefined;
+  const counts: Partial<Record<CoveredEvent, number>> = {};
+  const advice: Partial<Record<CoveredEvent, string>> = {};
+  for (const event of Object.keys(words) as CoveredEvent[]) {
+    const own = all.filter(({ key }) => key === event);
+    if (own.length > 0) counts[event] = runsOf(own);
+    if (counts[event] === 0 && own[0]!.text !== "") advice[event] = own[0]!.text;
+  }
+  const limits = distinct(facts.of("notCovered")).map(({ text }) => text);
+  return { counts, advice, limits };
+}
+
+export function coveredLines(tally: Pick<Tally, "facts">): readonly string[] {
+  const { counts = {}, advice, limits = [] } = coveredSummary(tally) ?? {};
+  const all = Object.entries(counts) as [CoveredEvent, number][];
+  const seen = all
+    .filter(([, count]) => count > 0)
+    .map(([event, count]) => `${grouped(count)} ${words[event][count === 1 ? 0 : 1]}`);
+  const never = all
+    .filter(([, count]) => count === 0)
+    .map(([event]) => words[event][1] + (advice?.[event] ? ` (${advice[event]})` : ""));
+  return [
+    ...(seen.length > 0 ? [`The passing runs covered ${seen.join(", ")}`] : []),
+    ...(never.length > 0 ? [`Never happened: ${never.join("; ")}`] : []),
+    ...(limits.length > 0 ? [`Not covered: ${limits.join("; ")}`] : []),
+  ];
+}
