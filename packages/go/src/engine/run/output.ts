@@ -49,7 +49,8 @@ export function wholeOutput(file: string, rest: Buffer): string {
  * error of the runtime. `isEnd`: whether the beginning has stayed in the file.
  */
 export function repeatable(output: Uint8Array, hasFailed: boolean, isEnd = false): Uint8Array {
-  if (!hasFailed) return output;
+  // A server may panic after an injected I/O error without failing the test.
+  if (!hasFailed && !Buffer.from(output).includes("--- CRASH: ")) return output;
   const text = Buffer.from(output).toString("latin1");
   const error = /^fatal error: .*$/m.exec(text);
   const upToError = error === null ? text : text.slice(0, error.index + error[0].length);
