@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { testLimitMs, waitLimitMs } from "./scripts/time-limits.mjs";
 
 /** These share processes, in which the simulation has been compiled already. */
 const shared = ["packages/*/test/**/*.test.ts"];
@@ -79,7 +80,8 @@ export default defineConfig({
     ...(!process.argv.some((word) => word.startsWith("--maxWorkers")) && {
       maxWorkers: availableParallelism() + 2,
     }),
-    testTimeout: 60_000,
-    hookTimeout: 60_000,
+    testTimeout: testLimitMs,
+    hookTimeout: testLimitMs,
+    expect: { poll: { timeout: waitLimitMs } },
   },
 });

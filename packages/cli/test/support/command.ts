@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
+import { waitLimitMs } from "../../../../scripts/time-limits.mjs";
 
 export const bin = fileURLToPath(new URL("../../bin/raft-stress.mjs", import.meta.url));
 
@@ -73,14 +74,14 @@ export const overload = preload(new URL("overload.mjs", import.meta.url));
 export interface CommandOptions {
   readonly cwd?: string;
   readonly env?: Readonly<Record<string, string | undefined>>;
-  /** Real time after which the command is killed; 50 s by default. */
+  /** Real time after which the command is killed. The default only catches hangs. */
   readonly timeoutMs?: number;
 }
 
 /** Starts the real command in a child process. */
 export function start(
   args: readonly string[],
-  { cwd = newDirectory(), env = {}, timeoutMs = 50_000 }: CommandOptions = {},
+  { cwd = newDirectory(), env = {}, timeoutMs = waitLimitMs }: CommandOptions = {},
 ) {
   return execa(process.execPath, [bin, ...args], {
     cwd,
@@ -106,9 +107,9 @@ export function printed(command: ReturnType<typeof start>, pattern: RegExp) {
 
 /** Waits until a condition holds. Throws shortly before the time limit of a test. */
 export async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
-  const deadlineMs = performance.now() + 45_000;
+  const deadlineMs = performance.now() + waitLimitMs;
   while (!(await holds())) {
-    if (performance.now() > deadlineMs) throw new Error(`not true within 45 s: ${holds}`);
+    if (performance.now() > deadlineMs) throw new Error(`never became true: ${holds}`);
     await sleep(50);
   }
 }
