@@ -8,6 +8,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { withLock } from "./lock.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const at = (...parts) => join(root, ...parts);
@@ -116,13 +117,17 @@ if (process.env.npm_config_global === "true" && root.includes("git-clone")) {
   );
   process.exit(3);
 }
-const isInstalled =
-  mode === "--build" ? existsSync(at("node_modules", "typescript")) : !installIsStale();
-if (!isInstalled) install();
-if (mode !== "--install") {
-  if (buildIsStale()) build();
-  if (mode !== "--prepare" && mode !== "--build") {
-    process.argv[1] = at("packages", "cli", "bin", "raft-stress.mjs");
-    await import(pathToFileURL(process.argv[1]).href);
-  }
+const needsInstall = () =>
+  mode === "--build" ? !existsSync(at("node_modules", "typescript")) : installIsStale();
+const needsBuild = () => mode !== "--install" && buildIsStale();
+if (needsInstall() || needsBuild()) {
+  // Another command may do the work while this one waits for the lock.
+  await withLock("build", () => {
+    if (needsInstall()) install();
+    if (needsBuild()) build();
+  });
+}
+if (!["--install", "--prepare", "--build"].includes(mode)) {
+  process.argv[1] = at("packages", "cli", "bin", "raft-stress.mjs");
+  await import(pathToFileURL(process.argv[1]).href);
 }
