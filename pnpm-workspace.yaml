@@ -22,6 +22,7 @@ allowBuilds:
 # raft-stress is installed from a git URL. They are found from everywhere.
 publicHoistPattern:
   - "@biomejs/biome"
+  - c8
   - fast-check
   - knip
   - playwright-core

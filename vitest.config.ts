@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { ciFiles, includesTier, tiers } from "./scripts/tiers.mjs";
 import { testLimitMs, waitLimitMs } from "./scripts/time-limits.mjs";
 
 /** These share processes, in which the simulation has been compiled already. */
@@ -12,29 +13,7 @@ const alone = [
   "packages/harness/test/sim/{journal,next-tick}.test.ts",
 ];
 
-/**
- * `npm test` leaves these out, unless it is given `--all` or their names. Each takes many seconds
- * of processor time, and most changes do not concern it. CI runs them.
- */
-const slow = [
-  // They search many seeds, or run many Rafts.
-  "packages/*/test/mutants/{mutants,service}",
-  "packages/cli/test/conformance/{awkward-code,beyond-the-lab,key-value-page,lab-tests}",
-  "packages/cli/test/explain/*",
-  "packages/harness/test/conformance/{built-in-raft,chaos,legal-variants}",
-  "packages/harness/test/invariants/random-histories",
-  "packages/harness/test/scenarios/{beyond/scenarios,paper/paper}",
-  // They start many commands.
-  "packages/cli/test/{clone,install,released,bisect/bisect,remote/*,options/skip-invariants}",
-  "packages/cli/test/{conformance/nightly-examples,suites/resume}",
-  "packages/cli/test/user-raft/{containment,lost-threads}",
-  // They compile many Go packages, or Go's library for WebAssembly, the race detector or real time.
-  "packages/cli/test/suites/{go,go-cache,go-engines,go-fallback,go-habits,go-processes,go-styles}",
-  "packages/cli/test/{reduce/lines-elsewhere,suites/go-limits,suites/go-skips}",
-  "packages/cli/test/{reduce/true-proofs,runner/conclusion}",
-  "packages/cli/test/{conformance/go-lab-page,debug/delve,suites/go-plans,suites/go-servers}",
-  "packages/go/test/bugs",
-].map((pattern) => `${pattern}.test.ts`);
+const leftOut = includesTier("ci") ? [] : ciFiles;
 
 /** Whole commands and many simulations come first, so that all cores are busy to the end. */
 class LongFilesFirst extends BaseSequencer {
@@ -55,13 +34,13 @@ export default defineConfig({
     runner: "scripts/test-runner.mjs",
     includeTaskLocation: true,
     sequence: { sequencer: LongFilesFirst },
+    tags: tiers.map((name) => ({ name, ...(!includesTier(name) && { skip: true }) })),
     projects: [
       {
         extends: true,
-        test: { name: "shared", isolate: false, include: shared, exclude: [...alone, ...slow] },
+        test: { name: "shared", isolate: false, include: shared, exclude: [...alone, ...leftOut] },
       },
-      { extends: true, test: { name: "slow", isolate: false, include: slow } },
-      { extends: true, test: { name: "alone", include: alone } },
+      { extends: true, test: { name: "alone", include: alone, exclude: leftOut } },
     ],
     pool: "forks",
     // The processes keep all cores busy: threads that help to collect garbage only add work. Most

@@ -5,6 +5,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { has } from "./programs.mjs";
+import { includesTier } from "./tiers.mjs";
 
 if (!has("git", "go")) process.exit();
 
@@ -20,8 +21,8 @@ function expectSilence(command, args, folder, advice) {
   const { status, stdout, stderr } = spawnSync(command, args, {
     cwd: join(root, folder),
     encoding: "utf8",
-    // The launcher is only for Linux.
-    env: { ...process.env, GOOS: "linux" },
+    // The launcher is only for Linux. Without cgo, vet shares the library that tests compile.
+    env: { ...process.env, GOOS: "linux", CGO_ENABLED: "0" },
   });
   if (status === 0 && stdout === "") return;
   process.stderr.write(`${advice}:\n${stdout}${stderr}`);
@@ -47,4 +48,6 @@ const vetted = [
   "packages/go/test/fixtures/cluster",
   "examples/go-lab",
 ];
-for (const folder of vetted) expectSilence("go", ["vet", "./..."], folder, `go vet in ${folder}`);
+// On a new machine, vet first compiles and analyses the standard library.
+if (includesTier("ci"))
+  for (const folder of vetted) expectSilence("go", ["vet", "./..."], folder, `go vet in ${folder}`);

@@ -5,8 +5,10 @@
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { takeCoverage } from "node:v8";
 import { TestRunner } from "vitest";
 import { commandsOf, find, runner } from "./programs.mjs";
+import { WithCpuTime } from "./test-cpu-time.mjs";
 
 /** @typedef {import("./programs.mjs").Program} Program */
 /** @typedef {import("vitest").RunnerTask} Task */
@@ -39,7 +41,7 @@ function link(folder, { name, needsPath }) {
   else symlinkSync(path, join(folder, name));
 }
 
-class WithDeclaredPrograms extends TestRunner {
+class WithDeclaredPrograms extends WithCpuTime {
   #folder = ownPath();
   /** @type {Set<Program>} */
   #linked = new Set();
@@ -73,6 +75,8 @@ class WithDeclaredPrograms extends TestRunner {
   async onAfterRunSuite(suite) {
     await super.onAfterRunSuite(suite);
     this.#leave(suite);
+    // Vitest ends its workers with a signal, so Node would not write their coverage.
+    if (suite === suite.file && process.env.NODE_V8_COVERAGE) takeCoverage();
   }
 
   /** @override @param {Task} test */

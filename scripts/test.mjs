@@ -1,13 +1,33 @@
-// `npm test`: runs the tasks of turbo.json and then the everyday tests, and sums them up. With
-// `--all` it runs the slow tests, too. Other arguments are for vitest, and select among all tests:
-// `npm test -- packages/raft`. The last line is `N passed, N failed`. The lines before it say what
-// was left out.
+// `npm test`: runs the tasks of turbo.json and then one tier of tests: the quick tier, CI's with
+// `--all`, or the nightly one with `--nightly`. `--coverage` reports what the tests execute. Other
+// arguments are for Vitest, and select from the CI tier: `npm test -- packages/raft`. The last line
+// is `N passed, N failed`. The lines before it say what was left out.
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { warmUpGo } from "./go-warm-up.mjs";
+import { withLock } from "./lock.mjs";
 import { advice } from "./programs.mjs";
+import { includesTier } from "./tiers.mjs";
+
+const given = process.argv.slice(2);
+const forVitest = given.filter((word) => !["--all", "--nightly", "--coverage"].includes(word));
+const isQuick = forVitest.length === 0 && !given.includes("--all");
+process.env.TEST_TIER = given.includes("--nightly") ? "nightly" : isQuick ? "quick" : "ci";
+
+// These would be options of each command that a test starts. `raft-stress --exec` sets some.
+for (const name of Object.keys(process.env))
+  if (name.startsWith("RAFT_STRESS")) delete process.env[name];
 
 // No check uses the network. Without this, Node would read the certificates at each start, which
 // takes as long as a short run.
@@ -20,30 +40,54 @@ const missingFile = join(scratch, "missing-programs.txt");
 writeFileSync(missingFile, "");
 
 /** Runs a tool of node_modules. Reports whether it succeeds. */
-function run(tool, args) {
+function run(tool, args, env = {}) {
   const { status } = spawnSync(process.execPath, [join(root, "node_modules", tool), ...args], {
     cwd: root,
     stdio: ["ignore", "inherit", "inherit"],
-    env: { ...process.env, MISSING_PROGRAMS_FILE: missingFile, TURBO_TELEMETRY_DISABLED: "1" },
+    env: {
+      ...process.env,
+      MISSING_PROGRAMS_FILE: missingFile,
+      TURBO_TELEMETRY_DISABLED: "1",
+      ...env,
+    },
   });
   return status === 0;
 }
 
 // Arguments for turbo would be in the hash of each task, so vitest is not one of its tasks.
 const { tasks } = JSON.parse(readFileSync(join(root, "turbo.json"), "utf8"));
-const checksPass = run("turbo/bin/turbo", ["run", ...Object.keys(tasks), "--continue=always"]);
-const reporters = ["--reporter=default", "--reporter=json", `--outputFile.json=${vitestReport}`];
-const given = process.argv.slice(2);
-const isEveryday = given.length === 0;
-const selection = isEveryday ? ["--project=!slow"] : given.filter((word) => word !== "--all");
-const testsPass = run("vitest/vitest.mjs", ["run", ...reporters, ...selection]);
+// Checking types can rebuild the packages, which must not happen during the tests of another run.
+const checksPass = await withLock("checks", () => {
+  const options = ["--continue=always", "--output-logs=errors-only"];
+  const passes = run("turbo/bin/turbo", ["run", ...Object.keys(tasks), ...options]);
+  if (forVitest.length === 0) warmUpGo();
+  return passes;
+});
+
+const reporters = ["minimal", "./scripts/test-reporter.mjs", "json"];
+const coverage = given.includes("--coverage") ? join(scratch, "coverage") : undefined;
+const testsPass = run(
+  "vitest/vitest.mjs",
+  [
+    "run",
+    ...reporters.map((name) => `--reporter=${name}`),
+    `--outputFile.json=${vitestReport}`,
+    ...forVitest,
+  ],
+  { TEST_COVERAGE_FOLDER: coverage },
+);
+const isReported = !coverage || run("c8/bin/c8.js", ["report", "--temp-directory", coverage]);
+if (coverage && isReported) console.log("Coverage by file: test-results/coverage/index.html");
 
 /** The numbers in vitest's report; zeros if it wrote none. */
 function vitestCounts() {
   try {
     const report = JSON.parse(readFileSync(vitestReport, "utf8"));
     const failed = report.numFailedTests || report.numFailedTestSuites;
-    return { passed: report.numPassedTests, failed, skipped: report.numPendingTests };
+    const skipped = report.testResults
+      .flatMap((file) => file.assertionResults)
+      .filter(({ status, tags }) => status === "skipped" && tags.every(includesTier));
+    return { passed: report.numPassedTests, failed, skipped: skipped.length };
   } catch {
     return { passed: 0, failed: 0, skipped: 0 };
   }
@@ -51,11 +95,17 @@ function vitestCounts() {
 
 const tests = vitestCounts();
 const missing = [...new Set(readFileSync(missingFile, "utf8").match(/\w+/g))].sort();
+if (existsSync(vitestReport)) {
+  mkdirSync(join(root, "test-results"), { recursive: true });
+  copyFileSync(vitestReport, join(root, "test-results/vitest.json"));
+}
 rmSync(scratch, { recursive: true, force: true });
 
 // turbo has named the tasks that failed.
-const failed = Math.max(tests.failed, checksPass && testsPass ? 0 : 1);
-if (isEveryday) process.stdout.write("\nleft out the slow tests: npm test -- --all runs them, too");
+const failed = Math.max(tests.failed, checksPass && testsPass && isReported ? 0 : 1);
+if (!includesTier("ci")) process.stdout.write("\nleft out the CI tier: npm test -- --all runs it");
+else if (!includesTier("nightly"))
+  process.stdout.write("\nleft out the nightly tier: npm test -- --nightly runs it");
 if (tests.skipped > 0 || missing.length > 0) {
   const checksToo = missing.includes("git") || missing.includes("go") ? " and some checks" : "";
   const why = missing.length > 0 ? `: ${advice(missing)}` : "";

@@ -1,0 +1,49 @@
+// @ts-check
+// The three tiers of tests. Each includes the ones before it: see CONTRIBUTING.md.
+
+export const tiers = /** @type {const} */ (["quick", "ci", "nightly"]);
+
+/** The files that `npm test` leaves to CI. All other files are in the quick tier. */
+export const ciFiles = [
+  // They search many seeds, or run many Rafts.
+  "*/test/mutants/{mutants,service}",
+  "cli/test/conformance/*",
+  "cli/test/explain/*",
+  "cli/test/{code-coverage/coverage,reduce/smaller-run}",
+  "harness/test/conformance/{built-in-raft,chaos,legal-variants}",
+  "harness/test/invariants/random-histories",
+  "harness/test/scenarios/{beyond/scenarios,paper/paper}",
+  // They start many commands.
+  "cli/test/{clone,install,released,bisect/bisect,options/skip-invariants}",
+  "cli/test/{commands/accept,commands/merge,runner/conclusion,suites/machine,suites/resume}",
+  "cli/test/remote/*",
+  "cli/test/user-raft/{containment,lost-threads}",
+  // They compile Go packages of their own, or another variant of Go's standard library. The quick
+  // tier only compiles the one for the native engine.
+  "cli/test/debug/delve",
+  "cli/test/reduce/{lines,lines-elsewhere,true-proofs}",
+  "cli/test/report/{ci-reports,go-blocks}",
+  "cli/test/suites/{go,go-!(short-plans),hashicorp-raft,virtual-go}",
+  "go/test/{bugs,codec,driver,library,runner,selection}",
+].map((pattern) => `packages/${pattern}.test.ts`);
+
+/**
+ * Reports whether this run includes a tier. `npm test` sets TEST_TIER; the default is for running
+ * Vitest directly.
+ * @param {typeof tiers[number]} tier
+ */
+export function includesTier(tier) {
+  const name = process.env.TEST_TIER || "ci";
+  const position = /** @type {readonly string[]} */ (tiers).indexOf(name);
+  if (position < 0) throw new Error(`TEST_TIER must be one of ${tiers.join(", ")}, got '${name}'`);
+  return position >= tiers.indexOf(tier);
+}
+
+/**
+ * Chooses how much a test repeats, such as its number of seeds or its table of cases.
+ * @template T
+ * @param {{ usual: T, nightly: T }} amounts
+ */
+export function repetition({ usual, nightly }) {
+  return includesTier("nightly") ? nightly : usual;
+}
