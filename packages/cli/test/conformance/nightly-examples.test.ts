@@ -6,7 +6,6 @@ import { describe, expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { has } from "../../../../scripts/programs.mjs";
 import { bin, environment, newDirectory } from "../support/command.ts";
-import { timeoutMs } from "../support/flaky.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
@@ -110,7 +109,7 @@ describe("the examples for nightly runs", () => {
   });
 });
 
-describe.runIf(has("go", "coreutils"))("the examples for Go", { timeout: timeoutMs }, () => {
+describe.runIf(has("go", "coreutils"))("the examples for Go", () => {
   const flakyModule = () =>
     project({
       "go.mod": "module example.com/dice\n\ngo 1.23\n",

@@ -7,6 +7,7 @@ import { execa } from "execa";
 import { Redis } from "ioredis";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { waitLimitMs as timeoutMs } from "../../../../scripts/time-limits.mjs";
 import { writeFiles } from "../../src/remote/run-files.ts";
 import { Scratch } from "../../src/suites/process/run-folder.ts";
 import {
@@ -19,7 +20,6 @@ import {
   start,
   until,
 } from "../support/command.ts";
-import { timeoutMs } from "../support/flaky.ts";
 import { project } from "../support/project.ts";
 import { TestRedis } from "../support/redis.ts";
 

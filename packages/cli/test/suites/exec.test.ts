@@ -4,7 +4,15 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { newDirectory, overload, printed, runLines, start } from "../support/command.ts";
+import {
+  countRuns,
+  newDirectory,
+  overload,
+  printed,
+  runLines,
+  start,
+  withDeadlineWhen,
+} from "../support/command.ts";
 
 /** Returns a command that runs a script with `sh`. The script must not contain a single quote. */
 const sh = (script: string) => `sh -c '${script}'`;
@@ -146,24 +154,10 @@ describe.runIf(has("coreutils"))("--exec", () => {
   });
 
   it("supports --loop, --for, --max-failures and --until, as built-in tests do", async () => {
-    const loop = await start([
-      "--exec",
-      "true",
-      "-l",
-      "-g",
-      "2",
-      "-n",
-      "2",
-      "--for",
-      "3s",
-      "-p",
-      "2",
-      "--json",
-      "-",
-    ]);
+    const args = ["--exec", "true", "-l", "-g", "2", "-n", "2", "-p", "2", "--json", "-"];
+    const loop = await withDeadlineWhen((text) => countRuns(text) > 2, args);
     const iterations = runLines(loop.stdout).map(({ iteration }) => iteration);
     expect(loop.exitCode).toBe(0);
-    // More than one round, even on a slow machine.
     expect(iterations.length).toBeGreaterThan(2);
     expect(iterations).toEqual([...iterations.keys()]);
     const few = await start(["--exec", "false", "-n", "50", "--max-failures", "3"]);
@@ -183,7 +177,7 @@ describe.runIf(has("coreutils"))("--exec", () => {
     command.kill("SIGINT");
     expect((await command).stderr).toMatch(
       new RegExp(
-        /^still running after \d\.\d s: T, iteration 0, seed [0-9a-f]{16}, pid \d+, /.source +
+        /^still running after \d+\.\d s: T, iteration 0, seed [0-9a-f]{16}, pid \d+, /.source +
           /log so far: \S+output$/.source,
         "m",
       ),

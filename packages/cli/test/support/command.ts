@@ -46,6 +46,9 @@ export const environment: Readonly<Record<string, string | undefined>> = {
   RAFT_LOG: undefined,
   VERBOSE: undefined,
   CI: undefined,
+  GITHUB_ACTIONS: undefined,
+  GITHUB_STEP_SUMMARY: undefined,
+  GITHUB_WORKSPACE: undefined,
   npm_command: undefined,
   RAFT_STRESS_EXPLAIN_BUDGET: "1ms",
   RAFT_STRESS_REPORT: "false",
@@ -60,6 +63,12 @@ export const signalAfterRun = preload(new URL("late-signal.mjs", import.meta.url
 export const signalAtPrompt = preload(new URL("prompt-signal.mjs", import.meta.url));
 /** With these, the command stands still until each run has created the file `ready`. */
 export const waitForRun = preload(new URL("wait-for-run.mjs", import.meta.url));
+/** With these, each SIGINT arrives a second time before the command can finish. */
+export const secondSignal = preload(new URL("second-signal.mjs", import.meta.url));
+/** With these, the file `reads` gets a line whenever the command has read a Makefile. */
+export const countReads = preload(new URL("count-reads.mjs", import.meta.url));
+/** With these, SIGUSR2 ends `--for 1h`. The command then creates the file `skipped`. */
+export const skipAhead = preload(new URL("skip-ahead.mjs", import.meta.url));
 /** With these, the first process of a Raft is stopped in the middle of its runs. */
 export const stopOnce = preload(new URL("stop-once.mjs", import.meta.url));
 /** With these, the command believes that it runs on Windows. */
@@ -112,6 +121,31 @@ export async function until(holds: () => boolean | Promise<boolean>): Promise<vo
     if (performance.now() > deadlineMs) throw new Error(`never became true: ${holds}`);
     await sleep(50);
   }
+}
+
+/**
+ * Runs the command with `--for 1h`, and lets that hour end as soon as a condition holds. So what
+ * happens before the deadline does not depend on the speed of the machine.
+ */
+export async function withDeadlineWhen(
+  holds: (stdout: string) => boolean,
+  args: readonly string[],
+  options: CommandOptions = {},
+) {
+  const env = { ...options.env, ...skipAhead };
+  const command = start([...args, "--for", "1h"], { ...options, env });
+  let stdout = "";
+  command.stdout.on("data", (data) => {
+    stdout += data;
+  });
+  await until(() => command.exitCode !== null || holds(stdout));
+  command.kill("SIGUSR2");
+  return command;
+}
+
+/** Counts the runs in JSON lines, of which the last may be incomplete. */
+export function countRuns(text: string): number {
+  return text.split('"type":"run"').length - 1;
 }
 
 export interface RunLine {

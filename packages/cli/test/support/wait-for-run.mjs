@@ -2,12 +2,14 @@
 // run has created the file `ready`. No time limit can end a run before that, under any load.
 import { ChildProcess } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
+import { waitLimitMs } from "../../../../scripts/time-limits.mjs";
 
 const never = new Int32Array(new SharedArrayBuffer(4));
 
 function standStill() {
   // Limited, because the command cannot handle the signal of a test that gives up meanwhile.
-  for (let tries = 0; tries < 3000 && !existsSync("ready"); tries++) Atomics.wait(never, 0, 0, 10);
+  for (let tries = 0; tries < waitLimitMs / 10 && !existsSync("ready"); tries++)
+    Atomics.wait(never, 0, 0, 10);
   rmSync("ready");
 }
 

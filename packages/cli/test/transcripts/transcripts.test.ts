@@ -42,19 +42,15 @@ const isSource = (path: string) => !/(?:node_modules|tsconfig\.json)$/.test(path
 
 const names = readdirSync(here).filter((name) => name.endsWith(".txt"));
 
-it.runIf(has("coreutils")).concurrent.for(names)(
-  "%s",
-  { timeout: 300_000 },
-  async (name, { expect }) => {
-    const cwd = newDirectory();
-    // Behind a link, places would have the path of the repository.
-    cpSync(fileOf("examples"), join(cwd, "examples"), { recursive: true, filter: isSource });
-    symlinkSync(fileOf("packages/cli/test/fixtures"), join(cwd, "fixtures"));
-    const transcript: string[] = [];
-    for (const line of readFileSync(join(here, name), "utf8").match(/^\$.*$/gm) ?? []) {
-      const command = line.slice(1).trim();
-      transcript.push(`${line}\n${command === "" ? "" : await outputOf(command, cwd)}`);
-    }
-    await expect(transcript.join("")).toMatchFileSnapshot(join(here, name));
-  },
-);
+it.runIf(has("coreutils")).concurrent.for(names)("%s", async (name, { expect }) => {
+  const cwd = newDirectory();
+  // Behind a link, places would have the path of the repository.
+  cpSync(fileOf("examples"), join(cwd, "examples"), { recursive: true, filter: isSource });
+  symlinkSync(fileOf("packages/cli/test/fixtures"), join(cwd, "fixtures"));
+  const transcript: string[] = [];
+  for (const line of readFileSync(join(here, name), "utf8").match(/^\$.*$/gm) ?? []) {
+    const command = line.slice(1).trim();
+    transcript.push(`${line}\n${command === "" ? "" : await outputOf(command, cwd)}`);
+  }
+  await expect(transcript.join("")).toMatchFileSnapshot(join(here, name));
+});

@@ -21,7 +21,9 @@ type Program = (incarnation: TestIncarnation, simulation: Simulation) => unknown
 
 /** Runs each program as a server, in one run on the real clock that ends after all of them. */
 async function runServers(...programs: Program[]): Promise<Simulation> {
-  const simulation = newSimulation({ realElapsedUs: startStopwatchUs(), traceLevel: "debug" });
+  // The clock starts after the programs have set their first timers, or a delay could reorder them.
+  let elapsedUs = () => 0;
+  const simulation = newSimulation({ realElapsedUs: () => elapsedUs(), traceLevel: "debug" });
   const ends = programs.map((program, server) => {
     const incarnation = boot(simulation, server);
     return simulation.invoke(incarnation, "the program", () => program(incarnation, simulation));
@@ -30,6 +32,7 @@ async function runServers(...programs: Program[]): Promise<Simulation> {
     () => simulation.stop(),
     (thrown: unknown) => simulation.fail(thrown),
   );
+  elapsedUs = startStopwatchUs();
   await runReal(simulation);
   return simulation;
 }
@@ -87,11 +90,11 @@ describe("timers of a server on the real clock", () => {
   it("repeat, stop when cleared, and pass arguments", async () => {
     const seen: unknown[] = [];
     await onServer(async () => {
-      const interval = setInterval((word: string) => seen.push(word), 5, "tick");
+      const tick = (word: string) => seen.push(word) === 3 && clearInterval(interval);
+      const interval = setInterval(tick, 5, "tick");
       const never = setTimeout(() => seen.push("never"), 10);
       clearTimeout(never);
       while (seen.length < 3) await sleep(5);
-      clearInterval(interval);
       await sleep(30);
     });
     expect(seen).toEqual(["tick", "tick", "tick"]);
