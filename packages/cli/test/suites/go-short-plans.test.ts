@@ -5,8 +5,19 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { newDirectory, runLines, start } from "../support/command.ts";
 import { writeLabWithPlanFaults } from "../support/plan-faults.ts";
+import { verbsNotExecuted } from "../support/plan-steps.ts";
 
-const timeoutMs = 600_000;
+/** A new verb needs a step here. */
+const everyStep = [
+  "servers:3 snapshots:5 elect:0 submit:3 submitLarge:1:2000 wait:200",
+  "split:01 wait:100 isolate:1 cut:0:2 wait:100 heal",
+  "holdRequests:0:1 holdReplies:2:0 wait:200 pass release",
+  "lose:10 lateRequests:50 lateReplies:50 lateFailures:100 twice:20 wait:300 repeat:3 calm",
+  "crash:F start:all restart:L elect:all",
+  "restartBeforeSave:1:1 restartAfterSave:2:1 restartVoters:0 submit:2 wait:500 calm",
+  "pause:1 wait:100 resume:1 slowService:all:5 slowDisk:all:2 submit:2 wait:200 calm",
+  "agree:all catchUp stepDown heartbeats economy flood",
+].join(" ");
 
 const ownTests = `package raft
 
@@ -16,7 +27,7 @@ func TestPartitions2X(t *testing.T) { t.Fatal("my own test fails") }
 func TestMine2X(t *testing.T)       {}
 `;
 
-describe.runIf(has("go"))("part X", { timeout: timeoutMs }, () => {
+describe.runIf(has("go"))("part X", () => {
   let lab = "";
   beforeAll(() => {
     lab = writeLabWithPlanFaults(newDirectory());
@@ -26,7 +37,7 @@ describe.runIf(has("go"))("part X", { timeout: timeoutMs }, () => {
     const cwd = newDirectory();
     const args = ["--go", lab, "TestRandomWeather2X", "--plan", plan, "-n", "1", "--seed", "1"];
     const options = ["-p", "1", "-o", "logs", "--explain-budget", "1ms", ...more];
-    const ended = await start([...args, ...options], { env: { BUG }, cwd, timeoutMs });
+    const ended = await start([...args, ...options], { env: { BUG }, cwd });
     const log = () => readFileSync(join(cwd, "logs", "TestRandomWeather2X_0.log"), "utf8");
     return { ...ended, log };
   };
@@ -44,16 +55,25 @@ describe.runIf(has("go"))("part X", { timeout: timeoutMs }, () => {
     expect((await run(plan)).exitCode).toBe(0);
   });
 
-  it("ends a storm of refused requests", async () => {
+  it("passes a plan that executes every step for labs", async () => {
+    const { stdout, log } = await run(everyStep, "", "--archive");
+    expect(stdout).toMatch(/\n1 passed, 0 failed$/);
+    // These two are settings, which the log does not list as steps.
+    expect(verbsNotExecuted(everyStep, log())).toEqual(["servers", "snapshots"]);
+  });
+
+  it("ends a storm of refused requests", { tags: "ci" }, async () => {
     const plan = "servers:3 elect:0 isolate:2 submit:3 wait:200 restart:01 elect:0 catchUp";
     const { stdout } = await run(plan, "retries-at-once");
     expect(stdout).toContain("No Event Storm is violated");
     expect(stdout).toMatch(/S2 refuses the AppendEntries of S0, the leader: 3\d{3} times/);
   });
 
-  it("finds conflicting entries after a snapshot, and folds the long plan", async () => {
+  it("finds conflicting entries after a snapshot, and folds the long plan", {
+    tags: "ci",
+  }, async () => {
     const args = ["--go", lab, "TestSnapshotRaces2X", "-n", "100", "-x", "-p", "1"];
-    const { stdout } = await start(args, { env: { BUG: "keeps-conflicting-tail" }, timeoutMs });
+    const { stdout } = await start(args, { env: { BUG: "keeps-conflicting-tail" } });
     expect(stdout).toMatch(/Log Terms is violated.*had installed a snapshot.*log\.go:40/s);
     expect(stdout.match(/^ +(?:plan: +)?[\d.]+ s {2}/gm)!.length).toBeLessThanOrEqual(10);
   });
@@ -71,7 +91,7 @@ describe.runIf(has("go"))("part X", { timeout: timeoutMs }, () => {
       "servers:3 elect:0 wait:300 crash:L wait:900 flood",
       /of older terms.*set rf\.deadline in AppendEntries/s,
     ],
-  ])("shows the faulty line of %s", async (fault, plan, line) => {
+  ])("shows the faulty line of %s", { tags: "ci" }, async (fault, plan, line) => {
     const { stdout } = await run(
       plan,
       fault,
@@ -89,7 +109,7 @@ describe.runIf(has("go"))("part X", { timeout: timeoutMs }, () => {
     expect((await run(`servers:3 ${"wait:20000 ".repeat(10)}`)).exitCode).toBe(0);
   });
 
-  it("sends a command of the largest size", async () => {
+  it("sends a command of the largest size", { tags: "ci" }, async () => {
     // The faulty leader sends the log again, and the failure tells how large that is.
     const plan = "servers:3 elect:all submitLarge:1:1048576 economy";
     expect((await run(plan, "nextIndex-starts-at-1")).stdout).toMatch(/log of 1048576\s+bytes/);
@@ -109,15 +129,13 @@ describe.runIf(has("go"))("part X", { timeout: timeoutMs }, () => {
     [["-run", "Economy"], ["TestEconomy2X pass"]],
   ])("runs %j", async (words, expected) => {
     const args = ["--go", lab, ...words, "-n", "1", "--json", "-", "--explain-budget", "1ms"];
-    const { stdout } = await start(args, { timeoutMs });
+    const { stdout } = await start(args);
     expect(runLines(stdout).map(({ test, outcome }) => `${test} ${outcome}`)).toEqual(expected);
   });
 
   it("has no diagram in the report of a test without servers, but its output", async () => {
     const logs = newDirectory();
-    await start(["--go", lab, "TestPartitions2X", "-n", "1", "-o", logs, "--report"], {
-      timeoutMs,
-    });
+    await start(["--go", lab, "TestPartitions2X", "-n", "1", "-o", logs, "--report"]);
     const page = readFileSync(join(logs, "report.html"), "utf8");
     const { causes } = JSON.parse(/id="report">(.*?)<\/script>/.exec(page)![1]!);
     expect(causes).toMatchObject([{ runs: [], output: expect.stringContaining("--- FAIL") }]);

@@ -1,0 +1,83 @@
+// Runs examples/hashicorp-raft, a real server that has membership changes and actions.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { chromium } from "playwright-core";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { has, pathOf } from "../../../../scripts/programs.mjs";
+import { waitLimitMs } from "../../../../scripts/time-limits.mjs";
+import { newDirectory, runLines, start } from "../support/command.ts";
+import { verbsNotExecuted } from "../support/plan-steps.ts";
+import { fileOf } from "../support/rafts.ts";
+
+const example = ["--go", fileOf("examples/hashicorp-raft")];
+
+/** A new verb needs a step here. */
+const everyStep = [
+  "cluster:3 latency:1 load:100 write:L:2 read:L wait:200",
+  "do:snapshot:L wait:100 transfer:L:F wait:300 leader",
+  "isolate:L successor heal wait:500 leader split:F wait:50 heal",
+  "cut:L:F wait:50 mend:L:F slow:L:G:20 reset:L:F wait:50 heal",
+  "pause:F wait:50 resume:F stallDisk:G wait:50 resumeDisk:G",
+  "kill:F start:F wait:500 killAtWrite:F:1 wait:1000 killAtSync:G:1 wait:1000",
+  "powerOff:F start:F wait:500 tornWrites looseFolders powerOffAt:G:1 wait:1000",
+  "leader failWrites:F:1 wait:300 failSyncs:G:1 wait:300 fillDisk:F wait:100 freeDisk:F",
+  "start:all wait:1000 progress overlap",
+  "leader add wait:1000 remove:F wait:1000 quiet",
+].join(" ");
+
+describe.runIf(has("go") && process.platform === "linux")("hashicorp/raft", () => {
+  it("passes a plan that executes every step for real servers", async () => {
+    const logs = newDirectory();
+    const args = ["TestClusterWeather", "--plan", everyStep, "-n", "1", "--archive", "-o", logs];
+    const { stdout, stderr } = await start([...example, ...args]);
+    expect(stdout, stderr).toMatch(/\n1 passed, 0 failed$/);
+    const log = readFileSync(join(logs, "TestClusterWeather_0.log"), "utf8");
+    expect(verbsNotExecuted(everyStep, log)).toEqual([]);
+    for (const request of ["snapshot", "transfer to S\\d", "add S3", "remove S\\d"])
+      expect(log).toMatch(new RegExp(`S\\d < ${request}: done`));
+    expect(log).toMatch(/S3 \| .*entering follower state/);
+    for (const verb of ["killAtWrite", "killAtSync", "powerOffAt"]) {
+      const during = new RegExp(`step \\d+, ${verb}:(\\d).*?wait:1000(.*?)=== PLAN`, "s");
+      const [, server, output] = during.exec(log)!;
+      expect(output, verb).toContain(`S${server} has ended`);
+    }
+  });
+
+  it("passes a random plan of membership changes, and repeats it exactly", async () => {
+    const args = ["TestClusterMembers", "-n", "1", "--check-determinism", "--json", "-"];
+    const { stdout, stderr } = await start([...example, ...args]);
+    expect(runLines(stdout), stderr).toMatchObject([{ outcome: "pass" }]);
+  });
+
+  it.runIf(has("chromium"))("has a failure drawn in the report, a lane per server", async () => {
+    // A defect of v1.8.0: the follower's own snapshot ends just before the leader's entries.
+    const plan =
+      "cluster:3 write:L:5 wait:50 isolate:L write:L:40 successor do:snapshot:L wait:100";
+    const logs = newDirectory();
+    const args = ["TestClusterWeather", "--plan", plan, "-n", "20", "-x", "-p", "1"];
+    const { stdout } = await start([...example, ...args, "-o", logs, "--report"]);
+    expect(stdout).toContain("a server stays behind");
+
+    const executablePath = pathOf("chromium")!;
+    const browser = await chromium.launch({ executablePath, timeout: waitLimitMs });
+    onTestFinished(() => browser.close());
+    const page = await browser.newPage();
+    page.setDefaultTimeout(waitLimitMs);
+    const errors: Error[] = [];
+    page.on("pageerror", (error) => errors.push(error));
+    await page.goto(pathToFileURL(join(logs, "report.html")).href);
+    expect(errors).toEqual([]);
+    const lanes = page.locator("table.lanes");
+    await lanes.waitFor();
+    const texts = (selector: string) => lanes.locator(selector).allTextContents();
+    expect(await texts("thead th")).toEqual(["time", "S0", "S1", "S2"]);
+    expect(await texts("tbody th")).toContainEqual(expect.stringContaining("cut all links of"));
+    expect(await texts("td.faulty")).not.toEqual([]);
+    expect(await texts(".log")).toContainEqual(expect.stringContaining("entering leader state"));
+    await page.getByLabel("log", { exact: true }).uncheck();
+    await expect.poll(() => texts(".log")).toEqual([]);
+    expect(await texts(".done")).not.toEqual([]);
+    expect(errors).toEqual([]);
+  });
+});
