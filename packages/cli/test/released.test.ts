@@ -15,9 +15,6 @@ const commits = ["a6089d0", "b704044", "130dbe55", "2983c356", "2fae477f"];
 /** The earlier runs determine the seed. */
 const env = { RAFT_STRESS_SEED: undefined };
 
-/** On a new machine, the standard library of Go is compiled first. */
-const timeoutMs = 240_000;
-
 function copyOf(commit: string): string {
   const cwd = newDirectory();
   cpSync(join(released, commit), cwd, { recursive: true });
@@ -93,64 +90,52 @@ it("merges the shards of 2983c356", async () => {
   expect(stdout).toMatch(/replay: .* --go flaky TestUnlucky --seed (.*\n)+2 passed, 2 failed$/);
 });
 
-it.runIf(has("go"))(
-  "continues and repeats the Go runs of 2983c356",
-  async () => {
-    const options = { cwd: copyOf("2983c356"), env, timeoutMs };
+it.runIf(has("go"))("continues and repeats the Go runs of 2983c356", async () => {
+  const options = { cwd: copyOf("2983c356"), env };
+  const args = ["--config", "config.json", "--history", "history.jsonl", "--resume", "go"];
+  const { stdout } = await start([...args, "-n", "12"], options);
+  expect(stdout).toMatch(/\n6 runs in .* after 6 earlier ones/);
+  expect(stdout.match(/^(?:\S+\/)?flaky_test.go:12: unlucky$/gm)).toHaveLength(1);
+  for (const log of ["go/TestUnlucky_0.log", "wasm.log"]) {
+    const replayed = await start(["replay", log], options);
+    expect(replayed.stdout).toMatch(/\n(?:The same run as|Not the same run .* version \w+ of )/);
+    expect(replayed.stdout).not.toContain("did not occur");
+  }
+});
+
+it.runIf(has("go"))("keeps a violation of 2983c356 whose seed now passes", async () => {
+  const cwd = copyOf("2983c356");
+  const args = ["--go", fileOf("examples/go-lab/raft"), "TestReElection2A", "-n", "6"];
+  const { stdout } = await start([...args, "--resume", "violation"], { cwd, env });
+  expect(stdout).toMatch(/\nOne Vote per Term is violated(.*\n)+.* its seed no longer fails/);
+  expect(stdout).toContain(" 1 violated");
+});
+
+describe.runIf(has("go") && process.platform === "linux")("2fae477f", () => {
+  const options = { cwd: copyOf("2fae477f"), env };
+
+  it("has runs, a proof and a history that go on", async () => {
     const args = ["--config", "config.json", "--history", "history.jsonl", "--resume", "go"];
-    const { stdout } = await start([...args, "-n", "12"], options);
-    expect(stdout).toMatch(/\n6 runs in .* after 6 earlier ones/);
-    expect(stdout.match(/^(?:\S+\/)?flaky_test.go:12: unlucky$/gm)).toHaveLength(1);
-    for (const log of ["go/TestUnlucky_0.log", "wasm.log"]) {
-      const replayed = await start(["replay", log], options);
-      expect(replayed.stdout).toMatch(/\n(?:The same run as|Not the same run .* version \w+ of )/);
-      expect(replayed.stdout).not.toContain("did not occur");
-    }
-  },
-  2 * timeoutMs,
-);
+    const { stdout, exitCode } = await start([...args, "-n", "24"], options);
+    expect(stdout).toMatch(/\n12 runs in .* after 12 earlier ones/);
+    expect(stdout.match(/^\S*flaky_test.go:17: not finished$/gm)).toHaveLength(1);
+    expect(exitCode).toBe(1);
+  });
 
-it.runIf(has("go"))(
-  "keeps a violation of 2983c356 whose seed now passes",
-  async () => {
-    const cwd = copyOf("2983c356");
-    const args = ["--go", fileOf("examples/go-lab/raft"), "TestReElection2A", "-n", "6"];
-    const { stdout } = await start([...args, "--resume", "violation"], { cwd, env, timeoutMs });
-    expect(stdout).toMatch(/\nOne Vote per Term is violated(.*\n)+.* its seed no longer fails/);
-    expect(stdout).toContain(" 1 violated");
-  },
-  timeoutMs,
-);
+  it("has a slow line that still fails its test", async () => {
+    const { stdout, exitCode } = await start(["replay", "go/TestLate_shortest.log"], options);
+    expect(stdout).toContain("Slow line flaky_test.go:13=1ms: finished.Store(true)");
+    expect(exitCode).toBe(1);
+  });
 
-describe.runIf(has("go") && process.platform === "linux")(
-  "2fae477f",
-  { timeout: timeoutMs },
-  () => {
-    const options = { cwd: copyOf("2fae477f"), env, timeoutMs };
-
-    it("has runs, a proof and a history that go on", async () => {
-      const args = ["--config", "config.json", "--history", "history.jsonl", "--resume", "go"];
-      const { stdout, exitCode } = await start([...args, "-n", "24"], options);
-      expect(stdout).toMatch(/\n12 runs in .* after 12 earlier ones/);
-      expect(stdout.match(/^\S*flaky_test.go:17: not finished$/gm)).toHaveLength(1);
-      expect(exitCode).toBe(1);
-    });
-
-    it("has a slow line that still fails its test", async () => {
-      const { stdout, exitCode } = await start(["replay", "go/TestLate_shortest.log"], options);
-      expect(stdout).toContain("Slow line flaky_test.go:13=1ms: finished.Store(true)");
-      expect(exitCode).toBe(1);
-    });
-
-    it("has a plan that a mended lab passes, in another run", async () => {
-      cpSync(fileOf("examples/go-lab"), join(options.cwd, "lab"), { recursive: true });
-      const log = "plan/TestElectionsUnderFire2X_shortest.log";
-      const { stdout } = await start(["replay", log], options);
-      expect(stdout).toMatch(/\n1 passed, 0 failed/);
-      expect(stdout).toMatch(/ version \w+ of /);
-    });
-  },
-);
+  it("has a plan that a mended lab passes, in another run", async () => {
+    cpSync(fileOf("examples/go-lab"), join(options.cwd, "lab"), { recursive: true });
+    const log = "plan/TestElectionsUnderFire2X_shortest.log";
+    const { stdout } = await start(["replay", log], options);
+    expect(stdout).toMatch(/\n1 passed, 0 failed/);
+    expect(stdout).toMatch(/ version \w+ of /);
+  });
+});
 
 it.each(commits)("exports everything that %s exported", async (commit) => {
   const lines = readFileSync(join(released, commit, "exports.txt"), "utf8")

@@ -1,5 +1,6 @@
 import { beyondTests } from "@raft-stress/harness";
 import { expect, it } from "vitest";
+import { repetition } from "../../../../scripts/tiers.mjs";
 import { bundle } from "../../testing/raft-thread.mjs";
 import { failures, fileOf, identity, jobsOf, runAll } from "../support/rafts.ts";
 
@@ -13,18 +14,17 @@ const rafts = [
   "examples/reducer/raft.ts",
 ];
 
-it.each(rafts)(
-  "%s passes all tests beyond the lab, also after other runs",
-  async (path) => {
-    const raft = await bundle(fileOf(path));
-    const jobs = beyondTests.flatMap(({ name }) => jobsOf(name, [1]));
-    const short = jobs.slice(0, 4);
-    const results = await runAll(raft, [...jobs, ...short]);
-    expect(failures(results)).toEqual([]);
-    expect(new Set(results.map(({ traceHash }) => traceHash)).size).toBe(jobs.length);
-    expect(results.slice(jobs.length).map(identity)).toEqual(
-      results.slice(0, short.length).map(identity),
-    );
-  },
-  120_000,
-);
+it.each(rafts)("%s passes the tests beyond the lab, also after other runs", async (path) => {
+  const raft = await bundle(fileOf(path));
+  // Each test runs with two of the Rafts, and with all of them at night.
+  const share = beyondTests.filter((_, i) => i % 3 === rafts.indexOf(path) % 3);
+  const tests = repetition({ usual: share, nightly: beyondTests });
+  const jobs = tests.flatMap(({ name }) => jobsOf(name, [1]));
+  const short = jobs.slice(0, 4);
+  const results = await runAll(raft, [...jobs, ...short]);
+  expect(failures(results)).toEqual([]);
+  expect(new Set(results.map(({ traceHash }) => traceHash)).size).toBe(jobs.length);
+  expect(results.slice(jobs.length).map(identity)).toEqual(
+    results.slice(0, short.length).map(identity),
+  );
+});

@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { expect, it } from "vitest";
+import { includesTier } from "../../../../scripts/tiers.mjs";
 import { newDirectory, start } from "../support/command.ts";
 import { fileOf } from "../support/rafts.ts";
 
@@ -35,9 +36,6 @@ function withMethod(declaration: string, method: string): string {
   return declaration.replace(/\}$/, () => `\n${method}\n}`);
 }
 
-/** A part of the lab takes seconds, but up to a minute on a busy machine. */
-const timeoutMs = 200_000;
-
 /** Matches a block of code, or a command. A command that fails is followed by the cause. */
 const pieces = /\n```ts\n(.*?)\n```|\n {4}\.\/raft-stress ([^\n]*)\n(?:\n> ([^\n]*)\n)?/gs;
 
@@ -45,7 +43,7 @@ async function run(command: string): Promise<string> {
   // One run of each test is enough to check the code.
   const words = command.replace(/ -n \d+| -p \d+/g, "").split(" ");
   const more = ["-n", "1", "--seed", "1", "--progress", "none"];
-  const { stdout, stderr } = await start([...words, ...more], { cwd, timeoutMs });
+  const { stdout, stderr } = await start([...words, ...more], { cwd });
   expect(stderr).toBe("");
   return stdout;
 }
@@ -54,6 +52,8 @@ it.each(steps.map((step) => [step.slice(0, step.indexOf("\n")), step] as const))
   "%s",
   async (_, step) => {
     for (const [, code, command, cause] of step.matchAll(pieces)) {
+      // The command without test names repeats the parts that have just passed.
+      if (command?.startsWith("--kv my-kv.ts -n") && !includesTier("nightly")) continue;
       if (code !== undefined) {
         add(code);
         writeFileSync(join(cwd, "my-kv.ts"), [...parts.values()].join("\n\n"));
@@ -61,7 +61,6 @@ it.each(steps.map((step) => [step.slice(0, step.indexOf("\n")), step] as const))
       else expect(await run(command!)).toMatch(/\n\d+ passed, 0 failed$/);
     }
   },
-  2 * timeoutMs,
 );
 
 it("the finished service passes the tests beyond the lab", async () => {

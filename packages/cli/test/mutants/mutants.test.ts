@@ -11,6 +11,7 @@ import {
   labStyle,
   writeRaft,
 } from "../../../../mutants/index.mjs";
+import { repetition } from "../../../../scripts/tiers.mjs";
 import { bundle } from "../../testing/raft-thread.mjs";
 import { failures, runAll } from "../support/rafts.ts";
 
@@ -34,6 +35,10 @@ const caught: Finding[] = [];
 
 const titled = mutants
   .filter(({ caughtBy }) => caughtBy.length > 0)
+  .map((mutant) => ({
+    ...mutant,
+    caughtBy: repetition({ usual: mutant.caughtBy.slice(0, 1), nightly: mutant.caughtBy }),
+  }))
   .map((mutant) => [mutant.name, mutant.caughtBy.join(", "), mutant] as const);
 
 describe("the mutant of the lab-style Raft", () => {

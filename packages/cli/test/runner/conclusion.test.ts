@@ -5,9 +5,9 @@ import { fileURLToPath } from "node:url";
 import fc from "fast-check";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { repetition } from "../../../../scripts/tiers.mjs";
 import { newDirectory, start } from "../support/command.ts";
 
-const timeoutMs = 600_000;
 const module = newDirectory();
 
 /** Options, with the status that they give a command in which no run fails. */
@@ -28,7 +28,7 @@ interface Case {
 
 async function endOf(args: readonly string[]) {
   const junit = join(newDirectory(), "junit.xml");
-  const { stdout, exitCode } = await start([...args, "--junit", junit], { cwd: module, timeoutMs });
+  const { stdout, exitCode } = await start([...args, "--junit", junit], { cwd: module });
   const xml = readFileSync(junit, "utf8");
   return {
     status: exitCode,
@@ -46,11 +46,10 @@ async function endsOf({ packages, mishap, runs, shards }: Case) {
   const directories = Array.from({ length: shards }, newDirectory);
   const resumed = ["--resume", newDirectory()];
   await Promise.all([
-    start(withRuns(Math.ceil(runs / 2), ...resumed), { cwd: module, timeoutMs }),
+    start(withRuns(Math.ceil(runs / 2), ...resumed), { cwd: module }),
     ...directories.map((directory, i) =>
       start(withRuns(runs, "--shard", `${i + 1}/${shards}`, "-o", directory), {
         cwd: module,
-        timeoutMs,
       }),
     ),
   ]);
@@ -69,7 +68,7 @@ function statusWithoutFailure({ packages, mishap }: Case): number {
   );
 }
 
-describe.runIf(has("go"))("the end of a command", { timeout: timeoutMs }, () => {
+describe.runIf(has("go"))("the end of a command", () => {
   beforeAll(() => {
     cpSync(fileURLToPath(new URL("../fixtures/go-mishaps", import.meta.url)), module, {
       recursive: true,
@@ -103,14 +102,15 @@ describe.runIf(has("go"))("the end of a command", { timeout: timeoutMs }, () => 
       expect(merged).toEqual(whole);
       expect(resumed).toEqual(whole);
     });
-    const numRuns = examples.length + Number(process.env.COMMANDS ?? 2);
+    const numRuns =
+      examples.length + Number(process.env.COMMANDS ?? repetition({ usual: 0, nightly: 2 }));
     await fc.assert(property, { seed: 1, numRuns, examples, endOnFailure: true });
   });
 
   it("has a block for each package, and an incomplete night stays out of the history", async () => {
     const history = join(newDirectory(), "history.jsonl");
     const args = ["--go", "./flaky", "./twin", "./broken", "-n", "20", "--history", history];
-    const { stdout } = await start([...args, "-o", newDirectory()], { cwd: module, timeoutMs });
+    const { stdout } = await start([...args, "-o", newDirectory()], { cwd: module });
     expect(stdout.match(/fixed: .*/g)).toHaveLength(2);
     expect(stdout).toContain("broken is left out");
     expect(existsSync(history) && readFileSync(history, "utf8")).toBeFalsy();

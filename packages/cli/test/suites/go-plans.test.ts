@@ -4,13 +4,13 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { repetition } from "../../../../scripts/tiers.mjs";
 import { newDirectory, runLines, start } from "../support/command.ts";
 import { change, planFaults, writeLabWithPlanFaults } from "../support/plan-faults.ts";
 
-const timeoutMs = 600_000;
 const example = fileURLToPath(new URL("../../../../examples/go-lab", import.meta.url));
 const run = (args: readonly string[], env = {}, cwd = newDirectory()) =>
-  start([...args, "-p", "1"], { env, cwd, timeoutMs });
+  start([...args, "-p", "1"], { env, cwd });
 
 /** Returns the folder of the package raft in a changed copy of the example. */
 function exampleWith(changes: readonly (readonly [file: string, from: string, to: string])[]) {
@@ -20,7 +20,7 @@ function exampleWith(changes: readonly (readonly [file: string, from: string, to
   return join(folder, "raft");
 }
 
-describe.runIf(has("go"))("a lab with one-line faults", { timeout: timeoutMs }, () => {
+describe.runIf(has("go"))("a lab with one-line faults", () => {
   let lab = "";
   beforeAll(() => {
     lab = writeLabWithPlanFaults(newDirectory());
@@ -35,10 +35,19 @@ describe.runIf(has("go"))("a lab with one-line faults", { timeout: timeoutMs }, 
     expect(exitCode).toBe(0);
   });
 
-  it.each(planFaults)("$name is found and shrunk", async ({ name, test, cause }) => {
-    const cwd = newDirectory();
-    const args = ["--go", lab, `Test${test}2X`, "-n", "200", "-x", "--explain-budget", "9m"];
-    const { stdout } = await run(args, { BUG: name }, cwd);
+  const search = (test: string) => ["--go", lab, `Test${test}2X`, "-n", "200", "-x"];
+  const shrunk = repetition({
+    usual: planFaults.filter(({ name }) => /half-is-a-majority|forgets-its-vote/.test(name)),
+    nightly: planFaults,
+  });
+
+  it.each(planFaults)("$name is found", async ({ name, test, cause }) => {
+    const { stdout } = await run([...search(test), "--explain-budget", "0"], { BUG: name });
+    expect(stdout).toMatch(cause);
+  });
+
+  it.each(shrunk)("$name is shrunk", async ({ name, test, cause }) => {
+    const { stdout } = await run([...search(test), "--explain-budget", "1h"], { BUG: name });
     expect(stdout).toMatch(cause);
     expect(stdout).toMatch(/plan: +0\.000 s {2}start \d servers/);
     const plan = /--plan '([^']*)'/.exec(stdout)![1]!;
@@ -55,7 +64,7 @@ describe.runIf(has("go"))("a lab with one-line faults", { timeout: timeoutMs }, 
     expect(stdout).toContain("the course's tests never have an even number of servers");
     const log = join("logs", "TestEqualHalves2X_0.log");
     expect(readFileSync(join(cwd, log), "utf8")).toContain(plan);
-    const replayed = await start(["replay", log], { env, cwd, timeoutMs });
+    const replayed = await start(["replay", log], { env, cwd });
     expect(replayed.stdout + replayed.stderr).toContain("The same run as in the log");
     expect((await run(args)).exitCode).toBe(0);
   });
@@ -89,7 +98,7 @@ describe.runIf(has("go"))("a lab with one-line faults", { timeout: timeoutMs }, 
   });
 });
 
-describe.runIf(has("go"))("other labs", { timeout: timeoutMs }, () => {
+describe.runIf(has("go"))("other labs", () => {
   it("are not accused of what their own tester accepts, also as WebAssembly", async () => {
     const lab = exampleWith([
       // As in the course, the reply goes to a channel in the request.

@@ -9,10 +9,9 @@ import { has } from "../../../../scripts/programs.mjs";
 import { newDirectory, runLines, start } from "../support/command.ts";
 import { change } from "../support/plan-faults.ts";
 
-const timeoutMs = 600_000;
 const small = fileURLToPath(new URL("../../../go/test/fixtures/cluster", import.meta.url));
 const run = (args: readonly string[], FAULT = "", cwd = newDirectory()) =>
-  start([...args, "-p", "1"], { env: { FAULT }, cwd, timeoutMs });
+  start([...args, "-p", "1"], { env: { FAULT }, cwd });
 /** Blocks wrap their sentences. */
 const flat = (text: string) => text.replaceAll(/\s+/g, " ");
 const withPlan = (plan: string, folder = small) => [
@@ -44,7 +43,7 @@ func (RaftStressCluster) Refused(error) bool {
   return few;
 }
 
-describe.runIf(has("go"))("a small server", { timeout: timeoutMs }, () => {
+describe.runIf(has("go"))("a small server", () => {
   it("passes each test if it is correct, and each run repeats exactly", async () => {
     const args = ["--go", small, "-n", "1", "--check-determinism", "--json", "-"];
     const { stdout, stderr, exitCode } = await run(args);
@@ -56,7 +55,9 @@ describe.runIf(has("go"))("a small server", { timeout: timeoutMs }, () => {
   const stepsIn = (stdout: string) => /--plan '([^']*)'/.exec(stdout)![1]!.split(" ");
   const search = (test: string) => ["--go", small, `TestCluster${test}`, "-n", "60", "-x"];
 
-  it.each([
+  const shrink = ["--explain-budget", "1h"];
+
+  describe.each([
     ["exit", "Kills", /a server exits: the file state exists already .* log\.Fatal\("the file/],
     ["no-replay", "Kills", /two states differ at one position/],
     [
@@ -64,15 +65,23 @@ describe.runIf(has("go"))("a small server", { timeout: timeoutMs }, () => {
       "Transfers",
       /a transfer is under way .* waited since .* <-make\(chan bool\)/,
     ],
-  ])("has its fault %s found and shrunk", async (fault, test, block) => {
-    const { stdout, exitCode } = await run([...search(test), "--explain-budget", "9m"], fault);
-    expect(flat(stdout)).toMatch(block);
-    expect(stepsIn(stdout).length).toBeLessThanOrEqual(8);
-    expect(exitCode).toBe(1);
+  ])("with the fault %s", (fault, test, block) => {
+    it("fails", async () => {
+      const { stdout, exitCode } = await run(search(test), fault);
+      expect(flat(stdout)).toMatch(block);
+      expect(exitCode).toBe(1);
+    });
+
+    it("has its plan shrunk", { tags: fault === "exit" ? "ci" : "nightly" }, async () => {
+      const { stdout, exitCode } = await run([...search(test), ...shrink], fault);
+      expect(flat(stdout)).toMatch(block);
+      expect(stepsIn(stdout).length).toBeLessThanOrEqual(8);
+      expect(exitCode).toBe(1);
+    });
   });
 
   // To shrink their random plans would take a minute each, because few of their parts always fail.
-  it.each([
+  describe.each([
     {
       fault: "stale-read",
       test: "StaleLeaders",
@@ -91,15 +100,17 @@ describe.runIf(has("go"))("a small server", { timeout: timeoutMs }, () => {
       plan: "reset:L:F kill:F write:L:1 wait:50 kill:L",
       block: /after the faults.* prints this \d+ times meanwhile: error: no entry/,
     },
-  ])(
-    "has its fault $fault found, and a plan for it shrunk",
-    async ({ fault, test, plan, block }) => {
+  ])("with the fault $fault", ({ fault, test, plan, block }) => {
+    it("fails", async () => {
       expect(flat((await run(search(test), fault)).stdout)).toMatch(block);
-      const { stdout } = await run([...withPlan(plan), "--explain-budget", "9m"], fault);
+    });
+
+    it("has a given plan shrunk", { tags: "nightly" }, async () => {
+      const { stdout } = await run([...withPlan(plan), ...shrink], fault);
       expect(flat(stdout)).toMatch(block);
       expect(stepsIn(stdout)).not.toContain("reset:L:F");
-    },
-  );
+    });
+  });
 
   it("has its panic shown with its line", async () => {
     const { stdout } = await run(withPlan("kill:F write:L:1 wait:50 kill:L"), "panic");
@@ -148,7 +159,6 @@ describe.runIf(has("go"))("a small server", { timeout: timeoutMs }, () => {
     const replayed = await start(["replay", log], {
       env: { FAULT: "no-folder-sync" },
       cwd,
-      timeoutMs,
     });
     expect(replayed.stdout + replayed.stderr).toContain("The same run as in the log");
     expect((await run([...withPlan(`looseFolders ${steps}`), "-n", "4"])).exitCode).toBe(0);

@@ -1,4 +1,5 @@
 import { beforeAll, describe, expect, it } from "vitest";
+import { repetition } from "../../../../scripts/tiers.mjs";
 import { makeRaft } from "../../../raft/src/index.ts";
 import type { IterationResult } from "../../src/run-types.ts";
 import { labTests } from "../../src/scenarios/lab/index.ts";
@@ -29,10 +30,10 @@ describe("the built-in Raft", () => {
   });
 
   it.each(labTests.map(({ name }) => name))(
-    "passes %s with ten seeds under adversarial scheduling",
+    "passes %s under adversarial scheduling",
     async (name) => {
       const outcomes: string[] = [];
-      for (let seed = 21; seed <= 30; seed++) {
+      for (let seed = 21; seed <= repetition({ usual: 22, nightly: 30 }); seed++) {
         const { outcome, failure, schedule } = await run(name, makeRaft, {
           seed,
           checks: "race",

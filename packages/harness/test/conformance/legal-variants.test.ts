@@ -1,5 +1,6 @@
 import type { MakeRaft, Raft, RaftEnv, RaftView } from "@raft-stress/raft/api";
 import { describe, expect, it } from "vitest";
+import { repetition } from "../../../../scripts/tiers.mjs";
 import { makeRaft } from "../../../raft/src/index.ts";
 import { run } from "../support/runs.ts";
 
@@ -369,6 +370,7 @@ const tests = [
   "TestSnapshotCrashes2X",
   "TestRandomWeather2X",
 ];
+const broadTests = ["TestBackup2B", "TestSnapshotCrashes2X", "TestRandomWeather2X"];
 
 describe("a Raft that resends the whole log after a conflict", () => {
   it("passes TestEconomy2X", async () => {
@@ -381,15 +383,18 @@ describe("a Raft that resends the whole log after a conflict", () => {
 });
 
 describe.each(Object.entries(styles))("a Raft %s", (_, raft) => {
-  it.each(tests)("violates no invariant in %s", async (test) => {
-    const { outcome, failure } = await run(test, raft, {
-      seed: 5,
-      checks: "race",
-      traceLevel: "none",
-    });
-    expect(failure?.property === undefined ? "no invariant is violated" : failure.reason).toBe(
-      "no invariant is violated",
-    );
-    expect(`${outcome}: ${failure?.reason ?? ""}`).toBe("pass: ");
-  });
+  it.each(repetition({ usual: broadTests, nightly: tests }))(
+    "violates no invariant in %s",
+    async (test) => {
+      const { outcome, failure } = await run(test, raft, {
+        seed: 5,
+        checks: "race",
+        traceLevel: "none",
+      });
+      expect(failure?.property === undefined ? "no invariant is violated" : failure.reason).toBe(
+        "no invariant is violated",
+      );
+      expect(`${outcome}: ${failure?.reason ?? ""}`).toBe("pass: ");
+    },
+  );
 });

@@ -12,6 +12,7 @@ import {
   jobOf,
   writeRaft,
 } from "../../../../mutants/index.mjs";
+import { repetition } from "../../../../scripts/tiers.mjs";
 import * as harness from "../../src/index.ts";
 
 /**
@@ -41,6 +42,10 @@ const caught: Finding[] = [];
 
 const titled = mutants
   .filter(({ caughtBy }) => caughtBy.length > 0)
+  .map((mutant) => ({
+    ...mutant,
+    caughtBy: repetition({ usual: mutant.caughtBy.slice(0, 1), nightly: mutant.caughtBy }),
+  }))
   .map((mutant) => [mutant.name, mutant.caughtBy.join(", "), mutant] as const);
 
 describe("the mutant", () => {

@@ -1,11 +1,13 @@
 import { beforeAll, describe, expect, it } from "vitest";
+import { repetition } from "../../../../../scripts/tiers.mjs";
 import { makeRaft } from "../../../../raft/src/index.ts";
 import { type CoverageCounter, coverageKeys } from "../../../src/invariants/facts/coverage.ts";
 import type { IterationResult } from "../../../src/run-types.ts";
 import { beyondTests } from "../../../src/scenarios/beyond/index.ts";
 import { identity, run } from "../../support/runs.ts";
 
-const seeds = Array.from({ length: 20 }, (_, i) => i + 1);
+const mostSeeds = 20;
+const seeds = Array.from({ length: repetition({ usual: 5, nightly: mostSeeds }) }, (_, i) => i + 1);
 const names = beyondTests.map(({ name }) => name);
 const results = new Map<string, IterationResult[]>();
 
@@ -15,10 +17,10 @@ beforeAll(async () => {
     for (const seed of seeds) runs.push(await run(name, makeRaft, { seed }));
     results.set(name, runs);
   }
-}, 120_000);
+});
 
 describe("the built-in Raft", () => {
-  it.each(names)("passes %s with twenty seeds, whose runs all differ", (name) => {
+  it.each(names)("passes %s with several seeds, whose runs all differ", (name) => {
     const runs = results.get(name)!;
     const outcomes = runs.map(({ outcome, failure, job }) =>
       outcome === "pass" ? "pass" : `seed ${job.seed}: ${failure?.reason}`,
@@ -40,12 +42,14 @@ describe("the built-in Raft", () => {
 describe("a scenario", () => {
   it.each(beyondTests.map(({ name, reaches }) => [name, reaches!] as const))(
     "%s provokes its events: %j",
-    (name, reaches) => {
+    async (name, reaches) => {
+      const runs = [...results.get(name)!];
       const runsWith = (counter: CoverageCounter) =>
-        results.get(name)!.filter(({ coverage }) => coverage![coverageKeys.indexOf(counter)]! > 0)
-          .length;
-      const rare = reaches.filter((counter) => runsWith(counter) < 2);
-      expect(rare).toEqual([]);
+        runs.filter(({ coverage }) => coverage![coverageKeys.indexOf(counter)]! > 0).length;
+      const rare = () => reaches.filter((counter) => runsWith(counter) < 2);
+      while (rare().length > 0 && runs.length < mostSeeds)
+        runs.push(await run(name, makeRaft, { seed: runs.length + 1 }));
+      expect(rare()).toEqual([]);
     },
   );
 

@@ -9,6 +9,7 @@ import {
   memberMutants,
   writeRaft,
 } from "../../../../../mutants/index.mjs";
+import { repetition } from "../../../../../scripts/tiers.mjs";
 import * as harness from "../../../src/index.ts";
 import { expectShort } from "../../support/sentences.ts";
 
@@ -51,7 +52,7 @@ it("the built-in Raft passes all tests, also with adversarial scheduling", async
   const makeRaft = await importRaft(writeRaft(atOnce, join(directory, "unmutated")));
   for (const checks of ["on", "race"] as const)
     for (const { name } of harness.paperTests)
-      for (let run = 1; run <= 5; run++) {
+      for (let run = 1; run <= repetition({ usual: 1, nightly: 5 }); run++) {
         const job = jobOf(harness, name, run);
         const { outcome, failure } = await harness.runIteration(job, makeRaft, {
           ...settings,
