@@ -6,13 +6,14 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { describe, expect, it } from "vitest";
+import { parseArgs } from "node:util";
+import { describe, expect, it, vi } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
+import { commandLineSource, completeOptions } from "../../src/options/complete.ts";
 import type { RunFailure } from "../../src/results/run-result.ts";
-import { runLines, start } from "../support/command.ts";
-
-const timeoutMs = 400_000;
+import { runTests } from "../../src/session/run-tests.ts";
+import { newDirectory, runLines } from "../support/command.ts";
 
 /** Returns what a block shows of a failure. A seed always gives the same servers and numbers. */
 function textOf({ cause, explanation, place }: RunFailure): string {
@@ -28,11 +29,41 @@ function textOf({ cause, explanation, place }: RunFailure): string {
   return text.replace(/(?<=repeated .*)[\d.]+ s or more: \d{4} times/, "# s or more: # times");
 }
 
+const flags = {
+  iter: { type: "string", short: "n" },
+  timeout: { type: "string", short: "T" },
+  engine: { type: "string" },
+  failFast: { type: "boolean", short: "x" },
+  bail: { type: "boolean" },
+  checkDeterminism: { type: "boolean" },
+} as const;
+
+/** Runs the tests in this process, so that the explaining code is loaded and optimised once. */
+async function jsonLinesOf(BUG: string, command: string): Promise<string> {
+  const args = command.split(" ");
+  const { values, positionals } = parseArgs({ args, options: flags, allowPositionals: true });
+  const [go, ...patterns] = positionals;
+  const output = newDirectory();
+  const json = join(output, "runs.jsonl");
+  const fixed = { go, json, output, seed: "1", explainBudget: "1ms", quiet: true, report: false };
+  const { options } = completeOptions([commandLineSource({ ...values, ...fixed })]);
+  const before = process.cwd();
+  process.chdir(faultyLab());
+  vi.stubEnv("BUG", BUG);
+  for (const stream of [process.stdout, process.stderr])
+    vi.spyOn(stream, "write").mockReturnValue(true);
+  try {
+    await runTests({ patterns, options, directory: process.cwd() });
+  } finally {
+    vi.restoreAllMocks();
+    vi.unstubAllEnvs();
+    process.chdir(before);
+  }
+  return readFileSync(json, "utf8");
+}
+
 async function failures(BUG: string, command: string) {
-  const rest = ["--seed", "1", "--explain-budget", "1ms", "--json", "-", "-q"];
-  const args = ["--go", ...command.split(" "), ...rest];
-  const { stdout } = await start(args, { cwd: faultyLab(), env: { BUG }, timeoutMs });
-  const runs = runLines(stdout);
+  const runs = runLines(await jsonLinesOf(BUG, command));
   // The notes of the repetition must not change the run.
   expect(runs.map(({ outcome }) => outcome)).not.toContain("nondeterministic");
   expect(runs).not.toEqual([]);
@@ -79,7 +110,7 @@ describe.runIf(has("go") && process.platform === "linux")("explanations for Go",
     ["locked-apply", "raft TestSnapshotBasic2D -n 2 -x -T 30s"],
     ["snapshot-erased", "raft TestSnapshotInit2D -n 3 -x"],
     ["snapshot-keeps-log", "raft TestSnapshotInstall2D -n 3 -x"],
-  ])("explains %s", { timeout: timeoutMs }, async (fault, command) => {
+  ])("explains %s", async (fault, command) => {
     const texts = (await failures(fault, command)).map(textOf);
     expect(texts).not.toEqual([]);
     const file = join(import.meta.dirname, "explanations", `${fault}.txt`);
@@ -87,14 +118,13 @@ describe.runIf(has("go") && process.platform === "linux")("explanations for Go",
     else expect(texts.join("\n")).toContain(readFileSync(file, "utf8").split("\n")[0]);
   });
 
-  it("explains with lines as WebAssembly, too", { timeout: timeoutMs }, async () => {
+  it("explains with lines as WebAssembly, too", async () => {
     const [failure] = await failures("no-back-up", "raft TestFailAgree2B -n 1 --engine wasm");
     expect(textOf(failure!)).toMatch(/found `reply.ConflictTerm != 0` false \(replication.go:70\)/);
   });
 
-  it("finds no fault in the service without one", { timeout: timeoutMs }, async () => {
-    const command =
-      "kv TestLostAppend TestLateApply TestHistory TestSpeed -n 2 --check-determinism";
+  it("finds no fault in the service without one", async () => {
+    const command = "kv TestLostAppend TestLateApply TestHistory TestSpeed -n 2 --checkDeterminism";
     expect(await failures("", command)).toEqual([]);
   });
 });
