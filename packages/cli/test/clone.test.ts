@@ -35,4 +35,4 @@ it("leaves out the tests of a missing program, except in CI", async () => {
   const { stderr, exitCode } = await run("true");
   expect(stderr).toContain("CI is set, so no test may be left out: they need Redis");
   expect(exitCode).toBe(1);
-}, 120_000);
+});

@@ -4,6 +4,7 @@ import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
 import {
   bin,
+  countRuns,
   environment,
   fixtures,
   logsIn,
@@ -12,6 +13,7 @@ import {
   type RunLine,
   runLines,
   start,
+  withDeadlineWhen,
 } from "./support/command.ts";
 
 describe("a command that passes", () => {
@@ -46,21 +48,10 @@ describe("a command that passes", () => {
   });
 
   it("repeats rounds with --loop until --for ends them", async () => {
-    const { stdout, exitCode } = await start([
-      "TestBasicAgree2B",
-      "-l",
-      "-g",
-      "2",
-      "-n",
-      "1",
-      "--for",
-      "3s",
-      "--json",
-      "-",
-    ]);
+    const args = ["TestBasicAgree2B", "-l", "-g", "2", "-n", "1", "--json", "-"];
+    const { stdout, exitCode } = await withDeadlineWhen((text) => countRuns(text) > 1, args);
     const runs = runLines(stdout);
     expect(exitCode).toBe(0);
-    // More than one round, on however slow a machine.
     expect(runs.length).toBeGreaterThan(1);
     expect(runs.map(({ iteration }) => iteration)).toEqual([...runs.keys()]);
   });
@@ -310,12 +301,12 @@ describe("other options and commands", () => {
   });
 
   it("--progress line prints progress to stderr", async () => {
-    const command = start(["TestFigure8Unreliable2C", "-l", "--progress", "line"]);
+    const command = start(["TestFigure8Unreliable2C", "-l", "-p", "1", "--progress", "line"]);
     await printed(command, /\n/);
     command.kill("SIGINT");
     const { stderr, stdout } = await command;
     // The remaining time is not known before the first run has finished.
-    const line = /^0:00:0\d \d+ of \d+ runs(?:, about \S+ left)?$/m;
+    const line = /^0:\d\d:\d\d \d+ of \d+ runs(?:, about \S+ left)?$/m;
     expect(stderr).toMatch(line);
     expect(stdout).not.toMatch(line);
   });

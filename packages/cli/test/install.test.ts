@@ -33,7 +33,7 @@ const service = `
 const compilerOptions = { module: "nodenext", strict: true, noEmit: true, types: ["raft-stress"] };
 
 // Both installations use one folder, because npm then installs the other packages only once.
-describe("an installed raft-stress", { timeout: 600_000 }, () => {
+describe("an installed raft-stress", () => {
   // The path contains a space.
   const cwd = join(
     project({

@@ -1,6 +1,6 @@
 // Common mistakes in Go Rafts. The delays of schedules expose each of them within some runs.
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { explain } from "@raft-stress/harness/explain";
@@ -11,20 +11,30 @@ import { compileTests, GoRunner } from "../dist/index.js";
 import { faultyLab, writeOldLab } from "./support/faulty-lab.ts";
 
 const maxRuns = 200;
-const compileMs = 240_000;
+const noAgreement = /one\(\d+\) failed to reach agreement/;
 
 /** Faults, a test that can expose each, and the first run that does. If not, others are tried. */
 const bugs = [
-  { name: "late-arguments", test: "TestRejoin2B", run: 10 },
-  { name: "stale-votes", test: "TestManyElections2A", run: 15 },
-  { name: "locked-apply", test: "TestSnapshotBasic2D", run: 1 },
-  { name: "early-index", test: "TestConcurrentStarts2B", run: 1 },
-  { name: "old-replies", test: "TestSnapshotInstallUnreliable2D", run: 6 },
-  { name: "late-refusals", test: "TestSnapshotInstallUnreliable2D", run: 14 },
-  { name: "no-back-up", test: "TestFailAgree2B", run: 1 },
-  { name: "unsaved-term", test: "TestCandidateRestarts2C", run: 1 },
-  { name: "longer-log", test: "TestRejoin2B", run: 1 },
-  { name: "two-votes", test: "TestManyElections2A", run: 1 },
+  { name: "late-arguments", test: "TestRejoin2B", run: 10, failure: /^Election Safety$/ },
+  { name: "stale-votes", test: "TestManyElections2A", run: 15, failure: /^Election Quorum$/ },
+  {
+    name: "locked-apply",
+    test: "TestSnapshotBasic2D",
+    run: 1,
+    failure: /test timed out.*\(\*Raft\)\.Snapshot\(/s,
+  },
+  {
+    name: "early-index",
+    test: "TestConcurrentStarts2B",
+    run: 1,
+    failure: /command .* is missing among .*/,
+  },
+  { name: "old-replies", test: "TestSnapshotInstallUnreliable2D", run: 6, failure: noAgreement },
+  { name: "late-refusals", test: "TestSnapshotInstallUnreliable2D", run: 14, failure: noAgreement },
+  { name: "no-back-up", test: "TestFailAgree2B", run: 1, failure: noAgreement },
+  { name: "unsaved-term", test: "TestCandidateRestarts2C", run: 1, failure: /^Stable Storage$/ },
+  { name: "longer-log", test: "TestRejoin2B", run: 1, failure: /^State Machine Safety$/ },
+  { name: "two-votes", test: "TestManyElections2A", run: 1, failure: /^One Vote per Term$/ },
 ];
 
 /** Compiles a package. `with` returns its runner for a fault: each reads the variables once. */
@@ -43,32 +53,38 @@ async function runnersOf(directory: string) {
   };
 }
 
-describe.runIf(has("go"))("a Go lab with a mistake", { timeout: compileMs }, () => {
+describe.runIf(has("go"))("a Go lab with a mistake", () => {
   const scratch = mkdtempSync(join(tmpdir(), "go-bugs-"));
   let runners: Awaited<ReturnType<typeof runnersOf>>;
 
   beforeAll(async () => {
     runners = await runnersOf(join(faultyLab(), "raft"));
-  }, compileMs);
+  });
   afterAll(async () => {
     await runners?.close();
     rmSync(scratch, { recursive: true, force: true });
   });
 
-  async function fails(test: string, bug: string, run: number): Promise<boolean> {
-    const runner = runners.with(bug);
+  /** Returns the violated invariant or the output of a failed run; undefined if it passes. */
+  async function failureOf(test: string, bug: string, run: number): Promise<string | undefined> {
     const seed = run.toString(16).padStart(16, "5eed");
-    const outputFile = join(scratch, "output");
+    const outputFile = join(mkdtempSync(join(scratch, "run-")), "output");
     // Uses the four gentle and the four harsh schedules in turn.
-    const { exitCode } = await runner.run({ test, seed, isHarsh: run % 8 >= 4, outputFile });
-    return exitCode !== 0;
+    const ended = await runners.with(bug).run({ test, seed, isHarsh: run % 8 >= 4, outputFile });
+    if (ended.exitCode === 0) return undefined;
+    const beginning = existsSync(outputFile) ? readFileSync(outputFile, "utf8") : "";
+    return ended.violation?.property ?? beginning + ended.output;
   }
 
-  it.each(bugs)("$name is found by $test", async ({ name, test, run }) => {
-    let isFound = await fails(test, name, run);
-    for (let other = 1; !isFound && other <= maxRuns; other++)
-      isFound = await fails(test, name, other);
-    expect(isFound).toBe(true);
+  it.each(bugs)("$name is found by $test", async ({ name, test, run, failure }) => {
+    let failing = run;
+    let found = await failureOf(test, name, failing);
+    for (let other = 1; !failure.test(found ?? "") && other <= maxRuns; other++) {
+      failing = other;
+      found = (await failureOf(test, name, other)) ?? found;
+    }
+    expect(found).toMatch(failure);
+    expect(await failureOf(test, "none", failing), "without the mistake").toBeUndefined();
   });
 
   it("is explained by the votes that a leader has received", async () => {
@@ -106,48 +122,39 @@ describe.runIf(has("go"))("a Go lab with a mistake", { timeout: compileMs }, () 
   });
 
   it("is not blamed for what the tester saves", async () => {
-    expect(await fails("TestInitialElection2A", "no-saves", 1)).toBe(false);
-  });
-
-  it("passes the same runs without the mistake", async () => {
-    for (const { test, run } of bugs)
-      expect(`${test} ${await fails(test, "none", run)}`).toBe(`${test} false`);
+    expect(await failureOf("TestInitialElection2A", "no-saves", 1)).toBeUndefined();
   });
 });
 
-it.runIf(has("go"))(
-  "checks a lab without go.mod, with other names than the paper's",
-  async () => {
-    const scratch = mkdtempSync(join(tmpdir(), "go-old-"));
-    const runners = await runnersOf(writeOldLab(scratch));
-    try {
-      let runner = runners.with("two-votes");
-      const job = { test: "TestManyElections2A", seed: "5eed000000000000", isHarsh: false };
-      const outputFile = join(scratch, "output");
-      let found = await runner.run({ ...job, outputFile });
-      // Two servers must be candidates at the same time.
-      for (let run = 1; found.violation === undefined && run <= maxRuns; run++)
-        found = await runner.run({
-          ...job,
-          seed: run.toString(16).padStart(16, "5eed"),
-          outputFile,
-        });
-      expect(found.violation?.property).toBe("One Vote per Term");
-      expect(found.unreadable).toEqual([]);
-      runner = runners.with("invalid-votes");
-      const invalid = await runner.run({ ...job, outputFile: join(scratch, "output") });
-      expect(invalid.violation?.property).toBe("Election Quorum");
-      runner = runners.with("none");
-      const passed = await runner.run({
+it.runIf(has("go"))("checks a lab without go.mod, with other names than the paper's", async () => {
+  const scratch = mkdtempSync(join(tmpdir(), "go-old-"));
+  const runners = await runnersOf(writeOldLab(scratch));
+  try {
+    let runner = runners.with("two-votes");
+    const job = { test: "TestManyElections2A", seed: "5eed000000000000", isHarsh: false };
+    const outputFile = join(scratch, "output");
+    let found = await runner.run({ ...job, outputFile });
+    // Two servers must be candidates at the same time.
+    for (let run = 1; found.violation === undefined && run <= maxRuns; run++)
+      found = await runner.run({
         ...job,
-        test: "TestBackup2B",
-        outputFile: join(scratch, "output"),
+        seed: run.toString(16).padStart(16, "5eed"),
+        outputFile,
       });
-      expect(passed.exitCode).toBe(0);
-    } finally {
-      await runners.close();
-      rmSync(scratch, { recursive: true, force: true });
-    }
-  },
-  compileMs,
-);
+    expect(found.violation?.property).toBe("One Vote per Term");
+    expect(found.unreadable).toEqual([]);
+    runner = runners.with("invalid-votes");
+    const invalid = await runner.run({ ...job, outputFile: join(scratch, "output") });
+    expect(invalid.violation?.property).toBe("Election Quorum");
+    runner = runners.with("none");
+    const passed = await runner.run({
+      ...job,
+      test: "TestBackup2B",
+      outputFile: join(scratch, "output"),
+    });
+    expect(passed.exitCode).toBe(0);
+  } finally {
+    await runners.close();
+    rmSync(scratch, { recursive: true, force: true });
+  }
+});

@@ -4,8 +4,6 @@ import { type GoSettings, goSettings } from "../src/engine/build/go-tool.ts";
 import { type Folder, placeHooks } from "../src/engine/build/hooks.ts";
 import type { Site } from "../src/lab/notes/code.ts";
 
-const compileMs = 240_000;
-
 function folder(name: string, text: string, helpers: readonly string[]): Folder {
   const directory = `/src/${name}`;
   const sources = [{ path: `${directory}/any.go`, text: `package ${name}; ${text}` }];
@@ -24,7 +22,7 @@ describe.runIf(has("go"))("hooks", () => {
   beforeAll(async () => {
     settings = await goSettings(import.meta.dirname);
     await placeHooks({ folders: [] }, settings);
-  }, compileMs);
+  });
 
   /** Returns `NAME:LINE` of the hooks, and the changed text without the numbers in our names. */
   async function placed(own: Folder) {

@@ -39,7 +39,7 @@ describe.runIf(has("go"))("the changes of Go's library", () => {
       mkdirSync(at(name), { recursive: true });
       cpSync(from, at(name), { recursive: true, filter, dereference: true });
     }
-  }, 240_000);
+  });
 
   afterEach(() => {
     for (const [path, text] of originals) writeFileSync(path, text);

@@ -11,7 +11,7 @@ import { compileTests, type GoRun, GoRunner } from "../dist/index.js";
 const directory = fileURLToPath(new URL("./fixtures/outcomes", import.meta.url));
 const seed = "5e1f09a7c3d2b481";
 
-describe.runIf(has("go"))("a Go test on the virtual clock", { timeout: 240_000 }, () => {
+describe.runIf(has("go"))("a Go test on the virtual clock", () => {
   const scratch = mkdtempSync(join(tmpdir(), "go-runner-"));
   let runner: GoRunner;
   let count = 0;
@@ -28,7 +28,7 @@ describe.runIf(has("go"))("a Go test on the virtual clock", { timeout: 240_000 }
     const tests = await compileTests({ directory, tags: undefined });
     expect(tests.whyNotNative).toBeUndefined();
     runner = new GoRunner({ tests, directory, workers: 2, timeoutMs: 600_000 });
-  }, 240_000);
+  });
   afterAll(async () => {
     await runner?.close();
     rmSync(scratch, { recursive: true, force: true });
@@ -172,7 +172,6 @@ it.runIf(has("go"))(
       rmSync(scratch, { recursive: true, force: true });
     }
   },
-  240_000,
 );
 
 const small = `package small

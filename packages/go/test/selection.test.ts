@@ -4,7 +4,7 @@ import { runArguments } from "../src/engine/arguments.ts";
 import { type GoSettings, goSettings } from "../src/engine/build/go-tool.ts";
 import { selectionOf } from "../src/engine/selection.ts";
 
-describe.runIf(has("go"))("-run and -skip", { timeout: 240_000 }, () => {
+describe.runIf(has("go"))("-run and -skip", () => {
   const names = ["TestPut", "TestPut2", "TestPutTwice", "TestPut_x", "TestÜber"];
   let settings: GoSettings;
   beforeAll(async () => {

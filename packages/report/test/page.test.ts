@@ -7,6 +7,7 @@ import { makeRaft } from "@raft-stress/raft";
 import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { has, pathOf } from "../../../scripts/programs.mjs";
+import { waitLimitMs } from "../../../scripts/time-limits.mjs";
 import { type RunData, renderReport } from "../src/index.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "raft-report-"));
@@ -72,7 +73,7 @@ beforeAll(async () => {
     ],
   };
   writeFileSync(file, renderReport(data));
-  browser = await chromium.launch({ executablePath: pathOf("chromium")! });
+  browser = await chromium.launch({ executablePath: pathOf("chromium")!, timeout: waitLimitMs });
 });
 
 afterAll(async () => {
@@ -83,6 +84,7 @@ afterAll(async () => {
 /** Opens a page that fails the test if its script throws or requests a file from the network. */
 async function open(hash = "", size = { width: 1200, height: 900 }): Promise<Page> {
   const page = await browser.newPage({ viewport: size });
+  page.setDefaultTimeout(waitLimitMs);
   page.on("pageerror", (error) => {
     throw error;
   });

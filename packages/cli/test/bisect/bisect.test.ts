@@ -1,7 +1,7 @@
 import { appendFileSync, copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execaSync } from "execa";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { commitRule } from "../../src/bisect/commit-rule.ts";
 import { chanceOfFailures } from "../../src/results/significance.ts";
@@ -64,7 +64,7 @@ describe.runIf(has("git"))("bisect", () => {
   it.runIf(has("coreutils"))("removes its work tree when it is interrupted", async () => {
     const cwd = repository();
     const running = start(["bisect", "HEAD~4", "HEAD", "--", "sleep", "60"], { cwd });
-    await vi.waitFor(() => expect(workTrees(cwd)).toHaveLength(2), { timeout: 30_000 });
+    await expect.poll(() => workTrees(cwd)).toHaveLength(2);
     running.kill("SIGINT");
     expect((await running).exitCode).toBe(130);
     expect(workTrees(cwd)).toHaveLength(1);
@@ -146,23 +146,19 @@ describe.runIf(has("git"))("bisect", () => {
     );
   });
 
-  it.runIf(has("go"))(
-    "takes a skipped test for neither good nor bad",
-    async () => {
-      const cwd = scripts([]);
-      writeFileSync(join(cwd, "go.mod"), "module small\n\ngo 1.19\n");
-      for (const [i, call] of ["Log", "Skip", "Fatal"].entries()) {
-        const tests = `func TestA(t *testing.T) { t.Skip() }
+  it.runIf(has("go"))("takes a skipped test for neither good nor bad", async () => {
+    const cwd = scripts([]);
+    writeFileSync(join(cwd, "go.mod"), "module small\n\ngo 1.19\n");
+    for (const [i, call] of ["Log", "Skip", "Fatal"].entries()) {
+      const tests = `func TestA(t *testing.T) { t.Skip() }
         func TestB(t *testing.T) { t.${call}() }`;
-        commit(cwd, `c${i + 1}`, "a_test.go", `package small\nimport "testing"\n${tests}\n`);
-      }
-      const args = ["bisect", "HEAD~2", "HEAD", "--go", "."];
-      const { stdout, exitCode } = await start(args, { cwd, timeoutMs: 280_000 });
-      expect(stdout).toMatch(/^HEAD: TestB fails in 20 of 20 runs/);
-      expect(stdout).toMatch(/\n {2}skip {2}\w+ c2 \(no run passed or failed/);
-      expect(stdout.split("is one of:")[1]?.match(/ c\d$/gm)?.toSorted()).toEqual([" c2", " c3"]);
-      expect(exitCode).toBe(5);
-    },
-    300_000,
-  );
+      commit(cwd, `c${i + 1}`, "a_test.go", `package small\nimport "testing"\n${tests}\n`);
+    }
+    const args = ["bisect", "HEAD~2", "HEAD", "--go", "."];
+    const { stdout, exitCode } = await start(args, { cwd });
+    expect(stdout).toMatch(/^HEAD: TestB fails in 20 of 20 runs/);
+    expect(stdout).toMatch(/\n {2}skip {2}\w+ c2 \(no run passed or failed/);
+    expect(stdout.split("is one of:")[1]?.match(/ c\d$/gm)?.toSorted()).toEqual([" c2", " c3"]);
+    expect(exitCode).toBe(5);
+  });
 });

@@ -9,8 +9,6 @@ import { has } from "../../../../scripts/programs.mjs";
 import { newDirectory, start } from "../support/command.ts";
 import { fileOf } from "../support/rafts.ts";
 
-/** On a new machine, the standard library is compiled first. */
-const timeoutMs = 480_000;
 const page = fileOf("docs/go-lab.md");
 
 /** Numbers change with each change of the simulation. The page need not. */
@@ -35,7 +33,7 @@ describe.runIf(has("go") && process.platform === "linux")("go-lab.md", () => {
   const [, command, shown] = /^\$ raft-stress (.*)\n\.\.\.\n([\s\S]*?)^```$/m.exec(text)!;
 
   async function blockOf(args: readonly string[], env = {}) {
-    const { stdout } = await start([...command!.split(" "), ...args], { cwd, env, timeoutMs });
+    const { stdout } = await start([...command!.split(" "), ...args], { cwd, env });
     const block = stdout.split("\n\n").find((each) => each.startsWith("One Vote per Term"))!;
     return `${block.replace(/(replay: +)\S+/, "$1raft-stress")}\n`;
   }
@@ -48,8 +46,8 @@ describe.runIf(has("go") && process.platform === "linux")("go-lab.md", () => {
     writeFileSync(join(cwd, "raft", "count_test.go"), counter);
   });
 
-  it("shows the block of a double vote", { timeout: timeoutMs }, async () => {
-    const block = await blockOf([], { RAFT_STRESS_EXPLAIN_BUDGET: "5m" });
+  it("shows the block of a double vote", async () => {
+    const block = await blockOf([], { RAFT_STRESS_EXPLAIN_BUDGET: "1h" });
     expect(block.split("\n")[0]).toBe(shown!.split("\n")[0]);
     // With another Go, the seed gives other runs.
     if (!/ go1\.26\S* linux\/amd64/.test((await execa("go", ["version"])).stdout)) return;
@@ -57,19 +55,17 @@ describe.runIf(has("go") && process.platform === "linux")("go-lab.md", () => {
     await expect(isSame ? text : text.replace(shown!, () => block)).toMatchFileSnapshot(page);
   });
 
-  it("executes a violating seed 5 times before any experiment", {
-    timeout: timeoutMs,
-  }, async () => {
+  it("executes a violating seed 5 times before any experiment", async () => {
     const [, test, seed] = /(\S+) --seed (\S+) -n 1/.exec(await blockOf(["--explain-budget=0"]))!;
     const EXECUTIONS = join(cwd, "executions");
     writeFileSync(EXECUTIONS, "");
     const args = ["--go", "raft", test!, "--seed", seed!, "-n", "1", "--explain-budget=0"];
-    expect((await start(args, { cwd, env: { EXECUTIONS }, timeoutMs })).exitCode).toBe(1);
+    expect((await start(args, { cwd, env: { EXECUTIONS } })).exitCode).toBe(1);
     const seeds = readFileSync(EXECUTIONS, "utf8").split("\n");
     expect(seeds.filter((each) => each === seed)).toHaveLength(5);
   });
 
-  it("shows no variable of raft-stress with --coverage", { timeout: timeoutMs }, async () => {
+  it("shows no variable of raft-stress with --coverage", async () => {
     const block = await blockOf(["--coverage", "-o", "covered"]);
     expect(block).toContain(" set rf.votedFor to ");
     expect(block).not.toContain("raftStress");

@@ -11,12 +11,10 @@ import { newDirectory, printed, runLines, start, until } from "../support/comman
 import { writeLabWithPlanFaults } from "../support/plan-faults.ts";
 
 const outcomes = fileURLToPath(new URL("../../../go/test/fixtures/outcomes", import.meta.url));
-/** On a new machine, the standard library is compiled first. */
-const timeoutMs = 240_000;
 
 /** Stops a replay, gives Delve's client some commands, and returns what both have printed. */
 async function debug(args: readonly string[], commands: readonly string[], env = {}) {
-  const replay = start(["replay", ...args], { env, timeoutMs });
+  const replay = start(["replay", ...args], { env });
   const [, address] = await printed(replay, /dlv connect ([\d.:]+)[,\n]/);
   const file = join(newDirectory(), "commands");
   // The run continues to its end without the client.
@@ -28,12 +26,12 @@ async function debug(args: readonly string[], commands: readonly string[], env =
 
 const canDebug = process.platform === "linux" && has("go", "delve");
 
-describe.runIf(canDebug)("replay --break-at for Go", { timeout: 2 * timeoutMs }, () => {
+describe.runIf(canDebug)("replay --break-at for Go", () => {
   it("stops in the handler that votes twice, in the same run, with its variables", async () => {
     const env = { BUG: "two-votes" };
     const lab = `${faultyLab()}/raft`;
     const args = ["--go", lab, "TestManyElections2A", "-x", "--json", "-", "-o", newDirectory()];
-    const { stdout } = await start(args, { env, timeoutMs });
+    const { stdout } = await start(args, { env });
     const { log, reason } = runLines(stdout).find(({ property }) => property)!;
     const [, voter, first, second] = /S(\d) voted for S(\d) and for S(\d)/.exec(reason!)!;
     const commands = ["rf.me", "rf.votedFor", "args.CandidateId"].map((name) => `print ${name}`);
@@ -51,9 +49,7 @@ describe.runIf(canDebug)("replay --break-at for Go", { timeout: 2 * timeoutMs },
     const lab = writeLabWithPlanFaults(newDirectory());
     const args = ["--go", lab, "TestEconomy2X", "--plan", plan, "-n", "1", "--seed", "1"];
     const rest = ["--explain-budget", "1ms", "--json", "-", "-o", newDirectory()];
-    const { log, reason } = runLines(
-      (await start([...args, ...rest], { env, timeoutMs })).stdout,
-    )[0]!;
+    const { log, reason } = runLines((await start([...args, ...rest], { env })).stdout)[0]!;
     const end = await debug([log!, "--break-at"], ["print rf.me"], env);
     expect(end.stderr).toMatch(/Stopped at .*\n(?:.*\n)*?.*>.*rf\.applyOut <- message/);
     expect(end.client.match(/^\d+$/gm)).toEqual([/^server (\d)/.exec(reason!)![1]]);
@@ -67,7 +63,7 @@ describe.runIf(canDebug)("replay --break-at for Go", { timeout: 2 * timeoutMs },
 
   it("has symbols despite -s in GOFLAGS, and ends Delve if the command is killed", async () => {
     const args = ["replay", "1", "TestFails", "--go", outcomes, "--break-at"];
-    const replay = start(args, { env: { GOFLAGS: "-ldflags=-s" }, timeoutMs });
+    const replay = start(args, { env: { GOFLAGS: "-ldflags=-s" } });
     const [, port] = await printed(replay, /dlv connect [\d.]+:(\d+)[,\n]/);
     // A connection would be a client. 0A is the state LISTEN.
     const hex = Number(port).toString(16).padStart(4, "0");

@@ -109,7 +109,7 @@ it("the first sentences name faults in Rafts of other styles", async () => {
     blocks.push(`${name}: ${test}\n${failure?.cause}\n  ${sentence}${first.join("")}\n`);
   }
   await expect(blocks.join("\n")).toMatchFileSnapshot("other-styles.txt");
-}, 240_000);
+});
 
 it("a Raft whose entries have another name is not accused", async () => {
   const path = join(newDirectory(), "raft.cjs");

@@ -69,7 +69,6 @@ it.each(Object.entries({ misplaced, misblamed, earlier, clues }))(
     }
     await expect(blocks.join("\n")).toMatchFileSnapshot(`${group}.txt`);
   },
-  240_000,
 );
 
 it("shows the line of a vote that is counted before the majority is complete", async () => {
@@ -80,4 +79,4 @@ it("shows the line of a vote that is counted before the majority is complete", a
   const cause = steps.find(({ isCause }) => isCause)!;
   expect(cause.event).toBeLessThan(steps.at(-1)!.event);
   expect(cause.place).toMatch(/lab-style-buggy\/raft\.ts:18$/);
-}, 240_000);
+});

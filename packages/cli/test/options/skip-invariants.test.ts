@@ -13,7 +13,7 @@ const skip = ["--skip-invariants", "commit-rule,Election Quorum"];
 const named = "Turned off by --skip-invariants: Election Quorum, Commit Rule\n";
 const violated = (stdout: string) => runLines(stdout).flatMap(({ property }) => property ?? []);
 
-describe("--skip-invariants", { timeout: 240_000 }, () => {
+describe("--skip-invariants", () => {
   it("lets runs go on to other violations, also in replays", async () => {
     expect(violated((await start([...buggy, "--json", "-"])).stdout)).toContain("Election Quorum");
     const cwd = newDirectory();
@@ -59,13 +59,13 @@ describe("--skip-invariants", { timeout: 240_000 }, () => {
     expect(violated(stdout)).not.toContain("Election Quorum");
   });
 
-  it.runIf(has("go"))("holds for Go", { timeout: 600_000 }, async () => {
+  it.runIf(has("go"))("holds for Go", async () => {
     // A candidate counts its own vote twice.
     const cwd = newDirectory();
     cpSync(fileOf("examples/go-lab"), cwd, { recursive: true });
     const file = join(cwd, "raft/election.go");
     writeFileSync(file, readFileSync(file, "utf8").replace("votes := 1", "votes := 2"));
-    const run = (...args: string[]) => start([...args, "--json", "-"], { cwd, timeoutMs: 500_000 });
+    const run = (...args: string[]) => start([...args, "--json", "-"], { cwd });
     const lab = ["--go", "raft", "TestManyElections2A", "-n", "3"];
     expect(violated((await run(...lab)).stdout)).toContain("Election Quorum");
     const { stdout, stderr } = await run(...lab, ...skip, "-a", "-o", "logs");

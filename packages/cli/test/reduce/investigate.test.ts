@@ -43,14 +43,14 @@ function failsWith(needed: readonly number[]): Executor {
 const failed = { job, cause: "wrong", events: 1200, isSafety: true };
 
 it("finds the calls that a safety failure needs", async () => {
-  const found = await investigate(failsWith([7, 8, 150]), failed, 20_000);
+  const found = await investigate(failsWith([7, 8, 150]), failed, 3_600_000);
   expect(found.steps).toEqual({ count: 3, text: "3 calls between servers", isMinimal: true });
   expect(found.failing[0]!.job.seed).toMatch(/:0-1\.7-8,0-1\.150$/);
 });
 
 it("keeps the run as it is when the seed would be too long", async () => {
   const odd = calls.filter((call) => call % 2 === 1);
-  const { steps: none, failing } = await investigate(failsWith(odd), failed, 20_000);
+  const { steps: none, failing } = await investigate(failsWith(odd), failed, 3_600_000);
   expect(none).toBeUndefined();
   for (const run of failing) expect(run.job.seed).not.toContain(":");
 });

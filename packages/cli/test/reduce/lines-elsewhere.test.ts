@@ -5,19 +5,19 @@ import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { newDirectory, start } from "../support/command.ts";
-import { atWill, flaky, placeOf, runFlaky, timeoutMs, unhurried } from "../support/flaky.ts";
+import { atWill, flaky, placeOf, runFlaky, unhurried } from "../support/flaky.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const uses = atWill(`the goroutine at ${placeOf("uses")} is overtaken`);
 const firstFailure = ["-n", "100", "-x"];
 
-describe.runIf(has("go") && process.platform === "linux")("a proof", { timeout: timeoutMs }, () => {
+describe.runIf(has("go") && process.platform === "linux")("a proof", () => {
   it("is found as WebAssembly", async () => {
     // It cannot run a package that starts programs.
     const cwd = newDirectory();
     cpSync(flaky, cwd, { recursive: true, filter: (path) => !path.endsWith("child_test.go") });
     const args = ["--go", ".", "TestTickets", ...firstFailure, "--engine", "wasm"];
-    const { stdout } = await start(args, { cwd, env: unhurried, timeoutMs });
+    const { stdout } = await start(args, { cwd, env: unhurried });
     expect(stdout.replaceAll(/\s+/g, " ")).toContain(uses);
     // A stall before Go's library has started must not crash the test.
     const stalls = [
@@ -29,7 +29,7 @@ describe.runIf(has("go") && process.platform === "linux")("a proof", { timeout: 
       "--engine",
       "wasm",
     ];
-    expect((await start(["--go", ".", ...stalls], { cwd, timeoutMs })).exitCode).toBe(0);
+    expect((await start(["--go", ".", ...stalls], { cwd })).exitCode).toBe(0);
   });
 
   it.runIf(has("cc"))("is found with the race detector", async () => {
@@ -53,7 +53,7 @@ describe.runIf(has("go") && process.platform === "linux")("a proof", { timeout: 
     const late = "rf.mu.Lock()\nargs.Term = rf.currentTerm\nrf.mu.Unlock()\n";
     writeFileSync(file, source.replace("\tvar reply AppendEntriesReply", `${late}$&`));
     const args = ["--go", "raft", "TestReElection2A", ...firstFailure];
-    const { stdout } = await start(args, { cwd, env: unhurried, timeoutMs });
+    const { stdout } = await start(args, { cwd, env: unhurried });
     expect(stdout.replaceAll(/\s+/g, " ")).toMatch(/fails in \d+ of \d+ runs if the goroutine/);
   });
 });

@@ -5,7 +5,7 @@ import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { logsIn, newDirectory, runLines, start } from "../support/command.ts";
-import { atWill, flaky, placeOf, runFlaky, timeoutMs, unhurried } from "../support/flaky.ts";
+import { atWill, flaky, placeOf, runFlaky, unhurried } from "../support/flaky.ts";
 
 const overtaken = `the goroutine at ${placeOf("counts late")} is overtaken`;
 const failures = async (...args: string[]) => {
@@ -13,7 +13,7 @@ const failures = async (...args: string[]) => {
   return runLines(stdout).filter(({ outcome }) => outcome !== "pass").length;
 };
 
-describe.runIf(has("go") && process.platform === "linux")("a proof", { timeout: timeoutMs }, () => {
+describe.runIf(has("go") && process.platform === "linux")("a proof", () => {
   const cwd = newDirectory();
   let tickets: Awaited<ReturnType<typeof runFlaky>>;
   const uses = atWill(`the goroutine at ${placeOf("uses")} is overtaken`);
@@ -21,7 +21,7 @@ describe.runIf(has("go") && process.platform === "linux")("a proof", { timeout: 
   beforeAll(async () => {
     const args = ["TestTickets", "-n", "100", "-x", "-o", "out", "--report", "--json", "runs"];
     tickets = await runFlaky(args, { cwd });
-  }, timeoutMs);
+  });
 
   it("names the line, and who acts in the gap", () => {
     expect(tickets.text).toContain(uses);
@@ -45,7 +45,7 @@ describe.runIf(has("go") && process.platform === "linux")("a proof", { timeout: 
     const source = readFileSync(join(flaky, "flaky.go"), "utf8");
     const checked = source.replace("s.tickets--", "if s.tickets > 0 { s.tickets-- }");
     writeFileSync(join(fixed, "flaky.go"), checked);
-    const { stdout, exitCode } = await start(["--go", fixed, ...args], { timeoutMs });
+    const { stdout, exitCode } = await start(["--go", fixed, ...args]);
     expect(stdout).toContain(`Slow line ${args.at(-1)}: s.mu.Lock()`);
     expect(exitCode).toBe(0);
   });
@@ -91,7 +91,7 @@ describe.runIf(has("go") && process.platform === "linux")("a proof", { timeout: 
     const first = await runFlaky(["TestPages", "-n", "100", "-x", "-o", "out"], { cwd, env: {} });
     expect(first.text).not.toContain("20 of 20");
     const log = join("out", logsIn(join(cwd, "out"))[0]!);
-    const { stdout } = await start(["replay", log], { cwd, env: unhurried, timeoutMs });
+    const { stdout } = await start(["replay", log], { cwd, env: unhurried });
     expect(stdout.replaceAll(/\s+/g, " ")).toContain(atWill(overtaken));
   });
 

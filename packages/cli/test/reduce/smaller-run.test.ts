@@ -5,7 +5,7 @@ import { fileOf } from "../support/rafts.ts";
 it("removes all steps that a failure does not need", async () => {
   const cwd = newDirectory();
   const raft = ["--raft", fileOf("examples/lab-style-buggy/raft.ts")];
-  const search = ["TestSlowDisks2X", "-n", "200", "-x", "--seed", "1", "--explain-budget", "30s"];
+  const search = ["TestSlowDisks2X", "-n", "200", "-x", "--seed", "1", "--explain-budget", "1h"];
   const { stdout } = await start([...search, ...raft], { cwd });
   const size =
     / {2}size: {3}\d+ events, (\d+) calls? between servers.*; (it cannot|none can) be left out/;

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { type CommandOptions, newDirectory, start, until } from "../support/command.ts";
-import { timeoutMs, unhurried } from "../support/flaky.ts";
+import { unhurried } from "../support/flaky.ts";
 
 const fixtures = fileURLToPath(new URL("../../../go/test/fixtures/proofs", import.meta.url));
 const source = readFileSync(join(fixtures, "module/something/something_test.go"), "utf8");
@@ -14,13 +14,13 @@ const placeOf = (comment: string) =>
 
 async function run(name: string, args: readonly string[], options: CommandOptions = {}) {
   const go = ["--go", join(fixtures, "module", name)];
-  const result = await start([...go, ...args], { env: unhurried, timeoutMs, ...options });
+  const result = await start([...go, ...args], { env: unhurried, ...options });
   return { ...result, text: result.stdout.replaceAll(/\s+/g, " ") };
 }
 
 const isNative = () => has("go") && process.platform === "linux";
 
-describe.runIf(isNative())("a proof", { timeout: timeoutMs }, () => {
+describe.runIf(isNative())("a proof", () => {
   const first = ["-n", "400", "-x"];
 
   it("names the go statement if running in turn is the bad order", async () => {
@@ -70,7 +70,7 @@ describe.runIf(isNative())("a proof", { timeout: timeoutMs }, () => {
     const check = (edited: string) => {
       writeFileSync(join(cwd, "module/something/something_test.go"), edited);
       const args = ["--go", "module/something", "TestSlowAndFrequent", "--slow-lines", slow!];
-      return start([...args, "-n", "3"], { cwd, timeoutMs });
+      return start([...args, "-n", "3"], { cwd });
     };
     const moved = await check(`// One more line.\n${source}`);
     expect(moved.stderr).toContain(`${placeOf("saves")} has moved to line`);
@@ -101,20 +101,20 @@ describe.runIf(isNative())("a proof", { timeout: timeoutMs }, () => {
   });
 });
 
-describe.runIf(isNative())("a search", { timeout: timeoutMs }, () => {
+describe.runIf(isNative())("a search", () => {
   it("ends at Ctrl-C with all reports, and goes on where it has stopped", async () => {
     const cwd = newDirectory();
     const env = { ...unhurried, EXECUTIONS: join(cwd, "executions") };
     const executions = () => readFileSync(env.EXECUTIONS, "utf8").length;
     const count = async (args: readonly string[]) => {
       writeFileSync(env.EXECUTIONS, "");
-      const ended = await start(args, { cwd, env, timeoutMs });
+      const ended = await start(args, { cwd, env });
       return { executions: executions(), note: /note: .*/.exec(ended.stdout)![0] };
     };
     writeFileSync(env.EXECUTIONS, "");
     const args = ["--go", join(fixtures, "module/nothing"), "TestInputManyLines", "-n", "200"];
     const files = ["-x", "--schedules", "plain", "-o", "out", "--junit", "junit.xml", "--report"];
-    const command = start([...args, ...files, "-p", "16"], { cwd, env, timeoutMs });
+    const command = start([...args, ...files, "-p", "16"], { cwd, env });
     await until(() => existsSync(join(cwd, "out/report.html")));
     // If the command were killed now, these would be there.
     expect(readFileSync(join(cwd, "junit.xml"), "utf8")).toContain("many values");
@@ -136,7 +136,7 @@ describe.runIf(isNative())("a search", { timeout: timeoutMs }, () => {
 });
 
 // docs/benchmarks.md has the count of PROOF_SEEDS=3 PROOF_KINDS=all.
-describe.runIf(isNative())("where there is nothing to prove", { timeout: 10 * timeoutMs }, () => {
+describe.runIf(isNative())("where there is nothing to prove", () => {
   const { PROOF_SEEDS = "1", PROOF_KINDS } = process.env;
   const mix = ["", "in-turn", "plain", "locks", "points", "starts", "stalls", "slow-line", "times"];
   const groups = PROOF_KINDS ? ["TestClock*", "TestInput*", "TestWord"] : ["TestClock*"];

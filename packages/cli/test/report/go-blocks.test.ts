@@ -14,7 +14,7 @@ async function blocksOf(...args: readonly string[]): Promise<ReadonlyMap<string,
   const output = newDirectory();
   const summary = join(output, "summary.md");
   const options = ["-n", "2", "-o", output, "--summary", summary, "--explain-budget", "0.001ms"];
-  await start(["--go", ".", ...options, ...args], { cwd, timeoutMs: 400_000 });
+  await start(["--go", ".", ...options, ...args], { cwd });
   const sections = readFileSync(summary, "utf8").matchAll(
     /^### `([^\n]*)`\n\n```text\n(.*?)```/gms,
   );
@@ -40,5 +40,4 @@ it.runIf(has("go") && process.platform === "linux")(
       await expect(textOf(blocks, isBubble)).toMatchFileSnapshot("texts/go-bubbles.txt");
     expect(await blocksOf("-args", "-test.v")).toEqual(blocks);
   },
-  800_000,
 );

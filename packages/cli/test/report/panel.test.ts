@@ -5,6 +5,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { waitLimitMs } from "../../../../scripts/time-limits.mjs";
 import { bin, fixtures, newDirectory } from "../support/command.ts";
 
 /** Each test has its own terminal, so that no key or output of an earlier one arrives late. */
@@ -23,12 +24,12 @@ const screen = () => tmux("capture-pane", "-p");
 
 /** Waits until the screen matches. Returns its text. */
 async function shows(pattern: RegExp): Promise<string> {
-  const deadlineMs = performance.now() + 20_000;
+  const deadlineMs = performance.now() + waitLimitMs;
   for (;;) {
     const text = screen();
     if (pattern.test(text)) return text;
     if (performance.now() > deadlineMs)
-      throw new Error(`the screen did not match ${pattern} within 20 s:\n${text}`);
+      throw new Error(`the screen did not match ${pattern}:\n${text}`);
     await new Promise((resolve) => setTimeout(resolve, 40));
   }
 }
@@ -68,7 +69,7 @@ describe.runIf(has("tmux", "coreutils"))("the panel", () => {
     // The last runs wait until the panel has been read.
     const script = "test {iter} -lt 4 || until test -e seen; do sleep 0.05; done";
     type(`clear; ${command} --shell --exec '${script}' TestFirst TestSecond -n 5 -p 2`);
-    await shows(/^. +Tests ━+ 0:00:\d\d 0:00:\d\d +80%$/m);
+    await shows(/^. +Tests ━+ 0:\d\d:\d\d 0:\d\d:\d\d +80%$/m);
     await shows(/^[⠀-⣿✓] TestFirst +━+ +4\/5$/m);
     writeFileSync(join(cwd, "seen"), "");
     const after = await shows(/10 passed, 0 failed/);
@@ -121,7 +122,7 @@ it.runIf(process.platform === "linux" && has("script", "coreutils"))(
       cwd: newDirectory(),
       stdio: ["ignore", "pipe", "pipe"],
       encoding: "utf8",
-      timeout: 30_000,
+      timeout: waitLimitMs,
       killSignal: "SIGKILL",
     });
     expect(stdout).toContain("the panel needs a terminal: progress is printed in lines");

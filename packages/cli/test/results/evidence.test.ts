@@ -1,19 +1,20 @@
 // Tests that a command claims only what its finished runs show.
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { count, emptyTally } from "../../src/results/tally.ts";
 import { shortfallsOf } from "../../src/runner/conclusion.ts";
-import { newDirectory, runLines, start } from "../support/command.ts";
+import { newDirectory, runLines, skipAhead, start, withDeadlineWhen } from "../support/command.ts";
 import { project } from "../support/project.ts";
 import { finished, someTests } from "../support/tests.ts";
 
 it.runIf(has("coreutils"))("a test that --for leaves no time for is named", async () => {
-  const args = ["--exec", "sleep 1.1", "A", "B", "C", "--for", "1s", "--summary", "-"];
-  const { stdout, stderr, exitCode } = await start(args);
+  const script = "kill -USR2 $PPID; until test -e skipped; do sleep 0.05; done";
+  const args = ["--exec", script, "--shell", "A", "B", "C", "--for", "1h", "--summary", "-"];
+  const { stdout, stderr, exitCode } = await start(args, { env: skipAhead });
   for (const text of [stdout, stderr])
-    expect(text).toMatch(/No finished run when the command ended: (A, )?B, C\b/);
+    expect(text).toMatch(/No finished run when the command ended: B, C\b/);
   expect(exitCode).toBe(5);
 });
 
@@ -44,14 +45,14 @@ it("a stopped run seems endless beside far shorter ones, until it is finished", 
   expect(after([1, 3], [0, 3])).toEqual([]);
 });
 
-describe.runIf(has("go"))("a Go test", { timeout: 300_000 }, () => {
+describe.runIf(has("go"))("a Go test", { tags: "ci" }, () => {
   const cwd = project({
     "go.mod": "module example.org/work\n\ngo 1.19\n",
     "work_test.go": `package work
-      import ("math/rand"; "testing"; "time")
+      import ("math/rand"; "os"; "testing"; "time")
       func TestPasses(t *testing.T) {}
       func TestSkips(t *testing.T) { t.Skip() }
-      func TestEndless(t *testing.T) { for { time.Sleep(time.Microsecond) } }
+      func TestEndless(t *testing.T) { mark(); for { time.Sleep(time.Microsecond) } }
       func TestBusy(t *testing.T) {
         start := time.Now()
         for i := 0; i < 100000; i++ { time.Now() }
@@ -71,9 +72,15 @@ describe.runIf(has("go"))("a Go test", { timeout: 300_000 }, () => {
       func TestInPart(t *testing.T) {
         t.Run("flaky", func(t *testing.T) { t.Skip() })
         t.Run("sound", func(t *testing.T) {})
-      }`,
+      }
+      func mark() { go os.WriteFile(os.Getenv("MARK"), nil, 0o666) }`,
   });
-  const run = (...args: string[]) => start(["--go", ".", ...args], { cwd, timeoutMs: 280_000 });
+  const run = (...args: string[]) => start(["--go", ".", ...args], { cwd });
+  /** Ends --for when TestEndless is in its loop. */
+  const runUntilEndless = (...args: string[]) => {
+    const MARK = join(newDirectory(), "mark");
+    return withDeadlineWhen(() => existsSync(MARK), ["--go", ".", ...args], { cwd, env: { MARK } });
+  };
 
   it("that counts allocations does not see those of delays", async () => {
     const { stdout } = await run("TestAllocs", "-n", "40", "--schedules", "stalls,points");
@@ -81,7 +88,7 @@ describe.runIf(has("go"))("a Go test", { timeout: 300_000 }, () => {
   });
 
   it("that has failed when --for stops it is counted", async () => {
-    const { stdout, exitCode } = await run("TestGoesOn", "--for", "1s", "--explain-budget", "0");
+    const { stdout, exitCode } = await runUntilEndless("TestGoesOn", "--explain-budget", "0");
     expect(stdout).toContain("work_test.go:11: the test fails here, and goes on until --for ends");
     expect(exitCode).toBe(1);
   });
@@ -95,7 +102,7 @@ describe.runIf(has("go"))("a Go test", { timeout: 300_000 }, () => {
   });
 
   it("without a finished run is named with how far it got", async () => {
-    const { stdout, exitCode } = await run("TestPasses", "TestEndless", "-p", "2", "--for", "1s");
+    const { stdout, exitCode } = await runUntilEndless("TestPasses", "TestEndless", "-p", "1");
     expect(stdout).toMatch(
       /\nTestEndless has no finished run: --for stopped it after [\d.]+ s, at [\d.]+ s of virtual/,
     );

@@ -17,19 +17,17 @@ import { has } from "../../../../scripts/programs.mjs";
 import { newDirectory, printed, start } from "../support/command.ts";
 import { project } from "../support/project.ts";
 
-/** On a new machine, the standard library is compiled first. */
-const timeoutMs = 240_000;
 const source = 'package p\n\nimport "testing"\n\nfunc TestPasses(t *testing.T) {}\n';
 const newModule = (text = source) =>
   project({ "go.mod": "module p\n\ngo 1.20\n", "p_test.go": text });
 
-describe.runIf(has("go") && process.platform === "linux")("--go", { timeout: timeoutMs }, () => {
+describe.runIf(has("go") && process.platform === "linux")("--go", () => {
   const cwd = newModule();
   const XDG_CACHE_HOME = newDirectory();
   const cache = join(XDG_CACHE_HOME, "raft-stress", "go");
   let env: Record<string, string>;
   let binary: string;
-  const run = (...args: string[]) => start(["--go", "-n", "1", ...args], { cwd, env, timeoutMs });
+  const run = (...args: string[]) => start(["--go", "-n", "1", ...args], { cwd, env });
 
   beforeAll(async () => {
     env = { XDG_CACHE_HOME, GOCACHE: (await execa("go", ["env", "GOCACHE"])).stdout };
@@ -40,7 +38,7 @@ describe.runIf(has("go") && process.platform === "linux")("--go", { timeout: tim
     expect(stderr).toMatch(/^raft-stress: compiling .*\n.* Go's library, .* happens once/);
     const hooks = readdirSync(cache).find((name) => name.endsWith(".hooks"))!;
     binary = join(cache, hooks.replace(".hooks", ""));
-  }, timeoutMs);
+  });
 
   it("compiles nothing after --dry-run", async () => {
     expect(await run()).toMatchObject({ stderr: "", exitCode: 0 });
@@ -73,7 +71,7 @@ describe.runIf(has("go") && process.platform === "linux")("--go", { timeout: tim
     writeFileSync(unused, "");
     for (const name of readdirSync(cache)) utimesSync(join(cache, name), 0, 0);
     for (let i = 0; i < 30; i++) writeFileSync(join(cache, String(i).padStart(32, "0")), "");
-    await start(["--go", "-n", "1"], { cwd: newModule(), env, timeoutMs });
+    await start(["--go", "-n", "1"], { cwd: newModule(), env });
     expect([binary, unused].map(existsSync)).toEqual([true, false]);
     long.kill("SIGINT");
     await long;
@@ -86,7 +84,7 @@ describe.runIf(has("go") && process.platform === "linux")("--go", { timeout: tim
     // The go tool asks each of its tools for its version first.
     const script = `case $2 in -V*) exec "$@";; esac; echo 'compile: write ${message}' >&2; exit 1`;
     writeFileSync(tool, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-    const options = { cwd: newModule(), env: { ...env, GOFLAGS: `-toolexec=${tool}` }, timeoutMs };
+    const options = { cwd: newModule(), env: { ...env, GOFLAGS: `-toolexec=${tool}` } };
     const { stderr, exitCode } = await start(["--go", "-q"], options);
     expect(stderr).toBe(`raft-stress: a disk is full: ${message}`);
     expect(exitCode).toBe(74);
@@ -94,7 +92,7 @@ describe.runIf(has("go") && process.platform === "linux")("--go", { timeout: tim
 
   it("waits with --watch for the correction of a syntax error", async () => {
     const broken = newModule(`${source}}`);
-    const command = start(["--go", "-n", "1", "--watch"], { cwd: broken, env, timeoutMs });
+    const command = start(["--go", "-n", "1", "--watch"], { cwd: broken, env });
     await printed(command, /waiting for a change of p_test.go/);
     const file = join(broken, "p_test.go");
     writeFileSync(file, readFileSync(file, "utf8").slice(0, -1));

@@ -10,14 +10,12 @@ import { logsIn, newDirectory, runLines, start } from "../support/command.ts";
 
 const path = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
 const outcomes = path("../../../go/test/fixtures/outcomes");
-/** On a new machine, the standard library is compiled first. */
-const timeoutMs = 240_000;
 
-describe.runIf(has("go"))("the engines of --go", { timeout: 2 * timeoutMs }, () => {
+describe.runIf(has("go"))("the engines of --go", () => {
   it("finds a deadlock as WebAssembly, and replays it on that engine", async () => {
     const cwd = newDirectory();
     const args = ["--go", outcomes, "--engine", "wasm", "TestDeadlock", "-n", "1", "-o", "logs"];
-    const { stdout } = await start(args, { cwd, timeoutMs });
+    const { stdout } = await start(args, { cwd });
     expect(stdout).toMatch(/\ndeadlock: .* in outcomes\.TestDeadlock\s/);
     expect(stdout).toMatch(/replay: .* --engine wasm /);
     const log = join(cwd, "logs", logsIn(join(cwd, "logs"))[0]!);
@@ -31,7 +29,7 @@ describe.runIf(has("go"))("the engines of --go", { timeout: 2 * timeoutMs }, () 
     const lab = `${faultyLab()}/raft`;
     const run = async (BUG: string, ...tests: string[]) => {
       const args = ["--go", lab, "--engine", "wasm", ...tests, "-n", "3", "--json", "-"];
-      return runLines((await start(args, { env: { BUG }, timeoutMs })).stdout);
+      return runLines((await start(args, { env: { BUG } })).stdout);
     };
     const correct = await run("none", "TestReElection2A", "TestPersist12C");
     expect(correct.map(({ outcome }) => outcome)).toEqual(Array(6).fill("pass"));
@@ -42,14 +40,14 @@ describe.runIf(has("go"))("the engines of --go", { timeout: 2 * timeoutMs }, () 
   it("does not take another run for a fix", async () => {
     const cwd = newDirectory();
     const args = ["--go", outcomes, "--engine", "wasm", "TestSleepsAnHour", "-n", "1", "-a"];
-    const { stdout } = await start([...args, "--json", "-"], { cwd, timeoutMs });
+    const { stdout } = await start([...args, "--json", "-"], { cwd });
     const failed = readFileSync(join(cwd, runLines(stdout)[0]!.log!), "utf8")
       .replace("outcome: pass", "outcome: fail\ncause: no leader")
       .replace(/trace hash: .*/, "trace hash: 0123456789abcdef");
     const replay = async (text: string, ...more: string[]) => {
       const file = join(newDirectory(), "changed.log");
       writeFileSync(file, text);
-      const replayed = await start(["replay", file, ...more], { cwd, timeoutMs });
+      const replayed = await start(["replay", file, ...more], { cwd });
       return /^.* in the log.*/m.exec(replayed.stdout)?.[0];
     };
     expect(await replay(failed)).toMatch(/^The failure in the log did not occur in this run/);

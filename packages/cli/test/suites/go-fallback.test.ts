@@ -16,8 +16,6 @@ import { asOnMac, newDirectory, start } from "../support/command.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
-/** On a new machine, the standard library is compiled first. */
-const timeoutMs = 240_000;
 const small = fileOf("packages/cli/test/fixtures/go-select/b");
 
 /** A module with a program, whose tests may start it. */
@@ -30,7 +28,7 @@ const withProgram = project({
 });
 
 const run = (folder: string, env: Record<string, string | undefined>, ...args: string[]) =>
-  start(["--go", folder, "-n", "1", ...args], { env, timeoutMs });
+  start(["--go", folder, "-n", "1", ...args], { env });
 
 /** Returns the variable for a Go that is this one, but for one file of its library. */
 async function goWith(file: string, change: (text: string) => string) {
@@ -49,7 +47,7 @@ async function goWith(file: string, change: (text: string) => string) {
 
 const canRun = process.platform === "linux" && has("go");
 
-describe.runIf(canRun)("--go without the native engine", { timeout: 2 * timeoutMs }, () => {
+describe.runIf(canRun)("--go without the native engine", () => {
   it("uses WebAssembly if a place is missing, unless --engine native is given", async () => {
     const env = await goWith("plugin/plugin.go", (text) => text.replace("func Open", "func Load"));
     const why = /cannot change the library of \S+: in package plugin, there is no func Open; /;

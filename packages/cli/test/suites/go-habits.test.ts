@@ -28,27 +28,25 @@ import {
 import { project } from "../support/project.ts";
 
 const habits = fileURLToPath(new URL("../../../go/test/fixtures/habits", import.meta.url));
-/** On a new machine, the standard library is compiled first. */
-const timeoutMs = 240_000;
 const withGoFlags = (flags: string) => ({ GOFLAGS: `${process.env.GOFLAGS ?? ""} ${flags}` });
 
 /** Runs each test once, in the module. `results`: the reason of each test, or its outcome. */
 async function go(args: readonly string[], options: CommandOptions = {}) {
   const own = ["-count=1", "--json", "-", "-o", newDirectory(), "--go"];
-  const end = await start([...own, ...args], { cwd: habits, timeoutMs, ...options });
+  const end = await start([...own, ...args], { cwd: habits, ...options });
   const runs = runLines(end.stdout);
   const results = runs.map(({ test, outcome, reason }) => [test, reason ?? outcome]);
   return { ...end, runs, results: Object.fromEntries(results) as Record<string, string> };
 }
 
-describe.runIf(has("go"))("--go, as go test", { timeout: 2 * timeoutMs }, () => {
+describe.runIf(has("go"))("--go, as go test", () => {
   it.each(["virtual", "real"])("passes flags on, also in replays (%s clock)", async (clock) => {
     const flags = ["-short", "-run", "Flags|Roles/^l", "-args", "-name=a b"];
     const { results, runs, stderr } = await go([".", "--clock", clock, ...flags]);
     const seen = "short true, name a b, version unknown";
     expect(results).toEqual({ TestFlags: expect.stringContaining(seen), TestRoles: "pass" });
     expect(stderr).toMatch(/replay: .* --test-args '-test\.short .* "-name=a b"' /);
-    expect((await start(["replay", runs[0]!.log!], { timeoutMs })).stdout).toContain(seen);
+    expect((await start(["replay", runs[0]!.log!])).stdout).toContain(seen);
   });
 
   it("stops all tests with -failfast, and names the line of an Example that differs", async () => {
@@ -226,7 +224,7 @@ func TestUnreadable(t *testing.T) {
     expect(stderr).toMatch(/returns is left out: .*\nskipped: there is no cluster\n/);
     expect(stderr).not.toContain("real time");
     expect(exitCode).toBe(1);
-    const replayed = await start(["replay", runs[0]!.log!], { timeoutMs });
+    const replayed = await start(["replay", runs[0]!.log!]);
     expect(replayed.stdout).toContain("The same run as in the log");
   });
 

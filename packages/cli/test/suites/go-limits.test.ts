@@ -7,9 +7,6 @@ import { has } from "../../../../scripts/programs.mjs";
 import { bin, environment, logsIn, newDirectory, runLines, start } from "../support/command.ts";
 import { project } from "../support/project.ts";
 
-/** On a new machine, the standard library is compiled first. */
-const timeoutMs = 480_000;
-
 const source = `package limits
 
 import (
@@ -96,13 +93,13 @@ func TestChildren(t *testing.T) {
 }
 `;
 
-describe.runIf(has("go") && process.platform === "linux")("--go", { timeout: timeoutMs }, () => {
+describe.runIf(has("go") && process.platform === "linux")("--go", () => {
   const folder = project({ "go.mod": "module limits\n\ngo 1.20\n", "limits_test.go": source });
 
   async function run(args: readonly string[], env = {}) {
     const out = join(newDirectory(), "out");
     const all = ["--go", ".", "-n", "1", "-o", out, ...args];
-    const result = await start(all, { cwd: folder, env, timeoutMs });
+    const result = await start(all, { cwd: folder, env });
     return { ...result, out, logs: logsIn(out).map((name) => join(out, name)) };
   }
 
@@ -143,13 +140,13 @@ describe.runIf(has("go") && process.platform === "linux")("--go", { timeout: tim
     cpSync(folder, cwd, { recursive: true });
     const log = readFileSync(logs[0]!, "utf8").replace(/^directory: .*/m, `directory: ${cwd}`);
     writeFileSync(join(cwd, "moved.log"), log);
-    const { stdout } = await start(["replay", "moved.log"], { cwd, timeoutMs });
+    const { stdout } = await start(["replay", "moved.log"], { cwd });
     expect(stdout).toMatch(/^The same run as in the log/m);
   });
 
   it.runIf(has("coreutils"))("does not blame a test for a limit of descriptors", async () => {
     const cwd = project({ "go.mod": "module limits\n\ngo 1.20\n", "limits_test.go": children });
-    await start(["list", "--go", "."], { cwd, timeoutMs });
+    await start(["list", "--go", "."], { cwd });
     const command = [process.execPath, bin, "--go", ".", "TestChildren", "-n", "1", "-p", "1"];
     const { stderr, exitCode } = await execa(
       "sh",

@@ -6,17 +6,15 @@ import { newDirectory, runLines, start } from "../support/command.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const module = fileOf("packages/cli/test/fixtures/go-select");
-/** On a new machine, the standard library is compiled first. */
-const timeoutMs = 240_000;
 
 async function outcomes(folder: string, ...args: readonly string[]) {
   const all = ["--go", join(module, folder), "-n", "1", "--json", "-", ...args];
-  const { stdout, stderr, exitCode } = await start(all, { timeoutMs });
+  const { stdout, stderr, exitCode } = await start(all);
   const runs = runLines(stdout).map(({ test, outcome }) => `${test} ${outcome}`);
   return { runs, exitCode, stderr };
 }
 
-describe.runIf(has("go"))("--go", { timeout: 2 * timeoutMs }, () => {
+describe.runIf(has("go"))("--go", () => {
   it("runs the tests that go test runs", async () => {
     expect(await outcomes("a", "-run", "Put[[:digit:]]|Twice|Table/small")).toMatchObject({
       runs: ["TestPut2 fail", "TestPutTwice pass", "TestTable pass"],
@@ -57,7 +55,7 @@ describe.runIf(has("go"))("--go", { timeout: 2 * timeoutMs }, () => {
     const shards = [newDirectory(), newDirectory()];
     for (const [i, folder] of shards.entries()) {
       const args = ["--go", "./...", "-n", "2", "--shard", `${i + 1}/2`, "-o", folder];
-      expect((await start(args, { cwd: module, timeoutMs })).exitCode).toBeLessThan(2);
+      expect((await start(args, { cwd: module })).exitCode).toBeLessThan(2);
     }
     const { stdout } = await start(["merge", ...shards]);
     expect(stdout).toMatch(/\n8 passed, 4 failed$/);

@@ -8,7 +8,6 @@ import { has } from "../../../../scripts/programs.mjs";
 import { newDirectory, start } from "../support/command.ts";
 
 const example = fileURLToPath(new URL("../../../../examples/go-lab", import.meta.url));
-const compileMs = 240_000;
 
 type Change = readonly [from: string | RegExp, to: string];
 
@@ -42,7 +41,6 @@ function labWith(style: readonly Change[]) {
     const { stdout, stderr, exitCode } = await start(all, {
       cwd,
       env: { BUG: bug },
-      timeoutMs: compileMs,
     });
     return { exitCode, text: `${stderr}\n${stdout}`.replaceAll(/\s+/g, " ") };
   };
@@ -63,7 +61,7 @@ function writeLab(changes: readonly Change[]): string {
   return lab;
 }
 
-describe.skipIf(!has("go"))("a Go lab in another style", { timeout: compileMs }, () => {
+describe.skipIf(!has("go"))("a Go lab in another style", () => {
   const parameters = "ends []*labrpc.ClientEnd,\nid int,\ndisk *Persister,\nout chan ApplyMsg,\n";
   const restyled = labWith([
     [/(?<!func )\bMake\(/g, "StartNode("],

@@ -6,9 +6,9 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { execa } from "execa";
-import { beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { bin, environment, newDirectory, runLines, start } from "../support/command.ts";
+import { newDirectory, runLines, start } from "../support/command.ts";
 
 const lab = fileURLToPath(new URL("../fixtures/go-lab", import.meta.url));
 const lastLine = (stdout: string) => stdout.split("\n").at(-1);
@@ -33,35 +33,16 @@ function labCopy(): string {
   return cwd;
 }
 
-/** The time limit of a test. Compilation is slow on a busy machine. */
-const compileMs = 240_000;
-
-function go(
-  args: readonly string[],
-  options: { readonly cwd?: string; readonly timeout?: number } = {},
-) {
-  const { cwd = newDirectory(), timeout = compileMs } = options;
+function go(args: readonly string[], options: { readonly cwd?: string } = {}) {
   // The virtual clock is tested in virtual-go.test.ts.
-  const clock = args.includes("--go") ? ["--clock", "real"] : [];
-  return execa(process.execPath, [bin, ...args, ...clock], {
-    cwd,
-    env: environment,
-    reject: false,
-    timeout,
-    stdin: "ignore",
-  });
+  return start([...args, ...(args.includes("--go") ? ["--clock", "real"] : [])], options);
 }
 
-describe.runIf(has("go", "ps"))("--go", { timeout: compileMs }, () => {
-  // Fill the build cache, because the tests have time limits.
-  beforeAll(async () => {
-    await execa("go", ["test", "-c", "-o", "/dev/null", "."], { cwd: lab });
-  }, compileMs);
-
+describe.runIf(has("go", "ps"))("--go", () => {
   it("distinguishes the ways in which a test can end", async () => {
     const cwd = newDirectory();
     const { stdout, stderr, exitCode } = await go(
-      ["--go", lab, "-n", "1", "-p", "4", "-T", "3s", "--json", "-", "-o", "logs"],
+      ["--go", lab, "-n", "1", "-p", "4", "-skip", "Hang", "--json", "-", "-o", "logs"],
       { cwd },
     );
     expect(exitCode).toBe(1);
@@ -76,13 +57,6 @@ describe.runIf(has("go", "ps"))("--go", { timeout: compileMs }, () => {
         "fail",
         "failed",
         expect.stringMatching(/^lab_test\.go:\d+: one\(#\) failed to reach agreement after # ms$/),
-      ],
-      TestHang2B: [
-        "timeout",
-        "timeout",
-        expect.stringMatching(
-          /^still running after 3s .*, the test waits \(.*\) in golab\.hold \(lab_test\.go:\d+\)$/,
-        ),
       ],
       TestPanic2C: [
         "crash",
@@ -112,9 +86,6 @@ describe.runIf(has("go", "ps"))("--go", { timeout: compileMs }, () => {
     });
     const log = (test: string) =>
       readFileSync(join(cwd, runs.find((run) => run.test === test)!.log!), "utf8");
-    expect(log("TestHang2B")).toMatch(
-      /\npanic: test timed out after 3s\n[\s\S]*golab\.hold[\s\S]*golab\.waitForEver/,
-    );
     const megabytes = log("TestPrintsMegabytes");
     expect(megabytes.length).toBeGreaterThan(5_000_000);
     expect(megabytes).toMatch(/\n004999 x+\n +lab_test\.go:\d+: printed enough\n--- FAIL: /);
@@ -125,6 +96,24 @@ describe.runIf(has("go", "ps"))("--go", { timeout: compileMs }, () => {
     expect(
       spawnSync("ps", ["-o", "stat=", "-p", String(pid)], { encoding: "utf8" }).stdout.trim(),
     ).toMatch(/^(?:Z.*)?$/);
+  });
+
+  it("says where a test waits when it reaches its time limit", async () => {
+    const cwd = newDirectory();
+    let run: GoRun | undefined;
+    // The timer is Go's own. On a busy machine it can fire before the test has begun to hang.
+    for (const limit of ["1s", "8s", "59s"]) {
+      const args = ["--go", lab, "TestHang2B", "-n", "1", "-T", limit, "--json", "-"];
+      [run] = runLines((await go(args, { cwd })).stdout) as unknown as readonly GoRun[];
+      expect(run).toMatchObject({ outcome: "timeout", kind: "timeout" });
+      if (run!.cause?.includes("golab.hold")) break;
+    }
+    expect(run!.cause).toMatch(
+      /^still running after \d+s .*, the test waits \(.*\) in golab\.hold \(lab_test\.go:\d+\)$/,
+    );
+    expect(readFileSync(join(cwd, run!.log!), "utf8")).toMatch(
+      /\npanic: test timed out after \d+s\n[\s\S]*golab\.hold[\s\S]*golab\.waitForEver/,
+    );
   });
 
   it("parses the line of the lab's tester, for --stats and outliers", async () => {
@@ -285,10 +274,9 @@ const hasRaceDetector = has("go", "cc");
 
 it.skipIf(!hasRaceDetector).each(["virtual", "real"])(
   "--race reports data races with both positions on the %s clock",
-  { timeout: compileMs },
   async (clock) => {
     const args = ["--go", lab, "TestRace2C", "2A", "--race", "-n", "2", "--json", "-"];
-    const { stdout, exitCode } = await start([...args, "--clock", clock], { timeoutMs: compileMs });
+    const { stdout, exitCode } = await start([...args, "--clock", clock]);
     expect(Boolean(runLines(stdout)[0]?.traceHash)).toBe(clock === "virtual");
     expect(exitCode).toBe(1);
     expect(runLines(stdout)).toMatchObject([
@@ -306,16 +294,12 @@ it.skipIf(!hasRaceDetector).each(["virtual", "real"])(
   },
 );
 
-it.runIf(has("go"))(
-  "--race says so if it cannot detect races",
-  { timeout: compileMs },
-  async () => {
-    const options = { env: { CGO_ENABLED: "0" }, timeoutMs: compileMs };
-    const { stderr, exitCode } = await start(["--go", lab, "2A", "-r", "-n", "1"], options);
-    expect(stderr).toContain("data races are not detected: that needs a C compiler");
-    expect(exitCode).toBe(0);
-  },
-);
+it.runIf(has("go"))("--race says so if it cannot detect races", async () => {
+  const options = { env: { CGO_ENABLED: "0" } };
+  const { stderr, exitCode } = await start(["--go", lab, "2A", "-r", "-n", "1"], options);
+  expect(stderr).toContain("data races are not detected: that needs a C compiler");
+  expect(exitCode).toBe(0);
+});
 
 describe("without --go", () => {
   it("a hint is printed in a Go module with tests", async () => {

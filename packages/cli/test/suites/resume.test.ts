@@ -17,6 +17,7 @@ import { has } from "../../../../scripts/programs.mjs";
 import { FinishedIterations } from "../../src/report/run-recorder.ts";
 import {
   type CommandOptions,
+  countReads,
   fixtures,
   newDirectory,
   runLines,
@@ -96,7 +97,6 @@ describe("--resume", () => {
 
   it.runIf(has("go", "git"))(
     "notices each input of a Go test, but not the files that it writes",
-    { timeout: 300_000 },
     async () => {
       const cwd = project({
         "a/go.mod": "module a\ngo 1.19\nrequire b v0.0.0\nreplace b => ../b\n",
@@ -129,7 +129,6 @@ describe("--resume", () => {
         start(["--go", "a", "-n", `${count}`, "--engine", "native", ...folder], {
           cwd,
           env: { MODULE: join(cwd, "a"), TEXT: `${count}` },
-          timeoutMs: 280_000,
         });
       await run(1, "-o", "unlisted");
       await run(1, "--resume", "d");
@@ -211,10 +210,14 @@ describe("--resume", () => {
   });
 
   it.runIf(has("coreutils"))("notices an edit of a Makefile that is undone meanwhile", async () => {
-    const edit = "cp Makefile old; echo '# new' >> Makefile; sleep 3; cp old Makefile";
+    // Two reads must see the edit, and one more may have begun before it.
+    const edit =
+      "cp Makefile old; echo '# new' >> Makefile; : > reads; " +
+      "until [ $(wc -l < reads) -ge 3 ]; do sleep 0.05; done; cp old Makefile";
     const cwd = project({ Makefile: "all:\n", "t.sh": `if [ $2 = 0 ]; then ${edit}; fi` });
     const claim = ["-n", "4", "--require", "50%@90%", "--resume", "d"];
     const { stdout, exitCode } = await start(["--exec", "sh t.sh Makefile {iter}", ...claim], {
+      env: countReads,
       cwd,
     });
     expect(stdout).toContain("Not shown: Makefile changed during the runs");
@@ -245,7 +248,7 @@ describe("--resume", () => {
     const child = start(
       [
         "--exec",
-        "sh -c 'test {iter} -le 12 || sleep 60'",
+        "sh -c 'test {iter} -le 12 || sleep 3600'",
         "T",
         "-n",
         "20",
@@ -266,7 +269,7 @@ describe("--resume", () => {
     child.kill("SIGINT");
     expect((await child).exitCode).toBe(130);
     const again = await start(
-      ["--exec", "sh -c 'test {iter} -le 12 || sleep 60'", "T", "-n", "13", "--resume", "d"],
+      ["--exec", "sh -c 'test {iter} -le 12 || sleep 3600'", "T", "-n", "13", "--resume", "d"],
       { cwd },
     );
     expect(lastLine(again.stdout)).toBe("13 passed, 0 failed");

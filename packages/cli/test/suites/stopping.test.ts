@@ -2,7 +2,6 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import {
@@ -10,6 +9,7 @@ import {
   newDirectory,
   printed,
   runLines,
+  secondSignal,
   signalAfterRun,
   start,
   until,
@@ -208,10 +208,8 @@ describe.runIf(has("coreutils", "ps"))(
     });
 
     it("a second time ends at once, and leaves no process behind", async () => {
-      const child = start(["--exec", script(8), "T", "-n", "50", "-p", "4"]);
+      const child = start(["--exec", script(8), "T", "-n", "50", "-p", "4"], { env: secondSignal });
       await allSleep(8);
-      child.kill("SIGINT");
-      await sleep(50);
       child.kill("SIGINT");
       expect((await child).exitCode).toBe(130);
       await allEnded(8);

@@ -3,9 +3,8 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { compileTests } from "@raft-stress/go";
 import { execa } from "execa";
-import { beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import {
   bin,
@@ -21,13 +20,7 @@ const hasGo = has("go");
 const outcomes = fileURLToPath(new URL("../../../go/test/fixtures/outcomes", import.meta.url));
 const lastLine = (stdout: string) => stdout.split("\n").at(-1);
 
-/** On a new machine, the standard library is compiled first. */
-const compileMs = 240_000;
-
-describe.skipIf(!hasGo)("--go on the virtual clock", { timeout: 2 * compileMs }, () => {
-  // Compiled here once, so that the tests find it in the cache.
-  beforeAll(() => compileTests({ directory: outcomes, tags: undefined }), 240_000);
-
+describe.skipIf(!hasGo)("--go on the virtual clock", () => {
   it("distinguishes the ways in which a run ends, keeps logs, replays from a log", async () => {
     const cwd = newDirectory();
     const names = [
@@ -54,7 +47,7 @@ describe.skipIf(!hasGo)("--go on the virtual clock", { timeout: 2 * compileMs },
       "logs",
       "-q",
     ];
-    const { stdout, exitCode } = await start(args, { cwd, timeoutMs: compileMs });
+    const { stdout, exitCode } = await start(args, { cwd });
     expect(exitCode).toBe(1);
     const runs = runLines(stdout) as unknown as readonly {
       readonly test: string;
@@ -109,7 +102,7 @@ describe.skipIf(!hasGo)("--go on the virtual clock", { timeout: 2 * compileMs },
     expect(existsSync(join(logOf("TestFiles").replace(/log$/, "artifacts"), "left-by-a-run"))).toBe(
       true,
     );
-    const replayed = await start(["replay", logOf("TestFails")], { cwd, timeoutMs: compileMs });
+    const replayed = await start(["replay", logOf("TestFails")], { cwd });
     expect(replayed.stdout).toMatch(
       /\nThe same run as in the log: trace hash [0-9a-f]{16}, \d+ events\n/,
     );
@@ -118,7 +111,7 @@ describe.skipIf(!hasGo)("--go on the virtual clock", { timeout: 2 * compileMs },
 
   it.runIf(process.platform === "linux")("passes what passes on a real machine", async () => {
     const args = ["--go", join(outcomes, "../machine"), "-p", "4", "--json", "-"];
-    const options = { env: { MACHINE_MODE: "given", MACHINE_SIZE: "small" }, timeoutMs: compileMs };
+    const options = { env: { MACHINE_MODE: "given", MACHINE_SIZE: "small" } };
     const real = await start([...args, "-n", "1", "--clock", "real"], options);
     const virtual = await start([...args, "-n", "4", "--check-determinism"], options);
     const runs = runLines(virtual.stdout);
@@ -160,7 +153,6 @@ func TestPrints(t *testing.T) { t.Fatal(text) }
       writeFileSync(join(cwd, "text"), text);
       const { stdout } = await start(["--go", "TestPrints", "-n", "1"], {
         cwd,
-        timeoutMs: compileMs,
       });
       expect(stdout).toContain(text);
     }
@@ -186,8 +178,7 @@ func TestTerminated(t *testing.T) {
 }
 `,
     });
-    const run = (name: string, env = {}) =>
-      start(["--go", ".", name, "-n", "2"], { cwd, env, timeoutMs: compileMs });
+    const run = (name: string, env = {}) => start(["--go", ".", name, "-n", "2"], { cwd, env });
     expect((await run("TestKilled")).stdout).toMatch(/\nkilled by SIGKILL\n[\s\S]*, 2 failed$/);
     const interrupted = await run("TestTerminated", signalAfterRun);
     expect(interrupted.exitCode).toBe(143);
@@ -205,7 +196,7 @@ import "${path}"
 func TestServers(t *testing.T) { t.Fatal(labrpc.Servers, "servers") }
 `,
     });
-    const { stdout } = await start(["--go", "src/raft", "-n", "1"], { cwd, timeoutMs: compileMs });
+    const { stdout } = await start(["--go", "src/raft", "-n", "1"], { cwd });
     expect(stdout).toContain("raft_test.go:6: 3 servers");
   });
 
@@ -239,7 +230,7 @@ func TestWrong(t *testing.T)   { work(t, 200*time.Millisecond, "wrong value") }
 `,
     });
     const args = ["--go", ".", "-n", "1", "--json", "-"];
-    const { stdout } = await start(args, { cwd, timeoutMs: compileMs });
+    const { stdout } = await start(args, { cwd });
     expect(runLines(stdout).map(({ test, outcome }) => `${test} ${outcome}`)).toEqual([
       "TestInTime pass",
       "TestTooLate fail",
@@ -271,8 +262,7 @@ func TestPolls(t *testing.T) {
 }
 `,
     });
-    const run = (name: string) =>
-      start(["--go", ".", name, "-n", "1"], { cwd, timeoutMs: compileMs });
+    const run = (name: string) => start(["--go", ".", name, "-n", "1"], { cwd });
     const [good, bad] = [await run("TestParts/Good_(+1)"), await run("TestParts/Bad")];
     expect(lastLine(good.stdout)).toBe("1 passed, 0 failed");
     expect(lastLine(bad.stdout)).toBe("0 passed, 1 failed");

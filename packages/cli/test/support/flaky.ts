@@ -5,9 +5,6 @@ import { type CommandOptions, start } from "./command.ts";
 
 export const flaky = fileURLToPath(new URL("../../../go/test/fixtures/flaky", import.meta.url));
 
-/** On a new machine, the standard library is compiled first. */
-export const timeoutMs = 480_000;
-
 /** With this budget no search ends early, so that its result does not depend on the machine. */
 export const unhurried = { RAFT_STRESS_EXPLAIN_BUDGET: "1h" };
 
@@ -19,7 +16,7 @@ export function placeOf(comment: string): string {
 
 /** Runs the command on that package. `text` is its output, with single spaces for line breaks. */
 export async function runFlaky(args: readonly string[], options: CommandOptions = {}) {
-  const result = await start(["--go", flaky, ...args], { env: unhurried, timeoutMs, ...options });
+  const result = await start(["--go", flaky, ...args], { env: unhurried, ...options });
   return { ...result, text: result.stdout.replaceAll(/\s+/g, " ") };
 }
 

@@ -1,13 +1,23 @@
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { bin, environment, fixtures, logsIn, newDirectory, start } from "../support/command.ts";
+import {
+  bin,
+  countRuns,
+  environment,
+  fixtures,
+  logsIn,
+  newDirectory,
+  secondSignal,
+  start,
+  until,
+} from "../support/command.ts";
 import { project } from "../support/project.ts";
+import { fileOf } from "../support/rafts.ts";
 
 const longRun = ["2A", "2B", "-n", "1000000", "-p", "2"];
 
@@ -16,14 +26,22 @@ async function hasBegun(child: ReturnType<typeof start>): Promise<void> {
   await once(child.stdout, "data");
 }
 
+/** Resolves when a command with `--json -` has reported a run. */
+function hasFinishedRun(child: ReturnType<typeof start>): Promise<void> {
+  return new Promise((resolve) =>
+    child.stdout.on("data", (data) => countRuns(String(data)) > 0 && resolve()),
+  );
+}
+
 /** Waits until the condition is true. It may throw, for example if a file does not exist yet. */
-async function waitUntil(condition: () => boolean): Promise<void> {
-  for (;;) {
+function waitUntil(condition: () => boolean): Promise<void> {
+  return until(() => {
     try {
-      if (condition()) return;
-    } catch {}
-    await sleep(20);
-  }
+      return condition();
+    } catch {
+      return false;
+    }
+  });
 }
 
 function isAlive(pid: number): boolean {
@@ -35,9 +53,16 @@ function isAlive(pid: number): boolean {
   }
 }
 
-const inNativeCall = `import { pbkdf2Sync } from "node:crypto";
+const hostFiles = `--require ${JSON.stringify(fileOf("packages/cli/test/support/host-files.cjs"))}`;
+const nativeCalls = 'for (;;) pbkdf2Sync("a", "b", 2e9, 64, "sha512")';
+
+/** A Raft whose servers create the file `reached`, and then execute `code`. */
+const raftThat = (code: string) => `import { pbkdf2Sync } from "node:crypto";
 export const makeRaft = () => {
-  setTimeout(() => pbkdf2Sync("a", "b", 1e9, 64, "sha512"), 20);
+  setTimeout(() => {
+    hostFiles.create("reached");
+    ${code};
+  }, 20);
   return {
     start: () => ({ index: -1, term: 0, isLeader: false }),
     getState: () => ({ term: 0, isLeader: false }),
@@ -46,6 +71,15 @@ export const makeRaft = () => {
     handlers: {},
   };
 };`;
+
+/** Starts the command, and waits until a server has reached code that never ends. */
+async function stuckIn(code: string, { NODE_OPTIONS = "" } = {}) {
+  const cwd = project({ "raft.mjs": raftThat(code) });
+  const args = ["TestBasicAgree2B", "-n", "4", "-p", "2", "--raft", "raft.mjs", "-T", "9h"];
+  const child = start(args, { cwd, env: { NODE_OPTIONS: `${hostFiles} ${NODE_OPTIONS}` } });
+  await until(() => existsSync(join(cwd, "reached")));
+  return { child };
+}
 
 describe("a command that is stopped", () => {
   it.each([
@@ -86,31 +120,13 @@ describe("a command that is stopped", () => {
   });
 
   it("does not wait for an implementation that spins", async () => {
-    const child = start([
-      "TestBasicAgree2B",
-      "-n",
-      "100000",
-      "-p",
-      "4",
-      "--raft",
-      fixtures.spins,
-      "-T",
-      "1h",
-    ]);
-    await hasBegun(child);
-    await sleep(1000);
+    const { child } = await stuckIn("for (;;)");
     child.kill("SIGTERM");
     expect((await child).exitCode).toBe(143);
   });
 
   it("does not wait for an implementation in a native call", async () => {
-    const cwd = project({ "raft.mjs": inNativeCall });
-    const child = start(
-      ["TestBasicAgree2B", "-n", "4", "-p", "2", "--raft", "raft.mjs", "-T", "1h"],
-      { cwd },
-    );
-    await hasBegun(child);
-    await sleep(500);
+    const { child } = await stuckIn(nativeCalls);
     child.kill("SIGINT");
     const { exitCode, stdout } = await child;
     expect(exitCode).toBe(130);
@@ -118,35 +134,30 @@ describe("a command that is stopped", () => {
   });
 
   it.runIf(has("ps"))("leaves no process in a native call after two signals", async () => {
-    const cwd = project({ "raft.mjs": inNativeCall });
-    const child = start(
-      ["TestBasicAgree2B", "-n", "4", "-p", "2", "--raft", "raft.mjs", "-T", "1h"],
-      { cwd },
-    );
-    await hasBegun(child);
-    await sleep(500);
-    const children = spawnSync("pgrep", ["-P", `${child.pid}`], { encoding: "utf8" })
-      .stdout.trim()
-      .split("\n")
-      .map(Number);
-    expect(children.length).toBeGreaterThan(0);
-    child.kill("SIGINT");
-    await sleep(100);
+    const { child } = await stuckIn(nativeCalls, secondSignal);
+    const { stdout } = spawnSync("pgrep", ["-P", `${child.pid}`], { encoding: "utf8" });
+    const children = (stdout.match(/\d+/g) ?? []).map(Number);
+    expect(children).not.toEqual([]);
     child.kill("SIGINT");
     expect((await child).exitCode).toBe(130);
-    while (children.some(isAlive)) await sleep(50);
+    await until(() => !children.some(isAlive));
   });
 
   it("does not wait for the search for a shorter run", async () => {
-    const slowRuns = inNativeCall.replace(
-      /setTimeout.*/,
-      'setInterval(() => pbkdf2Sync("a", "b", 1e4, 64, "sha512"), 100);',
-    );
-    const cwd = project({ "raft.mjs": slowRuns });
-    const options = ["-n", "1", "--explain-budget", "1h", "--json", "runs.jsonl"];
-    const child = start(["TestInitialElection2A", "--raft", "raft.mjs", ...options], { cwd });
-    await waitUntil(() => readFileSync(join(cwd, "runs.jsonl"), "utf8").includes('"run"'));
-    await sleep(500);
+    // Once the failure is reported, each further run is part of the search, and never ends.
+    const cwd = project({
+      "raft.mjs": raftThat(`
+        if (hostFiles.read("runs.jsonl").includes('"run"')) {
+          hostFiles.create("searching");
+          for (;;);
+        }`),
+    });
+    const options = ["-n", "1", "-T", "9h", "--explain-budget", "9h", "--json", "runs.jsonl"];
+    const child = start(["TestInitialElection2A", "--raft", "raft.mjs", ...options], {
+      cwd,
+      env: { NODE_OPTIONS: hostFiles },
+    });
+    await until(() => existsSync(join(cwd, "searching")));
     child.kill("SIGINT");
     const { exitCode, stdout } = await child;
     expect(exitCode).toBe(130);
@@ -154,12 +165,12 @@ describe("a command that is stopped", () => {
   });
 
   it("ends at once at the second signal", async () => {
-    const child = start(longRun);
-    await hasBegun(child);
+    const child = start([...longRun, "--json", "-"], { env: secondSignal });
+    await hasFinishedRun(child);
     child.kill("SIGINT");
-    await sleep(50);
-    child.kill("SIGINT");
-    expect((await child).exitCode).toBe(130);
+    const { exitCode, stderr } = await child;
+    expect(exitCode).toBe(130);
+    expect(stderr).not.toContain("(interrupted)");
   });
 
   it("prints its results if the signal arrives twice, as `timeout` sends it", async () => {
@@ -179,7 +190,7 @@ describe("a reader that closes stdout", () => {
   it.each([
     ["list"],
     ["--help"],
-    ["2A", "-n", "200"],
+    ["2A", "-n", "5"],
     ["2A", "-n", "100000", "--json", "-"],
     failing,
   ])("ends the command without an error message: %s ...", async (...args) => {
@@ -197,8 +208,8 @@ describe("a reader that closes stdout", () => {
       shell: true,
       env: environment,
       cwd: newDirectory(),
-    })`${process.execPath} ${bin} 2A -n 100 | head -1`;
-    expect(stdout).toMatch(/^3 tests × 100 · .* · seed /);
+    })`${process.execPath} ${bin} 2A -n 5 | head -1`;
+    expect(stdout).toMatch(/^3 tests × 5 · .* · seed /);
     expect(stderr).toBe("");
   });
 });

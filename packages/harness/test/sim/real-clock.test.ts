@@ -1,24 +1,25 @@
 import { performance } from "node:perf_hooks";
 import { describe, expect, it } from "vitest";
+import { waitLimitMs } from "../../../../scripts/time-limits.mjs";
 import { StuckError } from "../../src/failure.ts";
 import { serverClock } from "../../src/sim/clock.ts";
 import { runReal, startStopwatchUs } from "../../src/sim/run-loop.ts";
 import type { Simulation } from "../../src/sim/simulation.ts";
 import { newIncarnation, newSimulation, type WorldOptions } from "../support/world.ts";
 
-/** Timers may fire very late on a machine under load. */
-const generousMs = 10_000;
-
 /** Runs `script` on the real clock. Throws the run's error, if there is one. */
 async function runOnRealClock(
   script: (simulation: Simulation) => Promise<void>,
   options: WorldOptions = {},
 ): Promise<Simulation> {
-  const simulation = newSimulation({ ...options, realElapsedUs: startStopwatchUs() });
+  // The clock starts after the script has set its first timers, or a delay could reorder them.
+  let elapsedUs = () => 0;
+  const simulation = newSimulation({ ...options, realElapsedUs: () => elapsedUs() });
   void script(simulation).then(
     () => simulation.stop(),
     (thrown: unknown) => simulation.fail(thrown),
   );
+  elapsedUs = startStopwatchUs();
   await runReal(simulation);
   if (simulation.error !== undefined) throw simulation.error.cause ?? simulation.error;
   return simulation;
@@ -51,7 +52,6 @@ describe("the real clock", () => {
     expect(fired.map(({ delayMs }) => delayMs)).toEqual([0, 20, 20, 40, 60]);
     for (const { delayMs, realMs, nowMs } of fired) {
       expect(realMs).toBeGreaterThanOrEqual(delayMs);
-      expect(realMs).toBeLessThan(generousMs);
       expect(nowMs).toBeGreaterThanOrEqual(delayMs);
       expect(nowMs).toBeLessThanOrEqual(realMs);
     }
@@ -79,12 +79,12 @@ describe("the real clock", () => {
     const startMs = performance.now();
     await runOnRealClock(async (simulation) => {
       const clock = serverClock(simulation, newIncarnation(0));
-      clock.setTimeout(() => {}, 10 * generousMs);
+      clock.setTimeout(() => {}, waitLimitMs);
       await new Promise<void>((resolve) =>
         clock.setTimeout(() => void clock.setTimeout(resolve, 10), 10),
       );
     });
-    expect(performance.now() - startMs).toBeLessThan(generousMs);
+    expect(performance.now() - startMs).toBeLessThan(waitLimitMs);
   });
 
   it("runs two runs concurrently in one thread", async () => {
@@ -93,7 +93,8 @@ describe("the real clock", () => {
     await Promise.all(
       ["a", "b"].map((name) =>
         runOnRealClock(async (simulation) => {
-          for (let round = 0; round < 3; round++) {
+          // A run that is late catches up at once, so each goes on until they have taken turns.
+          for (let round = 0; round < 3 || !/ab+a|ba+b/.test(order.join("")); round++) {
             await simulation.sleep(40);
             order.push(name);
           }
