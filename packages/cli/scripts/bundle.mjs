@@ -41,7 +41,7 @@ const shared = {
   target: "node20",
   sourcemap: true,
   plugins: [placesOfModules],
-  external: ["bullmq", "esbuild", "ioredis", "piscina"],
+  external: ["@rgrove/parse-xml", "bullmq", "esbuild", "ioredis", "jsonc-parser", "piscina"],
   logLevel: "warning",
 };
 
