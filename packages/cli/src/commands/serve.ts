@@ -93,7 +93,7 @@ function withWorkers(
       const command = { ...work, build, tests, seed, timeoutMs, maxFailures, endMs };
       const parts = { broker, local: backend.executor, notify, command, receiver, order, forMs };
       const queue = new Queue(randomUUID(), { connection: broker.redis });
-      const executor = new RemoteExecutor(queue, parts);
+      const executor = new RemoteExecutor(queue, { ...parts, warn: session.warn });
       remote = executor;
       return { ...backend, executor, workerLines: () => executor.workerLines() };
     },

@@ -128,7 +128,12 @@ function otherKind({ subject }: RemoteCommand, { go, exec }: Options): string | 
 }
 
 /** Tells both ends that this worker makes no runs for a command. Without `why`, builds differ. */
-async function refuse(command: RemoteCommand, why: string | undefined, parts: WorkerParts) {
+async function refuse(
+  command: RemoteCommand,
+  why: string | undefined,
+  parts: WorkerParts,
+  isBroken = false,
+) {
   const { broker, build, parallelRuns, notify, refused } = parts;
   const { id, from } = command;
   refused.add(id);
@@ -138,7 +143,8 @@ async function refuse(command: RemoteCommand, why: string | undefined, parts: Wo
           `${build}: it executes no runs for that command`
       : `raft-stress: worker: executing no runs for ${from}: ${why}`,
   );
-  await writeStatus(broker.redis, id, { parallelRuns, runs: 0, refused: build, why, heartbeat: 0 });
+  const status = { parallelRuns, runs: 0, refused: build, why, isBroken, heartbeat: 0 };
+  await writeStatus(broker.redis, id, status);
 }
 
 /** Executes runs for a command until it or this worker ends. */
@@ -149,13 +155,22 @@ async function workFor(command: RemoteCommand, parts: WorkerParts, isStopped: ()
   const units = await openUnits(command, parts);
   if (units === undefined) return;
   let worker: Worker<Unit, UnitEnd> | undefined;
+  let whyBroken: string | undefined;
+  const run = async (unit: Unit): Promise<UnitEnd> => {
+    const end = await units.run(unit);
+    if (end.type === "notLoaded") whyBroken ??= end.why;
+    if (whyBroken === undefined) return end;
+    // What broke one run, such as a full disk, may have failed the parallel ones, too.
+    await worker!.pause(true);
+    return { type: "notLoaded", why: whyBroken, worker: ownName };
+  };
   // After a restart, Redis lacks the command's key until the command renews it.
   let absent = 0;
-  for (let heartbeat = 1; absent < 3 && !isStopped(); heartbeat++) {
+  for (let heartbeat = 1; absent < 3 && !isStopped() && !whyBroken; heartbeat++) {
     if (units.state !== "opening" && units.state !== "ready") break;
     if (units.state === "ready" && worker === undefined) {
       notify(`raft-stress: worker: executing runs for ${from} (${namesOf(tests)})`);
-      worker = await takeUnits(id, units, parts);
+      worker = await takeUnits(id, run, parts);
     }
     absent = (await withReplyTimeout(redis.exists(commandKey(id)))) === 1 ? 0 : absent + 1;
     const status = { ...units.progress, parallelRuns: worker ? parts.parallelRuns : 0, heartbeat };
@@ -165,6 +180,7 @@ async function workFor(command: RemoteCommand, parts: WorkerParts, isStopped: ()
   const { state } = units;
   await units.close();
   if (typeof state === "object") await withReplyTimeout(refuse(command, state.refused, parts));
+  if (whyBroken !== undefined) await withReplyTimeout(refuse(command, whyBroken, parts, true));
   if (worker === undefined) return;
   if (state === "lost") notify("raft-stress: worker: the process of its runs has ended");
   await withReplyTimeout(worker.close(true));
@@ -189,9 +205,9 @@ async function openUnits(command: RemoteCommand, parts: WorkerParts): Promise<Un
     : builtInUnits(command, parts, endMs);
 }
 
-async function takeUnits(id: string, units: Units, { broker, parallelRuns }: WorkerParts) {
+async function takeUnits(id: string, run: Units["run"], { broker, parallelRuns }: WorkerParts) {
   const { Worker } = await import("bullmq");
-  const worker = new Worker<Unit, UnitEnd>(id, ({ data }) => units.run(data), {
+  const worker = new Worker<Unit, UnitEnd>(id, ({ data }) => run(data), {
     connection: broker.redis,
     concurrency: parallelRuns,
     lockDuration: lockMs,

@@ -61,6 +61,8 @@ export interface WorkerStatus {
   readonly refused?: string;
   /** What differs, unless it is the build. */
   readonly why?: string | undefined;
+  /** Whether it has stopped because it could not make a run. `why` is then the error. */
+  readonly isBroken?: boolean;
   /** Changes every second. A timestamp would need synchronised clocks. */
   readonly heartbeat: number;
 }
@@ -76,8 +78,8 @@ export interface Unit {
 export type UnitEnd =
   /** `results` is the output of `pack`. Skipped runs have no result. */
   | { readonly type: "results"; readonly results: string }
-  /** `why`: a sentence. */
-  | { readonly type: "notLoaded"; readonly why: string }
+  /** The worker cannot make runs, and takes no more units. `why`: a sentence. */
+  | { readonly type: "notLoaded"; readonly why: string; readonly worker?: string }
   /** A bug of raft-stress in the worker, with its stack. */
   | { readonly type: "fault"; readonly stack: string };
 

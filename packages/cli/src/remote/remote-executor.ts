@@ -12,8 +12,9 @@ import type {
   Executor,
   OnResults,
 } from "../runner/executor.ts";
-import { exitCodes, UserError } from "../terminal/exit-codes.ts";
+import type { OpenRequest } from "../suites/request.ts";
 import type { Broker } from "./broker.ts";
+import { Outages } from "./outages.ts";
 import {
   commandExpiresInS,
   commandKey,
@@ -25,13 +26,11 @@ import {
   type WorkerStatus,
   workersKey,
 } from "./protocol.ts";
+import { Roster } from "./roster.ts";
 
 /** The interval between polls for results, in real milliseconds. */
 const pollIntervalMs = 100;
 const pollsPerRenewal = 10;
-
-/** Real milliseconds without a heartbeat after which a worker is lost. */
-const workerTimeoutMs = 5000;
 
 /**
  * The number of units in the queue while there is no worker, so that a new one has work at once.
@@ -59,18 +58,13 @@ interface RemoteOptions {
   readonly local: Executor;
   readonly command: Omit<RemoteCommand, "id" | "from">;
   notify(line: string): void;
+  readonly warn: OpenRequest["warn"];
 }
 
 interface Sent {
   readonly unit: Unit;
   settle(end: UnitEnd | "lost"): void;
-}
-
-interface KnownWorker {
-  status: WorkerStatus;
-  lastSeenMs: number;
-  /** The time and the number of finished runs at the first status, to compute the rate. */
-  readonly first: { readonly atMs: number; readonly runs: number };
+  fail(error: Error): void;
 }
 
 /**
@@ -84,7 +78,8 @@ export class RemoteExecutor implements Executor {
   readonly #command: RemoteCommand;
   readonly #queue: Queue<Unit, UnitEnd>;
   readonly #sent = new Map<string, Sent>();
-  readonly #workers = new Map<string, KnownWorker>();
+  readonly #workers = new Roster();
+  readonly #outages = new Outages();
   readonly #warnings = new Set<string>();
   readonly #polling: Promise<void>;
   readonly #endMs: number;
@@ -101,13 +96,11 @@ export class RemoteExecutor implements Executor {
     this.#command = { ...options.command, id: queue.name, from: `${hostname()}:${process.pid}` };
     this.#queue = queue.on("error", () => {});
     this.#polling = this.#poll();
-    this.#endTimer = setInterval(() => this.#giveUpAfterEnd(), 1000);
+    this.#endTimer = setInterval(() => this.#checkOutages(), 1000);
   }
 
   get capacity(): number {
-    let parallelRuns = 0;
-    for (const { status } of this.#workers.values()) parallelRuns += status.parallelRuns;
-    return Math.max(minUnits, 2 * parallelRuns);
+    return Math.max(minUnits, 2 * this.#workers.parallelRuns);
   }
 
   onMoreCapacity(listener: () => void): void {
@@ -133,6 +126,7 @@ export class RemoteExecutor implements Executor {
       ...(failuresLeft && { failuresLeft }),
       throughRound: order.throughRound,
     });
+    this.#checkDeadline();
     if (end === "lost" && performance.now() >= this.#endMs) return { type: "done" };
     if (end === "lost") {
       if (positions.length === 1) {
@@ -148,19 +142,28 @@ export class RemoteExecutor implements Executor {
       ]);
       return one.type === "done" ? other : one;
     }
-    if (end.type === "notLoaded")
-      throw new UserError(`on a worker, ${end.why}`, exitCodes.notLoaded);
+    if (end.type === "notLoaded") {
+      this.#drop(end.worker ?? "without a name", end.why);
+      return this.#runUnit(batch, positions, onResults, tries);
+    }
     if (end.type === "fault") return end;
+    this.#outages.onResults();
     receiver.receive(end.results, (results) =>
       onResults(results.map(([at, result]) => [positions[at]!, result])),
     );
     return { type: "done" };
   }
 
+  #drop(worker: string, why: string): void {
+    this.#workers.drop(worker);
+    this.#outages.brokenWorker = `worker ${worker} is dropped: ${why}`;
+    this.#options.warn(this.#outages.brokenWorker);
+  }
+
   #send(unit: Unit): Promise<UnitEnd | "lost"> {
-    return new Promise((settle) => {
+    return new Promise((settle, fail) => {
       const id = `unit-${++this.#lastId}`;
-      this.#sent.set(id, { unit, settle });
+      this.#sent.set(id, { unit, settle, fail });
       const { name, data, opts } = jobOf(id, unit);
       // If this fails, the next renewal adds it.
       this.#queue
@@ -173,9 +176,10 @@ export class RemoteExecutor implements Executor {
   async #poll(): Promise<void> {
     for (let polls = 0; !this.#isClosing; polls++) {
       try {
-        if (polls % pollsPerRenewal === 0) await this.#renew();
         await this.#collect();
+        if (polls % pollsPerRenewal === 0) await this.#renew();
       } catch (error) {
+        if (/\bOOM\b/.test((error as Error).message)) this.#outages.isRedisFull = true;
         // After a restart, Redis refuses commands for a while.
         if (!this.#isClosing) this.#warn(`raft-stress: Redis: ${(error as Error).message}`);
       }
@@ -183,13 +187,24 @@ export class RemoteExecutor implements Executor {
     }
   }
 
-  /** After the end of --for, no unit waits for a new worker, or for Redis to come back. */
-  #giveUpAfterEnd(): void {
-    const nowMs = performance.now();
-    const isAlive = ({ lastSeenMs }: KnownWorker) => nowMs - lastSeenMs < workerTimeoutMs;
-    if (nowMs < this.#endMs || [...this.#workers.values()].some(isAlive)) return;
-    for (const { settle } of this.#sent.values()) settle("lost");
+  #checkOutages(): void {
+    if (this.#sent.size === 0) return;
+    const { hasLiveWorker } = this.#workers;
+    this.#outages.tick(hasLiveWorker);
+    const error = this.#outages.reasonToStop();
+    // After the end of --for, no unit waits for a new worker, or for Redis to come back.
+    if (error === undefined && (hasLiveWorker || performance.now() < this.#endMs)) return;
+    for (const { settle, fail } of this.#sent.values()) {
+      if (error === undefined) settle("lost");
+      else fail(error);
+    }
     this.#sent.clear();
+  }
+
+  #checkDeadline(): void {
+    if (performance.now() < this.#endMs) return;
+    const shortfall = this.#outages.shortfallAtEnd(this.#options.forMs!);
+    if (shortfall !== undefined) this.#options.warn(shortfall, "omission");
   }
 
   #warn(line: string): void {
@@ -208,10 +223,17 @@ export class RemoteExecutor implements Executor {
   }
 
   async #settle(id: string, end: UnitEnd | "lost"): Promise<void> {
-    const sent = this.#sent.get(id);
+    this.#sent.get(id)?.settle(end);
     this.#sent.delete(id);
-    await this.#queue.remove(id);
-    sent?.settle(end);
+    // A full Redis refuses the script of `Queue.remove`, but not these commands. BullMQ also copies
+    // each result to its stream of events, which nobody reads.
+    const { completed, failed, events } = this.#queue.keys;
+    await this.#options.broker.redis
+      .pipeline()
+      .zrem(completed!, id)
+      .zrem(failed!, id)
+      .del(this.#queue.toKey(id), events!)
+      .exec();
   }
 
   /** Renews the command's key, sends units again that Redis has lost, and updates the workers. */
@@ -229,6 +251,9 @@ export class RemoteExecutor implements Executor {
       await this.#queue.addBulk([...this.#sent].map(([id, { unit }]) => jobOf(id, unit)));
     await this.#keepData();
     this.#updateWorkers(await redis.hgetall(workersKey(id)));
+    // Workers cannot report that Redis is full, so this write is repeated to find out.
+    await redis.sadd(commandsKey, id);
+    this.#outages.isRedisFull = false;
   }
 
   /** Renews the time until the data of this command expires. */
@@ -242,50 +267,32 @@ export class RemoteExecutor implements Executor {
   }
 
   #updateWorkers(statuses: Readonly<Record<string, string>>): void {
-    const atMs = performance.now();
     const { capacity } = this;
     for (const [name, text] of Object.entries(statuses)) {
       const status = JSON.parse(text) as WorkerStatus;
-      const known = this.#workers.get(name);
-      if (status.refused !== undefined) {
-        const builds = `it is ${status.refused}, and this command is ${this.#command.build}`;
-        this.#warn(`raft-stress: worker ${name} is refused: ${status.why ?? builds}`);
-        this.#workers.delete(name);
-      } else if (known === undefined)
-        this.#workers.set(name, { status, lastSeenMs: atMs, first: { atMs, runs: status.runs } });
-      else if (known.status.heartbeat !== status.heartbeat)
-        Object.assign(known, { status, lastSeenMs: atMs });
+      if (status.refused === undefined) {
+        this.#workers.update(name, status);
+        continue;
+      }
+      const builds = `it is ${status.refused}, and this command is ${this.#command.build}`;
+      if (status.isBroken) this.#options.warn(`worker ${name} is dropped: ${status.why}`);
+      else this.#warn(`raft-stress: worker ${name} is refused: ${status.why ?? builds}`);
+      this.#workers.remove(name);
     }
-    for (const [name, { lastSeenMs }] of this.#workers) {
-      if (atMs - lastSeenMs < workerTimeoutMs) continue;
-      this.#workers.delete(name);
-      this.#options.notify(`raft-stress: worker ${name} is lost; its runs wait for another worker`);
-      void this.#options.broker.redis.hdel(workersKey(this.#command.id), name);
+    for (const name of this.#workers.takeLost()) {
+      this.#options.warn(`worker ${name} is lost; its runs wait for another worker`);
+      this.#options.broker.redis.hdel(workersKey(this.#command.id), name).catch(() => {});
     }
     if (this.capacity > capacity) this.#onMoreCapacity();
   }
 
   /** Returns a line for each worker, for the progress display. */
   workerLines(): readonly string[] {
-    const nowMs = performance.now();
-    if (this.#workers.size === 0) return ["no worker yet"];
-    return [...this.#workers].map(([name, { status, first }]) => {
-      if (status.parallelRuns === 0) return `worker ${name}: preparing`;
-      const seconds = (nowMs - first.atMs) / 1000;
-      const rate =
-        seconds < 1 ? "" : `, ${Math.round((status.runs - first.runs) / seconds)} a second`;
-      return `worker ${name}: ${status.runs} runs${rate}`;
-    });
+    return this.#workers.lines();
   }
 
   currentRuns(): readonly CurrentRun[] {
-    const remote = [...this.#workers].flatMap(([name, { status }]) =>
-      (status.currentRuns ?? []).map((run) => {
-        const where = `on worker ${name}${run.where === undefined ? "" : `, ${run.where}`}`;
-        return { ...run, where };
-      }),
-    );
-    return [...this.#options.local.currentRuns(), ...remote];
+    return [...this.#options.local.currentRuns(), ...this.#workers.currentRuns()];
   }
 
   async close(): Promise<void> {
