@@ -14,9 +14,15 @@ import { dirname, resolve } from "node:path";
 import type { Options } from "../options/table.ts";
 import type { Tally } from "../results/tally.ts";
 import type { OpenRequest } from "../suites/request.ts";
-import { UserError, whyNotWritten } from "../terminal/exit-codes.ts";
-import { isGithubActions, markUnwritten } from "../terminal/output.ts";
+import { exitCodes, UserError, whyNotWritten } from "../terminal/exit-codes.ts";
+import {
+  finalStatus,
+  isGithubActions,
+  markUnwritten,
+  unwrittenSentences,
+} from "../terminal/output.ts";
 import type { ClosingOptions } from "./closing.ts";
+import { summaryLine } from "./json-lines.ts";
 
 /** The options that write a report to a file; `-` is stdout. */
 type ReportKind = "json" | "junit" | "summary";
@@ -24,8 +30,8 @@ type ReportKind = "json" | "junit" | "summary";
 interface ReportFile {
   /** Writes a text and a line break. */
   write(text: string): void;
-  /** Removes what was written. Only a regular file can do that. */
-  clear?(): void;
+  /** Removes the latest text. Only a regular file can do that. */
+  undo?(): void;
   close(): void;
 }
 
@@ -100,15 +106,17 @@ export function openReportFiles(
  */
 function reportFile(name: string, descriptor: number): ReportFile {
   const isFile = fstatSync(descriptor, { bigint: true }).isFile();
+  let sizeBefore = 0;
+  const undo = () => ftruncateSync(descriptor, sizeBefore);
   return {
-    ...(isFile && { clear: () => ftruncateSync(descriptor, 0) }),
+    ...(isFile && { undo }),
     write(text) {
-      const { size } = fstatSync(descriptor, { bigint: true });
+      sizeBefore = Number(fstatSync(descriptor, { bigint: true }).size);
       try {
         writeFileSync(descriptor, `${text}\n`);
       } catch (error) {
         markUnwritten(name, error);
-        if (isFile) ftruncateSync(descriptor, Number(size));
+        if (isFile) undo();
       }
     },
     close: () => closeSync(descriptor),
@@ -123,34 +131,60 @@ function orReject<T>(kind: ReportKind, name: string, open: () => T): T {
   }
 }
 
+/** Adds the files that could not be written so far, which change the exit status. */
+function forReport(ending: ClosingOptions): ClosingOptions {
+  const { status, shortfalls = [] } = ending;
+  const unwritten = unwrittenSentences().map((text) => ({ status: exitCodes.incomplete, text }));
+  return {
+    ...ending,
+    ...(status !== undefined && { status: finalStatus(status) }),
+    shortfalls: [...shortfalls, ...unwritten],
+    width: Number.POSITIVE_INFINITY,
+  };
+}
+
 async function writeWhole(tally: Tally, ending: ClosingOptions, { junit, summary }: ReportFiles) {
   const write = (file: ReportFile, text: string) => {
-    file.clear?.();
+    file.undo?.();
     file.write(text);
   };
-  const block = { ...ending, width: Number.POSITIVE_INFINITY };
-  if (junit) write(junit, (await import("./junit.ts")).junitReport(tally, block));
-  if (summary) write(summary, (await import("./markdown.ts")).markdownSummary(tally, block));
+  if (junit) write(junit, (await import("./junit.ts")).junitReport(tally, forReport(ending)));
+  if (summary)
+    write(summary, (await import("./markdown.ts")).markdownSummary(tally, forReport(ending)));
 }
 
 /** Writes the reports that `writeReports` can replace later. */
 export function writeDrafts(tally: Tally, ending: ClosingOptions, { junit, summary }: ReportFiles) {
   return writeWhole(tally, ending, {
-    ...(junit?.clear && { junit }),
-    ...(summary?.clear && { summary }),
+    ...(junit?.undo && { junit }),
+    ...(summary?.undo && { summary }),
   });
 }
 
-/** Writes the reports for other programs, and closes the files. */
+/**
+ * Writes the reports for other programs, calls `print`, and closes the files. If any of this output
+ * fails, the reports are corrected, so that they agree with the exit status.
+ */
 export async function writeReports(
   tally: Tally,
   ending: ClosingOptions,
   { options, output }: Pick<OpenRequest, "options" | "output">,
   files: ReportFiles,
+  print: () => Promise<void>,
 ): Promise<void> {
-  const block = { ...ending, width: Number.POSITIVE_INFINITY };
+  const { json } = files;
+  const wasComplete = unwrittenSentences().length === 0;
   await writeWhole(tally, ending, files);
+  json?.write(summaryLine(tally, forReport(ending)));
   if (options.reporter?.includes("github") ?? isGithubActions())
-    (await import("./github.ts")).reportToGithub(tally, block, output.printCommand);
+    (await import("./github.ts")).reportToGithub(tally, forReport(ending), output.printCommand);
+  await print();
+  if (wasComplete && unwrittenSentences().length > 0) {
+    await writeDrafts(tally, ending, files);
+    if (json?.undo) {
+      json.undo();
+      json.write(summaryLine(tally, forReport(ending)));
+    }
+  }
   for (const file of Object.values(files)) file.close();
 }

@@ -10,7 +10,7 @@ import { exitCodes } from "../terminal/exit-codes.ts";
 import { createPaints } from "../terminal/output.ts";
 import { namesOf, textWidth, wrap } from "../terminal/text.ts";
 import type { ClosingOptions } from "./closing.ts";
-import { runLine, startLine, summaryLine } from "./json-lines.ts";
+import { runLine, startLine } from "./json-lines.ts";
 import { failureLine, startProgress } from "./progress.ts";
 import { type ReportFiles, writeDrafts, writeReports } from "./report-files.ts";
 import type { RunRecorder } from "./run-recorder.ts";
@@ -116,14 +116,14 @@ export async function printResults(
   const { clock, stats } = options;
   const width = textWidth(output.columns);
   const ending = { ...results, clock, stats, width };
-  files.json?.write(summaryLine(tally, ending));
-  await writeReports(tally, ending, { options, output }, files);
-  if (firstLine !== undefined) output.print(wrap(firstLine, width).join("\n"));
-  for (const { status, text } of ending.shortfalls ?? [])
-    if (status === exitCodes.noTest) output.notify(`raft-stress: ${text}`);
-  output.print(await tableText(tally, ending.goal, { options, output }));
-  const { closing } = await import("./closing.ts");
-  output.print(closing(tally, ending, createPaints(output.colour.print)).join("\n"));
+  await writeReports(tally, ending, { options, output }, files, async () => {
+    if (firstLine !== undefined) output.print(wrap(firstLine, width).join("\n"));
+    for (const { status, text } of ending.shortfalls ?? [])
+      if (status === exitCodes.noTest) output.notify(`raft-stress: ${text}`);
+    output.print(await tableText(tally, ending.goal, { options, output }));
+    const { closing } = await import("./closing.ts");
+    output.print(closing(tally, ending, createPaints(output.colour.print)).join("\n"));
+  });
 }
 
 async function tableText(

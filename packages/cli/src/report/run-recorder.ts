@@ -1,7 +1,9 @@
+import { statSync } from "node:fs";
 import { join } from "node:path";
 import type { RunsBefore } from "../jobs/order.ts";
 import { ownVersion } from "../options/invocation.ts";
 import type { Shard } from "../options/shard.ts";
+import { DiskReserve, isDiskFull } from "../results/disk-reserve.ts";
 import type { EndReason, RunFinished } from "../results/run-result.ts";
 import {
   recordFileName,
@@ -12,6 +14,7 @@ import {
   testRecord,
   writeRecord,
 } from "../results/runs-record.ts";
+import { causesOf } from "../results/tally.ts";
 import type { TestedCode } from "../results/tested-files.ts";
 import type { Backend, Command } from "../suites/suite.ts";
 import { markUnwritten } from "../terminal/output.ts";
@@ -43,10 +46,14 @@ export class FinishedIterations {
 /** Real milliseconds between writes. A killed command loses the runs since the last one. */
 const writeEveryMs = 1000;
 
+/** Disk space that is reserved for the final reports, in addition to that for `runs.json`. */
+const reportBytes = 8 * 1024;
+
 /** Keeps `runs.json` up to date, once there is a directory of results. */
 export class RunRecorder {
   readonly #command: Command;
   readonly #finished: readonly FinishedIterations[];
+  readonly #reserve = new DiskReserve();
   #writtenMs = Number.NEGATIVE_INFINITY;
   code: TestedCode;
   /** Set when the runs have ended. */
@@ -65,13 +72,32 @@ export class RunRecorder {
   }
 
   end(): void {
-    const error = this.write();
+    this.#reserve.release();
+    const error = this.#writeMakingRoom();
     if (error !== undefined)
       markUnwritten(join(this.#command.logs.directory, recordFileName), error);
   }
 
-  /** Returns the error if the file cannot be written: the next write may succeed. */
-  write(): unknown {
+  /** A failure is not reported, because the next write may succeed. */
+  write(): void {
+    const { isMade, directory } = this.#command.logs;
+    if (!isMade || this.#writeMakingRoom() !== undefined) return;
+    const bytes = statSync(join(directory, recordFileName), { throwIfNoEntry: false })?.size ?? 0;
+    this.#reserve.hold(directory, bytes + reportBytes);
+  }
+
+  /** On a full disk, the counts matter more than logs. Returns the error if nothing helps. */
+  #writeMakingRoom(): unknown {
+    const { logs, tally } = this.#command;
+    for (;;) {
+      const error = this.#writeOnce();
+      if (!isDiskFull(error)) return error;
+      const shown = new Set(causesOf(tally).map(({ shortest }) => shortest.log));
+      if (!this.#reserve.release() && !logs.removeNewest(shown, error)) return error;
+    }
+  }
+
+  #writeOnce(): unknown {
     const { session, tally, backend, logs } = this.#command;
     if (!logs.isMade) return undefined;
     this.#writtenMs = performance.now();

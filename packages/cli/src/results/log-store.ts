@@ -52,10 +52,14 @@ export interface LogContent {
   readonly artifactsDirectory?: string;
 }
 
+const maxRemovable = 10_000;
+
 /** The directory with the results of a command. It is made for the first log. */
 export class LogStore {
   directory: string;
   isMade = false;
+  /** The latest logs of this command, without their extension. */
+  readonly #saved: string[] = [];
 
   constructor(directory: string) {
     this.directory = directory;
@@ -106,7 +110,26 @@ export class LogStore {
     } catch (error) {
       markUnwritten(`${base}.artifacts`, error);
     }
+    if (this.#saved.push(base) > maxRemovable) this.#saved.shift();
     return `${base}.log`;
+  }
+
+  /**
+   * Frees disk space by removing the newest log of this command, with its artifacts. The `shown`
+   * logs go last. Returns false if none is left.
+   */
+  removeNewest(shown: ReadonlySet<string | undefined>, why: unknown): boolean {
+    const at = this.#saved.findLastIndex((base) => !shown.has(`${base}.log`));
+    const [base] = this.#saved.splice(at, 1);
+    if (base === undefined) return false;
+    markUnwritten(`${base}.log`, why);
+    try {
+      rmSync(`${base}.log`, { force: true });
+      rmSync(`${base}.artifacts`, { force: true, recursive: true });
+    } catch {
+      // A run may have made its artifacts read-only. The caller tries the next log.
+    }
+    return true;
   }
 }
 
@@ -148,7 +171,7 @@ export function orRemove(path: string, write: () => void): void {
     write();
   } catch (error) {
     // A directory may be in the way.
-    if (statSync(path).isFile()) rmSync(path);
+    if (statSync(path, { throwIfNoEntry: false })?.isFile()) rmSync(path);
     throw error;
   }
 }

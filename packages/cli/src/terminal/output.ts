@@ -101,15 +101,25 @@ export function markUnwritten(file: string, error: unknown): void {
   unwritten.set(why, (unwritten.get(why) ?? new Set()).add(file));
 }
 
-/** Exits after the output has been flushed, or after 10 seconds if its reader does not read. */
-export function exit(status: number): void {
-  for (const [why, files] of unwritten) {
+/** Returns a sentence for each reason why files could not be written so far. */
+export function unwrittenSentences(): readonly string[] {
+  return [...unwritten].map(([why, files]) => {
     const named = [...files].slice(-maxNamed).join(", ");
     const others = files.size > maxNamed ? ` and ${files.size - maxNamed} others` : "";
-    const sentence = `raft-stress: ${why}; missing or incomplete: ${named}${others}`;
-    write(process.stderr, harmless(sentence));
-  }
-  const code = status === exitCodes.passed && unwritten.size > 0 ? exitCodes.incomplete : status;
+    return `${why}; missing or incomplete: ${named}${others}`;
+  });
+}
+
+/** Returns the status with which `exit` would end the process now. */
+export function finalStatus(status: number): number {
+  return status === exitCodes.passed && unwritten.size > 0 ? exitCodes.incomplete : status;
+}
+
+/** Exits after the output has been flushed, or after 10 seconds if its reader does not read. */
+export function exit(status: number): void {
+  for (const sentence of unwrittenSentences())
+    write(process.stderr, harmless(`raft-stress: ${sentence}`));
+  const code = finalStatus(status);
   process.exitCode = code;
   process.stdout.write("", () => process.stderr.write("", () => process.exit(code)));
   setTimeout(() => process.exit(code === 0 ? exitCodes.brokenPipe : code), 10_000).unref();

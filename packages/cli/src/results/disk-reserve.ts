@@ -1,0 +1,40 @@
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+export function isDiskFull(error: unknown): boolean {
+  const code = (error as NodeJS.ErrnoException | undefined)?.code;
+  return code === "ENOSPC" || code === "EDQUOT";
+}
+
+/** A file that holds disk space, so that the results can still be written when the disk is full. */
+export class DiskReserve {
+  #file: string | undefined;
+  #bytes = 0;
+
+  /** Holds at least so many bytes, or as many as the disk has left. */
+  hold(directory: string, bytes: number): void {
+    if (bytes <= this.#bytes) return;
+    this.#file = join(directory, ".reserve");
+    // Twice as many, so that it is seldom rewritten.
+    this.#bytes = 2 * bytes;
+    try {
+      writeFileSync(this.#file, Buffer.alloc(this.#bytes));
+    } catch {
+      // The part that was written still helps, and no result is lost yet.
+    }
+  }
+
+  /** Frees the space. Reports whether any was held. */
+  release(): boolean {
+    const file = this.#file;
+    if (file === undefined) return false;
+    this.#file = undefined;
+    this.#bytes = 0;
+    try {
+      rmSync(file);
+      return true;
+    } catch {
+      return false;
+    }
+  }
+}
