@@ -29,11 +29,15 @@ jobs:
       # records its runs.
       - name: run
         run: >-
-          exec node_modules/.bin/raft-stress $TESTS --raft "$RAFT" -n "$RUNS" -p 4
+          exec node_modules/.bin/raft-stress $TESTS --raft "$RAFT" -n "$RUNS" -p 4 --max-logs 20
           --seed "$GITHUB_RUN_ID" --shard "${{ matrix.shard }}/4" --output results
+      # upload-artifact refuses some names that tests give their files, such as those with a colon.
+      - name: pack
+        if: always()
+        run: tar -cf "shard-${{ matrix.shard }}.tar" -C results .
       - uses: actions/upload-artifact@v7
         if: always()
-        with: { name: "shard-${{ matrix.shard }}", path: results }
+        with: { name: "shard-${{ matrix.shard }}", path: "shard-${{ matrix.shard }}.tar" }
   merge:
     needs: shard
     if: always()
@@ -44,7 +48,13 @@ jobs:
         with: { node-version: 24 }
       - run: npm install --no-save --allow-git=root "git+$SOURCE"
       - uses: actions/download-artifact@v8
-        with: { pattern: shard-*, path: shards }
+        with: { pattern: shard-*, merge-multiple: true }
+      - name: unpack
+        run: |
+          for archive in shard-*.tar; do
+            mkdir -p "shards/${archive%.tar}"
+            tar -xf "$archive" -C "shards/${archive%.tar}"
+          done
       # Caches cannot be changed. Each night restores the latest one and saves a new one.
       - uses: actions/cache/restore@v6
         with: { path: history.jsonl, key: "raft-${{ github.run_id }}", restore-keys: raft- }

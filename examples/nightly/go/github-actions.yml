@@ -62,9 +62,12 @@ jobs:
       # that is started again makes the same runs.
       - name: run
         run: exec raft-stress --go "$PACKAGES" -n "$GATE_RUNS" -p 4 --for 5m --seed 1 -o results
+      - name: pack
+        if: failure()
+        run: tar -cf results.tar results
       - uses: actions/upload-artifact@v7
         if: failure()
-        with: { name: results, path: results }
+        with: { name: results, path: results.tar }
   shard:
     if: github.event_name != 'pull_request'
     runs-on: ubuntu-latest
@@ -84,11 +87,15 @@ jobs:
       # GitHub ends a job after six hours.
       - name: run
         run: >-
-          exec raft-stress --go "$PACKAGES" -n "$NIGHT_RUNS" -p 4 --for 5h
+          exec raft-stress --go "$PACKAGES" -n "$NIGHT_RUNS" -p 4 --for 5h --max-logs 20
           --seed "$GITHUB_RUN_ID" --shard "${{ matrix.shard }}/4" -o results
+      # upload-artifact refuses some names that tests give their files, such as those with a colon.
+      - name: pack
+        if: always()
+        run: tar -cf "shard-${{ matrix.shard }}.tar" -C results .
       - uses: actions/upload-artifact@v7
         if: always()
-        with: { name: "shard-${{ matrix.shard }}", path: results }
+        with: { name: "shard-${{ matrix.shard }}", path: "shard-${{ matrix.shard }}.tar" }
   merge:
     needs: shard
     if: always() && github.event_name != 'pull_request'
@@ -100,7 +107,13 @@ jobs:
       - *restore
       - *install
       - uses: actions/download-artifact@v8
-        with: { pattern: shard-*, path: shards }
+        with: { pattern: shard-*, merge-multiple: true }
+      - name: unpack
+        run: |
+          for archive in shard-*.tar; do
+            mkdir -p "shards/${archive%.tar}"
+            tar -xf "$archive" -C "shards/${archive%.tar}"
+          done
       # Caches cannot be changed. Each night restores the latest history and saves a new one.
       - uses: actions/cache/restore@v6
         with: { path: history.jsonl, key: "history-${{ github.run_id }}", restore-keys: history- }

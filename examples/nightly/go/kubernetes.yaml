@@ -1,7 +1,8 @@
-# Distributes the runs over eight pods. Push the image of the Dockerfile to a registry that your
-# nodes use, and replace REGISTRY below. After the job, mount the volume in a pod of that
+# Distributes the runs of each night over eight pods. Push the image of the Dockerfile to a registry
+# that your nodes use, and replace REGISTRY below. Each job writes to /results/JOB-SEED; delete the
+# folders that you no longer need. After a job, mount the volume in a pod of that
 # image, which has your raft-stress.accepted.json, and run:
-#   raft-stress merge /results/shard-* --junit /results/junit.xml
+#   raft-stress merge /results/JOB-SEED/shard-* --junit junit.xml
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -13,38 +14,50 @@ spec:
   resources: { requests: { storage: 1Gi } }
 ---
 apiVersion: batch/v1
-kind: Job
+kind: CronJob
 metadata:
   name: raft-nightly
 spec:
-  completions: 8
-  parallelism: 8
-  completionMode: Indexed
-  # A restarted pod continues its shard. Do not restart pods after these exit statuses: they report
-  # failed runs, a wrong command, or a test without a finished run.
-  backoffLimitPerIndex: 3
-  podFailurePolicy:
-    rules:
-      - action: FailIndex
-        onExitCodes: { operator: In, values: [1, 2, 3, 4, 5] }
-  template:
+  schedule: "17 2 * * *"
+  concurrencyPolicy: Forbid
+  jobTemplate:
     spec:
-      restartPolicy: Never
-      containers:
-        - name: raft-stress
-          image: REGISTRY/raft-stress:latest
-          command: ["/bin/sh", "-c"]
-          # Kubernetes counts from 0, and --shard from 1. With exec, raft-stress receives the signal
-          # that stops the pod, and records its runs.
-          args:
-            - >-
-              exec raft-stress --go ./... -n 2000 -p 4 --for 8h
-              --seed 20261220 --shard "$((JOB_COMPLETION_INDEX + 1))/8"
-              --resume "/results/shard-$JOB_COMPLETION_INDEX"
-          resources:
-            requests: { cpu: "4", memory: 4Gi }
-          volumeMounts:
-            - { name: results, mountPath: /results }
-      volumes:
-        - name: results
-          persistentVolumeClaim: { claimName: raft-results }
+      completions: 8
+      parallelism: 8
+      completionMode: Indexed
+      # A restarted pod continues its shard. Do not restart pods after these exit statuses:
+      # they report failed runs, a wrong command, or a test without a finished run.
+      backoffLimitPerIndex: 3
+      podFailurePolicy:
+        rules:
+          - action: FailIndex
+            onExitCodes: { operator: In, values: [1, 2, 3, 4, 5] }
+      template:
+        spec:
+          restartPolicy: Never
+          containers:
+            - name: raft-stress
+              image: REGISTRY/raft-stress:latest
+              command: ["/bin/sh", "-c"]
+              # Each job has its own seed and folder, and a restarted pod gets the same ones.
+              env:
+                - name: JOB_NAME
+                  valueFrom:
+                    fieldRef: { fieldPath: "metadata.labels['batch.kubernetes.io/job-name']" }
+                - name: JOB_UID
+                  valueFrom:
+                    fieldRef: { fieldPath: "metadata.labels['batch.kubernetes.io/controller-uid']" }
+              # Kubernetes counts from 0, and --shard from 1. With exec, raft-stress receives the
+              # signal that stops the pod, and records its runs.
+              args:
+                - >-
+                  exec raft-stress --go ./... -n 2000 -p 4 --for 8h
+                  --max-logs 20 --seed "${JOB_UID%%-*}" --shard "$((JOB_COMPLETION_INDEX + 1))/8"
+                  --resume "/results/$JOB_NAME-${JOB_UID%%-*}/shard-$JOB_COMPLETION_INDEX"
+              resources:
+                requests: { cpu: "4", memory: 4Gi }
+              volumeMounts:
+                - { name: results, mountPath: /results }
+          volumes:
+            - name: results
+              persistentVolumeClaim: { claimName: raft-results }
