@@ -45,6 +45,7 @@ const programs = {
   redis: { files: ["redis-server"], name: "Redis", packages: "redis-server" },
   script: { files: ["script"], name: "script", packages: "bsdutils" },
   setpriv: { files: ["setpriv"], name: "setpriv", packages: "util-linux" },
+  tar: { files: ["tar"], name: "tar", packages: "tar" },
   tmux: { files: ["tmux"], name: "tmux", packages: "tmux" },
 };
 
