@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { normalised, withoutTimes } from "../../src/verdict/cause.ts";
+import { normalised, remasked } from "../../src/verdict/cause.ts";
 
 const names = (date: Date, options: Intl.DateTimeFormatOptions) =>
   date.toLocaleString("en-US", { timeZone: "UTC", ...options });
@@ -31,6 +31,6 @@ it.each(Object.keys(spellings))("a time in the spelling %s does not split a caus
 });
 
 it("the cause of an earlier release becomes today's, and other words stay", () => {
-  expect(withoutTimes("#-#-#T15:#:#.#Z lost")).toBe(normalised("2027-01-01T09:04:05.250Z lost"));
+  expect(remasked("#-#-#T15:#:#.#Z lost")).toBe(normalised("2027-01-01T09:04:05.250Z lost"));
   expect(normalised("May not be Sun or T2")).toBe("May not be Sun or T2");
 });
