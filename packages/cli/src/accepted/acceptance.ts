@@ -1,106 +1,76 @@
 // Decides which failures of a command are accepted.
 import { existsSync } from "node:fs";
-import type { TestInfo } from "../jobs/select.ts";
 import type { Options } from "../options/table.ts";
-import { chanceOfFailures } from "../results/significance.ts";
-import type { CauseCount, Tally } from "../results/tally.ts";
-import { type AcceptedFailure, rateOf, readAccepted, usualAcceptedFile } from "./file.ts";
+import { formatPercent } from "../results/statistics.ts";
+import { type CauseCount, rowsOf, type Tally, type TestTally } from "../results/tally.ts";
+import { type AcceptedFailure, findAcceptedFile, rateOf, readAccepted } from "./file.ts";
+import { countsOf, hasOtherSubtest, isTooFrequent, matches, type NamedTest } from "./matching.ts";
+import { nearMiss } from "./near-miss.ts";
 
-export type NamedTest = Pick<TestInfo, "name" | "prefix" | "package">;
-type Found = Pick<CauseCount, "cause" | "code" | "subtests">;
-
-/** Failures exceed the rate of their entry if that rate would give so many less often than this. */
-const chance = 0.001;
-
-/** Returns what an entry says of a failure. It stays the same when lines move. */
-export function identityOf(test: NamedTest, { cause, code }: Found) {
-  return {
-    package: test.package,
-    test: test.name.slice(test.prefix?.length),
-    cause: withoutLines(cause),
-    code: code?.text,
-    anchor: code?.anchor,
-  };
-}
-
-const withoutLines = (cause: string) => cause.replaceAll(/(?<=\.go):\d+/g, "");
-
-export function isOfTest(entry: AcceptedFailure, test: NamedTest): boolean {
-  const isInPackage = entry.package === undefined || entry.package === test.package;
-  return isInPackage && entry.test === test.name.slice(test.prefix?.length);
-}
-
-export function matches(entry: AcceptedFailure, test: NamedTest, found: Found): boolean {
-  const isAtPlace = entry.anchor === undefined || entry.anchor === found.code?.anchor;
-  return (
-    isOfTest(entry, test) && withoutLines(entry.cause) === withoutLines(found.cause) && isAtPlace
-  );
-}
-
-/** Reports whether the failure has occurred in a subtest that its entry does not list. */
-export function hasOtherSubtest({ subtests }: AcceptedFailure, found: Found): boolean {
-  return Object.keys(found.subtests ?? {}).some((name) => subtests?.includes(name) === false);
-}
-
-export function isTooFrequent(entry: AcceptedFailure, failed: number, total: number): boolean {
-  return rateOf(entry) < 1 && chanceOfFailures({ failed, total }, rateOf(entry)) < chance;
-}
+/** Entries that have not occurred, with the runs of their tests; undefined for a deleted test. */
+export type UnusedEntries = readonly {
+  readonly entry: AcceptedFailure;
+  readonly runs: number | undefined;
+}[];
 
 export class Acceptance {
   readonly file: string;
   readonly entries: readonly AcceptedFailure[];
 
   /** Returns undefined if there is no file. Throws UserError. */
-  static of({ accepted }: Pick<Options, "accepted">): Acceptance | undefined {
-    if (accepted === "none" || (accepted === undefined && !existsSync(usualAcceptedFile))) return;
-    return new Acceptance(accepted ?? usualAcceptedFile);
+  static of({ accepted, go }: Pick<Options, "accepted" | "go">): Acceptance | undefined {
+    if (accepted === "none") return undefined;
+    const tested = go?.replace(/\.\.\.$/, "") ?? "";
+    const file = accepted ?? findAcceptedFile(existsSync(tested) ? [".", tested] : ["."]);
+    return file === undefined ? undefined : new Acceptance(file, readAccepted(file));
   }
 
-  private constructor(file: string) {
+  constructor(file: string, entries: readonly AcceptedFailure[]) {
     this.file = file;
-    this.entries = readAccepted(file);
+    this.entries = entries;
   }
 
-  #entryOf(test: NamedTest, found: Found): AcceptedFailure | undefined {
-    return this.entries.find((entry) => matches(entry, test, found));
+  /** Returns the entry that accepts a failure, whatever its rate is. */
+  entryOf(test: NamedTest, found: CauseCount): AcceptedFailure | undefined {
+    return this.entries.find((each) => matches(each, test, found) && !hasOtherSubtest(each, found));
   }
 
-  /** Reports whether an entry accepts a failure, whatever its rate is. */
-  knows(test: NamedTest, found: Found): boolean {
-    const entry = this.#entryOf(test, found);
-    return entry !== undefined && !hasOtherSubtest(entry, found);
+  /** Marks the accepted causes in a tally. One that is close to an entry gets a note instead. */
+  mark(tally: Tally): void {
+    for (const row of rowsOf(tally))
+      for (const found of row.causes.values()) Object.assign(found, this.#judge(row, found));
   }
 
-  /** Marks the accepted causes in a tally. One that exceeds its entry gets a note instead. */
-  mark({ tests }: Tally): void {
-    for (const { test, total, causes } of tests)
-      for (const found of causes.values()) {
-        const entry = this.#entryOf(test, found);
-        if (entry === undefined) continue;
-        if (isTooFrequent(entry, found.count, total))
-          found.acceptedOnly = `up to ${entry.maxRate} of the runs`;
-        else if (hasOtherSubtest(entry, found)) found.acceptedOnly = "other subtests";
-        else found.acceptedFor = entry.reason;
-      }
+  #judge(row: TestTally, found: CauseCount): Pick<CauseCount, "acceptedFor" | "nearMiss"> {
+    const { test } = row;
+    const same = this.entries.filter((entry) => matches(entry, test, found));
+    if (same.length === 0) return { nearMiss: nearMiss(this.entries, test, found) };
+    const entry = jointEntry(same.filter((each) => !hasOtherSubtest(each, found)));
+    if (entry && !isTooFrequent(entry, countsOf(entry, [row])))
+      return { acceptedFor: entry.reason };
+    const limit = entry ? `up to ${entry.maxRate} of the runs` : "other subtests";
+    return { nearMiss: `it is accepted in ${limit} of ${test.name}` };
   }
 
-  /**
-   * Returns the entries that have not occurred, each with the runs of its test. If the command has
-   * all tests of its packages, these include entries of tests that no longer exist.
-   */
-  unused({ tests }: Tally, hasAllTests: boolean) {
-    return this.entries.flatMap((entry) => {
-      const own = tests.find(({ test }) => isOfTest(entry, test));
-      if (own === undefined) {
-        const isGone = hasAllTests && tests.some(({ test }) => test.package === entry.package);
-        return isGone ? [{ entry, runs: undefined }] : [];
-      }
-      const hasOccurred = [...own.causes.values()].some((found) => matches(entry, own.test, found));
-      return hasOccurred || own.total === 0
-        ? []
-        : [{ entry, runs: own.total as number | undefined }];
+  /** `deleted`: the entries whose tests no longer exist. */
+  unused(tally: Pick<Tally, "tests">, deleted?: ReadonlySet<AcceptedFailure>): UnusedEntries {
+    const rows = rowsOf(tally);
+    return this.entries.flatMap((entry): UnusedEntries => {
+      const { failed, total } = countsOf(entry, rows);
+      if (total > 0) return failed === 0 ? [{ entry, runs: total }] : [];
+      return deleted?.has(entry) ? [{ entry, runs: undefined }] : [];
     });
   }
 }
 
-export type UnusedEntries = ReturnType<Acceptance["unused"]>;
+/**
+ * Returns the first of the entries that match a failure, with the rates of all that have its
+ * message. 1.2.0 wrote an entry for each sign or length in a message, each with a part of the rate.
+ */
+function jointEntry([first, ...others]: readonly AcceptedFailure[]): AcceptedFailure | undefined {
+  if (first === undefined || first.pattern) return first;
+  const variants = others.filter(({ pattern, cause }) => !pattern && cause !== first.cause);
+  if (variants.length === 0) return first;
+  const rate = [first, ...variants].reduce((sum, entry) => sum + rateOf(entry), 0);
+  return { ...first, maxRate: formatPercent(Math.min(1, rate)) };
+}

@@ -1,41 +1,57 @@
 // The file in which a team lists the failures that it knows.
-import { existsSync, renameSync, writeFileSync } from "node:fs";
-import { orRemove } from "../results/log-store.ts";
-import { UserError, whyNotWritten } from "../terminal/exit-codes.ts";
+import { existsSync } from "node:fs";
+import { join, relative } from "node:path";
+import type { Fingerprint } from "../fingerprint/fingerprint.ts";
+import { foldersUpToRoot } from "../fingerprint/project.ts";
+import { UserError } from "../terminal/exit-codes.ts";
 import { parseJson, readText } from "../terminal/text-file.ts";
 
 export const usualAcceptedFile = "raft-stress.accepted.json";
-const version = 1;
+export const version = 1;
 
-export interface AcceptedFailure {
-  /** Of a Go test: the folder of its package within the module. */
+export interface AcceptedFailure extends Fingerprint {
+  /** See `TestInfo`. Absent for any module, package or target. */
+  readonly module?: string | undefined;
   readonly package?: string | undefined;
+  readonly target?: string | undefined;
   readonly test: string;
   /** Those in which it occurs. Absent for any subtest. */
   readonly subtests?: readonly string[] | undefined;
-  /** Without the numbers of lines. */
-  readonly cause: string;
-  /** The code at the place of the cause, for the reader, and its hash. Absent for any place. */
+  /** The failing line, for the reader. */
   readonly code?: string | undefined;
-  readonly anchor?: string | undefined;
   /** Such as `20%`. A significantly higher rate is another fault. Absent for any rate. */
   readonly maxRate?: string | undefined;
   readonly reason: string;
 }
 
-const fields = [
+export const fields = [
+  "module",
   "package",
+  "target",
   "test",
   "subtests",
   "cause",
+  "pattern",
+  "exitStatus",
   "code",
   "anchor",
   "maxRate",
   "reason",
 ] as const;
 
+export function labelOf({ test, pattern, cause }: AcceptedFailure): string {
+  return `${test}: ${pattern ?? cause}`;
+}
+
 export function rateOf({ maxRate = "100%" }: AcceptedFailure): number {
   return Number.parseFloat(maxRate) / 100;
+}
+
+/** Returns the nearest file with the usual name in these folders, or above them in the project. */
+export function findAcceptedFile(folders: readonly string[]): string | undefined {
+  const files = folders.flatMap(foldersUpToRoot).map((folder) => join(folder, usualAcceptedFile));
+  const found = files.find((file) => existsSync(file));
+  return found && relative(".", found);
 }
 
 /** Throws UserError. */
@@ -59,29 +75,24 @@ export function readAccepted(file: string): readonly AcceptedFailure[] {
 }
 
 function faultOf(entry: Readonly<Record<string, unknown>>): string | undefined {
-  const lacked = ["test", "cause", "reason"].find((name) => !entry[name]);
+  const lacked = ["test", "pattern" in entry ? "pattern" : "cause", "reason"].find(
+    (name) => !entry[name],
+  );
   if (lacked !== undefined) return `it needs a "${lacked}"`;
   for (const [name, value] of Object.entries(entry)) {
     if (!fields.some((field) => field === name)) return `"${name}" is none of ${fields.join(", ")}`;
-    const isList = name === "subtests";
-    const texts = isList === Array.isArray(value) ? [value].flat() : [undefined];
-    if (texts.some((text) => typeof text !== "string"))
-      return `"${name}" must be ${isList ? "a list" : "a text"}, got ${JSON.stringify(value)}`;
+    const expected = name === "subtests" ? "a list" : name === "exitStatus" ? "a number" : "a text";
+    if (kindOf(value) !== expected)
+      return `"${name}" must be ${expected}, got ${JSON.stringify(value)}`;
   }
   const { maxRate = "1%" } = entry as Partial<AcceptedFailure>;
   const isRate = /^\d+(?:\.\d+)?%$/.test(maxRate) && Number.parseFloat(maxRate) <= 100;
   return isRate ? undefined : `"maxRate" must be a percentage such as 20%, got '${maxRate}'`;
 }
 
-/** Sorts the entries, so that changes on two branches seldom conflict. Throws UserError. */
-export function writeAccepted(file: string, entries: readonly AcceptedFailure[]): void {
-  const order = (entry: AcceptedFailure) => JSON.stringify(entry, [...fields]);
-  const failures = entries.toSorted((a, b) => order(a).localeCompare(order(b), "en"));
-  const text = JSON.stringify({ version, failures }, ["version", "failures", ...fields], 2);
-  try {
-    orRemove(`${file}.new`, () => writeFileSync(`${file}.new`, `${text}\n`));
-    renameSync(`${file}.new`, file);
-  } catch (error) {
-    throw new UserError(`accept: '${file}' cannot be written: ${whyNotWritten(error)}`);
-  }
+function kindOf(value: unknown): string | undefined {
+  if (typeof value === "string") return "a text";
+  if (Number.isInteger(value)) return "a number";
+  const isList = Array.isArray(value) && value.every((each) => typeof each === "string");
+  return isList ? "a list" : undefined;
 }

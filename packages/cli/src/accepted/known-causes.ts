@@ -1,13 +1,17 @@
+import { placesIn } from "../fingerprint/message.ts";
 import type { TestInfo } from "../jobs/select.ts";
+import type { Options } from "../options/table.ts";
+import { caseInfo, caseRun, failedParts, fullName } from "../results/cases.ts";
+import { type CauseCount, causesOfRun, otherCauses } from "../results/cause-count.ts";
 import type { RunResult } from "../results/run-result.ts";
-import type { CauseCount, TestTally } from "../results/tally.ts";
+import { rowOf, rowsOf, type TestTally } from "../results/tally.ts";
 import type { Acceptance } from "./acceptance.ts";
 
 type CodeOf = (test: TestInfo, cause: string) => CauseCount["code"];
+type LogLimits = Pick<Options, "maxLogs" | "archive">;
 
-function causesOfRun({ failure, outcome }: RunResult): readonly string[] {
-  return failure ? [failure, ...(failure.further ?? [])].map(({ cause }) => cause) : [outcome];
-}
+/** The number of logs that are kept of an accepted cause of a test. */
+const maxAcceptedLogs = 10;
 
 /** Recognises accepted failures while the runs go on. Their rates are known only at the end. */
 export class KnownCauses {
@@ -15,6 +19,8 @@ export class KnownCauses {
   readonly #acceptance: Acceptance | undefined;
   readonly #codeOf: CodeOf | undefined;
   readonly #codes = new Map<string, CauseCount["code"]>();
+  /** For each test and entry with a pattern, the first cause that has matched. */
+  readonly #examples = new Map<string, string>();
 
   constructor(tests: readonly TestInfo[], acceptance?: Acceptance, codeOf?: CodeOf) {
     this.#tests = tests;
@@ -22,33 +28,84 @@ export class KnownCauses {
     this.#codeOf = codeOf;
   }
 
-  #code(test: number, cause: string): CauseCount["code"] {
-    const key = `${test} ${cause}`;
-    if (!this.#codes.has(key)) this.#codes.set(key, this.#codeOf?.(this.#tests[test]!, cause));
+  #code(test: TestInfo, cause: string): CauseCount["code"] {
+    const key = JSON.stringify([test.prefix, placesIn(cause)]);
+    if (!this.#codes.has(key)) this.#codes.set(key, this.#codeOf?.(test, cause));
     return this.#codes.get(key);
   }
 
-  /** Gives the cause of a failed run its code, which `merge` and `accept` may not have. */
-  addCode(test: number, result: RunResult, { causes }: TestTally): void {
-    for (const cause of causesOfRun(result)) {
-      const found = causes.get(cause);
-      if (found !== undefined) found.code = this.#code(test, cause);
+  #entryOf(test: TestInfo, found: CauseCount) {
+    return this.#acceptance?.entryOf(test, { ...found, code: this.#code(test, found.cause) });
+  }
+
+  #failures(index: number, run: RunResult) {
+    return failedParts(this.#tests[index]!, run).flatMap(({ test, result }) =>
+      causesOfRun(result).map((found) => ({ test, found })),
+    );
+  }
+
+  /**
+   * Returns the result to count, in which all failures that one pattern accepts have one cause.
+   * Their messages may all differ, and a test counts only so many causes.
+   */
+  grouped(index: number, run: RunResult): RunResult {
+    if (run.failure === undefined || this.#acceptance === undefined) return run;
+    const test = this.#tests[index]!;
+    const { reported } = run;
+    const cases = reported?.cases.map((each) => ({
+      ...each,
+      failure: each.failure && this.#groupedFailure(caseInfo(test, each), caseRun(run, each)),
+    }));
+    const failure = this.#groupedFailure(test, run);
+    return { ...run, failure, ...(cases && { reported: { ...reported!, cases } }) };
+  }
+
+  #groupedFailure(test: TestInfo, run: RunResult) {
+    const [cause, ...others] = causesOfRun(run).map((found) => {
+      const entry = this.#entryOf(test, found);
+      if (!entry?.pattern) return found.cause;
+      const key = JSON.stringify([fullName(test), entry]);
+      if (!this.#examples.has(key)) this.#examples.set(key, found.cause);
+      return this.#examples.get(key)!;
+    });
+    const further = run.failure!.further?.flatMap((each, i) =>
+      others[i] === cause || others.indexOf(others[i]!) < i ? [] : { ...each, cause: others[i]! },
+    );
+    return { ...run.failure!, cause: cause!, ...(further && { further }) };
+  }
+
+  /** Gives the causes of a counted run their code, which `merge` and `accept` may not have. */
+  addCode(index: number, result: RunResult, tally: TestTally): void {
+    for (const { test, found } of this.#failures(index, result)) {
+      const counted = rowOf(tally, test)?.causes.get(found.cause);
+      if (counted !== undefined) counted.code = this.#code(test, found.cause);
     }
   }
 
-  isAccepted(test: number, result: RunResult): boolean {
-    const { failure } = result;
-    const failures = failure ? [failure, ...(failure.further ?? [])] : [];
-    return causesOfRun(result).every((cause, i) => {
-      const subtests = Object.fromEntries(failures[i]?.subtests?.map((name) => [name, 1]) ?? []);
-      const found = { cause, code: this.#code(test, cause), subtests };
-      return this.#acceptance?.knows(this.#tests[test]!, found);
+  /** Reports whether all failures of a failed run are accepted. */
+  isAccepted(index: number, result: RunResult): boolean {
+    return this.#failures(index, result).every(({ test, found }) => this.#entryOf(test, found));
+  }
+
+  /** Reports whether to keep the log of a failed run that `tally` has not counted yet. */
+  needsLog(index: number, result: RunResult, tally: TestTally, limits: LogLimits): boolean {
+    const { maxLogs = Number.POSITIVE_INFINITY, archive } = limits;
+    return this.#failures(index, this.grouped(index, result)).some(({ test, found }) => {
+      const causes = rowOf(tally, test)?.causes;
+      const earlier = (causes?.get(found.cause) ?? causes?.get(otherCauses))?.count ?? 0;
+      if (earlier >= maxLogs) return false;
+      return earlier < maxAcceptedLogs || archive || !this.#entryOf(test, found);
     });
   }
 
-  /** Returns the number of failures of earlier commands that have no entry. */
-  unacceptedBefore({ test, failed, causes }: TestTally): number {
-    const accepted = [...causes.values()].filter((found) => this.#acceptance?.knows(test, found));
-    return Math.max(0, failed - accepted.reduce((sum, { count }) => sum + count, 0));
+  /** Returns the number of failed runs of earlier commands that have no entry. */
+  unacceptedBefore(tally: TestTally): number {
+    const others = rowsOf({ tests: [tally] }).flatMap(({ test, causes }) =>
+      [...causes.values()].filter((found) => !this.#acceptance?.entryOf(test, found)),
+    );
+    return Math.min(
+      tally.failed,
+      others.reduce((sum, { count }) => sum + count, 0),
+    );
   }
 }

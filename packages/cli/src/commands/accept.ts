@@ -1,22 +1,13 @@
 import { existsSync } from "node:fs";
-import {
-  hasOtherSubtest,
-  identityOf,
-  isOfTest,
-  isTooFrequent,
-  matches,
-} from "../accepted/acceptance.ts";
-import {
-  type AcceptedFailure,
-  readAccepted,
-  usualAcceptedFile,
-  writeAccepted,
-} from "../accepted/file.ts";
+import { Acceptance } from "../accepted/acceptance.ts";
+import { withFailuresOf } from "../accepted/add-entries.ts";
+import { type EditedEntries, writeAccepted } from "../accepted/edit-file.ts";
+import { findAcceptedFile, labelOf, readAccepted, usualAcceptedFile } from "../accepted/file.ts";
+import { countsOf } from "../accepted/matching.ts";
 import type { Options } from "../options/table.ts";
-import type { TestRecord } from "../results/earlier-record.ts";
-import { mayLackSubtests, readTests } from "../results/runs-record.ts";
-import { formatPercent, wilsonInterval } from "../results/statistics.ts";
-import { otherCauses } from "../results/tally.ts";
+import { readResults } from "../results/runs-record.ts";
+import { rowsOf } from "../results/tally.ts";
+import { entriesOfDeletedTests } from "../suites/go/modules.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
 import { counted } from "../terminal/text.ts";
@@ -26,67 +17,74 @@ interface Flags {
   readonly prune?: boolean;
 }
 
-/** Adds the failures in some output directories to the file of --accepted. Throws UserError. */
+type Results = NonNullable<ReturnType<typeof readResults>>;
+
+/**
+ * Adds the failures in some output directories to the file of --accepted, or with --prune removes
+ * the entries that did not occur there. Throws UserError.
+ */
 export async function run(
   directories: readonly string[],
   options: Options,
   { reason, prune }: Flags,
 ): Promise<number> {
   const { print } = createOutput(options);
-  const { accepted: file = usualAcceptedFile } = options;
+  const { accepted: file = findAcceptedFile(["."]) ?? usualAcceptedFile } = options;
   if (file === "none") throw new UserError("accept: --accepted must name a file, got 'none'");
-  const tests = directories.flatMap((directory) => {
-    const found = readTests(directory);
-    if (found === undefined)
-      throw new UserError(`accept: '${directory}' has no runs.json: give the directory of -o`);
-    return found;
-  });
-  let entries = existsSync(file) ? readAccepted(file) : [];
-  const say = (verb: string, { test, cause }: AcceptedFailure) =>
-    print(`${verb} ${test}: ${cause}`);
-  for (const test of tests)
-    for (const found of test.causes.filter(({ cause }) => cause !== otherCauses)) {
-      const known = entries.find((entry) => matches(entry, test, found));
-      const entry = known ?? { ...identityOf(test, found), reason: reason || "not investigated" };
-      const { failed, total } = countsOf(entry, tests);
-      const isWider = hasOtherSubtest(entry, found) || isTooFrequent(entry, failed, total);
-      if (known !== undefined && !isWider) continue;
-      const maxRate = generousRate(failed, total);
-      const names = [...(entry.subtests ?? []), ...Object.keys(found.subtests ?? {})];
-      const isForAny = names.length === 0 || (known !== undefined && !known.subtests);
-      const subtests = isForAny ? undefined : [...new Set(names)].sort();
-      entries = [...entries.filter((each) => each !== known), { ...entry, subtests, maxRate }];
-      say(known === undefined ? "accepted" : `widened, up to ${maxRate}:`, entry);
-    }
-  const isPartial = prune && directories.every(mayLackSubtests);
-  if (isPartial) print("entries of subtests stay: -run, -skip or -short may have left these out");
-  const unused = entries.filter((entry) => {
-    const { failed, total } = countsOf(entry, tests);
-    return prune && failed === 0 && total > 0 && !(isPartial && entry.subtests);
-  });
-  for (const entry of unused) say("removed", entry);
-  const kept = entries.filter((entry) => !unused.includes(entry));
-  writeAccepted(file, kept);
+  const results = directories.map(read);
+  const rows = results.flatMap(rowsOf);
+  const before = existsSync(file) ? readAccepted(file) : [];
+  const after = prune
+    ? pruned(new Acceptance(file, before), results, print)
+    : withFailuresOf(before, rows, reason || "not investigated", print);
+  writeAccepted(file, before, after);
+  const kept = after.filter((entry) => entry !== undefined);
   print(`${file} has ${counted(kept.length, "accepted failure")}`);
   // Good and Turing: as many runs again have about as many new causes as were seen only once.
-  const rare = kept.filter((entry) => countsOf(entry, tests).failed === 1);
+  const rare = kept.filter((entry) => countsOf(entry, rows).failed === 1);
   const names = [...new Set(rare.map(({ test }) => test))].join(", ");
   if (rare.length > 0)
     print(`${rare.length} of them occurred once, so more runs may find other causes: ${names}`);
   return exitCodes.passed;
 }
 
-function countsOf(entry: AcceptedFailure, tests: readonly TestRecord[]) {
-  const own = tests.filter((test) => isOfTest(entry, test));
-  const found = own.flatMap((test) => test.causes.filter((each) => matches(entry, test, each)));
-  return {
-    failed: found.reduce((sum, { count }) => sum + count, 0),
-    total: own.reduce((sum, { total }) => sum + total, 0),
-  };
+function read(directory: string): Results {
+  const results = readResults(directory);
+  if (results === undefined)
+    throw new UserError(`accept: '${directory}' has no runs.json: give the directory of -o`);
+  const lacksPackages = results.tests.some(
+    ({ test }) => test.package === undefined && /\.(?:Test|Fuzz|Example)/.test(test.name),
+  );
+  if (results.subject.startsWith("--go ") && lacksPackages)
+    throw new UserError(
+      `accept: '${directory}' is from a version before 1.2.0, which did not record the package ` +
+        "of each test: run the tests again, and accept those results",
+    );
+  return results;
 }
 
-/** Other options, and other code around a fault, change its rate. So this leaves room. */
-function generousRate(failed: number, total: number): string {
-  const { high } = wilsonInterval(failed, total);
-  return formatPercent(Math.ceil(100 * Math.min(2 * high, (1 + high) / 2)) / 100);
+function pruned(
+  acceptance: Acceptance,
+  results: readonly Results[],
+  print: (line: string) => void,
+): EditedEntries {
+  const { entries } = acceptance;
+  const tests = results.flatMap((each) => each.tests);
+  const isPartial = results.every(({ subject }) => /-test\.(?:run|skip|short)\b/.test(subject));
+  if (isPartial) print("entries of subtests stay: -run, -skip or -short may have left these out");
+  const deleted = entriesOfDeletedTests(
+    entries,
+    tests.map(({ test }) => test),
+    ".",
+  );
+  const unused = acceptance
+    .unused({ tests }, deleted)
+    .map(({ entry }) => entry)
+    .filter((entry) => deleted.has(entry) || !(isPartial && entry.subtests));
+  for (const entry of unused) print(`removed ${labelOf(entry)}`);
+  const hasNew = rowsOf({ tests }).some(({ test, causes }) =>
+    [...causes.values()].some((found) => !acceptance.entryOf(test, found)),
+  );
+  if (hasNew) print("these results also have failures without an entry; --prune adds none");
+  return entries.map((entry) => (unused.includes(entry) ? undefined : entry));
 }

@@ -16,7 +16,7 @@ import {
   type ShardRecord,
 } from "../results/runs-record.ts";
 import { runsNeeded } from "../results/statistics.ts";
-import { mergeTallies, type Tally } from "../results/tally.ts";
+import { mergeTallies, rowsOf, type Tally } from "../results/tally.ts";
 import { fileList, otherFiles } from "../results/tested-files.ts";
 import { exitStatus, isIncomplete, shortfallsOf } from "../runner/conclusion.ts";
 import { goalOf } from "../runner/goal.ts";
@@ -75,7 +75,7 @@ export async function run(directories: readonly string[], options: Options): Pro
     goal: { ...goalOf(options), evidence },
     shards: distinct.length,
     night,
-    accepted: acceptance && { file: acceptance.file, unused: acceptance.unused(tally, false) },
+    accepted: acceptance && { file: acceptance.file, unused: acceptance.unused(tally) },
     shortfalls,
     status,
     skippedInvariants: plan.skippedInvariants,
@@ -167,7 +167,7 @@ function missingRuns(shards: readonly FoundShard[]): readonly string[] {
 
 /** Corrects the paths of the logs: the directory may have been copied from another machine. */
 function withLogsIn({ directory, tally }: FoundShard): Tally {
-  for (const { causes } of tally.tests) {
+  for (const { causes } of rowsOf(tally)) {
     for (const cause of causes.values()) {
       const { log } = cause.shortest;
       if (log !== undefined)

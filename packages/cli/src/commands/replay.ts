@@ -4,6 +4,7 @@ import type { Simulation } from "@raft-stress/go";
 import { fingerprintsOf } from "@raft-stress/go/variables";
 import { parseSeed } from "@raft-stress/harness/seed";
 import type { DebugOptions } from "../debug/break-at.ts";
+import { isSameMessage, linesIn } from "../fingerprint/message.ts";
 import { wordFor } from "../jobs/select.ts";
 import { type Options, variationOf } from "../options/table.ts";
 import { type LogHeader, parseLogHeader } from "../results/log-file.ts";
@@ -197,7 +198,8 @@ function compare(
   if (header.outcome === "nondeterministic" && result.outcome === "nondeterministic")
     return `Nondeterministic, as in the log: ${facts}`;
   if (header.traceHash === result.traceHash) return `The same run as in the log: ${facts}`;
-  const isSameFailure = header.cause !== undefined && header.cause === result.failure?.cause;
+  const isSameFailure =
+    header.cause !== undefined && isSameCause(header.cause, result.failure?.cause);
   if (differing.length > 0) {
     if (isSameFailure)
       return `Not the same run as in the log, but the same failure: ${differing.join("; ")}`;
@@ -216,4 +218,9 @@ function compare(
   return isSameFailure
     ? "Not the same run as in the log, but the same failure"
     : `Not the same run as in the log, which failed with: ${header.cause}`;
+}
+
+/** An earlier version may have masked the message differently. */
+function isSameCause(logged: string, cause: string | undefined): boolean {
+  return cause !== undefined && isSameMessage(logged, cause) && linesIn(logged) === linesIn(cause);
 }

@@ -82,7 +82,7 @@ export const commands: readonly CommandSpec[] = [
     sentence: "Add the failures in these --output directories to the file of known failures.",
     flags: {
       "--reason <TEXT>": "Why the new entries are accepted, such as the link to an issue.",
-      "--prune": "Remove the entries whose tests ran there without that failure.",
+      "--prune": "Add nothing. Remove entries that did not occur, and those of deleted Go tests.",
     },
     options: { accepted: "The file (default: raft-stress.accepted.json)." },
     load: () => import("./accept.ts"),

@@ -11,6 +11,7 @@ import {
   runsKey,
   type TestNight,
 } from "./file.ts";
+import { SeenCauses } from "./seen-causes.ts";
 
 /** A new cause, or a test with a higher failure rate than in earlier nights. */
 export interface Change {
@@ -57,10 +58,10 @@ export function changesOf(
 export class EarlierNights {
   /** The last nights of each test. */
   readonly #byTest = new Map<string, TestNight[]>();
-  readonly #causes = new Set<string>();
+  readonly #causes = new SeenCauses();
 
   add(night: TestNight): void {
-    for (const cause of night.causes) this.#causes.add(cause);
+    this.#causes.add(night);
     const nights = this.#byTest.get(night.test) ?? [];
     this.#byTest.set(night.test, [...nights, night].slice(-comparedNights));
   }
@@ -72,8 +73,8 @@ export class EarlierNights {
    */
   changes(tonight: readonly TestNight[]): readonly Change[] {
     if (this.#byTest.size === 0) return [];
-    const isNew = (cause: string) => !this.#causes.has(cause);
-    const newCauses = new Set(tonight.flatMap(({ causes }) => causes.filter(isNew)));
+    const newCauses = new Set(tonight.flatMap((night) => this.#causes.newIn(night)));
+    const isNew = (cause: string) => newCauses.has(cause);
     return [
       ...[...newCauses].map((cause) => {
         const [most, ...others] = tonight

@@ -7,11 +7,14 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { withoutTimes } from "@raft-stress/go/diagnose";
+import { remasked } from "@raft-stress/go/diagnose";
 import { execa } from "execa";
+import type { Occurrence } from "../fingerprint/fingerprint.ts";
 import type { Options } from "../options/table.ts";
+import { fullName } from "../results/cases.ts";
 import { orRemove } from "../results/log-store.ts";
-import { type Tally, unacceptedRuns } from "../results/tally.ts";
+import { occurrenceOf } from "../results/occurrence.ts";
+import { rowsOf, type Tally, unacceptedRuns } from "../results/tally.ts";
 import { UserError, whyNotWritten } from "../terminal/exit-codes.ts";
 import { withoutRepository } from "../terminal/git.ts";
 import { decode, encodingOf, parseJson, readText } from "../terminal/text-file.ts";
@@ -36,6 +39,10 @@ export interface TestNight {
   readonly total: number;
   /** The causes of the failures. */
   readonly causes: readonly string[];
+  /** For each cause, the rest of its fingerprint. Absent up to 1.2.0. */
+  readonly details?: readonly Omit<Occurrence, "cause">[];
+  /** For a test that the runner of --exec has reported, the row of its command. */
+  readonly command?: string;
 }
 
 const version = 1;
@@ -44,19 +51,24 @@ export type Night = Pick<TestNight, "at" | "subject" | "commit" | "code" | "seed
 
 /** Returns a line for each test that has runs. */
 export function linesOf(night: Night, { tests }: Pick<Tally, "tests">): readonly TestNight[] {
-  return tests
+  return rowsOf({ tests })
     .filter(({ total }) => total > 0)
     .map((tally) => {
       const failed = unacceptedRuns(tally);
-      const found = [...tally.causes.values()];
+      const found = [...tally.causes.values()]
+        .filter(({ acceptedFor }) => acceptedFor === undefined)
+        .map((each) => occurrenceOf(tally.test, each));
+      const { command } = tally.test;
       return {
         v: version,
         ...night,
-        test: tally.test.name,
+        test: fullName(tally.test),
+        ...(command !== undefined && { command }),
         failed,
         ...(failed < tally.failed && { accepted: tally.failed - failed }),
         total: tally.total,
-        causes: found.flatMap(({ cause, acceptedFor }) => (acceptedFor ? [] : [cause])),
+        causes: found.map(({ cause }) => cause),
+        ...(found.length > 0 && { details: found.map(({ cause, ...rest }) => rest) }),
       };
     });
 }
@@ -103,7 +115,8 @@ function parse(line: string): TestNight | "invalid" | undefined {
     const { v, at, test, failed, total, causes } = night;
     const areNumbers = [failed, total].every(Number.isInteger) && total > 0 && failed <= total;
     const isValid = v === version && areNumbers && at && test && Array.isArray(causes);
-    return isValid ? { ...night, causes: [...new Set(causes.map(withoutTimes))] } : "invalid";
+    if (!isValid) return "invalid";
+    return night.details ? night : { ...night, causes: [...new Set(causes.map(remasked))] };
   } catch {
     return "invalid";
   }

@@ -13,6 +13,12 @@ export interface TestInfo {
   readonly prefix?: string | undefined;
   /** The folder of a Go test within its module: `.`, `raft/election`. */
   readonly package?: string | undefined;
+  /** The path of a Go test's module. */
+  readonly module?: string | undefined;
+  /** For a test that the runner of --exec has reported: the name of the command's row. */
+  readonly command?: string | undefined;
+  /** For such a test of Cargo, its test binary. */
+  readonly target?: string | undefined;
   readonly alias: string;
   readonly part: string;
   /** The number of the part in newer years of the course. */

@@ -185,7 +185,8 @@ const external = {
     "CMD",
     "Run this command as the test; it passes with exit status 0. {test}, {seed}, {seed:int}, " +
       "{iter} and {worker} are replaced with their values. TEST... only names the runs. No shell " +
-      "is used without --shell.",
+      "is used without --shell. The tests of cargo, pytest and vitest get their own rows, as do " +
+      "those of any runner that writes JUnit XML to the path {junit}.",
   ),
   shell: toggle("With --exec: run the command in /bin/sh."),
   before: text(
@@ -272,6 +273,10 @@ const output = {
       "runs. RAFT_LOG=none|debug|trace selects the level by name.",
   }),
   archive: toggle("Also save the logs of passing runs.", { letter: "a" }),
+  maxLogs: wholeNumber(
+    "Keep the logs and files of only the first N failures of a test with each cause. All runs " +
+      "are still counted. Of an accepted failure, at most 10 are kept unless -a is given.",
+  ),
   timing: toggle(
     "Add real, user and system time to the table. For built-in tests, user and system time are " +
       "exact only with -p 1.",
@@ -309,7 +314,7 @@ const output = {
     "FILE",
     "Known failures, as `raft-stress accept DIR` writes them, or none. They are counted and " +
       "named, but do not fail the command.",
-    { defaultText: "raft-stress.accepted.json, if it exists" },
+    { defaultText: "the nearest raft-stress.accepted.json" },
   ),
   reporter: value<readonly ReporterName[]>({
     argument: "LIST",

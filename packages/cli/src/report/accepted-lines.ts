@@ -1,5 +1,5 @@
 import type { UnusedEntries } from "../accepted/acceptance.ts";
-import { acceptedOf, hasFailed, type Tally } from "../results/tally.ts";
+import { acceptedOf, hasFailed, rowsOf, type Tally } from "../results/tally.ts";
 import { counted } from "../terminal/text.ts";
 
 export interface AcceptedReport {
@@ -10,19 +10,23 @@ export interface AcceptedReport {
 /** Returns paragraphs, each a heading and its items, on the entries that occurred and did not. */
 export function acceptedLists(tally: Tally, report: AcceptedReport | undefined) {
   if (report === undefined) return [];
-  const occurred = tally.tests.flatMap((test) =>
+  const occurred = rowsOf(tally).flatMap((test) =>
     acceptedOf(test).map(
       ({ cause, count, acceptedFor }) =>
         `${test.test.name}, ${count} of ${counted(test.total, "run")}: ${cause} (${acceptedFor})`,
     ),
   );
-  const unused = report.unused.map(({ entry: { test, cause }, runs }) => {
+  const unused = report.unused.map(({ entry: { test, cause, pattern }, runs }) => {
     const how = runs === undefined ? "which no longer exists" : `in ${counted(runs, "run")}`;
-    return `${test}, ${how}: ${cause}`;
+    return `${test}, ${how}: ${pattern ?? cause}`;
   });
+  const masked = rowsOf(tally)
+    .filter((row) => row.failed === row.total && acceptedOf(row).length > 0)
+    .map(({ test }) => test.name);
   const which = hasFailed(tally) ? "These failures" : "All failures";
   return [
     { heading: `${which} are accepted by ${report.file}:`, items: occurred },
+    { heading: "No run passed, so an accepted failure may hide later ones in:", items: masked },
     { heading: "Accepted, but did not occur; accept --prune removes such entries:", items: unused },
   ].filter(({ items }) => items.length > 0);
 }

@@ -201,10 +201,13 @@ export function notesOf({ tests }: Cause, { failure }: ShownCause): readonly str
   const { notes = [], proof, waitedSinceMs } = failure;
   const isNote = proof !== undefined && proof.lines === undefined && proof.rate === undefined;
   const hint = waitedSinceMs === undefined ? [] : shorterLimit(tests, waitedSinceMs / 1000);
-  const exceeded = tests.flatMap(({ tally, found: { acceptedOnly } }) =>
-    acceptedOnly ? [`it is accepted in ${acceptedOnly} of ${tally.test.name}`] : [],
-  );
-  return [...exceeded, ...notes, ...hint, ...(isNote ? [proof.sentence] : [])];
+  const nearMisses = new Set(tests.flatMap(({ found }) => found.nearMiss ?? []));
+  return [
+    ...[...nearMisses].slice(0, maxNamedTests),
+    ...notes,
+    ...hint,
+    ...(isNote ? [proof.sentence] : []),
+  ];
 }
 
 /** A run that hangs beside heartbeats simulates them up to its limit, which takes long. */

@@ -7,7 +7,7 @@ import type { Investigation, Investigations } from "../reduce/reduction.ts";
 import { endOfLog } from "../results/log-end.ts";
 import { orRemove } from "../results/log-store.ts";
 import type { RunResult } from "../results/run-result.ts";
-import { type Cause, causesOf, type Tally } from "../results/tally.ts";
+import { type Cause, causesOf, rowsOf, type Tally } from "../results/tally.ts";
 import type { Session } from "../suites/request.ts";
 import { markUnwritten } from "../terminal/output.ts";
 import { alsoTexts, notesOf } from "./cause-block.ts";
@@ -45,7 +45,7 @@ function reportData(parts: ReportParts): ReportData {
     version: `raft-stress ${ownVersion()}, Node ${process.versions.node}`,
     subject: session.subject,
     createdAtMs: Date.now(),
-    tests: tally.tests.map(({ test, failed, total }) => ({ test: test.name, failed, total })),
+    tests: rowsOf(tally).map(({ test, failed, total }) => ({ test: test.name, failed, total })),
     causes: causesOf(tally).map((cause) => causeData(cause, parts)),
     ...(parts.history && { history: parts.history }),
   };

@@ -1,7 +1,17 @@
 import { coverageKeys, invariantKeys, invariants, jsonLine } from "@raft-stress/harness/results";
 import { ownVersion } from "../options/invocation.ts";
-import type { RunFailure, RunFinished } from "../results/run-result.ts";
-import { acceptedOf, causesOf, checkCountsOf, named, type Tally } from "../results/tally.ts";
+import { caseName } from "../results/cases.ts";
+import type { RunFailure, RunFinished, RunResult } from "../results/run-result.ts";
+import {
+  acceptedOf,
+  casesOf,
+  causesOf,
+  checkCountsOf,
+  named,
+  rowsOf,
+  type Tally,
+  type TestTally,
+} from "../results/tally.ts";
 import type { Goal } from "../runner/goal.ts";
 import type { Session } from "../suites/request.ts";
 import type { ClosingOptions } from "./closing.ts";
@@ -49,6 +59,7 @@ export function runLine({
     seed: job.seed,
     outcome: result.isSkipped ? "skip" : outcome,
     ...failureFields(failure),
+    failedCases: failedCases(result),
     accepted: isAccepted || undefined,
     schedule: result.schedule,
     excused: result.excused,
@@ -75,6 +86,12 @@ export function runLine({
   });
 }
 
+function failedCases({ reported }: RunResult): readonly object[] | undefined {
+  const failed = reported?.cases.filter(({ failure }) => failure !== undefined) ?? [];
+  if (failed.length === 0) return undefined;
+  return failed.map((each) => ({ test: caseName(each), ...failureFields(each.failure) }));
+}
+
 function failureFields(failure: RunFailure | undefined): object {
   if (failure === undefined) return {};
   const { atMs, evidence, explanation } = failure;
@@ -84,6 +101,7 @@ function failureFields(failure: RunFailure | undefined): object {
     aspect: undefined,
     symptom: undefined,
     statements: undefined,
+    formerCause: undefined,
   };
   const plain = (step: object) => ({ ...step, action: undefined });
   return {
@@ -124,7 +142,7 @@ export function summaryLine(tally: Tally, ending: ClosingOptions): string {
     covered: coveredSummary(tally),
     ...proofsOf(tally),
     ...(ending.accepted && { accepted: acceptedFailures(tally) }),
-    tests: tally.tests.map(({ test, failed, total, skipped, seconds, coverage }) => ({
+    tests: tally.tests.map(({ test, failed, total, skipped, seconds, coverage, cases }, i) => ({
       test: test.name,
       failed,
       total,
@@ -132,15 +150,27 @@ export function summaryLine(tally: Tally, ending: ClosingOptions): string {
       lostChecks: lostCheckCounts(tally, test.name),
       mean: rounded(seconds.mean, 4),
       sd: rounded(seconds.deviation, 4),
+      ...(cases.size > 0 && { cases: casesOf(tally.tests[i]!).map(caseFields) }),
       ...(coverage.length > 0 && { reached: named(coverageKeys, coverage) }),
     })),
   });
 }
 
-function acceptedFailures({ tests }: Tally): readonly object[] {
-  return tests.flatMap((tally) =>
+function caseFields({ test, failed, total, skipped, seconds }: TestTally): object {
+  return {
+    test: test.name,
+    failed,
+    total,
+    ...(skipped > 0 && { skipped }),
+    ...(seconds.count > 0 && { mean: rounded(seconds.mean, 4), sd: rounded(seconds.deviation, 4) }),
+  };
+}
+
+function acceptedFailures(counted: Tally): readonly object[] {
+  return rowsOf(counted).flatMap((tally) =>
     acceptedOf(tally).map(({ cause, count, acceptedFor: reason }) => ({
-      test: tally.test.name,
+      test: tally.test.command ?? tally.test.name,
+      ...(tally.test.command !== undefined && { case: tally.test.name }),
       cause,
       failed: count,
       reason,

@@ -3,6 +3,7 @@ import {
   acceptedOf,
   causesOf,
   hasFailed,
+  rowsOf,
   type Tally,
   type TestTally,
   unacceptedRuns,
@@ -30,7 +31,7 @@ export function junitReport(tally: Tally, options: ClosingOptions): string {
     ),
   ];
   const cases = [
-    ...tally.tests.map((each) => testCase(each, errorOf(each), remarksOn(each), options)),
+    ...rowsOf(tally).map((each) => testCase(each, errorOf(each), remarksOn(each), options)),
     ...errors
       .filter(({ tests }) => tests === undefined)
       .map((error) => errorCase(caseStart("raft-stress", sentenceOf(error), 0), error)),
@@ -77,9 +78,10 @@ function testCase(
   remarks: readonly string[],
   options: ClosingOptions,
 ): TestCase {
-  const { test, total, real, causes } = tally;
+  const { test, total, real } = tally;
   const failed = unacceptedRuns(tally);
-  const suite = test.part === "" ? test.suite : `${test.suite}.${test.part}`;
+  const part = test.command ?? test.part;
+  const suite = part === "" ? test.suite : `${test.suite}.${part}`;
   const start = caseStart(suite, test.name, real.sum);
   if (error !== undefined) return errorCase(start, error);
   if (total === 0) return { kind: "skipped", xml: `${start}><skipped/></testcase>` };
@@ -93,7 +95,8 @@ function testCase(
   });
   const end = [...accepted, ...notes, "    </testcase>"];
   if (failed === 0) return { kind: "pass", xml: [`${start}>`, ...end].join("\n") };
-  const found = [...causes.values()]
+  const found = rowsOf({ tests: [tally] })
+    .flatMap(({ causes }) => [...causes.values()])
     .filter(({ acceptedFor }) => acceptedFor === undefined)
     .toSorted((a, b) => b.count - a.count);
   const [main] = found;

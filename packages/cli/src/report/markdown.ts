@@ -1,9 +1,11 @@
 import { plainText } from "@raft-stress/harness/results";
 import { nightLines } from "../history/changes.ts";
+import { fullName } from "../results/cases.ts";
 import { formatRate } from "../results/statistics.ts";
 import { type Cause, causesOf, hasFailed, type Tally, type TestTally } from "../results/tally.ts";
 import { counted } from "../terminal/text.ts";
 import { acceptedLists } from "./accepted-lines.ts";
+import { shownRows } from "./case-lines.ts";
 import { causeBlock } from "./cause-block.ts";
 import type { ClosingOptions } from "./closing.ts";
 import { reservations } from "./reservations.ts";
@@ -20,7 +22,7 @@ export function markdownSummary(
   options: ClosingOptions,
   maxBytes = Number.POSITIVE_INFINITY,
 ): string {
-  const { passed, failed, skipped, tests } = tally;
+  const { passed, failed, skipped } = tally;
   const result =
     failed === 0
       ? `${counted(passed, "run")} passed${skipped > 0 ? `, ${skipped} skipped` : ""}`
@@ -43,7 +45,7 @@ export function markdownSummary(
     return kept;
   };
   const notes = fitting(reservations(tally, options).map(literal), "note");
-  const rows = fitting(tests.map(row), "test");
+  const rows = fitting(shownRows(tally).map(row), "test");
   const changes = options.night ? nightLines(options.night) : [];
   const night = fitting(
     changes.map((line) => `- ${literal(line)}`),
@@ -84,7 +86,7 @@ function row({ test, failed, total, skipped }: TestTally): string {
   const none = skipped > 0 ? "skipped" : "-";
   const rate = total === 0 ? none : formatRate(failed, total);
   // A vertical bar would end the cell, also in code.
-  const name = literal(test.name).replaceAll("|", "\\|");
+  const name = literal(fullName(test)).replaceAll("|", "\\|");
   return `| ${failed > 0 ? `**${name}**` : name} | ${failed} | ${total} | ${rate} |`;
 }
 

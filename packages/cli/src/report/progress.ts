@@ -1,7 +1,8 @@
 import { formatElapsed } from "../options/durations.ts";
 import type { Options } from "../options/table.ts";
+import { failedParts } from "../results/cases.ts";
 import type { RunFinished } from "../results/run-result.ts";
-import type { Tally } from "../results/tally.ts";
+import { rowOf, type Tally } from "../results/tally.ts";
 import { createPaints, type Output } from "../terminal/output.ts";
 import { type ProgressView, remainingMs, totalDone, totalExpected } from "./view.ts";
 
@@ -63,8 +64,13 @@ export function failureLine(
   { result, test, log }: RunFinished,
   red: (text: string) => string,
 ): string | undefined {
-  const { outcome, failure, job } = result;
-  const isFirst = tests[test]!.causes.get(failure?.cause ?? outcome)?.count === 1;
-  if (outcome === "pass" || !isFirst) return undefined;
-  return `${red("Failed test")} ${job.test} - ${log ?? failure?.reason ?? outcome}`;
+  if (result.outcome === "pass") return undefined;
+  const tally = tests[test]!;
+  const lines = failedParts(tally.test, result).flatMap((part) => {
+    const { outcome, failure } = part.result;
+    const isFirst = rowOf(tally, part.test)?.causes.get(failure?.cause ?? outcome)?.count === 1;
+    const where = log ?? failure?.reason ?? outcome;
+    return isFirst ? `${red("Failed test")} ${part.test.name} - ${where}` : [];
+  });
+  return lines.length === 0 ? undefined : lines.join("\n");
 }

@@ -1,3 +1,4 @@
+import type { AcceptedFailure } from "../accepted/file.ts";
 import { formatDuration } from "../options/durations.ts";
 import { showShard } from "../options/shard.ts";
 import { isAdversarial, isExternal } from "../options/table.ts";
@@ -32,10 +33,9 @@ export function startReporting(
   { session, goal, tally, order, backend, known }: Command,
   files: ReportFiles,
   record: RunRecorder,
+  ofDeletedTests?: ReadonlySet<AcceptedFailure>,
 ) {
   const { options, output, request, acceptance } = session;
-  const hasAllTests =
-    options.go !== undefined && request.patterns.length === 0 && !options.testArgs;
   const paint = createPaints(output.colour.print);
   const width = textWidth(output.columns);
   if (!options.quiet) output.print(wrap(header(session, goal), width).join("\n"));
@@ -64,7 +64,7 @@ export function startReporting(
     accepted: acceptance && {
       file: acceptance.file,
       // Another shard may have the failure.
-      unused: options.shard ? [] : acceptance.unused(tally, hasAllTests),
+      unused: options.shard ? [] : acceptance.unused(tally, ofDeletedTests),
     },
     isReplay: comment !== undefined,
     next: reason === "done" ? suggestion(session) : undefined,
@@ -72,10 +72,10 @@ export function startReporting(
   });
   return {
     onRun(run: RunFinished) {
-      count(tally, run);
+      const result = known.grouped(run.test, run.result);
+      count(tally, { ...run, result });
       const isAccepted = run.result.outcome !== "pass" && known.isAccepted(run.test, run.result);
-      if (run.result.outcome !== "pass")
-        known.addCode(run.test, run.result, tally.tests[run.test]!);
+      if (run.result.outcome !== "pass") known.addCode(run.test, result, tally.tests[run.test]!);
       comment = request.comment?.(run, backend.origin.simulation) ?? comment;
       record.add(run);
       files.json?.write(runLine({ ...run, isAccepted }));

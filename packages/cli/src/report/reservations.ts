@@ -2,6 +2,7 @@ import { distinct, runsOf } from "../results/facts.ts";
 import type { Tally } from "../results/tally.ts";
 import type { Shortfall } from "../runner/conclusion.ts";
 import { counted } from "../terminal/text.ts";
+import { caseLines } from "./case-lines.ts";
 import { longRunLines } from "./long-runs.ts";
 import { lostCheckLines } from "./lost-checks.ts";
 
@@ -17,6 +18,7 @@ export function reservations(tally: Tally, gaps: Gaps): readonly string[] {
   const { skippedInvariants: skipped, shortfalls = [] } = gaps;
   return [
     ...(skipped ? [`Turned off by --skip-invariants: ${skipped.join(", ")}`] : []),
+    ...caseLines(tally),
     ...skippedSubtestsLine(tally),
     ...fastLine(tally),
     ...lostCheckLines(tally),

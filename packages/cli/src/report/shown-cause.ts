@@ -1,13 +1,15 @@
 // Decides what is said of a cause, so that nothing is said twice. The block and report.html both
 // show this.
+
 import { existsSync } from "node:fs";
 import { basename, isAbsolute, resolve } from "node:path";
 import type { Site } from "@raft-stress/go/diagnose";
 import type { ShownEvent } from "@raft-stress/harness";
 import { shownPath } from "@raft-stress/harness/results";
 import type { Investigations } from "../reduce/reduction.ts";
+import { sumOf } from "../results/cause-count.ts";
 import type { RunFailure } from "../results/run-result.ts";
-import { type Cause, type FailedRun, failedRun, sumOf } from "../results/tally.ts";
+import { type Cause, type FailedRun, failedRun } from "../results/tally.ts";
 
 export interface ShownCause {
   /** The run that stands for the cause. */
@@ -74,7 +76,7 @@ const because = /^this happened because /;
 function failureOf({ failure, outcome }: FailedRun, cause: string): RunFailure {
   if (failure === undefined) return { cause: outcome, reason: outcome };
   const other = failure.further?.find((each) => each.cause === cause);
-  return other === undefined ? failure : { ...failure, ...other };
+  return other === undefined ? failure : { ...failure, excerpt: [], sites: [], ...other };
 }
 
 /** If the reason is the cause with its numbers, it is the headline. */
@@ -103,8 +105,8 @@ function withoutStart(reason: string, property: string): string {
 /** Reports whether a text contains a cause, with anything in the place of each `#`. */
 function hasWordsOf(text: string, cause: string): boolean {
   const spaced = text.replaceAll(/\s+/g, " ");
-  // Both may lack their middle, and a temporary path is masked with its folder.
-  const parts = cause.replace(/ \.\.\. \(# characters\) \.\.\. .*/, "").split(/(?:\/tmp\/)?#/);
+  // Both may lack their middle, and paths are masked with their folders.
+  const parts = cause.replace(/ \.\.\. \(# characters\) \.\.\. .*/, "").split(/(?:\/tmp\/)?#|\.\//);
   const limit = cause.length > 400 ? 3 : parts.length;
   let at = 0;
   return parts.slice(0, limit).every((part) => {

@@ -12,6 +12,7 @@ import {
 import { stoppedByFailures } from "../runner/goal.ts";
 import type { Paints } from "../terminal/output.ts";
 import { wrap } from "../terminal/text.ts";
+import { shownRows } from "./case-lines.ts";
 
 export interface TableOptions
   extends Pick<Options, "clock" | "exec" | "go" | "maxFailures" | "stats" | "timing"> {
@@ -49,9 +50,10 @@ const nothing = "-";
  * Formats a table with a row for each test. If the terminal is too narrow, each group of columns
  * becomes a separate table, or plain lines if even that is too wide.
  */
-export function renderTable(tally: Tally, options: TableOptions, paint: Paints): string {
+export function renderTable(counted: Tally, options: TableOptions, paint: Paints): string {
   const { width = Number.POSITIVE_INFINITY } = options;
-  const name: Column = { heading: "Test", cell: (test) => paintName(test, paint) };
+  const tally = { ...counted, tests: shownRows(counted) };
+  const name: Column = { heading: "Test", cell: (test) => paintName(test, width, paint) };
   const fits = (text: string) => stripVTControlCharacters(text.split("\n")[0]!).length <= width;
   const groups = [
     countColumns,
@@ -121,11 +123,22 @@ function meanAlone({ count, mean }: Moments): string {
   return count === 0 ? nothing : String(Number(mean.toFixed(1)));
 }
 
-function paintName(tally: TestTally, paint: Paints): string {
-  const { test, failed, total } = tally;
-  if (total === 0) return test.name;
-  if (failed > 0 && unacceptedRuns(tally) === 0) return paint.yellow(test.name);
-  return failed > 0 ? paint.red(test.name) : paint.green(test.name);
+/** The columns of a terminal that the counts and the time need. */
+const countsWidth = 40;
+
+/** Indents a reported test below its command, and shortens a name that would break the table. */
+function shownName({ test: { name, command } }: TestTally, width: number): string {
+  if (command === undefined) return name;
+  const room = Math.max(30, Math.min(width - countsWidth, 120));
+  return `  ${name.length <= room ? name : `...${name.slice(3 - room)}`}`;
+}
+
+function paintName(tally: TestTally, width: number, paint: Paints): string {
+  const { failed, total } = tally;
+  const name = shownName(tally, width);
+  if (total === 0) return name;
+  if (failed > 0 && unacceptedRuns(tally) === 0) return paint.yellow(name);
+  return failed > 0 ? paint.red(name) : paint.green(name);
 }
 
 function timingColumns(options: TableOptions): readonly Column[] {

@@ -13,6 +13,11 @@ export interface TestRecord
   /** See `TestInfo`. */
   readonly prefix?: string | undefined;
   readonly package?: string | undefined;
+  readonly module?: string | undefined;
+  readonly target?: string | undefined;
+  /** See `TestTally`. */
+  readonly cases?: readonly TestRecord[];
+  readonly unnamedRuns?: number;
   readonly skipped?: number;
   readonly passedFast?: number;
   readonly moments: Readonly<Record<string, MomentsState>>;

@@ -1,10 +1,32 @@
 import type { CodeBlock, Variation } from "@raft-stress/go";
-import type { RunFailure } from "@raft-stress/go/diagnose";
+import type { RunFailure as JudgedFailure } from "@raft-stress/go/diagnose";
 import type { IterationResult } from "@raft-stress/harness";
 import type { Fact } from "./facts.ts";
 import type { LogContent } from "./log-store.ts";
 
-export type { RunFailure };
+export interface RunFailure extends JudgedFailure {
+  /** See `Occurrence`. */
+  readonly formerCause?: string | undefined;
+}
+
+/** The result of one test within a run of --exec, as its runner has reported it. */
+export interface CaseResult {
+  readonly name: string;
+  /** See `TestInfo`. */
+  readonly target?: string | undefined;
+  readonly isSkipped?: boolean;
+  readonly seconds?: number | undefined;
+  readonly failure?: RunFailure | undefined;
+}
+
+/** What the test runner of --exec has reported about a run. */
+export interface ReportedCases {
+  readonly cases: readonly CaseResult[];
+  /** Whether the runner has counted passing tests without naming them. */
+  readonly hasUnnamed: boolean;
+  /** Whether these tests account for the run's failure, so that it has no cause of its own. */
+  readonly explainsFailure: boolean;
+}
 
 /** The ranges of a script that ran, as the sorted offsets at which they begin and end. */
 export interface ReachedCode {
@@ -39,6 +61,7 @@ export interface RunResult
   /** Whether it is skipped because the test has no subtest of this name. */
   readonly isUnknown?: boolean;
   readonly hasSkippedSubtest?: boolean;
+  readonly reported?: ReportedCases;
   readonly facts?: readonly Fact[];
   /** Whether a Go test failed for slowness, and this is its run on a faster machine. */
   readonly onFastMachine?: boolean;

@@ -7,6 +7,7 @@ import { type Shard, showShard } from "../options/shard.ts";
 import type { Evidence } from "../options/spec.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { parseJson, readText } from "../terminal/text-file.ts";
+import { caseInfo } from "./cases.ts";
 import {
   type EarlierRuns,
   readChecks,
@@ -95,9 +96,16 @@ export function readTests(directory: string): readonly TestRecord[] | undefined 
   return readRecord(directory)?.tests.filter(({ total }) => total > 0);
 }
 
-/** Reports whether flags of `go test` may have left out subtests in the runs of a directory. */
-export function mayLackSubtests(directory: string): boolean {
-  return /-test\.(?:run|skip|short)\b/.test(readRecord(directory)?.subject ?? "");
+/** Reads what was tested in a directory, and its results; undefined without a record. */
+export function readResults(directory: string) {
+  const record = readRecord(directory);
+  if (record === undefined) return undefined;
+  const unknown = { suite: "", alias: "", part: "", aliasPart: "", title: "", servers: 0 };
+  const tests = record.tests.map((test) => {
+    const { name, prefix, module } = test;
+    return restoreTest({ ...unknown, name, prefix, module, package: test.package }, test);
+  });
+  return { subject: record.subject, tests };
 }
 
 /**
@@ -185,8 +193,13 @@ function restoreTest(test: TestInfo, record: TestRecord | undefined): TestTally 
   if (record === undefined) return tally;
   tally.histogram.include(record.histogram.buckets);
   const { total, failed, skipped = 0, passedFast = 0, excused, largest, causes } = record;
+  for (const each of record.cases ?? []) {
+    const own = { name: each.name.slice(each.prefix?.length), target: each.target };
+    tally.cases.set(each.name, restoreTest(caseInfo(test, own), each));
+  }
   return {
     ...tally,
+    unnamedRuns: record.unnamedRuns ?? 0,
     total,
     failed,
     skipped,
@@ -228,6 +241,8 @@ export function testRecord(test: TestTally, { next, missing }: RunsBefore): Test
     name: test.test.name,
     prefix: test.test.prefix,
     package: test.test.package,
+    module: test.test.module,
+    target: test.test.target,
     next,
     missing,
     total,
@@ -239,10 +254,19 @@ export function testRecord(test: TestTally, { next, missing }: RunsBefore): Test
     histogram: { buckets: [...histogram.buckets] },
     largest,
     // The next command may have another file of accepted failures.
-    causes: [...causes.values()].map(({ acceptedFor, acceptedOnly, ...cause }) => cause),
+    causes: [...causes.values()].map(({ acceptedFor, nearMiss, ...cause }) => cause),
+    ...(test.cases.size > 0 && { cases: [...test.cases.values()].map(caseRecord) }),
+    ...(test.unnamedRuns > 0 && { unnamedRuns: test.unnamedRuns }),
     ...(checkCounts.length > 0 && {
       checkCounts: named(invariantKeys, checkCounts),
       coverage: named(coverageKeys, coverage),
     }),
   };
+}
+
+/** A command may have thousands of these, so what no report shows of them is left out. */
+function caseRecord(test: TestTally): TestRecord {
+  const { seconds, real } = test;
+  const moments = seconds.count > 0 ? { seconds, real } : {};
+  return { ...testRecord(test, { next: 0, missing: [] }), moments, largest: {} };
 }

@@ -1,39 +1,11 @@
 import type { TestInfo } from "../jobs/select.ts";
+import { caseInfo, caseRun, maxCases, otherCases } from "./cases.ts";
+import { addCause, type CauseCount, causesOfRun, type FailedRun, sumOf } from "./cause-count.ts";
 import { type Fact, Facts } from "./facts.ts";
-import { provenSources } from "./proven-sources.ts";
 import type { RunFinished, RunResult } from "./run-result.ts";
 import { Moments, TimeHistogram } from "./statistics.ts";
 
-/** Failures of one test with one cause. */
-export interface CauseCount {
-  readonly cause: string;
-  count: number;
-  /** The number of these failures that started while threads were waiting for a processor. */
-  underLoad: number;
-  /** Number of runs of the test up to and including its first failure with this cause. */
-  readonly firstAt: number;
-  shortest: FailedRun;
-  /** How many of these failures each subtest of a Go test had. */
-  subtests?: Readonly<Record<string, number>>;
-  /** For a Go test, the code at the place of the cause, and a hash that survives moves of it. */
-  code?: { readonly text: string; readonly anchor: string } | undefined;
-  /** The reason of its entry in --accepted, or else the limit of that entry that it exceeds. */
-  acceptedFor?: string | undefined;
-  acceptedOnly?: string | undefined;
-}
-
-/** The shortest failed run with a cause. */
-export interface FailedRun
-  extends Pick<
-    RunResult,
-    "job" | "outcome" | "failure" | "external" | "variation" | "violationAt"
-  > {
-  /** Number of events. 0 for external and lost runs, which cannot be shortened. */
-  readonly length: number;
-  readonly log: string | undefined;
-  /** The text of the lines that experiments have proven, by place. The code may change later. */
-  readonly sources?: Readonly<Record<string, string>>;
-}
+export { type CauseCount, type FailedRun, failedRun } from "./cause-count.ts";
 
 /** The numbers that the lab's tester prints for a run. */
 export const labCounts = ["servers", "rpcs", "bytes", "commands"] as const;
@@ -72,7 +44,12 @@ export interface TestTally extends Readonly<Record<(typeof momentNames)[number],
   /** The distribution of the test's own time. */
   readonly histogram: TimeHistogram;
   readonly largest: { [N in WatchedNumber]?: LargestRun };
+  /** Without the failures that `cases` have. */
   readonly causes: Map<string, CauseCount>;
+  /** For a command of --exec, the tests that its runner has reported, by name. */
+  readonly cases: Map<string, TestTally>;
+  /** Runs whose runner did not name its passing tests. Unnamed `cases` count as passed there. */
+  unnamedRuns: number;
   /** How often each invariant was checked, in the order of the harness's `invariantKeys`. */
   readonly checkCounts: number[];
   /** How often each event of interest occurred, in the order of the harness's `coverageKeys`. */
@@ -91,10 +68,6 @@ export interface Tally {
   secondsBefore: number;
 }
 
-/** Causes of a test that are counted separately. Further ones are counted as `otherCauses`. */
-const maxCauses = 100;
-export const otherCauses = "other causes";
-
 export function emptyTestTally(test: TestInfo): TestTally {
   return {
     test,
@@ -107,6 +80,8 @@ export function emptyTestTally(test: TestInfo): TestTally {
     histogram: new TimeHistogram(),
     largest: {},
     causes: new Map(),
+    cases: new Map(),
+    unnamedRuns: 0,
     checkCounts: [],
     coverage: [],
   };
@@ -147,15 +122,30 @@ export function checkCountsOf(tally: Tally): readonly number[] {
   return sums;
 }
 
+/** Returns the reported tests of a command by name, because runners report them in any order. */
+export function casesOf({ cases }: TestTally): readonly TestTally[] {
+  return [...cases.keys()].sort().map((name) => cases.get(name)!);
+}
+
+/** Returns the rows of the table: each test, followed by those that its runner has reported. */
+export function rowsOf({ tests }: Pick<Tally, "tests">): readonly TestTally[] {
+  return tests.flatMap((test) => [test, ...casesOf(test)]);
+}
+
+/** Returns the row that counts a test, which is `tally` itself or one of its reported tests. */
+export function rowOf(tally: TestTally, { name, command }: TestInfo): TestTally | undefined {
+  return command === undefined ? tally : (tally.cases.get(name) ?? tally.cases.get(otherCases));
+}
+
 export function acceptedOf({ causes }: TestTally): readonly CauseCount[] {
   return [...causes.values()].filter(({ acceptedFor }) => acceptedFor !== undefined);
 }
 
 /** Returns the failed runs of a test, less the accepted ones. A run may have several causes. */
 export function unacceptedRuns(test: TestTally): number {
-  const accepted = acceptedOf(test);
-  if (accepted.length === 0) return test.failed;
-  const others = [...test.causes.values()].filter((cause) => !accepted.includes(cause));
+  const all = [test, ...test.cases.values()].flatMap(({ causes }) => [...causes.values()]);
+  const others = all.filter(({ acceptedFor }) => acceptedFor === undefined);
+  if (others.length === all.length) return test.failed;
   return Math.min(
     test.failed,
     others.reduce((sum, { count }) => sum + count, 0),
@@ -176,6 +166,7 @@ export function count(tally: Tally, { result, test: index, log }: RunFinished): 
   if (ownMsOf(result) >= longRunMs) tally.facts.add({ ...longRunFact(result), test: name });
   if (result.isUnknown) tally.facts.add({ kind: "unknownTest", text: "", test: name });
   if (result.hasSkippedSubtest) tally.facts.add({ kind: "skippedSubtest", text: "", test: name });
+  if (result.reported) countCases(test, result, log);
   if (result.isSkipped) {
     test.skipped++;
     tally.skipped++;
@@ -186,6 +177,29 @@ export function count(tally: Tally, { result, test: index, log }: RunFinished): 
   countRun(test, result, log);
   if (result.outcome === "pass") tally.passed++;
   else tally.failed++;
+}
+
+function countCases(command: TestTally, result: RunResult, log: string | undefined): void {
+  const { cases, hasUnnamed } = result.reported!;
+  const rows = cases.map((each) => {
+    const row = caseRow(command, caseInfo(command.test, each));
+    if (each.isSkipped) row.skipped++;
+    else countRun(row, caseRun(result, each), log);
+    return row;
+  });
+  if (hasUnnamed) addUnnamedRuns(command, 1, new Set(rows));
+}
+
+function caseRow({ test: command, cases, unnamedRuns }: TestTally, test: TestInfo): TestTally {
+  const hasRoom = cases.has(test.name) || cases.size < maxCases;
+  const own = hasRoom ? test : caseInfo(command, { name: otherCases });
+  if (!cases.has(own.name)) cases.set(own.name, { ...emptyTestTally(own), total: unnamedRuns });
+  return cases.get(own.name)!;
+}
+
+function addUnnamedRuns(command: TestTally, runs: number, counted: ReadonlySet<TestTally>): void {
+  command.unnamedRuns += runs;
+  for (const row of command.cases.values()) if (!counted.has(row)) row.total += runs;
 }
 
 /** Shorter runs are never named as long ones. */
@@ -210,12 +224,14 @@ function add(sums: number[], values: readonly number[]): void {
 
 /** Adds a run to the tally of its test. */
 function countRun(test: TestTally, result: RunResult, log: string | undefined): void {
-  const { job, outcome, failure, external } = result;
+  const { job, outcome } = result;
   test.total++;
   if (result.excused !== undefined) test.excused++;
-  test.seconds.add(result.seconds);
-  test.histogram.add(result.seconds);
-  test.real.add(result.realMs / 1000);
+  if (!Number.isNaN(result.seconds)) {
+    test.seconds.add(result.seconds);
+    test.histogram.add(result.seconds);
+    test.real.add(result.realMs / 1000);
+  }
   if (result.userMs !== undefined) test.user.add(result.userMs / 1000);
   if (result.systemMs !== undefined) test.system.add(result.systemMs / 1000);
   if (result.checkCounts !== undefined) add(test.checkCounts, result.checkCounts);
@@ -229,34 +245,8 @@ function countRun(test: TestTally, result: RunResult, log: string | undefined): 
     return;
   }
   test.failed++;
-  const run = failedRun(result, log);
-  for (const own of [failure, ...(failure?.further ?? [])]) {
-    const subtests = own?.subtests?.map((name) => [name, 1]);
-    addCause(test, {
-      cause: own?.cause ?? outcome,
-      count: 1,
-      underLoad: external?.underLoad ? 1 : 0,
-      firstAt: test.total,
-      shortest: run,
-      ...(subtests && { subtests: Object.fromEntries(subtests) }),
-    });
-  }
-}
-
-export function failedRun(result: RunResult, log: string | undefined): FailedRun {
-  const { job, outcome, failure, external, events = 0, traceHash, variation, violationAt } = result;
-  const sources = failure && provenSources(failure);
-  return {
-    job,
-    outcome,
-    length: traceHash === "" ? 0 : events,
-    log,
-    ...(failure && { failure }),
-    ...(external && { external }),
-    ...(variation && { variation }),
-    ...(violationAt && { violationAt }),
-    ...(sources && { sources }),
-  };
+  if (result.reported?.explainsFailure) return;
+  for (const found of causesOfRun(result, log, test.total)) addCause(test.causes, found);
 }
 
 function keepLargest(
@@ -265,40 +255,6 @@ function keepLargest(
   run: LargestRun | undefined,
 ): void {
   if (run && run.value > (largest[name]?.value ?? 0)) largest[name] = run;
-}
-
-function addCause({ causes }: TestTally, more: CauseCount): void {
-  const cause = causes.has(more.cause) || causes.size < maxCauses ? more.cause : otherCauses;
-  const known = causes.get(cause);
-  if (!known) {
-    causes.set(cause, { ...more, cause });
-    return;
-  }
-  Object.assign(known, sumOf(known, more));
-}
-
-/** Subtests of a cause that are counted. Their names may be random. */
-const maxSubtests = 100;
-
-/** Returns the failures of both, with the cause of the first. */
-export function sumOf(first: CauseCount, second: CauseCount): CauseCount {
-  const subtests = new Map(Object.entries(first.subtests ?? {}));
-  for (const [name, count] of Object.entries(second.subtests ?? {}))
-    if (subtests.has(name) || subtests.size < maxSubtests)
-      subtests.set(name, (subtests.get(name) ?? 0) + count);
-  return {
-    ...first,
-    count: first.count + second.count,
-    underLoad: first.underLoad + second.underLoad,
-    shortest: runToShow(first.shortest, second.shortest),
-    ...(subtests.size > 0 && { subtests: Object.fromEntries(subtests) }),
-  };
-}
-
-/** Returns the run whose failure can be repeated at will, or else the shorter one. */
-function runToShow(first: FailedRun, second: FailedRun): FailedRun {
-  const rank = ({ failure }: FailedRun) => (failure?.proof?.rate ? 2 : failure?.proof ? 1 : 0);
-  return (rank(second) - rank(first) || first.length - second.length) > 0 ? second : first;
 }
 
 /** Adds up the totals of several commands that ran the same tests. */
@@ -321,9 +277,15 @@ function merge(test: TestTally, more: TestTally): void {
   for (const name of momentNames) test[name].include(more[name]);
   test.histogram.include(more.histogram.buckets);
   for (const name of watchedNumbers) keepLargest(test, name, more.largest[name]);
-  for (const cause of more.causes.values()) addCause(test, cause);
+  for (const cause of more.causes.values()) addCause(test.causes, cause);
   add(test.checkCounts, more.checkCounts);
   add(test.coverage, more.coverage);
+  const rows = [...more.cases.values()].map((each) => {
+    const row = caseRow(test, each.test);
+    merge(row, each);
+    return row;
+  });
+  addUnnamedRuns(test, more.unnamedRuns, new Set(rows));
 }
 
 /** Failures with one cause, over all tests. */
@@ -351,7 +313,8 @@ export const explainedCauses = 5;
  * Returns the causes that are not accepted, the most frequent first. Among those that get a block,
  * the shortest failed run is first: it is the easiest to read, and may lead to the others.
  */
-export function causesOf({ tests }: Pick<Tally, "tests">): readonly Cause[] {
+export function causesOf(counted: Pick<Tally, "tests">): readonly Cause[] {
+  const tests = rowsOf(counted);
   // One fault of a Raft makes the same check fail wherever a test calls it. In other packages,
   // equal messages such as "unexpected error" have little in common.
   const isLab = tests.some(({ checkCounts }) => checkCounts.length > 0);

@@ -131,6 +131,11 @@ function missingEvidence(tally: Tally, { evidence }: Demands): readonly Shortfal
   const edited = tally.facts.of("edited").map(({ text }) => text);
   if (edited.length > 0)
     return notShown(`${fileList(edited)} changed during the runs; repeat them without an edit`);
+  const flaky = tally.tests.filter(({ failed }) => failed > 0).map(({ test }) => test.name);
+  if (flaky.length > 0 && !hasFailed(tally))
+    return notShown(
+      `${evidence.text} needs clean runs, and accepted failures count, too: ${flaky.join(", ")}`,
+    );
   const needed = runsNeeded(evidence.rate, evidence.confidence);
   const short = testsShortOf(tally, evidence).length;
   const since = tally.facts.of("outdated").length > 0 ? " since the code has changed" : "";

@@ -26,7 +26,7 @@ interface RunnerOptions {
   /** Reports whether a failure does not count towards `maxFailures` and --bail. */
   isAccepted?(test: number, result: RunResult): boolean;
   /** Saves the log of a run, if it has one, and returns its path. */
-  save?(result: RunResult): string | undefined;
+  save?(result: RunResult, test: number): string | undefined;
   onRun(run: RunFinished): void;
   /** Called between two rounds (--loop). */
   onRound?(): void;
@@ -215,7 +215,7 @@ export class Runner {
       this.#dropIfFailedEnough(run.test);
       if (options.bail) for (const test of tests.keys()) order.drop(test);
     }
-    onRun({ result, test: run.test, log: save?.(result) });
+    onRun({ result, test: run.test, log: save?.(result, run.test) });
   }
 
   #dropIfFailedEnough(test: number): void {

@@ -47,7 +47,7 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     const record = new RunRecorder(command, code.atStart);
     // Not earlier: a command that is refused the directory must not empty the files of its owner.
     const files = openReportFiles(options, session.output.printReport);
-    const reporting = startReporting(command, files, record);
+    const reporting = startReporting(command, files, record, await obsoleteEntries(session));
     const reason = await makeRuns(command, reporting, interruption);
     session.acceptance?.mark(command.tally);
     record.reason = reason;
@@ -90,6 +90,14 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     await suite.close();
     interruption.ignore();
   }
+}
+
+/** Returns the accepted failures of deleted Go tests, if the command runs whole packages. */
+async function obsoleteEntries({ acceptance, options, request, tests }: Session) {
+  const selectsTests = options.testArgs || request.patterns.some((word) => !word.startsWith("."));
+  if (acceptance === undefined || options.go === undefined || selectsTests) return undefined;
+  const { entriesOfDeletedTests } = await import("../suites/go/modules.ts");
+  return entriesOfDeletedTests(acceptance.entries, tests, request.directory);
 }
 
 function shortfallsAfter({ session, goal, tally }: Command): readonly Shortfall[] {
@@ -156,7 +164,9 @@ async function makeRuns(
       : order,
     failedBefore: tally.tests.map((test) => known.unacceptedBefore(test)),
     isAccepted: (test, result) => known.isAccepted(test, result),
-    save(result) {
+    save(result, test) {
+      if (result.outcome !== "pass" && !known.needsLog(test, result, tally.tests[test]!, options))
+        return undefined;
       const finishedBefore = tally.passed + tally.failed;
       const path = saveLog(result, `${finishedBefore}`);
       if (path !== undefined) backend.saved?.(result, logs.directory);

@@ -29,6 +29,11 @@ const comment = /("(?:\\.|[^"\\\n])*"?|\/\*(?![\s\S]*?\*\/)[\s\S]*)|\/\/.*|\/\*[
 /** Matches a string, or a comma before the end of an object or a list. */
 const trailingComma = /("(?:\\.|[^"\\\n])*"?)|,(?=\s*[\]}])/g;
 
+/** Replaces the marks of a quotation and of a code block with spaces. */
+export function withoutQuotation(text: string): string {
+  return text.replaceAll(marks, (found) => found.replaceAll(/\S/g, " "));
+}
+
 /**
  * Parses JSON as people write and paste it: with comments, trailing commas, and in a quotation or
  * a code block. Returns undefined if the text has nothing else. Throws SyntaxError.
@@ -39,8 +44,7 @@ export function parseJson(text: string): unknown {
   } catch {
     const blank = (found: string) => found.replaceAll(/./g, " ");
     const unlessString = (found: string, string?: string) => string ?? blank(found);
-    const json = text
-      .replaceAll(marks, blank)
+    const json = withoutQuotation(text)
       .replaceAll(comment, unlessString)
       .replaceAll(trailingComma, unlessString);
     return json.trim() === "" ? undefined : JSON.parse(json);

@@ -40,6 +40,7 @@ describe.runIf(has("go"))("an accepted failure", { timeout: timeoutMs }, () => {
   it("is written by package, test and cause", () => {
     expect(JSON.parse(read(file)).failures).toEqual([
       {
+        module: expect.stringContaining("mishaps"),
         package: "flaky",
         test: "TestDice",
         cause: "dice_test.go: bad luck",
@@ -127,7 +128,9 @@ describe.runIf(has("go"))("an accepted failure", { timeout: timeoutMs }, () => {
     );
     expect(exitCode).toBe(0);
     await run(["accept", "clean-runs", "--accepted", "old", "--prune"]);
-    expect(read("old")).not.toContain("TestLocks");
+    expect(read("old")).not.toMatch(/TestLocks|TestGone/);
+    await run(["accept", "first", "--accepted", "empty", "--prune"]);
+    expect(JSON.parse(read("empty")).failures).toEqual([]);
     expect(read("old")).toContain("TestDice");
   });
 });

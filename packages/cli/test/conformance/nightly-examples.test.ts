@@ -19,6 +19,12 @@ interface Step {
   readonly run?: string;
 }
 
+interface CronJob {
+  readonly spec: { readonly jobTemplate: Manifest };
+}
+
+const tonight = { JOB_NAME: "raft-nightly-1", JOB_UID: "5eed0001-0000-4000-8000-000000000000" };
+
 interface Manifest {
   readonly spec: {
     readonly completions: number;
@@ -85,7 +91,7 @@ describe("the examples for nightly runs", () => {
   });
 
   it("Kubernetes: a restarted pod continues its shard", async () => {
-    const { spec } = read("kubernetes.yaml") as Manifest;
+    const { spec } = (read("kubernetes.yaml") as CronJob).spec.jobTemplate;
     const cwd = installed();
     const command = spec.template.spec.containers[0]!.args[0]!.replaceAll(
       "/results",
@@ -95,11 +101,14 @@ describe("the examples for nightly runs", () => {
       .replace(/2A.*2X/, "TestReElection2A")
       .replace("-n 20000", "-n 16");
     mkdirSync(join(cwd, "results"));
-    const env = { JOB_COMPLETION_INDEX: String(spec.completions - 1) };
+    const env = { ...tonight, JOB_COMPLETION_INDEX: String(spec.completions - 1) };
     const first = await shell(cwd, command, env);
     expect(first.stdout).toMatch(/\n2 passed, 0 failed$/);
     const again = await shell(cwd, command, env);
     expect(again.stdout).toMatch(/\n2 passed, 0 failed$/);
+    expect(again.stdout).toContain("after 2 earlier ones");
+    const nextNight = await shell(cwd, command, { ...env, JOB_UID: "5eed0002-0000" });
+    expect(nextNight.stdout).toMatch(/seed 0+5eed0002.*\n2 runs in/s);
 
     // Kubernetes sends SIGTERM to the shell, which `exec` replaces.
     const long = shell(cwd, command.replace("-n 16", "-n 1000000").replace("shard-", "long-"), env);
@@ -109,7 +118,7 @@ describe("the examples for nightly runs", () => {
   });
 });
 
-describe.runIf(has("go", "coreutils"))("the examples for Go", () => {
+describe.runIf(has("go", "coreutils", "tar"))("the examples for Go", () => {
   const flakyModule = () =>
     project({
       "go.mod": "module example.com/dice\n\ngo 1.23\n",
@@ -131,8 +140,12 @@ describe.runIf(has("go", "coreutils"))("the examples for Go", () => {
       GITHUB_RUN_ID: "19283746501",
       GITHUB_PATH: join(home, "path"),
     };
+    // Each step has its own shell, which `exec` replaces.
     const script = (steps: readonly string[]) => {
-      const text = steps.join('\nPATH="$(tail -1 "$GITHUB_PATH"):$PATH"\n').replaceAll("~", home);
+      const text = steps
+        .map((step) => `(${step})`)
+        .join('\nPATH="$(tail -1 "$GITHUB_PATH"):$PATH"\n')
+        .replaceAll("~", home);
       return execa("bash", ["-ec", text], { cwd, env: given, reject: false });
     };
     const job = (name: string, shard = "") =>
@@ -145,10 +158,9 @@ describe.runIf(has("go", "coreutils"))("the examples for Go", () => {
     rmSync(join(cwd, "results"), { recursive: true });
     expect(await job("gate")).toMatchObject({ exitCode: 0 });
     rmSync(join(cwd, "results"), { recursive: true });
-    mkdirSync(join(cwd, "shards"));
     for (const shard of ["1", "2", "3", "4"]) {
       expect(await job("shard", shard)).toMatchObject({ exitCode: 0 });
-      renameSync(join(cwd, "results"), join(cwd, "shards", `shard-${shard}`));
+      rmSync(join(cwd, "results"), { recursive: true });
     }
     const merged = await job("merge");
     expect(merged.stdout).toContain("12 runs in 4 shards");
@@ -162,9 +174,10 @@ describe.runIf(has("go", "coreutils"))("the examples for Go", () => {
     const dockerfile = readFileSync(fileOf("examples/nightly/go/Dockerfile"), "utf8");
     const fill = /^RUN (raft-stress .*)/m.exec(dockerfile)![1]!;
     expect(await shell(tool, `cd ${cwd}; ${fill}`, {})).toMatchObject({ exitCode: 0 });
-    const { spec } = read("go/kubernetes.yaml") as Manifest;
+    const { spec } = (read("go/kubernetes.yaml") as CronJob).spec.jobTemplate;
     const command = spec.template.spec.containers[0]!.args[0]!.replace("-n 2000", "-n 64");
     const pod = await shell(tool, `cd ${cwd}; ${command.replaceAll("/results", "results")}`, {
+      ...tonight,
       JOB_COMPLETION_INDEX: "7",
     });
     expect(pod.stdout).toMatch(/ shard 8\/8 .*a one/s);

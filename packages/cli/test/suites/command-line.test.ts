@@ -47,7 +47,14 @@ describe("the words of --exec", () => {
   });
 
   it("have placeholders; for a shell each value is one word", () => {
-    const values = { test: "a b", seed: "1f", iter: "3", "seed:int": "5", worker: "0" };
+    const values = {
+      test: "a b",
+      seed: "1f",
+      iter: "3",
+      "seed:int": "5",
+      worker: "0",
+      junit: "r.xml",
+    };
     expect(fillIn("{test}-{seed}-{iter}-{other}", values)).toBe("a b-1f-3-{other}");
     expect(fillIn("run {test} | tee {iter}", values, quoted)).toBe("run 'a b' | tee 3");
   });

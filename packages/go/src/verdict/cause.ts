@@ -1,6 +1,6 @@
 import { realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import type { FoundCause } from "./details.ts";
 
@@ -15,24 +15,44 @@ const isMixed = (word: string) => [/\d/, /[a-z]/, /[A-Z]/].every((kind) => kind.
 const shortened = (word: string) => `${word.slice(0, 8)}...[${word.length} characters]`;
 const shortenedData = /[\w-]{8}\.\.\.\[\d+ characters\]/g;
 
+/** Programs also print the paths of Windows with slashes, or with doubled backslashes. */
+function patternOf(path: string): string {
+  return path.replaceAll(/([\\/])|[^\w]/g, (found, divider) =>
+    divider ? "[\\\\/]{1,2}" : `\\${found}`,
+  );
+}
+
 let ownPaths: RegExp | undefined;
 
 /** Returns a pattern for paths in the temporary folders of commands, wherever TMPDIR is. */
 function ownTemporaryPaths(): RegExp {
   const starts = [resolve(tmpdir()), realpathSync(tmpdir())].map((folder) =>
-    // Programs also print the paths of Windows with slashes, or with doubled backslashes.
-    join(folder, "raft-stress-").replaceAll(/([\\/])|[^\w]/g, (found, divider) =>
-      divider ? "[\\\\/]+" : `\\${found}`,
-    ),
+    patternOf(join(folder, "raft-stress-")),
   );
   return new RegExp(`(?:${starts.join("|")})[^\\s:'"]+`, "g");
+}
+
+let checkoutPaths: RegExp | undefined;
+
+/** Makes `normalised` write paths below these folders as `./PATH`, the same on every machine. */
+export function setCheckouts(folders: readonly string[]): void {
+  ownPaths ??= ownTemporaryPaths();
+  const own = ownPaths;
+  const patterns = folders
+    .filter((folder) => dirname(folder) !== folder && folder !== resolve(tmpdir()))
+    .toSorted((a, b) => b.length - a.length)
+    // TMPDIR may be inside the checkout, and the checkout of `bisect` is inside TMPDIR.
+    .map((folder) => `${folder.search(own) === 0 ? "" : `(?!${own.source})`}${patternOf(folder)}`);
+  const source = `(?<![\\w.-])(?:${patterns.join("|")})(?:[\\\\/]+|(?![\\w.-]))`;
+  checkoutPaths = patterns.length === 0 ? undefined : new RegExp(source, "g");
 }
 
 /** Replaces addresses, ids, times, numbers and temporary paths, which vary between runs. */
 export function normalised(message: string): string {
   ownPaths ??= ownTemporaryPaths();
-  return withoutTimes(
-    stripVTControlCharacters(message)
+  const text = stripVTControlCharacters(message);
+  return remasked(
+    (checkoutPaths === undefined ? text : text.replace(checkoutPaths, "./"))
       .replace(ownPaths, "/tmp/#")
       .replace(/\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b/gi, "#")
       .replace(shortenedData, "#")
@@ -66,9 +86,29 @@ const timeParts: readonly (readonly [RegExp, string])[] = [
   [/#(?:\.#)?[hm](?:\d+m)?\d+(?:\.#)?s?/g, "#"],
 ];
 
-/** Masks times in a message whose numbers are masked. It also updates the causes stored by 1.1. */
-export function withoutTimes(masked: string): string {
-  return timeParts.reduce((text, [pattern, mask]) => text.replace(pattern, mask), masked);
+/** The same for random ids, signs and the lengths of lists. */
+const valueParts: readonly (readonly [RegExp, string])[] = [
+  // Hexadecimal ids. Those that begin with a digit have lost it: `3fa9c2` is `#fa9c2` by now.
+  [/#(?:[a-f][\da-f]*|[A-F][\dA-F]*)(?![A-Za-z\d])/g, "#"],
+  // Few words consist of hexadecimal digits, and none has eight of them: `decade`, `defaced`.
+  [/(?<![a-z\d])(?:[\da-f]{8,}|(?=[a-f]*\d)[\da-f]{6,7})(?![a-z\d]|\.[a-z]+:)/gi, "#"],
+  // Base 32, as in ULIDs and Go's rand.Text.
+  [/#[A-Z\d]{16,}\b|\b[A-Z\d]{24,}\b/g, "#"],
+  [/(?<=^|[\s([{=:,])-#/g, "#"],
+  // `[{Term:#} {Term:#}]`, `[# # #]`, `map[#:#]`, `[]`, `[]int{#, #}`
+  [/(\b\w{1,40} ?)?([{(][^{}()]{1,200}[})])(?:,? \1\2)+/g, "$1$2"],
+  [/\[[#\s,:'"{}()]*\](?![\w*[])/g, "[#]"],
+  [/\[#\](?:,? \[#\])+(?= ?\])/g, "[#]"],
+  [/\{#(?:, #)+\}/g, "{#}"],
+];
+
+/**
+ * Finishes the masking of a message whose numbers are masked. New rules belong here, because this
+ * also brings the causes that earlier versions have stored up to date.
+ */
+export function remasked(masked: string): string {
+  const rules = [...timeParts, ...valueParts];
+  return rules.reduce((text, [pattern, mask]) => text.replace(pattern, mask), masked);
 }
 
 /** `frame`: the position in the code. */

@@ -1,7 +1,7 @@
 // Reads the output of a Go test: how it ended, and why. `--exec` uses this, too.
 
 export { anyCause } from "./any-cause.ts";
-export { causeOf, type FoundCause, lastErrorLine, withoutTimes } from "./cause.ts";
+export { causeOf, type FoundCause, lastErrorLine, remasked, setCheckouts } from "./cause.ts";
 export type { Site } from "./details.ts";
 export { ginkgoFailure, goPanic, goRace, labFatal } from "./failure.ts";
 export { logCallsIn } from "./log-calls.ts";

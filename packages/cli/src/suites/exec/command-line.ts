@@ -8,9 +8,11 @@ export interface Placeholders {
   readonly "seed:int": string;
   readonly iter: string;
   readonly worker: string;
+  /** The path to which the command writes its JUnit report. */
+  readonly junit: string;
 }
 
-const placeholder = /\{(test|seed|seed:int|iter|worker)\}/g;
+const placeholder = /\{(test|seed|seed:int|iter|worker|junit)\}/g;
 
 /** Matches space between words, or a part of a word: 'quoted', "quoted", \escaped or plain. */
 const part = /(\s+)|'([^']*)'|"((?:\\.|[^"\\])*)"|\\(.?)|([^\s'"\\]+)/gsy;

@@ -1,5 +1,8 @@
 import { accessSync, constants, statSync } from "node:fs";
-import { basename, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
+import { setCheckouts } from "@raft-stress/go/diagnose";
+import { failingCode } from "../../fingerprint/anchor.ts";
+import { Project } from "../../fingerprint/project.ts";
 import { quoted } from "../../options/invocation.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
@@ -11,6 +14,12 @@ import { findOnPath } from "../process/timing.ts";
 import type { OpenRequest } from "../request.ts";
 import type { Suite } from "../suite.ts";
 import { fillIn, type Placeholders, splitWords } from "./command-line.ts";
+import { judgeRun } from "./judge-run.ts";
+import { junitReader } from "./runners/junit-xml.ts";
+import { pytestVariables, vitestArguments } from "./runners/name-tests.ts";
+
+/** The file of `{junit}`. As an artifact, it is kept with the log of a failed run. */
+const reportName = "junit-report.xml";
 
 /** Prepares the command of `--exec`. Throws UserError if it cannot be started. */
 export async function openExec(opened: OpenRequest, command: string): Promise<Suite> {
@@ -23,22 +32,36 @@ export async function openExec(opened: OpenRequest, command: string): Promise<Su
   // Windows has its own rules to find a program.
   if (!shell && process.platform !== "win32" && !/\{\w/.test(words[0]!))
     checkProgram(words[0]!, request.directory);
-  const target = execTarget(command, words, request.directory, runTimeoutMs(options));
+  const project = new Project(request.directory);
+  setCheckouts([project.root]);
+  const target = await execTarget(command, words, project, runTimeoutMs(options));
   // The patterns are the names of the rows in the table.
   const names = request.patterns.length > 0 ? request.patterns : [rowName(command, words[0])];
   const tests = [...new Set(names)].map((name) => namedTest("exec", name));
-  return processSuite(opened, target, new Scratch(), async () => tests);
+  return {
+    ...processSuite(opened, target, new Scratch(), async () => tests),
+    // The locations in the causes of reported tests start at the root.
+    codeOf: (test, cause) =>
+      failingCode(cause, (name) =>
+        project.find(test.command === undefined ? name : join(project.root, name)),
+      ),
+  };
 }
 
 /** `words` is the command without a shell; empty if /bin/sh runs it. */
-function execTarget(
+async function execTarget(
   command: string,
   words: readonly string[],
-  directory: string,
+  project: Project,
   timeoutMs: number,
-): Target {
+): Promise<Target> {
+  const { directory } = project;
+  const readJunit = command.includes("{junit}") ? await junitReader(project) : undefined;
+  const added = vitestArguments(words, directory);
+  const variables = pytestVariables(command);
   const shell = words.length === 0;
-  const launch = ({ test, seed, iteration, worker }: ExternalJob): Launch => {
+  const launch = (job: ExternalJob, keepDirectory?: string): Launch => {
+    const { test, seed, iteration, worker, artifacts } = job;
     const values: Placeholders = {
       test,
       seed,
@@ -46,19 +69,23 @@ function execTarget(
       "seed:int": String(BigInt(`0x${seed}`) & 0x7fff_ffffn),
       iter: String(iteration),
       worker: String(worker),
+      junit: join(keepDirectory ?? artifacts, reportName),
     };
     const [file, ...args] = shell
       ? ["/bin/sh", "-c", fillIn(command, values, quoted)]
       : words.map((word) => fillIn(word, values));
-    return { file: file!, args, directory };
+    return { file: file!, args: [...args, ...added], directory, variables };
   };
   return {
     subject: `--exec ${command}`,
     origin: { exec: command, shell },
     timeoutMs,
     launch,
-    judge: ({ test }, ending, log, limits) =>
-      judgeProcess(ending, log, limits, { test, timeoutMs }, judgePass),
+    judge({ test, artifacts }, ending, log, limits) {
+      const whole = judgeProcess(ending, log, limits, { test, timeoutMs }, judgePass);
+      const junit = readJunit?.(join(artifacts, reportName));
+      return judgeRun({ ...ending, whole, output: log.whole(), junit }, project);
+    },
   };
 }
 

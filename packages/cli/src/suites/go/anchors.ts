@@ -1,49 +1,41 @@
 // An edit above a slow line changes its number, and runs would pass with another line slow. So the
 // command of a proof has an anchor, `queue.go:11=0+3fa9c2`: a hash of the line's text, the name of
-// its function, and its position among equal lines there. Accepted failures have anchors, too.
-import { createHash } from "node:crypto";
-import { readFileSync } from "node:fs";
-import { dirname } from "node:path";
+// its function, and its position among equal lines there.
+
 import {
   formatSlowLines,
   type Line,
   parseSlowLines,
   type SlowLine,
 } from "@raft-stress/go/variation";
-import { sourceOf } from "../../reduce/go/lines/wording.ts";
+import {
+  anchorHash,
+  failingCode,
+  hasEnd,
+  keysOf,
+  readLines,
+  sourceNamed,
+} from "../../fingerprint/anchor.ts";
 
 /**
  * Returns the anchor of each line of a file; none if it cannot be read. An edit that adds one
- * `mu.Unlock()` and removes another shifts the positions. So if it `isStrict`, one of several equal
- * lines must also keep the line above it.
+ * `mu.Unlock()` and removes another shifts the positions. So one of several equal lines must also
+ * keep the line above it.
  */
-function anchorsIn(file: string, isStrict = true): readonly string[] {
-  let lines: readonly string[];
-  try {
-    lines = readFileSync(file, "utf8").split("\n");
-  } catch {
-    return [];
-  }
-  let [inFunction, latest] = ["", ""];
+function anchorsIn(file: string): readonly string[] {
+  let latest = "";
   const totals = new Map<string, number>();
-  const places = lines.map((line) => {
-    inFunction = /^func (?:\(.*?\) )?\w+/.exec(line)?.[0] ?? inFunction;
-    const text = `${inFunction}\n${line.replace(/\s\/\/.*/, "").replaceAll(/\s/g, "")}`;
+  const places = keysOf(file, readLines(file)).map((text) => {
     totals.set(text, (totals.get(text) ?? 0) + 1);
     const above = latest;
     if (!text.endsWith("\n")) latest = text;
     return { text, position: totals.get(text), above };
   });
-  return places.map(({ text, position, above }) =>
-    createHash("sha256")
-      .update(`${text} ${position}/${totals.get(text)}`)
-      .update(isStrict && totals.get(text)! > 1 ? above : "")
-      .digest("hex")
-      .slice(0, 6),
-  );
+  return places.map(({ text, position, above }) => {
+    const total = totals.get(text)!;
+    return anchorHash(`${text} ${position}/${total}${total > 1 ? above : ""}`);
+  });
 }
-
-const hasEnd = (path: string, end: string) => `/${path.replaceAll("\\", "/")}`.endsWith(`/${end}`);
 
 /**
  * Returns a function that names a line for --slow-lines: by the shortest end of its path that no
@@ -70,15 +62,7 @@ export function lineNamer(sourcesOfModule: () => readonly string[]) {
 
 /** Returns the code at the places in a cause of the package in a directory, with one anchor. */
 export function codeOfCause(cause: string, directory: string, sources: readonly string[]) {
-  const places = [...cause.matchAll(/([^\s(:]+\.go):(\d+)/g)].flatMap(([, name, line]) => {
-    const files = sources.filter((path) => hasEnd(path, name!));
-    const file =
-      files.find((path) => dirname(path) === directory) ?? (files[1] ? undefined : files[0]);
-    return file === undefined ? [] : { file, line: Number(line), phase: "before" as const };
-  });
-  if (places.length === 0) return undefined;
-  const anchor = places.map(({ file, line }) => anchorsIn(file, false)[line - 1]).join("+");
-  return { text: sourceOf(places[0]!).slice(0, 200), anchor };
+  return failingCode(cause, (name) => sourceNamed(name, directory, sources));
 }
 
 /** Returns the value of --slow-lines with the numbers that its anchors have in today's sources. */

@@ -86,23 +86,28 @@ export class ExternalExecutor implements Executor {
     const load = this.#load.now();
     const beside = this.#active.size;
     this.#active.add(active);
-    const started = { ...job, iteration: job.iteration + firstIteration, worker };
-    const variables = this.#runVariables(started);
+    const { artifacts } = folder;
+    const started = { ...job, iteration: job.iteration + firstIteration, worker, artifacts };
+    const launch = target.launch(started);
+    const variables = { ...this.#runVariables(started), ...launch.variables };
     const environment = {
+      // Lets Python print its stacks at a timeout, see `python-stacks.ts`.
+      PYTHONFAULTHANDLER: process.env.PYTHONFAULTHANDLER ?? "1",
       ...withoutOwnOptions,
       ...variables,
       ...ownFolders(folder),
       [markerName]: this.#processes.marker(run),
     };
     const { timeoutMs } = target;
-    const request = { launch: target.launch(started), environment, folder, log, timeoutMs };
+    const request = { launch, environment, folder, log, timeoutMs };
     try {
       const { ending, time } = await runProcess(request, options, this.#processes, run);
       await awaitInterrupt(ending.signal);
       if (ending.exitCode !== 0) checkSpace(folder);
       log.keepBelowLimit();
       onResult({
-        ...this.#result(job, ending, log, folder),
+        job,
+        ...this.#result(started, ending, log, folder),
         ...time,
         ...(target.lostChecks && { lostChecks: target.lostChecks }),
         external: {
@@ -119,7 +124,12 @@ export class ExternalExecutor implements Executor {
     }
   }
 
-  #result(job: Job, ending: Ending, log: RunLog, folder: RunFolder): RunResult {
+  #result(
+    job: ExternalJob,
+    ending: Ending,
+    log: RunLog,
+    folder: RunFolder,
+  ): Omit<RunResult, "job"> {
     const { target, options } = this.#parts;
     const verdict = target.judge(job, ending, log, options);
     const hasPassed = verdict.outcome === "pass";
@@ -127,7 +137,6 @@ export class ExternalExecutor implements Executor {
     const isFailedGoTest = !hasPassed && target.origin.go !== undefined;
     const ownSeconds = isFailedGoTest ? goSeconds(log.whole()) : seconds;
     return {
-      job,
       ...verdict,
       seconds: ownSeconds ?? ending.realMs / 1000,
       realMs: ending.realMs,

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { processStat } from "../../terminal/process-lock.ts";
+import { printsStacksAtAbort } from "./python-stacks.ts";
 
 /**
  * The environment variable that identifies the processes of a run. On Linux it is used to find
@@ -33,7 +34,7 @@ function signalGroup(leader: number, signal: NodeJS.Signals): void {
   sendSignal(hasGroups ? -leader : leader, signal);
 }
 
-function sendSignal(target: number, signal: NodeJS.Signals): void {
+export function sendSignal(target: number, signal: NodeJS.Signals): void {
   try {
     process.kill(target, signal);
   } catch {
@@ -99,6 +100,15 @@ export class RunProcesses {
   signal(run: number, signal: NodeJS.Signals): void {
     const leader = this.#leaders.get(run);
     if (leader !== undefined) signalGroup(leader, signal);
+  }
+
+  /** Returns the Python processes of a run that can print their stacks, the newest first. */
+  pythonsOf(run: number): number[] {
+    const leader = this.#leaders.get(run);
+    return processIds()
+      .filter((pid) => leader && processStat(pid)?.group === leader && printsStacksAtAbort(pid))
+      .map(Number)
+      .toSorted((a, b) => b - a);
   }
 
   /** Kills all processes of a run. */

@@ -7,7 +7,7 @@ import { checkDescriptors } from "../../runner/machine-load.ts";
 import { after } from "../../runner/timer.ts";
 import type { Ending, TimeLimits } from "../output/outcome.ts";
 import type { RunLog } from "../output/run-log.ts";
-import { hasGroups, type RunProcesses } from "./process-group.ts";
+import { hasGroups, type RunProcesses, sendSignal } from "./process-group.ts";
 import type { RunFolder } from "./run-folder.ts";
 import type { Launch } from "./target.ts";
 import { canMeasure, measuredCommand, readMeasured } from "./timing.ts";
@@ -88,6 +88,9 @@ function signalOfStatus(status: number | undefined): string | undefined {
   return Object.entries(constants.signals).find(([, number]) => number === status - 128)?.[0];
 }
 
+/** Real milliseconds that a Python process gets to print its stacks. */
+const pythonStacksMs = 250;
+
 /** Real milliseconds until Node has reported the end of a process. */
 const exitReportMs = 50;
 
@@ -110,6 +113,19 @@ class TimeGuard {
       this.timedOut = true;
       if (keepHung) {
         log.note(`still running after ${timeoutMs / 1000} s: left alone (--keep-hung)`);
+        return;
+      }
+      const pythons = timeoutSignal === "SIGQUIT" ? processes.pythonsOf(run) : [];
+      // They share the log, so they print one by one. None may react to the end of another.
+      for (const pid of pythons) sendSignal(pid, "SIGSTOP");
+      signal(pythons);
+    };
+    const signal = ([python, ...others]: readonly number[]) => {
+      if (python !== undefined) {
+        log.note(`still running after ${timeoutMs / 1000} s: sent SIGABRT to Python (${python})`);
+        sendSignal(python, "SIGABRT");
+        sendSignal(python, "SIGCONT");
+        this.#after(pythonStacksMs, () => signal(others));
         return;
       }
       log.note(`still running after ${timeoutMs / 1000} s: sent ${timeoutSignal}`);

@@ -2,19 +2,26 @@ import type { Verdict } from "@raft-stress/go/diagnose";
 import type { Job } from "@raft-stress/harness";
 import type { TestInfo } from "../../jobs/select.ts";
 import type { ExternalOrigin } from "../../results/log-file.ts";
+import type { RunResult } from "../../results/run-result.ts";
 import type { Ending, TimeLimits } from "../output/outcome.ts";
 import type { RunLog } from "../output/run-log.ts";
 
 export interface ExternalJob extends Job {
   /** From 0 to one less than the number of parallel runs. No two current runs share it. */
   readonly worker: number;
+  /** The folder whose files are kept with the log. */
+  readonly artifacts: string;
 }
+
+export type Judgement = Verdict & Pick<RunResult, "failure" | "reported" | "lostChecks" | "facts">;
 
 /** A process to start. */
 export interface Launch {
   readonly file: string;
   readonly args: readonly string[];
   readonly directory: string;
+  /** Added to its environment. */
+  readonly variables?: Readonly<Record<string, string>>;
 }
 
 /** What --exec or --go runs. */
@@ -29,7 +36,7 @@ export interface Target {
    * after the command has ended. `keepDirectory` is the directory of the logs.
    */
   launch(job: ExternalJob, keepDirectory?: string): Launch;
-  judge(job: Job, ending: Ending, log: RunLog, limits: TimeLimits): Verdict;
+  judge(job: ExternalJob, ending: Ending, log: RunLog, limits: TimeLimits): Judgement;
   /** A file that the user needs to start the process later. It is copied to `keepDirectory`. */
   readonly keep?: string;
   /** The checks that all runs lack, because this target is a fallback. */

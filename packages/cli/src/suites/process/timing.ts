@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { accessSync, constants, existsSync, readFileSync, statSync } from "node:fs";
 import { delimiter, join } from "node:path";
 
 /**
@@ -47,8 +47,21 @@ export function readMeasured(file: string) {
   };
 }
 
-/** Returns the path of a program; undefined if it is not on the PATH. */
+/**
+ * Returns the path of a program; undefined if it is not on the PATH. As in a shell, a file that
+ * cannot be executed is chosen only if there is no other.
+ */
 export function findOnPath(name: string): string | undefined {
   const folders = (process.env.PATH ?? "").split(delimiter).filter((folder) => folder !== "");
-  return folders.map((folder) => join(folder, name)).find((path) => existsSync(path));
+  const paths = folders.map((folder) => join(folder, name)).filter((path) => existsSync(path));
+  return paths.find(isExecutable) ?? paths[0];
+}
+
+function isExecutable(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
 }

@@ -1,0 +1,68 @@
+// Explains why a failure is not accepted although its test has an entry.
+import { type Difference, differences, type Occurrence } from "../fingerprint/fingerprint.ts";
+import { linesIn, messageOf, placesIn } from "../fingerprint/message.ts";
+import type { CauseCount } from "../results/cause-count.ts";
+import { occurrenceOf } from "../results/occurrence.ts";
+import type { AcceptedFailure } from "./file.ts";
+import { isOfTest, type NamedTest, whyUnacceptable } from "./matching.ts";
+
+/** Returns a sentence about the closest entry; undefined if none is close. */
+export function nearMiss(
+  entries: readonly AcceptedFailure[],
+  test: NamedTest,
+  count: CauseCount,
+): string | undefined {
+  const why = whyUnacceptable(test, count);
+  if (why !== undefined) return `it cannot be accepted: ${why}`;
+  const found = occurrenceOf(test, count);
+  const compared = entries.map((entry) => ({ entry, parts: differences(entry, found) }));
+  const [closest] = compared
+    .filter(({ entry, parts }) => isOfTest(entry, test) && parts.length === 1)
+    .toSorted((a, b) => changedWords(a.entry, found).size - changedWords(b.entry, found).size);
+  if (closest !== undefined) {
+    const { entry, parts } = closest;
+    if (entry.test === test.command && entry.cause && placesIn(entry.cause).length === 0)
+      return (
+        `the entry '${entry.cause}' is for the whole command, but failures are accepted test by ` +
+        "test: run accept on these results"
+      );
+    return `an accepted failure of ${test.name} ${clauseFor(parts[0]!, entry, found)}`;
+  }
+  const other = compared.find(({ parts }) => parts.length === 0)?.entry;
+  if (other === undefined) return undefined;
+  const owners = (["module", "package", "target"] as const)
+    .filter((field) => other[field] !== undefined && other[field] !== test[field])
+    .map((field) => ` in ${field} ${other[field]}`);
+  return `it is accepted for ${other.test}${owners.join("")}, but not for ${test.name}`;
+}
+
+function clauseFor(part: Difference, entry: AcceptedFailure, found: Occurrence): string {
+  if (part === "exitStatus")
+    return `has this message, but exit status ${entry.exitStatus}, not ${found.exitStatus}`;
+  if (part === "line")
+    return (
+      `has this message, but at line ${linesIn(entry.pattern ?? entry.cause!)}; ` +
+      "if the line has moved, accept it again"
+    );
+  if (part === "code") {
+    if (found.code === undefined) return "has this message, but the source file was not found";
+    const isEqual = entry.code === undefined || entry.code === found.code.text;
+    const where = isEqual ? "another such line, or in another function" : `\`${entry.code}\``;
+    return `has this message, but at ${where}; if the code was only edited, accept it again`;
+  }
+  if (entry.pattern) return `has the pattern '${entry.pattern}', not '${messageOf(found.cause)}'`;
+  const { before, now } = changedWords(entry, found);
+  return `has '${before}' where this one has '${now}'; if that part varies, give it a "pattern"`;
+}
+
+/** Returns two messages without the words that both begin and end with. */
+function changedWords({ pattern, cause }: AcceptedFailure, found: Occurrence) {
+  const before = messageOf(pattern ?? cause!).split(" ");
+  const now = messageOf(found.cause).split(" ");
+  for (const end of [0, -1])
+    while (before.length > 1 && now.length > 1 && before.at(end) === now.at(end)) {
+      before.splice(end, 1);
+      now.splice(end, 1);
+    }
+  return { before: before.join(" "), now: now.join(" "), size: before.length + now.length };
+}

@@ -1,0 +1,109 @@
+// The part of a fingerprint that comes from the source. An anchor identifies a line by its text and
+// its function. Equal lines in one function, such as `t.Fatal(err)`, are told apart in two ways,
+// by their position and by the code above them, so that an edit seldom changes both.
+import { createHash } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { placesIn } from "./message.ts";
+
+/** The code at the source locations of a cause. */
+export interface FailingCode {
+  /** The line at the first location, for the reader. */
+  readonly text: string;
+  /** `POSITION.CONTEXT` for each location, joined by `+`. 1.2.0 stored only `POSITION`. */
+  readonly anchor: string;
+  /** The context hashes of the other equal lines in these functions. */
+  readonly twins?: readonly string[] | undefined;
+}
+
+export const anchorHash = (text: string) =>
+  createHash("sha256").update(text).digest("hex").slice(0, 6);
+
+/** Returns no lines if the file cannot be read. */
+export function readLines(file: string): readonly string[] {
+  try {
+    return readFileSync(file, "utf8").split("\n");
+  } catch {
+    return [];
+  }
+}
+
+const declaration = /\b(?:def|fn|function|fun|void|class) \w+|\b(?:it|test)\((["'`]).*?\1/;
+
+/** Returns each line as `FUNCTION\nCODE`, without comments and white space. */
+export function keysOf(file: string, lines: readonly string[]): readonly string[] {
+  const isGo = file.endsWith(".go");
+  const comment = isGo ? /\s\/\/.*/ : /(?:^|\s)(?:\/\/|#(?:\s|$)).*/;
+  let open: readonly { readonly name: string; readonly indent: number }[] = [];
+  return lines.map((line) => {
+    const code = line.replace(comment, "");
+    const name = (isGo ? /^func (?:\(.*?\) )?\w+/ : declaration).exec(code)?.[0];
+    const indent = code.search(/\S/);
+    const endsScopes = isGo ? name !== undefined : /^\s*[\w@]/.test(code);
+    if (endsScopes) open = open.filter((scope) => scope.indent < indent);
+    if (name !== undefined) open = [...open, { name, indent }];
+    return `${open.at(-1)?.name ?? ""}\n${code.replaceAll(/\s/g, "")}`;
+  });
+}
+
+/** Returns the code above a line, back to the nearest call: `if err != nil {` alone says little. */
+function contextOf(keys: readonly string[], index: number): string {
+  const above = keys.slice(0, index).filter((key) => !/\n(?:$|\/\/)/.test(key));
+  return above.slice(above.findLastIndex((key) => /\n.*\(/.test(key))).join();
+}
+
+function codeAt(file: string, line: number): Required<FailingCode> | undefined {
+  const lines = readLines(file);
+  const keys = keysOf(file, lines);
+  const key = keys[line - 1];
+  if (key === undefined) return undefined;
+  const equal = [...keys.keys()].filter((index) => keys[index] === key);
+  const contexts = equal
+    .map((index) => contextOf(keys, index))
+    .map((context, i, all) => {
+      const repeats = all.slice(0, i).filter((each) => each === context).length;
+      return anchorHash(`${key} ${context} ${repeats}`);
+    });
+  const own = equal.indexOf(line - 1);
+  return {
+    text: lines[line - 1]!.trim().slice(0, 200),
+    anchor: `${anchorHash(`${key} ${own + 1}/${equal.length}`)}.${contexts[own]}`,
+    twins: contexts.toSpliced(own, 1),
+  };
+}
+
+export const hasEnd = (path: string, end: string) =>
+  `/${path.replaceAll("\\", "/")}`.endsWith(`/${end}`);
+
+/** Returns the source that a message names: the one in `directory`, or else the only such one. */
+export function sourceNamed(name: string, directory: string, sources: readonly string[]) {
+  const files = sources.filter((path) => hasEnd(path, name));
+  return files.find((path) => dirname(path) === directory) ?? (files[1] ? undefined : files[0]);
+}
+
+/** Returns the code at the locations in a cause. `find` returns the path of a source file. */
+export function failingCode(
+  cause: string,
+  find: (name: string) => string | undefined,
+): FailingCode | undefined {
+  const codes = placesIn(cause).flatMap(({ file, line }) => {
+    const path = find(file);
+    return path === undefined ? [] : (codeAt(path, line) ?? []);
+  });
+  if (codes.length === 0) return undefined;
+  const twins = codes.flatMap((code) => code.twins ?? []);
+  const anchor = codes.map((code) => code.anchor).join("+");
+  return { text: codes[0]!.text, anchor, ...(twins.length > 0 && { twins }) };
+}
+
+/** Reports whether a stored anchor identifies this code. */
+export function isAtAnchor(anchor: string, code: Omit<FailingCode, "text"> | undefined): boolean {
+  const [stored, current = []] = [anchor.split("+"), code?.anchor.split("+")];
+  if (stored.length !== current.length) return false;
+  return stored.every((each, i) => {
+    const [position, context = ""] = each.split(".");
+    const [positionNow, contextNow] = current[i]!.split(".");
+    // If a twin has the stored context, the lines have changed places.
+    return context === contextNow || (position === positionNow && !code!.twins?.includes(context));
+  });
+}

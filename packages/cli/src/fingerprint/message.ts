@@ -1,0 +1,80 @@
+// The part of a fingerprint that comes from the text of a failure.
+import { remasked } from "@raft-stress/go/diagnose";
+
+const extensions =
+  "go|rs|py|[cm]?[jt]sx?|java|kt|scala|clj|cs|rb|php|exs?|erl|swift|zig|cc|[ch](?:pp)?";
+const lineNumbers = new RegExp(`(?<=\\.(?:${extensions}))(?::(?:\\d+|#)){1,2}`, "g");
+const foldersOfSource = new RegExp(
+  `(?<![^\\s('"=])[^\\s('"=]*[\\\\/](?=[^\\s\\\\/]+\\.(?:${extensions})(?![\\w./]))`,
+  "g",
+);
+const place = new RegExp(`(?<![^\\s(:])([^\\s(:]+\\.(?:${extensions})):(\\d+)`, "g");
+
+/** Matches the end of the cause or the reason of a command that has failed by itself. */
+export const exitStatusSuffix = / \(exit status (\d+)\)$/;
+
+/** Returns the source locations in a text, such as `src/log.rs:18`. */
+export function placesIn(text: string) {
+  return [...text.matchAll(place)].map(([, file, line]) => ({ file: file!, line: Number(line) }));
+}
+
+/** Returns the line numbers of these locations, as one text. */
+export function linesIn(cause: string): string {
+  return placesIn(cause)
+    .map(({ line }) => line)
+    .join(", ");
+}
+
+function withoutLines(cause: string): string {
+  return (
+    remasked(cause.replace(exitStatusSuffix, "").replace(lineNumbers, ""))
+      // Go numbers the closures of a function, so a new closure renames the later ones.
+      .replace(/(?<=\.(?:func|gowrap))\d+(?:\.\d+)*/g, "#")
+  );
+}
+
+/** Returns a cause without the line numbers and the folders of its source files. */
+export function messageOf(cause: string): string {
+  return withoutLines(cause).replace(foldersOfSource, "");
+}
+
+/** Reports whether a cause has the message of one that any version of raft-stress has stored. */
+export function isSameMessage(stored: string, cause: string): boolean {
+  const [before, now] = [messageOf(stored), messageOf(cause)];
+  return before === now || differsInCheckout(stored, cause) || differsInCut(before, now);
+}
+
+const escaped = (text: string) => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+
+/** Up to 1.2.0, a path in the checkout was stored in full, or masked if it was below /tmp. */
+function differsInCheckout(stored: string, cause: string): boolean {
+  if (!cause.includes("./")) return false;
+  const parts = withoutLines(cause)
+    .split(/(?<![\w.])\.\/([^\s:'"]*)/)
+    .map((part, i) => (i % 2 === 0 ? escaped(part) : `(?:/[^:'"]*${escaped(part)}|/tmp/#(?::#)*)`));
+  return new RegExp(`^${parts.join("")}$`).test(withoutLines(stored));
+}
+
+/** The middle of a long message is left out. Where it is cut depends on the rules of masking. */
+function differsInCut(stored: string, message: string): boolean {
+  const [start, end] = stored.split(/\S* \.\.\. \(# characters\) \.\.\. \S*/);
+  if (end === undefined) return false;
+  const letters = (text: string) => text.replace(/\P{L}/gu, "");
+  const [first, last, all] = [letters(start!), letters(end), letters(message)];
+  return /#/.test(start! + end) && all.startsWith(first) && all.endsWith(last);
+}
+
+/** Reports whether a pattern matches a whole message. `*` stands for any text. */
+export function matchesPattern(pattern: string, cause: string): boolean {
+  const message = messageOf(cause);
+  const [first = "", ...parts] = pattern.split("*").map(messageOf);
+  const last = parts.pop();
+  if (last === undefined) return message === first;
+  let at = first.length;
+  for (const part of parts) {
+    const found = message.indexOf(part, at);
+    if (found === -1) return false;
+    at = found + part.length;
+  }
+  return message.startsWith(first) && message.slice(at).endsWith(last);
+}

@@ -1,0 +1,48 @@
+// The tests that the runner of --exec reports. Each gets a row below that of its command.
+import type { TestInfo } from "../jobs/select.ts";
+import type { CaseResult, RunResult } from "./run-result.ts";
+
+/** Tests of a command that get a row. Names may be random, so further ones share `otherCases`. */
+export const maxCases = 20_000;
+export const otherCases = "other tests";
+
+type NamedCase = Pick<CaseResult, "name" | "target">;
+
+export function caseName({ name, target }: NamedCase): string {
+  return target === undefined ? name : `${target}::${name}`;
+}
+
+export function caseInfo(command: TestInfo, reported: NamedCase): TestInfo {
+  const { target } = reported;
+  const prefix = target && `${target}::`;
+  return { ...command, name: caseName(reported), prefix, target, command: command.name };
+}
+
+/** Returns the result of one test as that of a run. Its time is NaN if the runner gives none. */
+export function caseRun({ job, external }: RunResult, reported: CaseResult): RunResult {
+  const { failure, seconds = Number.NaN } = reported;
+  return {
+    job,
+    outcome: failure ? "fail" : "pass",
+    seconds,
+    realMs: 1000 * seconds,
+    ...(failure && { failure }),
+    ...(external && { external }),
+  };
+}
+
+/** Returns the failures of a run, each with the test under which it is counted. */
+export function failedParts(test: TestInfo, result: RunResult) {
+  const { cases = [], explainsFailure } = result.reported ?? {};
+  return [
+    ...(result.outcome === "pass" || explainsFailure ? [] : [{ test, result }]),
+    ...cases
+      .filter(({ failure }) => failure !== undefined)
+      .map((each) => ({ test: caseInfo(test, each), result: caseRun(result, each) })),
+  ];
+}
+
+/** Returns a name that no other row has: two commands may report the same test. */
+export function fullName({ name, command }: TestInfo): string {
+  return command === undefined ? name : `${command} > ${name}`;
+}

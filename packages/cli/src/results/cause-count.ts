@@ -1,0 +1,109 @@
+// Counts the failures of one test by their causes.
+import type { FailingCode } from "../fingerprint/anchor.ts";
+import { provenSources } from "./proven-sources.ts";
+import type { RunResult } from "./run-result.ts";
+
+/** Failures of one test with one cause. */
+export interface CauseCount {
+  readonly cause: string;
+  count: number;
+  /** The number of these failures that started while threads were waiting for a processor. */
+  underLoad: number;
+  /** Number of runs of the test up to and including its first failure with this cause. */
+  readonly firstAt: number;
+  shortest: FailedRun;
+  /** How many of these failures each subtest of a Go test had. */
+  subtests?: Readonly<Record<string, number>>;
+  code?: FailingCode | undefined;
+  /** The reason of its entry in --accepted, or else why the closest entry does not apply. */
+  acceptedFor?: string | undefined;
+  nearMiss?: string | undefined;
+}
+
+/** The shortest failed run with a cause. */
+export interface FailedRun
+  extends Pick<
+    RunResult,
+    "job" | "outcome" | "failure" | "external" | "variation" | "violationAt"
+  > {
+  /** Number of events. 0 for external and lost runs, which cannot be shortened. */
+  readonly length: number;
+  readonly log: string | undefined;
+  /** The text of the lines that experiments have proven, by place. The code may change later. */
+  readonly sources?: Readonly<Record<string, string>>;
+}
+
+/** Causes of a test that are counted separately. Further ones are counted as `otherCauses`. */
+const maxCauses = 100;
+export const otherCauses = "other causes";
+
+/** Begins the cause of a run of --exec whose `{junit}` report is missing or broken. */
+export const unusableReport = "no usable JUnit report";
+export const unknownFailure = "the runner gave no message for this test";
+
+export function failedRun(result: RunResult, log: string | undefined): FailedRun {
+  const { job, outcome, failure, external, events = 0, traceHash, variation, violationAt } = result;
+  const sources = failure && provenSources(failure);
+  return {
+    job,
+    outcome,
+    length: traceHash === "" ? 0 : events,
+    log,
+    ...(failure && { failure }),
+    ...(external && { external }),
+    ...(variation && { variation }),
+    ...(violationAt && { violationAt }),
+    ...(sources && { sources }),
+  };
+}
+
+export function addCause(causes: Map<string, CauseCount>, more: CauseCount): void {
+  const cause = causes.has(more.cause) || causes.size < maxCauses ? more.cause : otherCauses;
+  const known = causes.get(cause);
+  if (!known) {
+    causes.set(cause, { ...more, cause });
+    return;
+  }
+  Object.assign(known, sumOf(known, more));
+}
+
+/** Subtests of a cause that are counted. Their names may be random. */
+const maxSubtests = 100;
+
+/** Returns the failures of both, with the cause of the first. */
+export function sumOf(first: CauseCount, second: CauseCount): CauseCount {
+  const subtests = new Map(Object.entries(first.subtests ?? {}));
+  for (const [name, count] of Object.entries(second.subtests ?? {}))
+    if (subtests.has(name) || subtests.size < maxSubtests)
+      subtests.set(name, (subtests.get(name) ?? 0) + count);
+  return {
+    ...first,
+    count: first.count + second.count,
+    underLoad: first.underLoad + second.underLoad,
+    shortest: runToShow(first.shortest, second.shortest),
+    ...(subtests.size > 0 && { subtests: Object.fromEntries(subtests) }),
+  };
+}
+
+/** Returns the run whose failure can be repeated at will, or else the shorter one. */
+function runToShow(first: FailedRun, second: FailedRun): FailedRun {
+  const rank = ({ failure }: FailedRun) => (failure?.proof?.rate ? 2 : failure?.proof ? 1 : 0);
+  return (rank(second) - rank(first) || first.length - second.length) > 0 ? second : first;
+}
+
+/** Returns a count of 1 for each cause of a failed run, which is run `firstAt` of its test. */
+export function causesOfRun(result: RunResult, log?: string, firstAt = 0): readonly CauseCount[] {
+  const { outcome, failure, external } = result;
+  const shortest = failedRun(result, log);
+  return [failure, ...(failure?.further ?? [])].map((own) => {
+    const subtests = own?.subtests?.map((name) => [name, 1]);
+    return {
+      cause: own?.cause ?? outcome,
+      count: 1,
+      underLoad: external?.underLoad ? 1 : 0,
+      firstAt,
+      shortest,
+      ...(subtests && { subtests: Object.fromEntries(subtests) }),
+    };
+  });
+}

@@ -1,0 +1,87 @@
+// Reads the output of `cargo test`, or of a test binary of Rust.
+import type { Project } from "../../../fingerprint/project.ts";
+import type { CaseResult } from "../../../results/run-result.ts";
+import { failuresIn, joinFailures } from "./failures.ts";
+import { countIn, joinReports, type RunnerReport, sections } from "./report.ts";
+
+/** Matches the start of a test binary, with the line in which Cargo names it unless it is quiet. */
+const binaryStart = /^(?: +((?:Running|Doc-tests) .*)\n\n)?running \d+ tests?$/gm;
+
+export function readCargo(output: string, project: Project): RunnerReport | undefined {
+  let target: string | undefined;
+  const binaries = sections(output, binaryStart).map(({ title, body }) => {
+    // Doc tests may run in two parts below one title.
+    if (title !== "") target = /([\w-]+?)(?:-[\da-f]{16}\b.*)?$/.exec(title)?.[1];
+    return readBinary(body, target, project);
+  });
+  const report = joinReports(binaries);
+  const hasStopped =
+    /^error: test failed, to rerun/m.test(output) && !/^error: \d+ targets? failed/m.test(output);
+  return report && { ...report, hasStopped };
+}
+
+function readBinary(text: string, target: string | undefined, project: Project): RunnerReport {
+  const summary = text.match(/^test result: .*/gm)?.at(-1);
+  const [progress = ""] = text.split(/^(?:failures:$|successes:$|test result: )/m, 1);
+  // With --nocapture, the output of a test stands between its name and its result.
+  const started = sections(
+    progress,
+    /^test (.+?)(?: - should panic| - compile(?: fail)?)? \.\.\. /gm,
+  );
+  const listAt = text.lastIndexOf("\nfailures:\n");
+  const failed = new Set(
+    summary === undefined || listAt === -1
+      ? started.filter(({ body }) => body.startsWith("FAILED")).map(({ title }) => title)
+      : text
+          .slice(listAt)
+          .split("\n\n", 1)[0]!
+          .match(/(?<=^ {4}).+/gm),
+  );
+  const captured = sections(text.slice(0, listAt), /^---- (.+) stdout ----$/gm);
+  // The result follows at once if tests run in parallel; any output after it is another test's.
+  const inline = started.filter(({ body }) => !body.startsWith("FAILED"));
+  const outputs = new Map([
+    ...uncapturedPanics(progress),
+    ...[...inline, ...captured].map(({ title, body }) => [title, body] as const),
+  ]);
+  // The name of a doc test has its line, which moves.
+  const named = (name: string) => ({ name: name.replace(/ \(line \d+\)$/, ""), target });
+  const others = started
+    .filter(({ title, body }) => !failed.has(title) && (summary || /^(?:ok|ignored)\b/.test(body)))
+    .map(({ title, body }) => ({ ...named(title), isSkipped: /^ignored(?:,|\n)/.test(body) }));
+  const failures = [...failed].map(
+    (name): CaseResult => ({
+      ...named(name),
+      failure: failureIn(outputs.get(name) ?? "", project),
+    }),
+  );
+  const passed = others.filter(({ isSkipped }) => !isSkipped).length;
+  return {
+    cases: [...others, ...failures],
+    isComplete: summary !== undefined && countIn(summary, "failed") === failed.size,
+    hasUnnamed: passed < countIn(summary ?? "", "passed"),
+  };
+}
+
+/** The thread of a test has its name, which identifies a panic in the output of parallel tests. */
+function uncapturedPanics(progress: string) {
+  const byThread = new Map<string, string>();
+  for (const [panic, name] of progress.matchAll(
+    /^thread '(.*?)' .*panicked at .*\n.*\n(?: .*\n)*/gm,
+  ))
+    byThread.set(name!, `${byThread.get(name!) ?? ""}${panic}`);
+  return byThread;
+}
+
+/** A test also fails by returning an error, or by not panicking. Its own output precedes that. */
+function failureIn(output: string, project: Project) {
+  const last = output
+    .match(/^(?:Error: |note: (?:test did not panic|panic did not contain)).*/gm)
+    ?.at(-1);
+  const panicAt = output.lastIndexOf(" panicked at ");
+  const isLast = last !== undefined && output.lastIndexOf(last) > panicAt;
+  return joinFailures([
+    ...(panicAt !== -1 || !isLast ? failuresIn(output.replace(/^FAILED$/m, ""), project) : []),
+    ...(isLast ? failuresIn(last.replace(/^note: (.*?)(?: (at .*))?$/, "$1\n$2"), project) : []),
+  ]);
+}

@@ -1,0 +1,30 @@
+// By default, pytest and vitest do not print the names of the tests that pass. These additions make
+// them do so, and change nothing else. The `exact:` line of a failure shows them.
+import { join } from "node:path";
+import { readLines } from "../../../fingerprint/anchor.ts";
+import { foldersUpToRoot } from "../../../fingerprint/project.ts";
+
+/** Unlike -v, this leaves the messages of assertions alone. Before version 8.1 it has no effect. */
+export function pytestVariables(command: string): Readonly<Record<string, string>> {
+  // A shell command may pass the output to a program that expects the usual one.
+  if (!/\bpytest\b/.test(command) || /[|>]|\{junit\}/.test(command)) return {};
+  const own = process.env.PYTEST_ADDOPTS ?? "";
+  return { PYTEST_ADDOPTS: `-o verbosity_test_cases=1 ${own}`.trim() };
+}
+
+const launcher = /^(?:(?:.*\/)?(?:node|npx|pnpm|yarn|bunx|env)|exec|--yes|-y|\w+=.*)$/;
+
+/** Returns arguments for a command that starts vitest itself, unless the user chose reporters. */
+export function vitestArguments(words: readonly string[], directory: string): readonly string[] {
+  const program = words.find((word) => !launcher.test(word)) ?? "";
+  if (!/(?:^|\/)vitest(?:\.mjs|@[\w.]+)?$/.test(program)) return [];
+  const configurations = foldersUpToRoot(directory).flatMap((folder) =>
+    ["vitest", "vite"].flatMap((name) =>
+      ["ts", "mts", "cts", "js", "mjs", "cjs"].map((end) => join(folder, `${name}.config.${end}`)),
+    ),
+  );
+  const mayHaveReporters =
+    words.some((word) => /^(?:--reporter|--config|--root|(?:-c|-r|--)$)/.test(word)) ||
+    configurations.flatMap(readLines).some((line) => line.includes("reporters"));
+  return mayHaveReporters ? [] : ["--reporter=verbose"];
+}

@@ -1,0 +1,104 @@
+// Reads the terminal output of pytest.
+import type { Project } from "../../../fingerprint/project.ts";
+import type { CaseResult, RunFailure } from "../../../results/run-result.ts";
+import { failuresIn, joinFailures } from "./failures.ts";
+import { countIn, joinReports, type RunnerReport, sections } from "./report.ts";
+
+const summaryLine =
+  /^(?:=+ )?(\d+ (?:passed|failed|skipped|deselected|x\w+|errors?|warnings?)\b.*) in \d+\.\d+s\b.*$/m;
+
+/** `tests/test_log.py::TestLog::test_append[a b]` */
+const nodeId = String.raw`[^\s:]+\.\w+::[^\s[]+(?:\[.*?\](?= |$))?`;
+const results = "PASSED|FAILED|ERROR|SKIPPED|XFAIL|XPASS";
+
+export function readPytest(output: string, project: Project): RunnerReport | undefined {
+  // The output and the summary of each session alternate.
+  const parts = output.split(summaryLine);
+  return joinReports(
+    parts.map((text, i) => {
+      const summary = parts[i + 1];
+      const isSession = i % 2 === 0 && (summary || text.includes("= test session starts ="));
+      return isSession ? readSession(text, summary, project) : undefined;
+    }),
+  );
+}
+
+function readSession(text: string, summary: string | undefined, project: Project): RunnerReport {
+  const parts = new Map(sections(text, partHeading).map(({ title, body }) => [title, body]));
+  const progress = progressIn(text.split(partHeading, 1)[0]!);
+  const listed = listedIn(parts.get("short test summary info") ?? "");
+  const failures = new Map<string, readonly RunFailure[]>();
+  let failed = 0;
+  for (const [result, title] of Object.entries({ FAILED: "FAILURES", ERROR: "ERRORS" })) {
+    const details = sections(parts.get(title) ?? "", /^_+ (?!_ )(.+) _+$/gm);
+    // The option -r decides which results the summary lists.
+    const source = listed.some((each) => each.result === result) ? listed : progress;
+    for (const { id, message } of source.filter((each) => each.result === result)) {
+      const found = failuresIn(takeDetails(details, id) ?? message ?? "", project);
+      failures.set(id, [...(failures.get(id) ?? []), ...found]);
+      failed++;
+    }
+  }
+  const resultOf = new Map([...progress, ...listed].map(({ id, result }) => [id, result]));
+  const cases = [...resultOf].map(([id, result]): CaseResult => {
+    const failure = joinFailures(failures.get(id) ?? []);
+    const name = id.replace(/^[^:]+/, (file) => project.fromRoot(file) ?? file);
+    return { name, failure, isSkipped: !failure && /SKIPPED|XFAIL/.test(result) };
+  });
+  const passed = [...progress, ...listed].filter(({ result }) => result === "PASSED");
+  return {
+    cases,
+    isComplete:
+      summary !== undefined &&
+      failed === countIn(summary, "failed") + countIn(summary, "error") &&
+      !/^INTERNALERROR>|^!+ (?:KeyboardInterrupt|\S*Exit:)/m.test(text),
+    hasUnnamed: passed.length < countIn(summary ?? "", "passed"),
+    hasStopped: /^!+ .*(?:stopping after|Interrupted: )/m.test(text),
+  };
+}
+
+const partHeading =
+  /^=+ (ERRORS|X?FAILURES|X?PASSES|warnings summary|short test summary info) =+$/gm;
+
+interface Line {
+  readonly id: string;
+  readonly result: string;
+  readonly message?: string | undefined;
+}
+
+/** Reads the lines that verbose output has for each test. */
+function progressIn(text: string): readonly Line[] {
+  const ofXdist = new RegExp(String.raw`^\[gw\d+\] (?:\[.*?\] )?(${results}) (${nodeId})`, "gm");
+  const parallel = [...text.matchAll(ofXdist)];
+  if (parallel.length > 0) return parallel.map(([, result, id]) => ({ id: id!, result: result! }));
+  // With -s or live logs, the output of a test stands between its name and its result.
+  const ending = new RegExp(
+    String.raw`(${results})(?: \(.*| +\[[ \d%/]+\]| +[\d.]+[mu]?s)?$`,
+    "gm",
+  );
+  return sections(text, new RegExp(`^(${nodeId}) `, "gm")).flatMap(({ title: id, body }) => {
+    const result = [...body.matchAll(ending)].at(-1)?.[1];
+    return result === undefined ? [] : { id, result };
+  });
+}
+
+/** Reads the short summary. It also lists subtests, and files that cannot be imported. */
+function listedIn(text: string): readonly Line[] {
+  const line = new RegExp(
+    String.raw`^(?:SUB)?(PASSED|FAILED|ERROR)(?:[[(].*?[\])])? (${nodeId}|\S+\.py)(?: - (.*))?$`,
+    "gm",
+  );
+  return [...text.matchAll(line)].map(([, result, id, message]) => ({
+    id: id!,
+    result: result!,
+    message,
+  }));
+}
+
+/** Removes the traceback of a test from the list, whose titles lack the file but are in order. */
+function takeDetails(details: ReturnType<typeof sections>, id: string): string | undefined {
+  const dotted = (name: string) => ` ${name.replaceAll("::", ".")} `;
+  const own = dotted(id.replace(/^.*?::/, ""));
+  const at = details.findIndex(({ title }) => dotted(title).includes(own));
+  return at === -1 ? undefined : details.splice(at, 1)[0]!.body.split(/^-+ Captured /m, 1)[0];
+}

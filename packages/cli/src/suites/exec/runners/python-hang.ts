@@ -1,0 +1,26 @@
+import type { Project } from "../../../fingerprint/project.ts";
+import type { RunFailure } from "../../../results/run-result.ts";
+import { siteOf } from "./failures.ts";
+import { sections } from "./report.ts";
+
+/** Adds where Python was to the failure of a run that timed out, if it has printed its stacks. */
+export function withPythonStack(failure: RunFailure, output: string, project: Project): RunFailure {
+  const stacks = sections(output, /^(?:Current t|T)hread 0x.*\(most recent call first\):$/gm).map(
+    ({ body }) =>
+      [...body.matchAll(/^ {2}File "(.+)", line (\d+) in (.+)$/gm)]
+        .map(([, file, line, name]) => ({ file: file!, line: Number(line), name: name! }))
+        .filter(({ file }) => file.endsWith(".py") && project.find(file) !== undefined),
+  );
+  const isTest = ({ name }: { readonly name: string }) => name.startsWith("test");
+  // The main thread is printed last.
+  const stack = stacks.find((each) => each.some(isTest)) ?? stacks.findLast((each) => each[0]);
+  if (stack === undefined) return failure;
+  // The inner frames of a loop that polls differ from run to run.
+  const outer = stack.findLast(isTest) ?? stack.at(-1)!;
+  const cause = `${failure.cause} in ${outer.name} (${project.fromRoot(outer.file)}:${outer.line})`;
+  const sites = [...new Set([...stack.slice(0, 2), outer])].map(
+    (frame, i) => siteOf(i === 0 ? "waits" : "from", frame, project)!,
+  );
+  const reason = `${cause}; the log has all threads`;
+  return { ...failure, cause, reason, sites, formerCause: failure.cause };
+}

@@ -1,0 +1,74 @@
+// Reads the output of vitest's default and verbose reporters.
+import type { Project } from "../../../fingerprint/project.ts";
+import type { CaseResult, RunFailure } from "../../../results/run-result.ts";
+import { failuresIn, joinFailures } from "./failures.ts";
+import { countIn, joinReports, type RunnerReport, sections } from "./report.ts";
+
+export function readVitest(output: string, project: Project): RunnerReport | undefined {
+  const runs = sections(output, /^ RUN {2}v\d.*$/gm);
+  return joinReports(runs.map(({ body }) => readRun(body, project)));
+}
+
+/** `FILE > SUITE > TEST`, after the name of a project, which is `|unit|` or a coloured label. */
+const label = /^(?:\|(.+?)\| | (.+?) {2})?(.+?)((?: > .*)?)$/;
+
+function nameOf(text: string, project: Project): string {
+  const [, plain, coloured, file = "", rest] =
+    label.exec(text.replace(/ \[ \S+\.\w+ \]$/, "")) ?? [];
+  const owner = plain ?? coloured;
+  return `${owner ? `|${owner}| ` : ""}${project.fromRoot(file) ?? file}${rest}`;
+}
+
+function readRun(text: string, project: Project): RunnerReport {
+  const summary = text.match(/^ {6}Tests {2}.*/gm)?.at(-1);
+  const heading = /^⎯+ (.+?) ⎯+$/gm;
+  const parts = sections(text, heading);
+  const bodies = (title: RegExp) =>
+    parts.filter((part) => title.test(part.title)).map(({ body }) => body);
+  const ofTests = failuresByName(bodies(/^Failed Tests/).join(""), project);
+  const ofSuites = failuresByName(bodies(/^Failed Suites/).join(""), project);
+  const lines = testLines(text.split(heading, 1)[0]!, project);
+  const failedLines = lines.filter(({ mark }) => mark === "×");
+  const failed = [...ofTests].flatMap(([name, failures]) => {
+    // Several tests may have one name.
+    const own = failedLines.filter((line) => line.name === name).map(({ seconds }) => seconds);
+    const failure = joinFailures(failures);
+    return (own.length > 0 ? own : [undefined]).map((seconds) => ({ name, seconds, failure }));
+  });
+  const others = lines
+    .filter(({ mark }) => mark !== "×")
+    .map(({ mark, ...line }): CaseResult => ({ ...line, isSkipped: mark !== "✓" }));
+  const suites = [...ofSuites].map(([name, all]) => ({ name, failure: joinFailures(all) }));
+  return {
+    cases: [...others, ...failed, ...suites],
+    isComplete: summary !== undefined && countIn(summary, "failed") === failed.length,
+    hasUnnamed: others.filter((each) => !each.isSkipped).length < countIn(summary ?? "", "passed"),
+    errors: bodies(/^(?:Unhandled (?!Errors)|Uncaught )/).flatMap((body) =>
+      failuresIn(body, project),
+    ),
+  };
+}
+
+/** Reads the lines of the verbose reporter. */
+function testLines(text: string, project: Project) {
+  return [...text.matchAll(/^ ([✓×↓□]) (.+ > .*)$/gm)].map(([, mark, line]) => {
+    // A test that has run has its time and remarks; a skipped one may have a note.
+    const [, name = line!, ms] =
+      /^(.*) (\d+)ms(?: \(re\w+ x\d+\)| \d+ MB heap used| \[.*\])*$/.exec(line!) ?? [];
+    const seconds = ms === undefined ? undefined : Number(ms) / 1000;
+    return { mark: mark!, name: nameOf(name, project), seconds };
+  });
+}
+
+/** Tests with the same error share a block, and a test with several errors has several blocks. */
+function failuresByName(text: string, project: Project) {
+  const byName = new Map<string, readonly RunFailure[]>();
+  for (const { title, body } of sections(text, /^((?: FAIL {2}.*\n)+)/gm)) {
+    const failures = failuresIn(body.split(/^⎯/m, 1)[0]!, project);
+    for (const line of title.trimEnd().split("\n")) {
+      const name = nameOf(line.slice(" FAIL  ".length), project);
+      byName.set(name, [...(byName.get(name) ?? []), ...failures]);
+    }
+  }
+  return byName;
+}

@@ -1,0 +1,56 @@
+// Identifies Go tests by their module and package, which do not depend on the command line.
+import { existsSync, readFileSync } from "node:fs";
+import { basename, dirname, join, relative, sep } from "node:path";
+import { moduleFile } from "@raft-stress/go/arguments";
+import { setCheckouts } from "@raft-stress/go/diagnose";
+import type { AcceptedFailure } from "../../accepted/file.ts";
+import { type NamedTest, testNameOf } from "../../accepted/matching.ts";
+import { Project } from "../../fingerprint/project.ts";
+import { testsIn } from "./go-select.ts";
+
+const rootOf = (directory: string) => dirname(moduleFile(directory) ?? directory);
+
+function modulePath(file: string): string | undefined {
+  return /^\s*module\s+"?([^\s"]+)/m.exec(readFileSync(file, "utf8"))?.[1];
+}
+
+/** Returns the `module` and the `package` of the tests in a directory. */
+export function inModule(directory: string): Pick<NamedTest, "module" | "package"> {
+  const file = moduleFile(directory);
+  return {
+    module: file && modulePath(file),
+    package: relative(rootOf(directory), directory).replaceAll(sep, "/") || ".",
+  };
+}
+
+/** Makes the paths in causes relative to the modules of these packages. */
+export function maskModulePaths(directories: readonly string[]): void {
+  setCheckouts([...new Set(directories.map(rootOf))]);
+}
+
+/**
+ * Returns the entries whose tests the project in `directory` no longer declares. The sources decide
+ * this, because a command also lacks the tests of other modules and build tags.
+ */
+export function entriesOfDeletedTests(
+  entries: readonly AcceptedFailure[],
+  ran: readonly NamedTest[],
+  directory: string,
+): ReadonlySet<AcceptedFailure> {
+  const modules = new Project(directory).files
+    .filter((file) => basename(file) === "go.mod")
+    .map((file) => ({ root: dirname(file), path: modulePath(file) }));
+  const modulesOf = ({ module }: Pick<NamedTest, "module">) =>
+    modules.filter(({ path }) => module === undefined || module === path);
+  const isDeclared = (owner: Pick<NamedTest, "module" | "package">, name: string) =>
+    modulesOf(owner)
+      .map(({ root }) => join(root, owner.package ?? "."))
+      .some((folder) => existsSync(folder) && testsIn(folder).includes(name.split("/")[0]!));
+  // Otherwise these are not the sources of the runs.
+  if (!ran.some((test) => isDeclared(test, testNameOf(test)))) return new Set();
+  return new Set(
+    entries.filter(
+      (entry) => entry.package && modulesOf(entry).length > 0 && !isDeclared(entry, entry.test),
+    ),
+  );
+}

@@ -1,0 +1,205 @@
+// fixtures/runners has small projects, and what Cargo 1.95 and pytest 9.2 printed for them.
+import { cpSync, readFileSync, truncateSync } from "node:fs";
+import { join } from "node:path";
+import { verdict } from "@raft-stress/go/diagnose";
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { Project } from "../../src/fingerprint/project.ts";
+import { caseName } from "../../src/results/cases.ts";
+import type { CaseResult } from "../../src/results/run-result.ts";
+import { judgeRun } from "../../src/suites/exec/judge-run.ts";
+import { failuresIn } from "../../src/suites/exec/runners/failures.ts";
+import { junitReader } from "../../src/suites/exec/runners/junit-xml.ts";
+import { vitestArguments } from "../../src/suites/exec/runners/name-tests.ts";
+import { newDirectory, start } from "../support/command.ts";
+import { project } from "../support/project.ts";
+import { fileOf } from "../support/rafts.ts";
+
+const root = newDirectory();
+cpSync(new URL("../fixtures/runners", import.meta.url), root, { recursive: true });
+const ledger = new Project(root);
+const readJunit = await junitReader(ledger);
+const recorded = (name: string) => readFileSync(join(root, name), "utf8");
+const parsed = (xml: string) => readJunit(project({ "report.xml": xml }));
+
+function judged(output: string, exitCode = 1, junit?: ReturnType<typeof readJunit>) {
+  const whole = exitCode === 0 ? ({ outcome: "pass" } as const) : verdict("failed", "it failed");
+  return judgeRun({ whole, output, exitCode, timedOut: false, junit }, ledger);
+}
+
+/** Returns "passed", "skipped" or the causes of each test. */
+function outcomes(cases: readonly CaseResult[] | string) {
+  if (typeof cases === "string") throw new Error(cases);
+  return Object.fromEntries(
+    cases.map(({ failure, isSkipped, ...named }) => {
+      const causes = failure && [failure, ...(failure.further ?? [])].map(({ cause }) => cause);
+      return [caseName(named), causes?.join(" | ") ?? (isSkipped ? "skipped" : "passed")];
+    }),
+  );
+}
+
+const rows = (name: string) => outcomes(judged(recorded(name)).reported!.cases);
+
+describe("cargo test", () => {
+  const lost = "panic: assertion `left == right` failed: entry lost in src/lib.rs:18";
+
+  it("has a result for each test of each binary", () => {
+    expect(rows("cargo.txt")).toEqual({
+      "cluster::tests::elects": "panic: two leaders in term # in tests/cluster.rs:4",
+      "ledger::src/lib.rs - quorum": "passed",
+      "ledger::tests::elects": "passed",
+      "ledger::tests::keeps_entries": lost,
+      "ledger::tests::persists": 'Error: "disk is gone"',
+      "ledger::tests::refuses_old_terms": "test did not panic as expected in src/lib.rs:28",
+      "ledger::tests::snapshots": "skipped",
+    });
+    expect(judged(recorded("cargo.txt")).lostChecks).toBeUndefined();
+  });
+
+  it("has the same cause with -q and --nocapture", () => {
+    expect(rows("cargo-quiet.txt")["tests::keeps_entries"]).toBe(lost);
+    expect(rows("cargo-nocapture.txt")["ledger::tests::keeps_entries"]).toBe(lost);
+    expect(judged(recorded("cargo-quiet.txt"))).toMatchObject({
+      reported: { hasUnnamed: true, explainsFailure: true },
+      lostChecks: [expect.stringContaining("stopped")],
+    });
+  });
+});
+
+describe("pytest", () => {
+  const file = "tests/test_raft.py";
+  const failed = {
+    [`${file}::TestLog::test_keeps_entries`]: `AssertionError: entry lost in ${file}:17`,
+    [`${file}::test_partition[a - b]`]: `AssertionError: assert 'a - b' == 'b.c' in ${file}:22`,
+    [`${file}::test_persists`]:
+      `ValueError: bad record in ${file}:26 | ` + `OSError: disk is gone in ${file}:7`,
+  };
+
+  it("has the same names and causes in its output and in its report", () => {
+    const all = {
+      ...failed,
+      [`${file}::test_elects`]: "passed",
+      [`${file}::test_partition[b.c]`]: "passed",
+      [`${file}::test_snapshots`]: "skipped",
+      [`${file}::test_membership`]: "skipped",
+    };
+    expect(rows("pytest.txt")).toEqual(failed);
+    expect(rows("pytest-named.txt")).toEqual(all);
+    expect(outcomes(parsed(recorded("pytest.xml")))).toEqual(all);
+  });
+
+  it("tells the callers of a helper apart", () => {
+    const text = `${file}:11: in a\n${file}:7: in wait\n/lib/queue.py:9: in get\nE   Empty`;
+    expect(failuresIn(text, ledger)[0]!.cause).toBe(`Empty in ${file}:7 from ${file}:11`);
+  });
+
+  it("shows where a test hangs", () => {
+    const output = [
+      "Current thread 0x00007f (most recent call first):",
+      '  File "/usr/lib/threading.py", line 327 in wait',
+      `  File "${root}/${file}", line 11 in test_elects`,
+    ].join("\n");
+    const whole = verdict("timeout", "still running");
+    const { failure } = judgeRun({ whole, output, exitCode: undefined, timedOut: true }, ledger);
+    expect(failure!.cause).toBe(`still running in test_elects (${file}:11)`);
+  });
+});
+
+describe.each([
+  ["cargo-quiet.txt", "test result:"],
+  ["pytest-named.txt", "3 failed"],
+])("the failed tests in %s", (name, summary) => {
+  const output = recorded(name);
+
+  it("explain the run only if the runner ended normally", () => {
+    const explains = (text: string, status = 1) => judged(text, status).reported?.explainsFailure;
+    expect([explains(output), explains(output, 139)]).toEqual([true, false]);
+    expect(explains(output.replace("3 failed", "4 failed"))).toBe(false);
+    const cut = fc.nat(output.indexOf(summary));
+    fc.assert(
+      fc.property(cut, (end) => !explains(output.slice(0, end))),
+      { seed: 1 },
+    );
+  });
+
+  it("get a warning if the command exits with 0", () => {
+    expect(judged(output, 0)).toMatchObject({ outcome: "pass", facts: [{ kind: "warning" }] });
+  });
+});
+
+describe("a JUnit report", () => {
+  it.each([
+    ["", "it is empty"],
+    ["<html/>", "its root is <html>"],
+    ["<testsuites/>", "it has no test"],
+    ['<testsuite errors="1"><testcase name="a"/></testsuite>', "none of its tests has one"],
+    [
+      '<!DOCTYPE a [<!ENTITY b "c">]><testsuite><testcase name="&b;"/></testsuite>',
+      "not valid XML",
+    ],
+  ])("%j fails the run", (xml, why) => {
+    expect(judged("", 0, parsed(xml)).failure!.reason).toContain(why);
+  });
+
+  it("is refused if it is cut off anywhere, or too large", () => {
+    const xml = recorded("pytest.xml").trim();
+    const isRefused = (end: number) => typeof parsed(xml.slice(0, end)) === "string";
+    fc.assert(fc.property(fc.nat(xml.length - 1), isRefused), { seed: 1, numRuns: 40 });
+    const file = join(project({ large: "" }), "large");
+    truncateSync(file, 33 * 1024 ** 2);
+    expect(readJunit(file)).toContain("more than 32 MB");
+  });
+
+  it("fails a command that does not write it", async () => {
+    const { stdout, exitCode } = await start(["--exec", "sh -c : {junit}", "-n", "1"]);
+    expect([exitCode, stdout]).toEqual([1, expect.stringContaining("wrote nothing to {junit}")]);
+  });
+
+  it("neither overrides a failed command nor is overridden by status 0", () => {
+    expect(judged("", 1, [{ name: "a" }])).toMatchObject({
+      outcome: "fail",
+      reported: { explainsFailure: false },
+    });
+    expect(judged("", 0, parsed(recorded("pytest.xml"))).outcome).toBe("fail");
+    expect(judged("", 0, [{ name: "a", isSkipped: true }]).isSkipped).toBe(true);
+  });
+});
+
+describe("vitest", { timeout: 300_000 }, () => {
+  const vitest = `node '${fileOf("node_modules/vitest/vitest.mjs")}' run --globals --pool=threads`;
+
+  it("is accepted test by test, also through {junit} and after its lines have moved", async () => {
+    const source = `test("elects", () => expect(2, "two leaders").toBe(1));
+describe("log", () => { test("grows", () => { /* more */ }); });
+test.skip("snapshots", () => {});`;
+    const cwd = project({ "a.test.js": source });
+    const first = await start(["--exec", vitest, "-n", "1", "-o", "first"], { cwd });
+    expect(first.stdout).toMatch(/│ {3}a.test.js > log > grows +│ +0 │ +1 │/);
+    expect(first.stdout).toMatch(/^AssertionError: two leaders.* in a.test.js:1$/m);
+    expect(first.stdout).toContain("reported 3 tests in 1 run: 1 passed, 1 failed, 1 skipped");
+    await start(["accept", "first", "--accepted", "known"], { cwd });
+
+    const edited = `\n${source.replace("/* more */", 'Promise.reject(new Error("late"))')}`;
+    const command = `${vitest} --reporter=default --reporter=junit --outputFile={junit}`;
+    const second = await start(
+      ["--exec", command, "-n", "1", "--accepted", join(cwd, "known"), "--json", "-"],
+      { cwd: project({ "a.test.js": edited }) },
+    );
+    const [, run, summary] = second.stdout.split("\n").map((line) => JSON.parse(line));
+    expect(run.cause).toBe("Error: late in a.test.js:3");
+    expect(summary).toMatchObject({ status: 1, accepted: [{ case: "a.test.js > elects" }] });
+  });
+
+  it("keeps the reporters that the user has chosen", () => {
+    const configured = project({ "vitest.config.ts": 'reporters: ["dot"]' });
+    expect(vitestArguments(["npx", "vitest"], root)).toEqual(["--reporter=verbose"]);
+    expect(vitestArguments(["npx", "vitest"], configured)).toEqual([]);
+    expect(vitestArguments(["vitest", "--reporter=dot"], root)).toEqual([]);
+    expect(vitestArguments(["./run.sh", "vitest"], root)).toEqual([]);
+  });
+});
+
+it("skips a file on the PATH that is not executable", async () => {
+  const env = { PATH: `${project({ sh: "" })}:${process.env.PATH}` };
+  expect((await start(["--exec", "sh -c :", "-n", "1"], { env })).exitCode).toBe(0);
+});
