@@ -1,4 +1,4 @@
-import { dirname, join, relative, sep } from "node:path";
+import { dirname, join } from "node:path";
 import {
   joinFlags,
   moduleFile,
@@ -32,6 +32,7 @@ import {
 import { findPackages, type NamedPackage } from "./go-packages.ts";
 import { chosenBy, ownAndWanted, selectGoTests, testsIn } from "./go-select.ts";
 import { goTarget } from "./go-target.ts";
+import { inModule, maskModulePaths } from "./modules.ts";
 import { joinSuites } from "./several-packages.ts";
 
 /** Returns the selected tests. `names`: the tests of each package, by its prefix. */
@@ -63,6 +64,7 @@ async function openPackages(request: OpenRequest, given: string): Promise<Suite>
     throw error instanceof CannotCompile ? unusable(whyNoGo(error)) : error;
   });
   const directories = packages.map(({ directory }) => directory);
+  maskModulePaths(directories);
   const withFlags = withMovedLines(withGoFlags(request, settings), directories);
   const chosen = await chosenBy(withFlags.options.testArgs, packages, settings, () => {
     if (!request.options.quiet) request.output.notify(matcherLine);
@@ -79,15 +81,10 @@ async function openPackages(request: OpenRequest, given: string): Promise<Suite>
   return {
     ...suite,
     select: async () =>
-      (await suite.select()).map((test) => ({ ...test, package: inModule(directoryOf(test)) })),
+      (await suite.select()).map((test) => ({ ...test, ...inModule(directoryOf(test)) })),
     codeOf: (test, cause) =>
       codeOfCause(cause, directoryOf(test), sourcesOfModule(directoryOf(test))),
   };
-}
-
-function inModule(directory: string): string {
-  const root = dirname(moduleFile(directory) ?? directory);
-  return relative(root, directory).replaceAll(sep, "/") || ".";
 }
 
 function openOnly(opened: GoRequest, packages: readonly NamedPackage[], select: Select) {
