@@ -8,7 +8,8 @@ import { timeoutMs } from "../support/flaky.ts";
 import { project } from "../support/project.ts";
 
 function checkout() {
-  const cwd = newDirectory();
+  // The history names a single Go package after its folder.
+  const cwd = join(newDirectory(), "old");
   for (const name of ["accepted-by-1.2.0", "runners"])
     cpSync(new URL(`../fixtures/${name}`, import.meta.url), cwd, { recursive: true });
   return { cwd, run: (...args: string[]) => start(args, { cwd, timeoutMs }) };
