@@ -10,6 +10,7 @@ import type { GoJob, GoRun, GoRunnerOptions } from "./go-run.ts";
 import type { KindFindings, TestKind } from "./kind/test-kind.ts";
 import { createReader, instrument, type Known, kindOf, type Reading } from "./kinds.ts";
 import { noLab } from "./lab/instrumentation.ts";
+import { currentCheckouts } from "./verdict/cause.ts";
 import { failureBeforeStop, withPlace } from "./verdict/stopped.ts";
 
 /** The race detector makes a run take at most about so many times as long. */
@@ -132,6 +133,7 @@ export class GoRunner {
     const [kind, { plan }] = [this.kindOf(test), variation];
     const limit = this.#options.formatLimit?.(timeoutMs) ?? `${timeoutMs}ms`;
     const reading: Reading = {
+      checkouts: currentCheckouts(),
       known: this.#known,
       directory,
       plan,

@@ -1,4 +1,5 @@
 // The list of all kinds of Go tests. Both the main thread and the workers load it.
+
 import type { Instrument } from "./engine/build/instrumentation.ts";
 import type { RunReader } from "./engine/run/reader.ts";
 import { plainKind, scheduleHooks } from "./kind/plain.ts";
@@ -8,6 +9,7 @@ import { labKind } from "./lab/kind.ts";
 import { serversKind } from "./servers/kind.ts";
 import type { ServerFacts } from "./servers/reader.ts";
 import { anyCause } from "./verdict/any-cause.ts";
+import { setCheckouts } from "./verdict/cause.ts";
 import { logCallsIn } from "./verdict/log-calls.ts";
 import type { Judged } from "./verdict/outcome.ts";
 
@@ -28,11 +30,13 @@ export const instrument: Instrument = (build) =>
 export interface Reading extends Omit<ReadRequest, "judged"> {
   readonly known: Known;
   readonly directory: string;
+  readonly checkouts: readonly string[];
   readonly judged: Omit<Judged, "causeIn">;
 }
 
 export function createReader(reading: unknown): RunReader<KindFindings> {
-  const { known, directory, judged, ...request } = reading as Reading;
+  const { known, directory, checkouts, judged, ...request } = reading as Reading;
+  setCheckouts(checkouts);
   const causeIn = (output: string) => anyCause(output, logCallsIn(directory));
   return kindOf(judged.test, known).reader({ ...request, judged: { ...judged, causeIn } }, known);
 }

@@ -21,18 +21,24 @@ async function outcomesOf(...command: string[]) {
   const { run } = checkout();
   const night = await run(...command, "-n", "4", ...accepted, "--shard", "1/1", "-o", "night");
   const merged = await run("merge", "night", "--history", "history.jsonl");
-  return { status: night.exitCode, history: merged.stdout.match(/^(?:No n|N)ew cause.*/gm) };
+  return {
+    stdout: night.stdout,
+    status: night.exitCode,
+    history: merged.stdout.match(/^(?:No n|N)ew cause.*/gm),
+  };
 }
 
 const unchanged = { status: 0, history: [expect.stringContaining("No new cause")] };
 
 describe("the accepted failures and the history of 1.2.0", { timeout: timeoutMs }, () => {
   it.runIf(has("go"))("match Go tests in another checkout, with other ids", async () => {
-    expect(await outcomesOf("--go", ".")).toEqual(unchanged);
+    const outcomes = await outcomesOf("--go", ".");
+    expect(outcomes).toMatchObject(unchanged);
+    expect(outcomes.stdout).toContain("ledger_test.go:22: ./ledger_test.go:#: no quorum");
   });
 
   it.each(["node check.cjs", "sh check.sh"])("match %s", async (command) => {
-    expect(await outcomesOf("--exec", command)).toEqual(unchanged);
+    expect(await outcomesOf("--exec", command)).toMatchObject(unchanged);
   });
 
   it.runIf(has("coreutils"))("match the test of a runner that they were written for", async () => {

@@ -32,10 +32,16 @@ function ownTemporaryPaths(): RegExp {
   return new RegExp(`(?:${starts.join("|")})[^\\s:'"]+`, "g");
 }
 
+let checkouts: readonly string[] = [];
 let checkoutPaths: RegExp | undefined;
+
+/** Returns the folders of `setCheckouts`, which each worker thread must be given. */
+export const currentCheckouts = () => checkouts;
 
 /** Makes `normalised` write paths below these folders as `./PATH`, the same on every machine. */
 export function setCheckouts(folders: readonly string[]): void {
+  if (folders.join("\0") === checkouts.join("\0")) return;
+  checkouts = folders;
   ownPaths ??= ownTemporaryPaths();
   const own = ownPaths;
   const patterns = folders
@@ -99,7 +105,7 @@ const valueParts: readonly (readonly [RegExp, string])[] = [
   [/(\b\w{1,40} ?)?([{(][^{}()]{1,200}[})])(?:,? \1\2)+/g, "$1$2"],
   [/\[[#\s,:'"{}()]*\](?![\w*[])/g, "[#]"],
   [/\[#\](?:,? \[#\])+(?= ?\])/g, "[#]"],
-  [/\{#(?:, #)+\}/g, "{#}"],
+  [/\{(#(?:: ?#)?)(?:, \1)+\}/g, "{$1}"],
 ];
 
 /**
