@@ -5,6 +5,12 @@ import { counted } from "../terminal/text.ts";
 /** A whole package can lose a check. JSON and JUnit have the counts of all its tests. */
 const maxNamedTests = 8;
 
+/** Why a check is lost, unless a warning has said so. */
+const reasons: Readonly<Record<string, string>> = {
+  "the race detector":
+    ". It is left out on WebAssembly, or if a run takes over 20 s with it; --clock real keeps it",
+};
+
 /** Returns how many runs lacked each check, in one test or in all; undefined if none did. */
 export function lostCheckCounts({ facts }: Tally, test?: string) {
   const lost = facts.of("lostCheck").filter((fact) => test === undefined || fact.test === test);
@@ -23,6 +29,7 @@ export function lostCheckLines(tally: Tally): readonly string[] {
       .map(({ test, runs }) => `${test} ${runs}/${totals.get(test!)}`);
     const others = tests.splice(maxNamedTests);
     const more = others.length > 0 ? ` and ${counted(others.length, "more test")}` : "";
-    return `${counted(runs, "run")} lacked ${check}: ${tests.join(", ")}${more}`;
+    const why = reasons[check] ?? "";
+    return `${counted(runs, "run")} lacked ${check}: ${tests.join(", ")}${more}${why}`;
   });
 }

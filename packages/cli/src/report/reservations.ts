@@ -1,4 +1,4 @@
-import { distinct, runsOf } from "../results/facts.ts";
+import { distinct } from "../results/facts.ts";
 import type { Tally } from "../results/tally.ts";
 import type { Shortfall } from "../runner/conclusion.ts";
 import { counted } from "../terminal/text.ts";
@@ -22,7 +22,6 @@ export function reservations(tally: Tally, gaps: Gaps): readonly string[] {
     ...skippedSubtestsLine(tally),
     ...fastLine(tally),
     ...lostCheckLines(tally),
-    ...undetectedLine(tally),
     ...busyLine(tally),
     ...longRunLines(tally),
     ...distinct(tally.facts.of("slowed")).map(({ key, text }) => `Slow line ${key}: ${text}`),
@@ -58,12 +57,4 @@ function busyLine({ facts }: Tally): readonly string[] {
     `${slowest.test} takes ${slowest.text}${more}: busy goroutines hardly advance the clock. If ` +
       "a test works until a timer ends, shorten that time, or give it --clock real",
   ];
-}
-
-function undetectedLine({ facts }: Tally): readonly string[] {
-  const undetected = facts.of("undetected");
-  if (undetected.length === 0) return [];
-  const each = undetected.map(({ test, runs }) => `${test} ${runs}`).join(", ");
-  const why = "with which a run takes over 20 s";
-  return [`${counted(runsOf(undetected), "run")} lacked the race detector, ${why}: ${each}`];
 }

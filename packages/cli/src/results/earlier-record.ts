@@ -64,6 +64,12 @@ export function withShortestRuns({ looks, causes, ...others }: TestOfVersion1): 
   };
 }
 
+/** 1.2.0 had a kind of its own for runs without the race detector. */
+export function withCurrentKind(fact: Fact): Fact {
+  const isUndetected = (fact.kind as string) === "undetected";
+  return isUndetected ? { ...fact, kind: "lostCheck", text: "the race detector" } : fact;
+}
+
 /** Numbers by the name of what they count, or without names in the order below. */
 export type StoredCounts = readonly number[] | Readonly<Record<string, number>>;
 

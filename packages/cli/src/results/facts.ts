@@ -20,8 +20,8 @@
  *   its iteration, and `rank` minus its processor milliseconds.
  * - `edited`: the name of a file with code that has changed while the runs went on.
  * - `outdated`: nothing. `runs` counts the runs from before the latest change of the code.
- * - `unknownTest`, `skippedSubtest`, `undetected`, `leak`: nothing. The binary has no such subtest;
- *   a subtest skipped itself; the run lacked the race detector; it left processes behind.
+ * - `unknownTest`, `skippedSubtest`, `leak`: nothing. The binary has no such subtest;
+ *   a subtest skipped itself; the run left processes behind.
  */
 export type FactKind =
   | "warning"
@@ -41,7 +41,6 @@ export type FactKind =
   | "lostCheck"
   | "unknownTest"
   | "skippedSubtest"
-  | "undetected"
   | "leak";
 
 export interface Fact {

@@ -14,6 +14,7 @@ import {
   readCoverage,
   type TestOfVersion1,
   type TestRecord,
+  withCurrentKind,
   withShortestRuns,
 } from "./earlier-record.ts";
 import type { Fact } from "./facts.ts";
@@ -168,7 +169,7 @@ function restored(
   tests: readonly TestInfo[],
 ): EarlierRuns {
   const known = tests.map((test) => record.tests.find(({ name }) => name === test.name));
-  const { facts = [] } = record;
+  const facts = record.facts?.map(withCurrentKind) ?? [];
   const isOwn = ({ test }: Fact) => test === undefined || tests.some(({ name }) => name === test);
   const restoredTests = tests.map((test, index) => restoreTest(test, known[index]));
   const tally = tallyOf(restoredTests, facts.filter(isOwn));

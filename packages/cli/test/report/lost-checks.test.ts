@@ -19,7 +19,7 @@ it("counts runs that lost a check in every report, also after resuming and mergi
   const tally = mergeTallies([first, readEarlierRuns(directory, "s", tests).tally]);
 
   expect(reservations(tally, {})).toEqual([
-    "2 runs lacked the race detector: TestInitialElection2A 2/6",
+    expect.stringContaining("2 runs lacked the race detector: TestInitialElection2A 2/6. It is"),
   ]);
   const lostChecks = { "the race detector": 2 };
   expect(JSON.parse(summaryLine(tally, ending))).toMatchObject({
@@ -28,4 +28,12 @@ it("counts runs that lost a check in every report, also after resuming and mergi
   });
   expect(JSON.parse(runLine(lacking)).lostChecks).toEqual(["the race detector"]);
   expect(junitReport(tally, ending)).toContain("2 of 6 runs lacked the race detector");
+});
+
+it("counts the runs that 1.2.0 recorded without the race detector", () => {
+  const directory = newDirectory();
+  const facts = [{ kind: "undetected" as never, text: "", test: "TestBackup2B", runs: 3 }];
+  writeRecord(directory, { subject: "s", seed: "1", tests: [], facts });
+  const { tally } = readEarlierRuns(directory, "s", someTests);
+  expect(JSON.parse(summaryLine(tally, ending)).lostChecks).toEqual({ "the race detector": 3 });
 });

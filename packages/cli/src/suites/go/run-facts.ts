@@ -10,7 +10,7 @@ function isBusy({ exitCode, cpuMs, virtualMs = 0, idleMs }: GoRun): boolean {
 
 /** Returns what a run on the virtual clock has shown besides its outcome. */
 export function factsOf(run: GoRun, slowLines = ""): readonly Fact[] {
-  const { gaps = [], fault, switches, ranWithoutRaceDetector } = run;
+  const { gaps = [], fault, switches } = run;
   const facts: Fact[] = gaps.map((gap) => ({
     kind: "warning",
     text: gapLine(gap),
@@ -25,7 +25,6 @@ export function factsOf(run: GoRun, slowLines = ""): readonly Fact[] {
     const key = "a fault of raft-stress: invariants were left out in some runs";
     facts.push({ kind: "omission", key, text: `${key}: ${error} ${place}` });
   }
-  if (ranWithoutRaceDetector) facts.push({ kind: "undetected", text: "" });
   if (isBusy(run)) {
     const [cpu, virtual] = [run.cpuMs, run.virtualMs!].map((ms) => (ms / 1000).toFixed(1));
     const text = `${cpu} s of processor time for ${virtual} s of virtual time`;
