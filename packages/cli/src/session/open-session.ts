@@ -114,7 +114,8 @@ export function dryRun({ options, output, tests, seed, settings, facts }: Sessio
   );
   for (const { name, part, servers, title } of tests) {
     // The tests of a Go package have a name and maybe a part.
-    const details = title === "" ? part : `${part}, ${showSizes(servers)} servers`;
+    const size = title === "" || servers === 0 ? "" : `${showSizes(servers)} servers`;
+    const details = [part, size].filter((text) => text !== "").join(", ");
     output.print(`${name}${details && ` (${details})`}${title && `: ${title}`}`);
   }
   return facts.of("omission").length > 0 ? exitCodes.incomplete : exitCodes.passed;
