@@ -3,7 +3,7 @@ import { casesOf, type Tally, type TestTally } from "../results/tally.ts";
 import { counted } from "../terminal/text.ts";
 
 /** Of a command with more tests, the table has only those that failed, and at most so many. */
-const maxRows = 200;
+const maxRows = 1000;
 
 function shownCases(command: TestTally): readonly TestTally[] {
   const all = casesOf(command);

@@ -9,7 +9,7 @@ import {
   type TestTally,
   unacceptedRuns,
 } from "../results/tally.ts";
-import { stoppedByFailures } from "../runner/goal.ts";
+import { isSkipped, stoppedByFailures } from "../runner/goal.ts";
 import type { Paints } from "../terminal/output.ts";
 import { wrap } from "../terminal/text.ts";
 import { shownRows } from "./case-lines.ts";
@@ -99,7 +99,11 @@ function plainLines({ tests }: Tally, columns: readonly Column[], width: number)
 const countColumns: readonly Column[] = [
   { heading: "Failed", cell: ({ failed }) => String(failed) },
   { heading: "Total", cell: ({ total }) => String(total) },
-  { heading: "Time", cell: ({ seconds }) => meanAndDeviation(seconds, 2) },
+  {
+    heading: "Time",
+    cell: (row) =>
+      row.test.command && isSkipped(row) ? "skipped" : meanAndDeviation(row.seconds, 2),
+  },
 ];
 
 const labHeadings: Readonly<Record<LabCount, string>> = {

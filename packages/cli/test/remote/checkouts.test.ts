@@ -330,6 +330,7 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
   it("are not waited for after the end of --for", async () => {
     const { stdout, exitCode } = await serve(["--exec", "sh -c :", "--for", "1s"]);
     expect(stdout).toContain("No finished run when the command ended");
+    expect(stdout).toContain("serve had no worker when --for ended");
     expect(exitCode).toBe(5);
   });
 });

@@ -173,7 +173,11 @@ describe("vitest", { timeout: 300_000 }, () => {
 describe("log", () => { test("grows", () => { /* more */ }); });
 test.skip("snapshots", () => {});`;
     const cwd = project({ "a.test.js": source });
-    const first = await start(["--exec", vitest, "-n", "1", "-o", "first"], { cwd });
+    const first = await start(
+      ["--exec", vitest, "-n", "1", "-o", "first", "--reporter", "github"],
+      { cwd, env: { GITHUB_WORKSPACE: cwd, GITHUB_STEP_SUMMARY: "" } },
+    );
+    expect(first.stdout).toContain("::error file=a.test.js,line=1,");
     expect(first.stdout).toMatch(/│ {3}a.test.js > log > grows +│ +0 │ +1 │/);
     expect(first.stdout).toMatch(/^AssertionError: two leaders.* in a.test.js:1$/m);
     expect(first.stdout).toContain("reported 3 tests in 1 run: 1 passed, 1 failed, 1 skipped");

@@ -45,7 +45,7 @@ function readBinary(text: string, target: string | undefined, project: Project):
     ...[...inline, ...captured].map(({ title, body }) => [title, body] as const),
   ]);
   // The name of a doc test has its line, which moves.
-  const named = (name: string) => ({ name: name.replace(/ \(line \d+\)$/, ""), target });
+  const named = (name: string) => ({ name: name.replace(/(?: -)? \(line \d+\)$/, ""), target });
   const others = started
     .filter(({ title, body }) => !failed.has(title) && (summary || /^(?:ok|ignored)\b/.test(body)))
     .map(({ title, body }) => ({ ...named(title), isSkipped: /^ignored(?:,|\n)/.test(body) }));

@@ -120,8 +120,11 @@ const frame =
 
 function errorWithStack(text: string, summary: string): Message {
   const stack = placesOf(text, frame);
-  const message = (stack.length > 0 ? text.slice(0, text.search(frame)) : text).trim();
-  const repeatsSummary = message.split("\n", 1)[0]!.includes(summary.split("\n", 1)[0]!);
+  const message = (
+    stack.length > 0 ? text.slice(0, text.search(/^[ \t]*(?:at|❯) /m)) : text
+  ).trim();
+  // Node joins the lines of its summary.
+  const repeatsSummary = message.split("\n", 1)[0]!.includes(/^.{0,30}/.exec(summary)![0]);
   // Some runners give every failure the same summary, such as "Failed".
   const isGeneral = /^(?:test )?(?:fail\w*|error)\W*$/i.test(summary) && message !== "";
   return {

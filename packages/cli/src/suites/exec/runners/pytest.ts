@@ -5,7 +5,7 @@ import { failuresIn, joinFailures } from "./failures.ts";
 import { countIn, joinReports, type RunnerReport, sections } from "./report.ts";
 
 const summaryLine =
-  /^(?:=+ )?(\d+ (?:passed|failed|skipped|deselected|x\w+|errors?|warnings?)\b.*) in \d+\.\d+s\b.*$/m;
+  /^(?:=+ )?(\d+ (?:passed|failed|skipped|deselected|x\w+|errors?|warnings?)\b.*) in [\d.]+s.*$/m;
 
 /** `tests/test_log.py::TestLog::test_append[a b]` */
 const nodeId = String.raw`[^\s:]+\.\w+::[^\s[]+(?:\[.*?\](?= |$))?`;
