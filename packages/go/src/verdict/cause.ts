@@ -1,4 +1,4 @@
-import { realpathSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
@@ -26,7 +26,8 @@ let ownPaths: RegExp | undefined;
 
 /** Returns a pattern for paths in the temporary folders of commands, wherever TMPDIR is. */
 function ownTemporaryPaths(): RegExp {
-  const starts = [resolve(tmpdir()), realpathSync(tmpdir())].map((folder) =>
+  const given = resolve(tmpdir());
+  const starts = [given, existsSync(given) ? realpathSync(given) : given].map((folder) =>
     patternOf(join(folder, "raft-stress-")),
   );
   return new RegExp(`(?:${starts.join("|")})[^\\s:'"]+`, "g");
