@@ -20,7 +20,7 @@ export interface CaseResult {
 }
 
 /** What the test runner of --exec has reported about a run. */
-export interface ReportedCases {
+interface ReportedCases {
   readonly cases: readonly CaseResult[];
   /** Whether the runner has counted passing tests without naming them. */
   readonly hasUnnamed: boolean;

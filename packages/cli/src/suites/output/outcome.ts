@@ -39,7 +39,7 @@ interface JudgedTest {
   readonly isLog?: IsLog;
 }
 
-export function judgedOf({ test, timeoutMs, isLog }: JudgedTest): Judged {
+function judgedOf({ test, timeoutMs, isLog }: JudgedTest): Judged {
   const causeIn = (output: string) => anyCause(output, isLog);
   return { test, limit: formatDuration(timeoutMs), isGo: isLog !== undefined, causeIn };
 }
