@@ -1,6 +1,7 @@
 import type { MakeRaft, Raft } from "@raft-stress/raft/api";
 import { Cluster } from "./cluster/cluster.ts";
-import { checkFirstState, checkRaft, ShapeError } from "./cluster/shape.ts";
+import { recovered } from "./cluster/recovery.ts";
+import { checkFirstState, ShapeError } from "./cluster/shape.ts";
 import { HarnessFault, ImplementationError, isOfClass, StuckError } from "./failure.ts";
 import type { ClockKind } from "./run-types.ts";
 import { type OptionalMethod, optionalMethods } from "./scenarios/lab/lab-test.ts";
@@ -59,6 +60,7 @@ export async function probe(
 /** Reports whether the tests can use an optional method. */
 function isUsable(raft: Raft, name: OptionalMethod): boolean {
   if (typeof raft[name] !== "function") return false;
+  if (name === "snapshot") return raft.snapshotSupport !== "none";
   if (name === "changeMembers") return raft.inspect?.().members !== undefined;
   // A Raft may have a private transferLeadership() that chooses the successor itself.
   return name === "readIndex" || raft[name].length > 0 || !/^[^(]*\(\s*\)/.test(`${raft[name]}`);
@@ -66,7 +68,7 @@ function isUsable(raft: Raft, name: OptionalMethod): boolean {
 
 /** The first call of every test is getState(), so it is checked too. */
 function checkedRaft(made: unknown): Raft {
-  const raft = checkRaft(made);
+  const raft = recovered(made);
   checkFirstState(raft);
   return raft;
 }

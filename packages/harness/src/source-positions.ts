@@ -100,8 +100,13 @@ const accessor = new RegExp(
  */
 export function firstPlace(stack: string): string | undefined {
   const places = stack.split("\n").flatMap((line) => placeOfFrame(line) ?? []);
-  const own = places.filter((found) => !found.includes("node_modules/"));
+  const own = places.filter((found) => !isLibrary(found));
   return own.find((found) => !accessor.test(found)) ?? own[0] ?? places[0];
+}
+
+/** Reports whether a place is in an installed package, or in the adapter of raft-stress. */
+export function isLibrary(place: string): boolean {
+  return /node_modules\/|packages\/raft\/(src|dist)\/adapter\//.test(place);
 }
 
 function placeOfFrame(line: string): string | undefined {

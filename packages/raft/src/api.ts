@@ -3,11 +3,9 @@
  * users' Rafts implement it. The harness uses nothing else of them.
  */
 
-export type { RaftMessage, RaftReply, RaftRequest } from "./raft-message.ts";
-
 /**
- * Builds one server: at first boot and again after every restart. No state outside `env.persister`
- * may survive a restart.
+ * Builds one server: at first boot and again after every restart. Only `env.persister` and the
+ * server's files survive a restart. It may be an async function that awaits those files.
  */
 export type MakeRaft = (env: RaftEnv) => Raft;
 
@@ -52,6 +50,17 @@ export interface Raft {
    * index. Undefined if this server is not the leader.
    */
   readIndex?(): Promise<number | undefined>;
+  /**
+   * Optional: says what a message, or the result of a handler, means if raft-stress does not
+   * recognize its shape. Undefined leaves it to raft-stress. It must not use or change any state.
+   */
+  // biome-ignore lint/suspicious/noExplicitAny: each Raft declares the type of its messages.
+  toRaftMessage?(message: any, method: string): RaftMessage | undefined;
+  /**
+   * Optional. `own`: the Raft's snapshots are not the bytes passed to `snapshot()`, so it delivers
+   * only commands to the service. `none`: it has no snapshots, and their tests are left out.
+   */
+  readonly snapshotSupport?: "own" | "none";
 }
 
 /**
@@ -62,6 +71,8 @@ export interface StartResult {
   index: number;
   term: number;
   isLeader: boolean;
+  /** Set it if the command is not in the log yet, and may still be dropped or get another index. */
+  isTentative?: boolean;
 }
 
 /** The environment of a server. It is the only source of time and randomness. */
@@ -70,6 +81,12 @@ export interface RaftEnv {
   readonly me: number;
   /** One per server, in the same order on all servers. `peers[me]` must not be called. */
   readonly peers: readonly Peer[];
+  /**
+   * Sends a one-way message to the server `to`, whose handler `Message` is called with the message
+   * and the sender's number. It may be lost, delayed, reordered or duplicated. raft-stress always
+   * provides it; it is optional for environments that you build yourself.
+   */
+  send?(to: number, message: unknown): void;
   /** The voters of the first configuration (§6); empty on a server that is to be added later. */
   readonly initialVoters: readonly number[];
   readonly persister: Persister;
@@ -173,3 +190,57 @@ export interface Members {
   /** Servers that receive the log but do not count. */
   readonly learners: readonly number[];
 }
+
+/**
+ * A message between two servers, independent of its transport and encoding, with the field names of
+ * Figures 2 and 13. `Other` is irrelevant to the checks, such as a forwarded proposal or
+ * TimeoutNow: it must not carry a vote, replicate entries or acknowledge them.
+ */
+export type RaftMessage = RaftRequest | RaftReply | { type: "Other" };
+
+/** Set `requestId` on requests and replies if a reply repeats an identifier of its request. */
+export type RaftRequest = { term: number; requestId?: string | number | undefined } & (
+  | {
+      /** A pre-vote (§9.6 of the dissertation) changes no server's term or vote. */
+      type: "RequestVote" | "PreVote";
+      lastLogIndex: number;
+      lastLogTerm: number;
+    }
+  | {
+      type: "AppendEntries";
+      prevLogIndex: number;
+      prevLogTerm: number;
+      /** All entries, including no-ops. Leave `command` out if it is encoded. */
+      entries: readonly { term: number; command?: unknown }[];
+      leaderCommit?: number | undefined;
+    }
+  | {
+      /** From a leader, without a log position. With `prevLogIndex` it is an AppendEntries. */
+      type: "Heartbeat";
+      leaderCommit?: number | undefined;
+    }
+  | {
+      type: "InstallSnapshot";
+      lastIncludedIndex: number;
+      lastIncludedTerm: number;
+      /** False for every chunk of a snapshot except the last. */
+      done?: boolean | undefined;
+    }
+);
+
+/** A reply stands alone: it does not have to say which request it answers. */
+export type RaftReply = { term: number; requestId?: string | number | undefined } & (
+  | {
+      /** Use RequestVoteReply for both if a reply does not show which of the two it is. */
+      type: "RequestVoteReply" | "PreVoteReply";
+      voteGranted: boolean;
+    }
+  | {
+      /** It may also answer Heartbeat and InstallSnapshot, if those have no reply of their own. */
+      type: "AppendEntriesReply";
+      success: boolean;
+      /** On success: the last index at which the sender's log is known to match the leader's. */
+      matchIndex?: number | undefined;
+    }
+  | { type: "HeartbeatReply" | "InstallSnapshotReply" }
+);

@@ -8,10 +8,11 @@ import { type Applier, plainApplier, SnapshotApplier } from "./appliers.ts";
 import { ApplyChannel } from "./apply-channel.ts";
 import type { Cluster } from "./cluster.ts";
 import { environmentOf } from "./environment.ts";
+import { FileDisk } from "./file-disk.ts";
 import type { Machine, ServerIncarnation } from "./machine.ts";
+import { recovered } from "./recovery.ts";
 import { startService } from "./service.ts";
 import { showCommand } from "./service-log.ts";
-import { checkRaft } from "./shape.ts";
 import { slowWrite } from "./slow-disks.ts";
 
 /**
@@ -26,17 +27,22 @@ export function bootServer(
   const { simulation, service } = cluster;
   const { server } = machine;
   const boot = machine.boots++;
-  simulation.hosts[server] = new Host(incarnation, () =>
-    simulation.random.stream(randomKeys.ambient, server, boot),
+  incarnation.fileDisk = new FileDisk(cluster, incarnation, boot, machine.files);
+  simulation.hosts[server] = new Host(
+    incarnation,
+    () => simulation.random.stream(randomKeys.ambient, server, boot),
+    incarnation.fileDisk,
   );
   simulation.runAs(server);
   const startRaft = (applier: Applier) => {
     const env = raftEnv(cluster, machine, incarnation, boot, applier);
     try {
-      incarnation.raft = checkRaft(cluster.makeRaft(env));
+      incarnation.raft = recovered(cluster.makeRaft(env));
     } catch (thrown) {
       throw ImplementationError.of(server, "MakeRaft", thrown);
     }
+    cluster.hasOwnSnapshots = incarnation.raft.snapshotSupport === "own";
+    cluster.network.reader.booted(incarnation.raft);
     if (incarnation.alive) cluster.monitor?.booted(server, incarnation.raft, applier.lastApplied);
   };
   if (service === undefined) startRaft(testApplier(cluster, machine));

@@ -54,10 +54,13 @@ export class Cluster extends Connections implements ObservedCluster {
    * be changed at any time.
    */
   snapshotInterval = labSnapshots.snapshotInterval;
+  /** See `Raft.snapshotSupport`. The persisted state may then include the snapshot. */
+  hasOwnSnapshots = false;
   readonly makeRaft: MakeRaft;
   readonly service: Service | undefined;
   readonly snapshots: boolean;
   readonly writesTakeTime: boolean;
+  readonly saveObservers: readonly SaveObserver[];
   private readonly steps: SeedSteps;
   private readonly crashPoints: CrashPoints;
   private readonly disks: SlowDisks;
@@ -80,6 +83,7 @@ export class Cluster extends Connections implements ObservedCluster {
       if (!this.omitCrash(server)) void this.crashInEvent(server);
     });
     saveObservers.push(this.disks, this.crashPoints);
+    this.saveObservers = saveObservers;
     this.servers = servers;
     this.size = size;
     this.logs = new ServiceLogs(size);
@@ -115,7 +119,7 @@ export class Cluster extends Connections implements ObservedCluster {
 
   /** Returns the server with the largest persisted Raft state. */
   largestState(): { readonly server: number; readonly bytes: number } {
-    const sizes = this.machines.map(({ disk }) => disk.stateSize());
+    const sizes = this.machines.map(({ disk }) => (this.hasOwnSnapshots ? 0 : disk.stateSize()));
     const bytes = Math.max(...sizes);
     return { server: sizes.indexOf(bytes), bytes };
   }
@@ -214,7 +218,11 @@ export class Cluster extends Connections implements ObservedCluster {
     simulation.queue.release(incarnation);
     // If the server was paused: the calls of other servers to it now fail.
     simulation.resume(server);
-    await simulation.invoke({ server, alive: true }, "kill()", () => incarnation.kill());
+    const host = simulation.hosts[server];
+    await simulation.invoke({ server, alive: true }, "kill()", () => {
+      // If the server has already restarted, kill() would write to the files of its successor.
+      if (simulation.hosts[server] === host || host?.disk?.files === undefined) incarnation.kill();
+    });
   }
 
   /**
@@ -293,6 +301,7 @@ export class Cluster extends Connections implements ObservedCluster {
     this.note("crash", server);
     this.monitor?.crashed(server);
     machine.incarnation = undefined;
+    if (incarnation.fileDisk !== undefined) machine.files = incarnation.fileDisk.detach();
     machine.disk = machine.disk.forNextIncarnation();
     return incarnation;
   }

@@ -3,8 +3,10 @@ import { drain } from "../sim/drain.ts";
 import { randomKeys } from "../sim/random.ts";
 import { Host } from "../sim/sandbox.ts";
 import { type EnvironmentParts, environmentOf } from "./environment.ts";
+import { type DiskContext, FileDisk } from "./file-disk.ts";
 import { type Machine, ServerIncarnation } from "./machine.ts";
 import type { MemoryPersister } from "./persister.ts";
+import { recovered } from "./recovery.ts";
 
 /** The persisted state of a server, as it would be after a restart. */
 export interface DiskContents {
@@ -28,19 +30,23 @@ export interface DiskContents {
  * the disk.
  */
 export function readDisk(
-  { simulation, network }: Pick<EnvironmentParts, "network" | "simulation">,
+  cluster: Pick<EnvironmentParts, "network"> & DiskContext,
   makeRaft: MakeRaft,
   machine: Machine,
   saved: MemoryPersister,
 ): DiskContents | undefined {
+  const { simulation, network } = cluster;
   const { server } = machine;
+  const files = machine.incarnation?.fileDisk?.files ?? machine.files;
   // The simulation ignores timers, messages and log lines of a crashed server.
   const incarnation = new ServerIncarnation(server);
   incarnation.alive = false;
   const host = simulation.hosts[server];
   const running = simulation.currentServer;
-  simulation.hosts[server] = new Host(incarnation, () =>
-    simulation.random.stream(randomKeys.diskReader, server, 1),
+  simulation.hosts[server] = new Host(
+    incarnation,
+    () => simulation.random.stream(randomKeys.diskReader, server, 1),
+    new FileDisk(cluster, incarnation, 0, files?.copy()),
   );
   simulation.runAs(server);
   simulation.isReadingDisk = true;
@@ -50,7 +56,7 @@ export function readDisk(
     // Never resolves. A new promise each time: a shared one would retain all that await it.
     const apply = () => new Promise<void>(() => {});
     const parts = { simulation, network, machine, random, saved, apply };
-    raft = makeRaft(environmentOf(incarnation, parts));
+    raft = recovered(makeRaft(environmentOf(incarnation, parts)));
     const contents = contentsOf(raft);
     raft.kill();
     drain();

@@ -29,6 +29,15 @@ export function environmentOf(incarnation: Incarnation, parts: EnvironmentParts)
   return {
     me: incarnation.server,
     peers: endsAsPeers(network, incarnation, machine.ends),
+    send(to, message) {
+      const end = typeof to === "number" ? machine.ends[to] : undefined;
+      if (end === undefined)
+        throw new RangeError(
+          `send(to, message) needs a server number from 0 to ${machine.ends.length - 1}, ` +
+            `got ${JSON.stringify(to)}`,
+        );
+      if (incarnation.alive) network.call(end, incarnation, "Message", message, undefined);
+    },
     initialVoters: machine.initialVoters,
     persister: write === undefined ? unbound(saved) : { ...unbound(saved), write },
     clock: serverClock(simulation, incarnation),

@@ -1,14 +1,18 @@
 import type { Server } from "@raft-stress/kv/api";
 import type { Raft } from "@raft-stress/raft/api";
 import type { ClientEnd } from "../net/network.ts";
+import type { Files } from "../sim/host-disk.ts";
 import type { Incarnation } from "../sim/sim-event.ts";
 import { defaultPace } from "./apply-channel.ts";
+import type { FileDisk } from "./file-disk.ts";
 import type { MemoryPersister } from "./persister.ts";
 
 /** The machine of one server: what outlives the server's crashes. */
 export class Machine {
   readonly server: number;
   disk: MemoryPersister;
+  /** The files that the latest crash has left, if the Raft uses any. */
+  files: Files | undefined = undefined;
   /** Undefined while the server is down. */
   incarnation: ServerIncarnation | undefined = undefined;
   /** Number of boots so far. */
@@ -35,6 +39,8 @@ export class ServerIncarnation implements Incarnation {
   /** The highest index applied by `service`; 0 without one. */
   lastApplied = 0;
   raft: Raft | undefined = undefined;
+  /** Set when the server boots. */
+  fileDisk: FileDisk | undefined = undefined;
   /** The service above Raft; undefined for the test's own, which only records commands. */
   service: Server | undefined = undefined;
   /** Whether kill() has been called. */

@@ -38,6 +38,10 @@ export interface ClusterObserver extends DiskObserver {
   /** MakeRaft returned. `snapshotIndex`: last index of the service's snapshot, 0 without one. */
   booted(server: number, raft: Raft, snapshotIndex: number): void;
   crashed(server: number): void;
+  /** A server is about to change a file. */
+  writesFiles(): void;
+  /** An asynchronous file operation of the server ends in the current event. */
+  fileCallEnds(server: number): void;
   /** The server accepted a command: start() returned `isLeader`. */
   started(server: number, command: unknown, result: StartResult): void;
   /** A server crashed in start(). The command may be in logs. */

@@ -18,8 +18,6 @@ export function checkRaft(raft: unknown): Raft {
 
 /** Returns the end of a sentence; undefined if `raft` is a Raft. */
 function problemOf(raft: unknown): string | undefined {
-  if (raft instanceof Promise)
-    return ", got a promise of one: do asynchronous work after returning";
   if (typeof raft !== "object" || raft === null)
     return `, got ${raft === null ? "null" : typeof raft}`;
   const candidate = raft as Record<string, unknown>;

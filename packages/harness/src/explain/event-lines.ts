@@ -36,6 +36,8 @@ export class EventLines {
   #state: ReadonlyMap<string, unknown> | undefined;
   #parts: ReadonlyMap<string, unknown> = new Map();
   #running: Stack = [];
+  /** Where the server first sent a stand-alone reply. */
+  #reply: Stack | undefined;
 
   /** `packet`: the message that the server receives or answers in the event. */
   constructor(packet: PacketEntry | undefined) {
@@ -69,6 +71,10 @@ export class EventLines {
   /** Further statements are not reported, so that later changes get no line. */
   lostTrack(): void {
     this.#running = [];
+  }
+
+  replied(stack: Stack): void {
+    this.#reply ??= stack;
   }
 
   sent(call: number, method: string, stack: Stack): void {
@@ -128,6 +134,14 @@ export class EventLines {
   }
 
   #answer(): Frame | undefined {
+    if (this.#reply !== undefined) {
+      // The innermost functions are those of the transport.
+      const handler = this.#receiver()?.[0]?.owner;
+      const sender = this.#reply.find(({ owner }) => owner === handler);
+      return (
+        sender ?? this.#reply.find(({ code }) => /repl[yi]|respon/i.test(code)) ?? this.#reply[0]
+      );
+    }
     const frame = this.#receiver()?.findLast(({ code }) => replies.test(code));
     const hasAnswered =
       frame && !this.#unfinished.has(frame.owner) && this.#packet?.detail.kind !== "reply";

@@ -2,7 +2,7 @@ import type { Omission } from "../sim/seed.ts";
 import type { Suspect } from "./draft.ts";
 import type { History } from "./history.ts";
 import { packetText } from "./occasion.ts";
-import type { PacketEntry, TracedCall } from "./packets.ts";
+import { isPacket, type PacketEntry, type TracedCall } from "./packets.ts";
 
 interface NamedOmission {
   readonly without: Omission;
@@ -51,10 +51,15 @@ export function omissionOf(history: History, suspect: Suspect): NamedOmission | 
     : undefined;
 }
 
-/** Calls are numbered on each link. */
-function requestStep({ calls }: History, { from, to, sent }: TracedCall): Omission {
-  const earlier = calls.filter(
-    (call) => call.from === from && call.to === to && call.sent.event <= sent.event,
-  );
-  return { kind: `${from}-${to}`, number: earlier.findIndex((call) => call.sent === sent) + 1 };
+/** Calls are numbered on each link. A stand-alone reply is a call of its own there. */
+function requestStep({ entries }: History, { from, to, sent }: TracedCall): Omission {
+  const onLink = entries
+    .filter(isPacket)
+    .filter(
+      ({ server, detail: { kind, peer, isStandalone } }) =>
+        server === from &&
+        peer === to &&
+        (kind === "request" || (kind === "answer" && isStandalone)),
+    );
+  return { kind: `${from}-${to}`, number: onLink.indexOf(sent) + 1 };
 }

@@ -35,6 +35,11 @@ export class History {
   readonly calls: readonly TracedCall[];
   /** Added to the indices in messages: 1 if the first entry of a log has index 0 there. */
   readonly indexShift: 0 | 1;
+  /**
+   * Messages that could not be read, and replies whose request is uncertain. Where there are any,
+   * `calls` does not show what a server has not sent or not received.
+   */
+  readonly unclear: readonly PacketEntry[];
   readonly #byNumber: ReadonlyMap<number, TracedCall>;
   /** Position of the first entry of each event, by event number. */
   readonly #firstOf = new Map<number, number>();
@@ -46,7 +51,14 @@ export class History {
     this.servers =
       1 + entries.reduce((highest, entry) => Math.max(highest, ...serversOf(entry)), 0);
     this.#byNumber = readCalls(entries);
-    this.calls = [...this.#byNumber.values()];
+    this.calls = [...new Set(this.#byNumber.values())];
+    this.unclear = entries
+      .filter(isPacket)
+      .filter(
+        ({ detail }) =>
+          detail.readAs === "unreadable" ||
+          (detail.isStandalone && detail.kind === "answer" && !this.#byNumber.has(detail.call)),
+      );
     this.indexShift = indexShiftOf(this.calls);
     for (const [position, entry] of entries.entries())
       if (!this.#firstOf.has(entry.event)) this.#firstOf.set(entry.event, position);
@@ -123,7 +135,7 @@ export class History {
   get implied(): ImpliedLogs | undefined {
     if (this.#implied !== undefined || this.#changes.some(({ length }) => length > 0))
       return this.#implied;
-    const isReadable = this.calls.every(hasReadableLog);
+    const isReadable = this.unclear.length === 0 && this.calls.every(hasReadableLog);
     const first = this.calls.find((call) => voteTermOf(call) !== undefined);
     // The oldest entries of a long trace are dropped.
     if (isReadable && first && voteTermOf(first)! <= 1) this.#implied = new ImpliedLogs(this);

@@ -34,6 +34,12 @@ export class ImpliedTrace {
     const traced = readCalls(entries);
     const indexShift = indexShiftOf([...traced.values()]);
     for (const [number, call] of traced) {
+      // A stand-alone reply shares the record of its request.
+      const known = this.#calls.get(call.sent.detail.call);
+      if (known !== undefined) {
+        this.#calls.set(number, known);
+        continue;
+      }
       const isInCluster = [call.from, call.to].every((server) => server >= 0 && server < servers);
       const request = isInCluster && requestOf(call, indexShift);
       if (request) this.#calls.set(number, [call, request]);

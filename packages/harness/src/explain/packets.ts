@@ -1,4 +1,6 @@
+import type { RaftReply, RaftRequest } from "@raft-stress/raft/api";
 import { type RpcKind, readRequest, rpcKindOf, rpcKinds } from "../invariants/facts/figure2.ts";
+import { keyOf, OpenRequests } from "../invariants/facts/open-requests.ts";
 import type { PacketDetail, TraceEntry } from "../sim/trace.ts";
 
 /** A trace entry that records a packet. */
@@ -23,12 +25,21 @@ export interface TracedCall {
   readonly lost?: PacketEntry;
 }
 
-/** Returns the calls of a trace by their number. */
+type OpenCall = { -readonly [Key in keyof TracedCall]: TracedCall[Key] };
+
+/**
+ * Returns the calls of a trace by their number. A one-way request and its reply form one call,
+ * which is listed under the numbers of both. A reply whose request is uncertain is left out.
+ */
 export function readCalls(entries: readonly TraceEntry[]): Map<number, TracedCall> {
-  const calls = new Map<number, { -readonly [Key in keyof TracedCall]: TracedCall[Key] }>();
+  const calls = new Map<number, OpenCall>();
+  const open = new OpenRequests<OpenCall>();
   for (const entry of entries) {
+    if (entry.detail?.kind === "start")
+      for (const server of entry.detail.servers) open.restarted(server);
     if (!isPacket(entry)) continue;
-    const { call: number, kind } = entry.detail;
+    const { call: number, kind, readAs } = entry.detail;
+    if (readAs !== undefined) pair(entry, calls, open);
     const call = calls.get(number);
     if (kind === "request") calls.set(number, newCall(entry));
     // The network may duplicate a request: the first arrival counts.
@@ -37,9 +48,31 @@ export function readCalls(entries: readonly TraceEntry[]): Map<number, TracedCal
   return calls;
 }
 
+/** Follows a translated packet, to find the requests of stand-alone replies. */
+function pair(
+  { server, detail }: PacketEntry,
+  calls: Map<number, OpenCall>,
+  open: OpenRequests<OpenCall>,
+): void {
+  const { call: number, kind, peer, fields, readAs, isStandalone } = detail;
+  const call = calls.get(number);
+  if (kind === "answer" && isStandalone) {
+    const match = open.answer(server, peer, fields as unknown as RaftReply);
+    if (match && match.certainty !== "weakest") calls.set(number, match.request);
+  } else if (kind === "answer" && call) open.close(peer, server, call);
+  if (kind !== "arrival" || readAs === "Other") return;
+  if (readAs === "unreadable" || call === undefined) open.unreadableArrived(peer, server);
+  else {
+    // The trace has only the number of entries, which is all that a key needs.
+    const request = { ...fields, entries: { length: fields.entries } } as unknown as RaftRequest;
+    open.arrived(peer, server, keyOf(request), call);
+  }
+}
+
 function newCall(sent: PacketEntry): TracedCall {
-  const { peer, method } = sent.detail;
-  return { from: sent.server, to: peer, method, kind: rpcKindOf(method), sent };
+  const { peer, method, readAs } = sent.detail;
+  const kind = readAs === "Heartbeat" ? rpcKinds.appendEntries : rpcKindOf(method);
+  return { from: sent.server, to: peer, method, kind, sent };
 }
 
 export function isPacket(entry: TraceEntry): entry is PacketEntry {

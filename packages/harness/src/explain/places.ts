@@ -67,11 +67,12 @@ class PlaceFinder implements RunObserver {
   }
 
   scheduled({ action }: SimEvent): void {
-    if (
-      action instanceof Call &&
-      this.#history.callByNumber(action.number)?.sent.event === this.#number
-    )
-      this.#lines?.sent(action.number, action.method.name, this.#statements.stack());
+    if (!(action instanceof Call) || this.#lines === undefined) return;
+    const { number, method, translation, end } = action;
+    if (translation?.isReply) {
+      if (end.from === this.#server) this.#lines.replied(this.#statements.stack());
+    } else if (this.#history.callByNumber(number)?.sent.event === this.#number)
+      this.#lines.sent(number, translation?.name ?? method.name, this.#statements.stack());
   }
 
   end(): void {

@@ -1,7 +1,7 @@
 import type { Debugger, Session } from "node:inspector";
 import { createRequire } from "node:module";
 import process from "node:process";
-import { isUserScript, withScriptPositions } from "../source-positions.ts";
+import { isLibrary, isUserScript, withScriptPositions } from "../source-positions.ts";
 
 /** A position in the user's code. */
 export interface Frame {
@@ -155,7 +155,7 @@ export class Statements {
 /** Returns `raft.ts:238`; undefined for a position in an installed package or without a source. */
 function placeOf(script: string, line: number, column: number): string | undefined {
   const place = withScriptPositions(`${script}:${line}:${column}`).replace(/:\d+$/, "");
-  return place.startsWith(script) || place.includes("node_modules/") ? undefined : place;
+  return place.startsWith(script) || isLibrary(place) ? undefined : place;
 }
 
 const unformatted = (_: Error, sites: NodeJS.CallSite[]) => sites;

@@ -72,7 +72,8 @@ export class DurableQuorum extends Check {
     const holders = records.filter((record) => {
       if (record.holdsOnDisk(index, term)) return true;
       const disk = this.facts.diskOf(record.server);
-      return disk !== undefined && diskHolds(disk, index, term);
+      // Files may be unreadable in the middle of a write.
+      return disk === undefined ? this.facts.usesFiles : diskHolds(disk, index, term);
     });
     return 2 * holders.length > records.length ? undefined : holders.map(({ server }) => server);
   }

@@ -26,7 +26,8 @@ export class StableStorage extends Check {
     this.lost(
       server,
       "without persisted state",
-      `it had sent a message of term ${highestSentTerm}, but never called env.persister.save()`,
+      `it had sent a message of term ${highestSentTerm}, but never ` +
+        (this.facts.usesFiles ? "completed a write to a file" : "called env.persister.save()"),
       evidence(highestSentTermAt, server, `S${server} sent a message of term ${highestSentTerm}`),
     );
   }

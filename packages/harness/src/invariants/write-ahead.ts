@@ -88,7 +88,7 @@ export class WriteAhead extends Check {
         ),
         this.now(
           voter,
-          `S${voter} replied without a call of save() since the request arrived`,
+          `S${voter} replied without ${this.facts.saveText} since the request arrived`,
           answers,
         ),
       ],
@@ -151,7 +151,7 @@ export class WriteAhead extends Check {
       ),
       this.now(
         server,
-        `S${server} replied without a call of save() since the entry arrived`,
+        `S${server} replied without ${this.facts.saveText} since the entry arrived`,
         answers,
       ),
     ];
@@ -173,6 +173,7 @@ export class WriteAhead extends Check {
     const { server, currentTerm, saves } = record;
     const mayBeSaved =
       term < currentTerm ||
+      record.hasAwaitedFile ||
       saves > (term > currentTerm ? record.savesAtLastEventEnd : record.savesBeforeTerm);
     if (!mayBeSaved) this.unsavedTerm ??= { server, term, message, saves };
   }
@@ -184,9 +185,13 @@ export class WriteAhead extends Check {
    */
   checkUnsavedTerm(record: ServerRecord, { server, term, message, saves }: UnsavedTerm): void {
     this.unsavedTerm = undefined;
+    const { usesFiles } = this.facts;
     const disk =
-      server === record.server && saves === record.saves ? this.facts.diskOf(server) : undefined;
-    if (disk !== undefined && disk.currentTerm >= term) return;
+      server === record.server && (saves === record.saves || usesFiles)
+        ? this.facts.diskOf(server)
+        : undefined;
+    // Files may be unreadable in the middle of a write. Crashes show whether that does harm.
+    if (disk === undefined ? usesFiles : disk.currentTerm >= term) return;
     this.violated(
       server,
       [
@@ -196,7 +201,7 @@ export class WriteAhead extends Check {
       [
         this.now(
           server,
-          `S${server} sent ${message} without a call of save() since it entered term ${term}`,
+          `S${server} sent ${message} without ${this.facts.saveText} since it entered term ${term}`,
         ),
       ],
     );

@@ -13,8 +13,17 @@ import type { Method } from "./methods.ts";
 import type { ClientEnd, Network } from "./network.ts";
 import { crashed, type NetworkServer } from "./network-server.ts";
 import type { SecondArrival } from "./old-messages.ts";
-import { delayOf, failToReach, isLost, judgeReply, judgeRequest, type Packet } from "./rules.ts";
+import {
+  delayOf,
+  failToReach,
+  isLost,
+  judgeReply,
+  judgeRequest,
+  type Packet,
+  type Transit,
+} from "./rules.ts";
 import { showValue, tracePacket } from "./trace-packet.ts";
+import type { Translation } from "./translation.ts";
 import { copiedBytes, copiedDigest, copyOverWire } from "./wire.ts";
 
 const {
@@ -41,15 +50,17 @@ export class Call implements EventAction, Packet {
   args: unknown;
   /** The observer's record of the call. */
   observed: object | undefined = undefined;
+  /** Set instead of `observed` if the call is not an RPC exactly as in the paper. */
+  translation: Translation | undefined = undefined;
   /** Set for a request that will arrive twice. */
   secondArrival: SecondArrival | undefined = undefined;
   readonly reliable: boolean;
   readonly longDelays: boolean;
   readonly longReordering: boolean;
-  private readonly network: Network;
+  protected readonly network: Network;
   readonly end: ClientEnd;
   private readonly caller: Incarnation | undefined;
-  private readonly server: NetworkServer | undefined;
+  protected readonly server: NetworkServer | undefined;
   private onReply: (reply: unknown) => void;
   /** The caller's copy of the reply. */
   private reply: unknown = undefined;
@@ -76,7 +87,7 @@ export class Call implements EventAction, Packet {
     this.method = method;
     this.args = args;
     this.network = network;
-    this.number = network.totalCalls;
+    this.number = network.lastCall;
     this.end = end;
     this.caller = caller;
     this.onReply = onReply;
@@ -97,12 +108,16 @@ export class Call implements EventAction, Packet {
     if (network.isTraced) this.trace("request", this.args);
     const isReachable =
       end.enabled && this.server !== undefined && network.isOpen(end.from, end.to);
-    let transit = isReachable ? judgeRequest(this) : failToReach(this);
+    let transit = isReachable ? this.judge() : failToReach(this);
     if (network.usedOldMessages !== undefined && !isLost(transit))
       transit = network.usedOldMessages.judgeRequest(this, transit);
     if (isLost(transit)) this.lose(delayOf(transit));
     else if (mayArrive) network.simulation.schedule(this.event, transit);
     else this.failAfterTimeout();
+  }
+
+  protected judge(): Transit {
+    return judgeRequest(this);
   }
 
   run({ kind }: SimEvent): void {
@@ -163,7 +178,7 @@ export class Call implements EventAction, Packet {
     else this.handled(result);
   }
 
-  private awaitHandler(result: Promise<unknown>): void {
+  protected awaitHandler(result: Promise<unknown>): void {
     const { simulation } = this.network;
     this.event.kind = pollKind;
     this.arrivedUs = simulation.nowUs;
@@ -189,7 +204,7 @@ export class Call implements EventAction, Packet {
   }
 
   /** Sends the handler's result as the reply, unless the server was disconnected or removed. */
-  private handled(reply: unknown): void {
+  protected handled(reply: unknown): void {
     this.isReply = true;
     if (this.cannotReply()) {
       this.lose(0);
@@ -203,6 +218,7 @@ export class Call implements EventAction, Packet {
     }
     const digest = copiedDigest;
     const { network, observed } = this;
+    this.translation?.handled(this.reply);
     if (network.isTraced) this.trace("answer", this.reply);
     if (observed !== undefined) network.observer!.replySent(this.end.to, observed, this.reply);
     if (network.links !== undefined && !network.isOpen(this.end.to, this.end.from)) {
@@ -274,6 +290,7 @@ export class Call implements EventAction, Packet {
     if (watch !== undefined && caller!.alive) watch.before(from, "reply", this.method.name);
     if (caller !== undefined && !caller.alive) return;
     if (hasReply && this.observed !== undefined) network.observer!.replyArrived(this.observed);
+    else if (hasReply) this.translation?.resultArrived();
     if (network.isTraced) this.trace(hasReply ? "reply" : "lost", reply);
     try {
       this.onReply(reply);
@@ -285,13 +302,15 @@ export class Call implements EventAction, Packet {
 
   private trace(kind: PacketDetail["kind"], value: unknown): void {
     const { from, to } = this.end;
-    const { network, number, method } = this;
-    tracePacket(
-      network.simulation.trace,
-      { kind, from, to, call: number, method: method.name },
-      value,
-    );
+    const { network, number, method, translation } = this;
+    if (translation !== undefined) translation.trace(kind, number, value);
+    else
+      tracePacket(
+        network.simulation.trace,
+        { kind, from, to, call: number, method: method.name },
+        value,
+      );
   }
 }
 
-function ignoreReply(): void {}
+export function ignoreReply(): void {}

@@ -22,6 +22,8 @@ export interface Method {
   readonly isInherited: boolean;
   /** See `MessageObserver.kindOf`. */
   readonly kind: number | undefined;
+  /** See `MessageReader.isPaperRpc`. Undefined until a server calls the method. */
+  isPaperRpc: boolean | undefined;
 }
 
 /** The RPC methods that were called in a run. */
@@ -46,7 +48,16 @@ export class Methods {
       const handlerName = isOfService ? name.slice(servicePrefix.length) : name;
       const isInherited = handlerName in Object.prototype;
       const kind = this.observer?.kindOf(name);
-      method = { name, handlerName, isOfService, number, shapes, isInherited, kind };
+      method = {
+        name,
+        handlerName,
+        isOfService,
+        number,
+        shapes,
+        isInherited,
+        kind,
+        isPaperRpc: undefined,
+      };
       this.byName.set(name, method);
     }
     return method;

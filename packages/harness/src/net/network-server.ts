@@ -24,16 +24,20 @@ export class NetworkServer {
 
   /**
    * Calls the handler of a request and returns the reply or a promise of it. Errors of the handler
-   * pass through. Throws an ImplementationError if there is no handler.
+   * pass through. Throws an ImplementationError if there is no handler. `from`: the sender of a
+   * one-way message.
    */
-  handle({ handlerName, isOfService, isInherited }: Method, args: unknown): unknown {
+  handle({ handlerName, isOfService, isInherited }: Method, args: unknown, from?: number): unknown {
     this.dispatched++;
     const handlers = isOfService ? this.serviceHandlers : this.handlers;
     // `handlers` may be an instance of a class, but toString and the like are not handlers.
     const handler =
       isInherited && !Object.hasOwn(handlers, handlerName) ? undefined : handlers[handlerName];
     if (typeof handler !== "function") throw this.noSuchMethod(handlerName, handlers);
-    const result = handler.call(handlers, args);
+    const result =
+      from === undefined
+        ? handler.call(handlers, args)
+        : Reflect.apply(handler, handlers, [args, from]);
     return isThenable(result) ? Promise.resolve(result) : result;
   }
 

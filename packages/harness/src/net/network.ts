@@ -3,13 +3,16 @@ import { mix32, randomKeys } from "../sim/random.ts";
 import { hasStep, type StepKind } from "../sim/seed.ts";
 import type { Incarnation } from "../sim/sim-event.ts";
 import type { Simulation } from "../sim/simulation.ts";
-import { Call } from "./call.ts";
+import { Call, ignoreReply } from "./call.ts";
 import type { Links } from "./links.ts";
-import { Methods } from "./methods.ts";
+import { MessageReader } from "./message-reader.ts";
+import { type Method, Methods } from "./methods.ts";
 import { crashed, type DeliveryWatch, type NetworkServer } from "./network-server.ts";
 import type { MessageObserver } from "./observer.ts";
 import { OldMessages, type SentRequest } from "./old-messages.ts";
+import { OneWayCall } from "./one-way-call.ts";
 import { tracePacket } from "./trace-packet.ts";
+import { Translation } from "./translation.ts";
 import { copiedBytes, copiedDigest, copyOverWire, elementShapes } from "./wire.ts";
 
 /** The caller's end of a link, as in labrpc. Disabled at first. */
@@ -55,7 +58,9 @@ export class Network {
   usedOldMessages: OldMessages | undefined = undefined;
   /** Set if a test crashes servers at deliveries. */
   deliveries: DeliveryWatch | undefined = undefined;
-  /** Number of calls, including those over disabled ends. */
+  /** The number of the latest call. */
+  lastCall = 0;
+  /** Number of calls, including those over disabled ends, but no stand-alone replies. */
   totalCalls = 0;
   /** Encoded size of the arguments of all calls and of the delivered replies. */
   totalBytes = 0;
@@ -64,6 +69,7 @@ export class Network {
   readonly isTraced: boolean;
   /** Receives the messages between servers; undefined: nothing does. */
   readonly observer: MessageObserver | undefined;
+  readonly reader: MessageReader;
   private readonly servers: (NetworkServer | undefined)[] = [];
   private readonly linksByName = new Map<string, Link>();
   private readonly methods: Methods;
@@ -76,6 +82,7 @@ export class Network {
     this.simulation = simulation;
     this.isTraced = simulation.trace.traceOn;
     this.observer = observer;
+    this.reader = new MessageReader(simulation);
     this.methods = new Methods(simulation.methods, observer);
     for (const shape of elementShapes) shape.forget();
     const { without } = simulation.seed;
@@ -104,7 +111,7 @@ export class Network {
 
   /** Number of requests that the server has handled since it was added; 0 if there is none. */
   dispatched(number: number): number {
-    return this.servers[number]?.dispatched ?? 0;
+    return Math.ceil(this.servers[number]?.dispatched ?? 0);
   }
 
   /** Delays and repeats messages. */
@@ -126,48 +133,81 @@ export class Network {
   /**
    * Calls `method` over `end`. `onReply` receives the reply, or undefined if the request or the
    * reply was lost. It is called in an event of the caller, and never after the caller has crashed.
+   * Without `onReply`, a server sends a one-way message.
    */
   call(
     end: ClientEnd,
     caller: Incarnation | undefined,
     method: string,
     args: unknown,
-    onReply: (reply: unknown) => void,
+    onReply: ((reply: unknown) => void) | undefined,
   ): void {
     if (typeof method !== "string")
       throw new TypeError(`a method name must be a string, got ${typeof method}`);
     const known = this.methods.find(method);
     const copy = copyOverWire(args, known.shapes.args);
     if (this.closed) {
-      onReply(undefined);
+      onReply?.(undefined);
       return;
     }
-    this.totalCalls++;
+    this.lastCall++;
     this.totalBytes += copiedBytes;
     // The delays and losses of a call depend only on the seed, the link and its number on the link.
     const { link } = end;
     const key = mix32(link.key, link.calls++);
-    const call = new Call(this, end, caller, known, copy, copiedDigest, key, onReply);
     const isBetweenServers = caller !== undefined && !known.isOfService;
+    if (isBetweenServers) known.isPaperRpc ??= this.reader.isPaperRpc(method, copy);
+    if (onReply === undefined || (isBetweenServers && !known.isPaperRpc)) {
+      this.sendTranslated(end, caller!, known, copy, key, onReply);
+      return;
+    }
+    this.totalCalls++;
+    const call = new Call(this, end, caller, known, copy, copiedDigest, key, onReply);
     if (isBetweenServers) call.observed = this.observer?.requestSent(end.from, known.kind, copy);
     call.send(!isBetweenServers || hasStep(this.simulation.seed, link.stepKind, link.calls));
   }
 
+  private sendTranslated(
+    end: ClientEnd,
+    caller: Incarnation,
+    method: Method,
+    args: unknown,
+    key: number,
+    onReply: ((reply: unknown) => void) | undefined,
+  ): void {
+    const digest = copiedDigest;
+    const message = this.reader.read(end.from, args, method.name);
+    const translation = new Translation(this, end, method, message, onReply === undefined);
+    const { isReply, isTargeted, isOneWay, name } = translation;
+    const named = isTargeted ? { ...method, name } : method;
+    const Kind = isOneWay ? OneWayCall : Call;
+    const call = new Kind(this, end, caller, named, args, digest, key, onReply ?? ignoreReply);
+    call.translation = translation;
+    if (!isReply) this.totalCalls++;
+    translation.sent(args);
+    const isLeftOut = isReply && this.lostReply === call.number;
+    call.send(!isLeftOut && hasStep(this.simulation.seed, end.link.stepKind, end.link.calls));
+  }
+
   /** Passes a request to its handler, and returns the reply or a promise of it. */
-  deliver(server: NetworkServer, { end, number, method, observed, args }: SentRequest): unknown {
+  deliver(server: NetworkServer, request: SentRequest): unknown {
+    const { end, number, method, observed, translation, args } = request;
     const { deliveries, observer } = this;
     const { incarnation } = server;
     const { from, to } = end;
-    if (incarnation.alive) deliveries?.before(to, "request", method.name);
+    const what = translation?.isReply && translation.isTargeted ? "reply" : "request";
+    if (incarnation.alive) deliveries?.before(to, what, method.name);
     if (!incarnation.alive) return crashed;
     if (this.isTraced) {
       const packet = { kind: "arrival", from, to, call: number, method: method.name } as const;
-      tracePacket(this.simulation.trace, packet, args);
+      if (translation === undefined) tracePacket(this.simulation.trace, packet, args);
+      else translation.trace("arrival", number, args);
     }
     if (observed !== undefined) observer!.requestArrived(to, observed);
     try {
-      const reply = server.handle(method, args);
-      if (incarnation.alive) deliveries?.after(to, "request", method.name);
+      const reply =
+        translation === undefined ? server.handle(method, args) : translation.deliver(server, args);
+      if (incarnation.alive) deliveries?.after(to, what, method.name);
       return reply;
     } catch (thrown) {
       // A crashed server may throw.

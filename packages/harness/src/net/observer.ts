@@ -1,8 +1,16 @@
+import type { RaftMessage } from "@raft-stress/raft/api";
+
 /**
  * Receives the messages between servers, for instance to check them. `Call` is its own record of a
  * call: the network only passes it on.
  */
 export interface MessageObserver<Call extends object = object> {
+  /** Receives the messages that are not RPCs exactly as in the paper, after their translation. */
+  readonly translated: {
+    /** `request`: for the result of a call, what `delivered` returned for its request. */
+    sent(from: number, to: number, message: RaftMessage | undefined, request?: object): object;
+    delivered(sent: object): object;
+  };
   /** Returns a number for an RPC method, for `requestSent`; undefined if it needs none. */
   kindOf(method: string): number | undefined;
   /**

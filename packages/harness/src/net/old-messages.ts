@@ -5,6 +5,7 @@ import type { Method } from "./methods.ts";
 import type { ClientEnd, Network } from "./network.ts";
 import { crashed, type NetworkServer } from "./network-server.ts";
 import { delayOf, lose, type Packet, type Transit } from "./rules.ts";
+import type { Translation } from "./translation.ts";
 import { copyOverWire } from "./wire.ts";
 
 /**
@@ -31,6 +32,7 @@ export interface SentRequest {
   readonly number: number;
   /** The observer's record of the call. */
   readonly observed: object | undefined;
+  readonly translation: Translation | undefined;
   readonly args: unknown;
   readonly event: Pick<SimEvent, "digest" | "detail" | "key">;
 }
@@ -176,6 +178,7 @@ function copyOf(request: SentRequest): SentRequest {
     method,
     number,
     observed: observed && { ...observed },
+    translation: request.translation?.duplicate(),
     args: copyOverWire(args, method.shapes.args),
     event: { digest, detail, key },
   };
@@ -219,7 +222,8 @@ class OldRequest implements EventAction {
 
   /** The observer receives this reply, too: the server sent it, although it is lost. */
   #handled({ incarnation }: NetworkServer, reply: unknown): void {
-    const { end, observed } = this.#request;
+    const { end, observed, translation } = this.#request;
+    if (incarnation.alive) translation?.handled(reply);
     if (observed !== undefined && incarnation.alive)
       this.#network.observer?.replySent(end.to, observed, reply);
   }

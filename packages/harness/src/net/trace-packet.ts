@@ -1,3 +1,4 @@
+import type { RaftMessage } from "@raft-stress/raft/api";
 import { machineName } from "../sim/sim-event.ts";
 import { type Fields, type PacketDetail, type Trace, termRuns } from "../sim/trace.ts";
 
@@ -13,24 +14,33 @@ interface Packet extends Omit<PacketDetail, "peer" | "fields"> {
 
 /**
  * Writes a packet, or the loss of one, to the trace. `value` is its content. Call it only if
- * `trace.traceOn` is set.
+ * `trace.traceOn` is set. `message`: the translation of `value`, if it has one.
  */
-export function tracePacket(trace: Trace, packet: Packet, value: unknown): void {
-  const { kind, from, to, call, method } = packet;
+export function tracePacket(
+  trace: Trace,
+  packet: Packet,
+  value: unknown,
+  message?: RaftMessage,
+): void {
+  const { kind, from, to, call, method, ...more } = packet;
+  const read = message?.type === "Other" ? value : (message ?? value);
+  // Encoded messages are of no use to a reader of the log.
+  const shown = typeof value === "object" && !ArrayBuffer.isView(value) ? value : read;
   const isAtCaller = kind === "request" || kind === "reply" || kind === "lost";
   const [server, peer] = isAtCaller ? [from, to] : [to, from];
   const { topic, way } = words[kind];
   trace.line(
     topic,
     server,
-    `${way} ${machineName(peer)} ${method}(${call}) ${showValue(value)}`.trimEnd(),
+    `${way} ${machineName(peer)} ${method}(${call}) ${showValue(shown)}`.trimEnd(),
     {
       kind,
       call,
       peer,
       method,
-      fields: fieldsOf(value),
-      ...(kind === "request" && termsOf(value)),
+      ...more,
+      fields: fieldsOf(read),
+      ...(kind === "request" && termsOf(read)),
     },
   );
 }
@@ -56,7 +66,7 @@ const words = {
 } as const;
 
 function fieldsOf(value: unknown): Fields {
-  if (typeof value !== "object" || value === null) return {};
+  if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) return {};
   return Object.fromEntries(
     Object.entries(value).flatMap(([name, field]) => {
       const shown = fieldOf(field);
@@ -75,6 +85,7 @@ function numbersIn(name: string, value: unknown): (readonly [string, Fields[stri
 
 function fieldOf(value: unknown): Fields[string] | undefined {
   if (Array.isArray(value) || value instanceof Uint8Array) return value.length;
+  if (typeof value === "bigint") return Number(value);
   if (typeof value === "string") return value.slice(0, maxFieldLength);
   return typeof value === "number" || typeof value === "boolean" || value === null
     ? value
@@ -87,8 +98,11 @@ const maxShown = 300;
 /** Shown elements of an array. An AppendEntries request may contain thousands of entries. */
 const maxElements = 5;
 
-function shortened(_: string, part: unknown): unknown {
-  if (part instanceof Uint8Array) return `<${part.length} bytes>`;
+function shortened(this: Record<string, unknown>, key: string, part: unknown): unknown {
+  // For a Buffer, `part` is already the result of its toJSON().
+  const original = this[key];
+  if (original instanceof Uint8Array) return `<${original.length} bytes>`;
+  if (typeof part === "bigint") return `${part}n`;
   if (!Array.isArray(part) || part.length <= maxElements) return part;
   return [...part.slice(0, maxElements), `${part.length - maxElements} more`];
 }

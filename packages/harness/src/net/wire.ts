@@ -154,7 +154,7 @@ function copyView(view: ArrayBufferView): ArrayBufferView {
   bytes += from.length + lengthBytes(from.length);
   addBytes(from);
   const copy = from.slice();
-  if (view instanceof Uint8Array) return copy;
+  if (view instanceof Uint8Array) return view instanceof Buffer ? Buffer.from(copy.buffer) : copy;
   if (view instanceof DataView) return new DataView(copy.buffer);
   const type = view.constructor as new (buffer: ArrayBuffer) => ArrayBufferView;
   return new type(copy.buffer);

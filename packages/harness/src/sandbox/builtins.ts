@@ -1,6 +1,8 @@
 import { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
 import { keepAsyncContext } from "../sim/async-context.ts";
 import { builtinModule, forbiddenNamespace, frozenCopy, withMembers } from "./forbidden.ts";
+import { fileFunctions, filePromises } from "./fs-module.ts";
+import { simulatedOs } from "./os.ts";
 import { randomFunctions, repeatableCrypto } from "./randomness.ts";
 import { repeatableSerialization } from "./serialization.ts";
 import * as timers from "./timers.ts";
@@ -19,7 +21,8 @@ const harmless: Readonly<Record<string, (member: string) => boolean>> = {
   crypto: (member) => repeatableCrypto.has(member),
   http: (member) => ["METHODS", "STATUS_CODES"].includes(member),
   module: (member) => ["builtinModules", "isBuiltin"].includes(member),
-  os: (member) => ["EOL", "endianness", "devNull", "constants"].includes(member),
+  os: (member) =>
+    ["EOL", "endianness", "devNull", "constants", "platform", "arch", "type"].includes(member),
   "stream/web": (member) => !/^(Dec|C)ompressionStream$/.test(member),
   v8: (member) => ["deserialize", "Deserializer", "DefaultDeserializer"].includes(member),
   zlib: (member) => !isThreadPoolFunction(member),
@@ -84,7 +87,11 @@ export class SimulatedBuiltins {
       case "crypto":
         return { ...randomFunctions, webcrypto: crypto, subtle: Reflect.get(crypto, "subtle") };
       case "fs":
-        return { promises: this.require("fs/promises") };
+        return { ...fileFunctions(), promises: this.require("fs/promises") };
+      case "fs/promises":
+        return filePromises();
+      case "os":
+        return simulatedOs;
       case "async_hooks":
         keepAsyncContext();
         return { AsyncLocalStorage: RecordedStorage, AsyncResource };

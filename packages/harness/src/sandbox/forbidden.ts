@@ -3,9 +3,7 @@ import { currentSimulation, refuse } from "../sim/current-run.ts";
 
 const why = "its result is not repeatable (only --clock real allows it)";
 
-const whyNoFiles =
-  "save state with env.persister.save(), and read it with readState() and readSnapshot(); " +
-  "files are not repeatable (only --clock real allows them)";
+const whyNoFiles = "the simulated files do not support it (see docs/existing-raft.md)";
 
 /** Fails the run for a call. `caller`: the replacement that was called. */
 function refuseCall(name: string, caller: (...args: never[]) => unknown): never {

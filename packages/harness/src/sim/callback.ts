@@ -32,7 +32,8 @@ class Callback implements EventAction {
     try {
       this.callback();
     } catch (thrown) {
-      if (kind !== eventKinds.serverTimer) throw ImplementationError.of(owner, this.what, thrown);
+      if (kind !== eventKinds.serverTimer && kind !== eventKinds.file)
+        throw ImplementationError.of(owner, this.what, thrown);
       const error = uncaughtError(owner, this.what, thrown, "uncaughtException");
       if (error !== undefined) throw error;
     }

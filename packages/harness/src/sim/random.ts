@@ -142,6 +142,7 @@ export const randomKeys = {
   service: 10,
   client: 11,
   disk: 12,
+  files: 13,
   clusterSize: 20,
 } as const;
 

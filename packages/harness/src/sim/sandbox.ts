@@ -1,4 +1,5 @@
 import { ImplementationError } from "../failure.ts";
+import type { HostDisk } from "./host-disk.ts";
 import type { RandomStream } from "./random.ts";
 import type { Incarnation } from "./sim-event.ts";
 
@@ -52,11 +53,14 @@ export function uncaughtError(
  */
 export class Host {
   readonly incarnation: Incarnation;
+  /** Undefined for a client. */
+  readonly disk: HostDisk | undefined;
   readonly #makeRandom: () => RandomStream;
   #random: RandomStream | undefined;
 
   /** `makeRandom`: called at the first use of `random`, which many implementations never use. */
-  constructor(incarnation: Incarnation, makeRandom: () => RandomStream) {
+  constructor(incarnation: Incarnation, makeRandom: () => RandomStream, disk?: HostDisk) {
+    this.disk = disk;
     this.incarnation = incarnation;
     this.#makeRandom = makeRandom;
   }

@@ -31,6 +31,7 @@ export const eventKinds = {
   invoke: 7,
   handlerPoll: 8,
   oldRequest: 9,
+  file: 10,
 } as const;
 
 /** A server from boot to crash. After the crash, its remaining events are dropped. */

@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import type { Members, RaftView } from "@raft-stress/raft/api";
+import type { Members, RaftMessage, RaftView } from "@raft-stress/raft/api";
 import { machineName } from "./sim-event.ts";
 
 /**
@@ -76,6 +76,10 @@ export interface PacketDetail {
   readonly fields: Fields;
   /** The terms of the entries in a request, the first of which has index 0. */
   readonly entryTerms?: TermRuns;
+  /** Set if the message was translated. `fields` then has the names of `RaftMessage`. */
+  readonly readAs?: RaftMessage["type"] | "unreadable";
+  /** Set for a one-way message. If it is a reply, `call` is not the number of its request. */
+  readonly isStandalone?: boolean;
 }
 
 /**
@@ -107,11 +111,13 @@ export interface StateDetail extends Omit<RaftView, "termAt" | "serviceIndex"> {
   readonly terms?: TermRuns;
 }
 
-/** A server called persister.save(). */
+/** A server called persister.save(), or changed a file. */
 export interface SaveDetail {
   readonly kind: "save";
   readonly stateBytes: number;
   readonly snapshotBytes: number;
+  /** For a file: the operation, such as `renamed a.tmp to a`. Both sizes are 0 then. */
+  readonly fileOperation?: string;
 }
 
 /** A server called env.apply() (`deliver`), or its service applied the message (`apply`). */

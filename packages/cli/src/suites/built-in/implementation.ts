@@ -132,6 +132,7 @@ async function loadImplementation(
 const lacks: Readonly<Record<OptionalMethod, string>> = {
   changeMembers: "changeMembers(), or no members in inspect()",
   readIndex: "readIndex()",
+  snapshot: "snapshots, or its adapter no compact()",
   transferLeadership: "transferLeadership()",
 };
 

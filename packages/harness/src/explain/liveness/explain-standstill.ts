@@ -10,6 +10,7 @@ import { openWrite } from "../writes.ts";
 import { explainAbdication } from "./abdication.ts";
 import { explainCommit } from "./commit.ts";
 import { explainDeposed, explainRemovedCandidate } from "./deposed.ts";
+import { stateFacts } from "./exchanges.ts";
 import { explainIgnoredTerms } from "./ignored-terms.ts";
 import { explainLoneLeader } from "./lone-leader.ts";
 import { explainNoLeader, lostElection } from "./no-leader.ts";
@@ -57,6 +58,8 @@ function findingOf(standstill: Standstill): Finding | undefined {
   const { kind } = standstill;
   // In these cases elections and logs were in order, and the test waited for something else.
   if (kind === "noRead") return undefined;
+  const unclear = explainUnclear(standstill);
+  if (unclear !== undefined) return explainWaiting(standstill) ?? unclear;
   if (kind === "noTransfer") return lostElection(standstill);
   if (kind === "noStepDown") return explainIgnoredTerms(standstill);
   const leader = lastLeader(standstill);
@@ -72,6 +75,20 @@ function findingOf(standstill: Standstill): Finding | undefined {
     explainIgnoredTerms(standstill) ??
     (leader ? (explainCommit(leader, standstill) ?? refused) : explainNoLeader(standstill))
   );
+}
+
+/** The other findings rest on messages that were not sent, which needs all of them to be known. */
+function explainUnclear(standstill: Standstill): Finding | undefined {
+  const unclear = standstill.history.unclear.filter(({ atMs }) => atMs >= standstill.startMs);
+  if (unclear.length === 0) return undefined;
+  const unreadable = unclear.find(({ detail }) => detail.readAs === "unreadable");
+  const { server, event, text } = unreadable ?? unclear[0]!;
+  return {
+    sentence: unreadable
+      ? "the cause is unknown, because some messages could not be read: add toRaftMessage()"
+      : "the cause is unknown, because some replies fit several requests: give them a requestId",
+    facts: [`for example #${event}: S${server} ${text}`, ...stateFacts(standstill)],
+  };
 }
 
 const maxSteps = 12;

@@ -1,6 +1,6 @@
 import { serverNames } from "../../sim/sim-event.ts";
 import type { ShownEvent } from "../explanation.ts";
-import type { TracedCall } from "../packets.ts";
+import { numberOf, type TracedCall } from "../packets.ts";
 import { duration, seconds, stepAt } from "../texts.ts";
 import type { Finding, Standstill } from "./standstill.ts";
 
@@ -35,11 +35,22 @@ export function explainWaiting(standstill: Standstill): Finding | undefined {
 }
 
 function isStuck(
-  { from, to, arrival, answer }: TracedCall,
-  { available, endMs }: Standstill,
+  { from, to, sent, arrival, answer }: TracedCall,
+  { available, endMs, history }: Standstill,
 ): boolean {
   if (arrival === undefined || answer !== undefined) return false;
-  return available.includes(to) && available.includes(from) && endMs - arrival.atMs >= longMs;
+  if (!available.includes(to) || !available.includes(from) || endMs - arrival.atMs < longMs)
+    return false;
+  const { readAs, isStandalone } = sent.detail;
+  if (readAs === undefined) return true;
+  if (readAs === "unreadable" || readAs === "Other") return !isStandalone;
+  // A one-way request may rightly be ignored. Only a server that has fallen silent is blocked.
+  const isStale = numberOf(sent, "term")! < (history.stateAfter(to, Infinity)?.currentTerm ?? 0);
+  const last = history.entries.findLast(
+    ({ server, detail }) =>
+      server === to && (detail?.kind === "request" || detail?.kind === "answer"),
+  );
+  return readAs === "AppendEntries" && !isStale && (last?.event ?? 0) < arrival.event;
 }
 
 /** Keeps the oldest unanswered call of each pair of servers. */

@@ -131,7 +131,8 @@ function contradictionIn(state: StateDetail): string | undefined {
 /** Describes what a server saved last before an event. */
 export function lastSave(history: History, server: number, event: number): readonly string[] {
   const save = history.last("save", server, event - 1);
-  if (save === undefined) return [];
+  // With files, the state in memory at a write need not be what was written.
+  if (save === undefined || save.detail.fileOperation !== undefined) return [];
   const at = `at ${seconds(save.atMs)}${whenText(history, server, save.event)}`;
   const state = history.stateAfter(server, save.event);
   if (state === undefined) return [`S${server} had last saved its state ${at}`];

@@ -2,15 +2,14 @@ import type { Evidence } from "../../failure.ts";
 import type { Failure } from "../../run-types.ts";
 import type { SymptomKind, SymptomValues } from "../../symptom.ts";
 import type { Draft, Fact, Suspect } from "../draft.ts";
-
 import type { History } from "../history.ts";
 import { occasionOf } from "../occasion.ts";
-
 import { openWrite } from "../writes.ts";
 import { commitOf } from "./commits.ts";
 import { deliveries } from "./deliveries.ts";
 import { briefLeadership, earlierVotes, electionOf, votesText } from "./elections.ts";
 import { behindSnapshot, explainError, lastSave } from "./errors.ts";
+import { interruptedWrite } from "./files.ts";
 import { formerLogEnd, lateSave, slowHandler } from "./late.ts";
 import { lossAt, originText, wrongAcceptances, wrongRequests } from "./logs.ts";
 import { staleRead } from "./reads.ts";
@@ -88,6 +87,13 @@ function stating(factsOf: (history: History, server: number, event: number) => r
   });
 }
 
+/** Reports whether an explainer counts votes or acknowledgements, of which some are unknown. */
+function isMisled(explain: Explain | undefined, { unclear }: History): boolean {
+  if (explain !== election && explain !== committed) return false;
+  const verdict = explain === election ? "voteGranted" : "success";
+  return unclear.some(({ detail }) => detail.readAs === "unreadable" || detail.fields[verdict]);
+}
+
 function busy({ history, failure }: Case) {
   return traffic(history, failure);
 }
@@ -105,9 +111,10 @@ export function explainViolation(
   const { property, cause: title, reason, evidence = [], event, atMs, server } = failure;
   const symptom: Case["symptom"] = failure.symptom ?? {};
   const { kind } = symptom;
-  const explain =
+  const usual =
     (kind && explainers[kind]) ??
     (failure.aspect === "economy" ? busy : failure.stack === undefined ? undefined : thrown);
+  const explain = isMisled(usual, history) ? occasion : usual;
   if (property === undefined && explain === undefined) return undefined;
   const [sentence = "", ...remarks] = failure.statements ?? [
     reason.replace(`${property ?? title}: `, ""),
@@ -155,6 +162,7 @@ export function explainViolation(
     suspects: [...earlier, ...(found?.suspects ?? []), ...(isOwn ? [] : causes)],
     circumstances: [
       ...earlier,
+      ...interruptedWrite(history, subject, event),
       ...slowHandler(history, subject, event),
       ...(found?.circumstances ?? []),
       ...(aboutDisks.includes(kind)

@@ -39,6 +39,9 @@ export function lateSave(sequel: History, server: number, event: number): readon
       ? []
       : [`S${server} saved in the same event, but after it had sent the message`];
   const later = `${duration(save.atMs - own[0].atMs)} later`;
+  const operation = save.detail?.kind === "save" && save.detail.fileOperation;
+  if (operation)
+    return [`if the run goes on, S${server} next changes a file ${later} (${operation})`];
   const occasion = occasionOf(sequel, server, save.event);
   if (occasion === undefined)
     return [`if the run goes on, S${server} saves its state ${later}, without a new message`];

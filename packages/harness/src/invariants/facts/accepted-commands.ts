@@ -14,7 +14,7 @@ export interface AcceptedCommand extends Moment {
 /** All commands that leaders accepted, by the index that start() returned. */
 export class AcceptedCommands {
   private readonly byIndex: (AcceptedCommand | undefined)[] = [];
-  /** Commands whose server crashed in start(). */
+  /** Commands whose index is unknown: their server crashed in start(), or gave a tentative one. */
   private readonly unanswered: unknown[] = [];
 
   add(
@@ -86,6 +86,6 @@ export class AcceptedCommands {
   }
 
   private wasUnanswered(command: unknown): boolean {
-    return this.unanswered.some((given) => sameCommand(given, command));
+    return this.unanswered.findLastIndex((given) => sameCommand(given, command)) >= 0;
   }
 }

@@ -29,6 +29,10 @@ export const coverageCounters = {
   equalHalves: "the cluster was partitioned into two equal halves",
   uncomparedIndices:
     "in a run, logs held entries that start() did not accept, and inspect() had no serviceIndex()",
+  unreadableMessages: "a server sent a message that could not be read",
+  ambiguousReplies: "a vote or an acknowledgement could not be attributed to one request",
+  opaqueStorage: "in a run with snapshots, the Raft kept them in files or in a format of its own",
+  simulatedFiles: "in a run, a server wrote to a simulated file",
 } as const;
 
 export type CoverageCounter = keyof typeof coverageCounters;

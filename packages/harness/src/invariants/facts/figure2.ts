@@ -1,3 +1,4 @@
+import { preVoteName, transferFlag } from "../../raft-message.ts";
 import type { Moment } from "../violation.ts";
 import type { EntryRecord } from "./entry-record.ts";
 
@@ -88,9 +89,6 @@ export function isRecord(value: unknown): value is Fields {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Names that mark a pre-vote (§9.6 of the dissertation), which is not a vote. */
-const preVoteName = /pre[-_ ]?(vote|candidate|candidacy|election|campaign|ballot)|^(is)?pre$/i;
-
 /** Caches `preVoteName`. Bounded, since a faulty implementation may send ever new names. */
 const knownNames = new Map<string, boolean>();
 const maxKnownNames = 64;
@@ -112,7 +110,7 @@ function isOtherVote(args: Fields): boolean {
   for (const name in args) {
     const value = (args as Record<string, unknown>)[name];
     if (
-      (value === true && !/transfer|disrupt|force/i.test(name)) ||
+      (value === true && !transferFlag.test(name)) ||
       (value && namesPreVote(name)) ||
       (typeof value === "string" && preVoteName.test(value))
     )

@@ -34,6 +34,10 @@ export abstract class RunFacts {
   initialVoters: readonly number[] | undefined = undefined;
   /** Whether servers have `persister.write()`: a RequestVote or a refusal may then precede it. */
   writesTakeTime = false;
+  /** Whether servers write files. A save is then one of several steps that persist a change. */
+  usesFiles = false;
+  /** Whether the Raft stores snapshots where, or in a format that, the checks cannot read. */
+  hasOpaqueSnapshots = false;
 
   constructor(simulation: CheckedRun, servers: number, snapshots: boolean) {
     this.simulation = simulation;
@@ -43,6 +47,11 @@ export abstract class RunFacts {
 
   /** Reports a violation. The first one ends the run. */
   abstract report(violation: Violation): void;
+
+  /** What a save is for this Raft, in the text of a violation. */
+  get saveText(): string {
+    return this.usesFiles ? "a completed write to a file" : "a call of save()";
+  }
 
   /** The current event. */
   get now(): Moment {

@@ -79,6 +79,11 @@ export class ServerRecord {
   savesAtLastEventEnd = 0;
   /** `saves` before the event in which the current term began. */
   savesBeforeTerm = 0;
+  /**
+   * Whether the current event ends a file operation. Many Rafts change their memory only then, so
+   * such a change is assumed to be persisted, as one in the event of a save is.
+   */
+  hasAwaitedFile = false;
   // The persisted log is assumed to be the log at the end of the latest event with a save: `terms`
   // from `diskBase` to `diskLast`, except for what `overwritten` replaces.
   diskBase = 0;
@@ -165,6 +170,17 @@ export class ServerRecord {
     this.checkedTerm = -1;
     this.acknowledgedToLeader = undefined;
     this.clearEvent();
+  }
+
+  /**
+   * The files of a crashed server may be ahead of inspect(): a new leader's entries may already have
+   * replaced acknowledged ones. Keeps only the acknowledgements that no such request can undo.
+   */
+  crashedWithFiles(): void {
+    const latest = this.acknowledgedToLeader;
+    const matched = latest && latest.leaderTerm >= this.leaderContactTerm ? latest.index : 0;
+    this.acknowledgedIndex = Math.min(this.acknowledgedIndex, Math.max(matched, this.commitIndex));
+    this.crashedAfterSave = false;
   }
 
   /** The server crashed. */

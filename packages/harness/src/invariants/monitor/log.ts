@@ -209,7 +209,7 @@ export class LogMonitor {
   logSaved(record: ServerRecord): void {
     const { snapshots, snapshotConsistency, committed, durableQuorum } = this.checks;
     const { server, diskLast, changedFrom } = record;
-    if (snapshots) snapshotConsistency.saved(record);
+    if (snapshots && !this.checks.hasOpaqueSnapshots) snapshotConsistency.saved(record);
     const term = changedFrom <= diskLast ? committed.termAt(changedFrom) : undefined;
     const had = term !== undefined && record.holdsOnDisk(changedFrom, term);
     record.logIsOnDisk();

@@ -21,6 +21,7 @@ import {
 import type { ServerRecord } from "../facts/server-record.ts";
 import type { Checks } from "./checks.ts";
 import type { DiskSamples } from "./disk-samples.ts";
+import { RaftMessageMonitor } from "./raft-messages.ts";
 
 const { requestVote, appendEntries, installSnapshot } = rpcKinds;
 
@@ -42,10 +43,17 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
   // To count split votes: the latest term with a RequestVote, and its number of candidates.
   private latestVoteTerm = 0;
   private candidates = 0;
+  private usedTranslated: RaftMessageMonitor | undefined = undefined;
 
   constructor(checks: Checks, diskSamples: Pick<DiskSamples, "voted" | "acknowledged">) {
     this.checks = checks;
     this.diskSamples = diskSamples;
+  }
+
+  /** Checks messages in the form of `RaftMessage`. */
+  get translated(): RaftMessageMonitor {
+    this.usedTranslated ??= new RaftMessageMonitor(this.checks, this);
+    return this.usedTranslated;
   }
 
   kindOf(method: string): RpcKind | undefined {

@@ -87,6 +87,7 @@ export class Monitor implements ClusterObserver, EventEndObserver {
     const { coverage, stableStorage, applyOrder, oneVote, writesTakeTime } = this.checks;
     const record = this.records[server]!;
     record.begin(raft);
+    if (raft.snapshotSupport !== undefined) this.snapshotsAreOpaque();
     if (record.boots > 1) {
       coverage.count("restarts");
       if (record.saves === 0 && record.highestSentTerm > 0) stableStorage.neverSaved(record);
@@ -107,7 +108,28 @@ export class Monitor implements ClusterObserver, EventEndObserver {
         // inspect() may fail in the middle of an event.
       }
     }
+    if (this.checks.usesFiles) record.crashedWithFiles();
     record.end();
+  }
+
+  writesFiles(): void {
+    const { checks } = this;
+    if (checks.usesFiles) return;
+    checks.usesFiles = true;
+    checks.writesTakeTime = true;
+    checks.coverage.note("simulatedFiles");
+    this.snapshotsAreOpaque();
+  }
+
+  fileCallEnds(server: number): void {
+    const record = this.records[server]!;
+    record.hasAwaitedFile = true;
+    record.needsChecks = true;
+  }
+
+  private snapshotsAreOpaque(): void {
+    this.checks.hasOpaqueSnapshots = true;
+    if (this.checks.snapshots) this.checks.coverage.note("opaqueStorage");
   }
 
   /** The server called save(). `isSnapshotNew`: its snapshot differs from the one on `disk`. */
@@ -146,6 +168,10 @@ export class Monitor implements ClusterObserver, EventEndObserver {
     const { term } = result;
     const record = this.records[server]!;
     record.isIdle = false;
+    if (result.isTentative) {
+      this.checks.accepted.addUnanswered(command);
+      return;
+    }
     // Several calls in one event.
     if (record.appended !== undefined) record.needsChecks = true;
     if (record.isInspected && !isLeaderOf(record, term)) {
@@ -244,7 +270,10 @@ export class Monitor implements ClusterObserver, EventEndObserver {
     proposedCommands.applied(server, index, command);
     // While a server is being stopped, its entries cannot be numbered.
     if (!isInspected || (hasServiceIndex && raft === undefined)) return;
-    const term = record.termAt(record.logIndexOf(index) ?? record.lastIndex);
+    const logIndex = record.logIndexOf(index) ?? record.lastIndex;
+    // A Raft with its own snapshots may compact an entry before the service has received it.
+    if (this.checks.hasOpaqueSnapshots && logIndex <= record.baseIndex) return;
+    const term = record.termAt(logIndex);
     startContract.applied(server, index, term, command, hasServiceIndex);
   }
 
@@ -272,6 +301,7 @@ export class Monitor implements ClusterObserver, EventEndObserver {
       writeAhead.checkUnsavedTerm(record, writeAhead.unsavedTerm);
     if (record.saves > record.savesAtLastEventEnd + 1) this.interimDisks.check(record);
     record.savesAtLastEventEnd = record.saves;
+    record.hasAwaitedFile = false;
     if (diskSamples.isDue) diskSamples.eventEnded(record.server);
     numbering.isEventOver = false;
     record.needsChecks = !isRunning || !record.isInspected || diskSamples.hasReportedEvents;

@@ -55,7 +55,8 @@ export class StateMonitor {
       if (!isSame || isOverwritten) this.compare(record, view, changedAt);
       else this.checks.unchanged++;
     }
-    if (record.saves !== record.savesAtLastEventEnd) this.log.logSaved(record);
+    if (record.saves !== record.savesAtLastEventEnd || record.hasAwaitedFile)
+      this.log.logSaved(record);
     if (view.commitIndex > record.commitIndex) this.commits(record, view);
     record.commitIndex = view.commitIndex;
     record.lastApplied = view.lastApplied;
@@ -144,7 +145,7 @@ export class StateMonitor {
     const former = record.logEnd;
     if (isNewTerm) {
       record.checkedTerm = -1;
-      record.savesBeforeTerm = record.savesAtLastEventEnd;
+      record.savesBeforeTerm = record.hasAwaitedFile ? 0 : record.savesAtLastEventEnd;
       record.voteInTerm = undefined;
     }
     if (votedFor !== record.votedFor || isNewTerm)

@@ -15,7 +15,12 @@ export type Part = RaftPart | "3A" | "3B" | "3X" | "4A" | "4B" | "4C";
 type RaftPart = "2A" | "2B" | "2C" | "2D" | "2X" | "2P";
 
 /** The methods of Raft that only some tests need. */
-export const optionalMethods = ["changeMembers", "readIndex", "transferLeadership"] as const;
+export const optionalMethods = [
+  "changeMembers",
+  "readIndex",
+  "transferLeadership",
+  "snapshot",
+] as const;
 export type OptionalMethod = (typeof optionalMethods)[number];
 
 /** One test, of a lab or beyond it. */
@@ -69,6 +74,7 @@ export function raftTest(
     servers,
     reliable: network === "reliable",
     snapshots: part === "2D",
+    ...(part === "2D" && { needs: "snapshot" }),
     async run(lab) {
       lab.begin();
       await script(lab);

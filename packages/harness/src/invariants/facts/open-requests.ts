@@ -1,0 +1,195 @@
+import type { RaftReply, RaftRequest } from "@raft-stress/raft/api";
+
+/** What identifies a request for the purpose of finding its reply. */
+export interface RequestKey extends Pick<RaftRequest, "type" | "term" | "requestId"> {
+  /** prevLogIndex; -1 for other requests than AppendEntries. */
+  readonly previous: number;
+  /** The last index that a successful reply acknowledges; -1 if it acknowledges none. */
+  readonly end: number;
+}
+
+export function keyOf(request: RaftRequest): RequestKey {
+  const { type, term, requestId } = request;
+  const key = { type, term, requestId, previous: -1, end: -1 };
+  if (request.type === "AppendEntries") {
+    const previous = request.prevLogIndex;
+    return { ...key, previous, end: previous + request.entries.length };
+  }
+  const isLastChunk = request.type === "InstallSnapshot" && request.done !== false;
+  return isLastChunk ? { ...key, end: request.lastIncludedIndex } : key;
+}
+
+export interface Match<T> {
+  readonly request: T;
+  /**
+   * - `only`: no other request can be meant.
+   * - `equivalent`: others can, but the reply means the same for each of them.
+   * - `weakest`: the sender has acknowledged at least the entries of this request.
+   */
+  readonly certainty: "only" | "equivalent" | "weakest";
+}
+
+interface Open<T> extends RequestKey {
+  readonly request: T;
+  /** Set if an earlier reply may have answered it, and an `equivalent` or `other` one was closed. */
+  standsFor?: "equivalent" | "other";
+}
+
+/** The requests that one server has received from one peer since it started. */
+interface Inbox<T> {
+  open: Open<T>[];
+  /** The latest request of each type and term, answered or not. */
+  readonly latest: Map<string, Open<T>>;
+  hasUnreadable: boolean;
+}
+
+/** The reply that some Rafts use for a request instead of one of its own type. */
+const sharedReplies: Partial<Record<RaftRequest["type"], RaftReply["type"]>> = {
+  PreVote: "RequestVoteReply",
+  Heartbeat: "AppendEntriesReply",
+  InstallSnapshot: "AppendEntriesReply",
+};
+
+/**
+ * Finds the request that a stand-alone reply answers. A server may ignore requests, and answer the
+ * others late and in any order, so the order of messages proves nothing. The one assumption is that
+ * a request gets at most one reply without `matchIndex`.
+ *
+ * If several requests fit, the one that is closed is chosen so that those which stay open promise
+ * no more than the truly unanswered ones. Later matches are then weaker, but never wrong.
+ */
+export class OpenRequests<T> {
+  /** By receiver, then by sender. */
+  readonly #inboxes: Inbox<T>[][] = [];
+  readonly #replyTypes = new Set<string>();
+
+  arrived(from: number, to: number, key: RequestKey, request: T): void {
+    const inbox = this.#inbox(from, to);
+    const open = { ...key, request };
+    inbox.open.push(open);
+    inbox.latest.set(`${key.type} ${key.term}`, open);
+  }
+
+  /** From now on, a reply of `to` may answer a request that is unknown here. */
+  unreadableArrived(from: number, to: number): void {
+    this.#inbox(from, to).hasUnreadable = true;
+  }
+
+  /** The request was answered in another way: by the result of its call. */
+  close(from: number, to: number, request: T): void {
+    const inbox = this.#inbox(from, to);
+    inbox.open = inbox.open.filter((open) => open.request !== request);
+  }
+
+  restarted(server: number): void {
+    this.#inboxes[server] = [];
+  }
+
+  owesVote(voter: number, candidate: number): boolean {
+    return this.#inbox(candidate, voter).open.some(({ type }) => type === "RequestVote");
+  }
+
+  /** `server` sends a reply to `peer`. Returns undefined if it says nothing certain. */
+  answer(server: number, peer: number, reply: RaftReply): Match<T> | undefined {
+    this.#replyTypes.add(reply.type);
+    const inbox = this.#inbox(peer, server);
+    const candidates = this.#candidates(inbox, reply);
+    const chosen = choose(candidates, reply);
+    if (chosen === undefined) return undefined;
+    const isExact = matchIndexIn(reply) === chosen.end;
+    // An acknowledgement of an index covers all earlier ones, which may get no reply of their own.
+    // Requests of earlier terms that are still open have been ignored.
+    const isCovered = ({ term, end }: Open<T>) =>
+      reply.type === "AppendEntriesReply" &&
+      reply.success &&
+      (term < chosen.term || (isExact && term === chosen.term && end >= 0 && end < chosen.end));
+    const position = inbox.open.indexOf(chosen);
+    inbox.open = inbox.open.filter((open, i) => i > position || (i < position && !isCovered(open)));
+
+    const certainty = certaintyOf(chosen, candidates, reply);
+    for (const other of candidates) {
+      if (certainty === "equivalent") other.standsFor ??= "equivalent";
+      else if (certainty !== "only") other.standsFor = "other";
+    }
+    const isIdentified = isExact || reply.requestId !== undefined || "voteGranted" in reply;
+    if (inbox.hasUnreadable && !isIdentified) return undefined;
+    return certainty && { request: chosen.request, certainty };
+  }
+
+  #candidates({ open, latest }: Inbox<T>, reply: RaftReply): Open<T>[] {
+    const { term, requestId } = reply;
+    const fitting = open.filter(
+      (request) =>
+        this.#mayAnswer(reply, request) &&
+        (requestId === undefined || (request.requestId ?? requestId) === requestId),
+    );
+    if (!accepts(reply)) return preferring(fitting, (request) => request.term <= term);
+    // A server accepts requests of its own term. Another term is considered only if no request of
+    // this one has ever arrived. Pre-votes have no such rule.
+    const known = latest.get(`${reply.type.replace("Reply", "")} ${term}`);
+    const isOfTerm = (request: Open<T>) => request.term === term || request.type === "PreVote";
+    const ofTerm = known ? fitting.filter(isOfTerm) : preferring(fitting, isOfTerm);
+    if (ofTerm.length === 0 && known?.type === "RequestVote") return [known];
+    return preferring(ofTerm, ({ end }) => end === matchIndexIn(reply));
+  }
+
+  #mayAnswer(reply: RaftReply, { type }: RequestKey): boolean {
+    const own = `${type}Reply`;
+    return reply.type === own || (reply.type === sharedReplies[type] && !this.#replyTypes.has(own));
+  }
+
+  #inbox(from: number, to: number): Inbox<T> {
+    this.#inboxes[to] ??= [];
+    this.#inboxes[to][from] ??= { open: [], latest: new Map(), hasUnreadable: false };
+    return this.#inboxes[to][from];
+  }
+}
+
+/** Reports whether a reply grants a vote or acknowledges entries. */
+export function accepts(reply: RaftReply): boolean {
+  return "voteGranted" in reply ? reply.voteGranted : "success" in reply && reply.success;
+}
+
+function matchIndexIn(reply: RaftReply): number | undefined {
+  return reply.type === "AppendEntriesReply" && reply.success ? reply.matchIndex : undefined;
+}
+
+function preferring<T>(all: T[], isPreferred: (one: T) => boolean): T[] {
+  const preferred = all.filter(isPreferred);
+  return preferred.length > 0 ? preferred : all;
+}
+
+/**
+ * An acceptance closes the request that promises least, and a refusal the one that promises most.
+ * A vote is closed before a pre-vote, or the pre-vote's reply would later be taken for a vote.
+ */
+function choose<T>(candidates: readonly Open<T>[], reply: RaftReply): Open<T> | undefined {
+  const sign = reply.type === "AppendEntriesReply" && !reply.success ? -1 : 1;
+  const rank = ({ type }: Open<T>) => Number(type === "PreVote");
+  return candidates.toSorted(
+    (a, b) => rank(a) - rank(b) || a.term - b.term || sign * (a.end - b.end),
+  )[0];
+}
+
+function certaintyOf<T>(
+  chosen: Open<T>,
+  candidates: readonly Open<T>[],
+  reply: RaftReply,
+): Match<T>["certainty"] | undefined {
+  if (candidates.length === 1 && chosen.standsFor === undefined) return "only";
+  const agreeIn = (field: keyof RequestKey) =>
+    candidates.every((other) => other[field] === chosen[field]);
+  if (chosen.type !== "PreVote" && !agreeIn("term")) return undefined;
+  const isAppend = reply.type === "AppendEntriesReply";
+  // A vote of a term and an acknowledgement of an index speak for themselves.
+  const isExplicit =
+    chosen.term === reply.term &&
+    accepts(reply) &&
+    (chosen.type === "RequestVote" || matchIndexIn(reply) === chosen.end);
+  if (!isExplicit && candidates.some(({ standsFor }) => standsFor === "other"))
+    return isAppend && reply.success && chosen.term === reply.term ? "weakest" : undefined;
+  if (isAppend && isExplicit) return "equivalent";
+  if (agreeIn("type") && agreeIn(isAppend && !reply.success ? "previous" : "end"))
+    return "equivalent";
+  return isAppend && reply.success ? "weakest" : undefined;
+}

@@ -1,0 +1,78 @@
+import { inspect } from "node:util";
+import type { Raft, RaftMessage, RaftRequest } from "@raft-stress/raft/api";
+import { ImplementationError } from "../failure.ts";
+import { buildMessage } from "../raft-message.ts";
+import type { Simulation } from "../sim/simulation.ts";
+import { meaningOf, recognize, recognizeResult } from "./recognize.ts";
+
+/** A field that each RPC of the paper has. */
+const paperFields: Readonly<Record<string, readonly [string, string]>> = {
+  requestvote: ["lastLogIndex", "LastLogIndex"],
+  appendentries: ["prevLogIndex", "PrevLogIndex"],
+  installsnapshot: ["lastIncludedIndex", "LastIncludedIndex"],
+};
+
+/** Translates the messages of a Raft into `RaftMessage`s. */
+export class MessageReader {
+  private readonly simulation: Simulation;
+  private raft: Raft | undefined = undefined;
+
+  constructor(simulation: Simulation) {
+    this.simulation = simulation;
+  }
+
+  /** All servers run the same code, so any of them can translate. */
+  booted(raft: Raft): void {
+    this.raft = raft;
+  }
+
+  get hasOwnTranslation(): boolean {
+    return typeof this.raft?.toRaftMessage === "function";
+  }
+
+  /**
+   * Reports whether a method is an RPC exactly as in the paper, judging by its first request. The
+   * checks read those directly, which is several times faster.
+   */
+  isPaperRpc(method: string, args: unknown): boolean {
+    const names = paperFields[method.slice(method.lastIndexOf(".") + 1).toLowerCase()];
+    if (!Array.isArray(names) || this.hasOwnTranslation) return false;
+    const handlesReplies = Object.keys(this.raft?.handlers ?? {}).some(
+      (name) => meaningOf(name)?.isReply,
+    );
+    if (handlesReplies) return false;
+    const fields = Object(args) as Record<string, unknown>;
+    if (typeof (fields.term ?? fields.Term) !== "number") return false;
+    // The first AppendEntries may be a heartbeat without a position.
+    return names.some((name) => typeof fields[name] === "number") || !recognize(args, method);
+  }
+
+  /** Returns undefined if the value is unreadable. `request`: if its handler returned the value. */
+  read(
+    sender: number,
+    value: unknown,
+    method: string,
+    request?: RaftRequest,
+  ): RaftMessage | undefined {
+    const own = this.hasOwnTranslation ? this.translate(sender, value, method) : undefined;
+    return own ?? (request ? recognizeResult(value, request) : recognize(value, method));
+  }
+
+  /** Fails the run instead of throwing: a transport may catch all errors of its sends. */
+  private translate(sender: number, value: unknown, method: string): RaftMessage | undefined {
+    const what = "toRaftMessage()";
+    try {
+      const result = this.raft!.toRaftMessage!(value, method);
+      if (result === undefined) return undefined;
+      const fields = Object(result) as Record<string, unknown>;
+      const message = buildMessage(fields.type, (name) => fields[name]);
+      if (typeof message !== "string") return message;
+      const shown = inspect(result, { breakLength: Infinity, maxArrayLength: 2, compact: true });
+      const problem = `returned ${shown} from ${what}, but ${message}`;
+      this.simulation.fail(new ImplementationError(sender, what, undefined, problem));
+    } catch (thrown) {
+      this.simulation.fail(ImplementationError.of(sender, what, thrown));
+    }
+    return undefined;
+  }
+}

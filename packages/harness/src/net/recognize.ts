@@ -1,0 +1,201 @@
+// Recognizes the usual shapes of Raft messages. A message must say by name what it is: by its
+// fields alone, a pre-vote could be taken for a vote, and a correct Raft would be reported.
+import { Buffer } from "node:buffer";
+import type { RaftMessage, RaftRequest } from "@raft-stress/raft/api";
+import { buildMessage, preVoteName, transferFlag } from "../raft-message.ts";
+
+/** The fields of a message and of its envelopes, by their normalized names. */
+type Fields = Map<string, unknown>;
+
+const words = (text: string) => text.split(" ");
+const tagFields = words("type kind tag case messagetype msgtype rpctype rpc method event name");
+const envelopes = new Set(
+  words("payload body message msg data args params request response reply result snapshot"),
+);
+
+/** The normalized names under which Rafts send each field, in order of preference. */
+const spellings: Readonly<Record<string, readonly string[]>> = {
+  term: words("term currentterm"),
+  requestId: words("requestid reqid rpcid correlationid"),
+  lastLogIndex: words("lastlogindex lastlogidx lastindex lastidx"),
+  lastLogTerm: words("lastlogterm lastterm"),
+  prevLogIndex: words("prevlogindex prevlogidx previouslogindex previndex previdx previousindex"),
+  prevLogTerm: words("prevlogterm previouslogterm prevterm previousterm"),
+  entries: words("entries logentries logs"),
+  leaderCommit: words("leadercommit leadercommitindex commitindex commitidx commit"),
+  lastIncludedIndex: words("lastincludedindex snapshotindex"),
+  lastIncludedTerm: words("lastincludedterm snapshotterm"),
+  done: words("done"),
+  voteGranted: words("votegranted granted success ok accepted"),
+  success: words("success ok accepted succeeded"),
+  matchIndex: words("matchindex matchedindex matchidx match ackindex lastlogindex lastindex"),
+};
+
+type Subject = RaftRequest["type"] | "Other";
+
+const stems: Readonly<Record<Subject, string>> = {
+  PreVote: "(?:request)?prevote",
+  RequestVote: "(?:request)?votes?",
+  AppendEntries: "app|append(?:entries|entry)?",
+  Heartbeat: "heartbeat",
+  InstallSnapshot: "(?:install)?snap(?:shot)?",
+  Other: "timeoutnow|readindex|transferleader(?:ship)?|prop(?:ose|osal)?|client",
+};
+
+const endings = "(?:request|req|args|(reply|response|resp|res|result|ack))?(?:rpc|message|msg)?";
+const patterns = Object.entries(stems).map(
+  ([subject, stem]) =>
+    [subject as Subject, new RegExp(`^(?:raft|rpc)?(msg)?(?:${stem})${endings}$`)] as const,
+);
+
+/** Bounded, because a faulty Raft may send ever new names. */
+function cached<T>(compute: (name: string) => T): (name: string) => T {
+  const results = new Map<string, T>();
+  return (name) => {
+    if (results.size > 1000) results.clear();
+    if (!results.has(name)) results.set(name, compute(name));
+    return results.get(name) as T;
+  };
+}
+
+const normalized = cached((name) => name.toLowerCase().replaceAll(/[^a-z0-9]/g, ""));
+
+/** Returns what a name such as `append_entries_response` or `MsgVote` stands for. */
+export const meaningOf = cached((name) => {
+  const word = normalized(name.slice(name.lastIndexOf(".") + 1));
+  for (const [subject, pattern] of patterns) {
+    const match = pattern.exec(word);
+    if (match) return { subject, isEtcd: match[1] !== undefined, isReply: match[2] !== undefined };
+  }
+  return undefined;
+});
+
+/** Reads a message that was sent with an RPC method. Returns undefined if it is not recognized. */
+export function recognize(value: unknown, method: string): RaftMessage | undefined {
+  const fields: Fields = new Map();
+  const names: string[] = [];
+  collect(value, fields, names, 0);
+  const meaning = [...names, method].map(meaningOf).find((found) => found !== undefined);
+  if (meaning === undefined) return undefined;
+  if (meaning.subject === "Other") return { type: "Other" };
+  if (meaning.isEtcd) addEtcdFields(fields);
+  const has = (name: string) => fieldIn(fields, name) !== undefined;
+  // Some Rafts give a request and its reply the same name.
+  const hasVerdict = !meaning.isEtcd && (has("voteGranted") || has("success"));
+  const isReply = meaning.isReply || (hasVerdict && !has("lastLogTerm") && !has("prevLogTerm"));
+  const isPreVote = meaning.subject === "RequestVote" && isMarkedAsPreVote(fields);
+  const subject = isPreVote ? "PreVote" : meaning.subject;
+  return isReply ? replyOf(subject, fields) : requestOf(subject, fields);
+}
+
+/** Reads what the handler of a request has returned. */
+export function recognizeResult(value: unknown, request: RaftRequest): RaftMessage | undefined {
+  const fields: Fields = new Map();
+  collect(value, fields, [], 0);
+  return replyOf(request.type, fields);
+}
+
+function replyOf(subject: Subject, fields: Fields): RaftMessage | undefined {
+  // A heartbeat with a log position is read as AppendEntries, so its reply must be, too.
+  const isAppend = subject === "Heartbeat" && fieldIn(fields, "success") !== undefined;
+  return build(
+    isAppend && !fields.has(etcdMark) ? "AppendEntriesReply" : `${subject}Reply`,
+    fields,
+  );
+}
+
+function requestOf(subject: Subject, fields: Fields): RaftMessage | undefined {
+  if (subject === "RequestVote" && hasUnknownFlag(fields)) return undefined;
+  if (subject !== "AppendEntries" && subject !== "Heartbeat") return build(subject, fields);
+  if (fieldIn(fields, "entries") === undefined) {
+    // Either a heartbeat leaves the field out, or the entries have an unknown name.
+    if ([...fields.values()].some((field) => typeof field === "object")) return undefined;
+    fields.set("entries", []);
+  }
+  const hasPosition = fieldIn(fields, "prevLogIndex") !== undefined && !fields.has(etcdMark);
+  if (subject === "AppendEntries" || hasPosition) return build("AppendEntries", fields);
+  // Servers other than the leader may send heartbeats, too, to a failure detector.
+  const isFromLeader = fields.has("leaderid") || fieldIn(fields, "leaderCommit") !== undefined;
+  const isEmpty = (fieldIn(fields, "entries") as unknown[]).length === 0;
+  return isFromLeader && isEmpty ? build("Heartbeat", fields) : undefined;
+}
+
+function build(type: string, fields: Fields): RaftMessage | undefined {
+  const message = buildMessage(type, (name) => fieldIn(fields, name));
+  return typeof message === "string" ? undefined : message;
+}
+
+function fieldIn(fields: Fields, name: string): unknown {
+  for (const spelling of spellings[name]!) if (fields.has(spelling)) return fields.get(spelling);
+  return undefined;
+}
+
+const maxEnvelopes = 3;
+
+/** Adds the fields of a value, and the names that may be its type. Outer fields take precedence. */
+function collect(value: unknown, fields: Fields, names: string[], depth: number): boolean {
+  const record = recordOf(value);
+  if (record === undefined || depth > maxEnvelopes) return false;
+  const nested: [string, unknown][] = [];
+  for (const key in record) {
+    const [name, field] = [normalized(key), record[key]];
+    if (field === undefined || field === null) continue;
+    if (typeof field === "string" && tagFields.includes(name)) names.push(field);
+    // A oneof of Protocol Buffers: `{ requestVote: { ... } }`.
+    const isVariant = typeof field === "object" && meaningOf(key) !== undefined;
+    if (isVariant || envelopes.has(name)) nested.push([name, field]);
+    else if (!fields.has(name)) fields.set(name, field);
+  }
+  for (const [name, field] of nested) {
+    if (!collect(field, fields, names, depth + 1)) fields.set(name, field);
+    else if (name !== "client") names.push(name);
+  }
+  return true;
+}
+
+/** Returns an object, or the one in a JSON text. */
+function recordOf(value: unknown): Record<string, unknown> | undefined {
+  if (value instanceof Uint8Array)
+    return value[0] === "{".charCodeAt(0) ? recordOf(Buffer.from(value).toString()) : undefined;
+  if (typeof value === "object" && value !== null && !Array.isArray(value))
+    return value as Record<string, unknown>;
+  if (typeof value !== "string" || !value.startsWith("{")) return undefined;
+  try {
+    return JSON.parse(value);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Not a normalized name, so no message has it. */
+const etcdMark = "is etcd";
+
+/** Ports of etcd's Raft have one record for all messages, with `index`, `logTerm` and `reject`. */
+function addEtcdFields(fields: Fields): void {
+  const add = (names: string, value: unknown) => {
+    for (const name of words(names))
+      if (value !== undefined && !fields.has(name)) fields.set(name, value);
+  };
+  const metadata = recordOf(fields.get("metadata"));
+  fields.set(etcdMark, 1);
+  add("lastlogindex prevlogindex matchindex", fields.get("index"));
+  add("lastlogterm prevlogterm", fields.get("logterm"));
+  add("lastincludedindex", metadata?.index);
+  add("lastincludedterm", metadata?.term);
+  if (fieldIn(fields, "voteGranted") === undefined)
+    add("success", !(fields.get("reject") ?? fields.get("rejected")));
+}
+
+function isMarkedAsPreVote(fields: Fields): boolean {
+  return [...fields].some(
+    ([name, value]) =>
+      (value && preVoteName.test(name)) || (typeof value === "string" && preVoteName.test(value)),
+  );
+}
+
+/** Figure 2 has no flags, so a request such as `{ dryRun: true }` may follow other rules. */
+function hasUnknownFlag(fields: Fields): boolean {
+  return [...fields].some(
+    ([name, value]) => value === true && name !== "success" && !transferFlag.test(name),
+  );
+}

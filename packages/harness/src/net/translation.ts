@@ -1,0 +1,143 @@
+import type { RaftMessage } from "@raft-stress/raft/api";
+import { isReply, isRequest } from "../raft-message.ts";
+import type { PacketDetail } from "../sim/trace.ts";
+import type { Method } from "./methods.ts";
+import type { ClientEnd, Network } from "./network.ts";
+import type { NetworkServer } from "./network-server.ts";
+import { tracePacket } from "./trace-packet.ts";
+
+/**
+ * The meaning of a call that is not an RPC exactly as in the paper: a one-way message, or an RPC
+ * with other names or another encoding. It reports the call to the observer and the trace in the
+ * paper's terms.
+ */
+export class Translation {
+  /** Undefined if the message could not be read. */
+  readonly message: RaftMessage | undefined;
+  /** Whether the message is a reply that travels as a call of its own. */
+  readonly isReply: boolean;
+  /** The RPC that the message belongs to, or else the name of the method. */
+  readonly name: string;
+  /** Whether it was sent with `env.send`, so that nothing returns to the sender. */
+  readonly isOneWay: boolean;
+  /**
+   * Whether faults that aim at replies or at one RPC go by the meaning of the message. Otherwise
+   * they go by the method, so that a seed gives the same run as in releases without translation.
+   */
+  readonly isTargeted: boolean;
+  private readonly network: Network;
+  private readonly end: ClientEnd;
+  private readonly method: Method;
+  private result: RaftMessage | undefined = undefined;
+  private hasArrived = false;
+  private hasResult = false;
+  // The observer's records.
+  private sentRecord: object | undefined = undefined;
+  private arrivalRecord: object | undefined = undefined;
+  private resultRecord: object | undefined = undefined;
+
+  constructor(
+    network: Network,
+    end: ClientEnd,
+    method: Method,
+    message: RaftMessage | undefined,
+    isOneWay: boolean,
+  ) {
+    this.network = network;
+    this.end = end;
+    this.method = method;
+    this.message = message;
+    this.isOneWay = isOneWay;
+    this.isReply = isReply(message);
+    this.isTargeted = isOneWay || network.reader.hasOwnTranslation;
+    this.name =
+      message && message.type !== "Other" ? message.type.replace("Reply", "") : method.name;
+  }
+
+  /** Returns a copy for another arrival of the same message. */
+  duplicate(): Translation {
+    const copy = new Translation(this.network, this.end, this.method, this.message, this.isOneWay);
+    copy.sentRecord = this.sentRecord;
+    return copy;
+  }
+
+  sent(args: unknown): void {
+    const { observer } = this.network;
+    const { from, to } = this.end;
+    if (this.message === undefined) observer?.requestSent(from, undefined, args);
+    this.sentRecord = observer?.translated.sent(from, to, this.message);
+  }
+
+  /** Passes the message to its handler, and returns the result. */
+  deliver(server: NetworkServer, args: unknown): unknown {
+    this.hasArrived = true;
+    this.arrivalRecord = this.network.observer?.translated.delivered(this.sentRecord!);
+    const result = server.handle(this.method, args, this.isOneWay ? this.end.from : undefined);
+    // The server has counted a whole RPC.
+    server.dispatched -= 1 - this.rpcs(result);
+    return result;
+  }
+
+  /**
+   * Returns how many RPCs the message counts as, given the result of its handler. At least half of
+   * all one-way messages are requests, which is all that is known of unreadable ones.
+   */
+  private rpcs(result: unknown): number {
+    if (this.message !== undefined) return this.isReply ? 0 : 1;
+    return this.isOneWay || result === undefined ? 0.5 : 1;
+  }
+
+  /** The handler has returned. Without a result, the reply is a message of its own. */
+  handled(result: unknown): void {
+    const { message, network } = this;
+    if (this.isOneWay || result === undefined || !isRequest(message)) return;
+    const { from, to } = this.end;
+    const read = network.reader.read(to, result, this.method.name, message);
+    if (read?.type === "Other") return;
+    this.result = isReply(read) ? read : undefined;
+    this.hasResult = true;
+    const { translated } = network.observer ?? {};
+    this.resultRecord = translated?.sent(to, from, this.result, this.arrivalRecord);
+  }
+
+  resultArrived(): void {
+    if (this.resultRecord) this.network.observer!.translated.delivered(this.resultRecord);
+  }
+
+  /** Records a stage of the call. `value`: its arguments or its result, as the Raft sent them. */
+  trace(stage: PacketDetail["kind"], call: number, value: unknown): void {
+    const { from, to } = this.end;
+    const { trace } = this.network.simulation;
+    const isOutbound = stage === "request" || stage === "arrival";
+    const packet = { kind: stage, from, to, call, method: this.name };
+    if (this.isReply) {
+      const kind = stage === "request" ? "answer" : "reply";
+      const reversed = {
+        ...packet,
+        kind,
+        from: to,
+        to: from,
+        isStandalone: true,
+        readAs: this.message!.type,
+      } as const;
+      if (isOutbound) tracePacket(trace, reversed, value, this.message);
+    } else if (isOutbound) {
+      const readAs = this.message?.type ?? "unreadable";
+      tracePacket(
+        trace,
+        { ...packet, readAs, ...(this.isOneWay && { isStandalone: true }) },
+        value,
+        this.message,
+      );
+    } else if (this.hasResult && stage !== "lost")
+      tracePacket(
+        trace,
+        { ...packet, readAs: this.result?.type ?? "unreadable" },
+        value,
+        this.result,
+      );
+    // The empty result of a one-way request is not its reply, and losing it means nothing.
+    else if (this.hasResult || !this.hasArrived || !isRequest(this.message))
+      tracePacket(trace, packet, value);
+  }
+}

@@ -1,0 +1,70 @@
+// The members of `node:fs` and `node:fs/promises` for servers. Each acts on the files of the server
+// whose code is running, and none reaches the real disk.
+import { Buffer } from "node:buffer";
+import realFs from "node:fs";
+import { promisify } from "node:util";
+import { currentHost, perServer } from "../sim/current-run.ts";
+import type { HostDisk } from "../sim/host-disk.ts";
+import { type FsFunction, operations, ServerFiles } from "./server-files.ts";
+import { emptyVolume } from "./volume.ts";
+
+/** For code that runs on no server, such as a client. Nothing checks or keeps its files. */
+const scratchDisk = perServer(
+  (): HostDisk => ({
+    files: undefined,
+    schedule: (_, operation) => queueMicrotask(operation),
+    willChange() {},
+    change: (operation) => operation(),
+  }),
+);
+
+function currentApi(): Readonly<Record<string, unknown>> {
+  const disk = currentHost()?.disk ?? scratchDisk();
+  disk.files ??= new ServerFiles(emptyVolume());
+  return (disk.files as ServerFiles).api(disk);
+}
+
+function call(owner: unknown, name: string, args: readonly unknown[]): unknown {
+  return Reflect.apply(Reflect.get(owner as object, name), owner, args);
+}
+
+export function fileFunctions(): Record<string, FsFunction> {
+  const names = operations.flatMap((name) => [name, `${name}Sync`]);
+  const members: Record<string, FsFunction> = {};
+  for (const name of [...names, "createReadStream", "createWriteStream"]) {
+    members[name] = (...args) =>
+      args[0] === 1 || args[0] === 2 ? onOutput(name, args) : call(currentApi(), name, args);
+  }
+  // These symbols tell promisify() the names of the several results.
+  for (const name of ["read", "readv", "write", "writev"] as const) {
+    for (const symbol of Object.getOwnPropertySymbols(realFs[name]))
+      Reflect.set(members[name]!, symbol, Reflect.get(realFs[name], symbol));
+  }
+  const { exists, realpath, realpathSync } = members;
+  const promisedExists = (path: unknown) => new Promise((resolve) => exists!(path, resolve));
+  Reflect.set(exists!, promisify.custom, promisedExists);
+  for (const each of [realpath!, realpathSync!]) Reflect.set(each, "native", each);
+  return members;
+}
+
+export function filePromises(): Record<string, FsFunction> {
+  return Object.fromEntries(
+    operations
+      .filter((name) => name in realFs.promises)
+      .map((name) => [name, (...args: unknown[]) => call(currentApi().promises, name, args)]),
+  );
+}
+
+/** Loggers such as pino write to the descriptors of the standard output and error. */
+function onOutput(name: string, args: readonly unknown[]): unknown {
+  const [descriptor, data] = args;
+  const isWrite = /^(write|append)/.test(name);
+  const chunks = isWrite ? ([data].flat() as (string | Uint8Array)[]) : [];
+  // The global `process` is the simulated one, whose streams write to the trace.
+  for (const chunk of chunks) (descriptor === 1 ? process.stdout : process.stderr).write(chunk);
+  const bytes = chunks.reduce((sum, chunk) => sum + Buffer.byteLength(chunk), 0);
+  const callback = args.at(-1);
+  if (typeof callback !== "function") return bytes;
+  queueMicrotask(() => callback(null, bytes, data));
+  return undefined;
+}

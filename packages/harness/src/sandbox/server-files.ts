@@ -1,0 +1,160 @@
+import { Buffer } from "node:buffer";
+import { constants } from "node:fs";
+import { resolve } from "node:path";
+import type { Volume } from "memfs";
+import type { Files, HostDisk } from "../sim/host-disk.ts";
+import { shownPath } from "../source-positions.ts";
+import { copyOfVolume } from "./volume.ts";
+
+export type FsFunction = (...args: unknown[]) => unknown;
+
+/** The functions that exist with a callback, and with `Sync` after their name. */
+export const operations = [
+  "access", "appendFile", "chmod", "chown", "close", "copyFile", "cp", "exists", "fchmod", "fchown",
+  "fdatasync", "fstat", "fsync", "ftruncate", "futimes", "link", "lstat", "mkdir", "mkdtemp",
+  "open", "opendir", "read", "readdir", "readFile", "readlink", "readv", "realpath", "rename", "rm",
+  "rmdir", "stat", "statfs", "symlink", "truncate", "unlink", "utimes", "write", "writeFile",
+  "writev",
+]; // biome-ignore format: a list
+
+/** The operations that change what a restarted server reads, and how the trace names them. */
+const changes: Readonly<Record<string, (first: string, second: string) => string>> = {
+  copyFile: (from, to) => `copied ${from} to ${to}`,
+  cp: (from, to) => `copied ${from} to ${to}`,
+  ftruncate: (file) => `truncated ${file}`,
+  link: (from, to) => `linked ${to} to ${from}`,
+  rename: (from, to) => `renamed ${from} to ${to}`,
+  rm: (file) => `removed ${file}`,
+  symlink: (from, to) => `linked ${to} to ${from}`,
+  truncate: (file) => `truncated ${file}`,
+  unlink: (file) => `removed ${file}`,
+  write: (file) => `wrote to ${file}`,
+  writev: (file) => `wrote to ${file}`,
+};
+
+/** The system calls of one function of `node:fs`. Each `yield` makes one, and gets its result. */
+type SystemCalls = Generator<readonly [name: string, ...args: unknown[]], unknown, unknown>;
+
+/**
+ * The files of one incarnation of a server. memfs implements each operation. This class splits the
+ * functions of `node:fs` into system calls as Node does, and lets the disk decide when each happens.
+ */
+export class ServerFiles implements Files {
+  readonly #volume: Volume;
+  /** The path of each open file, for the trace. */
+  readonly #paths = new Map<unknown, unknown>();
+  #api: Readonly<Record<string, unknown>> | undefined;
+
+  constructor(volume: Volume) {
+    this.#volume = volume;
+  }
+
+  copy(): ServerFiles {
+    return new ServerFiles(copyOfVolume(this.#volume));
+  }
+
+  /** Returns the members of `node:fs`. `disk` must be the same at each call. */
+  api(disk: HostDisk): Readonly<Record<string, unknown>> {
+    if (this.#api !== undefined) return this.#api;
+    const api = Object.create(this.#volume) as Record<string, unknown>;
+    for (const name of operations) {
+      api[`${name}Sync`] = (...args: unknown[]) => this.#runNow(disk, systemCalls(name, args));
+      // On the volume itself, because its promises, file handles and streams call these.
+      Reflect.set(this.#volume, name, (...args: unknown[]) => this.#runLater(disk, name, args));
+    }
+    this.#api = api;
+    return api;
+  }
+
+  #runNow(disk: HostDisk, calls: SystemCalls): unknown {
+    let next = calls.next();
+    while (!next.done) next = calls.next(this.#execute(disk, ...next.value));
+    return next.value;
+  }
+
+  #runLater(disk: HostDisk, name: string, args: unknown[]): void {
+    if (name === "close" && args.length === 1) args.push(() => {});
+    const callback = args.pop();
+    if (typeof callback !== "function")
+      throw new TypeError(`fs.${name}() needs a callback as its last argument`);
+    if (
+      name in changes ||
+      /^(write|append)File$/.test(name) ||
+      (name === "open" && creates(args[1]))
+    )
+      disk.willChange();
+    const calls = systemCalls(name, args);
+    const advance = (next: ReturnType<SystemCalls["next"]>): void => {
+      if (next.done) {
+        if (name === "exists") callback(next.value);
+        else callback(null, next.value, ...(/^(read|write)v?$/.test(name) ? [args[1]] : []));
+        return;
+      }
+      disk.schedule(next.value[0].endsWith("sync"), () => {
+        let result: unknown;
+        try {
+          result = this.#execute(disk, ...next.value);
+        } catch (error) {
+          callback(error);
+          return;
+        }
+        advance(calls.next(result));
+      });
+    };
+    advance(calls.next());
+  }
+
+  #execute(disk: HostDisk, name: string, ...args: unknown[]): unknown {
+    const volume = this.#volume;
+    const run = () => Reflect.apply(Reflect.get(volume, `${name}Sync`), volume, args);
+    const [first, second] = args;
+    if (name !== "open") {
+      const describe = changes[name];
+      if (describe === undefined) return run();
+      return disk.change(run, () => describe(this.#shown(first), this.#shown(second)));
+    }
+    args[1] ??= "r";
+    const isNew = creates(second) && !volume.existsSync(first as string);
+    const describe = () => `${isNew ? "created" : "emptied"} ${this.#shown(first)}`;
+    const descriptor = isNew || truncates(second) ? disk.change(run, describe) : run();
+    this.#paths.set(descriptor, first);
+    return descriptor;
+  }
+
+  #shown(file: unknown): string {
+    const path = this.#paths.get(file) ?? file;
+    if (path instanceof URL) return shownPath(path.pathname);
+    return typeof path === "string" ? shownPath(resolve(path)) : "a file";
+  }
+}
+
+function creates(flags: unknown): boolean {
+  return typeof flags === "number" ? (flags & constants.O_CREAT) !== 0 : /[wa]/.test(`${flags}`);
+}
+
+function truncates(flags: unknown): boolean {
+  return typeof flags === "number" ? (flags & constants.O_TRUNC) !== 0 : `${flags}`.includes("w");
+}
+
+interface WriteOptions {
+  readonly encoding?: BufferEncoding | null;
+  readonly flag?: string;
+  readonly mode?: number;
+  readonly flush?: boolean;
+}
+
+/** writeFile() is not atomic: it empties the file first, and a crash can leave it so. */
+function* systemCalls(name: string, args: readonly unknown[]): SystemCalls {
+  if (name !== "writeFile" && name !== "appendFile") return yield [name, ...args];
+  const [file, data, given] = args;
+  const options = (typeof given === "string" ? { encoding: given } : (given ?? {})) as WriteOptions;
+  const { encoding, flag = name === "writeFile" ? "w" : "a", mode, flush } = options;
+  const bytes = typeof data === "string" ? Buffer.from(data, encoding ?? "utf8") : data;
+  if (!ArrayBuffer.isView(bytes))
+    throw new TypeError(`fs.${name}() needs a string or bytes as its data, got ${typeof data}`);
+  const descriptor = typeof file === "number" ? file : yield ["open", file, flag, mode];
+  yield ["write", descriptor, bytes];
+  if (flush) yield ["fsync", descriptor];
+  if (descriptor !== file) yield ["close", descriptor];
+  return undefined;
+}

@@ -1,0 +1,55 @@
+import { createRequire } from "node:module";
+import { join } from "node:path";
+import process from "node:process";
+import type { Volume } from "memfs";
+
+/** The same on every machine, so that paths do not change a run. */
+export const temporaryDirectory = "/tmp";
+export const homeDirectory = "/home/raft";
+
+let library: typeof import("memfs") | undefined;
+
+/** Loads memfs at the first use of a file: that takes as long as dozens of runs. */
+function memfs(): typeof import("memfs") {
+  if (library !== undefined) return library;
+  const globals = new Set(Object.keys(globalThis));
+  library = createRequire(import.meta.url)("memfs") as typeof import("memfs");
+  // Its dependency tslib adds globals, which the sandbox would take for those of a server.
+  for (const name of Object.keys(globalThis))
+    if (!globals.has(name)) Reflect.deleteProperty(globalThis, name);
+  return library;
+}
+
+/** Returns an in-memory file system that has only the directories which every process has. */
+export function emptyVolume(): Volume {
+  const volume = new (memfs().Volume)();
+  for (const directory of [process.cwd(), temporaryDirectory, homeDirectory])
+    volume.mkdirSync(directory, { recursive: true });
+  return volume;
+}
+
+export function copyOfVolume(source: Volume): Volume {
+  const target = new (memfs().Volume)();
+  /** The first path of each inode, to keep hard links. */
+  const paths = new Map<number, string>();
+  const copyDirectory = (directory: string): void => {
+    for (const name of source.readdirSync(directory)) copy(join(directory, String(name)));
+  };
+  const copy = (path: string): void => {
+    const stats = source.lstatSync(path);
+    const linked = paths.get(stats.ino);
+    if (linked !== undefined) target.linkSync(linked, path);
+    else if (stats.isSymbolicLink()) target.symlinkSync(source.readlinkSync(path), path);
+    else {
+      paths.set(stats.ino, path);
+      if (stats.isDirectory()) {
+        target.mkdirSync(path);
+        copyDirectory(path);
+      } else target.writeFileSync(path, source.readFileSync(path));
+      target.utimesSync(path, stats.mtime, stats.mtime);
+      target.chmodSync(path, stats.mode);
+    }
+  };
+  copyDirectory("/");
+  return target;
+}

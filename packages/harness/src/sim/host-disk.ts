@@ -1,0 +1,16 @@
+/** The files of a server. The sandbox creates them when the server first uses `node:fs`. */
+export interface Files {
+  /** Returns independent files with the same contents, none of them open. */
+  copy(): Files;
+}
+
+/** What the simulated `node:fs` needs from the machine of one incarnation of a server. */
+export interface HostDisk {
+  files: Files | undefined;
+  /** Calls `operation` after the time that one asynchronous system call takes. */
+  schedule(isFlush: boolean, operation: () => void): void;
+  /** The server has requested a change of a file, which may take effect later. */
+  willChange(): void;
+  /** Makes one change of a file. The server may crash before or after it. */
+  change<T>(operation: () => T, describe: () => string): T;
+}
