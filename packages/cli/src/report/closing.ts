@@ -18,6 +18,7 @@ import { type Gaps, reservations } from "./reservations.ts";
 import { fitted } from "./rows.ts";
 import { shownCause } from "./shown-cause.ts";
 import { invariantUse, statsLines, unreachedEvents } from "./stats-lines.ts";
+import { uncheckedLines } from "./unchecked-lines.ts";
 
 /** The end of a command, for all kinds of reports. */
 export interface ClosingOptions extends Gaps {
@@ -181,6 +182,7 @@ function invariantsLine(tally: Tally, skipped?: readonly string[]): readonly str
         ? [`${counted(excused, "liveness failure")} excused, because messages were lost or late`]
         : []),
     ].join("; "),
+    ...uncheckedLines(tally, notVisible),
   ];
 }
 

@@ -14,6 +14,7 @@ import {
   watchedNumbers,
 } from "../results/tally.ts";
 import { grouped } from "../terminal/text.ts";
+import { gapTexts } from "./unchecked-lines.ts";
 
 /** Minimum number of runs in which a test should cause all events that it is meant to cause. */
 const leastRuns = 100;
@@ -110,10 +111,11 @@ function coverageLines({ tests }: Tally): readonly string[] {
   if (tests.every(({ coverage }) => coverage.length === 0)) return [];
   const sums = coverageKeys.map((key, i) => ({
     name: inWords(key),
+    isGap: key in gapTexts,
     sum: tests.reduce((sum, { coverage }) => sum + (coverage[i] ?? 0), 0),
   }));
   const occurred = sums.filter(({ sum }) => sum > 0);
-  const never = sums.filter(({ sum }) => sum === 0);
+  const never = sums.filter(({ sum, isGap }) => sum === 0 && !isGap);
   return [
     `Events in all runs: ${occurred.map(({ name, sum }) => `${name} ${grouped(sum)}`).join(", ")}`,
     ...(never.length > 0

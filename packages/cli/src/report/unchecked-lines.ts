@@ -1,0 +1,27 @@
+import { coverageKeys, type Invariant } from "@raft-stress/harness/results";
+import type { Tally } from "../results/tally.ts";
+import { counted } from "../terminal/text.ts";
+
+/** The counters that stand for a gap in the checks, not for a situation that tests should reach. */
+export const gapTexts: Partial<Record<(typeof coverageKeys)[number], (count: number) => string>> = {
+  unreadableMessages: (count) =>
+    `${counted(count, "message")} could not be read, so the invariants on messages are off or ` +
+    "incomplete: add toRaftMessage() (docs/existing-raft.md)",
+  ambiguousReplies: (count) =>
+    `For ${counted(count, "acknowledgement")} the request was uncertain, so Write-Ahead Rule, ` +
+    "Acknowledged Entries and Election Quorum checked less: give replies a matchIndex or requestId",
+  opaqueStorage: () =>
+    "Not checked, because the Raft stores its own snapshots: the limits on the size of its " +
+    "state, and the part of Snapshot Consistency that reads the persisted snapshot",
+  simulatedFiles: () => "Files were simulated without power loss: a missing fsync is not found",
+};
+
+/** Returns what the runs did not check. `off`: the invariants whose inputs the Raft lacks. */
+export function uncheckedLines({ tests }: Tally, off: readonly Invariant[]): readonly string[] {
+  const gaps = coverageKeys.flatMap((key, i) => {
+    const count = tests.reduce((sum, { coverage }) => sum + (coverage[i] ?? 0), 0);
+    return (count > 0 && gapTexts[key]?.(count)) || [];
+  });
+  const names = off.map(({ name }) => name).join(", ");
+  return off.length > 0 ? [`Invariants that were off: ${names}`, ...gaps] : gaps;
+}
