@@ -12,3 +12,7 @@ declare module "@raft-stress/kv" {
 declare module "@raft-stress/kv/api" {
   export * from "raft-stress/kv/api";
 }
+
+declare module "@raft-stress/raft/adapter" {
+  export * from "raft-stress/raft/adapter";
+}

@@ -91,7 +91,12 @@ function ownPackages(): Record<string, string> {
       [`${scope}/${owner}`, builtFile(owner, "index.js")] as const,
     ]),
   );
-  return Object.fromEntries(modules.map(([name, url]) => [name, fileURLToPath(url)]));
+  const adapters = ["@raft-stress", "raft-stress"].map(
+    (scope) => [`${scope}/raft/adapter`, builtFile("raft", "adapter/index.js")] as const,
+  );
+  return Object.fromEntries(
+    [...modules, ...adapters].map(([name, url]) => [name, fileURLToPath(url)]),
+  );
 }
 
 /** Adds `module.require`, which packages such as lodash use and esbuild leaves out. */

@@ -1,0 +1,39 @@
+import type { RaftMessage, RaftView } from "../api.ts";
+
+export type Integer = number | bigint;
+
+export interface LogEntry {
+  readonly term: Integer;
+}
+
+/** The state of a node. The first entry of a log has index 1, and no-op entries count. */
+export interface NodeState<Id, Entry> {
+  /** Any capitalization of the three names. A pre-candidate counts as a follower. */
+  readonly role: RaftView["role"] | (string & {});
+  readonly term: Integer;
+  readonly votedFor: Id | null | undefined;
+  readonly commitIndex: Integer;
+  /** The entries after the snapshot, without a dummy entry: an array, or a view of your storage. */
+  readonly log: { readonly length: number; at(position: number): Entry | undefined };
+  /** The index and term of the entry before `log`, if the log has been compacted. */
+  readonly snapshot?: { readonly index: Integer; readonly term: Integer } | null | undefined;
+}
+
+/** How the tests reach one node of an existing Raft. */
+export interface NodeHooks<Id, Message, Entry> {
+  /** Handles a message. For one that was sent with `call`, returns the reply or a promise of it. */
+  receive(message: Message, from: Id): unknown;
+  /**
+   * Proposes a command; called only on a leader. It may return a promise, which nothing waits for,
+   * or `false` to refuse the command.
+   */
+  propose(command: unknown): unknown;
+  /** Called after every event, so it must be cheap and must not change anything. */
+  state(): NodeState<Id, Entry>;
+  /** Tells proposed commands from no-ops and configurations. Default: all entries are commands. */
+  isCommand?(entry: Entry): boolean;
+  /** Asks the node to take a snapshot. Without this hook, the tests of part 2D are left out. */
+  compact?(): unknown;
+  /** Needed only for messages that raft-stress does not recognize. */
+  toRaftMessage?(message: Message): RaftMessage | undefined;
+}
