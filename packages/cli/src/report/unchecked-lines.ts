@@ -10,10 +10,16 @@ export const gapTexts: Partial<Record<(typeof coverageKeys)[number], (count: num
   ambiguousReplies: (count) =>
     `For ${counted(count, "acknowledgement")} the request was uncertain, so Write-Ahead Rule, ` +
     "Acknowledged Entries and Election Quorum checked less: give replies a matchIndex or requestId",
+  repliesAsRequests: () =>
+    "Replies were sent with request(), so the faults that aim at replies and snapshots missed " +
+    "them: use env.send() (docs/existing-raft.md)",
+  ignoredSnapshots: () => "Snapshots were not tested, because the adapter has no compact()",
   opaqueStorage: () =>
     "Not checked, because the Raft stores its own snapshots: the limits on the size of its " +
     "state, and the part of Snapshot Consistency that reads the persisted snapshot",
-  simulatedFiles: () => "Files were simulated without power loss: a missing fsync is not found",
+  simulatedFiles: () =>
+    "Files: a missing fsync is not found, and Write-Ahead Rule takes any write for a save, " +
+    "checking the contents only in samples and at restarts",
 };
 
 /** Returns what the runs did not check. `off`: the invariants whose inputs the Raft lacks. */

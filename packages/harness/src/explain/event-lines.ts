@@ -128,9 +128,13 @@ export class EventLines {
     );
     if (request === undefined) return undefined;
     const name = request.method.split(".").at(-1)!.toLowerCase();
-    const names = ({ functionName, code }: Frame) =>
-      `${functionName} ${code}`.toLowerCase().includes(name);
-    return request.stack.find(names) ?? request.stack[0];
+    const naming = (word: string) =>
+      request.stack.find(({ functionName, code }) =>
+        `${functionName} ${code}`.toLowerCase().includes(word),
+      );
+    // The Raft may have its own name for it, such as `vote_request` or `sendEntries`.
+    const stem = /vote|entries|snapshot/.exec(name)?.[0] ?? name;
+    return naming(name) ?? naming(stem) ?? request.stack[0];
   }
 
   #answer(): Frame | undefined {

@@ -22,6 +22,8 @@ export interface MessageObserver<Call extends object = object> {
   requestArrived(to: number, call: Call): void;
   /** A request is about to arrive late, or a second time. */
   oldRequestArrives(): void;
+  /** A reply was sent in a way that the faults which aim at replies do not reach. */
+  replySentAsRequest(): void;
   /** `server` sent its reply. */
   replySent(server: number, call: Call, reply: unknown): void;
   /** The reply arrived at its caller, which is running. */

@@ -22,7 +22,7 @@ export function tracePacket(
   value: unknown,
   message?: RaftMessage,
 ): void {
-  const { kind, from, to, call, method, ...more } = packet;
+  const { kind, from, to, call, method, readAs, isStandalone } = packet;
   const read = message?.type === "Other" ? value : (message ?? value);
   // Encoded messages are of no use to a reader of the log.
   const shown = typeof value === "object" && !ArrayBuffer.isView(value) ? value : read;
@@ -38,9 +38,10 @@ export function tracePacket(
       call,
       peer,
       method,
-      ...more,
+
       fields: fieldsOf(read),
       ...(kind === "request" && termsOf(read)),
+      ...(readAs && { readAs, isStandalone }),
     },
   );
 }

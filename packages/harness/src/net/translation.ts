@@ -65,6 +65,7 @@ export class Translation {
     const { observer } = this.network;
     const { from, to } = this.end;
     if (this.message === undefined) observer?.requestSent(from, undefined, args);
+    if (this.isReply && !this.isTargeted) observer?.replySentAsRequest();
     this.sentRecord = observer?.translated.sent(from, to, this.message);
   }
 
@@ -106,38 +107,19 @@ export class Translation {
 
   /** Records a stage of the call. `value`: its arguments or its result, as the Raft sent them. */
   trace(stage: PacketDetail["kind"], call: number, value: unknown): void {
-    const { from, to } = this.end;
-    const { trace } = this.network.simulation;
     const isOutbound = stage === "request" || stage === "arrival";
-    const packet = { kind: stage, from, to, call, method: this.name };
-    if (this.isReply) {
-      const kind = stage === "request" ? "answer" : "reply";
-      const reversed = {
-        ...packet,
-        kind,
-        from: to,
-        to: from,
-        isStandalone: true,
-        readAs: this.message!.type,
-      } as const;
-      if (isOutbound) tracePacket(trace, reversed, value, this.message);
-    } else if (isOutbound) {
-      const readAs = this.message?.type ?? "unreadable";
-      tracePacket(
-        trace,
-        { ...packet, readAs, ...(this.isOneWay && { isStandalone: true }) },
-        value,
-        this.message,
-      );
-    } else if (this.hasResult && stage !== "lost")
-      tracePacket(
-        trace,
-        { ...packet, readAs: this.result?.type ?? "unreadable" },
-        value,
-        this.result,
-      );
-    // The empty result of a one-way request is not its reply, and losing it means nothing.
-    else if (this.hasResult || !this.hasArrived || !isRequest(this.message))
-      tracePacket(trace, packet, value);
+    // The empty result of a one-way message is not its reply, and losing it means nothing.
+    const isEmptyResult = this.hasArrived && !this.hasResult && isRequest(this.message);
+    if (!isOutbound && (this.isReply || isEmptyResult)) return;
+    let { from, to } = this.end;
+    let kind = stage;
+    // The trace shows a stand-alone reply as the second half of a call in the other direction.
+    if (this.isReply) [from, to, kind] = [to, from, stage === "request" ? "answer" : "reply"];
+    const isRead = isOutbound || (this.hasResult && stage !== "lost");
+    const message = isOutbound ? this.message : isRead ? this.result : undefined;
+    const readAs = isRead ? (message?.type ?? "unreadable") : undefined;
+    const isStandalone = this.isReply || this.isOneWay;
+    const packet = { kind, from, to, call, method: this.name, readAs, isStandalone } as const;
+    tracePacket(this.network.simulation.trace, packet, value, message);
   }
 }

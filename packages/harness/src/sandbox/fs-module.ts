@@ -25,7 +25,13 @@ function currentApi(): Readonly<Record<string, unknown>> {
 }
 
 function call(owner: unknown, name: string, args: readonly unknown[]): unknown {
-  return Reflect.apply(Reflect.get(owner as object, name), owner, args);
+  try {
+    return Reflect.apply(Reflect.get(owner as object, name), owner, args);
+  } catch (error) {
+    // The frames of memfs would push the caller's out of the stack.
+    if (error instanceof Error) Error.captureStackTrace(error, call);
+    throw error;
+  }
 }
 
 export function fileFunctions(): Record<string, FsFunction> {

@@ -106,7 +106,7 @@ export class ServerFiles implements Files {
 
   #execute(disk: HostDisk, name: string, ...args: unknown[]): unknown {
     const volume = this.#volume;
-    const run = () => Reflect.apply(Reflect.get(volume, `${name}Sync`), volume, args);
+    const run = () => callSync(volume, name, args);
     const [first, second] = args;
     if (name !== "open") {
       const describe = changes[name];
@@ -125,6 +125,18 @@ export class ServerFiles implements Files {
     const path = this.#paths.get(file) ?? file;
     if (path instanceof URL) return shownPath(path.pathname);
     return typeof path === "string" ? shownPath(resolve(path)) : "a file";
+  }
+}
+
+function callSync(volume: Volume, name: string, args: readonly unknown[]): unknown {
+  try {
+    return Reflect.apply(Reflect.get(volume, `${name}Sync`), volume, args);
+  } catch (thrown) {
+    // The user may be looking at a real file of that name.
+    const error = thrown as NodeJS.ErrnoException;
+    if (error.code === "ENOENT")
+      error.message += " (files are simulated: a server has only those that it has created)";
+    throw error;
   }
 }
 

@@ -77,9 +77,9 @@ export interface PacketDetail {
   /** The terms of the entries in a request, the first of which has index 0. */
   readonly entryTerms?: TermRuns;
   /** Set if the message was translated. `fields` then has the names of `RaftMessage`. */
-  readonly readAs?: RaftMessage["type"] | "unreadable";
+  readonly readAs?: RaftMessage["type"] | "unreadable" | undefined;
   /** Set for a one-way message. If it is a reply, `call` is not the number of its request. */
-  readonly isStandalone?: boolean;
+  readonly isStandalone?: boolean | undefined;
 }
 
 /**

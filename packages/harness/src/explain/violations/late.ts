@@ -41,7 +41,9 @@ export function lateSave(sequel: History, server: number, event: number): readon
   const later = `${duration(save.atMs - own[0].atMs)} later`;
   const operation = save.detail?.kind === "save" && save.detail.fileOperation;
   if (operation)
-    return [`if the run goes on, S${server} next changes a file ${later} (${operation})`];
+    return [
+      `if the run goes on, S${server} next changes a file in event ${save.event} (${operation})`,
+    ];
   const occasion = occasionOf(sequel, server, save.event);
   if (occasion === undefined)
     return [`if the run goes on, S${server} saves its state ${later}, without a new message`];

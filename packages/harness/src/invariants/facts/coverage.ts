@@ -31,6 +31,8 @@ export const coverageCounters = {
     "in a run, logs held entries that start() did not accept, and inspect() had no serviceIndex()",
   unreadableMessages: "a server sent a message that could not be read",
   ambiguousReplies: "a vote or an acknowledgement could not be attributed to one request",
+  repliesAsRequests: "in a run, a server sent its replies with request() instead of send()",
+  ignoredSnapshots: "in a run with snapshots, the Raft could not be asked to take any",
   opaqueStorage: "in a run with snapshots, the Raft kept them in files or in a format of its own",
   simulatedFiles: "in a run, a server wrote to a simulated file",
 } as const;

@@ -10,13 +10,13 @@ export interface RequestKey extends Pick<RaftRequest, "type" | "term" | "request
 
 export function keyOf(request: RaftRequest): RequestKey {
   const { type, term, requestId } = request;
-  const key = { type, term, requestId, previous: -1, end: -1 };
+  let [previous, end] = [-1, -1];
   if (request.type === "AppendEntries") {
-    const previous = request.prevLogIndex;
-    return { ...key, previous, end: previous + request.entries.length };
-  }
-  const isLastChunk = request.type === "InstallSnapshot" && request.done !== false;
-  return isLastChunk ? { ...key, end: request.lastIncludedIndex } : key;
+    previous = request.prevLogIndex;
+    end = previous + request.entries.length;
+  } else if (request.type === "InstallSnapshot" && request.done !== false)
+    end = request.lastIncludedIndex;
+  return { type, term, requestId, previous, end };
 }
 
 export interface Match<T> {
@@ -65,9 +65,10 @@ export class OpenRequests<T> {
 
   arrived(from: number, to: number, key: RequestKey, request: T): void {
     const inbox = this.#inbox(from, to);
-    const open = { ...key, request };
+    const { type, term, requestId, previous, end } = key;
+    const open = { type, term, requestId, previous, end, request };
     inbox.open.push(open);
-    inbox.latest.set(`${key.type} ${key.term}`, open);
+    inbox.latest.set(`${type} ${term}`, open);
   }
 
   /** From now on, a reply of `to` may answer a request that is unknown here. */

@@ -50,7 +50,10 @@ export abstract class RunFacts {
 
   /** What a save is for this Raft, in the text of a violation. */
   get saveText(): string {
-    return this.usesFiles ? "a completed write to a file" : "a call of save()";
+    if (this.usesFiles) return "a completed write to a file";
+    // An adapted Raft that has not written anything yet may use either.
+    const isAdapted = this.records.some(({ raft }) => raft?.snapshotSupport !== undefined);
+    return isAdapted ? "a write to its storage" : "a call of save()";
   }
 
   /** The current event. */

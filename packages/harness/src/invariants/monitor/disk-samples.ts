@@ -55,7 +55,9 @@ export class DiskSamples {
   }
 
   voted(server: number, term: number, candidate: number): void {
-    if (!this.plan.votes(this.votes++)) return;
+    // A write to any file counts as a save, so only the contents show that a vote is persisted.
+    const number = this.votes++;
+    if (!this.plan.votes(number) && !(this.checks.usesFiles && number < 4)) return;
     this.schedule((disk) => {
       const { electionSafety, writeAhead } = this.checks;
       // In the same event the server may have followed the term's leader, and set votedFor to it.

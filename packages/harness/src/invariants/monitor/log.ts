@@ -138,6 +138,8 @@ export class LogMonitor {
     if (base > 0) snapshotConsistency.compacted(server, base, term);
     const isReplaced = base > record.lastIndex || terms[base] !== term;
     if (isReplaced) {
+      // The service of such a Raft receives commands instead of the snapshot.
+      if (record.raft?.snapshotSupport === "own") coverage.count("snapshotsInstalled");
       // The terms of the entries that the snapshot covers are unknown.
       record.knownFrom = base;
       record.changedFrom = Math.min(record.changedFrom, base);

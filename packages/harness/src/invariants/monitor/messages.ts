@@ -135,6 +135,10 @@ export class MessageMonitor implements MessageObserver<PaperCall> {
       coverage.count("oldSnapshotsArrived");
   }
 
+  replySentAsRequest(): void {
+    this.checks.coverage.note("repliesAsRequests");
+  }
+
   oldRequestArrives(): void {
     this.checks.coverage.count("oldRequests");
   }

@@ -87,7 +87,8 @@ export class Monitor implements ClusterObserver, EventEndObserver {
     const { coverage, stableStorage, applyOrder, oneVote, writesTakeTime } = this.checks;
     const record = this.records[server]!;
     record.begin(raft);
-    if (raft.snapshotSupport !== undefined) this.snapshotsAreOpaque();
+    if (raft.snapshotSupport !== undefined) this.checks.hasOpaqueSnapshots = true;
+
     if (record.boots > 1) {
       coverage.count("restarts");
       if (record.saves === 0 && record.highestSentTerm > 0) stableStorage.neverSaved(record);
@@ -118,18 +119,13 @@ export class Monitor implements ClusterObserver, EventEndObserver {
     checks.usesFiles = true;
     checks.writesTakeTime = true;
     checks.coverage.note("simulatedFiles");
-    this.snapshotsAreOpaque();
+    checks.hasOpaqueSnapshots = true;
   }
 
   fileCallEnds(server: number): void {
     const record = this.records[server]!;
     record.hasAwaitedFile = true;
     record.needsChecks = true;
-  }
-
-  private snapshotsAreOpaque(): void {
-    this.checks.hasOpaqueSnapshots = true;
-    if (this.checks.snapshots) this.checks.coverage.note("opaqueStorage");
   }
 
   /** The server called save(). `isSnapshotNew`: its snapshot differs from the one on `disk`. */
@@ -265,14 +261,17 @@ export class Monitor implements ClusterObserver, EventEndObserver {
 
   /** The server is the first to apply this index. The others must apply the same command. */
   private firstApplied(record: ServerRecord, index: number, command: unknown): void {
-    const { proposedCommands, startContract } = this.checks;
+    const { proposedCommands, startContract, hasOpaqueSnapshots, snapshots, coverage } =
+      this.checks;
+    if (hasOpaqueSnapshots && snapshots)
+      coverage.note(record.raft?.snapshotSupport === "none" ? "ignoredSnapshots" : "opaqueStorage");
     const { server, isInspected, hasServiceIndex, raft } = record;
     proposedCommands.applied(server, index, command);
     // While a server is being stopped, its entries cannot be numbered.
     if (!isInspected || (hasServiceIndex && raft === undefined)) return;
     const logIndex = record.logIndexOf(index) ?? record.lastIndex;
     // A Raft with its own snapshots may compact an entry before the service has received it.
-    if (this.checks.hasOpaqueSnapshots && logIndex <= record.baseIndex) return;
+    if (hasOpaqueSnapshots && logIndex <= record.baseIndex) return;
     const term = record.termAt(logIndex);
     startContract.applied(server, index, term, command, hasServiceIndex);
   }
