@@ -16,6 +16,7 @@ export const ciFiles = [
   // They start many commands.
   "cli/test/{clone,install,released,bisect/bisect,options/skip-invariants}",
   "cli/test/{commands/accept,commands/merge,runner/conclusion,suites/machine,suites/resume}",
+  "cli/test/{accepted/earlier-versions,results/full-disk}",
   "cli/test/remote/*",
   "cli/test/user-raft/{containment,lost-threads}",
   // They compile Go packages of their own, or another variant of Go's standard library. The quick

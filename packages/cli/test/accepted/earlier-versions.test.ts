@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { newDirectory, start } from "../support/command.ts";
-import { timeoutMs } from "../support/flaky.ts";
 import { project } from "../support/project.ts";
 
 function checkout() {
@@ -12,7 +11,7 @@ function checkout() {
   const cwd = join(newDirectory(), "old");
   for (const name of ["accepted-by-1.2.0", "runners"])
     cpSync(new URL(`../fixtures/${name}`, import.meta.url), cwd, { recursive: true });
-  return { cwd, run: (...args: string[]) => start(args, { cwd, timeoutMs }) };
+  return { cwd, run: (...args: string[]) => start(args, { cwd }) };
 }
 
 const accepted = ["--accepted", "accepted.json"];
@@ -30,7 +29,7 @@ async function outcomesOf(...command: string[]) {
 
 const unchanged = { status: 0, history: [expect.stringContaining("No new cause")] };
 
-describe("the accepted failures and the history of 1.2.0", { timeout: timeoutMs }, () => {
+describe("the accepted failures and the history of 1.2.0", () => {
   it.runIf(has("go"))("match Go tests in another checkout, with other ids", async () => {
     const outcomes = await outcomesOf("--go", ".");
     expect(outcomes).toMatchObject(unchanged);

@@ -6,7 +6,6 @@ import { has } from "../../../../scripts/programs.mjs";
 import { newDirectory, start } from "../support/command.ts";
 import { unhurried } from "../support/flaky.ts";
 
-const timeoutMs = 600_000;
 const file = "raft-stress.accepted.json";
 
 const table = `package table
@@ -22,9 +21,9 @@ func TestTable(t *testing.T) {
 }
 `;
 
-describe.runIf(has("go"))("an accepted failure", { timeout: timeoutMs }, () => {
+describe.runIf(has("go"))("an accepted failure", () => {
   const cwd = newDirectory();
-  const run = (args: readonly string[], env = {}) => start(args, { cwd, env, timeoutMs });
+  const run = (args: readonly string[], env = {}) => start(args, { cwd, env });
   const dice = ["--go", "flaky", "-n", "30"];
   const read = (name: string) => readFileSync(join(cwd, name), "utf8");
 
@@ -35,7 +34,7 @@ describe.runIf(has("go"))("an accepted failure", { timeout: timeoutMs }, () => {
     expect((await run(["--go", "./clean", "./flaky", "-n", "60", "-o", "first"])).exitCode).toBe(1);
     await run(["accept", "first", "--reason", "the dice are loaded"]);
     writeFileSync(join(cwd, "flaky/dice_test.go"), `// Moved.\n${read("flaky/dice_test.go")}`);
-  }, timeoutMs);
+  });
 
   it("is written by package, test and cause", () => {
     expect(JSON.parse(read(file)).failures).toEqual([

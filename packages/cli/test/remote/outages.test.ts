@@ -5,7 +5,6 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { Outages } from "../../src/remote/outages.ts";
 import { newDirectory, printed, start, until } from "../support/command.ts";
-import { timeoutMs } from "../support/flaky.ts";
 import { TestRedis } from "../support/redis.ts";
 
 /** `seconds` has a `w` for each second with a worker. */
@@ -33,7 +32,7 @@ it("waits for lost workers, but not for ever for a broken one or a full Redis", 
   expect(reason({ isRedisFull: true }, busy)).toContain("out of memory");
 });
 
-describe.runIf(has("redis", "coreutils"))("serve", { timeout: timeoutMs }, () => {
+describe.runIf(has("redis", "coreutils"))("serve", () => {
   async function cluster(script: string) {
     const redis = await TestRedis.start();
     onTestFinished(() => redis.stop());
@@ -42,7 +41,6 @@ describe.runIf(has("redis", "coreutils"))("serve", { timeout: timeoutMs }, () =>
       const started = start([...args, "--redis", redis.url, "--exec", script, "--shell"], {
         cwd,
         env,
-        timeoutMs,
       });
       onTestFinished(() => void started.kill("SIGKILL"));
       return started;

@@ -71,7 +71,6 @@ it("the job summary stays below GitHub's limit, and says what it leaves out", as
 
 it.runIf(has("go"))(
   "a Go subtest with any letters is annotated in the tested package",
-  { timeout: 300_000 },
   async () => {
     const source = `package p
       import "testing"

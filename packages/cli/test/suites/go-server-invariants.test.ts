@@ -8,7 +8,6 @@ import { has } from "../../../../scripts/programs.mjs";
 import { newDirectory, start } from "../support/command.ts";
 import { change } from "../support/plan-faults.ts";
 
-const timeoutMs = 600_000;
 const pathOf = (path: string) => fileURLToPath(new URL(`../../../../${path}`, import.meta.url));
 
 /** Runs one plan. Returns the text without its line breaks, and the JSON of the run and summary. */
@@ -17,7 +16,7 @@ async function run(folder: string, plan: string, FAULT = "", ...more: string[]) 
   const args = ["--go", folder, "TestClusterWeather", "--plan", `cluster:3 ${plan}`, "-n", "1"];
   const { stdout, stderr } = await start(
     [...args, "--seed", "1", "--explain-budget", "0", "--json", "lines.json", ...more],
-    { env: { FAULT }, cwd, timeoutMs },
+    { env: { FAULT }, cwd },
   );
   expect(stdout, stderr).toMatch(/\d passed, \d failed/);
   const lines = readFileSync(join(cwd, "lines.json"), "utf8").trim().split("\n");
@@ -26,92 +25,82 @@ async function run(folder: string, plan: string, FAULT = "", ...more: string[]) 
   return { text: stdout.replaceAll(/\s+/g, " "), cause, summary: all.at(-1) };
 }
 
-describe.runIf(has("go") && process.platform === "linux")(
-  "hashicorp/raft",
-  { timeout: timeoutMs },
-  () => {
-    let folder: string;
-    beforeAll(() => {
-      folder = newDirectory();
-      cpSync(pathOf("examples/hashicorp-raft"), folder, { recursive: true });
-      cpSync(
-        pathOf("packages/go/test/fixtures/faulty-stores/stores.go.txt"),
-        join(folder, "stores.go"),
-      );
-      const stores = "&faultyStore{logs}, &faultyStore{logs}";
-      change(
-        join(folder, "main.go"),
-        "NewRaft(config, s, logs, logs",
-        `NewRaft(config, s, ${stores}`,
-      );
-    });
+describe.runIf(has("go") && process.platform === "linux")("hashicorp/raft", () => {
+  let folder: string;
+  beforeAll(() => {
+    folder = newDirectory();
+    cpSync(pathOf("examples/hashicorp-raft"), folder, { recursive: true });
+    cpSync(
+      pathOf("packages/go/test/fixtures/faulty-stores/stores.go.txt"),
+      join(folder, "stores.go"),
+    );
+    const stores = "&faultyStore{logs}, &faultyStore{logs}";
+    change(
+      join(folder, "main.go"),
+      "NewRaft(config, s, logs, logs",
+      `NewRaft(config, s, ${stores}`,
+    );
+  });
 
-    it("passes with correct stores, and says what the run covered", async () => {
-      const plan = "write:L:40 wait:500 do:snapshot:L wait:500 add wait:1000";
-      const { text, summary } = await run(folder, plan, "", "--check-determinism");
-      expect(text).toMatch(/\d\d invariants checked at every event, none violated/);
-      expect(text).toMatch(/Never happened: .*disk writes lost to power failures \(run/);
-      expect(summary.covered).toMatchObject({ counts: { membershipChanges: 1 }, limits: [] });
-      expect(summary.covered.counts.snapshotsInstalled).toBeGreaterThan(0);
-    });
+  it("passes with correct stores, and says what the run covered", async () => {
+    const plan = "write:L:40 wait:500 do:snapshot:L wait:500 add wait:1000";
+    const { text, summary } = await run(folder, plan, "", "--check-determinism");
+    expect(text).toMatch(/\d\d invariants checked at every event, none violated/);
+    expect(text).toMatch(/Never happened: .*disk writes lost to power failures \(run/);
+    expect(summary.covered).toMatchObject({ counts: { membershipChanges: 1 }, limits: [] });
+    expect(summary.covered.counts.snapshotsInstalled).toBeGreaterThan(0);
+  });
 
-    it("names a store that loses a vote, although no client notices", async () => {
-      const { text, cause } = await run(folder, "kill:all", "no-vote");
-      expect(cause).toBe("Stable Storage is violated by the StableStore *main.faultyStore");
-      expect(text).toMatch(/S\d restarted in term \d with no vote: it had voted for S\d/);
-      expect(text).toMatch(/store: \S+stores\.go:15/);
-      expect(text).not.toContain("also fails");
-    });
+  it("names a store that loses a vote, although no client notices", async () => {
+    const { text, cause } = await run(folder, "kill:all", "no-vote");
+    expect(cause).toBe("Stable Storage is violated by the StableStore *main.faultyStore");
+    expect(text).toMatch(/S\d restarted in term \d with no vote: it had voted for S\d/);
+    expect(text).toMatch(/store: \S+stores\.go:15/);
+    expect(text).not.toContain("also fails");
+  });
 
-    it("names a store that changes entries, and keeps the old cause if skipped", async () => {
-      const plan = "write:L:40 wait:300 write:L:40 wait:300 write:L:5 wait:300";
-      const { text, cause } = await run(folder, plan, "wrong-data");
-      expect(cause).toBe("Log Matching is violated by the LogStore *main.faultyStore");
-      expect(text).toContain("the run also fails without invariants: Replicas diverged");
-      const skipped = await run(folder, plan, "wrong-data", "--skip-invariants", "Log Matching");
-      expect(skipped.cause).toBe("two states differ at one position");
-    });
-  },
-);
+  it("names a store that changes entries, and keeps the old cause if skipped", async () => {
+    const plan = "write:L:40 wait:300 write:L:40 wait:300 write:L:5 wait:300";
+    const { text, cause } = await run(folder, plan, "wrong-data");
+    expect(cause).toBe("Log Matching is violated by the LogStore *main.faultyStore");
+    expect(text).toContain("the run also fails without invariants: Replicas diverged");
+    const skipped = await run(folder, plan, "wrong-data", "--skip-invariants", "Log Matching");
+    expect(skipped.cause).toBe("two states differ at one position");
+  });
+});
 
-describe.runIf(has("go") && process.platform === "linux")(
-  "etcd-io/raft",
-  { timeout: timeoutMs },
-  () => {
-    let folder: string;
-    // This also covers a library that is not in the module cache.
-    beforeAll(async () => {
-      folder = newDirectory();
-      cpSync(pathOf("packages/go/test/fixtures/etcd-raft"), folder, { recursive: true });
-      await execa("go", ["mod", "vendor"], { cwd: folder });
-    }, timeoutMs);
+describe.runIf(has("go") && process.platform === "linux")("etcd-io/raft", () => {
+  let folder: string;
+  // This also covers a library that is not in the module cache.
+  beforeAll(async () => {
+    folder = newDirectory();
+    cpSync(pathOf("packages/go/test/fixtures/etcd-raft"), folder, { recursive: true });
+    await execa("go", ["mod", "vendor"], { cwd: folder });
+  });
 
-    it("passes a joint change and restarts, and names the checks that are off", async () => {
-      const { text } = await run(folder, "add wait:1000 kill:all");
-      expect(text).toMatch(/\d\d invariants checked at every event, none violated/);
-      expect(text).toContain("Not covered: Write-Ahead Rule, Member Changes, Log Members");
-    });
+  it("passes a joint change and restarts, and names the checks that are off", async () => {
+    const { text } = await run(folder, "add wait:1000 kill:all");
+    expect(text).toMatch(/\d\d invariants checked at every event, none violated/);
+    expect(text).toContain("Not covered: Write-Ahead Rule, Member Changes, Log Members");
+  });
 
-    it("finds a vote that the application does not persist", async () => {
-      const { text } = await run(folder, "kill:all", "no-vote");
-      expect(text).toContain(
-        "Stable Storage is violated by the state that the application restores",
-      );
-      expect(text).toMatch(/start: \S+main\.go:\d+/);
-    });
+  it("finds a vote that the application does not persist", async () => {
+    const { text } = await run(folder, "kill:all", "no-vote");
+    expect(text).toContain("Stable Storage is violated by the state that the application restores");
+    expect(text).toMatch(/start: \S+main\.go:\d+/);
+  });
 
-    it("goes on without invariants if the hooks do not fit, and says why", async () => {
-      change(
-        join(folder, "vendor/go.etcd.io/raft/v3/rawnode.go"),
-        "newRaft(config)",
-        "(newRaft)(config)",
-      );
-      const { text, summary } = await run(folder, "kill:L");
-      expect(text).toMatch(
-        /Not covered: Raft's invariants .* do not fit this copy of etcd-io\/raft v3\.6\.0/,
-      );
-      expect(summary.passed).toBe(1);
-      expect(summary.covered.counts).not.toHaveProperty("truncations");
-    });
-  },
-);
+  it("goes on without invariants if the hooks do not fit, and says why", async () => {
+    change(
+      join(folder, "vendor/go.etcd.io/raft/v3/rawnode.go"),
+      "newRaft(config)",
+      "(newRaft)(config)",
+    );
+    const { text, summary } = await run(folder, "kill:L");
+    expect(text).toMatch(
+      /Not covered: Raft's invariants .* do not fit this copy of etcd-io\/raft v3\.6\.0/,
+    );
+    expect(summary.passed).toBe(1);
+    expect(summary.covered.counts).not.toHaveProperty("truncations");
+  });
+});

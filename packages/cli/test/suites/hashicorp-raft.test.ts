@@ -50,7 +50,7 @@ describe.runIf(has("go") && process.platform === "linux")("hashicorp/raft", () =
     expect(runLines(stdout), stderr).toMatchObject([{ outcome: "pass" }]);
   });
 
-  it.runIf(has("chromium"))("has a failure drawn in the report, a lane per server", async () => {
+  it.runIf(has("chromium"))("has a report that opens at the failure", async () => {
     // A defect of v1.8.0: the follower's own snapshot ends just before the leader's entries.
     const plan =
       "cluster:3 write:L:5 wait:50 isolate:L write:L:40 successor do:snapshot:L wait:100";
@@ -68,16 +68,12 @@ describe.runIf(has("go") && process.platform === "linux")("hashicorp/raft", () =
     page.on("pageerror", (error) => errors.push(error));
     await page.goto(pathToFileURL(join(logs, "report.html")).href);
     expect(errors).toEqual([]);
-    const lanes = page.locator("table.lanes");
-    await lanes.waitFor();
-    const texts = (selector: string) => lanes.locator(selector).allTextContents();
-    expect(await texts("thead th")).toEqual(["time", "S0", "S1", "S2"]);
-    expect(await texts("tbody th")).toContainEqual(expect.stringContaining("cut all links of"));
-    expect(await texts("td.faulty")).not.toEqual([]);
-    expect(await texts(".log")).toContainEqual(expect.stringContaining("entering leader state"));
-    await page.getByLabel("log", { exact: true }).uncheck();
-    await expect.poll(() => texts(".log")).toEqual([]);
-    expect(await texts(".done")).not.toEqual([]);
+    await page.locator("canvas").first().waitFor();
+    const text = (selector: string) => page.locator(selector).textContent();
+    expect(await text('.events [aria-current="true"]')).toContain("a server stays behind");
+    expect(await text("tr.leader")).toMatch(/^S\dleader/);
+    expect(await text(".legend")).toContain("Client calls");
+    expect(await text("article")).toContain("cut all links of");
     expect(errors).toEqual([]);
   });
 });

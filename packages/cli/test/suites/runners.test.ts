@@ -165,7 +165,7 @@ describe("a JUnit report", () => {
   });
 });
 
-describe("vitest", { timeout: 300_000 }, () => {
+describe("vitest", () => {
   const vitest = `node '${fileOf("node_modules/vitest/vitest.mjs")}' run --globals --pool=threads`;
 
   it("is accepted test by test, also through {junit} and after its lines have moved", async () => {

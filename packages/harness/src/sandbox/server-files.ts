@@ -37,7 +37,8 @@ type SystemCalls = Generator<readonly [name: string, ...args: unknown[]], unknow
 
 /**
  * The files of one incarnation of a server. memfs implements each operation. This class splits the
- * functions of `node:fs` into system calls as Node does, and lets the disk decide when each happens.
+ * functions of `node:fs` into system calls as Node does, and lets the disk decide when each
+ * happens.
  */
 export class ServerFiles implements Files {
   readonly #volume: Volume;

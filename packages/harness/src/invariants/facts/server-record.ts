@@ -173,8 +173,8 @@ export class ServerRecord {
   }
 
   /**
-   * The files of a crashed server may be ahead of inspect(): a new leader's entries may already have
-   * replaced acknowledged ones. Keeps only the acknowledgements that no such request can undo.
+   * The files of a crashed server may be ahead of inspect(): a new leader's entries may already
+   * have replaced acknowledged ones. Keeps only the acknowledgements that no such request can undo.
    */
   crashedWithFiles(): void {
     const latest = this.acknowledgedToLeader;
