@@ -7,6 +7,8 @@ export interface ReduceRequest {
   /** The text of the cause, and its shortest failed run. */
   readonly cause: string;
   readonly run: FailedRun;
+  /** With --for, the real time that this cause should take unless --explain-budget is given. */
+  readonly shareMs: number;
   /** Ends the reduction, which returns what it has found so far. */
   readonly cancelSignal: AbortSignal;
   /** Shows the progress of a search that may take so many real milliseconds. */
@@ -37,9 +39,12 @@ export interface Investigation {
 /** Investigations by the keys of their causes. */
 export type Investigations = ReadonlyMap<string, Investigation>;
 
+/** A slower search, for when all causes are reduced. Returns undefined if it finds nothing. */
+export type Refine = (shareMs: number) => Promise<Reduction | undefined>;
+
 export type Reduction =
   /** The first of `failing` has the cause, and the proof if there is one. */
-  | ({ readonly type: "recorded" } & Investigation)
+  | ({ readonly type: "recorded"; readonly refine?: Refine | undefined } & Investigation)
   /** The run cannot be recorded, or the time is over. */
   | { readonly type: "unrecorded"; readonly proof?: Proof | undefined }
   /** Its seed no longer fails in this way. With --resume, it may be from other code. */

@@ -4,7 +4,7 @@ import type { Output } from "../terminal/output.ts";
 import { counted } from "../terminal/text.ts";
 import { progressKind } from "./progress.ts";
 
-/** Real milliseconds between two lines, where there is no spinner. */
+/** Without a spinner, a line is printed when the stage has changed, but at most this often. */
 const lineMs = 5000;
 
 /** Shows how far the experiments with a failure of a test have got. */
@@ -16,7 +16,9 @@ export async function startSearchProgress(
 ) {
   const kind = progressKind(options, () => {});
   const startMs = performance.now();
-  let state = "repeating the run";
+  let stage = "repeating the run";
+  let state = stage;
+  let printedStage = "";
   const line = () => {
     const seconds = Math.floor((performance.now() - startMs) / 1000);
     if (seconds > budgetMs / 1000 + 1)
@@ -28,12 +30,14 @@ export async function startSearchProgress(
   const spinner = ora?.({ text: line(), discardStdin: false, isEnabled: true, color: false });
   const print = () => {
     if (spinner) spinner.text = line();
-    else if (kind !== "none") output.notify(`raft-stress: ${line()}`);
+    else if (kind !== "none" && stage !== printedStage) output.notify(`raft-stress: ${line()}`);
+    printedStage = stage;
   };
   spinner?.start();
   const timer = setInterval(print, spinner ? 100 : lineMs);
   return {
-    update(stage: string, runs: number) {
+    update(current: string, runs: number) {
+      stage = current;
       state = `${stage}, ${counted(runs, "run")}`;
     },
     stop() {

@@ -1,4 +1,6 @@
-import type { Investigation, Investigations, Reduction } from "../reduce/reduction.ts";
+import { setMaxListeners } from "node:events";
+import { plainText } from "@raft-stress/harness/results";
+import type { Investigation, Investigations, Reduction, Refine } from "../reduce/reduction.ts";
 import { startSearchProgress } from "../report/search-progress.ts";
 import {
   type Cause,
@@ -8,32 +10,69 @@ import {
   failedRun,
   type Tally,
 } from "../results/tally.ts";
+import type { Session } from "../suites/request.ts";
 import type { Command } from "../suites/suite.ts";
+import { counted } from "../terminal/text.ts";
 
 /**
  * Reduces the failures of the causes that get a block. The reduced runs replace those in the tally,
  * so that `merge` can show them. `onReduced` is called after each cause.
  */
 export async function explain(
-  { session: { options, output }, tally, backend, saveLog }: Command,
+  { session, tally, backend, saveLog }: Command,
   cancelSignal: AbortSignal,
   onReduced: () => void,
 ): Promise<Investigations> {
+  const { options, output } = session;
   const found = new Map<string, Investigation>();
-  for (const [i, cause] of causesOf(tally).slice(0, explainedCauses).entries()) {
+  const causes = causesOf(tally).slice(0, explainedCauses);
+  announce(causes, session);
+  // Each search adds listeners, which are needed until the end.
+  setMaxListeners(0, cancelSignal);
+  const endMs = performance.now() + (options.for ?? Number.POSITIVE_INFINITY) / 2;
+  const shareOf = (searches: number) => (endMs - performance.now()) / searches;
+  const keep = (cause: Cause, reduction: Reduction): Cause => {
+    if (reduction.type === "recorded") found.set(cause.key, reduction);
+    const shortest = runAfter(reduction, cause.shortest);
+    replaceShortest(tally, cause, shortest);
+    onReduced();
+    return { ...cause, shortest };
+  };
+  const postponed: [Cause, Refine][] = [];
+  for (const [i, cause] of causes.entries()) {
     if (cancelSignal.aborted) break;
     const reduction = await backend.reduce!({
       cause: cause.text,
       run: cause.shortest,
+      shareMs: shareOf(causes.length - i),
       cancelSignal,
       startProgress: (ms) => startSearchProgress(cause.shortest.job.test, ms, options, output),
       saveLog: (result) => saveLog(result, i === 0 ? "shortest" : `shortest-${i + 1}`),
     });
-    if (reduction.type === "recorded") found.set(cause.key, reduction);
-    replaceShortest(tally, cause, runAfter(reduction, cause.shortest));
-    onReduced();
+    const reduced = keep(cause, reduction);
+    if (reduction.type === "recorded" && reduction.refine)
+      postponed.push([reduced, reduction.refine]);
+  }
+  for (const [i, [cause, refine]] of postponed.entries()) {
+    if (cancelSignal.aborted) break;
+    const better = await refine(shareOf(postponed.length - i));
+    if (better !== undefined) keep(cause, better);
   }
   return found;
+}
+
+/** Shrinking plans may take minutes, during which the user can already read the logs. */
+function announce(causes: readonly Cause[], { options, output, request }: Session): void {
+  const isRepetition = options.plan || options.slowLines || request.replayedLog;
+  const hasPlans = causes.some(({ shortest }) => shortest.failure?.plan);
+  if (!hasPlans || isRepetition || options.quiet || options.explainBudget === 0) return;
+  output.notify(
+    "raft-stress: the runs have ended; now shrinking these failures (Ctrl-C skips it):",
+  );
+  for (const { text, count, shortest } of causes) {
+    output.notify(plainText(`  ${shortest.failure?.headline ?? text}: ${counted(count, "run")}`));
+    if (shortest.log !== undefined) output.notify(`    ${shortest.log}`);
+  }
 }
 
 function runAfter(reduction: Reduction, run: FailedRun): FailedRun {

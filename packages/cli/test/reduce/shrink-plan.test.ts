@@ -9,7 +9,8 @@ const waits = Array.from({ length: 14 }, (_, i) => `crash:0 wait:${i + 1}`).join
 const plan = `servers:3 ${waits} crash:1`;
 const slowLines = "raft.go:7=0";
 
-it("a plan that fails with one seed gets slow lines, and then shrinks", async () => {
+/** Only the whole plan fails, and only with one seed, unless a line is slow. */
+async function rareFailure(plan: string) {
   const trials = new Trials({
     job: { test: "TestPartitions2X", iteration: 0, seed },
     cause: "fault",
@@ -24,8 +25,13 @@ it("a plan that fails with one seed gets slow lines, and then shrinks", async ()
     },
   });
   await trials.begin();
+  return trials;
+}
+
+it("a plan that fails with one seed gets slow lines, and then shrinks", async () => {
+  const trials = await rareFailure(plan);
   const rate = { ...noRuns, failed: 20, runs: 20 };
-  const finding = await shrinkPlan(trials, plan, async (run) => ({
+  const { finding, refine } = await shrinkPlan(trials, plan, async (run) => ({
     type: "slowLines",
     replay: { seeds: [run.seed], variation: { plan: run.variation.plan, slowLines } },
     lines: [],
@@ -33,9 +39,19 @@ it("a plan that fails with one seed gets slow lines, and then shrinks", async ()
     rate,
     control: { ...rate, failed: 0 },
   }));
-  expect(finding).toMatchObject({
+  expect(finding).toMatchObject({ type: "plan", size: { steps: 30 } });
+  expect(await refine!()).toMatchObject({
     type: "slowLines",
     replay: { variation: { plan: expect.stringMatching(/^servers:\d crash:1$/), slowLines } },
     size: { steps: 2, stepsBefore: 30 },
   });
+});
+
+it("gives up on a plan for real servers when nothing improves", async () => {
+  const long = `cluster:3 ${waits.replaceAll("crash", "kill")}`;
+  const trials = await rareFailure(long);
+  const { finding } = await shrinkPlan(trials, long, expect.unreachable);
+  expect(finding).toMatchObject({ type: "plan", size: { steps: 29 }, isUnfinished: false });
+  // Trying every smaller plan would take more than 500 runs.
+  expect(trials.runs).toBeLessThan(200);
 });

@@ -30,7 +30,7 @@ func (c *cluster) demandCatchUp() {
 		}) {
 			continue
 		}
-		why := fmt.Sprintf("it is at position %d and not at %d", now.position, highest)
+		why := fmt.Sprintf("its applied index is %d, but should be at least %d", now.position, highest)
 		if err != nil {
 			why = "State returns: " + err.Error()
 		}

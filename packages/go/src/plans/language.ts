@@ -29,6 +29,8 @@ export interface Language<Verb extends Meaning = Meaning> {
   readonly meanings: Readonly<Record<string, Verb>>;
   /** Whether shrinking may remove servers. */
   readonly canDropServers: boolean;
+  /** Shrinking gives up after this many runs without a smaller plan. By default it never does. */
+  readonly shrinkPatience?: number;
   /** Remarks on the steps that a failed run has taken. */
   notes?(steps: readonly Step[]): readonly string[];
   /** The words for the letters that stand for servers. */

@@ -94,7 +94,10 @@ export const clusterScenarios: Readonly<Record<string, ClusterScenario>> = {
     action: changeMembers,
     leastServers: 3,
   },
-  TestClusterWeather: { title: "all faults but power loss", mixed: faultsOf("TestClusterWeather") },
+  TestClusterWeather: {
+    title: "all faults except power loss and I/O errors",
+    mixed: faultsOf("TestClusterWeather"),
+  },
   TestClusterLeaderChurn: {
     title: "leader churn with restarting voters",
     episode: leaderChurn,

@@ -60,6 +60,8 @@ export const clusterLanguage: Language<ClusterMeaning> = {
   meanings: Object.assign({}, table, ...Object.values(faults).map(({ steps }) => steps)),
   // The user's file says how many servers there are.
   canDropServers: false,
+  // A run of real servers costs at least ten times as much as one of a lab.
+  shrinkPatience: 40,
   roles: Object.fromEntries([...clusterRoles].map((letter) => [letter, letter])),
   end: "end all faults: each server must recover",
 };

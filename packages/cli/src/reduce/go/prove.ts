@@ -3,15 +3,17 @@ import type { Proof } from "@raft-stress/go/diagnose";
 import type { Variation } from "@raft-stress/go/variation";
 import type { RunResult } from "../../results/run-result.ts";
 import { cleanRunsToShowFix } from "../../results/statistics.ts";
-import { failureFor, type ReduceRequest, type Reduction } from "../reduction.ts";
+import { failureFor, type ReduceRequest, type Reduction, type Refine } from "../reduction.ts";
 import type { Experiments } from "./experiments.ts";
 import { type Finding, proofOf } from "./finding.ts";
 import { findLines } from "./lines/find-lines.ts";
-import { shrinkPlan } from "./shrink-plan.ts";
+import { type Searched, shrinkPlan } from "./shrink-plan.ts";
 import { readTrials, saveTrials } from "./trial-store.ts";
 import { Trials, type TrialsOptions } from "./trials.ts";
 
-export interface ProveOptions extends Pick<TrialsOptions, "budgetMs" | "onProgress"> {
+export interface ProveOptions extends Pick<TrialsOptions, "budgetMs"> {
+  /** Whether the user has chosen the budget, so that --for does not shorten it. */
+  readonly isBudgetGiven: boolean;
   /** Real time after the budget for the run that is shown. */
   readonly recordingMs: number;
   /** The log that `replay` was given. */
@@ -35,40 +37,98 @@ export async function prove(
   request: ReduceRequest,
   options: ProveOptions,
 ): Promise<Reduction> {
-  const { run } = request;
-  const { job, failure, variation, violationAt } = run;
+  const { failure, external, outcome } = request.run;
   // A run in real time is another run each time.
-  const isRepeatable = failure?.kind !== undefined && run.external === undefined;
-  if (!isRepeatable || run.outcome === "nondeterministic" || failure.kind === "spinning")
+  const isRepeatable = failure?.kind !== undefined && external === undefined;
+  if (!isRepeatable || outcome === "nondeterministic" || failure.kind === "spinning")
     return { type: "unrecorded" };
-  const signal = recordingSignal(request.cancelSignal, options.budgetMs + options.recordingMs);
-  const record = (shown: ShownRun) => recorded(experiments, request, shown, signal);
-  // With --resume, an earlier command has reduced the run.
-  if (variation !== undefined)
-    return record({ seed: job.seed, variation, violationAt, proof: failure.proof });
+  return new Prover(experiments, request, options).reduce();
+}
 
-  let finding = await search(experiments, request, options);
-  const proofFor = (found: Finding, seed: string, variation: Variation): Proof => {
-    const proof = proofOf(found);
-    const { rate, isUnfinished } = proof;
-    const runs = rate?.failed ? Math.max(leastRuns, cleanRunsToShowFix(rate.failed, rate.runs)) : 1;
-    const command = experiments.command({ ...job, seed }, variation, runs);
-    return { ...proof, command, ...(isUnfinished && { goOn: options.withMoreTime }) };
-  };
-  if (finding !== undefined && "replay" in finding) {
+type RecordRun = (shown: ShownRun) => Promise<Reduction>;
+
+class Prover {
+  readonly #experiments: Experiments;
+  readonly #request: ReduceRequest;
+  readonly #options: ProveOptions;
+  #onProgress: TrialsOptions["onProgress"] = () => {};
+
+  constructor(experiments: Experiments, request: ReduceRequest, options: ProveOptions) {
+    this.#experiments = experiments;
+    this.#request = request;
+    this.#options = options;
+  }
+
+  reduce(): Promise<Reduction> {
+    const { job, failure, variation, violationAt, outcome } = this.#request.run;
+    const { seed } = job;
+    return this.#stage(this.#options.budgetMs, async (record) => {
+      // With --resume, an earlier command has reduced the run.
+      if (variation !== undefined)
+        return record({ seed, variation, violationAt, proof: failure!.proof });
+      const searched = await search(this.#experiments, this.#request, {
+        ...this.#options,
+        onProgress: (stage, runs) => this.#onProgress(stage, runs),
+      });
+      let finding = searched?.finding;
+      if (searched !== undefined && "replay" in searched.finding) {
+        const refine = this.#refinement(searched);
+        const shown = await this.#show(searched.finding, record);
+        if (shown !== undefined) return shown.type === "recorded" ? { ...shown, refine } : shown;
+        // Trials have no explanations, so they take all faults with one message for one.
+        finding = { type: "otherFault" };
+      }
+      const proof = finding ? this.#proofFor(finding, seed, {}) : failure!.proof;
+      // To record a run up to its time limit would take long, and show little.
+      if (outcome === "timeout") return { type: "unrecorded", proof };
+      return record({ seed, violationAt, proof });
+    });
+  }
+
+  /** The second search gets what the first one has left of the budget. */
+  #refinement({ refine, trials }: Searched & { trials: Trials }): Refine | undefined {
+    if (refine === undefined) return undefined;
+    const leftMs = (1 - trials.usedShare) * this.#options.budgetMs;
+    return async (shareMs) => {
+      const budgetMs = this.#options.isBudgetGiven ? leftMs : Math.min(leftMs, shareMs);
+      if (budgetMs < leastBudgetMs) return undefined;
+      return this.#stage(budgetMs, async (record) => {
+        trials.resume(budgetMs);
+        const finding = await refine();
+        const shown = finding && (await this.#show(finding, record));
+        return shown?.type === "recorded" ? shown : undefined;
+      });
+    };
+  }
+
+  async #stage<T>(budgetMs: number, work: (record: RecordRun) => Promise<T>): Promise<T> {
+    const request = this.#request;
+    const progress = await request.startProgress(budgetMs);
+    this.#onProgress = progress.update;
+    const signal = recordingSignal(request.cancelSignal, budgetMs + this.#options.recordingMs);
+    const record: RecordRun = (shown) => recorded(this.#experiments, request, shown, signal);
+    return work(record).finally(progress.stop);
+  }
+
+  /** Records a failed run of a finding. Returns undefined if its runs have another cause. */
+  async #show(finding: Finding, record: RecordRun): Promise<Reduction | undefined> {
+    if (!("replay" in finding)) return undefined;
     const { seeds, variation } = finding.replay;
     for (const seed of seeds.slice(0, mostShownRuns)) {
-      const proof = proofFor(finding, seed, variation);
+      const proof = this.#proofFor(finding, seed, variation);
       const reduction = await record({ seed, variation, proof, isNew: true });
       if (reduction.type !== "notRepeated") return reduction;
     }
-    // Trials have no explanations, so they take all faults with one message for one.
-    finding = { type: "otherFault" };
+    return undefined;
   }
-  const proof = finding ? proofFor(finding, job.seed, {}) : failure.proof;
-  // To record a run up to its time limit would take long, and show little.
-  if (run.outcome === "timeout") return { type: "unrecorded", proof };
-  return record({ seed: job.seed, violationAt, proof });
+
+  #proofFor(finding: Finding, seed: string, variation: Variation): Proof {
+    const proof = proofOf(finding);
+    const { rate, isUnfinished } = proof;
+    const runs = rate?.failed ? Math.max(leastRuns, cleanRunsToShowFix(rate.failed, rate.runs)) : 1;
+    const command = this.#experiments.command({ ...this.#request.run.job, seed }, variation, runs);
+    return { ...proof, command, ...(isUnfinished && { goOn: this.#options.withMoreTime }) };
+  }
 }
 
 function recordingSignal(cancelSignal: AbortSignal, limitMs: number): AbortSignal {
@@ -83,8 +143,13 @@ function recordingSignal(cancelSignal: AbortSignal, limitMs: number): AbortSigna
 async function search(
   experiments: Experiments,
   { run: { job, log }, cause, cancelSignal }: ReduceRequest,
-  { budgetMs, onProgress, replayedLog = log, notify }: ProveOptions,
-): Promise<Finding | undefined> {
+  {
+    budgetMs,
+    onProgress,
+    replayedLog = log,
+    notify,
+  }: ProveOptions & Pick<TrialsOptions, "onProgress">,
+): Promise<(Searched & { trials: Trials }) | undefined> {
   if (budgetMs < leastBudgetMs) return undefined;
   const { capacity } = experiments;
   const identity = JSON.stringify([experiments.identity, job.test, job.seed]);
@@ -96,13 +161,17 @@ async function search(
   const trials = new Trials({ ...parts, try: experiments.try });
   const plan = experiments.planOf(job);
   let finding: Finding;
+  let refine: Searched["refine"];
   if (!(await trials.begin()))
     finding = trials.isOver ? { type: "outOfTime", isUnfinished: true } : { type: "notRepeated" };
   else if (plan === undefined) finding = await findLines(trials, experiments);
-  else finding = await shrinkPlan(trials, plan, (from) => findLines(trials, experiments, from));
+  else
+    ({ finding, refine } = await shrinkPlan(trials, plan, (from) =>
+      findLines(trials, experiments, from),
+    ));
   if ("isUnfinished" in finding && finding.isUnfinished && log !== undefined)
     saveTrials(log, identity, known);
-  return finding;
+  return { finding, refine, trials };
 }
 
 interface ShownRun {

@@ -39,11 +39,17 @@ const racyKinds: readonly ScheduleKind[] = ["starts", "locks", "stalls"];
 /** Searches for the lines at which goroutines must be late in a run with a plan. */
 type FindLines = (run: FailedRun) => Promise<Finding>;
 
+export interface Searched {
+  readonly finding: Finding;
+  /** A slower search that may find something better. */
+  readonly refine?: (() => Promise<Finding | undefined>) | undefined;
+}
+
 export async function shrinkPlan(
   trials: Trials,
   plan: string,
   findLines: FindLines,
-): Promise<Finding> {
+): Promise<Searched> {
   const first = parsePlan(plan);
   let best = await strengthened(trials, { steps: first, seed: trials.job.seed }, sampleRuns);
   if (!mostlyFails(best.rate)) {
@@ -63,10 +69,15 @@ export async function shrinkPlan(
   const isUnfinished = trials.isSearchOver;
   const last = await rateOf(trials, least, proofRuns, variationOf);
   const sizeOf = ({ length }: Steps) => ({ steps: length, stepsBefore: first.length });
-  const slow = mostlyFails(last) ? undefined : await withSlowLines(trials, least, findLines);
-  if (slow !== undefined) return { ...slow.finding, size: sizeOf(slow.steps) };
   const replay = { variation: variationOf(least), seeds: [least.seed, ...last.seeds] };
-  return { type: "plan", replay, size: sizeOf(least.steps), rate: last, isUnfinished };
+  const refine = async () => {
+    const slow = await withSlowLines(trials, least, findLines);
+    return slow && { ...slow.finding, size: sizeOf(slow.steps) };
+  };
+  return {
+    finding: { type: "plan", replay, size: sizeOf(least.steps), rate: last, isUnfinished },
+    refine: mostlyFails(last) || isUnfinished ? undefined : refine,
+  };
 }
 
 /** A plan that fails seldom may need a late goroutine. With that, it may need fewer steps. */
@@ -154,11 +165,16 @@ function failsAsOften(trials: Trials, before: Pick<Rate, "failed" | "runs">): Ju
 async function pass(trials: Trials, from: Candidate, judge: Judge): Promise<Candidate> {
   const language = languageOf(from.steps);
   let best = from;
+  let improvedAt = trials.counted;
+  const { shrinkPatience = Number.POSITIVE_INFINITY } = language;
+  const isOver = () => trials.isSearchOver || trials.counted - improvedAt > shrinkPatience;
   const takes = async (steps: Steps) => {
     trials.stage = `shrinking the plan, ${best.steps.length} steps remain`;
-    const seed = trials.isSearchOver ? undefined : await judge({ ...best, steps });
-    if (seed !== undefined) best = { ...best, steps, seed };
-    return seed !== undefined;
+    const seed = isOver() ? undefined : await judge({ ...best, steps });
+    if (seed === undefined) return false;
+    best = { ...best, steps, seed };
+    improvedAt = trials.counted;
+    return true;
   };
   const descend = async (smaller: (steps: Steps) => readonly Steps[]): Promise<void> => {
     for (const steps of smaller(best.steps)) if (await takes(steps)) return descend(smaller);
@@ -167,7 +183,7 @@ async function pass(trials: Trials, from: Candidate, judge: Judge): Promise<Cand
     const [servers, ...rest] = best.steps;
     return leaveOut(rest, {
       width: 1,
-      isOver: () => trials.isSearchOver,
+      isOver,
       isEnough: async ([fewer]) => [await takes([servers!, ...fewer!])],
     });
   };

@@ -74,6 +74,12 @@ export const proofRuns = 20;
 /** Their runs if the rates are close. */
 export const mostProofRuns = 100;
 
+interface Budget {
+  readonly ms: number;
+  readonly startMs: number;
+  readonly end: AbortSignal;
+}
+
 export class Trials {
   readonly job: Job;
   readonly capacity: number;
@@ -83,9 +89,10 @@ export class Trials {
   stage = "repeating the run";
   /** The number of runs that this search has made. */
   runs = 0;
+  /** The runs that `count` has used, whether it had to make them or knew them already. */
+  counted = 0;
   readonly #options: TrialsOptions;
-  readonly #startMs = performance.now();
-  readonly #end: AbortSignal;
+  #budget: Budget;
   #cause: string;
   #seeds = 0;
   #countsPasses = false;
@@ -95,14 +102,24 @@ export class Trials {
     this.job = options.job;
     this.#cause = options.cause;
     this.capacity = options.capacity;
+    this.#budget = this.#newBudget(options.budgetMs);
+  }
+
+  /** Continues after a pause, with a new budget. */
+  resume(budgetMs: number): void {
+    this.#budget = this.#newBudget(budgetMs);
+    this.runs = 0;
+  }
+
+  #newBudget(ms: number): Budget {
+    const { cancelSignal } = this.#options;
     const end = new AbortController();
-    const budgetMs = Math.min(options.budgetMs, 2 ** 31 - 1);
-    setTimeout(() => end.abort(), budgetMs).unref();
-    options.cancelSignal.addEventListener("abort", () => end.abort());
-    if (options.cancelSignal.aborted) end.abort();
+    setTimeout(() => end.abort(), Math.min(ms, 2 ** 31 - 1)).unref();
+    cancelSignal.addEventListener("abort", () => end.abort());
+    if (cancelSignal.aborted) end.abort();
     // Each parallel run listens to it.
     setMaxListeners(0, end.signal);
-    this.#end = end.signal;
+    return { ms, startMs: performance.now(), end: end.signal };
   }
 
   /** Repeats the failed run, and reports whether it fails again. */
@@ -133,7 +150,7 @@ export class Trials {
 
   /** The share of the budget that is used. */
   get usedShare(): number {
-    return (performance.now() - this.#startMs) / this.#options.budgetMs;
+    return (performance.now() - this.#budget.startMs) / this.#budget.ms;
   }
 
   /** For about how many more runs there is time. */
@@ -143,7 +160,7 @@ export class Trials {
 
   /** Whether the budget is used up. No run is made then. */
   get isOver(): boolean {
-    return this.#end.aborted;
+    return this.#budget.end.aborted;
   }
 
   /** Whether a search should end, because the proof needs the rest of the budget. */
@@ -173,7 +190,7 @@ export class Trials {
 
   async #make(variation: Variation, seed: string): Promise<Trial | undefined> {
     if (this.isOver) return undefined;
-    const trial = await this.#options.try({ ...this.job, seed }, variation, this.#end);
+    const trial = await this.#options.try({ ...this.job, seed }, variation, this.#budget.end);
     if (trial !== undefined) this.#options.onProgress(this.stage, ++this.runs);
     return trial;
   }
@@ -195,6 +212,7 @@ export class Trials {
       const trial = await started[i];
       if (trial === undefined) break;
       rate = sumOf(rate, this.#rateOf(trial, seed));
+      this.counted++;
       if (isEnough(rate)) break;
     }
     await Promise.all(started);

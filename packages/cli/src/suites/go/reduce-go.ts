@@ -7,26 +7,27 @@ import type { Session } from "../request.ts";
 
 /** With --for, the time after the budget for the run that is shown. */
 const recordingWithForMs = 10_000;
+/** However short --for is, a cause gets this long. */
+const leastShareMs = 20_000;
 
 /** Reduces a failure as the options say, and shows the progress. */
-export async function reduceGo(
+export function reduceGo(
   experiments: Experiments,
   request: ReduceRequest,
   { options, output, request: { replayedLog } }: Session,
 ): Promise<Reduction> {
   const { explainBudget, plan, slowLines } = options;
   const { job, log } = request.run;
-  const usualMs = experiments.budgetMs(job.test);
+  const usualMs = Math.min(experiments.budgetMs(job.test), Math.max(request.shareMs, leastShareMs));
   // A command with --plan or --slow-lines repeats what an earlier one has reduced.
   const budgetMs = slowLines ? 0 : (explainBudget ?? (plan ? 0 : usualMs));
-  const progress = await request.startProgress(budgetMs);
   const again = log === undefined ? experiments.command(job, {}, 1) : replayOfLog(log);
   return prove(experiments, request, {
     budgetMs,
     recordingMs: options.for === undefined ? Number.POSITIVE_INFINITY : recordingWithForMs,
+    isBudgetGiven: explainBudget !== undefined,
     replayedLog,
     withMoreTime: `${again} --explain-budget ${formatDuration(Math.max(6 * budgetMs, 60_000))}`,
-    onProgress: progress.update,
     notify: (line) => output.notify(`raft-stress: ${line}`),
-  }).finally(progress.stop);
+  });
 }

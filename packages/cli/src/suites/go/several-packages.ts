@@ -1,6 +1,7 @@
 // Joins the suites of several Go packages, so that their tests are in one table.
 import { createHash } from "node:crypto";
 import type { Job } from "@raft-stress/harness";
+import type { Reduction } from "../../reduce/reduction.ts";
 import type { Fact } from "../../results/facts.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import { type Executor, oneRun } from "../../runner/executor.ts";
@@ -50,8 +51,7 @@ function joinBackends(backends: ReadonlyMap<string, Backend>): Backend {
         run: { ...run, job: named(run.job, test) },
         saveLog: (result) => saveLog(inCommand(result)),
       });
-      if (reduction?.type !== "recorded") return reduction ?? { type: "unrecorded" };
-      return { ...reduction, failing: reduction.failing.map(inCommand) };
+      return (reduction && withResults(reduction, inCommand)) ?? { type: "unrecorded" };
     },
     origin: {
       raft: undefined,
@@ -63,6 +63,16 @@ function joinBackends(backends: ReadonlyMap<string, Backend>): Backend {
       return backend.replayCommand(test, ...rest);
     },
     saved: (result, directory) => partOf(result.job.test).backend.saved?.(result, directory),
+  };
+}
+
+function withResults(reduction: Reduction, change: (result: RunResult) => RunResult): Reduction {
+  if (reduction.type !== "recorded") return reduction;
+  const { failing, refine } = reduction;
+  return {
+    ...reduction,
+    failing: failing.map(change),
+    refine: refine && ((ms) => refine(ms).then((better) => better && withResults(better, change))),
   };
 }
 
