@@ -77,7 +77,11 @@ export function recognize(value: unknown, method: string): RaftMessage | undefin
   collect(value, fields, names, 0);
   const meaning = [...names, method].map(meaningOf).find((found) => found !== undefined);
   if (meaning === undefined) return undefined;
-  if (meaning.subject === "Other") return { type: "Other" };
+  if (meaning.subject === "Other") {
+    // "Propose" may also be a Raft's name for AppendEntries.
+    const mayReplicate = fieldIn(fields, "term") && fieldIn(fields, "entries") && !meaning.isEtcd;
+    return mayReplicate ? undefined : { type: "Other" };
+  }
   if (meaning.isEtcd) addEtcdFields(fields);
   const has = (name: string) => fieldIn(fields, name) !== undefined;
   // Some Rafts give a request and its reply the same name.
@@ -136,6 +140,7 @@ const maxEnvelopes = 3;
 function collect(value: unknown, fields: Fields, names: string[], depth: number): boolean {
   const record = recordOf(value);
   if (record === undefined || depth > maxEnvelopes) return false;
+  const outerNames = names.length;
   const nested: [string, unknown][] = [];
   for (const key in record) {
     const [name, field] = [normalized(key), record[key]];
@@ -146,9 +151,10 @@ function collect(value: unknown, fields: Fields, names: string[], depth: number)
     if (isVariant || envelopes.has(name)) nested.push([name, field]);
     else if (!fields.has(name)) fields.set(name, field);
   }
+  const hasTag = names.length > outerNames;
   for (const [name, field] of nested) {
     if (!collect(field, fields, names, depth + 1)) fields.set(name, field);
-    else if (name !== "client") names.push(name);
+    else if (!hasTag && meaningOf(name)?.subject !== "Other") names.push(name);
   }
   return true;
 }
@@ -182,8 +188,10 @@ function addEtcdFields(fields: Fields): void {
   add("lastlogterm prevlogterm", fields.get("logterm"));
   add("lastincludedindex", metadata?.index);
   add("lastincludedterm", metadata?.term);
-  if (fieldIn(fields, "voteGranted") === undefined)
-    add("success", !(fields.get("reject") ?? fields.get("rejected")));
+  const reject = fields.get("reject") ?? fields.get("rejected");
+  // Protocol Buffers leave out `reject: false`. Any other flag may be the verdict.
+  const hasFlag = [...fields.values()].some((field) => typeof field === "boolean");
+  if (reject !== undefined || !hasFlag) add("success", !reject);
 }
 
 function isMarkedAsPreVote(fields: Fields): boolean {

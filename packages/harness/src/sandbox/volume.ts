@@ -13,7 +13,14 @@ let library: typeof import("memfs") | undefined;
 function memfs(): typeof import("memfs") {
   if (library !== undefined) return library;
   const globals = new Set(Object.keys(globalThis));
-  library = createRequire(import.meta.url)("memfs") as typeof import("memfs");
+  // Loading draws a random number, which would change the first run of each thread.
+  const { random } = Math;
+  Math.random = () => 0.5;
+  try {
+    library = createRequire(import.meta.url)("memfs") as typeof import("memfs");
+  } finally {
+    Math.random = random;
+  }
   // Its dependency tslib adds globals, which the sandbox would take for those of a server.
   for (const name of Object.keys(globalThis))
     if (!globals.has(name)) Reflect.deleteProperty(globalThis, name);

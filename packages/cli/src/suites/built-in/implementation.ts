@@ -149,13 +149,16 @@ export async function possibleTests(
   tests: readonly TestInfo[],
 ): Promise<PossibleTests> {
   const methods = await loadImplementation(executor, options, tests);
-  const isPossible = ({ needs }: TestInfo) =>
-    needs === undefined || methods === undefined || methods.includes(needs);
-  const missing = new Set(tests.flatMap((test) => (isPossible(test) ? [] : test.needs!)));
+  const needOf = ({ needs, part }: TestInfo) => (part === "2D" ? "snapshot" : needs);
+  const isPossible = (test: TestInfo) => {
+    const need = needOf(test);
+    return need === undefined || methods === undefined || methods.includes(need);
+  };
+  const missing = new Set(tests.flatMap((test) => (isPossible(test) ? [] : needOf(test)!)));
   return {
     tests: tests.filter(isPossible),
     leftOut: [...missing].map((method) => {
-      const names = tests.filter(({ needs }) => needs === method).map(({ name }) => name);
+      const names = tests.filter((test) => needOf(test) === method).map(({ name }) => name);
       return `left out, because the Raft has no ${lacks[method]}: ${names.join(", ")}`;
     }),
   };

@@ -41,6 +41,8 @@ interface Inbox<T> {
   /** The latest request of each type and term, answered or not. */
   readonly latest: Map<string, Open<T>>;
   hasUnreadable: boolean;
+  /** The highest term of an AppendEntriesReply. Earlier requests may be closed without a reply. */
+  repliedTerm: number;
 }
 
 /** The reply that some Rafts use for a request instead of one of its own type. */
@@ -94,6 +96,8 @@ export class OpenRequests<T> {
   answer(server: number, peer: number, reply: RaftReply): Match<T> | undefined {
     this.#replyTypes.add(reply.type);
     const inbox = this.#inbox(peer, server);
+    if (reply.type === "AppendEntriesReply")
+      inbox.repliedTerm = Math.max(inbox.repliedTerm, reply.term);
     const candidates = this.#candidates(inbox, reply);
     const chosen = choose(candidates, reply);
     if (chosen === undefined) return undefined;
@@ -113,7 +117,8 @@ export class OpenRequests<T> {
       else if (certainty !== "only") other.standsFor = "other";
     }
     const isIdentified = isExact || reply.requestId !== undefined || "voteGranted" in reply;
-    if (inbox.hasUnreadable && !isIdentified) return undefined;
+    const mayBeMissing = inbox.hasUnreadable || reply.term < inbox.repliedTerm;
+    if (mayBeMissing && !isIdentified) return undefined;
     return certainty && { request: chosen.request, certainty };
   }
 
@@ -141,7 +146,12 @@ export class OpenRequests<T> {
 
   #inbox(from: number, to: number): Inbox<T> {
     this.#inboxes[to] ??= [];
-    this.#inboxes[to][from] ??= { open: [], latest: new Map(), hasUnreadable: false };
+    this.#inboxes[to][from] ??= {
+      open: [],
+      latest: new Map(),
+      hasUnreadable: false,
+      repliedTerm: 0,
+    };
     return this.#inboxes[to][from];
   }
 }

@@ -74,7 +74,6 @@ export function raftTest(
     servers,
     reliable: network === "reliable",
     snapshots: part === "2D",
-    ...(part === "2D" && { needs: "snapshot" }),
     async run(lab) {
       lab.begin();
       await script(lab);
