@@ -27,9 +27,9 @@ describe.each(["virtual", "real"] as const)("probe on the %s clock", (clock) => 
   it("takes transferLeadership for that of the interface only if it has a parameter", async () => {
     const end = (transferLeadership: (to: number) => void) =>
       probe(() => ({ ...silent(), transferLeadership }), clock);
-    expect(await end(() => {})).toMatchObject({ methods: [] });
+    expect(await end(() => {})).toMatchObject({ methods: ["snapshot"] });
     for (const method of [(_to: number) => {}, (..._all: number[]) => {}])
-      expect(await end(method)).toMatchObject({ methods: ["transferLeadership"] });
+      expect(await end(method)).toMatchObject({ methods: ["transferLeadership", "snapshot"] });
   });
 
   it("runs no event after the boot", async () => {

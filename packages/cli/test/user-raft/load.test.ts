@@ -152,10 +152,9 @@ describe("a Raft that cannot be used is reported before the first run", () => {
       "does not fit the contract: MakeRaft must return a Raft with a method kill(), got number",
     ],
     [
-      "a promise of one",
-      `export const makeRaft = async () => ({ ${raft} });`,
-      "does not fit the contract: MakeRaft must return a Raft, got a promise of one: do " +
-        "asynchronous work after returning",
+      "a promise that waits for a timer",
+      `export const makeRaft = (env) => env.clock.sleep(1).then(() => ({ ${raft} }));`,
+      /^does not fit the contract: MakeRaft returned a promise that is still pending/,
     ],
   ])("%s", async (_, text, why) => {
     const end = await loadEndOf({ "raft.ts": text });
