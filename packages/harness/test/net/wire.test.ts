@@ -68,7 +68,7 @@ describe("a copy over the wire", () => {
     const copy = copyOverWire({ data: whole.subarray(1, 3) }) as { data: Uint8Array };
     expect(copy.data).toEqual(new Uint8Array([2, 3]));
     expect(copy.data.buffer.byteLength).toBe(2);
-    expect(copyOverWire(Buffer.from("abc"))).toEqual(new Uint8Array([97, 98, 99]));
+    expect(copyOverWire(Buffer.from("abc"))).toEqual(Buffer.from([97, 98, 99]));
   });
 
   it("keeps maps, sets, dates and typed arrays", () => {

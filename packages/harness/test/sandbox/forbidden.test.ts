@@ -43,9 +43,9 @@ const globalCalls: Record<string, () => unknown> = {
 type Loose = any;
 
 const moduleCalls: Record<string, [module: string, call: (it: Loose) => unknown]> = {
-  "fs.readFileSync()": ["node:fs", (fs) => fs.readFileSync("/etc/hostname")],
-  "fs.promises.readFile()": ["fs", (fs) => fs.promises.readFile("/etc/hostname")],
-  "fs.promises.writeFile() of fs/promises": ["fs/promises", (fs) => fs.writeFile("/tmp/x", "")],
+  "fs.watch()": ["node:fs", (fs) => fs.watch(".")],
+  "fs.promises.watch()": ["fs", (fs) => fs.promises.watch(".")],
+  "fs.promises.watch() of fs/promises": ["fs/promises", (fs) => fs.watch(".")],
   "new fs.ReadStream()": ["fs", (fs) => new fs.ReadStream("/etc/hostname")],
   "net.connect()": ["net", (net) => net.connect(1)],
   "new net.Socket()": ["net", (net) => new net.Socket()],
@@ -102,11 +102,11 @@ describe("a call that is not repeatable fails the run", () => {
     );
   }
 
-  test("and the error for files names the persister", async () => {
+  test("and the error for files names the guide", async () => {
     const failure = await failureOf(({ ambient }) =>
-      (ambient.requireBuiltin("fs") as typeof import("node:fs")).writeFileSync("/tmp/x", ""),
+      (ambient.requireBuiltin("fs") as typeof import("node:fs")).watch("."),
     );
-    expect(failure?.message).toContain("save state with env.persister.save()");
+    expect(failure?.message).toContain("docs/existing-raft.md");
   });
 
   test("and the cause keeps the digits in the name of the call", async () => {
@@ -158,7 +158,7 @@ describe("modules", () => {
     const known: Record<string, string[]> = {
       async_hooks: ["AsyncResource"],
       module: ["isBuiltin"],
-      os: ["EOL", "devNull", "endianness"],
+      os: ["EOL", "arch", "devNull", "endianness", "platform", "type"],
     };
     await withAmbient(({ requireBuiltin }) => {
       const outside = [

@@ -1,0 +1,143 @@
+// Tests examples/existing and variants of it: one-way messages, files and the adapter together.
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { coverageKeys } from "@raft-stress/harness";
+import { expect, it } from "vitest";
+import { bundle } from "../../testing/raft-thread.mjs";
+import { newDirectory, start } from "../support/command.ts";
+import { fileOf, jobsOf, runAll } from "../support/rafts.ts";
+
+type Edit = readonly [file: string, find: string, replacement: string];
+
+function variant(edits: readonly Edit[]): string {
+  const directory = newDirectory();
+  cpSync(fileOf("examples/existing"), directory, { recursive: true });
+  for (const [file, find, replacement] of edits) {
+    const text = readFileSync(join(directory, file), "utf8");
+    expect(text).toContain(find);
+    writeFileSync(join(directory, file), text.replace(find, replacement));
+  }
+  return join(directory, "raft.ts");
+}
+
+async function run(edits: readonly Edit[], ...tests: string[]) {
+  return runAll(
+    await bundle(variant(edits)),
+    tests.flatMap((test) => jobsOf(test, [1])),
+  );
+}
+
+const sending = (code: string): Edit => [
+  "raft.ts",
+  "send: adapter.send",
+  `send: (to, m) => ${code}`,
+];
+const hook = (code: string): Edit => ["raft.ts", "isCommand:", `${code}, isCommand:`];
+const binary: Edit[] = [
+  sending('adapter.send(to, require("v8").serialize(m))'),
+  ["raft.ts", "receive(from, message)", 'receive(from, require("v8").deserialize(message))'],
+];
+const translation = hook(`toRaftMessage(bytes) {
+  const m = require("v8").deserialize(bytes);
+  const type = { vote_request: "RequestVote", vote_response: "RequestVoteReply",
+    append_request: "AppendEntries", append_response: "AppendEntriesReply" }[m.type];
+  return { ...m, type, voteGranted: m.granted, success: m.ok,
+    prevLogIndex: m.prevIndex, prevLogTerm: m.prevTerm };
+}`);
+const transports: Record<string, Edit[]> = {
+  "send()": [],
+  "binary messages with toRaftMessage()": [...binary, translation],
+  "request() with a method for each type": [
+    sending("env.peers[to[1]].request(m.type, { ...m, from: adapter.id }, () => {})"),
+    [
+      "raft.ts",
+      "return adapter.raft({",
+      `const handlers = new Proxy({}, { get: () => (m) => node.receive(m.from, m) });
+     return ((hooks) => ({ ...adapter.raft(hooks), handlers, toRaftMessage: undefined }))({`,
+    ],
+  ],
+};
+const saveVote = "await store.saveVote(store.term, candidate)";
+const unawaitedVote: Edit = ["node.ts", saveVote, saveVote.replace("await", "void")];
+const neverBacksUp: Edit = [
+  "node.ts",
+  "progress.sent = Math.max(progress.match, matchIndex);",
+  "return;",
+];
+
+it("the guide shows the example's adapter", () => {
+  const adapter = readFileSync(fileOf("examples/existing/raft.ts"), "utf8");
+  expect(readFileSync(fileOf("docs/existing-raft.md"), "utf8")).toContain(
+    adapter.slice(adapter.indexOf("export")),
+  );
+});
+
+it("the example passes with crashes and snapshots, and its runs repeat", async () => {
+  const jobs = ["TestSnapshotInit2D", "TestSnapshotCrashes2X"].flatMap((test) => jobsOf(test, [1]));
+  const results = await runAll(await bundle(variant([])), jobs, { checkDeterminism: true });
+  expect(results.map(({ failure }) => failure)).toEqual([undefined, undefined]);
+});
+
+it.each(Object.entries(transports))("counts, checks and explains %s", async (_, edits) => {
+  const [correct] = await run(edits, "TestCount2B");
+  expect(correct!.failure).toBeUndefined();
+  expect(correct!.coverage![coverageKeys.indexOf("unreadableMessages")]).toBe(0);
+  const [unsafe] = await run([...edits, unawaitedVote], "TestInitialElection2A");
+  expect(unsafe!.failure?.property).toBe("Write-Ahead Rule");
+  const [stuck] = await run([...edits, neverBacksUp], "TestRejoin2B");
+  expect(stuck!.failure?.explanation?.sentence).toMatch(/^S\d refuses the AppendEntries of S\d/);
+});
+
+it("claims nothing about unreadable messages", async () => {
+  const [count, stuck] = await run([...binary, neverBacksUp], "TestCount2B", "TestRejoin2B");
+  expect(count!.failure).toBeUndefined();
+  expect(stuck!.failure?.explanation?.sentence).toContain("could not be read");
+});
+
+it("does not take a line in a log file for a persisted vote", async () => {
+  const logged = 'store.votedFor = candidate; require("fs").appendFileSync("debug.log", "voted")';
+  const [result] = await run([["node.ts", saveVote, logged]], "TestInitialElection2A");
+  expect(result!.failure?.reason).toMatch(/^Write-Ahead Rule: .* with no vote/);
+});
+
+it("finds a file that is rewritten in place", async () => {
+  const inPlace: Edit = ["store.ts", "await writeFile(", "return writeFile(file, text); ("];
+  const [result] = await run([inPlace], "TestCrashesAtSaves2X");
+  expect(result!.failure?.explanation?.facts.join()).toContain(
+    "crashed before it wrote the contents",
+  );
+});
+
+it.each<[string, Edit]>([
+  ["lastLogIndex must be an integer", hook('toRaftMessage: () => ({ type: "PreVote", term: 1 })')],
+  ['role must be "follower"', ["raft.ts", "role: node.role", "role: 0"]],
+  ["cannot send to 'x': the ids are S0, S1, S2", sending('adapter.send("x", m)')],
+  [
+    "Apply Order",
+    [
+      "raft.ts",
+      "apply: adapter.apply",
+      "apply: (i, c) => [adapter.apply(i, c), adapter.apply(i, c)]",
+    ],
+  ],
+])("reports the mistake: %s", async (text, edit) => {
+  const [result] = await run([edit], "TestBasicAgree2B");
+  expect(result!.failure?.reason).toContain(text);
+});
+
+it("a pass says what was off", async () => {
+  const file = variant([...binary, ["raft.ts", "compact: () => node.compact(),", ""]]);
+  const { exitCode, stdout, stderr } = await start([
+    "--raft",
+    file,
+    "TestBasicAgree2B",
+    "2D",
+    "-n",
+    "1",
+  ]);
+  expect(exitCode).toBe(0);
+  expect(stderr).toContain("left out, because the Raft has no snapshots");
+  expect(stdout).toMatch(/Invariants that were off: .*Election Quorum.*Write-Ahead Rule/);
+  expect(stdout).toMatch(/\d+ messages could not be read/);
+  expect(stdout).toContain("a missing fsync is not found");
+});

@@ -1,0 +1,124 @@
+import { once } from "node:events";
+import realFs from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { promisify } from "node:util";
+import type { MakeRaft } from "@raft-stress/raft/api";
+import { expect, it } from "vitest";
+import { Cluster } from "../../src/cluster/cluster.ts";
+import { runVirtual } from "../../src/sim/run-loop.ts";
+import { runServer, withAmbient } from "../support/ambient.ts";
+import { newSimulation } from "../support/world.ts";
+
+type Fs = typeof realFs;
+type On = <T>(server: number, code: () => T | Promise<T>) => Promise<T | undefined>;
+
+/** Runs a script on two idle servers, which overwrite the file `state` when they are killed. */
+function withServers<T>(script: (fs: Fs, on: On, cluster: Cluster) => Promise<T>): Promise<T> {
+  return withAmbient(async ({ requireBuiltin }) => {
+    const fs = requireBuiltin("fs") as Fs;
+    const makeRaft: MakeRaft = () => ({
+      start: () => ({ index: -1, term: 0, isLeader: false }),
+      getState: () => ({ term: 0, isLeader: false }),
+      snapshot() {},
+      kill: () => fs.writeFileSync("state", "from kill()"),
+      handlers: {},
+    });
+    const simulation = newSimulation();
+    const cluster = new Cluster(simulation, makeRaft, { servers: 2, snapshots: false });
+    const on: On = (server, code) => cluster.callServer(server, "the script", code, undefined);
+    const result = Promise.all([cluster.start(0), cluster.start(1)]).then(() =>
+      script(fs, on, cluster),
+    );
+    result.then(
+      () => simulation.stop(),
+      () => simulation.stop(),
+    );
+    await runVirtual(simulation);
+    if (simulation.error) throw simulation.error;
+    return result;
+  });
+}
+
+async function storageCode(fs: Fs, directory: string) {
+  const [log, moved] = [join(directory, "log"), join(directory, "moved")];
+  await fs.promises.mkdir(directory, { recursive: true });
+  const handle = await fs.promises.open(log, "w+");
+  await handle.writeFile("abcdef");
+  await handle.write(Buffer.from("XY"), 0, 2, 1);
+  await handle.truncate(5);
+  await handle.sync();
+  const read = await promisify(fs.read)(handle.fd, Buffer.alloc(3), 0, 3, 1);
+  await handle.close();
+  const appender = await fs.promises.open(log, "a");
+  await appender.appendFile("11");
+  await appender.truncate(6);
+  await appender.write("2");
+  await appender.close();
+  fs.appendFileSync(log, "33", "hex");
+  await once(fs.createWriteStream(log, { flags: "a" }).end("4"), "close");
+  await promisify(fs.rename)(log, moved);
+  const codeOf = (error: NodeJS.ErrnoException) => error.code;
+  return [
+    [read.bytesRead, read.buffer.toString()],
+    await text(fs.createReadStream(moved)),
+    await fs.promises.readFile(log).catch(codeOf),
+    await fs.promises.writeFile(moved, "", { flag: "wx" }).catch(codeOf),
+    fs.statSync(moved).size,
+    await fs.promises.readdir(directory),
+  ];
+}
+
+it("gives storage code the same results as Node, without touching the real disk", async () => {
+  const directory = realFs.mkdtempSync(join(tmpdir(), "files-"));
+  const simulated = await withServers((fs, on) => on(0, () => storageCode(fs, directory)));
+  expect(realFs.readdirSync(directory)).toEqual([]);
+  expect(simulated).toEqual(await storageCode(realFs, directory));
+});
+
+it("keeps a server's completed writes across a crash, and hides them from others", async () => {
+  const seen = await withServers(async (fs, on, cluster) => {
+    await on(0, async () => {
+      await fs.promises.writeFile("state", "awaited");
+      fs.symlinkSync("state", "current");
+      void fs.promises.appendFile("state", ", not awaited");
+    });
+    await cluster.start(0);
+    await cluster.simulation.sleep(100);
+    return [
+      await on(0, () => fs.readFileSync("current", "utf8")),
+      await on(1, () => fs.promises.readFile("state").catch(String)),
+    ];
+  });
+  expect(seen).toEqual(["awaited", expect.stringMatching(/ENOENT.*files are simulated/)]);
+});
+
+it.each([
+  [1, "before", "old"],
+  [1, "after", ""],
+  [2, "after", "new"],
+] as const)(
+  "a crash at change %i of writeFileSync, %s it, leaves '%s'",
+  async (nth, moment, contents) => {
+    const seen = await withServers(async (fs, on, cluster) => {
+      await on(0, () => fs.writeFileSync("state", "old"));
+      cluster.armCrash(0, { at: "save", nth, moment });
+      await on(0, () => fs.writeFileSync("state", "new"));
+      await cluster.start(0);
+      return on(0, () => fs.readFileSync("state", "utf8"));
+    });
+    expect(seen).toBe(contents);
+  },
+);
+
+it("lets a logger ask for the host name and write to descriptor 1", async () => {
+  const { trace } = await runServer(
+    ({ ambient: { requireBuiltin } }) => {
+      const os = requireBuiltin("os") as typeof import("node:os");
+      (requireBuiltin("fs") as Fs).writeSync(1, `on ${os.hostname()}\n`);
+    },
+    { traceLevel: "debug" },
+  );
+  expect(trace).toContain("INFO S0 on s0");
+});
