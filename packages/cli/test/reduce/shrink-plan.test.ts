@@ -50,7 +50,7 @@ it("a plan that fails with one seed gets slow lines, and then shrinks", async ()
 it("gives up on a plan for real servers when nothing improves", async () => {
   const long = `cluster:3 ${waits.replaceAll("crash", "kill")}`;
   const trials = await rareFailure(long);
-  const { finding } = await shrinkPlan(trials, long, expect.unreachable);
+  const { finding } = await shrinkPlan(trials, long, () => expect.unreachable());
   expect(finding).toMatchObject({ type: "plan", size: { steps: 29 }, isUnfinished: false });
   // Trying every smaller plan would take more than 500 runs.
   expect(trials.runs).toBeLessThan(200);

@@ -163,6 +163,7 @@ export interface RunLine {
   readonly excused?: string;
   readonly traceHash: string | null;
   readonly servers: number;
+  readonly seconds: number;
   readonly rpcs: number;
   readonly bytes: number;
 }
