@@ -47,7 +47,7 @@ describe.runIf(has("go"))("a small server", () => {
   it("passes each test if it is correct, and each run repeats exactly", async () => {
     const args = ["--go", small, "-n", "1", "--check-determinism", "--json", "-"];
     const { stdout, stderr, exitCode } = await run(args);
-    expect(runLines(stdout).map(({ outcome }) => outcome)).toEqual(Array(14).fill("pass"));
+    expect(runLines(stdout).map(({ outcome }) => outcome)).toEqual(Array(17).fill("pass"));
     expect(stderr).toContain("TestClusterMembers needs AddMember or RemoveMember");
     expect(exitCode).toBe(0);
   });
@@ -59,7 +59,7 @@ describe.runIf(has("go"))("a small server", () => {
 
   describe.each([
     ["exit", "Kills", /a server exits: the file state exists already .* log\.Fatal\("the file/],
-    ["no-replay", "Kills", /two states differ at one position/],
+    ["no-replay", "Kills", /Replicas diverged at applied index \d+/],
     [
       "transfer-waits",
       "Transfers",
@@ -172,7 +172,7 @@ describe.runIf(has("go"))("a small server", () => {
   it("is checked without Leads, State and Transfer", async () => {
     const folder = withFewest();
     const behind = await run(withPlan("kill:F write:L:1 wait:50 kill:L", folder), "no-back-up");
-    expect(behind.stdout).toMatch(
+    expect(behind.stdout, behind.stderr).toMatch(
       /no write succeeds after the faults|a bare majority takes no write/,
     );
     expect(behind.stderr).toContain("comparing the states of servers needs State");
@@ -219,7 +219,7 @@ describe.runIf(has("go"))("a small server", () => {
 
   it("needs the native engine", async () => {
     const { stderr, exitCode } = await run(["--go", small, "--clock", "real"]);
-    expect(stderr).toContain("they need the native engine, so use Linux");
+    expect(stderr).toContain("native engine, which cannot be used: --clock real was given");
     expect(exitCode).toBe(3);
   });
 
