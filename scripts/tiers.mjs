@@ -17,7 +17,9 @@ export const ciFiles = [
   "cli/test/{clone,install,released,bisect/bisect,options/skip-invariants}",
   "cli/test/{commands/accept,commands/merge,runner/conclusion,suites/machine,suites/resume}",
   "cli/test/{accepted/earlier-versions,results/full-disk}",
+  "cli/test/{commands/init,history/history,report/panel,suites/stopping,terminal/interrupt}",
   "cli/test/remote/*",
+  "cli/test/transcripts/transcripts",
   "cli/test/user-raft/{containment,lost-threads}",
   // They compile Go packages of their own, or another variant of Go's standard library. The quick
   // tier only compiles the one for the native engine.
