@@ -21,10 +21,11 @@ allowBuilds:
 # The tools stand in a package of their own, because npm installs all that the root depends on when
 # raft-stress is installed from a git URL. They are found from everywhere.
 publicHoistPattern:
+  - "@bcoe/v8-coverage"
   - "@biomejs/biome"
-  - c8
   - fast-check
   - knip
+  - monocart-coverage-reports
   - playwright-core
   - pnpm
   - turbo

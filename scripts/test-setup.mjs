@@ -16,8 +16,11 @@ export default function setUp() {
   // All cores are busy, so V8's other three threads only add work: 8% of a short command's CPU.
   process.env.NODE_OPTIONS = `--v8-pool-size=1 ${process.env.NODE_OPTIONS ?? ""}`.trim();
   // Set only now, so that it covers the tests and their child processes but not the build.
-  if (process.env.TEST_COVERAGE_FOLDER)
+  if (process.env.TEST_COVERAGE_FOLDER) {
     process.env.NODE_V8_COVERAGE = process.env.TEST_COVERAGE_FOLDER;
+    // The cached code of the bundles has no counters. Any new flag makes V8 compile them again.
+    process.env.NODE_OPTIONS += " --interpreted-frames-native-stack";
+  }
   // The name is short, because the paths of sockets have a limit. A test changes its user.
   const folder = mkdtempSync(join(tmpdir(), "t"));
   chmodSync(folder, 0o1777);

@@ -39,9 +39,9 @@ const vitestReport = join(scratch, "vitest.json");
 const missingFile = join(scratch, "missing-programs.txt");
 writeFileSync(missingFile, "");
 
-/** Runs a tool of node_modules. Reports whether it succeeds. */
+/** Runs a script of Node. Reports whether it succeeds. */
 function run(tool, args, env = {}) {
-  const { status } = spawnSync(process.execPath, [join(root, "node_modules", tool), ...args], {
+  const { status } = spawnSync(process.execPath, [join(root, tool), ...args], {
     cwd: root,
     stdio: ["ignore", "inherit", "inherit"],
     env: {
@@ -59,7 +59,7 @@ const { tasks } = JSON.parse(readFileSync(join(root, "turbo.json"), "utf8"));
 // Checking types can rebuild the packages, which must not happen during the tests of another run.
 const checksPass = await withLock("checks", () => {
   const options = ["--continue=always", "--output-logs=errors-only"];
-  const passes = run("turbo/bin/turbo", ["run", ...Object.keys(tasks), ...options]);
+  const passes = run("node_modules/turbo/bin/turbo", ["run", ...Object.keys(tasks), ...options]);
   if (forVitest.length === 0) warmUpGo();
   return passes;
 });
@@ -67,7 +67,7 @@ const checksPass = await withLock("checks", () => {
 const reporters = ["minimal", "./scripts/test-reporter.mjs", "json"];
 const coverage = given.includes("--coverage") ? join(scratch, "coverage") : undefined;
 const testsPass = run(
-  "vitest/vitest.mjs",
+  "node_modules/vitest/vitest.mjs",
   [
     "run",
     ...reporters.map((name) => `--reporter=${name}`),
@@ -76,7 +76,7 @@ const testsPass = run(
   ],
   { TEST_COVERAGE_FOLDER: coverage },
 );
-const isReported = !coverage || run("c8/bin/c8.js", ["report", "--temp-directory", coverage]);
+const isReported = !coverage || run("scripts/test-coverage.mjs", [coverage]);
 if (coverage && isReported) console.log("Coverage by file: test-results/coverage/index.html");
 
 /** The numbers in vitest's report; zeros if it wrote none. */

@@ -41,6 +41,8 @@ it("gives the same runs as the separate modules, with and without compiled code"
 it("V8 accepts the compiled code of the build", async () => {
   // In another process, because V8 reuses code that this one has compiled.
   const { stdout } = await execa(process.execPath, ["--input-type=module"], {
+    // With --coverage, these have a flag that makes V8 reject the code.
+    env: { NODE_OPTIONS: undefined },
     input: `
       import { compileBundle, readCodeCache } from ${JSON.stringify(bundles)};
       for (const name of ["command", "engine"])

@@ -55,7 +55,9 @@ export const environment: Readonly<Record<string, string | undefined>> = {
   RAFT_STRESS_SEED: "1",
 };
 
-const preload = (url: URL) => ({ NODE_OPTIONS: `--import ${url}` });
+const preload = (url: URL) => ({
+  NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ""} --import ${url}`,
+});
 
 /** With these variables, a SIGTERM that ends a run then reaches the command, too. */
 export const signalAfterRun = preload(new URL("late-signal.mjs", import.meta.url));
