@@ -1,7 +1,6 @@
 import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import fc from "fast-check";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { anyCause } from "../../../go/src/verdict/any-cause.ts";
 import { causeBlock } from "../../src/report/cause-block.ts";
 import { closing } from "../../src/report/closing.ts";
@@ -59,7 +58,11 @@ it("a block has at most 100 columns in a pipe, and few lines, whatever its texts
 });
 
 it("a proof stands first, with the code of its line, in every report and after merge", () => {
-  const file = join(newDirectory(), "a.go");
+  // An absolute path would wrap the lines if TMPDIR is long.
+  const before = process.cwd();
+  process.chdir(newDirectory());
+  onTestFinished(() => process.chdir(before));
+  const file = "a.go";
   writeFileSync(file, "close(done)\n\tsaved.Add(1)\n");
   const proof = {
     sentence: "fails in 20 of 20 runs if the goroutine at a.go:2 is late, and in 0 of 20 otherwise",
@@ -74,7 +77,7 @@ it("a proof stands first, with the code of its line, in every report and after m
   writeFileSync(file, "// The code has changed.\n\n");
   const tally = mergeTallies(shards);
   const [block] = blocksOf(tally) as [string];
-  expect(block.replace(file, "a.go").replaceAll(/(?<=\S) {2,}/g, "  ")).toBe(
+  expect(block.replaceAll(/(?<=\S) {2,}/g, "  ")).toBe(
     `saved 0
   ${proof.sentence}
     > saved.Add(1)  a.go:2
