@@ -1,10 +1,10 @@
 import type { Server } from "@raft-stress/kv/api";
 import type { Raft } from "@raft-stress/raft/api";
 import type { ClientEnd } from "../net/network.ts";
-import type { Files } from "../sim/host-disk.ts";
+import type { Files, HostDisk } from "../sim/host-disk.ts";
 import type { Incarnation } from "../sim/sim-event.ts";
 import { defaultPace } from "./apply-channel.ts";
-import type { FileDisk } from "./file-disk.ts";
+
 import type { MemoryPersister } from "./persister.ts";
 
 /** The machine of one server: what outlives the server's crashes. */
@@ -40,7 +40,7 @@ export class ServerIncarnation implements Incarnation {
   lastApplied = 0;
   raft: Raft | undefined = undefined;
   /** Set when the server boots. */
-  fileDisk: FileDisk | undefined = undefined;
+  fileDisk: (HostDisk & { detach(): Files | undefined }) | undefined = undefined;
   /** The service above Raft; undefined for the test's own, which only records commands. */
   service: Server | undefined = undefined;
   /** Whether kill() has been called. */

@@ -1,10 +1,24 @@
 import type { RaftMessage } from "@raft-stress/raft/api";
 import { isReply, isRequest } from "../raft-message.ts";
+import type { Simulation } from "../sim/simulation.ts";
 import type { PacketDetail } from "../sim/trace.ts";
+import type { MessageReader } from "./message-reader.ts";
 import type { Method } from "./methods.ts";
-import type { ClientEnd, Network } from "./network.ts";
 import type { NetworkServer } from "./network-server.ts";
+import type { MessageObserver } from "./observer.ts";
 import { tracePacket } from "./trace-packet.ts";
+
+/** The part of the network that a translation needs. */
+interface Network {
+  readonly simulation: Simulation;
+  readonly reader: MessageReader;
+  readonly observer: MessageObserver | undefined;
+}
+
+interface ClientEnd {
+  readonly from: number;
+  readonly to: number;
+}
 
 /**
  * The meaning of a call that is not an RPC exactly as in the paper: a one-way message, or an RPC

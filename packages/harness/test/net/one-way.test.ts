@@ -11,7 +11,7 @@ const messages = [
   { type: "heartbeat", term: 1, leaderId: 0 },
 ];
 
-/** S0 sends the messages to S1, 10 ms apart. Returns what S1 has handled, and the number of RPCs. */
+/** S0 sends the messages to S1, 10 ms apart. Returns what S1 handled, and the number of RPCs. */
 async function exchange(addFault: (cluster: Cluster) => void) {
   const simulation = newSimulation();
   const envs: RaftEnv[] = [];
