@@ -147,14 +147,6 @@ describe("a violation", () => {
         .tell("commit", 1, 2),
     ],
     ["Member Changes", committed().change(3, [0, 1, 2, 3]).change(4, [0, 1, 2, 3, 4])],
-    [
-      "Stable Storage",
-      new Run()
-        .grant(1, 0, 2)
-        .enter(1, 3)
-        .tell("stable", 1, 2, 3)
-        .boot(1, { term: 3, votedFor: 0 }),
-    ],
   ])("of %s is attributed to the library, and can be skipped (%#)", (name, run) => {
     expect(run.check().failure?.cause).toBe(`${name} is violated in hashicorp/raft`);
     expect(run.check([name]).failure?.property).not.toBe(name);
@@ -228,7 +220,22 @@ it.each<[string, Run]>([
       .accept(2, 0, [append, 2, 2]),
   ],
 ])("%s is no violation", (_, run) => {
-  expect(run.check()).toMatchObject({ failure: undefined, whyIncomplete: undefined });
+  expect(run.check()).toMatchObject({
+    failure: undefined,
+    tornVote: undefined,
+    whyIncomplete: undefined,
+  });
+});
+
+it("finds a torn vote, and does not let it hide a later violation", () => {
+  const run = new Run()
+    .grant(1, 0, 2)
+    .enter(1, 3)
+    .tell("stable", 1, 2, 3)
+    .boot(1, { term: 3, votedFor: 0 });
+  const { tornVote, failure } = run.grant(1, 2, 4, { saves: false }).check();
+  expect(tornVote?.cause).toBe("Stable Storage is violated in hashicorp/raft");
+  expect(failure?.property).toBe("Write-Ahead Rule");
 });
 
 it("checks nothing if a process has several nodes, and says so", () => {

@@ -79,8 +79,8 @@ export function serversReader(
       const endMs = record.end?.atMs ?? run.virtualMs ?? 0;
       const timeline = new Timeline({ ...evidence, plan, endMs }, isRecorded || isRace);
       const hooked = checkLibraryRun(reports, timeline, skippedInvariants);
-      const violation =
-        isRace || outside.failure?.cause === mistakeCause ? undefined : hooked?.failure;
+      const broken = hooked?.failure ?? (outside.failure ? undefined : hooked?.tornVote);
+      const violation = isRace || outside.failure?.cause === mistakeCause ? undefined : broken;
       const found = violation ? violated(violation, outside, record) : outside;
       const failedMs = found.failure?.atMs;
       const taken = failedMs === undefined ? planRun : takenUntil(failedMs, planRun);

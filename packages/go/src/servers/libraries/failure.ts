@@ -21,13 +21,17 @@ interface Context {
   readonly number: number;
 }
 
+/** A restart that contradicts no message has found a vote that was saved only in part. */
+export function isTornVote({ details }: InvariantViolation): boolean {
+  return details.symptom?.kind === "stableStorage" && details.evidence.length === 1;
+}
+
 export function failureOf(violation: InvariantViolation, context: Context): RunFailure {
   const { details, message } = violation;
   const { byNumber, number } = context;
   const reason = message.slice(`${details.property}: `.length);
   const { event, report } = byNumber.get(number)!;
-  // A restart that contradicts no message has found a vote that was saved only in part.
-  const isTorn = details.symptom?.kind === "stableStorage" && details.evidence.length === 1;
+  const isTorn = isTornVote(violation);
   const lead = isTorn ? lastVoteWrite(event.server, context) : lastRoleChange(event, context);
   const { culprit, within, facts, sites } = blame(
     context,

@@ -1,9 +1,8 @@
 // Checks Raft's invariants on what the libraries of a run have reported.
-import type { InvariantViolation } from "@raft-stress/harness/invariants";
 import { LibraryChecks } from "../../raft/library-checks.ts";
 import type { RunFailure } from "../../verdict/verdict.ts";
 import type { Timeline } from "../timeline.ts";
-import { failureOf } from "./failure.ts";
+import { failureOf, isTornVote } from "./failure.ts";
 import { libraries } from "./instrumentation.ts";
 import type { Library } from "./library.ts";
 import { type LibraryReports, reportKinds } from "./reports.ts";
@@ -13,6 +12,11 @@ export interface LibraryRun {
   readonly library: Library;
   /** The first violation. */
   readonly failure?: RunFailure | undefined;
+  /**
+   * A violation that counts only if the run has no other failure. It is frequent in hashicorp/raft,
+   * so those who accept it would otherwise lose the checks of many runs.
+   */
+  readonly tornVote?: RunFailure | undefined;
   readonly checkCounts?: readonly number[];
   readonly counts?: Translation["counts"];
   /** Why the invariants were not checked until the end of the run. */
@@ -32,26 +36,30 @@ export function checkLibraryRun(
   const library = libraries[boot.values[0]!]!;
   try {
     const translation = new Translation(reports.all);
-    let violation: InvariantViolation | undefined;
+    const { breaches, counts, events } = translation;
+    const byNumber = new Map<number, ReportedEvent>();
+    let failure: RunFailure | undefined;
+    let tornVote: RunFailure | undefined;
     const checks = new LibraryChecks(translation.servers, library.traits, (found) => {
-      if (!skippedInvariants.includes(found.details.property)) violation ??= found;
+      if (skippedInvariants.includes(found.details.property)) return;
+      const context = { library, reports, breaches, byNumber, number: checks.events };
+      if (isTornVote(found)) tornVote ??= failureOf(found, context);
+      else failure ??= failureOf(found, context);
     });
     if (timeline.recording) checks.trace = timeline.recording.trace;
-    const byNumber = new Map<number, ReportedEvent>();
-    for (const reported of translation.events) {
+    for (const reported of events) {
       const { event, report } = reported;
       checks.events = timeline.add(event, report.atMs);
       checks.nowUs = report.atMs * 1000;
       byNumber.set(checks.events, reported);
       checks.take(event);
-      if (violation !== undefined) break;
+      if (failure !== undefined) break;
     }
-    const { breaches, counts, events } = translation;
     const tooLong = reports.isFull ? "a run has too many events" : undefined;
-    const context = { library, reports, breaches, byNumber, number: checks.events };
     return {
       library,
-      failure: violation && failureOf(violation, context),
+      failure,
+      tornVote,
       ...(events.length > 0 && { checkCounts: checks.checkCounts(), counts }),
       whyIncomplete: translation.whyIncomplete ?? tooLong,
     };
