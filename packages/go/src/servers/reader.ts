@@ -11,7 +11,7 @@ import type { RunFailure, Verdict } from "../verdict/verdict.ts";
 import { type ClusterRun, clusterCheckers, lossNotes, mistakeCause } from "./checkers.ts";
 import { type Covered, coveredBy } from "./covered.ts";
 import { isFrameReport, LibraryReports } from "./libraries/reports.ts";
-import { checkLibraryRun } from "./libraries/run-checks.ts";
+import { checkLibraryRun, type LibraryRun } from "./libraries/run-checks.ts";
 import { type ClusterRecord, ClusterRecorder, type System } from "./record.ts";
 import { clusterLanguage, trialPlan } from "./steps.ts";
 import { Timeline } from "./timeline.ts";
@@ -43,14 +43,35 @@ export interface ServerFindings extends KindFindings {
 }
 
 /** In order of precedence. The driver ends a run with a panic, so `endCheckers` come last. */
-const checkers: readonly Checker<Ended & ClusterRun>[] = [
+const blackBoxCheckers: readonly Checker<Ended & ClusterRun>[] = [
   checkRace,
   ...clusterCheckers,
   ...stopCheckers,
   ...endCheckers,
 ];
 /** A data race is a finding for the tests to report, and not a mistake in the set-up. */
-const trialCheckers = checkers.filter((check) => check !== checkRace);
+const trialCheckers = blackBoxCheckers.filter((check) => check !== checkRace);
+
+interface Results {
+  readonly record: ClusterRecord;
+  /** The verdict of `blackBoxCheckers`, which a violation mentions in a note. */
+  readonly blackBox: Verdict;
+  readonly hooked: LibraryRun | undefined;
+}
+
+/** In order of precedence. */
+const checkers: readonly Checker<Results>[] = [
+  // A data race or a mistake in the test file can cause anything else.
+  ({ blackBox }) =>
+    blackBox.failure?.kind === "race" || blackBox.failure?.cause === mistakeCause
+      ? blackBox
+      : undefined,
+  // A violation is closer to the bug than what the clients saw.
+  (results) => violated(results.hooked?.failure, results),
+  ({ blackBox }) => blackBox.failure && blackBox,
+  (results) => violated(results.hooked?.tornVote, results),
+  ({ blackBox }) => blackBox,
+];
 
 export function serversReader(
   { judged, plan, isRecorded, skippedInvariants }: ReadRequest,
@@ -73,20 +94,18 @@ export function serversReader(
       const evidence = { run, output, judged, record, steps: planRun.steps, usualWaits };
       if (plan === undefined || plan === trialPlan)
         return { verdict: judge(trialCheckers, evidence), planRun, cluster: record };
-      const outside = judge(checkers, evidence);
+      const blackBox = judge(blackBoxCheckers, evidence);
       // A run with a data race is never repeated to record it.
-      const isRace = outside.failure?.kind === "race";
+      const isRace = blackBox.failure?.kind === "race";
       const endMs = record.end?.atMs ?? run.virtualMs ?? 0;
       const timeline = new Timeline({ ...evidence, plan, endMs }, isRecorded || isRace);
       const hooked = checkLibraryRun(reports, timeline, skippedInvariants);
-      const broken = hooked?.failure ?? (outside.failure ? undefined : hooked?.tornVote);
-      const violation = isRace || outside.failure?.cause === mistakeCause ? undefined : broken;
-      const found = violation ? violated(violation, outside, record) : outside;
+      const found = judge(checkers, { record, blackBox, hooked });
       const failedMs = found.failure?.atMs;
       const taken = failedMs === undefined ? planRun : takenUntil(failedMs, planRun);
       return {
         verdict: withPlan(clusterLanguage, found, plan, taken),
-        planRun: violation ? taken : planRun,
+        planRun: found.failure?.kind === "violation" ? taken : planRun,
         cluster: record,
         covered: coveredBy(record, hooked),
         hooks: hooked && {
@@ -111,8 +130,9 @@ function takenUntil(atMs: number, { steps, check }: PlanRun): PlanRun {
   };
 }
 
-/** A violation takes precedence over what the clients saw, because it is closer to the bug. */
-function violated(violation: RunFailure, { failure }: Verdict, record: ClusterRecord): Verdict {
+function violated(violation: RunFailure | undefined, results: Results): Verdict | undefined {
+  if (violation === undefined) return undefined;
+  const [{ record }, { failure }] = [results, results.blackBox];
   const losses = record.losses.filter(
     ({ server, atMs }) => server === violation.server && atMs <= violation.atMs!,
   );
