@@ -26,7 +26,7 @@ interface Active {
 }
 
 /** The time that a thread has to report its stack before it is stopped, in real milliseconds. */
-const stackTimeoutMs = 2000;
+const stackTimeoutMs = 10_000;
 
 /** The time that a stopped thread has to end, in real milliseconds. */
 const endTimeoutMs = 1000;

@@ -45,7 +45,7 @@ function pausedStack(
   withinMs: number,
 ): Promise<string | undefined> {
   return new Promise((resolve) => {
-    setTimeout(() => resolve(undefined), withinMs);
+    setTimeout(() => resolve(undefined), withinMs).unref();
     const scripts = new Map<string, string>();
     let steps = 0;
     session.on("NodeWorker.attachedToWorker", ({ params: { sessionId, workerInfo } }) => {

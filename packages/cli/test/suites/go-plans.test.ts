@@ -221,7 +221,7 @@ func (e *ClientEnd) Call() bool { return false }
     const test = 'package rpc\n\nimport "testing"\n\nfunc TestNothing(t *testing.T) {}\n';
     writeFileSync(join(folder, "rpc_test.go"), test);
     const { stderr, exitCode } = await run(["--go", folder, "-n", "1"]);
-    expect(stderr).toContain("no invariant is checked, and there is no part X: package rpc");
+    expect(stderr).toContain("no invariant is checked: package rpc looks like labrpc");
     expect(exitCode).toBe(0);
   });
 });

@@ -177,7 +177,8 @@ describe.runIf(has("go"))("a small server", () => {
     );
     expect(behind.stderr).toContain("comparing the states of servers needs State");
     const alone = await run(withPlan("wait:10", folder), "no-replicas");
-    expect(alone.stdout).toContain("a bare majority takes no write");
+    expect(alone.stderr).toMatch(/does not form|a bare majority takes no write/);
+    expect(alone.exitCode).toBe(3);
     const lost = await run(withPlan("write:L:1 wait:30 powerOff:all", folder), "no-sync");
     expect(lost.stdout).toContain("an acknowledged write is missing after the faults");
     expect(lost.stdout).toMatch(/files: +\S+\.artifacts/);

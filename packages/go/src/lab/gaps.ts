@@ -18,9 +18,12 @@ const serverHooks: readonly (Gap & { readonly hook: string })[] = [
 ];
 
 /** Returns what cannot be checked in compiled tests that have these hooks. */
-export function gapsInHooks(hooks: readonly string[]): readonly Gap[] {
-  // Some labs have a network, but no Raft.
-  if (!["make", "getState", "receive"].some((hook) => hooks.includes(hook))) return [];
+export function gapsInHooks(hooks: readonly string[], network = "labrpc"): readonly Gap[] {
+  if (!["make", "getState", "receive"].some((hook) => hooks.includes(hook))) {
+    // Some of MIT's labs have a network, but no Raft. Another course may have other names for it.
+    const reason = `package ${network} looks like labrpc, but no Raft with known names was found`;
+    return network === "labrpc" ? [] : [{ inputs: goInputs, reason }];
+  }
   const lacks = missingNetworkHooks(hooks).join(", ");
   if (lacks !== "")
     return [{ inputs: goInputs, reason: `labrpc differs from the course's in ${lacks}` }];

@@ -18,6 +18,8 @@ import type { PlanSupport } from "./plans/tests.ts";
 export interface LabFacts {
   /** Whether the tests use the labs' network: labrpc, or a renamed copy of it. */
   readonly isLab: boolean;
+  /** The name of that package. */
+  readonly network?: string;
   /** The names of the hooks that were placed. */
   readonly hooks: readonly string[];
   readonly plans: PlanSupport;
@@ -83,6 +85,7 @@ export function labHooks({ packages, isRace, tested }: Build): Instrumentation |
     const none = { ...noLab.plans, ...(whyNoPlans && { whyNone: whyNoPlans }) };
     const placed: LabFacts = {
       isLab: true,
+      network: network!.name,
       hooks: [...new Set(names)].sort(),
       plans: found.find((file) => file.plans)?.plans ?? none,
     };

@@ -82,7 +82,7 @@ export async function openVirtual(
     const request = { directory, tags, race, engine, cover, debug, hasSelfContainedTests };
     const compiling = compileTests({ ...request, onCompile: onCompileTests });
     const tests = await showingProgress(compiling, directory, announce);
-    for (const gap of gapsInHooks(tests.hooks)) notify(gapLine(gap));
+    for (const gap of gapsInHooks(tests.hooks, tests.network)) notify(gapLine(gap));
     for (const line of uselessSchedules(options, tests.isLab)) notify(line);
     for (const line of unknownNames(options.goNames, tests.root)) notify(line);
     const runner = new GoRunner({

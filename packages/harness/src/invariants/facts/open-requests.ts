@@ -31,7 +31,7 @@ export interface Match<T> {
 
 interface Open<T> extends RequestKey {
   readonly request: T;
-  /** Set if an earlier reply may have answered it, and an `equivalent` or `other` one was closed. */
+  /** Set if an earlier reply may have answered it, but closed an `equivalent` or `other` one. */
   standsFor?: "equivalent" | "other";
 }
 

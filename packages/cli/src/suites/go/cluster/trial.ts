@@ -49,8 +49,11 @@ export async function tryCluster(
     refuseRealTime(file, run);
     const [{ failure }, record] = [run.verdict, run.cluster!];
     const waits = record.end === undefined ? [] : waitsIn(record, output);
-    // A server that blocks under a lock in a partition has a bug, which the tests will report.
-    const isBug = record.end?.kind === "majority" && waits.some(({ heldLock }) => heldLock);
+    // The bare majorities begin without S0. If that one works, the servers do form a cluster. A
+    // later failure is a bug for the tests to report, and so is blocking under a lock.
+    const isFirst = run.planRun?.check?.text.includes("cut off S0");
+    const isBug =
+      record.end?.kind === "majority" && (!isFirst || waits.some(({ heldLock }) => heldLock));
     if (isBug || (failure === undefined && record.end !== undefined)) {
       const usualWaits = new Set(waits.map(({ place }) => place));
       for (const { place, heldLock } of waits) if (heldLock) usualWaits.delete(place);
