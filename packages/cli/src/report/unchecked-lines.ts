@@ -18,8 +18,8 @@ export const gapTexts: Partial<Record<(typeof coverageKeys)[number], (count: num
     "Not checked, because the Raft stores its own snapshots: the limits on the size of its " +
     "state, and the part of Snapshot Consistency that reads the persisted snapshot",
   simulatedFiles: () =>
-    "Files: a missing fsync is not found, and Write-Ahead Rule takes any write for a save, " +
-    "checking the contents only in samples and at restarts",
+    "Files: a missing fsync is not found, and their contents are checked only after " +
+    "restarts and after some of the votes and acknowledgements",
 };
 
 /** Returns what the runs did not check. `off`: the invariants whose inputs the Raft lacks. */

@@ -330,7 +330,8 @@ export class OneWayCall extends Call {
   protected override awaitHandler(result: Promise<unknown>): void {
     result.catch((thrown) => {
       if (!this.server!.incarnation.alive) return;
-      const what = `the handler of ${this.method.name}`;
+      const reply = this.translation!.isReply ? "the reply to " : "";
+      const what = `the handler of ${reply}${this.method.name}`;
       this.network.simulation.fail(ImplementationError.of(this.end.to, what, thrown));
     });
   }

@@ -211,7 +211,8 @@ export class Network {
     } catch (thrown) {
       // A crashed server may throw.
       if (!incarnation.alive) return crashed;
-      throw ImplementationError.of(to, `the handler of ${method.name}`, thrown);
+      const handled = what === "reply" ? `the reply to ${method.name}` : method.name;
+      throw ImplementationError.of(to, `the handler of ${handled}`, thrown);
     }
   }
 

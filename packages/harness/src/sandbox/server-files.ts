@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import type { Volume } from "memfs";
 import type { Files, HostDisk } from "../sim/host-disk.ts";
 import { shownPath } from "../source-positions.ts";
-import { copyOfVolume } from "./volume.ts";
+import { copyOfVolume, releaseRemovedFiles } from "./volume.ts";
 
 export type FsFunction = (...args: unknown[]) => unknown;
 
@@ -109,6 +109,7 @@ export class ServerFiles implements Files {
     const volume = this.#volume;
     const run = () => callSync(volume, name, args);
     const [first, second] = args;
+    if (name === "rename" || name === "rm") releaseRemovedFiles(volume);
     if (name !== "open") {
       const describe = changes[name];
       if (describe === undefined) return run();

@@ -60,3 +60,11 @@ export function copyOfVolume(source: Volume): Volume {
   copyDirectory("/");
   return target;
 }
+
+/**
+ * memfs keeps the files that rename() has replaced or rm() has removed in a table, which only
+ * statfs() reads. A Raft that replaces its log at each save would run out of memory.
+ */
+export function releaseRemovedFiles(volume: Volume): void {
+  volume._core.inodes = {};
+}

@@ -122,3 +122,17 @@ it("lets a logger ask for the host name and write to descriptor 1", async () => 
   );
   expect(trace).toContain("INFO S0 on s0");
 });
+
+it("does not keep the files that a rename has replaced", async () => {
+  const inodes = await withServers((fs, on) =>
+    on(0, () => {
+      for (let save = 0; save < 100; save++) {
+        fs.writeFileSync("new", "log");
+        fs.renameSync("new", "state");
+      }
+      const { files, ffree } = fs.statfsSync(".");
+      return files - ffree;
+    }),
+  );
+  expect(inodes).toBeLessThan(20);
+});
