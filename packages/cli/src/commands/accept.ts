@@ -34,10 +34,17 @@ export async function run(
   const results = directories.map(read);
   const rows = results.flatMap(rowsOf);
   const before = existsSync(file) ? readAccepted(file) : [];
+  // Nothing is reported as done before the file is written.
+  const changes: string[] = [];
+  const note = (line: string) => void changes.push(line);
   const after = prune
-    ? pruned(new Acceptance(file, before), results, print)
-    : withFailuresOf(before, rows, reason || "not investigated", print);
+    ? pruned(new Acceptance(file, before), results, note)
+    : withFailuresOf(before, rows, reason || "not investigated", note);
   writeAccepted(file, before, after);
+  for (const line of changes) print(line);
+  for (const { test, failed, total, causes } of rows)
+    if (failed === total && causes.size > 0)
+      print(`no run of ${test.name} passed, so its failures may hide later ones`);
   const kept = after.filter((entry) => entry !== undefined);
   print(`${file} has ${counted(kept.length, "accepted failure")}`);
   // Good and Turing: as many runs again have about as many new causes as were seen only once.
@@ -71,7 +78,8 @@ function pruned(
   const { entries } = acceptance;
   const tests = results.flatMap((each) => each.tests);
   const isPartial = results.every(({ subject }) => /-test\.(?:run|skip|short)\b/.test(subject));
-  if (isPartial) print("entries of subtests stay: -run, -skip or -short may have left these out");
+  if (isPartial && entries.some(({ subtests }) => subtests))
+    print("entries of subtests stay: -run, -skip or -short may have left these out");
   const deleted = entriesOfDeletedTests(
     entries,
     tests.map(({ test }) => test),

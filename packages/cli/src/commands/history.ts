@@ -40,7 +40,7 @@ function subjectLines(
     paint.bold(heading.join(" · ")),
     "",
     ...failing.flatMap((test) => [test.test, ...table(test), ""]),
-    ...(clean > 0 ? [`${counted(clean, "test")} never failed`, ""] : []),
+    ...(clean > 0 ? [`${counted(clean, "test")} never failed, or only in accepted ways`, ""] : []),
     ...changes.flatMap((change) =>
       wrap(`${day(change.now.at)}  ${changeLine(change)}`, width).map(paint.red),
     ),

@@ -172,18 +172,23 @@ export function appendHistory(file: string, nights: readonly TestNight[]): void 
 export async function testedCommit(
   { raft, kv, go }: Pick<Options, "raft" | "kv" | "go">,
   directory: string,
+  warn: (line: string) => void = () => {},
 ): Promise<string | undefined> {
   const path = resolve(directory, raft ?? kv ?? go ?? ".");
   const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory();
-  const { stdout, exitCode } = await execa(
+  const { stdout, stderr, exitCode } = await execa(
     "git",
     ["describe", "--always", "--dirty", "--abbrev=40", "--exclude=*"],
     {
       cwd: isDirectory ? path : dirname(path),
       reject: false,
-      stderr: "ignore",
       env: await withoutRepository(),
     },
   );
+  const advice = /git config .*safe\.directory.*/.exec(stderr ?? "")?.[0];
+  if (advice !== undefined)
+    warn(
+      `the commit is not recorded, because another user owns the checkout. To trust it: ${advice}`,
+    );
   return exitCode === 0 ? stdout : undefined;
 }

@@ -16,9 +16,9 @@ export function acceptedLists(tally: Tally, report: AcceptedReport | undefined) 
         `${test.test.name}, ${count} of ${counted(test.total, "run")}: ${cause} (${acceptedFor})`,
     ),
   );
-  const unused = report.unused.map(({ entry: { test, cause, pattern }, runs }) => {
+  const unused = report.unused.map(({ entry: { test, cause, pattern, code }, runs }) => {
     const how = runs === undefined ? "which no longer exists" : `in ${counted(runs, "run")}`;
-    return `${test}, ${how}: ${pattern ?? cause}`;
+    return `${test}, ${how}: ${pattern ?? cause}${code ? ` (at ${code})` : ""}`;
   });
   const masked = rowsOf(tally)
     .filter((row) => row.failed === row.total && acceptedOf(row).length > 0)
@@ -27,6 +27,10 @@ export function acceptedLists(tally: Tally, report: AcceptedReport | undefined) 
   return [
     { heading: `${which} are accepted by ${report.file}:`, items: occurred },
     { heading: "No run passed, so an accepted failure may hide later ones in:", items: masked },
-    { heading: "Accepted, but did not occur; accept --prune removes such entries:", items: unused },
+    {
+      heading:
+        "Accepted, but did not occur; after a long run, accept --prune removes such entries:",
+      items: unused,
+    },
   ].filter(({ items }) => items.length > 0);
 }

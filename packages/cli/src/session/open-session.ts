@@ -85,7 +85,11 @@ export async function openSession(
     commit:
       options.history === undefined && shard === undefined
         ? undefined
-        : await (await import("../history/file.ts")).testedCommit(options, request.directory),
+        : await (await import("../history/file.ts")).testedCommit(
+            options,
+            request.directory,
+            opened.warn,
+          ),
     before: ranges ? startAt(ranges, earlier) : earlier,
     ranges,
     seed: given ?? earlier.seed ?? randomSeed(),

@@ -88,6 +88,28 @@ describe("pytest", () => {
     expect(outcomes(parsed(recorded("pytest.xml")))).toEqual(all);
   });
 
+  it("reports an aborted session, although its report has only ordinary failures", () => {
+    const abort = "!!!! _pytest.outcomes.Exit: database is gone !!!!\n";
+    const output = recorded("pytest.txt").replace(/^=+ 3 failed/m, `${abort}$&`);
+    for (const junit of [undefined, parsed(recorded("pytest.xml"))])
+      expect(judged(output, 2, junit)).toMatchObject({
+        failure: { cause: expect.stringMatching(/^pytest was aborted: .*database is gone/) },
+        reported: { explainsFailure: false },
+      });
+  });
+
+  it.each([
+    [
+      `= FAILURES =\n${root}/${file}:17: AssertionError: entry lost`,
+      `AssertionError: entry lost in ${file}:17`,
+    ],
+    ["", "the runner gave no message for this test"],
+  ])("does not identify a failure by the shortened summary (%#)", (failures, cause) => {
+    const summary = `= short test summary info =\nFAILED ${file}::test_a - Assert...`;
+    const { reported } = judged(`${failures}\n${summary}\n= 1 failed in 0.10s =`);
+    expect(reported!.cases[0]!.failure!.cause).toBe(cause);
+  });
+
   it("tells the callers of a helper apart", () => {
     const text = `${file}:11: in a\n${file}:7: in wait\n/lib/queue.py:9: in get\nE   Empty`;
     expect(failuresIn(text, ledger)[0]!.cause).toBe(`Empty in ${file}:7 from ${file}:11`);

@@ -90,7 +90,7 @@ function testCasesIn(suite: XmlElement, outer: readonly string[] = []): readonly
 function resultsOf(cases: readonly TestCase[], project: Project): readonly CaseResult[] {
   const results: CaseResult[] = [];
   for (const { element, suites } of cases) {
-    const name = nameOf(element, suites, project).replaceAll(/\s+/g, " ");
+    const name = nameOf(element, suites, project).replaceAll(/\s/g, " ");
     const failures = failuresOf(element).flatMap(({ text, attributes }) =>
       failuresIn(text, project, attributes.message),
     );
@@ -99,7 +99,11 @@ function resultsOf(cases: readonly TestCase[], project: Project): readonly CaseR
     const first = isRepeated && results.at(-1)!.failure ? results.pop() : undefined;
     const failure = joinFailures([...(first ? [first.failure!] : []), ...failures]);
     const { time = "", status = "" } = element.attributes;
-    const isSkipped = childrenOf(element, "skipped").length > 0 || /notrun|disabled/.test(status);
+    // pytest leaves out the name of a test that it has aborted.
+    const isSkipped =
+      element.attributes.name === undefined ||
+      childrenOf(element, "skipped").length > 0 ||
+      /notrun|disabled/.test(status);
     const seconds = first?.seconds ?? Number.parseFloat(time);
     results.push({
       name,

@@ -1,4 +1,5 @@
 // Reads the terminal output of pytest.
+import { causeOf } from "@raft-stress/go/diagnose";
 import type { Project } from "../../../fingerprint/project.ts";
 import type { CaseResult, RunFailure } from "../../../results/run-result.ts";
 import { failuresIn, joinFailures } from "./failures.ts";
@@ -29,12 +30,18 @@ function readSession(text: string, summary: string | undefined, project: Project
   const listed = listedIn(parts.get("short test summary info") ?? "");
   const failures = new Map<string, readonly RunFailure[]>();
   let failed = 0;
+  // With --tb=line, each failure ends with such a line instead of beginning with a title.
+  const lines = [...(parts.get("FAILURES") ?? "").matchAll(/^(\S+\.py:\d+): (.+)$/gm)];
   for (const [result, title] of Object.entries({ FAILED: "FAILURES", ERROR: "ERRORS" })) {
     const details = sections(parts.get(title) ?? "", /^_+ (?!_ )(.+) _+$/gm);
     // The option -r decides which results the summary lists.
     const source = listed.some((each) => each.result === result) ? listed : progress;
-    for (const { id, message } of source.filter((each) => each.result === result)) {
-      const found = failuresIn(takeDetails(details, id) ?? message ?? "", project);
+    const ids = source.filter((each) => each.result === result).map(({ id }) => id);
+    const hasLines = result === "FAILED" && details.length === 0 && lines.length === ids.length;
+    for (const [i, id] of ids.entries()) {
+      // The message in the short summary is cut off and has no line, so it identifies nothing.
+      const text = hasLines ? `E   ${lines[i]![2]}\n${lines[i]![1]}:` : takeDetails(details, id);
+      const found = failuresIn(text ?? "", project);
       failures.set(id, [...(failures.get(id) ?? []), ...found]);
       failed++;
     }
@@ -49,12 +56,18 @@ function readSession(text: string, summary: string | undefined, project: Project
   return {
     cases,
     isComplete:
-      summary !== undefined &&
-      failed === countIn(summary, "failed") + countIn(summary, "error") &&
-      !/^INTERNALERROR>|^!+ (?:KeyboardInterrupt|\S*Exit:)/m.test(text),
+      summary !== undefined && failed === countIn(summary, "failed") + countIn(summary, "error"),
+    errors: abortsIn(text),
     hasUnnamed: passed.length < countIn(summary ?? "", "passed"),
     hasStopped: /^!+ .*(?:stopping after|Interrupted: )/m.test(text),
   };
+}
+
+/** The JUnit report of an aborted session looks complete, although later tests have not run. */
+function abortsIn(text: string): readonly RunFailure[] {
+  const lines = /^(?:INTERNALERROR> (.+)|!+ ((?:KeyboardInterrupt|\S*Exit:).*?) !+)$/gm;
+  const [, internal, why = internal] = [...text.matchAll(lines)].at(-1) ?? [];
+  return why ? [{ kind: "failed", ...causeOf(`pytest was aborted: ${why}`, undefined) }] : [];
 }
 
 const partHeading =
@@ -63,7 +76,6 @@ const partHeading =
 interface Line {
   readonly id: string;
   readonly result: string;
-  readonly message?: string | undefined;
 }
 
 /** Reads the lines that verbose output has for each test. */
@@ -85,13 +97,12 @@ function progressIn(text: string): readonly Line[] {
 /** Reads the short summary. It also lists subtests, and files that cannot be imported. */
 function listedIn(text: string): readonly Line[] {
   const line = new RegExp(
-    String.raw`^(?:SUB)?(PASSED|FAILED|ERROR)(?:[[(].*?[\])])? (${nodeId}|\S+\.py)(?: - (.*))?$`,
+    String.raw`^(?:SUB)?(PASSED|FAILED|ERROR)(?:[[(].*?[\])])? (${nodeId}|\S+\.py)(?: - .*)?$`,
     "gm",
   );
-  return [...text.matchAll(line)].map(([, result, id, message]) => ({
+  return [...text.matchAll(line)].map(([, result, id]) => ({
     id: id!,
     result: result!,
-    message,
   }));
 }
 
