@@ -136,7 +136,12 @@ describe("a violation", () => {
     ["Voter Majority", new Run().enter(0, 2, candidate).enter(0, 2, leader)],
     [
       "Voter Majority",
-      committed().change(3, [0, 2], [1]).tell("stored", 1, 3, 2, 0).tell("commit", 0, 3),
+      committed()
+        .change(3, [0, 2], [1])
+        .tell("stored", 1, 3, 2, 0)
+        .store(0, 4, 2)
+        .store(1, 4, 2)
+        .tell("commit", 0, 4),
     ],
     [
       "Commit Rule",
@@ -197,6 +202,10 @@ it.each<[string, Run]>([
   [
     "a commit that was counted just before a membership change",
     committed().store(0, 3, 2).store(1, 3, 2).change(4, [0, 1, 2, 3]).tell("commit", 0, 3),
+  ],
+  [
+    "a membership change that a majority of the old voters has committed",
+    committed().change(3, [0, 1, 2, 3]).tell("stored", 1, 3, 2, 0).tell("commit", 0, 3),
   ],
   [
     "a term that rises while entries are stored",

@@ -221,8 +221,10 @@ export class LibraryChecks implements CheckedRun {
     this.#checkState(record);
     const { used } = record;
     if (!isFirst || used === undefined) return;
-    // Another goroutine may have counted the copies just before the latest change was appended.
-    const isEarlier = this.#traits.membersChangeWhen === "appended" && index < used.index;
+    // Another goroutine may have counted the copies just before the latest change took effect. A
+    // sole voter always does so for the change itself. That is safe, because with one server more
+    // or less, every old majority overlaps every new one.
+    const isEarlier = this.#traits.membersChangeWhen === "appended" && index <= used.index;
     const members = (isEarlier && used.previous) || view.members;
     voterMajority.committed(record, [{ ...used, members }, used]);
   }
