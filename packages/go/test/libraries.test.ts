@@ -158,13 +158,19 @@ describe("a violation", () => {
   });
 
   it.each<[string, Run]>([
-    ["the StableStore main.votes", new Run().grant(1, 0, 2).boot(1, { term: 2 })],
-    ["the LogStore main.logs", new Run().replicate().boot(1, { term: 2, votedFor: 0 })],
+    ["the StableStore main.votes (lost vote)", new Run().grant(1, 0, 2).boot(1, { term: 2 })],
+    [
+      "the LogStore main.logs (lost entry)",
+      new Run().replicate().boot(1, { term: 2, votedFor: 0 }),
+    ],
     [
       "the StableStore main.votes",
       new Run().grant(1, 0, 2).tell("misread", 1, 1, 0).grant(1, 2, 2),
     ],
-    ["the state that the application restores", new Run(etcd).grant(1, 0, 2).boot(1)],
+    [
+      "the state that the application restores for etcd-io/raft (lost term)",
+      new Run(etcd).grant(1, 0, 2).boot(1),
+    ],
     [
       "the state that the application restores",
       new Run(etcd).replicate().boot(1, { term: 2, votedFor: 0 }),

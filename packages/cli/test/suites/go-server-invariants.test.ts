@@ -46,14 +46,16 @@ describe.runIf(has("go") && process.platform === "linux")("hashicorp/raft", () =
     const plan = "write:L:40 wait:500 do:snapshot:L wait:500 add wait:1000";
     const { text, summary } = await run(folder, plan, "", "--check-determinism");
     expect(text).toMatch(/\d\d invariants checked at every event, none violated/);
-    expect(text).toMatch(/Never happened: .*disk writes lost to power failures \(run/);
+    expect(text).toMatch(/Never happened in them: .*disk writes lost to power failures \(run/);
     expect(summary.covered).toMatchObject({ counts: { membershipChanges: 1 }, limits: [] });
     expect(summary.covered.counts.snapshotsInstalled).toBeGreaterThan(0);
   });
 
   it("names a store that loses a vote, although no client notices", async () => {
     const { text, cause } = await run(folder, "kill:all", "no-vote");
-    expect(cause).toBe("Stable Storage is violated by the StableStore *main.faultyStore");
+    expect(cause).toBe(
+      "Stable Storage is violated by the StableStore *main.faultyStore (lost vote)",
+    );
     expect(text).toMatch(/S\d restarted in term \d with no vote: it had voted for S\d/);
     expect(text).toMatch(/store: \S+stores\.go:15/);
     expect(text).not.toContain("also fails");
@@ -81,13 +83,14 @@ describe.runIf(has("go") && process.platform === "linux")("etcd-io/raft", () => 
   it("passes a joint change and restarts, and names the checks that are off", async () => {
     const { text } = await run(folder, "add wait:1000 kill:all");
     expect(text).toMatch(/\d\d invariants checked at every event, none violated/);
-    expect(text).toContain("Not covered: Write-Ahead Rule, Member Changes, Log Members");
+    expect(text).toMatch(/Not covered: .*Write-Ahead Rule, Member Changes, Log Members/);
   });
 
   it("finds a vote that the application does not persist", async () => {
     const { text } = await run(folder, "kill:all", "no-vote");
     expect(text).toContain("Stable Storage is violated by the state that the application restores");
     expect(text).toMatch(/start: \S+main\.go:\d+/);
+    expect(text).not.toContain("/proc/self");
   });
 
   it("goes on without invariants if the hooks do not fit, and says why", async () => {
@@ -98,7 +101,7 @@ describe.runIf(has("go") && process.platform === "linux")("etcd-io/raft", () => 
     );
     const { text, summary } = await run(folder, "kill:L");
     expect(text).toMatch(
-      /Not covered: Raft's invariants .* do not fit this copy of etcd-io\/raft v3\.6\.0/,
+      /Not covered: .*Raft's invariants .* do not fit this copy of etcd-io\/raft v3\.6\.0/,
     );
     expect(summary.passed).toBe(1);
     expect(summary.covered.counts).not.toHaveProperty("truncations");

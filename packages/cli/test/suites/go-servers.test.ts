@@ -31,7 +31,7 @@ let few: string | undefined;
 /** Each copy is compiled, so several tests share this one. */
 function withFewest(): string {
   few ??= withFewMethods(`
-func (RaftStressCluster) StaleReads() bool { return has("stale-read") }
+func (RaftStressCluster) StaleReads() bool { return has("stale-read") || has("forgetful-reader") }
 
 func (RaftStressCluster) Refused(error) bool {
 	if has("panic-in-file") {
@@ -185,6 +185,12 @@ describe.runIf(has("go"))("a small server", () => {
     expect((await run(["--go", folder, "TestClusterWeather", "-n", "3"])).exitCode).toBe(0);
     const { stderr } = await run(withPlan("transfer:L:F", folder));
     expect(stderr).toContain("the step transfer needs the method Transfer");
+  });
+
+  it("is read through its followers at the end, if it has no State", async () => {
+    const plan = withPlan("write:L:1 wait:100 kill:F start:F wait:100", withFewest());
+    const { stdout } = await run([...plan, "-n", "1"], "forgetful-reader");
+    expect(stdout).toContain("an acknowledged write is missing after the faults");
   });
 
   it("may have stale reads if its file says so", async () => {

@@ -94,20 +94,47 @@ func (c *cluster) demandRead(kind, key string, servers []*server) {
 	})
 }
 
-// demandReads first tries many keys at once, for which most systems do less work.
 func (c *cluster) demandReads(keys []string, servers []*server) {
-	for some := range slices.Chunk(keys, 16) {
+	for some := range slices.Chunk(keys, readsAtOnce) {
+		c.readAll(c.lastTaker, some, func(key string) { c.demandRead("read", key, servers) })
+	}
+}
+
+// Most systems do less work for reads that arrive together.
+const readsAtOnce = 16
+
+func (c *cluster) readAll(s *server, keys []string, onError func(key string)) {
+	for some := range slices.Chunk(keys, readsAtOnce) {
 		errs := make([]chan error, len(some))
 		for i, key := range some {
 			errs[i] = make(chan error, 1)
-			go func(s *server) { _, err := c.read(s, key, c.patience()); errs[i] <- err }(c.lastTaker)
+			go func() { _, err := c.read(s, key, c.patience()); errs[i] <- err }()
 		}
 		for i, key := range some {
 			if <-errs[i] != nil {
-				c.demandRead("read", key, servers)
+				onError(key)
 			}
 		}
 	}
+}
+
+// otherReaders returns the other servers that answer reads, once they show the latest write.
+// Without hashes of their states, only reads can show that they have lost data.
+func (c *cluster) otherReaders(taker *server, latestKey string) []*server {
+	if with(c, func() bool { return len(c.states) > 0 }) {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(c.members()), func(s *server) bool {
+		var got string
+		var err error
+		if s != taker && !c.demand(func() bool {
+			got, err = c.read(s, latestKey, c.patience())
+			return err != nil || got != ""
+		}) {
+			c.fail("behind", s.id, "it does not show the latest write")
+		}
+		return s == taker || err != nil
+	})
 }
 
 func (c *cluster) endFaults() {
@@ -137,12 +164,15 @@ func (c *cluster) demandRecovery() {
 	keys := with(c, func() []string { return slices.Clone(c.load.written) })
 	taker, key := c.demandWrite("write", members)
 	c.demandCatchUp()
-	readers := members
+	readers, others := members, c.otherReaders(taker, key)
 	if c.hasStaleReads {
 		c.demandFresh(taker, key)
 		readers = []*server{taker}
 	}
 	c.demandReads(keys, readers)
+	for _, s := range others {
+		c.readAll(s, keys, func(string) {})
+	}
 	if c.Transfer != nil {
 		c.demandLeaders(members)
 	}

@@ -89,6 +89,7 @@ export function serversReader(
     },
     // A server's line may contain addresses. It is hashed with the output, without them.
     isVolatile: (report) => report.startsWith('["cluster","log"') || isFrameReport(report),
+    hasSourcePaths: isFrameReport,
     finish(run, output) {
       const [{ record }, planRun] = [recorder, steps.result()];
       const evidence = { run, output, judged, record, steps: planRun.steps, usualWaits };

@@ -135,7 +135,11 @@ class Program {
     this.#reports++;
     if (this.#violationAt !== 0) return;
     collectReached(report, this.#reached);
-    const isViolation = this.#reader.take(report, virtualMs);
+    const read =
+      typeof report === "string" && this.#reader.hasSourcePaths?.(report)
+        ? withRealPaths(Buffer.from(report), this.#task.folder).toString()
+        : report;
+    const isViolation = this.#reader.take(read, virtualMs);
     this.finder.take(report, this.#reports, isViolation);
     if (isViolation) this.#firstViolationAt ||= this.#reports;
     // A debugger may continue after a violation.

@@ -12,6 +12,8 @@ export interface RunReader<Result extends Findings = Findings> {
   note?(part: Buffer, virtualMs: number): void;
   /** Whether a report can differ between equal runs, and must stay out of the trace hash. */
   isVolatile?(report: string): boolean;
+  /** Whether a report names source files, whose paths must lead to the user's files. */
+  hasSourcePaths?(report: string): boolean;
   /** For a debugger: the id of the request whose handler begins or ends with this report. */
   handlerOf?(report: Report): { readonly id: number; readonly begins: boolean } | undefined;
   finish(end: RunEnd, output: string): Result;

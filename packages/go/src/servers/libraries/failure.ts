@@ -37,6 +37,7 @@ export function failureOf(violation: InvariantViolation, context: Context): RunF
     context,
     isTorn && lead ? byNumber.get(lead.event)!.report : report,
   );
+  const detail = within ?? (event.type === "started" ? lostPart(reason) : undefined);
   const isNew = lead !== undefined && details.evidence.every((step) => step.event !== lead.event);
   const shown = [...details.evidence, ...(isNew ? [lead] : [])].sort((a, b) => a.event - b.event);
   const steps = shown.map((step) => {
@@ -49,7 +50,7 @@ export function failureOf(violation: InvariantViolation, context: Context): RunF
     ...details,
     kind: "violation",
     // Accepted failures store this. It has no line number, so that it survives an upgrade.
-    cause: `${details.cause} ${culprit}${within ? ` (${within})` : ""}`,
+    cause: `${details.cause} ${culprit}${detail ? ` (${detail})` : ""}`,
     headline: `${details.cause} ${culprit}`,
     reason,
     event: number,
@@ -57,6 +58,18 @@ export function failureOf(violation: InvariantViolation, context: Context): RunF
     explanation: { sentence: reason, facts, steps },
     sites,
   };
+}
+
+const losses = [
+  [/restarted without the snapshot/, "lost snapshot"],
+  [/restarted without entry/, "lost entry"],
+  [/it had voted/, "lost vote"],
+  [/it had sent a message of term/, "lost term"],
+] as const;
+
+/** Each part of the state has its own code, so accepting one loss must not accept the others. */
+function lostPart(reason: string): string | undefined {
+  return losses.find(([pattern]) => pattern.test(reason))?.[1];
 }
 
 function lastVoteWrite(server: number, { byNumber }: Context) {

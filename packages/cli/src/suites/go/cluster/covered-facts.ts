@@ -6,7 +6,7 @@ const noLibrary = "the servers use neither hashicorp/raft nor etcd-io/raft";
 
 /** Returns what a passing run has covered, and the limits of its checks. */
 export function coveredFacts(
-  { covered = [], hooks }: Pick<GoRun, "covered" | "hooks">,
+  { covered = [], hooks, cluster }: Pick<GoRun, "covered" | "hooks" | "cluster">,
   binaries: readonly BinaryFacts[],
 ): readonly Fact[] {
   const limits: string[] = [];
@@ -18,6 +18,11 @@ export function coveredFacts(
   } else if (hooks.unchecked.length > 0) {
     limits.push(`${hooks.unchecked.join(", ")}, which cannot be checked in ${hooks.library}`);
   }
+  const lacks = (method: string) => cluster?.system?.methods.includes(method) === false;
+  if (cluster?.system?.hasStaleReads) limits.push("linearizable reads, because of StaleReads");
+  if (lacks("State")) limits.push("comparing the states of servers (define State)");
+  if (lacks("Leads"))
+    limits.push("faults aimed at the leader, if followers forward writes (define Leads)");
   const cgo = [...new Set(binaries.flatMap(({ cgoPackages = [] }) => cgoPackages))];
   if (cgo.length > 0)
     limits.push(
