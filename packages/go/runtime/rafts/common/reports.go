@@ -4,8 +4,7 @@
 // this folder are added to the library's own package. The build constraint allows generics even if
 // the library's go.mod names an older version of Go.
 //
-// The scheduler never switches goroutines inside these files, so they need no locks, and a report
-// is atomic with the change that it describes.
+// These files use no locks, which would add scheduling points and hide data races of the library.
 
 package raft
 
@@ -92,9 +91,26 @@ var (
 //go:linkname raftStressMachineOf runtime.raftStressMachineOf
 func raftStressMachineOf(process int32) int32
 
+//go:linkname raftStressPin runtime.procPin
+func raftStressPin() int
+
+//go:linkname raftStressUnpin runtime.procUnpin
+func raftStressUnpin()
+
+// raftStressAtomically protects shared data until its result is called. Otherwise an allocation
+// could let another goroutine run. The caller must not block meanwhile.
+func raftStressAtomically() func() {
+	raftStressPin()
+	show := raftStressHide()
+	return func() {
+		show()
+		raftStressUnpin()
+	}
+}
+
 // raftStressIsObserved is called when a node starts, and reports whether its hooks are active.
 func raftStressIsObserved() bool {
-	defer raftStressHide()()
+	defer raftStressAtomically()()
 	if raftStressNodes++; raftStressNodes == 2 {
 		raftStressReport(raftStressKindUnsupported, raftStressSeveralNodes)
 	}
@@ -105,7 +121,7 @@ func raftStressReport(kind int32, values ...uint64) {
 	if raftStressServer < 0 {
 		return
 	}
-	defer raftStressHide()()
+	defer raftStressAtomically()()
 	site := raftStressSite()
 	numbers := append(raftStressBuffer[:0], kind, raftStressServer, site)
 	for _, value := range values {
@@ -151,7 +167,7 @@ func raftStressSite() int32 {
 }
 
 func raftStressDescribe(site, level int, frame runtime.Frame) {
-	defer raftStressHide()()
+	defer raftStressAtomically()()
 	text := append(raftStressText[:0], "frame\t"...)
 	for _, number := range [...]int{int(raftStressServer), site, level, frame.Line} {
 		text = append(strconv.AppendInt(text, int64(number), 10), '\t')

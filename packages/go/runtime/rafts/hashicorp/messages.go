@@ -57,14 +57,16 @@ func raftStressReadReply(request, response any) raftStressMessage {
 func (r *Raft) raftStressHandle(rpc RPC) {
 	defer raftStressHide()()
 	if m, sender := raftStressRead(rpc.Command); m.kind != 0 && r.raftStressIsNode() {
+		from := raftStressAddress(sender)
+		defer raftStressAtomically()()
 		raftStressLastHandling++
 		raftStressHandlings[rpc.Command] = raftStressLastHandling
-		m.report(raftStressKindReceive, raftStressAddress(sender), raftStressLastHandling)
+		m.report(raftStressKindReceive, from, raftStressLastHandling)
 	}
 }
 
 func raftStressRespond(rpc *RPC, response any, err error) {
-	defer raftStressHide()()
+	defer raftStressAtomically()()
 	if m, _ := raftStressRead(rpc.Command); m.kind == 0 {
 		return
 	}
@@ -86,7 +88,7 @@ func (c raftStressCaller) send(to ServerID, request any) {
 }
 
 func (c raftStressCaller) returned(from ServerID, request, response any, err error) error {
-	defer raftStressHide()()
+	defer raftStressAtomically()()
 	if err == nil && c.r.raftStressIsNode() {
 		raftStressReadReply(request, response).report(raftStressKindReceive, raftStressHash(from), 0)
 	}

@@ -100,7 +100,7 @@ func (s *raftStressLogs) store(entries []*Log, write func() error) error {
 		s.failed(first, last)
 		return err
 	}
-	defer raftStressHide()()
+	defer raftStressAtomically()()
 	for i := range entries {
 		s.known[first+uint64(i)] = [2]uint64(values[1+2*i:])
 	}
@@ -128,14 +128,14 @@ func (s *raftStressLogs) failed(first, last uint64) {
 }
 
 func (s *raftStressLogs) forget(first, last uint64) {
-	defer raftStressHide()()
+	defer raftStressAtomically()()
 	for index := first; index <= last && len(s.known) > 0; index++ {
 		delete(s.known, index)
 	}
 }
 
 func (s *raftStressLogs) expected(index uint64) [2]uint64 {
-	defer raftStressHide()()
+	defer raftStressAtomically()()
 	return s.known[index]
 }
 
@@ -180,7 +180,7 @@ func (s *raftStressStable) GetUint64(key []byte) (uint64, error) {
 }
 
 func (s *raftStressStable) wrote(key []byte, value uint64, err error) error {
-	defer raftStressHide()()
+	defer raftStressAtomically()()
 	number := raftStressKeys[string(key)]
 	delete(s.known, number)
 	if number != 0 && err == nil {
@@ -191,9 +191,10 @@ func (s *raftStressStable) wrote(key []byte, value uint64, err error) error {
 }
 
 func (s *raftStressStable) compare(key []byte, value uint64, err error) {
-	defer raftStressHide()()
+	isAnswer := err == nil || err.Error() == "not found"
+	defer raftStressAtomically()()
 	expected, isKnown := s.known[raftStressKeys[string(key)]]
-	if isKnown && value != expected && (err == nil || err.Error() == "not found") {
+	if isKnown && value != expected && isAnswer {
 		raftStressReport(raftStressKindMisread, raftStressStableStore, 0)
 	}
 }
