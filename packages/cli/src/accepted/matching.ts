@@ -28,13 +28,19 @@ export function testNameOf(test: NamedTest): string {
   return test.package === undefined ? selectedName(test) : selectedName(test).split("/")[0]!;
 }
 
+/** A bug of a library can show in any test. Names of other forms may contain a literal `*`. */
+const isForManyTests = ({ test }: AcceptedFailure) => /^\w+\*$/.test(test);
+
 /** Reports whether an entry names this very test. */
 function namesTest(entry: AcceptedFailure, test: NamedTest): boolean {
   // Old records have no module, and `cargo test -q` names no target.
   const agrees = (field: "module" | "target") =>
     entry[field] === undefined || test[field] === undefined || entry[field] === test[field];
+  const hasName =
+    [testNameOf(test), selectedName(test)].includes(entry.test) ||
+    (isForManyTests(entry) && testNameOf(test).startsWith(entry.test.slice(0, -1)));
   return (
-    [testNameOf(test), selectedName(test)].includes(entry.test) &&
+    hasName &&
     (entry.package === undefined || entry.package === test.package) &&
     agrees("module") &&
     agrees("target")

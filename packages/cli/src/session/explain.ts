@@ -30,7 +30,8 @@ export async function explain(
   // Each search adds listeners, which are needed until the end.
   setMaxListeners(0, cancelSignal);
   const endMs = performance.now() + (options.for ?? Number.POSITIVE_INFINITY) / 2;
-  const shareOf = (searches: number) => (endMs - performance.now()) / searches;
+  const shareOf = (searches: number) =>
+    1000 * Math.floor((endMs - performance.now()) / searches / 1000);
   const keep = (cause: Cause, reduction: Reduction): Cause => {
     if (reduction.type === "recorded") found.set(cause.key, reduction);
     const shortest = runAfter(reduction, cause.shortest);

@@ -2,7 +2,7 @@ import { join, resolve } from "node:path";
 import { expect, it } from "vitest";
 import { Acceptance } from "../../src/accepted/acceptance.ts";
 import { withFailuresOf } from "../../src/accepted/add-entries.ts";
-import { type AcceptedFailure, findAcceptedFile } from "../../src/accepted/file.ts";
+import { type AcceptedFailure, findAcceptedFile, readAccepted } from "../../src/accepted/file.ts";
 import { KnownCauses } from "../../src/accepted/known-causes.ts";
 import { changesOf } from "../../src/history/changes.ts";
 import { linesOf } from "../../src/history/file.ts";
@@ -18,6 +18,7 @@ import {
 } from "../../src/results/tally.ts";
 import { entriesOfDeletedTests } from "../../src/suites/go/modules.ts";
 import { project } from "../support/project.ts";
+import { fileOf } from "../support/rafts.ts";
 import { finished, testInfo } from "../support/tests.ts";
 
 const script = testInfo("check", "", "exec");
@@ -185,4 +186,16 @@ it("finds the file above the current folder, but not above the repository", () =
   const root = project({ ".git": "", [name]: "", "a/go.mod": "", "b/.git": "" });
   expect(resolve(findAcceptedFile([join(root, "a")])!)).toBe(join(root, name));
   expect(findAcceptedFile([join(root, "b")])).toBeUndefined();
+});
+
+it("accepts the known bugs of hashicorp/raft in any cluster test, but no bug of a store", () => {
+  const entries = readAccepted(fileOf("examples/hashicorp-raft/known-bugs.json"));
+  const known = fail("Stable Storage is violated in hashicorp/raft (persistVote)");
+  const own = fail("Stable Storage is violated by the StableStore *main.store (lost vote)");
+  expect(night(goTest("TestClusterKills"), [known], entries)).toMatchObject({
+    isRed: false,
+    unused: [],
+  });
+  expect(night(goTest("TestClusterKills"), [own], entries).isRed).toBe(true);
+  expect(night(goTest("TestOther"), [known], entries).isRed).toBe(true);
 });

@@ -69,6 +69,7 @@ describe("the message of a fingerprint", () => {
     ],
     ["open /home/me/raft/testdata/a: denied", "open ./testdata/a: denied", true],
     ["open /home/me/raft/testdata/a: denied", "open ./testdata/b: denied", false],
+    ["a server exits: bad CRC #", "a server exits: bad CRC c#f#d#f", true],
     ["a_test.go: no leader", "b_test.go:12: no leader", false],
   ])("%s is that of %s: %s", (stored, cause, expected) => {
     expect(isSameMessage(stored, cause)).toBe(expected);

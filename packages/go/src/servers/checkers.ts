@@ -98,8 +98,8 @@ function exitFailure({ record, output }: ClusterRun): RunFailure {
 }
 
 const stricterThanExt4 =
-  "the simulated disk is stricter than ext4's default (auto_da_alloc), which flushes a file " +
-  "that replaces another by rename or truncation, even without fsync";
+  "if such a file replaced another by rename or truncation, ext4 would by default have flushed " +
+  "it without fsync (auto_da_alloc); there the simulated disk is stricter than ext4";
 
 /** Returns a few things that power losses have undone, preferring those related to the failure. */
 export function lossNotes({ losses, end }: ClusterRecord, failure: RunFailure): readonly string[] {

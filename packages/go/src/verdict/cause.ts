@@ -98,7 +98,7 @@ const valueParts: readonly (readonly [RegExp, string])[] = [
   // Hexadecimal ids. Those that begin with a digit have lost it: `3fa9c2` is `#fa9c2` by now.
   [/#(?:[a-f][\da-f]*|[A-F][\dA-F]*)(?![A-Za-z\d])/g, "#"],
   // In the output of real servers, each group of digits in a short id has been masked by itself.
-  [/(?<![\w#])[a-f]*#{2,}/g, "#"],
+  [/(?<![\w#])[a-f]*#{2,}(?![#[])/g, "#"],
   // Few words consist of hexadecimal digits, and none has eight of them: `decade`, `defaced`.
   [/(?<![a-z\d])(?:[\da-f]{8,}|(?=[a-f]*\d)[\da-f]{6,7})(?![a-z\d]|\.[a-z]+:)/gi, "#"],
   // Base 32, as in ULIDs and Go's rand.Text.

@@ -17,8 +17,12 @@ describe("the tests of part 2X", () => {
   });
 
   it("together reach every coverage counter", () => {
-    // No scenario can raise uncomparedIndices: it depends on the Raft alone.
-    const reachable = coverageKeys.filter((key) => key !== "uncomparedIndices");
+    // No scenario can raise these: they depend on the Raft alone.
+    const ofRaft = [
+      ...["uncomparedIndices", "unreadableMessages", "ambiguousReplies", "repliesAsRequests"],
+      ...["ignoredSnapshots", "opaqueStorage", "simulatedFiles"],
+    ];
+    const reachable = coverageKeys.filter((key) => !ofRaft.includes(key));
     expect(new Set(beyondTests.flatMap(({ reaches }) => reaches))).toEqual(new Set(reachable));
   });
 
