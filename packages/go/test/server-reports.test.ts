@@ -81,3 +81,10 @@ waited: 2500 ms
 it("a step that the driver lacks is an error of raft-stress, and not of the servers", () => {
   expect(() => failureOf([["failure", "internal", -1, ["no step fly"]]])).toThrow("no step fly");
 });
+
+it("an exit is named after its message, not after the stack that the logger adds", () => {
+  const lines = ["fatal: cannot read the log", "main.open", "\t/src/main.go:31"];
+  const exit = ["failure", "exit", 1, ["exit status 1"]];
+  const { cause } = failureOf([...lines.map((line) => ["log", 1, line]), exit]);
+  expect(cause).toBe("a server exits: fatal: cannot read the log");
+});

@@ -71,6 +71,9 @@ function handlerPanic({ lines, end }: ClusterRecord, message: string): RunFailur
   };
 }
 
+const isFramePosition = (line: LogLine | undefined) =>
+  /^\s+\S+\.(?:go|s):\d+$/.test(line?.text ?? "");
+
 function exitFailure({ record, output }: ClusterRun): RunFailure {
   const { server, details } = record.end!;
   const [process] = [...record.processes].findLast(([, id]) => id === server)!;
@@ -86,6 +89,8 @@ function exitFailure({ record, output }: ClusterRun): RunFailure {
   const all = record.lines.filter((line) => line.server === server);
   const last = all
     .filter(({ atMs }) => atMs > (restart?.fromMs ?? 0))
+    // Loggers such as zap print a stack below a fatal message, with two lines for each call.
+    .filter((line, at, lines) => !isFramePosition(line) && !isFramePosition(lines[at + 1]))
     .slice(-4)
     .map(({ text }) => text);
   return {
