@@ -146,7 +146,8 @@ function livenessFailure(run: ClusterRun): RunFailure {
   const hasAnswers = !["behind", "lead", "change", "hook"].includes(kind);
   const answer = hasAnswers ? details[server] : kind === "lead" ? details[0] : undefined;
   const repeated = repeatedLine(record, atMs, server);
-  const waits = unusualWaits(run);
+  // If a server stays behind without any complaint, its leader has probably stopped sending.
+  const waits = unusualWaits(run, kind === "behind" && repeated === undefined);
   const clue =
     answer !== undefined && answer !== noAnswer
       ? patternOf(answer)
@@ -188,7 +189,7 @@ function livenessFailure(run: ClusterRun): RunFailure {
 const noAnswer = "no answer in time";
 
 /** Returns two waits: rather those of the server at fault, and those without another way out. */
-function unusualWaits({ record, output, usualWaits }: ClusterRun) {
+function unusualWaits({ record, output, usualWaits }: ClusterRun, suspectsPeers: boolean) {
   const { server, atMs } = record.end!;
   const rank = (wait: { server: number; isSelect: boolean }) =>
     2 * Number(wait.server !== server) + Number(wait.isSelect);
@@ -196,7 +197,7 @@ function unusualWaits({ record, output, usualWaits }: ClusterRun) {
     .filter(
       ({ place, sinceMs }) => !usualWaits.has(place) && sinceMs < (record.demandMs + atMs) / 2,
     )
-    .filter((wait) => wait.server === server || !wait.isSelect)
+    .filter((wait) => suspectsPeers || wait.server === server || !wait.isSelect)
     .sort((a, b) => rank(a) - rank(b))
     .filter(({ place }, at, all) => all.findIndex((other) => other.place === place) === at)
     .slice(0, 2)
