@@ -127,9 +127,11 @@ func (c *cluster) otherReaders(taker *server, latestKey string) []*server {
 	return slices.DeleteFunc(slices.Clone(c.members()), func(s *server) bool {
 		var got string
 		var err error
+		// The first errors may come from connections to an earlier process, or from a slow start.
+		giveUpAt := time.Now().Add(c.election)
 		if s != taker && !c.demand(func() bool {
 			got, err = c.read(s, latestKey, c.patience())
-			return err != nil || got != ""
+			return err == nil && got != "" || err != nil && time.Now().After(giveUpAt)
 		}) {
 			c.fail("behind", s.id, "it does not show the latest write")
 		}
@@ -171,7 +173,7 @@ func (c *cluster) demandRecovery() {
 	}
 	c.demandReads(keys, readers)
 	for _, s := range others {
-		c.readAll(s, keys, func(string) {})
+		c.readAll(s, keys, func(key string) { c.read(s, key, c.patience()) })
 	}
 	if c.Transfer != nil {
 		c.demandLeaders(members)
