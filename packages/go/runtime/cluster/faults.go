@@ -46,6 +46,8 @@ var faults = []fault{
 	lasting("pause", "resume", (*cluster).pause),
 }
 
+func cutsPower(step string) bool { return strings.HasPrefix(step, "powerOff") }
+
 func cutting(isCut bool) handler {
 	return func(c *cluster, st step) {
 		st.links(func(from, to *server) { c.cut(from.id, to.id, isCut) })

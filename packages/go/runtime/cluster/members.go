@@ -7,11 +7,12 @@ package raftStressCluster
 import (
 	"context"
 	"slices"
+	"syscall"
 	"time"
 )
 
-// leaderAmong returns a server that takes itself for the leader, or nil. Without Leads, one that
-// takes a write stands for the leader.
+// leaderAmong returns a server that takes itself for the leader, or nil. Without Leads and without
+// hooks in the Raft library, one that accepts a write stands for the leader.
 func (c *cluster) leaderAmong(servers []*server) *server {
 	for _, s := range servers {
 		if c.canAnswer(s) && c.leads(s) {
@@ -23,6 +24,9 @@ func (c *cluster) leaderAmong(servers []*server) *server {
 
 func (c *cluster) leads(s *server) bool {
 	if c.Leads == nil {
+		if role := syscall.RaftStressRoleOf(machineOf(s.id)); role != syscall.RaftStressUnknownRole {
+			return role == syscall.RaftStressLeader
+		}
 		_, err := c.write(s, c.election)
 		return err == nil
 	}

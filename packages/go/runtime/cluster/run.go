@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"os"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -75,6 +76,9 @@ func Run(t *testing.T, user any) {
 	c.prepare(t, user)
 	plan := strings.Fields(os.Getenv("RAFT_STRESS_PLAN"))
 	c.report.step(0, plan[0])
+	if !slices.ContainsFunc(plan, cutsPower) {
+		syscall.RaftStressKeepPower()
+	}
 	c.form()
 	if plan[0] == "trial" {
 		c.try()

@@ -90,6 +90,7 @@ func (c *cluster) start(s *server) {
 		c.tell("lost", s.id, line)
 	}
 	c.locked(func() { s.errorsAtStart, _ = syscall.RaftStressErrors(machineOf(s.id)) })
+	syscall.RaftStressSetRole(machineOf(s.id), syscall.RaftStressUnknownRole)
 	command := c.commandOf(s)
 	if err := command.Start(); err != nil {
 		c.fail("mistake", -1, fmt.Sprintf("the result of Command(%d) cannot be started: %v", s.id, err))

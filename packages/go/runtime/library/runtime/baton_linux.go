@@ -30,6 +30,14 @@ var raftStressTurn struct {
 	waiters gList
 }
 
+// raftStressSwapCalled lets package syscall hide calls that cannot have changed a pipe.
+//
+//go:linkname raftStressSwapCalled
+func raftStressSwapCalled(hasCalled bool) (before bool) {
+	before, raftStressTurn.hasCalled = raftStressTurn.hasCalled, hasCalled
+	return before
+}
+
 // raftStressGive gives the baton to a process.
 //
 //go:nowritebarrierrec

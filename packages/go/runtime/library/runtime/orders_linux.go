@@ -50,6 +50,7 @@ func raftStressCaller(least raftStressCode) (raftStressCode, uintptr) {
 
 // raftStressStackHash returns a hash of the innermost return addresses.
 //
+//go:linkname raftStressStackHash
 //go:noinline
 func raftStressStackHash() (hash uint64) {
 	gp, fp := getg(), getfp()

@@ -11,6 +11,9 @@ import (
 //go:linkname raftStressHoldOthers runtime.raftStressHoldOthers
 func raftStressHoldOthers(holds bool)
 
+//go:linkname raftStressSwapCalled runtime.raftStressSwapCalled
+func raftStressSwapCalled(hasCalled bool) (before bool)
+
 // The kinds of records.
 const (
 	// The bytes that were there before follow the record, without the zeros at their end.
@@ -44,6 +47,8 @@ const raftStressRecordBytes = int64(unsafe.Sizeof(raftStressRecord{}))
 var raftStressJournal struct {
 	// Whether this process is changing a file. No other goroutine runs meanwhile.
 	isBusy bool
+	// The result of raftStressSwapCalled at the start of that change.
+	hadCalled bool
 	// 0 until they are opened.
 	folder, file int
 	buffer       [1 << 16]byte
@@ -71,6 +76,7 @@ func raftStressMust(result int, err error) int {
 func raftStressBeginChange() int64 {
 	raftStressHoldOthers(true)
 	j := &raftStressJournal
+	j.hadCalled = raftStressSwapCalled(false)
 	if j.isBusy = true; j.file == 0 {
 		path := raftStressDiskFolder(raftStressOwnMachine)
 		raftStressMkdirat(_AT_FDCWD, path, 0o700)
@@ -83,6 +89,8 @@ func raftStressBeginChange() int64 {
 //go:norace
 func raftStressEndChange() {
 	raftStressJournal.isBusy = false
+	// Changing a file cannot end a wait for a pipe, so other processes need not wake up.
+	raftStressSwapCalled(raftStressJournal.hadCalled)
 	raftStressHoldOthers(false)
 }
 
@@ -102,8 +110,10 @@ func (r *raftStressRecord) bytes() []byte {
 }
 
 func (r *raftStressRecord) commit() {
-	r.atNs = raftStressNow()
-	r.put(r.bytes(), -raftStressRecordBytes)
+	if !raftStressFaults.keepsPower {
+		r.atNs = raftStressNow()
+		r.put(r.bytes(), -raftStressRecordBytes)
+	}
 	raftStressOwn().journalEnd += raftStressRecordBytes + r.followingBytes
 }
 
@@ -154,7 +164,7 @@ func (c *raftStressCall) onFile() (uintptr, Errno) {
 		fd = int(int32(n[4]))
 	}
 	var stat Stat_t
-	if fd == 1 || fd == 2 || Fstat(fd, &stat) != nil || stat.Nlink == 0 ||
+	if fd == 1 || fd == 2 || !raftStressQuietStat(fd, &stat) || stat.Nlink == 0 ||
 		stat.Mode&S_IFMT != S_IFREG && stat.Mode&S_IFMT != S_IFDIR {
 		return c.perform()
 	}
@@ -170,6 +180,12 @@ func (c *raftStressCall) onFile() (uintptr, Errno) {
 	default:
 		return c.write(fd, file)
 	}
+}
+
+// raftStressQuietStat is Fstat without waking other processes. It reports whether it succeeded.
+func raftStressQuietStat(fd int, stat *Stat_t) bool {
+	_, _, err := RawSyscall(SYS_FSTAT, uintptr(fd), uintptr(unsafe.Pointer(stat)), 0)
+	return err == 0
 }
 
 func raftStressMarkDurable(file uint64, position int64) {
@@ -282,7 +298,7 @@ func (c *raftStressCall) describe(fd int) raftStressRecord {
 func (r *raftStressRecord) saveOldBytes(folder int, path string) {
 	const seekData = 3
 	end := min(r.end, r.oldSize)
-	if r.start < 0 || r.start >= end {
+	if r.start < 0 || r.start >= end || raftStressFaults.keepsPower {
 		return
 	}
 	fd, err := raftStressOpenat(folder, path, O_CLOEXEC, 0)
@@ -296,6 +312,9 @@ func (r *raftStressRecord) saveOldBytes(folder int, path string) {
 	for at, err := Seek(fd, r.start, seekData); err == nil && at < end; {
 		count := raftStressMust(pread(fd, buffer[:min(int64(len(buffer)), end-at)], at))
 		used := count
+		for used >= 8 && [8]byte(buffer[used-8:]) == [8]byte{} {
+			used -= 8
+		}
 		for used > 0 && buffer[used-1] == 0 {
 			used--
 		}

@@ -40,6 +40,7 @@ type raftStressMachine struct {
 	callsLeft  int
 	losesPower bool
 	errors     raftStressErrors
+	role       RaftStressRole
 	// The part of the journal that was written since the machine has booted.
 	journalStart, journalEnd int64
 }
@@ -47,6 +48,7 @@ type raftStressMachine struct {
 // raftStressFaults lies in the memory that all processes share, and has at most 2 MB.
 var raftStressFaults = (*struct {
 	machines   [raftStressMachines]raftStressMachine
+	keepsPower bool
 	stateCount int32
 	states     [1 << 16]raftStressPathState
 })(raftStressFaultMemory())
@@ -160,8 +162,14 @@ func RaftStressSignal(machine int, signal Signal) {
 	}
 }
 
+// RaftStressKeepPower promises that no machine will lose power, so that no journal is needed.
+func RaftStressKeepPower() { raftStressFaults.keepsPower = true }
+
 // RaftStressPowerOff kills the processes of a machine, which is silent until RaftStressBoot.
 func RaftStressPowerOff(machine int) {
+	if raftStressFaults.keepsPower {
+		panic("raft-stress: a power loss in a run without a journal")
+	}
 	raftStressHoldOthers(true)
 	raftStressChangePath(machine, machine).isCut = true
 	RaftStressSignal(machine, SIGKILL)
@@ -212,3 +220,20 @@ func RaftStressDiskActivity(machine int) int64 {
 
 // RaftStressIsServer reports whether this process runs on the machine of a real server.
 func RaftStressIsServer() bool { return raftStressOwnMachine != 0 }
+
+// RaftStressRole is what the hooks in a Raft library know about the server on a machine.
+type RaftStressRole int
+
+const (
+	RaftStressUnknownRole RaftStressRole = iota
+	RaftStressNotLeader
+	RaftStressLeader
+)
+
+// RaftStressSetRole records the role of a machine's server, for the driver to read.
+func RaftStressSetRole(machine int, role RaftStressRole) {
+	raftStressFaults.machines[machine].role = role
+}
+
+// RaftStressRoleOf returns the role that was recorded last.
+func RaftStressRoleOf(machine int) RaftStressRole { return raftStressFaults.machines[machine].role }

@@ -76,12 +76,10 @@ type raftStressMessage struct {
 	entryTerms                         []uint64
 }
 
-type raftStressStack [8]uintptr
-
 var (
 	// The number of this server, or -1 in a process that is no server.
 	raftStressServer = raftStressMachineOf(int32(syscall.RaftStressProcess())) - 1
-	raftStressSites  = map[raftStressStack]int32{}
+	raftStressSites  = map[uint64]int32{}
 	raftStressNodes  int
 	raftStressBuffer []int32
 	// Paths are not put on the heap, because their lengths would then affect the run.
@@ -90,6 +88,9 @@ var (
 
 //go:linkname raftStressMachineOf runtime.raftStressMachineOf
 func raftStressMachineOf(process int32) int32
+
+//go:linkname raftStressStackHash runtime.raftStressStackHash
+func raftStressStackHash() uint64
 
 //go:linkname raftStressPin runtime.procPin
 func raftStressPin() int
@@ -122,6 +123,7 @@ func raftStressReport(kind int32, values ...uint64) {
 		return
 	}
 	defer raftStressAtomically()()
+	raftStressShareRole(kind, values)
 	site := raftStressSite()
 	numbers := append(raftStressBuffer[:0], kind, raftStressServer, site)
 	for _, value := range values {
@@ -133,6 +135,19 @@ func raftStressReport(kind int32, values ...uint64) {
 	}
 	raftStressBuffer = numbers
 	runtime.RaftStressReportNumbers(numbers)
+}
+
+// raftStressShareRole lets the driver find the leader if the test file has no method Leads.
+func raftStressShareRole(kind int32, values []uint64) {
+	machine := int(raftStressServer) + 1
+	switch {
+	case raftStressNodes > 1:
+		syscall.RaftStressSetRole(machine, syscall.RaftStressUnknownRole)
+	case kind == raftStressKindState && values[0] == raftStressLeader:
+		syscall.RaftStressSetRole(machine, syscall.RaftStressLeader)
+	case kind == raftStressKindState || kind == raftStressKindBoot:
+		syscall.RaftStressSetRole(machine, syscall.RaftStressNotLeader)
+	}
 }
 
 // report sends or receives a message. A received request and its reply have the same handling.
@@ -149,15 +164,16 @@ func (m raftStressMessage) report(kind int32, peer, handling uint64) {
 
 // raftStressSite returns a number for the current call stack, and describes a new one to the host.
 func raftStressSite() int32 {
-	var stack raftStressStack
-	depth := runtime.Callers(4, stack[:])
-	site := raftStressSites[stack]
+	hash := raftStressStackHash()
+	site := raftStressSites[hash]
 	if site != 0 {
 		return site
 	}
 	site = int32(len(raftStressSites) + 1)
-	raftStressSites[stack] = site
-	frames := runtime.CallersFrames(append([]uintptr(nil), stack[:depth]...))
+	raftStressSites[hash] = site
+	stack := make([]uintptr, 8)
+	depth := runtime.Callers(4, stack)
+	frames := runtime.CallersFrames(stack[:depth])
 	for level, hasMore := 0, depth > 0; hasMore; level++ {
 		var frame runtime.Frame
 		frame, hasMore = frames.Next()
