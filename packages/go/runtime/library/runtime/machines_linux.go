@@ -82,3 +82,11 @@ func raftStressHoldOthers(holds bool) {
 		releasem(getg().m)
 	}
 }
+
+// raftStressMapped asks for huge pages for the heap of a server. Servers live for a fraction of a
+// second, and would spend much of that in page faults.
+func raftStressMapped(v unsafe.Pointer, n uintptr) {
+	if n >= 4<<20 && raftStressShared != nil && raftStressShared.started != 0 {
+		sysHugePageOS(v, n)
+	}
+}

@@ -54,6 +54,7 @@ export const libraryChanges: Changes = {
     // Most goroutines of servers need more than the smallest stack.
     newproc1: { from: "malg(stackMin)", to: "malg(4 * stackMin)" },
     "var startingStackSize": { from: "fixedStack", to: "4 * $&" },
+    sysMapOS: { from: "if debug.disablethp != 0 {", to: "raftStressMapped(v, n); $&" },
     "type g": { end: "raftStressHidden int32" },
 
     // Stacks say how long their goroutine has waited, and for whom.
