@@ -182,10 +182,25 @@ func (c *cluster) demandRecovery() {
 }
 
 func (c *cluster) demandChange() {
-	if !c.demand(func() bool { return with(c, func() bool { return len(c.changes) == 0 }) }) {
-		ch := with(c, func() change { return *c.changes[0] })
-		c.fail("change", ch.server, fmt.Sprint(ch.err))
+	var pending []*change
+	isDone := func() bool {
+		pending = with(c, func() []*change { return slices.Clone(c.changes) })
+		return len(pending) == 0
 	}
+	if c.demand(isDone) {
+		return
+	}
+	// An addition can take effect before it is acknowledged. An election may then need the vote of
+	// the new server, so the cluster is not at fault as long as that server has not been started.
+	at := slices.IndexFunc(pending, func(ch *change) bool { return ch.isAddition })
+	if at >= 0 && c.awaitLeader(c.members()) == nil {
+		c.say("there is no leader, so S%d starts before AddMember has succeeded", pending[at].server)
+		c.startAdded(pending[at])
+		if c.demand(isDone) {
+			return
+		}
+	}
+	c.fail("change", pending[0].server, with(c, func() string { return fmt.Sprint(pending[0].err) }))
 }
 
 // demandFresh waits until a server with stale reads shows the latest write. It then has all earlier
@@ -237,8 +252,8 @@ func (c *cluster) demandMajorities(kind string, members []*server) {
 	spare := (len(members) - 1) / 2
 	for first := 0; spare > 0 && first < len(members); first += spare {
 		turned := slices.Concat(members[first:], members[:first])
-		c.say("a bare majority must take a write, without %s", namesOf(turned[:spare]))
-		c.report.report("check", "cut off "+namesOf(turned[:spare])+": the others must take a write")
+		c.say("a bare majority must accept a write, without %s", namesOf(turned[:spare]))
+		c.report.report("check", "isolate "+namesOf(turned[:spare])+": the others must accept a write")
 		// A client may follow a redirect to one of the others.
 		c.isolate(turned[:spare])
 		cutClients(turned[:spare], true)

@@ -7,6 +7,7 @@ package raftStressCluster
 import (
 	"context"
 	"slices"
+	"sync"
 	"syscall"
 	"time"
 )
@@ -69,6 +70,8 @@ func (c *cluster) nameRoles() {
 type change struct {
 	server     int
 	isAddition bool
+	// started starts the added server.
+	started sync.Once
 	// err is the latest answer of a server.
 	err error
 }
@@ -121,7 +124,7 @@ func (c *cluster) finishChange(ch *change, leaving *server, firstTurn int) {
 		}
 	}
 	if ch.isAddition {
-		c.start(c.newServer())
+		c.startAdded(ch)
 	} else {
 		c.locked(func() { leaving.isMember = false })
 		c.stop(leaving, sigkill)
@@ -130,4 +133,8 @@ func (c *cluster) finishChange(ch *change, leaving *server, firstTurn int) {
 	c.locked(func() {
 		c.changes = slices.DeleteFunc(c.changes, func(other *change) bool { return other == ch })
 	})
+}
+
+func (c *cluster) startAdded(ch *change) {
+	ch.started.Do(func() { c.start(c.newServer()) })
 }

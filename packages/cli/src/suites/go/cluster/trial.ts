@@ -51,7 +51,7 @@ export async function tryCluster(
     const waits = record.end === undefined ? [] : waitsIn(record, output);
     // The bare majorities begin without S0. If that one works, the servers do form a cluster. A
     // later failure is a bug for the tests to report, and so is blocking under a lock.
-    const isFirst = run.planRun?.check?.text.includes("cut off S0");
+    const isFirst = run.planRun?.check?.text.includes("isolate S0");
     const isBug =
       record.end?.kind === "majority" && (!isFirst || waits.some(({ heldLock }) => heldLock));
     if (isBug || (failure === undefined && record.end !== undefined)) {
@@ -67,7 +67,8 @@ export async function tryCluster(
     const skipped = { cause: mistakeCause, reason: "Setup calls t.Skip, or TestMain runs no test" };
     complaint ||= complaintOf(file, failure ?? skipped, run);
     if (failure?.cause === mistakeCause) break;
-    if (failure) warnings.push(`a trial run without faults failed: ${failure.cause}`);
+    if (failure)
+      warnings.push(`a trial run without faults failed: ${failure.headline ?? failure.cause}`);
   }
   throw new UserError(complaint, exitCodes.notLoaded);
 }
@@ -89,9 +90,15 @@ function complaintOf(
       `${shownPath(path)}: RaftStressCluster cannot be used: ${reason}`,
       ...lastLines(run),
     ].join("\n");
-  const hint = /linearizable|missing/.test(cause)
-    ? ["If reads may be stale, add a method StaleReads that returns true."]
-    : run.cluster?.end?.kind === "form"
+  // The servers' last lines would be from long after the read.
+  if (/linearizable|write is missing/.test(cause))
+    return [
+      `${shownPath(path)}: reads were not linearizable in the trial run, so no test was run.`,
+      ...reason.split("\n").map((line) => `  ${line}`),
+      "If reads may be stale, add a method StaleReads that returns true.",
+    ].join("\n");
+  const hint =
+    run.cluster?.end?.kind === "form"
       ? ["If the servers must be joined or bootstrapped, add a method AfterFirstStart."]
       : [];
   return [
@@ -114,7 +121,7 @@ function lastLines({ cluster }: GoRun): readonly string[] {
   );
   if (lines.length === 0) return [];
   return [
-    "The last lines of the servers:",
+    "The last log lines of the servers:",
     ...lines.map(({ server, text }) => `  S${server} | ${shownLine(text)}`),
   ];
 }
