@@ -23,13 +23,13 @@ function buildProgram(perform: Perform, isHelpShort: boolean): Command {
   const program = new Command("raft-stress");
   program
     .description(
-      "Runs tests of Raft, and any Go tests, many times on simulated time, and reports how often " +
-        "they fail and why.",
+      "A test runner and stress harness for Raft. Runs tests many times in a deterministic " +
+        "simulation, and reports how often they fail and why.",
     )
     .usage("[TEST...] [options]")
     .argument(
       "[TEST...]",
-      "names, parts (2A, 3A), globs or regular expressions (default: all tests of the lab)",
+      "test names, lab parts (2A, 3A), globs or regular expressions (default: all lab tests)",
     )
     .version(ownVersion(), "-V, --version", "Print the version.")
     .helpOption("-h, --help", "Print the help.")
@@ -56,7 +56,7 @@ function addCommand(program: Command, spec: CommandSpec, perform: Perform): void
   );
   command.configureHelp({ visibleOptions: () => [...command.options, ...ofTable] });
   if (spec.makesRuns)
-    command.addHelpText("after", "\nThe options for runs apply, too: see raft-stress --help.");
+    command.addHelpText("after", "\nThe general options also apply: see raft-stress --help.");
 }
 
 function addOption(program: Command, name: OptionName, group: string): void {
@@ -138,7 +138,7 @@ watchForClosedPipe(() => process.exit(exitCodes.brokenPipe));
 process.on("uncaughtException", end);
 // Node would exit with status 0 if the command waited for something that can no longer happen.
 process.once("beforeExit", () => {
-  if (process.exitCode === undefined) end(new Error("the command has stopped before its end"));
+  if (process.exitCode === undefined) end(new Error("the command stopped before it had finished"));
 });
 // A signal that ends the command may have ended a program that it needs first.
 main().then(exit, (error: unknown) => setTimeout(end, 10, error));

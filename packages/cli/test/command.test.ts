@@ -319,7 +319,9 @@ describe("other options and commands", () => {
       "--progress",
       "panel",
     ]);
-    expect(stderr).toBe("raft-stress: the panel needs a terminal: progress is printed in lines");
+    expect(stderr).toBe(
+      "raft-stress: the panel needs a terminal, so progress is printed line by line",
+    );
     expect(exitCode).toBe(0);
   });
 

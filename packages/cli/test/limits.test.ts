@@ -18,7 +18,7 @@ it.each([
   ["a NUL", String.raw`{"exec": "a\u0000b"}`, "got text with a NUL character"],
   ["quotes without an end", `"${'\\"'.repeat(4e5)}`, "cannot be read"],
   ["comments without an end", `{} ${"/* ".repeat(3e5)}`, "cannot be read"],
-  ["2 MB", " ".repeat(2e6), "has more than 1 MB"],
+  ["2 MB", " ".repeat(2e6), "is larger than 1 MB"],
 ])("a configuration with %s is refused", async (_, text, sentence) => {
   const cwd = project({ "raft-stress.config.json": text });
   const { stderr, exitCode } = await start(["--dry-run"], { cwd });
@@ -38,7 +38,7 @@ it.each([String.raw`{"exec": "a\u0000b"}`, '{"exec": [1]}', "null"])(
   async (external) => {
     const cwd = project({ log: `${header}external: ${external}\n` });
     const { stderr, exitCode } = await start(["replay", "log"], { cwd });
-    expect(stderr).toContain("the line 'external:' of 'log' was changed");
+    expect(stderr).toContain("the 'external:' line in 'log' was edited");
     expect(exitCode).toBe(2);
   },
 );

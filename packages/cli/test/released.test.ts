@@ -10,7 +10,7 @@ import { fileOf } from "./support/rafts.ts";
 
 const released = fileURLToPath(new URL("released", import.meta.url));
 
-const commits = ["a6089d0", "b704044", "130dbe55", "2983c356", "2fae477f"];
+const commits = ["a6089d0", "b704044", "130dbe55", "2983c356", "2fae477f", "2fe021a2"];
 
 /** The earlier runs determine the seed. */
 const env = { RAFT_STRESS_SEED: undefined };
@@ -48,7 +48,9 @@ it("runs a Raft and a configuration of a6089d0", async () => {
     cwd,
     env: { RAFT_STRESS_FOO: "1" },
   });
-  expect(stderr).toContain("raft-stress: RAFT_STRESS_FOO sets no option; nearest: RAFT_STRESS_");
+  expect(stderr).toContain(
+    "raft-stress: RAFT_STRESS_FOO does not correspond to an option; nearest: RAFT_STRESS_",
+  );
   const lines = stdout.split("\n").map((line) => JSON.parse(line) as Record<string, unknown>);
   expect(lines[0]!.tests).toEqual(
     ["InitialElection", "ReElection", "ManyElections"].map((name) => `Test${name}2A`),
@@ -64,7 +66,9 @@ it("runs a service and shows a history of b704044", async () => {
   const cwd = copyOf("b704044");
   const { stdout } = await start(["kv:TestBasic3A", "--kv", "kv.ts", "-n", "1"], { cwd });
   expect(stdout).toMatch(/\n1 passed, 0 failed$/);
-  expect((await start(["history", "history.jsonl"], { cwd })).stdout).toContain("· 1 night ·");
+  expect((await start(["history", "history.jsonl"], { cwd })).stdout).toContain(
+    "· 1 nightly run ·",
+  );
 });
 
 it.runIf(has("go"))("continues the Go runs and the history of 130dbe55", async () => {
@@ -78,11 +82,14 @@ it.runIf(has("go"))("continues the Go runs and the history of 130dbe55", async (
   expect((await start(["history", "history.jsonl"], { cwd })).stdout).toContain("TestUnlucky");
 });
 
-it.runIf(has("go"))("says that the seed of a Go log of 130dbe55 gives another run", async () => {
-  const { stdout } = await start(["replay", "go/TestUnlucky_0.log"], { cwd: copyOf("130dbe55") });
-  expect(stdout).toContain("the log is from an earlier release of raft-stress");
-  expect(stdout).not.toContain("did not occur");
-});
+it.runIf(has("go"))(
+  "says that the seed of a Go log of 130dbe55 gives a different run",
+  async () => {
+    const { stdout } = await start(["replay", "go/TestUnlucky_0.log"], { cwd: copyOf("130dbe55") });
+    expect(stdout).toContain("the log is from an earlier release of raft-stress");
+    expect(stdout).not.toContain("did not occur");
+  },
+);
 
 it("merges the shards of 2983c356", async () => {
   const cwd = copyOf("2983c356");
@@ -107,7 +114,7 @@ it.runIf(has("go"))("keeps a violation of 2983c356 whose seed now passes", async
   const cwd = copyOf("2983c356");
   const args = ["--go", fileOf("examples/go-lab/raft"), "TestReElection2A", "-n", "6"];
   const { stdout } = await start([...args, "--resume", "violation"], { cwd, env });
-  expect(stdout).toMatch(/\nOne Vote per Term is violated(.*\n)+.* its seed no longer fails/);
+  expect(stdout).toMatch(/\nOne Vote per Term is violated(.*\n)+.* its seed no longer reproduces/);
   expect(stdout).toContain(" 1 violated");
 });
 
@@ -134,6 +141,44 @@ describe.runIf(has("go") && process.platform === "linux")("2fae477f", () => {
     const { stdout } = await start(["replay", log], options);
     expect(stdout).toMatch(/\n1 passed, 0 failed/);
     expect(stdout).toMatch(/ version \w+ of /);
+  });
+});
+
+describe.runIf(has("go") && process.platform === "linux")("2fe021a2", () => {
+  const options = { cwd: copyOf("2fe021a2"), env };
+  const accepted = ["--accepted", "accepted.json"];
+
+  it("has runs, a history and accepted failures that can be continued", async () => {
+    const args = ["--config", "config.json", "--history", "history.jsonl", "--resume", "go"];
+    const { stdout, exitCode } = await start([...args, ...accepted, "-n", "24"], options);
+    expect(stdout).toMatch(/\n12 runs in .* after 12 earlier ones/);
+    expect(stdout).toMatch(/All failures are accepted.*\n {2}TestLate, \d+ of 24 runs/);
+    expect(exitCode).toBe(0);
+  });
+
+  it("has a slow line that still fails its test", async () => {
+    const { stdout, exitCode } = await start(["replay", "go/TestLate_shortest.log"], options);
+    expect(stdout).toContain("flaky_test.go:17: not finished");
+    expect(exitCode).toBe(1);
+  });
+
+  it("has a failure of real servers whose cause is unchanged", { tags: "ci" }, async () => {
+    cpSync(fileOf("examples/hashicorp-raft"), join(options.cwd, "server"), { recursive: true });
+    const replayed = await start(["replay", "cluster/TestClusterWeather_0.log"], options);
+    expect(replayed.stdout).toMatch(/Not the same run .* version \w+ of /);
+    const plan =
+      "cluster:3 write:L:5 wait:50 isolate:L write:L:40 successor do:snapshot:L wait:100";
+    const args = ["--go", "server", "TestClusterWeather", "--plan", plan, "--resume", "cluster"];
+    const { stdout } = await start([...args, "-n", "6"], options);
+    expect(stdout).toMatch(/\n4 runs in .* after 2 earlier ones/);
+    const [{ cause }] = JSON.parse(
+      readFileSync(join(options.cwd, "accepted.json"), "utf8"),
+    ).failures;
+    const [{ causes }] = JSON.parse(
+      readFileSync(join(options.cwd, "cluster/runs.json"), "utf8"),
+    ).tests;
+    expect(causes[0].cause).toBe(cause);
+    expect(causes[0].count).toBeGreaterThan(2);
   });
 });
 

@@ -151,7 +151,7 @@ func (l *lab) adapter() (text string, lacks map[string]string, whyNone string) {
 	}
 	lacks = map[string]string{}
 	if !saves {
-		lacks["crashes"] = "this Raft saves nothing yet"
+		lacks["crashes"] = "this Raft persists nothing yet"
 	}
 	if !tester.takesSnapshots || member(l.msg, "SnapshotValid") == nil {
 		lacks["snapshots"] = "this lab's own tester takes none"

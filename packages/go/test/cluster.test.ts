@@ -134,7 +134,8 @@ describe("the output of servers", () => {
     expect(
       contrast.sentences(printing("won term 3", "one", "dropped entry 9"), "plan", "cause"),
     ).toEqual([
-      "all 3 failed runs of this plan have a line like this one of S0, and none of 3 passed runs " +
+      "this line from S0 appears in all 3 failing runs of this plan, and in none " +
+        "of 3 passing runs " +
         "of it: dropped entry 9",
     ]);
   });

@@ -15,8 +15,10 @@ const entriesOf = (terms: number[]) => terms.flatMap((term) => [term, 7]);
 class Run {
   reports = new LibraryReports();
   library: number;
+  votersOf: (server: number) => number[];
 
-  constructor(library = hashicorp) {
+  constructor(library = hashicorp, votersOf = (_: number) => [0, 1, 2]) {
+    this.votersOf = votersOf;
     this.library = library;
     for (const server of [0, 1, 2]) this.boot(server);
   }
@@ -40,7 +42,7 @@ class Run {
       ...state,
       ...entriesOf(log),
     );
-    return this.members(server, [0, 1, 2]);
+    return this.members(server, this.votersOf(server));
   }
 
   members(server: number, voters: number[], learners: number[] = []) {
@@ -177,6 +179,16 @@ describe("a violation", () => {
     ],
   ])("is attributed to %s if that has lost data (%#)", (culprit, run) => {
     expect(run.check().failure?.cause).toContain(`is violated by ${culprit}`);
+  });
+
+  it("is attributed to the bootstrap only if the servers have no voter in common", () => {
+    const causeOf = (run: Run) => run.check().failure?.cause;
+    const run = new Run(etcd, (server) => [server]);
+    for (const server of [0, 1]) run.enter(server, 2, candidate).enter(server, 2, leader);
+    expect(causeOf(run)).toBe(
+      "Election Safety is violated by servers that were bootstrapped separately",
+    );
+    expect(causeOf(new Run().elect(0, 1, 2).enter(2, 2, leader))).toContain("in hashicorp/raft");
   });
 });
 

@@ -107,7 +107,7 @@ describe.runIf(has("go"))("the changes of Go's library", () => {
     edit(file, (text) => text.replace(from, to));
     const error = await changed(file).catch((thrown) => thrown);
     expect(error).toBeInstanceOf(NotSupported);
-    expect(error.message).toContain(`cannot change the library of ${settings.version}: `);
+    expect(error.message).toContain(`cannot patch the standard library of ${settings.version}: `);
     expect(error.message).toContain(reason);
   });
 

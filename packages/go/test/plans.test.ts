@@ -84,15 +84,15 @@ describe("the text of a plan", () => {
   it.each([
     ["", "must begin with a step such as servers:3"],
     ["servers:9", "'9' must be a number from 3 to 7"],
-    ["servers:3 boom", "in step 2, 'boom', the verb must be one of servers, snapshots"],
+    ["servers:3 boom", "in step 2, 'boom', the step must be one of servers, snapshots"],
     ["servers:3, elect:all", "spaces separate the steps"],
-    ["servers:3 Elect:all", "in step 2, 'Elect:all', the verb is written elect"],
-    ["Servers:3", "the verb is written servers"],
-    ["servers:3 toString", "the verb must be one of"],
+    ["servers:3 Elect:all", "in step 2, 'Elect:all', the step is spelled elect"],
+    ["Servers:3", "the step is spelled servers"],
+    ["servers:3 toString", "the step must be one of"],
     ["servers:3 crash:3", "digits from 0 to 2"],
     ["servers:3 cut:0", "cut needs 2 values"],
     ["servers:3 heal snapshots:2", "snapshots must be step 2"],
-    ["servers:5 agree:001L", "those of a majority"],
+    ["servers:5 agree:001L", "must form a majority"],
   ])("'%s' is refused", (text, message) => {
     expect(() => parsePlan(text)).toThrow(BadPlan);
     expect(() => parsePlan(text)).toThrow(message);
@@ -103,7 +103,7 @@ describe("the text of a plan", () => {
     expect(planLines(labLanguage, "servers:5 elect:all split:LF heal", steps)).toEqual([
       " 0.000 s  start 5 servers",
       " 0.000 s  wait for a leader",
-      "10.400 s  split the network: the leader (S2) and a follower (S3) | the others",
+      "10.400 s  partition the network: the leader (S2) and a follower (S3) | the others",
     ]);
   });
 });

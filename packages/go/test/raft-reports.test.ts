@@ -232,8 +232,8 @@ it("ignores messages whose fields have other names, and reports their method", (
     unreadable: ["RequestVote"],
     gaps: [
       "RequestVote has no field Term; not checked: One Vote per Term, Election Quorum; " +
-        "checked in part: Stale Requests Refused, Write-Ahead Rule, Stable Storage" +
-        ". If only the name differs from the paper's: --go-names Term=NAME",
+        "partly checked: Stale Requests Refused, Write-Ahead Rule, Stable Storage" +
+        ". If your lab only uses a different name, pass --go-names Term=NAME",
     ],
   });
 });
@@ -244,9 +244,7 @@ it("checks the votes of a lab whose RequestVote has no log yet", () => {
   const once = [...cluster(), asks(1, 0), ...answers(1, 1, true), ...election.slice(-1)];
   expect(findings(once)).toMatchObject({
     found: [],
-    gaps: [
-      expect.stringMatching(/^RequestVote has no field LastLogIndex; checked in part: Stable/),
-    ],
+    gaps: [expect.stringMatching(/^RequestVote has no field LastLogIndex; partly checked: Stable/)],
   });
   expect(findings([...once, asks(3, 2), ...answers(3, 1, true)]).found).toEqual([
     expect.stringMatching(/^One Vote per Term: S1 /),
@@ -380,9 +378,12 @@ it.each([
   [[changed(appends({ id: 8, from: 0, to: 2, term: 1 }, [1]), 6, -1)], "numbers entries from 0"],
   [
     [heartbeat, Int32Array.of(2, 8, 0), Int32Array.of(3, 8, 1, missing, missing)],
-    `the reply of AppendEntries has no bool Success; ${commitChecks}; checked in part: Stale`,
+    `the reply of AppendEntries has no bool Success; ${commitChecks}; partly checked: Stale`,
   ],
-  [[["other", "Node.Push", endOf(0, 1)]], `Push is no RPC of the paper; ${commitChecks}, Commit B`],
+  [
+    [["other", "Node.Push", endOf(0, 1)]],
+    `Push is not an RPC from the paper; ${commitChecks}, Commit B`,
+  ],
 ])("accuses no leader of a commit after a gap, and names it: %#", (reports, line) => {
   const commits = appends({ id: 3, from: 0, to: 2, term: 1 }, [1], 1);
   expect(findings([...cluster(), ...election, ...reports, commits])).toMatchObject({
@@ -443,7 +444,7 @@ it.each([
   ["make", "no invariant is checked: no function has the parameters of Make: "],
   ["Service.dispatch", "no invariant is checked: labrpc differs from the course's in Service.disp"],
   ["receive", "chan ApplyMsg; not checked: State Machine Safety, Commit Before Apply"],
-  ["getState", "(int, bool); not checked: Monotone Term; checked in part: Election Safety"],
+  ["getState", "(int, bool); not checked: Monotone Term; partly checked: Election Safety"],
 ])("names what is not checked without the hook %s", (hook, line) => {
   const all = [...missingNetworkHooks([]), "make", "receive", "getState", "save"];
   expect(gapsInHooks(all)).toEqual([]);
@@ -491,10 +492,10 @@ it("compares the commands of a service by their digests", () => {
   const before = [...cluster(), ...election, ...answers(2, 1, true), applied(0, "a1")];
   expect(findings([...before, applied(1, "a1")])).toMatchObject({ found: [], gaps: [] });
   expect(findings([...before, applied(1, "b2")]).found).toEqual([
-    "State Machine Safety: S0 applied a command at index 1, but S1 applied another one",
+    "State Machine Safety: S0 applied a command at index 1, but S1 applied a different one",
   ]);
   expect(findings([...before, applied(0, "b2")]).found).toEqual([
-    "State Machine Safety: S0 applied a command at index 1, but later another one",
+    "State Machine Safety: S0 applied a command at index 1, but later a different one",
   ]);
 });
 

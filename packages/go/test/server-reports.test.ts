@@ -35,7 +35,7 @@ it("an exit shows the last line of that process, and first the loss that the lin
   ]);
   expect(cause).toBe("a server exits: identity has # bytes");
   expect([headline, excerpt]).toEqual(["a server exits: identity has 0 bytes", []]);
-  expect(notes![0]).toMatch(/^S1 .* identity$/);
+  expect(notes![0]).toMatch(/^S1 .* identity \(restart at 4.000 s\)$/);
   expect(notes!.at(-1)).toContain("stricter than ext4");
 });
 

@@ -57,7 +57,7 @@ export function findAcceptedFile(folders: readonly string[]): string | undefined
 /** Throws UserError. */
 export function readAccepted(file: string): readonly AcceptedFailure[] {
   const wrong = (what: string) => new UserError(`--accepted: '${file}' ${what}`);
-  if (!existsSync(file)) throw wrong("does not exist: `raft-stress accept DIR` writes it");
+  if (!existsSync(file)) throw wrong("does not exist: create it with `raft-stress accept DIR`");
   const text = readText(file);
   let stored: { readonly version?: unknown; readonly failures?: unknown } | undefined;
   try {
@@ -69,7 +69,7 @@ export function readAccepted(file: string): readonly AcceptedFailure[] {
     throw wrong(`must have the form {"version": ${version}, "failures": [...]}`);
   for (const [i, entry] of stored.failures.entries()) {
     const fault = faultOf(entry ?? {});
-    if (fault !== undefined) throw wrong(`has a mistake in failure ${i + 1}: ${fault}`);
+    if (fault !== undefined) throw wrong(`has an error in entry ${i + 1}: ${fault}`);
   }
   return stored.failures;
 }
@@ -80,7 +80,8 @@ function faultOf(entry: Readonly<Record<string, unknown>>): string | undefined {
   );
   if (lacked !== undefined) return `it needs a "${lacked}"`;
   for (const [name, value] of Object.entries(entry)) {
-    if (!fields.some((field) => field === name)) return `"${name}" is none of ${fields.join(", ")}`;
+    if (!fields.some((field) => field === name))
+      return `"${name}" is not a valid field; ` + `expected one of ${fields.join(", ")}`;
     const expected = name === "subtests" ? "a list" : name === "exitStatus" ? "a number" : "a text";
     if (kindOf(value) !== expected)
       return `"${name}" must be ${expected}, got ${JSON.stringify(value)}`;

@@ -57,7 +57,7 @@ export function whyUnacceptable(test: NamedTest, { cause }: CauseCount): string 
   if (cause.startsWith(unusableReport)) return "without a report, any test may have failed";
   if (cause === unknownFailure) return "without a message, every failure of the test would match";
   const isMixed = cause === otherCauses || (test.command && test.name === otherCases);
-  return isMixed ? "these are many different failures" : undefined;
+  return isMixed ? "this cause stands for many different failures" : undefined;
 }
 
 /** Reports whether a failure is that of an entry, whatever its subtests and its rate are. */

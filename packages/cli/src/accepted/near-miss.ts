@@ -16,12 +16,17 @@ export function nearMiss(
   if (why !== undefined) return `it cannot be accepted: ${why}`;
   const found = occurrenceOf(test, count);
   const compared = entries.map((entry) => ({ entry, parts: differences(entry, found) }));
+  const isOfCommand = (entry: AcceptedFailure) =>
+    entry.test === test.command && entry.cause && placesIn(entry.cause).length === 0;
   const [closest] = compared
     .filter(({ entry, parts }) => isOfTest(entry, test) && parts.length === 1)
+    .filter(
+      ({ entry, parts }) => parts[0] !== "message" || isOfCommand(entry) || isSimilar(entry, found),
+    )
     .toSorted((a, b) => changedWords(a.entry, found).size - changedWords(b.entry, found).size);
   if (closest !== undefined) {
     const { entry, parts } = closest;
-    if (entry.test === test.command && entry.cause && placesIn(entry.cause).length === 0)
+    if (isOfCommand(entry))
       return (
         `the entry '${entry.cause}' is for the whole command, but failures are accepted test by ` +
         "test: run accept on these results"
@@ -36,6 +41,16 @@ export function nearMiss(
   return `it is accepted for ${other.test}${owners.join("")}, but not for ${test.name}`;
 }
 
+/** Messages that differ in more words than this, counting both, are probably unrelated. */
+const mostChangedWords = 6;
+
+/** Advice to widen an entry must never lead to accepting a different bug. */
+function isSimilar(entry: AcceptedFailure, found: Occurrence): boolean {
+  // No part of a violation's cause varies between runs.
+  if (found.cause.includes(" is violated")) return false;
+  return changedWords(entry, found).size <= mostChangedWords;
+}
+
 function clauseFor(part: Difference, entry: AcceptedFailure, found: Occurrence): string {
   if (part === "exitStatus")
     return `has this message, but exit status ${entry.exitStatus}, not ${found.exitStatus}`;
@@ -47,7 +62,9 @@ function clauseFor(part: Difference, entry: AcceptedFailure, found: Occurrence):
   if (part === "code") {
     if (found.code === undefined) return "has this message, but the source file was not found";
     const isEqual = entry.code === undefined || entry.code === found.code.text;
-    const where = isEqual ? "another such line, or in another function" : `\`${entry.code}\``;
+    const where = isEqual
+      ? "another line with the same code, or in another function"
+      : `\`${entry.code}\``;
     return `has this message, but at ${where}; if the code was only edited, accept it again`;
   }
   if (entry.pattern) return `has the pattern '${entry.pattern}', not '${messageOf(found.cause)}'`;

@@ -56,7 +56,7 @@ export class Repository {
   async mergeBases(one: string, other: string): Promise<readonly string[]> {
     const { stdout, failed } = await this.git("merge-base", "--all", one, other);
     if (!failed) return stdout.split("\n");
-    const advice = (await this.#adviceIfShallow()) || ": give a GOOD from the history of BAD";
+    const advice = (await this.#adviceIfShallow()) || ": GOOD must be in the history of BAD";
     throw new UserError(`bisect: GOOD and BAD have no common ancestor${advice}`);
   }
 

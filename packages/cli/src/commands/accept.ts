@@ -58,7 +58,9 @@ export async function run(
 function read(directory: string): Results {
   const results = readResults(directory);
   if (results === undefined)
-    throw new UserError(`accept: '${directory}' has no runs.json: give the directory of -o`);
+    throw new UserError(
+      `accept: '${directory}' has no runs.json: pass the --output directory of an earlier command`,
+    );
   const lacksPackages = results.tests.some(
     ({ test }) => test.package === undefined && /\.(?:Test|Fuzz|Example)/.test(test.name),
   );
@@ -79,7 +81,10 @@ function pruned(
   const tests = results.flatMap((each) => each.tests);
   const isPartial = results.every(({ subject }) => /-test\.(?:run|skip|short)\b/.test(subject));
   if (isPartial && entries.some(({ subtests }) => subtests))
-    print("entries of subtests stay: -run, -skip or -short may have left these out");
+    print(
+      "entries for subtests are kept, because -run, -skip or -short may have excluded those " +
+        "subtests",
+    );
   const deleted = entriesOfDeletedTests(
     entries,
     tests.map(({ test }) => test),
@@ -93,6 +98,7 @@ function pruned(
   const hasNew = rowsOf({ tests }).some(({ test, causes }) =>
     [...causes.values()].some((found) => !acceptance.entryOf(test, found)),
   );
-  if (hasNew) print("these results also have failures without an entry; --prune adds none");
+  if (hasNew)
+    print("these results also have failures that are not accepted; --prune does not add them");
   return entries.map((entry) => (unused.includes(entry) ? undefined : entry));
 }

@@ -49,7 +49,7 @@ function optionsFor(given: Options, command: readonly string[]): Options {
   if (command.length === 0) return { ...given, seed };
   if (given.exec !== undefined || given.go !== undefined || given.raft !== undefined)
     throw new UserError(
-      "bisect: the command after -- is run as the test: leave out --exec, --go and --raft",
+      "bisect: the command after -- is run as the test: remove --exec, --go and --raft",
     );
   return { ...given, seed, exec: command.map(quoted).join(" "), clock: "real" };
 }

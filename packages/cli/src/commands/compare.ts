@@ -48,7 +48,9 @@ async function resultsOf(
     );
   if (isResults(a)) {
     if (request.patterns.length > 0)
-      throw new UserError("compare: directories are compared in all their tests: leave out TEST");
+      throw new UserError(
+        "compare: all tests in the two directories are compared: remove the TEST arguments",
+      );
     return [readResults(a), readResults(b)];
   }
   const resultsOfRaft = async (raft: string) => {

@@ -11,7 +11,7 @@ import { alignColumns, counted, shortCommit, textWidth, wrap } from "../terminal
 /** Prints the failure rate of each test at each commit in a history file, and all increases. */
 export async function run([given]: readonly string[], options: Options): Promise<number> {
   const file = given ?? options.history;
-  if (file === undefined) throw new UserError("history: give the file of --history");
+  if (file === undefined) throw new UserError("history: pass the file that --history wrote");
   if (!existsSync(file)) throw new UserError(`history: there is no file '${file}'`);
   const subjects = ratesOf(readHistory(file));
   if (subjects.length === 0) throw new UserError(`history: '${file}' contains no results`);
@@ -33,14 +33,16 @@ function subjectLines(
   const last = nights.at(-1)!;
   const heading = [
     subject,
-    counted(nights.length, "night"),
+    counted(nights.length, "nightly run"),
     nights.length === 1 ? day(last) : `${day(nights[0]!)} to ${day(last)}`,
   ];
   return [
     paint.bold(heading.join(" · ")),
     "",
     ...failing.flatMap((test) => [test.test, ...table(test), ""]),
-    ...(clean > 0 ? [`${counted(clean, "test")} never failed, or only in accepted ways`, ""] : []),
+    ...(clean > 0
+      ? [`${counted(clean, "test")} never failed, or had only accepted failures`, ""]
+      : []),
     ...changes.flatMap((change) =>
       wrap(`${day(change.now.at)}  ${changeLine(change)}`, width).map(paint.red),
     ),
@@ -56,9 +58,10 @@ function table({ commits }: TestRates): readonly string[] {
   return alignColumns([head, ...commits.slice(-maxCommits).map(cells)]);
 }
 
-function cells({ commit, at, nights, failed, total }: CommitRate): readonly string[] {
+function cells({ commit, at, nights, failed, accepted, total }: CommitRate): readonly string[] {
   const name = commit === undefined ? "-" : shortCommit(commit);
-  return [name, day(at), `${nights}`, `${failed}`, `${total}`, formatRate(failed, total)];
+  const rate = formatRate(failed, total) + (accepted ? `, without ${accepted} accepted` : "");
+  return [name, day(at), `${nights}`, `${failed}`, `${total}`, rate];
 }
 
 /** Returns the date of an ISO time: `2026-12-18`. */

@@ -34,17 +34,19 @@ export async function run(words: readonly string[], options: Options): Promise<n
 async function writeCluster([name = "cluster_test.go"]: readonly string[], options: Options) {
   if (!name.endsWith("_test.go"))
     throw new UserError(
-      `init writes a test of Go: give a name that ends in _test.go, got '${name}'`,
+      `init --go writes a Go test file: the name must end in _test.go, got '${name}'`,
     );
   const file = isAbsolute(name) ? name : join(options.go ?? ".", name);
   const folder = dirname(file);
   if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory())
-    throw new UserError(`'${folder}' is no folder: give that of a Go package, or an empty one`);
+    throw new UserError(
+      `'${folder}' is not a directory: pass the directory of a Go package, or an empty directory`,
+    );
   const { clusterFileIn, packageNameIn } = await import("@raft-stress/go/cluster");
   const { moduleFile } = await import("@raft-stress/go/arguments");
   if (moduleFile(resolve(folder)) === undefined)
     throw new UserError(
-      `'${folder}' is not in a Go module: give your server's folder, or run go mod init`,
+      `'${folder}' is not in a Go module: pass your server's directory, or run go mod init`,
     );
   const existing = clusterFileIn(folder);
   if (existing !== undefined)
@@ -83,7 +85,7 @@ async function writeNew(file: string, text: string): Promise<void> {
   } catch (error) {
     const { code, syscall } = error as NodeJS.ErrnoException;
     if (code === "EEXIST")
-      throw new UserError(`'${file}' already exists: give the name of a new file`);
+      throw new UserError(`'${file}' already exists: choose another file name`);
     // The next attempt would refuse to replace a part of the file. If it could not be opened, it
     // may be the user's.
     if (syscall === "write") await rm(file).catch(() => {});

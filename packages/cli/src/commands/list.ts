@@ -7,8 +7,9 @@ import { createOutput } from "../terminal/output.ts";
 
 /** Headings for the tests that run only if they are named, by suite or edition. */
 const headings: Readonly<Record<string, string>> = {
-  beyond: "Beyond the Raft lab (run only if named: 2X, a name or a pattern)",
-  paper: "The rest of the paper: members, reads, transfers, disks (run only if named: 2P, paper)",
+  beyond: "Additional fault tests (run only if selected by 2X, a name or a pattern)",
+  paper:
+    "Membership changes, reads, leadership transfer and disks (run only if selected: 2P, paper)",
   kv2024: "Key/value labs until 2024 (kv2024; kv selects all key/value labs)",
   rsm: "Replicated state machine below the key/value service (rsm)",
   kv2025: "Key/value labs since 2025 (kv2025)",
@@ -23,7 +24,9 @@ export async function run(patterns: readonly string[], options: Options): Promis
     for (const line of tableLines(tests.filter(({ isBeyond }) => isBeyond))) output.print(line);
     if (unnamed.length > 0) {
       // Scripts take what is printed for the names of the default tests.
-      output.notify(`\nBeyond the lab (run only if named: ${unnamed[0]!.part}, or a name)`);
+      output.notify(
+        `\nAdditional fault tests (run only if selected by ${unnamed[0]!.part} or by name)`,
+      );
       for (const line of tableLines(unnamed)) output.notify(line);
     }
     return exitCodes.passed;

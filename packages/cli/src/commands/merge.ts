@@ -52,7 +52,8 @@ export async function run(directories: readonly string[], options: Options): Pro
     const others = otherFiles(distinct, distinct[0]!, shard);
     if (others.length === 0 && shard.plan.sources === plan.sources) continue;
     const files = others.length > 0 ? `: ${fileList(others)}` : "";
-    const text = `'${shard.directory}' has tested other sources than '${first!.directory}'${files}`;
+    const text =
+      `'${shard.directory}' and '${first!.directory}' tested ` + `different source code${files}`;
     // A build may write a source with its date, so only a claim about one code fails.
     facts.add({ kind: evidence ? "missing" : "warning", text, runs: 0 });
   }
@@ -106,7 +107,8 @@ function replayCommand(plan: ShardedCommand, name: string, seed: string): string
 
 function read(directory: string): FoundShard {
   const shard = readShard(directory);
-  if (!shard) throw new UserError(`merge: '${directory}' contains no results of --shard`);
+  if (!shard)
+    throw new UserError(`merge: '${directory}' does not contain the results of a --shard command`);
   return { ...shard, directory };
 }
 

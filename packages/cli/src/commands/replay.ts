@@ -48,7 +48,7 @@ async function requestOf(
   if (first === undefined || more.length > 0) throw new UserError(`replay: ${usage}`);
   if (existsSync(first)) {
     if (test !== undefined)
-      throw new UserError(`replay: the log already contains its test, got '${test}'; ${usage}`);
+      throw new UserError(`replay: the log already names its test, got '${test}'; ${usage}`);
     return { ...(await logRequest(readHeader(first), options, given)), replayedLog: first };
   }
   if (!parseSeed(first))
@@ -71,7 +71,9 @@ function readHeader(file: string): LogHeader {
   try {
     header = parseLogHeader(text);
   } catch {
-    throw new UserError(`replay: the line 'external:' of '${file}' was changed: give the original`);
+    throw new UserError(
+      `replay: the 'external:' line in '${file}' was edited: use the original log`,
+    );
   }
   if (!header) throw new UserError(`replay: '${file}' is not the log of a run: it has no header`);
   return header;
@@ -162,7 +164,7 @@ function differences(header: LogHeader, run: RunFinished, now?: Simulation): rea
   if (now === undefined) return [];
   if (then === undefined) return ["the log is from an earlier release of raft-stress"];
   if (then.engine !== now.engine)
-    return [`the log is from the engine ${then.engine}, this run from ${now.engine}`];
+    return [`the log was made with the ${then.engine} engine, this run with ${now.engine}`];
   const [toolchain] = then.go.split(" ");
   const advice = now.go.startsWith(`${toolchain} `) ? "" : ` (set GOTOOLCHAIN=${toolchain})`;
   return [

@@ -25,7 +25,7 @@ export async function run([given]: readonly string[], options: Options): Promise
 function reportIn(given: string): string {
   const file = given.endsWith(".html") ? given : join(given, fileName);
   if (existsSync(file)) return file;
-  throw new UserError(`report: there is no ${file}: reports are written beside logs of failures`);
+  throw new UserError(`report: there is no ${file}: a report is written only if a run fails`);
 }
 
 function newestReport(): string {

@@ -44,7 +44,7 @@ async function watchTests(request: SessionRequest): Promise<number> {
     if (sources.length === 0) throw new UserError("--watch needs --raft, --kv or --go");
     const files = sources.length === 1 ? basename(sources[0]!) : `${sources.length} files`;
     const status = await untilInterrupted(async (cancelSignal) => {
-      process.stderr.write(`\nraft-stress: waiting for a change of ${files}; Ctrl-C ends\n`);
+      process.stderr.write(`\nraft-stress: watching ${files} for changes; press Ctrl-C to exit\n`);
       await changeOf(sources, startedMs, cancelSignal);
       return exitCodes.passed;
     });

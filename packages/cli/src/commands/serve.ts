@@ -57,8 +57,8 @@ async function serveExternal(opened: OpenRequest): Promise<Suite> {
     const subject = await subjectOf(request);
     if (request.options.exec !== undefined && subject.tracked === undefined)
       opened.output.notify(
-        "raft-stress: Git tracks no file here, so of the workers' files only the scripts that " +
-          "the command names by their paths are compared",
+        "raft-stress: Git tracks no files here, so only the scripts whose paths appear in the " +
+          "command are compared with the workers' copies",
       );
     return {
       subject: served(subject, request.options, simulationsOf(backend, session.tests)),

@@ -26,22 +26,25 @@ export const commands: readonly CommandSpec[] = [
   {
     syntax: "list [PATTERN...]",
     sentence: "List the tests.",
-    options: { go: "The tests of this Go package.", raft: "The tests that this Raft can run." },
+    options: {
+      go: "List the tests of this Go package.",
+      raft: "List the tests that this Raft supports.",
+    },
     load: () => import("./list.ts"),
   },
   {
     syntax: "replay [WORD...]",
     usage: "LOG | SEED TEST",
-    sentence: "Repeat the run of a log, or the run with a seed.",
+    sentence: "Replay a run from its log or its seed.",
     flags: {
       "--break-at [EVENT]":
-        "Stop in a debugger before this event, in your code. For Go, by default at the failure.",
+        "Stop in a debugger before this event. For Go, the default is to stop at the failure.",
       "--step": "Print the run event by event, with what changed.",
     },
     options: {
-      raft: "Use this Raft instead of that of the log.",
-      kv: "Use this service instead of that of the log.",
-      engine: "Use this engine for Go instead of that of the log.",
+      raft: "Use this Raft instead of the one in the log.",
+      kv: "Use this service instead of the one in the log.",
+      engine: "Use this Go engine instead of the one in the log.",
       skipInvariants: "Do not check these invariants.",
     },
     makesRuns: true,
@@ -49,16 +52,16 @@ export const commands: readonly CommandSpec[] = [
   },
   {
     syntax: "report [DIR]",
-    sentence: "Open the report of failed runs in DIR, by default the newest report.",
+    sentence: "Open the failure report in DIR, or the newest report if DIR is omitted.",
     load: () => import("./report.ts"),
   },
   {
     syntax: "logs <LOG>",
     sentence: "Show the trace of a log with a column for each server.",
     flags: {
-      "--around <EVENT>": "Only the 20 events before and after this one.",
-      "--servers <LIST>": "Only these servers: 0,2.",
-      "--topics <LIST>": "Only these topics: VOTE,LEAD.",
+      "--around <EVENT>": "Show only the 20 events before and after this one.",
+      "--servers <LIST>": "Show only these servers, such as 0,2.",
+      "--topics <LIST>": "Show only these topics, such as VOTE,LEAD.",
     },
     load: () => import("./logs.ts"),
   },
@@ -69,8 +72,9 @@ export const commands: readonly CommandSpec[] = [
       stats: "Add failure rates and percentiles to the table.",
       timing: "Add real, user and system time to the table.",
       require: "Exit with status 5 unless the failure rates are shown to be below P.",
-      history: "Add the results to this file, and compare them with its last 14 nights.",
-      accepted: "The file of known failures.",
+      history:
+        "Add the results to this file, and compare them with the last 14 nightly runs in it.",
+      accepted: "The accepted-failures file.",
       junit: "Write JUnit XML.",
       summary: "Write the table and the causes as Markdown.",
       json: "Write the totals as a JSON line.",
@@ -79,12 +83,13 @@ export const commands: readonly CommandSpec[] = [
   },
   {
     syntax: "accept DIR...",
-    sentence: "Add the failures in these --output directories to the file of known failures.",
+    sentence: "Add the failures in these --output directories to the accepted-failures file.",
     flags: {
       "--reason <TEXT>": "Why the new entries are accepted, such as the link to an issue.",
-      "--prune": "Add nothing. Remove entries that did not occur, and those of deleted Go tests.",
+      "--prune":
+        "Instead of adding entries, remove those that did not occur or whose Go test was deleted.",
     },
-    options: { accepted: "The file (default: raft-stress.accepted.json)." },
+    options: { accepted: "The accepted-failures file (default: raft-stress.accepted.json)." },
     load: () => import("./accept.ts"),
   },
   {
@@ -96,19 +101,21 @@ export const commands: readonly CommandSpec[] = [
   },
   {
     syntax: "worker [TEST...]",
-    sentence: "Make runs for `raft-stress serve`, -p at a time, until interrupted.",
+    sentence: "Run tests for `raft-stress serve` until interrupted.",
     options: {
-      redis: "The server that `serve` uses.",
+      redis: "The Redis or Valkey server that `serve` uses.",
       workers: "Number of parallel runs.",
-      go: "Run only these packages of this checkout. Give --tags and --test-args as for `serve`.",
-      exec: "Run only this command. Give --shell and TEST... as for `serve`.",
-      before: "Run this shell command before the runs of each `serve`.",
+      go:
+        "Run only these packages of this checkout. Pass the same --tags and --test-args as to " +
+        "`serve`.",
+      exec: "Run only this command. Pass the same --shell and TEST... as to `serve`.",
+      before: "Run this shell command before starting work for each `serve` command.",
     },
     load: () => import("./worker.ts"),
   },
   {
     syntax: "history [FILE]",
-    sentence: "Show failure rates over commits, from the file of --history.",
+    sentence: "Show failure rates by commit, from a --history file.",
     load: () => import("./history.ts"),
   },
   {
@@ -116,9 +123,9 @@ export const commands: readonly CommandSpec[] = [
     usage: "GOOD BAD [TEST...] [options] [-- COMMAND...]",
     sentence: "Find the commit that raised a failure rate. A command after -- is run as the test.",
     options: {
-      go: "Test this Go package of each commit.",
-      raft: "Test this Raft of each commit.",
-      for: "How long to look for failures of BAD (default: 1m).",
+      go: "Test this Go package at each commit.",
+      raft: "Test this Raft at each commit.",
+      for: "How long to look for failures at BAD (default: 1m).",
     },
     makesRuns: true,
     load: () => import("./bisect.ts"),
@@ -132,9 +139,9 @@ export const commands: readonly CommandSpec[] = [
   },
   {
     syntax: "init [FILE]",
-    sentence: "Write an empty Raft with hints to FILE (default: my-raft.ts).",
+    sentence: "Write a Raft skeleton with hints to FILE (default: my-raft.ts).",
     options: {
-      kv: "Write an empty key/value service instead (default: my-kv.ts).",
+      kv: "Write a key/value service skeleton instead (default: my-kv.ts).",
       go: "Write the test file for real servers into DIR instead (default: cluster_test.go).",
     },
     load: () => import("./init.ts"),

@@ -60,9 +60,14 @@ export async function run(patterns: readonly string[], options: Options): Promis
 /** Returns the worker's command line. Throws UserError if it names nothing that can be run. */
 async function ownRequest(patterns: readonly string[], options: Options): Promise<SessionRequest> {
   if (!isExternal(options) && patterns.length > 0)
-    throw new UserError(`worker: only serve names built-in tests, got '${patterns.join(" ")}'`);
+    throw new UserError(
+      "worker: built-in tests are selected by serve, not by the worker, got " +
+        `'${patterns.join(" ")}'`,
+    );
   if (options.dryRun)
-    throw new UserError("worker: --dry-run is not for workers: leave out the word worker");
+    throw new UserError(
+      "worker: --dry-run does not apply to workers: run it without the worker command",
+    );
   // A configuration file may be that of `serve`, too, with files that only `serve` is to use.
   const { go, tags, testArgs, exec, shell, before, workers, color, quiet } = options;
   const named = { go, tags, testArgs, exec, shell, before, workers, color, quiet };
@@ -124,7 +129,7 @@ function otherKind({ subject }: RemoteCommand, { go, exec }: Options): string | 
   const own = go !== undefined ? "--go" : exec !== undefined ? "--exec" : undefined;
   const served = subject && (subject.traits["--go"] === undefined ? "--exec" : "--go");
   const [here, there] = [own, served].map((kind) => kind ?? "the built-in tests");
-  return own === served ? undefined : `the worker is for ${here}, and serve runs ${there}`;
+  return own === served ? undefined : `the worker was started for ${here}, but serve runs ${there}`;
 }
 
 /** Tells both ends that this worker makes no runs for a command. Without `why`, builds differ. */
@@ -139,8 +144,8 @@ async function refuse(
   refused.add(id);
   notify(
     why === undefined
-      ? `raft-stress: worker: the command of ${from} is ${command.build}, and this worker is ` +
-          `${build}: it executes no runs for that command`
+      ? `raft-stress: worker: ${from} uses ${command.build}, but this worker is ${build}, so ` +
+          "it executes no runs for that command"
       : `raft-stress: worker: executing no runs for ${from}: ${why}`,
   );
   const status = { parallelRuns, runs: 0, refused: build, why, isBroken, heartbeat: 0 };
@@ -182,7 +187,7 @@ async function workFor(command: RemoteCommand, parts: WorkerParts, isStopped: ()
   if (typeof state === "object") await withReplyTimeout(refuse(command, state.refused, parts));
   if (whyBroken !== undefined) await withReplyTimeout(refuse(command, whyBroken, parts, true));
   if (worker === undefined) return;
-  if (state === "lost") notify("raft-stress: worker: the process of its runs has ended");
+  if (state === "lost") notify("raft-stress: worker: its test process exited");
   await withReplyTimeout(worker.close(true));
   // This worker may have written after the command had removed its data.
   if ((await withReplyTimeout(redis.exists(commandKey(id)))) === 0)

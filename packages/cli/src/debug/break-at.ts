@@ -13,7 +13,7 @@ export interface DebugOptions {
 export function eventOf(breakAt: string | true): number {
   if (breakAt !== true && /^[1-9]\d{0,8}$/.test(breakAt)) return Number(breakAt);
   const got = breakAt === true ? "none" : `'${breakAt}'`;
-  throw new UserError(`replay: --break-at must be the number of an event, got ${got}`);
+  throw new UserError(`replay: --break-at must be an event number, got ${got}`);
 }
 
 /** The number of source lines to show before and after the current one. */

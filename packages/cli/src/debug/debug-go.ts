@@ -50,7 +50,7 @@ export async function debugGo(
   if (result === undefined || results.length > 1 || result.external)
     throw new UserError(needsNative);
   if (event === undefined && result.failure === undefined)
-    throw new UserError("replay: this run passes, so --break-at needs the number of an event");
+    throw new UserError("replay: this run passes, so --break-at needs an event number");
   const options = { ...request.options, before: undefined };
   const suite = await openGo(await openRequest({ ...request, options, isDebugged: true }), go!);
   try {
@@ -90,7 +90,7 @@ async function stopInDelve(
     });
   };
   if (traceHash === undefined || (await run({})).traceHash !== traceHash)
-    notify("raft-stress: this run does not repeat exactly, so Delve may get another one");
+    notify("raft-stress: this run is not deterministic, so Delve may see a different run");
   let delve: Delve | undefined;
   let onAttached: (point: BreakPoint) => void;
   const attached = new Promise<BreakPoint>((resolve) => {
@@ -111,8 +111,9 @@ async function stopInDelve(
     if (point === undefined)
       throw new UserError(
         event === undefined
-          ? "replay: this failure has no place to stop at: give --break-at an earlier event"
-          : `replay: the run has ended before event ${event}`,
+          ? "replay: this failure has no source location to stop at: pass an earlier event to " +
+              "--break-at"
+          : `replay: the run ended before event ${event}`,
       );
     const stop = await findUsersCode(delve!, point, tests, delivery);
     notify(stoppedText(point, stop));
@@ -172,7 +173,7 @@ function stoppedText({ event, virtualMs, isServer }: BreakPoint, stop: Stop): st
   return [
     `\nStopped at ${when}${place}: goroutine ${goroutine}, frame ${number}`,
     ...(frame ? sourceLines(frame.file, frame.line) : []),
-    "Virtual time stands still while the run is stopped.",
+    "Virtual time does not advance while the run is stopped.",
     ...(isServer ? ["Delve sees only this server's process. The others wait for it."] : []),
   ].join("\n");
 }

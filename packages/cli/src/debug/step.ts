@@ -43,7 +43,7 @@ async function printOnDemand(
   start: number,
   output: Output,
 ): Promise<void> {
-  output.print("Enter: next event; a number: go to that event; q: end");
+  output.print("Enter: next event; a number: go to that event; q: quit");
   const terminal = createInterface({ input: process.stdin, output: process.stdout });
   // Ctrl-C and Ctrl-D also end it.
   const closed = new Promise<string>((resolve) => terminal.once("close", () => resolve("q")));

@@ -120,12 +120,13 @@ export function nightLines({
   if (isLeftOut)
     return [
       ...changes.map(changeLine),
-      "This night is incomplete, and is not added to the history",
+      "These results are incomplete, so they are not added to the history",
     ];
-  if (isFirst) return ["First night in the history: later nights are compared with it"];
-  if (isRepeat) return ["No night to compare with: the earlier ones have the same code and seed"];
+  if (isFirst) return ["First entry in the history: later nightly runs are compared with it"];
+  if (isRepeat)
+    return ["Nothing to compare with: the earlier nightly runs used the same code and seed"];
   if (changes.length === 0)
-    return ["No new cause and no higher failure rate than in earlier nights"];
+    return ["No new cause and no higher failure rate than in earlier nightly runs"];
   return changes.map(changeLine);
 }
 
@@ -133,14 +134,15 @@ export function changeLine(change: Change): string {
   const { otherTests, newCause, now, before, nights, since } = change;
   const { test } = now;
   if (newCause !== undefined) {
-    const seen = since === undefined ? "in earlier nights" : `up to commit ${shortCommit(since)}`;
+    const seen =
+      since === undefined ? "in earlier nightly runs" : `up to commit ${shortCommit(since)}`;
     const others = otherTests === 0 ? "" : ` and ${counted(otherTests, "other test")}`;
     return `New cause in ${test}${others}: ${newCause} (not seen ${seen})`;
   }
   const last = since === undefined ? "" : `, up to commit ${shortCommit(since)}`;
   return (
     `${test} fails more often: ${rateOf(now)}; before: ${rateOf(before)} in ` +
-    `${counted(nights, "night")}${last}`
+    `${counted(nights, "nightly run")}${last}`
   );
 }
 

@@ -87,8 +87,8 @@ export function readHistory(file: string): readonly TestNight[] {
     if (night === undefined || (index === lines.length - 1 && isIncomplete(line))) continue;
     if (night === "invalid")
       throw new UserError(
-        `--history: line ${index + 1} of '${file}' is not a result of a test: remove the line, ` +
-          "or give another file",
+        `--history: line ${index + 1} of '${file}' is not a test result: remove the line, or ` +
+          "give another file",
       );
     const key = runsKey(night);
     // Without this, the night would keep its old position in the map.

@@ -7,7 +7,9 @@ export interface CommitRate {
   /** The time of the first of these nights. */
   readonly at: string;
   readonly nights: number;
+  /** Does not include accepted failures. */
   readonly failed: number;
+  readonly accepted?: number;
   readonly total: number;
 }
 
@@ -67,6 +69,13 @@ function byCommit(nights: readonly TestNight[]): readonly CommitRate[] {
   }
   return groups.map((group) => {
     const { commit, at } = group[0]!;
-    return { commit, at, nights: group.length, ...pooled(group) };
+    const accepted = group.reduce((sum, night) => sum + (night.accepted ?? 0), 0);
+    return {
+      commit,
+      at,
+      nights: group.length,
+      ...pooled(group),
+      ...(accepted > 0 && { accepted }),
+    };
   });
 }

@@ -172,8 +172,8 @@ function byPattern(pattern: string, tests: readonly TestInfo[]): readonly TestIn
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
     throw new UserError(
-      `the pattern '${pattern}' takes more than ${patternLimitMs / 1000} s to match: write it ` +
-        "with fewer repetitions, and none inside another",
+      `the pattern '${pattern}' takes more than ${patternLimitMs / 1000} s to match: simplify ` +
+        "it, and avoid nested quantifiers",
     );
   }
 }
@@ -208,8 +208,8 @@ function noTest(word: string, tests: readonly TestInfo[]): UserError {
   const similar = nearest(bare, names, Math.min(bare.length / 4, 20));
   if (/[23]X$/i.test(word) && tests.every(({ suite, isBeyond }) => suite === "go" && !isBeyond))
     return new UserError(
-      `no test matches '${word}': part X needs the virtual clock, and the package of a lab's ` +
-        "Raft, with Make(peers, me, persister, applyCh) and labrpc",
+      `no test matches '${word}': part X needs the virtual clock and a lab's Raft package, ` +
+        "with Make(peers, me, persister, applyCh) and labrpc",
       exitCodes.noTest,
     );
   const hint =

@@ -47,7 +47,9 @@ export function misspeltVariables(environment: Environment): readonly string[] {
     .filter((variable) => variable.startsWith("RAFT_STRESS_") && !known.includes(variable))
     .flatMap((variable) => {
       const [meant] = nearest(variable, known, 2);
-      return meant === undefined ? [] : `${variable} sets no option; nearest: ${meant}`;
+      return meant === undefined
+        ? []
+        : `${variable} does not correspond to an option; nearest: ${meant}`;
     });
 }
 
@@ -102,7 +104,7 @@ function checkCombination(options: Options, given: ReadonlySet<OptionName>): voi
   const stopsEarly = until !== undefined || failFast || maxFailures !== undefined;
   /** Error messages, each with the condition for it. */
   const problems: Readonly<Record<string, boolean>> = {
-    "--exec and --go both select what to run: give one of them":
+    "--exec and --go both select what to run: use only one of them":
       exec !== undefined && go !== undefined,
     "--race does not apply to --exec: turn on the race detector in the command itself":
       exec !== undefined && options.race,
@@ -110,40 +112,41 @@ function checkCombination(options: Options, given: ReadonlySet<OptionName>): voi
       exec !== undefined && options.skipInvariants !== undefined,
     "--shell needs --exec": options.shell && exec === undefined,
     "--tags needs --go": options.tags !== undefined && go === undefined,
-    "--test-args, and flags of go test such as -run and -short, need --go":
+    "--test-args and go test flags such as -run and -short need --go":
       options.testArgs !== undefined && go === undefined,
     [`${variations} need --go and the virtual clock`]:
       Object.values(variationOf(options)).some((text) => text !== undefined) &&
       (go === undefined || clock === "real"),
     "--coverprofile needs --go": options.coverprofile !== undefined && go === undefined,
-    "--bail leaves out runs that --shard and --history need: give one of them":
+    "--bail skips runs that --shard and --history need, so it cannot be combined with them":
       options.bail && (shard !== undefined || history !== undefined),
-    "--engine needs the virtual clock: with --clock real the tests are built as by go test":
+    "--engine needs the virtual clock: --clock real builds the tests as go test does":
       options.engine !== "auto" && clock === "real",
-    [`--resume ${resume} writes to that directory, got --output ${output}: give one of them`]:
+    [`--resume ${resume} writes to that directory, got --output ${output}: use only one of them`]:
       resume !== undefined && output !== undefined && resume !== output,
     [`--raft does not apply to ${external}`]: isExternal(options) && options.raft !== undefined,
     [`--kv does not apply to ${external}`]: isExternal(options) && options.kv !== undefined,
     "--clock virtual does not apply to --exec: it runs in real time":
       exec !== undefined && clock === "virtual",
-    "--history needs all shards: give it to raft-stress merge":
+    "--history needs all shards: pass it to raft-stress merge":
       shard !== undefined && history !== undefined,
     "--shard needs --seed: all shards must have the same one":
       shard !== undefined && options.seed === undefined,
-    "--shard needs all runs: leave out --loop, --until, --fail-fast and --max-failures":
+    "--shard needs all runs: remove --loop, --until, --fail-fast and --max-failures":
       shard !== undefined && (loop || stopsEarly),
     // The failure rate of a test that is stopped by its failures is biased.
-    "--history compares failure rates: leave out --until, --fail-fast and --max-failures":
+    "--history compares failure rates: remove --until, --fail-fast and --max-failures":
       history !== undefined && stopsEarly,
     "--race needs the virtual clock: with --clock real the order of events cannot be chosen":
       isAdversarial(options) && clock === "real",
-    "--until sets the number of runs: give either --until or --iter":
+    "--until sets the number of runs: use either --until or --iter":
       until !== undefined && given.has("iter"),
-    "--until ends the runs and --loop does not: give one of them": until !== undefined && loop,
+    "--until stops at its goal, but --loop never stops: use only one of them":
+      until !== undefined && loop,
     "--growth needs --loop": options.growth !== optionTable.growth.default && !loop,
     "--check-determinism needs the virtual clock: with --clock real no two runs are the same":
       options.checkDeterminism && clock === "real",
-    [`--fail-fast means --max-failures 1, got --max-failures ${maxFailures}: give one of them`]:
+    [`--fail-fast means --max-failures 1, got --max-failures ${maxFailures}: use only one of them`]:
       failFast && maxFailures !== undefined && maxFailures !== 1,
   };
   const found = Object.entries(problems).find(([, isProblem]) => isProblem);

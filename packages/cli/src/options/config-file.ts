@@ -61,7 +61,7 @@ async function read(path: string, shown: string): Promise<unknown> {
   if (isCode) checkCode(path, "--config");
   // After a `stat` of a pipe without `bigint`, Node 20 finds no modules behind links.
   else if (statSync(path, { bigint: true }).size > maxJsonBytes)
-    throw new UserError(`configuration file '${shown}' has more than 1 MB: give another file`);
+    throw new UserError(`configuration file '${shown}' is larger than 1 MB: check the path`);
   try {
     if (!isCode) return parseJson(readText(path));
     const module: unknown = await import(pathToFileURL(path).href);

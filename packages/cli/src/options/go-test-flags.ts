@@ -18,13 +18,13 @@ const passedOn = ["run", "skip", "short", "parallel", "cpu", "fullpath"];
 
 const withoutValue = ["race", "failfast", "cover", "short", "fullpath", "artifacts"];
 
-const alone = "each test runs in a process of its own";
+const alone = "each test runs in its own process";
 
 /** Flags that are common in the commands of CI, and why they change nothing here. */
 const withoutEffect: Readonly<Record<string, string>> = {
   shuffle: alone,
   artifacts: "the files of a failed run are kept beside its log",
-  vet: "findings of go vet are printed, and stop no run",
+  vet: "go vet warnings are printed, but do not stop the tests",
   covermode: "a profile counts the runs that reach each block",
   coverpkg: "the tests of a package cover only that package",
 };
@@ -38,7 +38,7 @@ const refused: Readonly<Record<string, string>> = {
     "bench benchmem benchtime fuzz fuzztime fuzzminimizetime cpuprofile memprofile blockprofile " +
     "mutexprofile memprofilerate blockprofilerate mutexprofilefraction trace",
   "use go test for it": "asan msan exec work",
-  "give it in GOFLAGS":
+  "set it in GOFLAGS":
     "asmflags buildmode buildvcs compiler gccgoflags gcflags installsuffix ldflags linkshared " +
     "mod modcacherw modfile overlay pgo pkgdir toolexec trimpath",
 };
@@ -88,7 +88,7 @@ export function translateGoTestFlags(
       warn(`-${name} has no effect: ${withoutEffect[name]}`);
     } else {
       const advice = Object.keys(refused).find((key) => refused[key]!.split(" ").includes(name));
-      if (advice !== undefined) throw new UserError(`-${name} is a flag of go test: ${advice}`);
+      if (advice !== undefined) throw new UserError(`-${name} is a go test flag: ${advice}`);
       own.push(word);
     }
   }
@@ -123,6 +123,6 @@ export function fromGoFlags(flags: ReadonlyMap<string, string>) {
     args: all.flatMap(([name, value]) => (passedOn.includes(name) ? argumentOf(name, value) : [])),
     warnings: all
       .filter(([name]) => Object.hasOwn(renamed, name) && name !== "tags" && name !== "race")
-      .map(([name]) => `-${name} in GOFLAGS does not apply: give it on the command line`),
+      .map(([name]) => `-${name} in GOFLAGS does not apply: pass it on the command line`),
   };
 }

@@ -3,40 +3,43 @@
 /** What -h prints. It fits a terminal of 80 by 24 characters, with the prompt after it. */
 export const shortHelp = `Usage: raft-stress [TEST...] [options]
 
-Runs tests many times on simulated time, and explains their failures.
+Runs tests many times in simulated time, and explains their failures.
 TEST is a name, a part such as 3A, or a pattern.
 
 What to test (default: the built-in Raft):
-  --go DIR      a Go lab or package; also ./... and flags of go test
+  --go DIR      a Go lab, server or package; accepts ./... and go test flags
   --raft FILE   a Raft in TypeScript; raft-stress init writes a skeleton
   --exec CMD    any command that passes with exit status 0
 
   -n N          runs of each test (default: 10)
-  -p N          runs at a time (default: 1)
-  -r            bad orders of events; with --go also the race detector
+  -p N          parallel runs (default: 1)
+  -r            adversarial scheduling; with --go, also the race detector
   -x            stop a test after its first failure
   -o DIR        where to save the logs of failures
-  --seed S      make the same runs again
+  --seed S      repeat the same runs
   --watch       run again when your code changes
 
 Example: raft-stress --go src/raft1 3A 3B -n 50 -p 4
 
 Commands: list replay report logs init history bisect compare merge accept
   serve worker
---help lists all options, and COMMAND --help those of a command.
+--help lists all options, and COMMAND --help describes a command.
 `;
 
 /** The exit statuses, for --help and docs/options.md. */
 export const exitStatuses = [
-  ["0", "a test ran, all that was asked for was done, and no run failed unless it is accepted"],
+  [
+    "0",
+    "at least one test ran, all requested work was done, and all failures (if any) are accepted",
+  ],
   ["1", "a run failed"],
-  ["2", "wrong usage"],
+  ["2", "usage error"],
   ["3", "the implementation or command cannot be loaded, compiled or started"],
   ["4", "no test matched"],
-  ["5", "a test has no finished run, all were skipped, or --until or --require was not reached"],
+  ["5", "a test has no finished run, all tests were skipped, or --until or --require was not met"],
   ["6", "--history or compare: a new cause, or a higher failure rate"],
   ["70", "a bug in raft-stress"],
-  ["74", "a package did not compile, a check or slow line was left out, or a write failed"],
+  ["74", "a package did not compile, a check or slow line was not applied, or a write failed"],
   ["130", "interrupted (143 after SIGTERM)"],
 ] as const;
 
@@ -52,7 +55,8 @@ Examples:
   raft-stress 2C -l --for 8h                   as many runs as fit into 8 hours
   raft-stress --raft my-raft.ts 2A             your own Raft
   raft-stress --go src/raft1 3B -n 50 -p 2 -r  a Go lab, with the race detector
-  raft-stress --go ./... -short -count=50      all packages of a module, with flags of go test
+  raft-stress --go server TestCluster -n 20    a real Go server, with injected faults
+  raft-stress --go ./... -short -count=50      all packages of a module, with go test flags
   raft-stress --exec './flaky.sh {seed}' -p 4  any command that passes with exit status 0
 
 Exit status:

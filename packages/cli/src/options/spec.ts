@@ -48,7 +48,7 @@ const textExpected = {
   FILE: "the path of a file",
   LIST: "a list separated by commas",
   NAME: "a name",
-  STEPS: "the steps of a plan, as a replay line has them",
+  STEPS: "plan steps, as in a replay command",
   URL: "a URL such as redis://:PASSWORD@HOST:6379",
 };
 

@@ -32,7 +32,7 @@ const runs = {
   ),
   iter: wholeNumber("Number of runs of each test.", { letter: "n", default: 10 }),
   sequential: toggle(
-    "Make all runs of one test before those of the next. By default the tests take turns.",
+    "Finish all runs of one test before starting the next. By default, the tests take turns.",
     { letter: "s" },
   ),
   loop: toggle(
@@ -40,7 +40,7 @@ const runs = {
     { letter: "l" },
   ),
   watch: toggle(
-    "Run the tests again when a file of --raft, --kv or --go has changed, those that failed " +
+    "Rerun the tests when a source file of --raft, --kv or --go changes. Tests that failed run " +
       "first.",
   ),
   growth: value<number, number>({
@@ -53,19 +53,19 @@ const runs = {
   }),
   shard: value<Shard>({
     argument: "M/N",
-    expected: "the number of this shard and of all shards, such as 2/8",
+    expected: "the shard number and the total number of shards, such as 2/8",
     parse: parseShard,
     sentence:
-      "Divide the runs among N machines, and make those of machine M. All machines need the same " +
-      "--seed. `raft-stress merge DIR...` combines their --output directories.",
+      "Split the runs into N shards, and run shard M. All shards need the same --seed. " +
+      "`raft-stress merge DIR...` combines their --output directories.",
   }),
   loadLimit: value<number>({
     argument: "N",
     expected: "a number above zero",
     parse: (text) => (Number(text) > 0 ? Number(text) : undefined),
     sentence:
-      "Start no further parallel run while the machine's load is N or more: the number of " +
-      "runnable threads on Linux, the load average elsewhere.",
+      "Do not start another parallel run while the load is N or more. The load is the number " +
+      "of runnable threads on Linux, and the load average elsewhere.",
   }),
 } as const;
 
@@ -85,8 +85,8 @@ const implementation = {
       "clock uses the real one.",
   ),
   race: toggle(
-    "Adversarial scheduling: each run has its own bad order of simultaneous events, late " +
-      "packets and late timers. With --go: Go's race detector, and more and longer delays.",
+    "Use adversarial scheduling: reorder simultaneous events, and delay packets and timers. " +
+      "With --go: enable Go's race detector, and delay goroutines more often and for longer.",
     { letter: "r", oppositeLetter: "R" },
   ),
   skipInvariants: value<readonly string[]>({
@@ -96,46 +96,47 @@ const implementation = {
     parse: parseInvariants,
     hint: invariantsHint,
     sentence:
-      "Do not check these invariants, such as election-quorum,commit-rule. A run then goes on " +
-      "after their violation, and shows whether the test fails, too.",
+      "Do not check these invariants, such as election-quorum,commit-rule. A run then " +
+      "continues past a violation, which shows whether the test itself also fails.",
   }),
   timeout: duration(
-    "Limit for one run, after which it is stopped and counts as failed. For Go tests on the " +
-      "virtual clock it is virtual time, otherwise real time. For built-in tests on Linux, the " +
-      "wait for a processor does not count.",
-    { letter: "T", defaultText: "built-in tests 60s, Go labs 3m, others and in real time 10m" },
+    "Time limit for one run. A run that exceeds it is stopped and counts as failed. The limit " +
+      "is in virtual time for Go tests on the virtual clock, and in real time otherwise. For " +
+      "built-in tests on Linux, time spent waiting for a CPU does not count.",
+    { letter: "T", defaultText: "60s for built-in tests, 3m for simulated Go labs, otherwise 10m" },
   ),
 } as const;
 
 const go = {
   go: text(
     "DIR",
-    "Run the tests of the Go package in or below DIR. Import paths, ./... and several packages " +
-      "work, too, as do flags of go test such as -short, -run and -args. TEST... selects tests " +
-      "in the same way as the built-in ones.",
+    "Run the tests of the Go package in or below DIR. DIR can also be one or more package " +
+      "patterns, such as ./..., and go test flags such as -short, -run and -args work too. " +
+      "If the package defines RaftStressCluster, fault injection tests for its servers are added.",
     { bare: "." },
   ),
   tags: text("LIST", "Build tags, separated by commas."),
-  testArgs: text("ARGS", "Arguments of the test binary, such as '-test.short -nodes=5'."),
+  testArgs: text("ARGS", "Arguments for the test binary, such as '-test.short -nodes=5'."),
   goNames: value<string>({
     argument: "LIST",
-    expected: "pairs of a name of the paper and an exported one of the lab, such as Term=Epoch",
+    expected:
+      "pairs that map a name in the paper to an exported name in the lab, such as Term=Epoch",
     isList: true,
     parse: (text) => (areNames(text) ? text : undefined),
-    hint: () => `the names of the paper are ${paperNames.join(", ")}`,
+    hint: () => `the names in the paper are ${paperNames.join(", ")}`,
     sentence:
       "What your lab calls the RPCs and fields of Figure 2, if the invariants do not " +
       "recognise them, such as LeaderCommit=Committed,AppendEntries=Sync.",
   }),
   engine: choice(
     ["auto", "native", "wasm"],
-    "How tests run on the virtual clock. auto: as native programs on Linux, " +
-      "elsewhere as WebAssembly. A seed gives another run on each engine.",
+    "How tests run on the virtual clock. auto: as native programs on Linux, elsewhere as " +
+      "WebAssembly. The same seed gives a different run on each engine.",
   ),
   plan: text(
     "STEPS",
-    "The steps that the tests of part X or of real servers take, instead of " +
-      "those of their seeds.",
+    "Use this fault plan instead of generating one from the seed. Applies to part X and to " +
+      "real servers.",
   ),
   schedules: value<string>({
     argument: "LIST",
@@ -144,18 +145,18 @@ const go = {
     isList: true,
     parse: (text) => parseKinds(text)?.join(","),
     sentence:
-      `The kinds of schedules, of ${scheduleKinds.join(", ")}. plain has all orders ` +
-      "of goroutines, but no delays.",
+      `The kinds of goroutine schedules to use: ${scheduleKinds.join(", ")}. plain varies the ` +
+      "order of goroutines, but adds no delays.",
   }),
   slowLines: value<string>({
     argument: "LIST",
     isList: true,
     expected: "lines such as raft.go:534, raft.go:534=5ms or start:raft.go:533=20ms@1/4",
-    hint: () => "a delay is 0, or has the unit ms or s",
+    hint: () => "a delay must be 0 or have the unit ms or s",
     parse: (text) => parseSlowLines(text) && text,
     sentence:
-      "Make goroutines late at these lines, such as raft.go:534=5ms, and let them run " +
-      "in turn everywhere else.",
+      "Delay goroutines at these lines, such as raft.go:534=5ms, and use FIFO scheduling " +
+      "everywhere else.",
   }),
   maxStall: value<string>({
     argument: "D",
@@ -166,7 +167,8 @@ const go = {
       return ms >= 1 && ms <= 60_000 ? `${ms}ms` : undefined;
     },
     sentence:
-      "The longest stall of a goroutine, as on a busy machine. With it, labs get " + "stalls, too.",
+      "The longest time for which a goroutine is stalled, to simulate a busy machine. Labs get " +
+      "stalls only if this is set.",
   }),
   startTime: value<string>({
     argument: "TIME",
@@ -176,7 +178,8 @@ const go = {
   }),
   coverprofile: text(
     "FILE",
-    "As --coverage, and write a profile for `go tool cover` that counts runs.",
+    "Like --coverage, and also write a profile for `go tool cover`. Its counts are numbers of " +
+      "runs.",
   ),
 } as const;
 
@@ -208,7 +211,7 @@ const external = {
   }),
   keepHung: toggle(
     "Do not stop an external run that exceeds --timeout: print its process id, so that you can " +
-      "attach a debugger. The run ends when you end the process.",
+      "attach a debugger. The run ends when the process exits.",
   ),
   logLimit: value<number, number>({
     argument: "SIZE",
@@ -224,13 +227,13 @@ const reproduce = {
   seed: value<string>({
     argument: "S",
     defaultText: "random",
-    expected: "1 to 16 hexadecimal digits, or the seed of a replay line",
+    expected: "1 to 16 hexadecimal digits, or the seed from a replay command",
     parse: (text) => parseSeed(text) && text,
     sentence:
-      "Seed of the command: the seeds of all runs are derived from it. The first run of each " +
-      "test uses S itself, so `TEST --seed R -n 1` repeats the run with seed R.",
+      "The seed from which the seeds of all runs are derived. The first run of each test uses " +
+      "S itself, so `TEST --seed R -n 1` repeats the run with seed R.",
   }),
-  checkDeterminism: toggle("Make every run twice, and report the first event that differs."),
+  checkDeterminism: toggle("Execute every run twice, and report the first event that differs."),
 } as const;
 
 const stop = {
@@ -238,8 +241,8 @@ const stop = {
   bail: toggle("Stop all tests after the first failure."),
   maxFailures: wholeNumber("Stop a test after N failures."),
   for: duration(
-    "Start no more runs after this time. For a whole night: -l --for 8h. The tests of --go and " +
-      "--exec get equal parts of it.",
+    "Stop starting runs after this time. For a nightly run, use -l --for 8h. With --go and " +
+      "--exec, each test gets an equal share of the time.",
   ),
   until: evidence(
     "Repeat each test until it fails, or until its runs show a failure rate below P with " +
@@ -259,8 +262,8 @@ const output = {
   ),
   resume: text(
     "DIR",
-    "Continue the command that wrote to DIR: its runs count, and only the missing runs are " +
-      "made. DIR is its --output or --resume directory.",
+    "Continue the command whose --output or --resume directory was DIR. Its finished runs " +
+      "count, and only the missing runs are executed.",
   ),
   verbose: value<number, number>({
     isCounted: true,
@@ -275,7 +278,7 @@ const output = {
   archive: toggle("Also save the logs of passing runs.", { letter: "a" }),
   maxLogs: wholeNumber(
     "Keep the logs and files of only the first N failures of a test with each cause. All runs " +
-      "are still counted. Of an accepted failure, at most 10 are kept unless -a is given.",
+      "are still counted. For an accepted failure, at most 10 are kept unless -a is given.",
   ),
   timing: toggle(
     "Add real, user and system time to the table. For built-in tests, user and system time are " +
@@ -287,15 +290,15 @@ const output = {
       "table, print how often each invariant was checked, and which events occurred.",
   ),
   coverage: toggle(
-    "List the code of --raft, --kv or --go that no run has executed; for --raft and --kv with a " +
-      "test beyond the lab that executes it.",
+    "List the code that no run executed. Needs --raft, --kv or --go. For --raft and --kv, also " +
+      "suggest an additional test that reaches this code.",
   ),
-  report: toggle("Do not write report.html beside the logs of failures.", { default: true }),
+  report: toggle("Do not write report.html next to the failure logs.", { default: true }),
   explainBudget: duration(
-    "Real time spent on each of the five most frequent causes to reduce it: to a shorter run, " +
-      "and with --go to the lines at which goroutines must be late, or to a small plan. 0 turns " +
-      "that off.",
-    { defaultText: "2s, with --go 20s, for real servers 2m" },
+    "Real time to spend on shrinking each of the five most frequent failures. The result is a " +
+      "shorter run, a shorter plan or, for Go, the lines at which a delay triggers the failure. " +
+      "0 disables shrinking.",
+    { defaultText: "2s; 20s with --go; 2m for real servers" },
     true,
   ),
   json: text(
@@ -307,13 +310,13 @@ const output = {
   summary: text("FILE", "Write the table and the causes of failures as Markdown."),
   history: text(
     "FILE",
-    "For nightly runs: add the results to this file, and compare them with its last 14 nights. " +
-      "Exit with status 6 for a new cause or a higher failure rate.",
+    "For nightly runs: add the results to this file, and compare them with the last 14 nightly " +
+      "runs in it. Exit with status 6 for a new cause or a higher failure rate.",
   ),
   accepted: text(
     "FILE",
-    "Known failures, as `raft-stress accept DIR` writes them, or none. They are counted and " +
-      "named, but do not fail the command.",
+    "A file of known failures, written by `raft-stress accept DIR`. These failures are counted " +
+      "and listed, but do not fail the command. Pass none to ignore the file.",
     { defaultText: "the nearest raft-stress.accepted.json" },
   ),
   reporter: value<readonly ReporterName[]>({
@@ -328,7 +331,8 @@ const output = {
   }),
   progress: choice(
     ["auto", "panel", "line", "none"],
-    "Progress display on stderr. auto: a live panel on a terminal, otherwise a line every 30 s.",
+    "Progress display on stderr. auto shows a live panel on a terminal. Without a terminal, it " +
+      "prints a line if runs have finished since the last one, at most every 30 s.",
   ),
   color: choice(
     ["auto", "always", "never"],
@@ -370,7 +374,7 @@ export const optionGroups = {
   Runs: runs,
   Implementation: implementation,
   Go: go,
-  "Commands, and Go in real time": external,
+  "External commands and real-time Go tests": external,
   Reproduce: reproduce,
   Stop: stop,
   Output: output,

@@ -3,6 +3,9 @@ import type { Proof } from "@raft-stress/go/diagnose";
 import type { RunResult } from "../results/run-result.ts";
 import type { FailedRun } from "../results/tally.ts";
 
+/** However short --for is, shrinking a Go failure may take this long. */
+export const leastShareMs = 20_000;
+
 export interface ReduceRequest {
   /** The text of the cause, and its shortest failed run. */
   readonly cause: string;

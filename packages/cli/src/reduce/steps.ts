@@ -47,7 +47,7 @@ export function withSteps(job: RunResult["job"], kept: readonly SeedStep[]): Run
 }
 
 const nouns = [
-  [/^\d/, "call between servers", "calls between servers"],
+  [/^\d/, "RPC", "RPCs"],
   [/^c/, "command", "commands"],
   [/^x/, "crash", "crashes"],
   [/^p/, "pause", "pauses"],

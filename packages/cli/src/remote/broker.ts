@@ -57,8 +57,8 @@ export async function connect(url: string | undefined, notify: Notify): Promise<
   if (!("why" in broker)) return { ...broker, isOwn: url === undefined };
   throw new UserError(
     url === undefined
-      ? "worker: you run no `raft-stress serve` on this machine; to connect to another one, " +
-          "give the URL of its Redis with --redis"
+      ? "worker: no `raft-stress serve` is running on this machine; to connect to another " +
+          "machine, pass its Redis URL with --redis"
       : `--redis: no Redis or Valkey answers at ${withoutPassword(url)}: ${broker.why}`,
     exitCodes.notLoaded,
   );
@@ -96,7 +96,7 @@ function checkOwnSocket(): void {
   const bytes = Buffer.byteLength(ownSocket);
   if (bytes > maxSocketBytes)
     throw new UserError(
-      `the path of the socket of Redis, '${ownSocket}', has ${bytes} bytes, and the limit is ` +
+      `the Redis socket path, '${ownSocket}', has ${bytes} bytes, and the limit is ` +
         `${maxSocketBytes}: set XDG_CACHE_HOME to a shorter path, or give --redis`,
     );
 }
@@ -143,7 +143,7 @@ async function tryToConnect(
     redis.disconnect();
     if (error instanceof UserError) throw error;
     if (/NOAUTH|WRONGPASS/.test(`${refusal} ${error}`))
-      throw new UserError(`--redis: ${shown} refuses the password`);
+      throw new UserError(`--redis: ${shown} rejected the password`);
     const { code = "", message } = refusal ?? (error as NodeJS.ErrnoException);
     if (/CERT|SIGNATURE/.test(code))
       throw new UserError(

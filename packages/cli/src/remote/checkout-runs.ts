@@ -119,7 +119,8 @@ export class CheckoutRuns {
     const isOffered = this.#opened!.session.tests.some(({ name }) => name === test);
     if (!isOffered || parsed === undefined || !Number.isSafeInteger(iteration) || iteration < 0)
       throw new UserError(
-        `this is no run of its tests: ${JSON.stringify([test, iteration, seed])}`,
+        "this run does not belong to any of the worker's tests: " +
+          `${JSON.stringify([test, iteration, seed])}`,
       );
     return { test, iteration, seed: formatSeed(parsed) };
   }

@@ -66,7 +66,7 @@ export class Checkout implements Units {
     this.#exited = new Promise((resolve) => {
       const ended = (why: unknown) => {
         if (this.state === "ready") this.state = "lost";
-        if (this.state === "opening") this.state = { refused: `it could not prepare (${why})` };
+        if (this.state === "opening") this.state = { refused: `its set-up failed (${why})` };
         resolve();
       };
       this.#child.on("error", ended);

@@ -156,7 +156,7 @@ export class RemoteExecutor implements Executor {
 
   #drop(worker: string, why: string): void {
     this.#workers.drop(worker);
-    this.#outages.brokenWorker = `worker ${worker} is dropped: ${why}`;
+    this.#outages.brokenWorker = `worker ${worker} was dropped: ${why}`;
     this.#options.warn(this.#outages.brokenWorker);
   }
 
@@ -275,7 +275,7 @@ export class RemoteExecutor implements Executor {
         continue;
       }
       const builds = `it is ${status.refused}, and this command is ${this.#command.build}`;
-      if (status.isBroken) this.#options.warn(`worker ${name} is dropped: ${status.why}`);
+      if (status.isBroken) this.#options.warn(`worker ${name} was dropped: ${status.why}`);
       else this.#warn(`raft-stress: worker ${name} is refused: ${status.why ?? builds}`);
       this.#workers.remove(name);
     }

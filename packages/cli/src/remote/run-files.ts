@@ -9,7 +9,7 @@ import { filesOf, type RunFolder } from "../suites/process/run-folder.ts";
 const limitBytes = 8 * 1024 ** 2;
 
 export const leftOutWarning =
-  "a worker sends at most 8 MB of the log and the files of a run; the logs say what is left out";
+  "a worker sends at most 8 MB of logs and files per run; the logs say what was omitted";
 
 /** Contents are in base64. */
 export interface SentFiles {
@@ -50,7 +50,9 @@ export function readFiles(files: NonNullable<RunResult["files"]>): SentFiles {
     if (leftOut.length > 0) {
       const others = leftOut.length > 20 ? ` and ${leftOut.length - 20} more files` : "";
       const names = leftOut.slice(0, 20).join(", ");
-      log.note(`a worker sends no links, and at most 8 MB of a run; left out: ${names}${others}`);
+      log.note(
+        `a worker sends no symbolic links, and at most 8 MB per run; omitted: ${names}${others}`,
+      );
     }
     const isComplete = leftOut.length === 0;
     return { log: readFileSync(log.path, "base64"), artifacts, bytes, isComplete };

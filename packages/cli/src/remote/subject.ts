@@ -52,7 +52,7 @@ export function withShared(own: Options, given: Partial<Options>): Options {
   const entries = sharedOptions.map((name) => {
     const value = given[name];
     if (typeof value === "string" && optionTable[name].parse(value) === undefined)
-      throw new UserError(`'${value}' is no value of --${longName(name)}`);
+      throw new UserError(`'${value}' is not a valid value for --${longName(name)}`);
     return [name, value];
   });
   return { ...own, ...Object.fromEntries(entries) };

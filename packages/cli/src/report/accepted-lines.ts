@@ -1,6 +1,7 @@
 import type { UnusedEntries } from "../accepted/acceptance.ts";
 import { acceptedOf, hasFailed, rowsOf, type Tally } from "../results/tally.ts";
 import { counted } from "../terminal/text.ts";
+import { headlineOf } from "./shown-cause.ts";
 
 export interface AcceptedReport {
   readonly file: string;
@@ -12,8 +13,9 @@ export function acceptedLists(tally: Tally, report: AcceptedReport | undefined) 
   if (report === undefined) return [];
   const occurred = rowsOf(tally).flatMap((test) =>
     acceptedOf(test).map(
-      ({ cause, count, acceptedFor }) =>
-        `${test.test.name}, ${count} of ${counted(test.total, "run")}: ${cause} (${acceptedFor})`,
+      (found) =>
+        `${test.test.name}, ${found.count} of ${counted(test.total, "run")}: ` +
+        `${headlineOf(found)} (${found.acceptedFor})`,
     ),
   );
   const unused = report.unused.map(({ entry: { test, cause, pattern, code }, runs }) => {
@@ -29,7 +31,7 @@ export function acceptedLists(tally: Tally, report: AcceptedReport | undefined) 
     { heading: "No run passed, so an accepted failure may hide later ones in:", items: masked },
     {
       heading:
-        "Accepted, but did not occur; after a long run, accept --prune removes such entries:",
+        "Accepted failures that did not occur (after a long run, accept --prune removes them):",
       items: unused,
     },
   ].filter(({ items }) => items.length > 0);

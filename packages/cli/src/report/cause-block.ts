@@ -39,9 +39,7 @@ export function causeBlock(cause: Cause, options: ClosingOptions): readonly stri
     ...sentences.flatMap(prose),
     ...(failure.explanation ? [] : timeline.map((line) => `    ${line}`)),
   ];
-  const plan = folded(failure.plan ?? []).flatMap((step, i) =>
-    labelled(i ? "" : "plan", step, width),
-  );
+  const plan = folded(failure).flatMap((step, i) => labelled(i ? "" : "plan", step, width));
   const { job, log, external } = run;
   const replay = options.replayCommand(job.test, job.seed);
   const fix = fixLine(cause, shown, options.goal.maxFailures, replay);
@@ -50,7 +48,7 @@ export function causeBlock(cause: Cause, options: ClosingOptions): readonly stri
     ...remarks(cause, shown, options).flatMap(([label, text]) => labelled(label, text, width)),
     ...(log === undefined ? [] : [`  log:    ${log}`, ...filesBeside(log)]),
     `  replay: ${proof?.command ?? options.replayCommand(job.test, job.seed, log)}`,
-    ...(proof?.goOn ? [`  go on:  ${proof.goOn}`] : []),
+    ...(proof?.goOn ? [`  resume: ${proof.goOn}`] : []),
     ...(external ? [`  exact:  ${external.command}`] : []),
     ...(fix === undefined ? [] : labelled("fixed", fix, width)),
   ];
@@ -58,12 +56,12 @@ export function causeBlock(cause: Cause, options: ClosingOptions): readonly stri
   return [headline, ...head, ...evidenceLines(shown, plan, width, room), ...tail];
 }
 
-/** A shrunk plan seldom has more lines. */
-const mostPlanLines = 10;
+/** A shrunk plan gets more room, because each of its steps matters. */
+const mostPlanLines = { shrunk: 20, whole: 10 };
 
-/** Of a long plan, a block has the first line and the last ones, which lead to the failure. */
-function folded(plan: readonly string[]): readonly string[] {
-  if (plan.length <= mostPlanLines) return plan;
+/** Keeps the first line of a long plan, and the last ones, which lead to the failure. */
+function folded({ plan = [], proof }: ShownCause["failure"]): readonly string[] {
+  if (plan.length <= mostPlanLines[proof ? "shrunk" : "whole"]) return plan;
   return [plan[0]!, "... (the log has all steps)", ...plan.slice(-3)];
 }
 
@@ -216,7 +214,8 @@ function shorterLimit(tests: Cause["tests"], since: number): readonly string[] {
   const limit = 10 * Math.max(1, Math.ceil((2 * Math.max(since, longestPass)) / 10));
   if (3 * limit > tests[0]!.tally.seconds.max) return [];
   return [
-    `the test has waited there from ${since.toFixed(1)} s on; -T ${limit}s ends such runs sooner`,
+    `the test has been blocked there since ${since.toFixed(1)} s; -T ${limit}s stops such runs ` +
+      "sooner",
   ];
 }
 
@@ -226,10 +225,10 @@ function sizeText(investigation: Investigation | undefined): string | undefined 
   if (shortest === undefined || original === undefined) return undefined;
   const size = counted(shortest.events!, "event");
   if (steps === undefined) return `${size}; there may be a shorter run`;
-  if (steps.count === 0)
-    return `${size}; the failure needs no call between servers, command or crash`;
-  const needed = steps.count === 1 ? "it cannot be left out" : "none can be left out";
-  return `${size}, ${steps.text}; ${steps.isMinimal ? needed : "some may not be needed"}`;
+  if (steps.count === 0) return `${size}; the failure needs no RPC, command or crash`;
+  const needed =
+    steps.count === 1 ? "it is needed for the failure" : "all are needed for the failure";
+  return `${size}; ${steps.text} (${steps.isMinimal ? needed : "some may not be needed"})`;
 }
 
 /** Returns the directory with the files that an external run has written, if there is one. */
@@ -308,7 +307,8 @@ function fixLine(
   const { tally, found } = best;
   const runs = Math.max(best.runs, Math.min(tally.total, runsForOtherWays));
   const when = `when ${counted(runs, "new run")} of ${nameOf(tally)} pass${harsh}`;
-  if (forcing) return `${when}${harsh ? " and" : " with"} this ${forcing}, and many without`;
+  if (forcing)
+    return `${when}${harsh ? " and" : " with"} this ${forcing}, and many more pass without it`;
   if (runs > best.runs) return `${when}; fewer could miss a partial fix`;
   // One would expect that 600 clean runs are enough after 1 failure in 200, and not 3,801.
   if (runs < 100 || runs <= 2 * tally.total) return `${when}; fewer could be luck`;

@@ -113,10 +113,15 @@ function causeLines(tally: Tally, options: ClosingOptions, paint: Paints): reado
     return ["", ...fitted(title!, width, "    ").map(paint.red), ...lines];
   });
   const others = causes.slice(explainedCauses).flatMap((cause) => {
-    const { log, job } = cause.shortest;
+    const { log, job, failure } = cause.shortest;
     const where = log ?? options.replayCommand(job.test, job.seed);
     const { headline } = shownCause(cause, options);
-    return [...fitted(`  ${headline}: ${counted(cause.count, "run")}`, width), `    ${where}`];
+    const { sentence, command } = failure?.proof ?? {};
+    return [
+      ...fitted(`  ${headline}: ${counted(cause.count, "run")}`, width),
+      `    ${where}`,
+      ...(command ? [...fitted(`    ${sentence}`, width), `    replay: ${command}`] : []),
+    ];
   });
   if (others.length === 0) return blocks;
   return [...blocks, "", `${counted(causes.length - explainedCauses, "more cause")}:`, ...others];
@@ -139,7 +144,7 @@ function proofLine(tally: Tally, scope: string): readonly string[] {
   const isPartX =
     clean.length > 1 && clean.every(({ test }) => test.suite === "go" && test.isBeyond);
   const bound = formatPercent(cleanBound(isPartX ? least * clean.length : least));
-  const rate = isPartX ? "their mean failure rate is" : "failure rate";
+  const rate = isPartX ? "their combined failure rate is" : "failure rate";
   const claim = `${rate} below ${bound} (${confidence * 100}% confidence)${scope}`;
   return [`${subject} passed ${runs}${clean.length === 1 ? "" : " each"}: ${claim}`];
 }
@@ -169,7 +174,7 @@ function invariantsLine(tally: Tally, skipped?: readonly string[]): readonly str
   const violated = new Set(causes.flatMap(({ shortest }) => shortest.failure?.property ?? []));
   const unchecked = new Set(tally.facts.of("unchecked").map(({ text }) => text));
   const partly = checked.filter(({ invariant }) => unchecked.has(invariant.name)).length;
-  const none = tally.failed === 0 ? "none violated" : "but no failure is a violation of them";
+  const none = tally.failed === 0 ? "none violated" : "but no failure is due to a violation";
   return [
     [
       `${counted(checked.length - partly, "invariant")} checked at every event, ` +
@@ -212,8 +217,8 @@ function adviceLines(tally: Tally, options: ClosingOptions): readonly string[] {
   if (idle > 0 && !stats) {
     const which = idle === 1 ? "it is" : "they are";
     const line =
-      `${counted(idle, "test")} did not cause the events that ${which} meant to cause: --stats ` +
-      "lists them";
+      `${counted(idle, "test")} did not trigger the events that ${which} meant to trigger: ` +
+      "--stats lists them";
     return wrap(line, width);
   }
   if (!next) return [];
@@ -232,7 +237,7 @@ export function unreachedLines(
   if (code.length === 0) return ["The runs executed all of your code"];
   const hidden = code.length - mostShown;
   return [
-    "Code that no run has executed, missed branches first:",
+    "Code that no run executed, starting with missed branches:",
     ...code.slice(0, mostShown).flatMap((each) => linesOf(each, width)),
     ...(hidden > 0 ? [`  and ${counted(hidden, "more place")}`] : []),
   ];

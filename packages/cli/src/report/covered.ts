@@ -41,7 +41,7 @@ export function coveredLines(tally: Pick<Tally, "facts">): readonly string[] {
     .map(([event]) => words[event][1] + (advice?.[event] ? ` (${advice[event]})` : ""));
   return [
     ...(seen.length > 0 ? [`The passing runs covered ${seen.join(", ")}`] : []),
-    ...(never.length > 0 ? [`Never happened in them: ${never.join("; ")}`] : []),
+    ...(never.length > 0 ? [`Never happened in the passing runs: ${never.join("; ")}`] : []),
     ...(limits.length > 0 ? [`Not covered: ${limits.join("; ")}`] : []),
   ];
 }

@@ -96,7 +96,7 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
     isAboutProgress: failure.aspect === "progress",
     commands: [
       { label: "replay", line: proof?.command ?? parts.replayCommand(job.test, job.seed) },
-      ...(proof?.goOn ? [{ label: "go on", line: proof.goOn }] : []),
+      ...(proof?.goOn ? [{ label: "resume", line: proof.goOn }] : []),
       ...log,
     ],
     runs,

@@ -14,6 +14,7 @@ import { causeBlock } from "./cause-block.ts";
 import type { ClosingOptions } from "./closing.ts";
 import { lostCheckCounts } from "./lost-checks.ts";
 import { sentenceOf } from "./reservations.ts";
+import { headlineOf } from "./shown-cause.ts";
 
 /**
  * Formats the results as JUnit XML, in the subset that both Jenkins and GitLab read. Each test is a
@@ -89,7 +90,8 @@ function testCase(
     remarks.length > 0 ? [`      <system-out>${escaped(remarks.join("\n"))}</system-out>`] : [];
   if (tally.failed === 0 && notes.length === 0) return { kind: "pass", xml: `${start}/>` };
   // As Surefire and nextest report a test that passes in the end.
-  const accepted = acceptedOf(tally).map(({ cause, count, acceptedFor }) => {
+  const accepted = acceptedOf(tally).map((found) => {
+    const [{ count, acceptedFor }, cause] = [found, headlineOf(found)];
     const message = attribute(`${count} of ${total} runs failed: ${cause} (${acceptedFor})`);
     return `      <flakyFailure message="${message}" type="accepted"/>`;
   });
@@ -100,8 +102,7 @@ function testCase(
     .filter(({ acceptedFor }) => acceptedFor === undefined)
     .toSorted((a, b) => b.count - a.count);
   const [main] = found;
-  const message =
-    `${failed} of ${total} runs failed: ` + `${found.map(({ cause }) => cause).join("; ")}`;
+  const message = `${failed} of ${total} runs failed: ` + `${found.map(headlineOf).join("; ")}`;
   const blocks = causesOf({ tests: [tally] })
     .toSorted((a, b) => b.count - a.count)
     .map((cause) => causeBlock(cause, options).join("\n"));

@@ -18,7 +18,7 @@ export function limitOf({ tests }: Tally, name: string) {
   const seconds = real.count > 0 ? real.mean : usualSeconds(tests);
   if (seconds === undefined) return undefined;
   const whose = real.count > 0 ? "its other runs" : "most tests";
-  const why = `while ${whose} take ${seconds.toPrecision(2)} s; Ctrl-C shows where it is`;
+  const why = `while ${whose} take ${seconds.toPrecision(2)} s; press Ctrl-C to see its stack`;
   return { unusualMs: farLonger * seconds * 1000, why };
 }
 

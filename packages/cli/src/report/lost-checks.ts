@@ -8,7 +8,8 @@ const maxNamedTests = 8;
 /** Why a check is lost, unless a warning has said so. */
 const reasons: Readonly<Record<string, string>> = {
   "the race detector":
-    ". It is left out on WebAssembly, or if a run takes over 20 s with it; --clock real keeps it",
+    ". It is disabled on WebAssembly, and if a run takes over 20 s with it; --clock real " +
+    "always uses it",
 };
 
 /** Returns how many runs lacked each check, in one test or in all; undefined if none did. */

@@ -68,7 +68,10 @@ export function markdownSummary(
     ...causes,
     ...lists,
     ...(leftOut.length > 0
-      ? [`Left out for lack of space: ${leftOut.join(", ")}. \`--summary FILE\` writes all.`]
+      ? [
+          `Omitted for lack of space: ${leftOut.join(", ")}. \`--summary FILE\` writes the full ` +
+            "summary.",
+        ]
       : []),
     [...head, ...rows].join("\n"),
     "",

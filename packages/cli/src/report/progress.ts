@@ -6,7 +6,7 @@ import { rowOf, type Tally } from "../results/tally.ts";
 import { createPaints, type Output } from "../terminal/output.ts";
 import { type ProgressView, remainingMs, totalDone, totalExpected } from "./view.ts";
 
-/** Real milliseconds between two progress lines. */
+/** A progress line is printed when something has changed, but at most this often. */
 const heartbeatMs = 30_000;
 const lineMs = 2_000;
 
@@ -23,7 +23,7 @@ export function progressKind(
   const canPanel = isTTY && columns > 0 && process.env.TERM !== "dumb";
   if (wanted === "auto") return canPanel && !process.env.CI ? "panel" : "heartbeat";
   if (wanted === "panel" && !canPanel) {
-    notify("raft-stress: the panel needs a terminal: progress is printed in lines");
+    notify("raft-stress: the panel needs a terminal, so progress is printed line by line");
     return "line";
   }
   return wanted;
@@ -42,7 +42,12 @@ export function startProgress(view: ProgressView, options: Options, output: Outp
     return () => void panel.then((started) => started.stop());
   }
   const everyMs = kind === "line" ? lineMs : heartbeatMs;
-  const timer = setInterval(() => output.notify(heartbeatLine(view)), everyMs);
+  let printed: string | undefined;
+  const timer = setInterval(() => {
+    const state = `${totalDone(view)} ${view.workerLines?.()}`;
+    if (state !== printed) output.notify(heartbeatLine(view));
+    printed = state;
+  }, everyMs);
   return () => clearInterval(timer);
 }
 

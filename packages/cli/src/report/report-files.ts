@@ -75,7 +75,9 @@ export function checkReportFiles(options: ReportOptions): boolean {
   }
   const [first, second] = onStdout;
   if (second !== undefined)
-    throw new UserError(`--${first} and --${second} both write to stdout: give one of them a file`);
+    throw new UserError(
+      `--${first} and --${second} both write to stdout: send one of them to a file`,
+    );
   return first !== undefined;
 }
 

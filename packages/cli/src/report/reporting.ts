@@ -142,7 +142,7 @@ function header(
   { iterations }: Goal,
 ): string {
   const { loop, growth, shard, workers, for: forMs } = options;
-  const rounds = loop ? `, in each round ${growth} times as many` : "";
+  const rounds = loop ? `, multiplied by ${growth} in each round` : "";
   return [
     `${namesOf(tests)} × ${iterations}${rounds}`,
     subject.replace(/^built-in(?=$|,)/, "built-in Raft"),

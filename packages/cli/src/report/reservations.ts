@@ -44,8 +44,8 @@ function fastLine({ tests }: Tally): readonly string[] {
   const runs = fast.reduce((sum, { passedFast }) => sum + passedFast, 0);
   const each = fast.map(({ test, passedFast, total }) => `${test.name} ${passedFast}/${total}`);
   return [
-    `${counted(runs, "run")} failed for slowness, and passed only when repeated on a faster ` +
-      `simulated machine: ${each.join(", ")}`,
+    `${counted(runs, "run")} failed because they were too slow, and passed only when repeated ` +
+      `on a faster simulated machine: ${each.join(", ")}`,
   ];
 }
 
@@ -54,7 +54,7 @@ function busyLine({ facts }: Tally): readonly string[] {
   if (slowest === undefined) return [];
   const more = others.length > 0 ? `, and so do ${counted(others.length, "more test")}` : "";
   return [
-    `${slowest.test} takes ${slowest.text}${more}: busy goroutines hardly advance the clock. If ` +
-      "a test works until a timer ends, shorten that time, or give it --clock real",
+    `${slowest.test} takes ${slowest.text}${more}: busy goroutines hardly advance the clock. ` +
+      "If a test computes until a timer fires, shorten the timer or use --clock real",
   ];
 }

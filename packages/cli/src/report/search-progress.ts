@@ -22,9 +22,9 @@ export async function startSearchProgress(
   const line = () => {
     const seconds = Math.floor((performance.now() - startMs) / 1000);
     if (seconds > budgetMs / 1000 + 1)
-      return `reducing ${plainText(test)}: recording the run for the report, ${seconds} s`;
+      return `shrinking ${plainText(test)}: recording the run for the report, ${seconds} s`;
     const limit = budgetMs < 1000 ? "" : ` of ${Math.ceil(budgetMs / 1000)}`;
-    return `reducing ${plainText(test)}: ${state}, ${seconds}${limit} s`;
+    return `shrinking ${plainText(test)}: ${state}, ${seconds}${limit} s`;
   };
   const ora = kind === "panel" ? (await import("ora")).default : undefined;
   const spinner = ora?.({ text: line(), discardStdin: false, isEnabled: true, color: false });

@@ -10,6 +10,7 @@ import type { Investigations } from "../reduce/reduction.ts";
 import { sumOf } from "../results/cause-count.ts";
 import type { RunFailure } from "../results/run-result.ts";
 import { type Cause, type FailedRun, failedRun } from "../results/tally.ts";
+import { reworded } from "./cause-wording.ts";
 
 export interface ShownCause {
   /** The run that stands for the cause. */
@@ -70,6 +71,11 @@ export function shownCause(cause: Cause, { explained, packageDirectory }: Contex
   };
 }
 
+/** Describes a cause in one line, with the values of its shortest run instead of `#`. */
+export function headlineOf({ cause, shortest }: { cause: string; shortest: FailedRun }): string {
+  return sentencesOf(failureOf(shortest, cause), cause, false).headline;
+}
+
 const because = /^this happened because /;
 
 /** A run with several data races stands for each of them. */
@@ -90,7 +96,7 @@ function sentencesOf(failure: RunFailure, cause: string, hasSubtests: boolean) {
   const instance = [...(explanation ? [explanation.sentence] : []), own].find(isCause);
   const headline = failure.headline ?? instance?.replace(/(?<!\.)\.$/, "") ?? cause;
   return {
-    headline,
+    headline: reworded(headline),
     sentences: sentences.filter(
       (text) => !isCause(text) && !headline.includes(text.replace(/\.$/, "")),
     ),

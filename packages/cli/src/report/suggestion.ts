@@ -44,7 +44,7 @@ function partXOfGo({
   if (part === undefined) return undefined;
   const words = ["--go", go, ...(tags === undefined ? [] : ["--tags", tags]), part];
   const command = runCommand(words, options);
-  return { why: "faults that the lab never causes", command };
+  return { why: "faults that the lab's tests never inject", command };
 }
 
 /** Suggests the runs that a Go command has left out by its options, or by their defaults. */
@@ -60,7 +60,7 @@ function otherSchedules({
     runCommand([...words, ...request.patterns, ...more], { ...options, iter: runs });
   if (plan ?? slowLines ?? startTime ?? (schedules === "in-turn" || undefined))
     return {
-      why: "other runs before you call it fixed",
+      why: "runs with random faults and schedules",
       command: command([], Math.max(100, iter)),
     };
   const ofServers = tests.filter(({ name, title }) => name.includes("TestCluster") && title !== "");
@@ -90,12 +90,15 @@ export function suggestion({
     return otherSchedules({ options, request, tests }) ?? partXOfGo({ options, request, tests });
   const part = options.raft === undefined ? undefined : nextPart(tests, catalogue);
   if (part !== undefined)
-    return { why: "the next tests of the lab", command: runCommand([part], options) };
+    return { why: "the remaining lab tests", command: runCommand([part], options) };
   const beyond = [...new Set(tests.map(beyondLabOf))].filter((name) => name !== undefined);
   if (beyond.length === 0 || (beyond.some((part) => part.startsWith("2")) && beyond.length > 1))
     return undefined;
   if (!tests.some(({ isBeyond }) => isBeyond))
-    return { why: "faults that the lab never causes", command: runCommand(beyond, options) };
+    return {
+      why: "faults that the lab's tests never inject",
+      command: runCommand(beyond, options),
+    };
   const { patterns } = request;
   if (!race)
     return {

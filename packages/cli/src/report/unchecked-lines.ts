@@ -18,7 +18,7 @@ export const gapTexts: Partial<Record<(typeof coverageKeys)[number], (count: num
     "Not checked, because the Raft stores its own snapshots: the limits on the size of its " +
     "state, and the part of Snapshot Consistency that reads the persisted snapshot",
   simulatedFiles: () =>
-    "Files: a missing fsync is not found, and their contents are checked only after " +
+    "File storage: a missing fsync is not detected, and contents are checked only after " +
     "restarts and after some of the votes and acknowledgements",
 };
 

@@ -11,7 +11,7 @@ export function warningsOfRuns(facts: Facts): readonly string[] {
     ...distinct(realTime).map(
       ({ text }) => `in real time, because the test ${text}: ${testsWith(text)}`,
     ),
-    ...(leaks > 0 ? [`${leaking} left processes behind, which were ended`] : []),
+    ...(leaks > 0 ? [`${leaking} left processes running, which were killed`] : []),
     ...facts.of("stopped").map(({ test, runs = 1, text }) => {
       const which = runs === 1 ? `a run of ${test}` : `${runs} runs of ${test}, one of them`;
       return `not counted: --for stopped ${which} ${text}`;

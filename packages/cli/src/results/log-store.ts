@@ -84,8 +84,8 @@ export class LogStore {
     }
     if (user !== undefined)
       throw new UserError(
-        `'${this.directory}' is in use by another raft-stress (process ${user}): wait for its ` +
-          "end, or give another --output",
+        `'${this.directory}' is in use by another raft-stress (process ${user}): wait for it ` +
+          "to finish, or use a different --output",
       );
   }
 

@@ -160,7 +160,9 @@ function readRecord(directory: string): RunsRecordFile | undefined {
   } catch {
     // Reported below.
   }
-  throw new UserError(`'${file}' is not a record of runs: restore it, or remove it to start again`);
+  throw new UserError(
+    `'${file}' is not a valid results file: restore it, or remove it to start again`,
+  );
 }
 
 function restored(

@@ -97,7 +97,7 @@ function outdatedTests(tally: Tally): readonly Shortfall[] {
   const names = tally.tests
     .filter(({ test, total }) => total > 0 && total === tally.facts.outdatedRuns(test.name))
     .map(({ test }) => test.name);
-  const text = `No run since the code has changed: ${names.join(", ")}; give --resume a new folder`;
+  const text = `No run since the code changed: ${names.join(", ")}; use a new --resume directory`;
   return names.length === 0 ? [] : [{ status: exitCodes.noEvidence, text }];
 }
 
@@ -112,7 +112,7 @@ function endlessRuns({ tests, facts }: Tally): readonly Shortfall[] {
     // The longest run is recorded only if it takes seconds.
     const longestMs = -(longRuns.find(({ test }) => test === name)?.rank ?? -1000 * real.mean);
     if (-run.rank! <= endlessFactor * longestMs) return [];
-    const text = `A run of ${name} seems to be endless: --for stopped it ${run.text}`;
+    const text = `A run of ${name} appears to hang: --for stopped it ${run.text}`;
     return { status: exitCodes.noEvidence, text };
   });
 }
@@ -130,7 +130,9 @@ function missingEvidence(tally: Tally, { evidence }: Demands): readonly Shortfal
   const notShown = (text: string) => [{ status: exitCodes.noEvidence, text: `Not shown: ${text}` }];
   const edited = tally.facts.of("edited").map(({ text }) => text);
   if (edited.length > 0)
-    return notShown(`${fileList(edited)} changed during the runs; repeat them without an edit`);
+    return notShown(
+      `${fileList(edited)} changed during the runs; run the tests again without editing files`,
+    );
   const flaky = tally.tests.filter(({ failed }) => failed > 0).map(({ test }) => test.name);
   if (flaky.length > 0 && !hasFailed(tally))
     return notShown(
@@ -138,11 +140,11 @@ function missingEvidence(tally: Tally, { evidence }: Demands): readonly Shortfal
     );
   const needed = runsNeeded(evidence.rate, evidence.confidence);
   const short = testsShortOf(tally, evidence).length;
-  const since = tally.facts.of("outdated").length > 0 ? " since the code has changed" : "";
+  const since = tally.facts.of("outdated").length > 0 ? " since the code changed" : "";
   const why =
     short === 0
       ? "all tests were skipped"
-      : `${short} of ${tally.tests.length} tests do not have them${since}`;
+      : `${short} of ${tally.tests.length} tests have too few${since}`;
   return notShown(`${evidence.text} needs ${needed} clean runs of each test; ${why}`);
 }
 
@@ -155,6 +157,8 @@ function unreachedLines(tally: Tally, { slowLines = "" }: Demands): readonly Sho
     .filter((name) => !reached.includes(name))
     .map((name) => ({
       status: exitCodes.incomplete,
-      text: `No goroutine was late at ${name}, so these runs show no fix: has the line moved?`,
+      text:
+        `No goroutine was delayed at ${name}, so these runs do not verify a fix. Has the line ` +
+        "moved?",
     }));
 }

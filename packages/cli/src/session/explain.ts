@@ -1,7 +1,14 @@
 import { setMaxListeners } from "node:events";
 import { plainText } from "@raft-stress/harness/results";
-import type { Investigation, Investigations, Reduction, Refine } from "../reduce/reduction.ts";
+import {
+  type Investigation,
+  type Investigations,
+  leastShareMs,
+  type Reduction,
+  type Refine,
+} from "../reduce/reduction.ts";
 import { startSearchProgress } from "../report/search-progress.ts";
+import { headlineOf } from "../report/shown-cause.ts";
 import {
   type Cause,
   causesOf,
@@ -15,8 +22,9 @@ import type { Command } from "../suites/suite.ts";
 import { counted } from "../terminal/text.ts";
 
 /**
- * Reduces the failures of the causes that get a block. The reduced runs replace those in the tally,
- * so that `merge` can show them. `onReduced` is called after each cause.
+ * Reduces the failures of the causes that get a block and, as far as --for leaves time, the plans
+ * of the others. The reduced runs replace those in the tally, so that `merge` can show them.
+ * `onReduced` is called after each cause.
  */
 export async function explain(
   { session, tally, backend, saveLog }: Command,
@@ -25,7 +33,11 @@ export async function explain(
 ): Promise<Investigations> {
   const { options, output } = session;
   const found = new Map<string, Investigation>();
-  const causes = causesOf(tally).slice(0, explainedCauses);
+  // Without a time limit, shrinking every cause could take much longer than finding it.
+  const causes = causesOf(tally).filter(
+    ({ shortest }, i) =>
+      i < explainedCauses || (options.for !== undefined && shortest.failure?.plan !== undefined),
+  );
   announce(causes, session);
   // Each search adds listeners, which are needed until the end.
   setMaxListeners(0, cancelSignal);
@@ -41,7 +53,7 @@ export async function explain(
   };
   const postponed: [Cause, Refine][] = [];
   for (const [i, cause] of causes.entries()) {
-    if (cancelSignal.aborted) break;
+    if (cancelSignal.aborted || (i >= explainedCauses && shareOf(1) < leastShareMs)) break;
     const reduction = await backend.reduce!({
       cause: cause.text,
       run: cause.shortest,
@@ -68,10 +80,12 @@ function announce(causes: readonly Cause[], { options, output, request }: Sessio
   const hasPlans = causes.some(({ shortest }) => shortest.failure?.plan);
   if (!hasPlans || isRepetition || options.quiet || options.explainBudget === 0) return;
   output.notify(
-    "raft-stress: the runs have ended; now shrinking these failures (Ctrl-C skips it):",
+    "raft-stress: all runs have finished; now shrinking these failures (Ctrl-C skips it):",
   );
   for (const { text, count, shortest } of causes) {
-    output.notify(plainText(`  ${shortest.failure?.headline ?? text}: ${counted(count, "run")}`));
+    output.notify(
+      plainText(`  ${headlineOf({ cause: text, shortest })}: ${counted(count, "run")}`),
+    );
     if (shortest.log !== undefined) output.notify(`    ${shortest.log}`);
   }
 }
@@ -82,7 +96,7 @@ function runAfter(reduction: Reduction, run: FailedRun): FailedRun {
   if (failure === undefined) return run;
   if (reduction.type === "unrecorded")
     return reduction.proof ? { ...run, failure: { ...failure, proof: reduction.proof } } : run;
-  const note = "its seed no longer fails in this way: the code or raft-stress has changed";
+  const note = "its seed no longer reproduces this failure: the code or raft-stress has changed";
   return { ...run, failure: { ...failure, notes: [...new Set([...(failure.notes ?? []), note])] } };
 }
 

@@ -37,7 +37,10 @@ export async function openRequest(request: SessionRequest): Promise<OpenRequest>
   // With such a command, the user checks whether a failure is fixed.
   const isCheck = isOneRun || (plan ?? slowLines ?? startTime) !== undefined;
   if (acceptance && isCheck)
-    output.notify(`raft-stress: ${acceptance.file} does not apply: these runs repeat a failure`);
+    output.notify(
+      `raft-stress: ${acceptance.file} is ignored, as always when you replay a run or choose ` +
+        "its plan or timing",
+    );
   return { request, options, output, settings, facts, warn, ...(!isCheck && { acceptance }) };
 }
 
@@ -113,8 +116,9 @@ export function dryRun({ options, output, tests, seed, settings, facts }: Sessio
   const { iterations } = goalOf(options);
   const all = options.loop ? "then further rounds" : `${tests.length * iterations} in all`;
   output.print(
-    `would make ${iterations} runs of each of these tests, ${all}, ${options.workers} at a time, ` +
-      `seed ${seed}, ${settings.clock} clock${isAdversarial(options) ? `, ${adversarial}` : ""}:`,
+    `would execute ${iterations} runs of each of these tests, ${all}, ${options.workers} at a ` +
+      `time, seed ${seed}, ${settings.clock} ` +
+      `clock${isAdversarial(options) ? `, ${adversarial}` : ""}:`,
   );
   for (const { name, part, servers, title } of tests) {
     // The tests of a Go package have a name and maybe a part.

@@ -13,7 +13,7 @@ export function readText(file: string, mostBytes?: number): string {
   } catch (error) {
     const isTooLong = /TOO_L(ONG|ARGE)/.test(`${(error as NodeJS.ErrnoException).code}`);
     const why = isTooLong
-      ? "it has more than 512 MB; read it with less or grep"
+      ? "it is larger than 512 MB; read it with less or grep"
       : whyNotWritten(error);
     throw new UserError(`'${file}' cannot be read: ${why}`);
   }

@@ -51,12 +51,13 @@ export function markOutdatedRuns({ session, backend, tally }: Command, now: Test
   if (mayDiffer || tally.facts.of("outdated").length > 0) {
     const files = changed.length > 0 ? `: ${fileList(changed)}` : "";
     session.warn(
-      `--resume: the code has changed since the earlier runs, which still count${files}`,
+      "--resume: the code has changed since the earlier runs, which stay in the table but do " +
+        `not count for --until or --require${files}`,
     );
   } else if (isUnlisted) {
     const text =
-      `--resume: '${options.resume}' does not list the files that its first runs have tested, so ` +
-      "these count even after an edit; give --resume to the first command, too";
+      `--resume: '${options.resume}' does not record which files its first runs tested, so ` +
+      "those runs count even after an edit; pass --resume to the first command as well";
     tally.facts.add({ kind: "warning", text });
   }
 }

@@ -72,7 +72,7 @@ function afterRuns(
     session.facts.add({ kind: "warning", text });
   };
   report("edited during the runs, which may have tested both versions", [...edited]);
-  report("changed during the runs, and taken for their output", outputs);
+  report("changed during the runs, and treated as test output", outputs);
   const withoutEdits = (kind: "files" | "programs") => ({
     ...only(end[kind], (name) => !edited.has(name)),
     ...only(start[kind], (name) => edited.has(name)),

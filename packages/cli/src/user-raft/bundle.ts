@@ -139,8 +139,8 @@ function whyNotBundled(error: unknown, directory: string): string {
 function withoutErrors(text: string): string {
   // esbuild's program is in a package of its own for each platform.
   return text.includes("is needed by esbuild")
-    ? "npm left out a part of esbuild, which compiles it: install raft-stress again with " +
-        "npm install --include=optional"
+    ? "npm did not install the esbuild binary, which is needed to compile it: reinstall " +
+        "raft-stress with npm install --include=optional"
     : `esbuild, which compiles it, failed: ${firstLine(text)}`;
 }
 
@@ -149,8 +149,8 @@ function sentenceOf({ text, location }: Message, directory: string): string {
     ? `${shownPath(resolve(directory, location.file))}:${location.line}:${location.column + 1}: `
     : "";
   const what = /top-level await/i.test(text)
-    ? "an await at the top level of a module: a server boots within one event and cannot wait; " +
-      "move it into an async function that makeRaft starts"
+    ? "top-level await is not supported: a server boots within one event and cannot wait; move " +
+      "it into an async function that makeRaft starts"
     : firstLine(text);
   return `${place}${what}`;
 }

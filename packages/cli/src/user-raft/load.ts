@@ -63,7 +63,8 @@ export async function loadImplementation(
       await checkEvaluation(evaluate, clock);
       // The runs report errors that makeRaft throws.
       const end = await probe(makeRaft, clock, progress);
-      if (end.type === "misfit") throw new NotLoaded(`does not fit the contract: ${end.why}`);
+      if (end.type === "misfit")
+        throw new NotLoaded(`does not implement the required interface: ${end.why}`);
       return end.type === "booted" ? end.methods : undefined;
     },
   };

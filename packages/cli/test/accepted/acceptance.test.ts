@@ -84,6 +84,14 @@ it("does not accept another exit status or message, and says what differs", () =
   );
 });
 
+it.each([
+  ["Log Terms is violated", "Log Matching is violated"],
+  ["no leader was elected", "panic: index out of range"],
+])("does not suggest widening '%s' to cover '%s'", (known, other) => {
+  const entries = night(script, [fail(known)]).accept();
+  expect(night(script, [fail(other)], entries)).toMatchObject({ isRed: true, note: undefined });
+});
+
 it("counts any number of messages of one pattern together, and keeps ten logs", () => {
   const runs = Array.from({ length: 150 }, (_, i) => fail(`user u${i} is gone`));
   const entry = { test: "check", pattern: "user * is gone", reason: "known" };

@@ -33,7 +33,7 @@ describe("the accepted failures and the history of 1.2.0", () => {
   it.runIf(has("go"))("match Go tests in another checkout, with other ids", async () => {
     const outcomes = await outcomesOf("--go", ".");
     expect(outcomes).toMatchObject(unchanged);
-    expect(outcomes.stdout).toContain("ledger_test.go:22: ./ledger_test.go:#: no quorum");
+    expect(outcomes.stdout).toMatch(/ledger_test.go:22: \S+ no quorum \(not investigated\)/);
   });
 
   it.each(["node check.cjs", "sh check.sh"])("match %s", async (command) => {

@@ -137,10 +137,10 @@ describe.runIf(has("go"))("an accepted failure", () => {
 it.each([
   ["{", "is not JSON"],
   ["[]", 'must have the form {"version": 1'],
-  ['{"version":1,"failures":[{"test":"A","cause":"b"}]}', 'failure 1: it needs a "reason"'],
+  ['{"version":1,"failures":[{"test":"A","cause":"b"}]}', 'entry 1: it needs a "reason"'],
   [
     '{"version":1,"failures":[{"test":"A","cause":"b","reason":"c","rate":"1%"}]}',
-    '"rate" is none',
+    '"rate" is not a valid field',
   ],
   [
     '{"version":1,"failures":[{"test":"A","cause":"b","reason":"c","maxRate":"x"}]}',

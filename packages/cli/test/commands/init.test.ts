@@ -99,7 +99,7 @@ describe("init", () => {
     mkdirSync(join(cwd, "folder.ts"));
     symlinkSync(join(cwd, "elsewhere.ts"), join(cwd, "link.ts"));
     for (const name of ["work.ts", "folder.ts", "link.ts"]) {
-      const stderr = `raft-stress: '${name}' already exists: give the name of a new file`;
+      const stderr = `raft-stress: '${name}' already exists: choose another file name`;
       expect(await init(cwd, name)).toEqual({ exitCode: 2, stdout: "", stderr });
     }
     expect(readFileSync(join(cwd, "work.ts"), "utf8")).toBe("years of work\n");

@@ -65,7 +65,7 @@ describe("merge", () => {
       await start(["TestReElection2A", ...args, "-o", `edit${index}`], { cwd });
     }
     expect((await start(["merge", "edit1", "edit2"], { cwd })).stderr).toBe(
-      "raft-stress: 'edit2' has tested other sources than 'edit1'",
+      "raft-stress: 'edit2' and 'edit1' tested different source code",
     );
   });
 
@@ -95,7 +95,7 @@ describe("merge", () => {
         "'0000000000000006' and '0000000000000005'",
     );
     expect((await start(["merge", "whole"], { cwd })).stderr).toBe(
-      "raft-stress: merge: 'whole' contains no results of --shard",
+      "raft-stress: merge: 'whole' does not contain the results of a --shard command",
     );
   });
 });

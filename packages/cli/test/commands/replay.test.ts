@@ -13,7 +13,7 @@ describe("replay rejects", () => {
   it.each<[readonly string[], RegExp]>([
     [[], /^replay: give the log of a run/],
     [[file], /' is not the log of a run/],
-    [[file, "TestBackup2B"], /the log already contains its test, got 'TestBackup2B'/],
+    [[file, "TestBackup2B"], /the log already names its test, got 'TestBackup2B'/],
     [["nonsense"], /'nonsense' is neither a file nor a seed/],
     [["abc"], /the seed 'abc' needs a test/],
   ])("%j", async (words, sentence) => {

@@ -16,7 +16,7 @@ it("--watch runs the tests again after each change, also if one does not compile
   const changes = [`${correct}\n(`, correct];
   command.stderr!.on("data", (chunk: Buffer) => {
     stderr += chunk.toString();
-    const seen = stderr.split("waiting for a change of").length - 1;
+    const seen = stderr.split("raft-stress: watching").length - 1;
     if (seen === rounds) return;
     rounds = seen;
     const next = changes.shift();

@@ -85,7 +85,7 @@ it.each(Object.entries(transports))("counts, checks and explains %s", async (_, 
   const [unsafe] = await run([...edits, unawaitedVote], "TestInitialElection2A");
   expect(unsafe!.failure?.property).toBe("Write-Ahead Rule");
   const [stuck] = await run([...edits, neverBacksUp], "TestRejoin2B");
-  expect(stuck!.failure?.explanation?.sentence).toMatch(/^S\d refuses the AppendEntries of S\d/);
+  expect(stuck!.failure?.explanation?.sentence).toMatch(/^S\d rejects AppendEntries from S\d/);
 });
 
 it("claims nothing about unreadable messages", async () => {
@@ -136,8 +136,8 @@ it("a pass says what was off", async () => {
     "1",
   ]);
   expect(exitCode).toBe(0);
-  expect(stderr).toContain("left out, because the Raft has no snapshots");
+  expect(stderr).toContain("skipped, because the Raft has no snapshots");
   expect(stdout).toMatch(/Invariants that were off: .*Election Quorum.*Write-Ahead Rule/);
   expect(stdout).toMatch(/\d+ messages could not be read/);
-  expect(stdout).toContain("a missing fsync is not found");
+  expect(stdout).toContain("a missing fsync is not detected");
 });

@@ -37,7 +37,7 @@ describe.runIf(canDebug)("replay --break-at for Go", () => {
     const commands = ["rf.me", "rf.votedFor", "args.CandidateId"].map((name) => `print ${name}`);
     const end = await debug([log!, "--break-at"], commands, env);
     expect(end.stdout).toContain("The same run as in the log");
-    expect(end.stderr).not.toContain("does not repeat");
+    expect(end.stderr).not.toContain("is not deterministic");
     expect(end.stderr).toMatch(/Stopped at event \d+, .* in raft\.\(\*Raft\)\.RequestVote /);
     expect(end.client.match(/^-?\d+$/gm)).toEqual([voter, first, second]);
     expect(end.exitCode).toBe(1);

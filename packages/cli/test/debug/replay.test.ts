@@ -33,7 +33,7 @@ describe("replay --break-at", () => {
 describe("replay --step", () => {
   it("refuses an invalid event number, and several tests", async () => {
     const wrong = await start([...run, "--break-at", "first"]);
-    expect(wrong.stderr).toMatch(/--break-at must be the number of an event, got 'first'/);
+    expect(wrong.stderr).toMatch(/--break-at must be an event number, got 'first'/);
     const several = await start(["replay", "1", "2A", "--raft", raft, "--step"]);
     expect(several.stderr).toMatch(/need one test, got 3/);
   });

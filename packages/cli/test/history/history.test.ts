@@ -113,7 +113,7 @@ describe("the history file", () => {
     appendHistory(file, [night(1, { failed: 1 })]);
     expect(readHistory(file)).toEqual([night(2), night(1, { failed: 1 })]);
     appendHistory(file, [{ ...night(3), total: 0 }]);
-    expect(() => readHistory(file)).toThrow(`line 4 of '${file}' is not a result of a test`);
+    expect(() => readHistory(file)).toThrow(`line 4 of '${file}' is not a test result`);
     // Another file of one line is not taken for an incomplete night, which would be removed.
     writeFileSync(file, '{"iter":5}');
     expect(() => readHistory(file)).toThrow("line 1 of");
@@ -165,8 +165,14 @@ it("--history exits with status 6 for a new cause, and `history` shows it", asyn
   expect(run.stdout).toContain(`\nNew cause in ${test}: `);
   expect(run.exitCode).toBe(6);
   const { stdout } = await start(["history", "nights"], { cwd });
-  expect(stdout).toMatch(/ · 2 nights · .*\n\nTestInitialElection2A\n {2}commit /);
+  expect(stdout).toMatch(/ · 2 nightly runs · .*\n\nTestInitialElection2A\n {2}commit /);
   expect(stdout).toMatch(/\n\d{4}-\d\d-\d\d {2}New cause in TestInitialElection2A: /);
+});
+
+it("says how many accepted failures a rate does not include", async () => {
+  const cwd = newDirectory();
+  appendHistory(join(cwd, "nights"), [night(1, { failed: 1, accepted: 5 })]);
+  expect((await start(["history", "nights"], { cwd })).stdout).toContain(", without 5 accepted");
 });
 
 it("rejects a file that cannot be written before anything runs", async () => {
@@ -197,5 +203,5 @@ it("does not claim to have compared a night with one of the same code and seed",
   const args = ["TestReElection2A", "--raft", fileOf("examples/callbacks/raft.cjs"), "-n", "1"];
   const night = () => start([...args, "--history", "nights"], { cwd });
   await night();
-  expect((await night()).stdout).toContain("No night to compare with");
+  expect((await night()).stdout).toContain("Nothing to compare with");
 });

@@ -20,10 +20,10 @@ it.each([
 });
 
 it.each([
-  ["-bench=.", "-bench is a flag of go test: use go test"],
+  ["-bench=.", "-bench is a go test flag: use go test"],
   ["-outputdir logs", "use -o DIR"],
   ["-json", "use --json -"],
-  ["-ldflags -s", "give it in GOFLAGS"],
+  ["-ldflags -s", "set it in GOFLAGS"],
   ["-run", "-run needs a value"],
 ])("answers %s", (given, advice) => {
   expect(() => translated(given)).toThrow(advice);

@@ -54,7 +54,7 @@ describe("options", () => {
     [{ clock: "fast" }, "--clock must be virtual or real, got 'fast'"],
     [
       { seed: "xyz" },
-      "--seed must be 1 to 16 hexadecimal digits, or the seed of a replay line, got 'xyz'",
+      "--seed must be 1 to 16 hexadecimal digits, or the seed from a replay command, got 'xyz'",
     ],
     [{ until: "1%" }, "--until must be a failure rate and a confidence such as 1%@95%, got '1%'"],
     [
@@ -72,7 +72,7 @@ describe("options", () => {
     ],
     [
       { until: "1%@95%", iter: "5" },
-      "--until sets the number of runs: give either --until or --iter",
+      "--until sets the number of runs: use either --until or --iter",
     ],
     [{ growth: "2" }, "--growth needs --loop"],
     [
@@ -156,7 +156,7 @@ describe("the sources of options", () => {
     file("bad.json", '{ "iter": "many" }');
     expect(() => completeOptions([environmentSource({})])).not.toThrow();
     expect(misspeltVariables({ RAFT_STRESS_WORKER: "2", RAFT_STRESS_MINE: "3" })).toEqual([
-      "RAFT_STRESS_WORKER sets no option; nearest: RAFT_STRESS_WORKERS",
+      "RAFT_STRESS_WORKER does not correspond to an option; nearest: RAFT_STRESS_WORKERS",
     ]);
     expect(misspeltVariables({ RAFT_STRESS: "1", RAFT_STRESS_WORKER: "2" })).toEqual([]);
     const sources = await configSources("bad.json", undefined, directory);

@@ -44,7 +44,7 @@ const failed = { job, cause: "wrong", events: 1200, isSafety: true };
 
 it("finds the calls that a safety failure needs", async () => {
   const found = await investigate(failsWith([7, 8, 150]), failed, 3_600_000);
-  expect(found.steps).toEqual({ count: 3, text: "3 calls between servers", isMinimal: true });
+  expect(found.steps).toEqual({ count: 3, text: "3 RPCs", isMinimal: true });
   expect(found.failing[0]!.job.seed).toMatch(/:0-1\.7-8,0-1\.150$/);
 });
 

@@ -68,7 +68,9 @@ describe.runIf(has("go") && process.platform === "linux")("a proof", () => {
 
   it("does not take a line that no goroutine reaches for a fix", async () => {
     const { text, exitCode } = await runFlaky(["TestTickets", "--slow-lines", "flaky.go:1=0"]);
-    expect(text).toContain("No goroutine was late at flaky.go:1=0, so these runs show no fix");
+    expect(text).toContain(
+      "No goroutine was delayed at flaky.go:1=0, so these runs do not verify a fix",
+    );
     expect(exitCode).toBe(74);
   });
 

@@ -26,8 +26,8 @@ describe.runIf(isNative())("a proof", () => {
   it("names the go statement if running in turn is the bad order", async () => {
     expect((await run("something", ["TestStopsEarly", ...first])).text).toMatch(
       new RegExp(
-        "fails in (\\d+) of \\1 runs if each goroutine runs until it waits, and in 0 of 20 " +
-          `if the goroutine from ${placeOf("has not run")} runs before its starter goes on`,
+        "fails in (\\d+) of \\1 runs if goroutines are scheduled in FIFO order, and in 0 of 20 " +
+          `if the goroutine from ${placeOf("has not run")} runs before its parent continues`,
       ),
     );
   });
@@ -59,7 +59,7 @@ describe.runIf(isNative())("a proof", () => {
     const env = { ...unhurried, GOFLAGS: "-trimpath" };
     const { text, stderr } = await run("something", ["TestSlowAndFrequent", ...first], { env });
     expect(text).toContain("> isSaved.Store(true)");
-    expect(stderr).toContain("-trimpath in GOFLAGS is left out");
+    expect(stderr).toContain("-trimpath in GOFLAGS is ignored");
   });
 
   it("is checked at its line after an edit has moved that, and not after its removal", async () => {
@@ -75,9 +75,11 @@ describe.runIf(isNative())("a proof", () => {
     const moved = await check(`// One more line.\n${source}`);
     expect(moved.stderr).toContain(`${placeOf("saves")} has moved to line`);
     expect(moved.stdout).toContain("0 passed, 3 failed");
-    expect(moved.stdout).toMatch(/fixed: .* with this --slow-lines, and many without/);
+    expect(moved.stdout).toMatch(
+      /fixed: .* with this --slow-lines, and many more pass\s+without it/,
+    );
     const changed = await check(source.replace("isSaved.Store(true)", "isSaved.Swap(true)"));
-    expect(changed.stdout).toContain("was changed or removed since the proof");
+    expect(changed.stdout).toContain("has been changed or removed");
     expect(changed.exitCode).not.toBe(0);
   });
 
@@ -96,7 +98,7 @@ describe.runIf(isNative())("a proof", () => {
 
   it("is not needed to say why a test is slow", async () => {
     expect((await run("something", ["TestWorksUntilTimer", "-n", "1"])).text).toMatch(
-      /TestWorksUntilTimer takes \S+ s of processor time for 0.1 s .* --clock real/,
+      /TestWorksUntilTimer takes \S+ s of CPU time for 0.1 s .* --clock real/,
     );
   });
 });
@@ -125,7 +127,7 @@ describe.runIf(isNative())("a search", () => {
     expect(exitCode).toBe(130);
     expect(stderr).not.toContain("Warning");
     expect(readFileSync(join(cwd, "junit.xml"), "utf8").match(/<testsuites/g)).toHaveLength(1);
-    const [, log] = /^ {2}go on: .* replay (\S+) --explain-budget \S+$/m.exec(stdout)!;
+    const [, log] = /^ {2}resume: .* replay (\S+) --explain-budget \S+$/m.exec(stdout)!;
     const continued = await count(["replay", log!, "-o", "continued", "-p", "2"]);
     cpSync(join(cwd, log!), join(cwd, "copy.log"));
     const anew = await count(["replay", "copy.log", "-o", "anew", "-p", "2"]);

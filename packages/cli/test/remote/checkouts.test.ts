@@ -276,12 +276,12 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
     const cwd = project({ "loud.cjs": command });
     worker(["--exec", "node loud.cjs"], { cwd });
     const { stderr } = await serve(["--exec", "node loud.cjs", "-n", "3", "-o", "logs"], { cwd });
-    expect(stderr).toContain("a worker sends at most 8 MB of the log and the files of a run");
+    expect(stderr).toContain("a worker sends at most 8 MB of logs and files per run");
     expect(logsIn(join(cwd, "logs"))).toHaveLength(3);
     const log = join(cwd, "logs", "node_0.log");
     expect(statSync(log).size).toBeLessThan(4 * 1024 ** 2);
     expect(readFileSync(log, "utf8")).toMatch(
-      /the end\nraft-stress: .* left out: the middle of this log, large, link\n$/,
+      /the end\nraft-stress: .* omitted: the middle of this log, large, link\n$/,
     );
     expect(readdirSync(join(cwd, "logs", "node_0.artifacts"))).toEqual(["small"]);
   });
@@ -301,7 +301,7 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
       [
         ["2A", "--raft", fixtures.prints],
         cwd,
-        /the worker is for --exec, and serve runs the built/,
+        /the worker was started for --exec, but serve runs the built/,
       ],
     ] as const;
     for (const [args, cwd, why] of refusals) {
@@ -322,7 +322,7 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
     const job = { test: "other", iteration: 0, seed: "1" };
     const unit = await queue.add("runs", { jobs: [job], throughRound: 1 });
     await until(() => unit.isCompleted());
-    expect((await queue.getJob(unit.id!))!.returnvalue.why).toContain("no run of its tests");
+    expect((await queue.getJob(unit.id!))!.returnvalue.why).toContain("any of the worker's tests");
     expect(existsSync(join(cwd, "other"))).toBe(false);
     expect(readFileSync(join(cwd, "before"), "utf8")).toBe("\n");
   });

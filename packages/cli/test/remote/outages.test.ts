@@ -53,7 +53,7 @@ describe.runIf(has("redis", "coreutils"))("serve", () => {
     const disk = newDirectory();
     const serve = run(["serve", "-n", "6"]);
     const broken = run(["worker"], { TMPDIR: disk, DISK: disk });
-    await printed(serve, new RegExp(`worker \\S+:${broken.pid} is dropped: `));
+    await printed(serve, new RegExp(`worker \\S+:${broken.pid} was dropped: `));
     run(["worker"]);
     expect(await serve).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/\n6 passed/) });
   });

@@ -176,7 +176,7 @@ describe.runIf(has("redis"))("serve and worker", () => {
     );
     const redis = await startRedis("--requirepass", "secret");
     const wrong = await start(["worker", "--redis", redis.url.replace("//", "//:guess@")]);
-    expect(wrong.stderr).toBe(`raft-stress: --redis: ${redis.url} refuses the password`);
+    expect(wrong.stderr).toBe(`raft-stress: --redis: ${redis.url} rejected the password`);
     expect(wrong.exitCode).toBe(2);
     const misspelt = await start(["worker", "--redis", "redis:/:secret@127.0.0.1"]);
     expect(misspelt.stderr).toMatch(/ must be a URL such as .*, got 'redis:\/127\.0\.0\.1'$/);
@@ -248,7 +248,7 @@ describe.runIf(has("redis"))("serve and worker", () => {
     expect((await serve).exitCode).toBe(0);
     worker.kill();
     expect((await worker).stderr).toMatch(
-      /the command of elsewhere:1 is raft-stress 9\.9, and this worker is raft-stress \d/,
+      /elsewhere:1 uses raft-stress 9\.9, but this worker is raft-stress \d/,
     );
   });
 
@@ -259,7 +259,7 @@ describe.runIf(has("redis"))("serve and worker", () => {
       const socket = join(cache, "raft-stress", "redis", "socket");
       const { stderr, exitCode } = await start(args, { env: { XDG_CACHE_HOME: cache } });
       expect(stderr).toBe(
-        `raft-stress: the path of the socket of Redis, '${socket}', has ` +
+        `raft-stress: the Redis socket path, '${socket}', has ` +
           `${Buffer.byteLength(socket)} bytes, and the limit is ` +
           `${process.platform === "linux" ? 107 : 103}: set XDG_CACHE_HOME to a shorter path, or ` +
           "give --redis",

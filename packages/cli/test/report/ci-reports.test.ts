@@ -64,7 +64,7 @@ it("the job summary stays below GitHub's limit, and says what it leaves out", as
   await start([...args, "--reporter", "github"], { cwd, env: { GITHUB_STEP_SUMMARY: "summary" } });
   const added = readFileSync(join(cwd, "summary"), "utf8").slice(earlier.length);
   expect(Buffer.byteLength(added)).toBeLessThanOrEqual(4000);
-  const leftOut = Number(/^Left out for lack of space: (\d+) causes\./m.exec(added)?.[1]);
+  const leftOut = Number(/^Omitted for lack of space: (\d+) causes\./m.exec(added)?.[1]);
   expect(added.match(/^### /gm)).toHaveLength(17 - leftOut);
   expect(added).toContain("| **w** | 1 | 1 |");
 });
@@ -99,7 +99,7 @@ describe("reports on stdout", () => {
     expect(stdout({ json: "a", junit: "-" })).toBe(true);
     expect(stdout({ reporter: "markdown" })).toBe(true);
     expect(() => stdout({ reporter: "json,junit" })).toThrow(
-      "--json and --junit both write to stdout: give one of them a file",
+      "--json and --junit both write to stdout: send one of them to a file",
     );
   });
 });

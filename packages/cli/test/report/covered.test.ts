@@ -13,7 +13,7 @@ it("sums what the runs of all tests covered, and names what is missing", () => {
   expect(coveredSummary({ facts })?.counts).toEqual({ restarts: 1200, membershipChanges: 0 });
   const [seen, never, limits] = coveredLines({ facts });
   expect(seen).toBe("The passing runs covered 1,200 restarts");
-  expect(never).toBe("Never happened in them: membership changes (define AddMember)");
+  expect(never).toBe("Never happened in the passing runs: membership changes (define AddMember)");
   expect(limits).toContain("the servers use neither hashicorp/raft nor etcd-io/raft");
   expect(limits).toContain("never lost (cgo: example.org/sqlite)");
 });

@@ -52,7 +52,7 @@ describe("the line about invariants", () => {
   it("does not read like a pass below other failures", () => {
     const checks = numbers(invariantKeys, {}, 2);
     expect(closingText(tallyOf([{ outcome: "fail" }], { checks }))).toContain(
-      " invariants checked at every event, but no failure is a violation of them\n",
+      " invariants checked at every event, but no failure is due to a violation\n",
     );
   });
 
@@ -111,7 +111,7 @@ describe("--stats", () => {
         "or more and no leader)",
     );
     expect(closingText(tally)).toContain(
-      "\n1 test did not cause the events that it is meant to cause: --stats lists them\n",
+      "\n1 test did not trigger the events that it is meant to trigger: --stats lists them\n",
     );
   });
 });

@@ -125,7 +125,7 @@ it.runIf(process.platform === "linux" && has("script", "coreutils"))(
       timeout: waitLimitMs,
       killSignal: "SIGKILL",
     });
-    expect(stdout).toContain("the panel needs a terminal: progress is printed in lines");
+    expect(stdout).toContain("the panel needs a terminal, so progress is printed line by line");
     expect(status).toBe(0);
   },
 );

@@ -39,7 +39,7 @@ it("a stopped run seems endless beside far shorter ones, until it is finished", 
     }
     return shortfallsOf(tally, {});
   };
-  expect(after([1, 3])).toEqual([{ status: 5, text: expect.stringContaining("to be endless") }]);
+  expect(after([1, 3])).toEqual([{ status: 5, text: expect.stringContaining("appears to hang") }]);
   expect(after([1, 900])).toEqual([]);
   expect(after([1, 3], [2, 3], [3, 3], [4, 3], [5, 2000])).toEqual([]);
   expect(after([1, 3], [0, 3])).toEqual([]);
@@ -135,7 +135,8 @@ describe.runIf(has("go"))("a Go test", { tags: "ci" }, () => {
     const { stdout } = await run("TestBusy", "-n", "1", "-o", "busy", "--json", "-");
     expect(runLines(stdout)).toMatchObject([{ outcome: "pass", onFastMachine: true }]);
     expect((await run("TestBusy", "-n", "2", "--resume", "busy")).stdout).toContain(
-      "2 runs failed for slowness, and passed only when repeated on a faster simulated machine: " +
+      "2 runs failed because they were too slow, and passed only when repeated on " +
+        "a faster simulated machine: " +
         "TestBusy 2/2\n",
     );
   });

@@ -112,7 +112,7 @@ describe.runIf(has("go"))("the end of a command", () => {
     const args = ["--go", "./flaky", "./twin", "./broken", "-n", "20", "--history", history];
     const { stdout } = await start([...args, "-o", newDirectory()], { cwd: module });
     expect(stdout.match(/fixed: .*/g)).toHaveLength(2);
-    expect(stdout).toContain("broken is left out");
+    expect(stdout).toContain("broken was skipped");
     expect(existsSync(history) && readFileSync(history, "utf8")).toBeFalsy();
   });
 });

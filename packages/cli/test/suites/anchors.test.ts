@@ -6,7 +6,7 @@ import { newDirectory } from "../support/command.ts";
 
 it.each([
   ["count() read() unlock() write() unlock()", "has moved to line 4"],
-  ["count() unlock() read() unlock() write()", "was changed or removed"],
+  ["count() unlock() read() unlock() write()", "has been changed or removed"],
 ])("a slow line is not taken for an equal one in: %s", (edited, expected) => {
   const file = join(newDirectory(), "a.go");
   const write = (body: string) =>

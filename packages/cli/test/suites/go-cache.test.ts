@@ -35,7 +35,7 @@ describe.runIf(has("go") && process.platform === "linux")("--go", () => {
     for (const name of ["folder.go", "folder_test.go"]) mkdirSync(join(cwd, name));
     const { stderr, exitCode } = await run("--dry-run");
     expect(exitCode, stderr).toBe(0);
-    expect(stderr).toMatch(/^raft-stress: compiling .*\n.* Go's library, .* happens once/);
+    expect(stderr).toMatch(/^raft-stress: compiling .*\n.* standard library, .* the first time/);
     const hooks = readdirSync(cache).find((name) => name.endsWith(".hooks"))!;
     binary = join(cache, hooks.replace(".hooks", ""));
   });
@@ -48,7 +48,7 @@ describe.runIf(has("go") && process.platform === "linux")("--go", () => {
     const mark = readdirSync(cache).find((name) => name.endsWith(".library"))!;
     writeFileSync(join(cache, mark), join(cache, "removed"));
     rmSync(binary);
-    expect((await run()).stderr).toContain("Go's library");
+    expect((await run()).stderr).toContain("standard library");
   });
 
   it.each<[string, () => void]>([
@@ -59,14 +59,14 @@ describe.runIf(has("go") && process.platform === "linux")("--go", () => {
   ])("compiles again if the binary %s", async (_, damage) => {
     damage();
     const { stdout, stderr } = await run();
-    expect(stderr).toMatch(/^raft-stress: compiling \S+ for the virtual clock \.\.\.$/m);
-    expect(stderr).not.toContain("Go's library");
+    expect(stderr).toMatch(/^raft-stress: compiling the tests in \S+ for the virtual clock/m);
+    expect(stderr).not.toContain("standard library");
     expect(stdout).toMatch(/ virtual clock (.*\n)+1 passed, 0 failed$/);
   });
 
   it("keeps the binary of a command that still runs, however old it is", async () => {
     const long = run("--watch");
-    await printed(long, /waiting for a change/);
+    await printed(long, /watching .* for changes/);
     const unused = join(cache, "f".repeat(32));
     writeFileSync(unused, "");
     for (const name of readdirSync(cache)) utimesSync(join(cache, name), 0, 0);
@@ -93,10 +93,10 @@ describe.runIf(has("go") && process.platform === "linux")("--go", () => {
   it("waits with --watch for the correction of a syntax error", async () => {
     const broken = newModule(`${source}}`);
     const command = start(["--go", "-n", "1", "--watch"], { cwd: broken, env });
-    await printed(command, /waiting for a change of p_test.go/);
+    await printed(command, /watching p_test.go/);
     const file = join(broken, "p_test.go");
     writeFileSync(file, readFileSync(file, "utf8").slice(0, -1));
-    await printed(command, /waiting for a change/);
+    await printed(command, /watching .* for changes/);
     command.kill("SIGINT");
     expect((await command).stdout).toContain("1 passed, 0 failed");
   });

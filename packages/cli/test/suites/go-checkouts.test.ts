@@ -59,7 +59,7 @@ describe.runIf(has("go", "git"))("in a workspace", () => {
   it("a proof says how its delays add up", async () => {
     const args = ["--go", "a", "TestLease", "-n", "60", "--seed", "1", "--explain-budget", "9m"];
     const { stdout } = await start(args, { cwd, env });
-    expect(stdout.replaceAll(/\s+/g, " ")).toMatch(/delayed at 200 visits, \d+ ms in total/);
+    expect(stdout.replaceAll(/\s+/g, " ")).toMatch(/delayed 200 times, \d+ ms in total/);
   });
 
   it("--resume notices a change in the second module", async () => {

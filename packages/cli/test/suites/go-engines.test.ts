@@ -16,7 +16,7 @@ describe.runIf(has("go"))("the engines of --go", () => {
     const cwd = newDirectory();
     const args = ["--go", outcomes, "--engine", "wasm", "TestDeadlock", "-n", "1", "-o", "logs"];
     const { stdout } = await start(args, { cwd });
-    expect(stdout).toMatch(/\ndeadlock: .* in outcomes\.TestDeadlock\s/);
+    expect(stdout).toMatch(/\ndeadlock: .* in\s+outcomes\.TestDeadlock\s/);
     expect(stdout).toMatch(/replay: .* --engine wasm /);
     const log = join(cwd, "logs", logsIn(join(cwd, "logs"))[0]!);
     expect(readFileSync(log, "utf8")).toMatch(
@@ -60,6 +60,6 @@ describe.runIf(has("go"))("the engines of --go", () => {
     const released = failed.replaceAll(/^(?:engine|go|simulation): .*\n/gm, "");
     expect(await replay(released)).toMatch(/^Not the same .* earlier release .* does not show/);
     const native = failed.replace("engine: wasm", "engine: native");
-    expect(await replay(native, "--engine", "wasm")).toMatch(/engine native, this run from wasm/);
+    expect(await replay(native, "--engine", "wasm")).toMatch(/native engine, this run with wasm/);
   });
 });

@@ -50,7 +50,8 @@ const canRun = process.platform === "linux" && has("go");
 describe.runIf(canRun)("--go without the native engine", () => {
   it("uses WebAssembly if a place is missing, unless --engine native is given", async () => {
     const env = await goWith("plugin/plugin.go", (text) => text.replace("func Open", "func Load"));
-    const why = /cannot change the library of \S+: in package plugin, there is no func Open; /;
+    const why =
+      /cannot patch the standard library of \S+: in package plugin, there is no func Open; /;
     const { stdout, stderr } = await run(small, env);
     expect(stderr).toMatch(new RegExp(`run as WebAssembly, .*${why.source}update raft-stress`));
     expect(stdout).toMatch(/ virtual clock (.*\n)+2 passed, 0 failed$/);
@@ -60,14 +61,14 @@ describe.runIf(canRun)("--go without the native engine", () => {
 
     const real = await run(withProgram, env);
     expect(real.stderr).toMatch(new RegExp(`build the programs .* yourself.*${why.source}`));
-    expect(real.stderr).toMatch(/use real time, .* no func Open; as WebAssembly, the tests cannot/);
+    expect(real.stderr).toMatch(/in real time, .* no func Open; as WebAssembly, the tests cannot/);
     expect(real.stdout).toMatch(/\n1 passed, 0 failed$/);
   });
 
   it("uses WebAssembly if the changed library does not compile", async () => {
     const clash = "//go:build faketime\n\npackage testing\n\nfunc raftStressFail() {}\n";
     const { stdout, stderr } = await run(small, await goWith("testing/new.go", () => clash));
-    expect(stderr).toMatch(/run as WebAssembly, .* it does not compile: .*raftStressFail redecl/);
+    expect(stderr).toMatch(/run as WebAssembly, .* does not compile .*raftStressFail redecl/);
     expect(stdout).toMatch(/ virtual clock (.*\n)+2 passed, 0 failed$/);
   });
 
@@ -82,7 +83,7 @@ describe.runIf(canRun)("--go without the native engine", () => {
     const clash = "package exec\n\nfunc (c *Cmd) raftStressRefresh() {}\n";
     const env = await goWith("os/exec/new.go", () => clash);
     const { stdout, stderr } = await run(withProgram, env, "--clock", "real");
-    expect(stderr).toMatch(/build the programs .* does not compile: .*raftStressRefresh/);
+    expect(stderr).toMatch(/build the programs .* does not compile .*raftStressRefresh/);
     expect(stdout).toMatch(/\n1 passed, 0 failed$/);
   });
 
@@ -107,7 +108,7 @@ describe.runIf(canRun)("--go without the native engine", () => {
   it("stays native with -buildmode=pie in GOFLAGS, and leaves that out", async () => {
     const env = { GOFLAGS: "-buildmode=pie" };
     const { stdout, stderr } = await run(small, env, "--engine", "native");
-    expect(stderr).toContain("-buildmode=pie in GOFLAGS is left out");
+    expect(stderr).toContain("-buildmode=pie in GOFLAGS is ignored");
     expect(stdout).toMatch(/ virtual clock (.*\n)+2 passed, 0 failed$/);
   });
 });

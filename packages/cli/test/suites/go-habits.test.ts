@@ -126,7 +126,7 @@ func TestReads(t *testing.T) {
     const profile = join(newDirectory(), "profile");
     const args = [".", "TestRoles", "-count=3", `-coverprofile=${profile}`];
     const { stderr, runs } = await go(args);
-    expect(stderr).toContain(`missed branches first:
+    expect(stderr).toContain(`missed branches:
   habits.go:11-12, in Role
     if votes < 0 {
   habits.go:17-21, never called
@@ -221,7 +221,7 @@ func TestUnreadable(t *testing.T) {
       "habits.TestRoles": expect.stringContaining("it is broken"),
       "habits/prints.TestRoles": "pass",
     });
-    expect(stderr).toMatch(/returns is left out: .*\nskipped: there is no cluster\n/);
+    expect(stderr).toMatch(/returns was skipped: .*\nskipped: there is no cluster\n/);
     expect(stderr).not.toContain("real time");
     expect(exitCode).toBe(1);
     const replayed = await start(["replay", runs[0]!.log!]);

@@ -30,7 +30,7 @@ describe.runIf(has("go"))("a lab with one-line faults", () => {
     const { stdout, stderr, exitCode } = await run(["--go", lab, "3X", "-n", "2", "--json", "-"]);
     expect(runLines(stdout).map(({ outcome }) => outcome)).toEqual(Array(48).fill("pass"));
     expect(stderr).toMatch(
-      /All 24 tests passed 2 runs each: their mean failure rate is below 6.1%/,
+      /All 24 tests passed 2 runs each: their combined failure rate is below 6.1%/,
     );
     expect(exitCode).toBe(0);
   });
@@ -60,7 +60,7 @@ describe.runIf(has("go"))("a lab with one-line faults", () => {
     const args = ["--go", lab, "TestEqualHalves2X", "--plan", plan, "-n", "2", "-o", "logs"];
     const env = { BUG: "half-is-a-majority" };
     const { stdout } = await run(args, env, cwd);
-    expect(stdout).toContain("split the network: S0 and S1 | the others");
+    expect(stdout).toContain("partition the network: S0 and S1 | the others");
     expect(stdout).toContain("the course's tests never have an even number of servers");
     const log = join("logs", "TestEqualHalves2X_0.log");
     expect(readFileSync(join(cwd, log), "utf8")).toContain(plan);
@@ -81,7 +81,7 @@ describe.runIf(has("go"))("a lab with one-line faults", () => {
 
   it("runs part X only if it is named, and suggests it", async () => {
     const own = await run(["--go", lab, "2A", "-n", "2"]);
-    expect(own.stdout).toMatch(/faults that the lab never causes.*--go \S+ 2X/s);
+    expect(own.stdout).toMatch(/faults that the lab's tests never inject.*--go \S+ 2X/s);
     const listed = await start(["list", "--go", lab]);
     expect(listed.stdout).not.toContain("2X");
     expect(listed.stderr).toMatch(/TestPartitions2X +TestPartitions3X +2X +3, 5, 7 servers/);
@@ -90,7 +90,7 @@ describe.runIf(has("go"))("a lab with one-line faults", () => {
 
   it.each([
     [["TestEconomy2X", "--plan", "servers:3 crash:5"], "--plan: in step 2, 'crash:5'"],
-    [["2A", "--plan", "servers:3"], "--plan needs a test of part X"],
+    [["2A", "--plan", "servers:3"], "--plan needs a part X test"],
   ])("refuses %j", async (args, message) => {
     const { stderr, exitCode } = await run(["--go", lab, ...args]);
     expect(stderr).toContain(message);
@@ -191,8 +191,10 @@ describe.runIf(has("go"))("other labs", () => {
       ["raft/replication.go", "rf.persister.Save(rf.encoded(), args.Data)", ""],
     ]);
     const { stdout, stderr } = await run(["--go", lab, "2X", "-n", "1", "--json", "-"]);
-    expect(stderr).toMatch(/part X has no crashes or snapshots, because this Raft saves nothing/);
-    expect(stderr).toMatch(/left out: TestCrashesAtSaves2X, .*TestSnapshotRaces2X/);
+    expect(stderr).toMatch(
+      /part X has no crashes or snapshots, because this Raft persists nothing/,
+    );
+    expect(stderr).toMatch(/skipped: TestCrashesAtSaves2X, .*TestSnapshotRaces2X/);
     expect(runLines(stdout).map(({ outcome }) => outcome)).toEqual(Array(17).fill("pass"));
   });
 

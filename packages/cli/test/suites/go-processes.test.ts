@@ -53,7 +53,7 @@ describe.runIf(process.platform === "linux" && has("go"))("processes", () => {
   it("use real time beside a foreign program, and say why", async () => {
     const { stderr, exitCode } = await run(["TestRealForeign", "-n", "1"]);
     expect(stderr.replace(/:\d+\)/g, ")")).toContain(
-      "in real time, because the test starts servers beside sh, which is no program of the " +
+      "in real time, because the test starts servers and runs sh, which is outside the " +
         "module (roles_test.go): TestRealForeign",
     );
     expect(exitCode).toBe(0);
@@ -108,7 +108,7 @@ describe.runIf(process.platform === "linux" && has("go"))("processes", () => {
     const args = ["--go", ".", "TestOkMissingBinary", "-n", "1", "--clock", clock];
     const { stderr, exitCode } = await start(args, { cwd });
     expect(exitCode).toBe(0);
-    expect(stderr).toMatch(/the tests got \S*namedd as it is built from today's sources/);
+    expect(stderr).toMatch(/the tests used \S*namedd as built from the current sources/);
     expect((await execa(join(cwd, "bin/namedd"))).stdout).toBe("yesterday");
   });
 

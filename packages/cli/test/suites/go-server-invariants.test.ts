@@ -46,7 +46,9 @@ describe.runIf(has("go") && process.platform === "linux")("hashicorp/raft", () =
     const plan = "write:L:40 wait:500 do:snapshot:L wait:500 add wait:1000";
     const { text, summary } = await run(folder, plan, "", "--check-determinism");
     expect(text).toMatch(/\d\d invariants checked at every event, none violated/);
-    expect(text).toMatch(/Never happened in them: .*disk writes lost to power failures \(run/);
+    expect(text).toMatch(
+      /Never happened in the passing runs: .*disk writes lost to power failures \(run/,
+    );
     expect(summary.covered).toMatchObject({ counts: { membershipChanges: 1 }, limits: [] });
     expect(summary.covered.counts.snapshotsInstalled).toBeGreaterThan(0);
   });
@@ -65,9 +67,20 @@ describe.runIf(has("go") && process.platform === "linux")("hashicorp/raft", () =
     const plan = "write:L:40 wait:300 write:L:40 wait:300 write:L:5 wait:300";
     const { text, cause } = await run(folder, plan, "wrong-data");
     expect(cause).toBe("Log Matching is violated by the LogStore *main.faultyStore");
-    expect(text).toContain("the run also fails without invariants: Replicas diverged");
+    expect(text).toContain("the run also failed another check: Replicas diverged");
     const skipped = await run(folder, plan, "wrong-data", "--skip-invariants", "Log Matching");
     expect(skipped.cause).toBe("two states differ at one position");
+  });
+
+  it("finds the leader through the hooks if the test file has no Leads", async () => {
+    change(join(folder, "cluster_test.go"), ") Leads(", ") leads(");
+    change(join(folder, "cluster_test.go"), ") Transfer(", ") transfer(");
+    const logs = newDirectory();
+    await run(folder, "isolate:L successor heal", "", "--archive", "-o", logs);
+    const log = readFileSync(join(logs, "TestClusterWeather_0.log"), "utf8");
+    const [, during, leader] = /, successor\n(.*?)=== PLAN S(\d) leads/s.exec(log)!;
+    expect(during).not.toContain("< write");
+    expect(log).toMatch(new RegExp(`S${leader} \\| .*election won: term=[3-9]`));
   });
 });
 

@@ -92,13 +92,13 @@ describe.runIf(has("go"))("a small server", () => {
       fault: "no-sync",
       test: "PowerLoss",
       plan: "reset:L:F powerOff:all start:all powerOff:all",
-      block: /S\d at its start at [\d.]+ s: lost: /,
+      block: /S\d lost .* \(restart at [\d.]+ s\)/,
     },
     {
       fault: "no-back-up",
       test: "Kills",
       plan: "reset:L:F kill:F write:L:1 wait:50 kill:L",
-      block: /after the faults.* prints this \d+ times meanwhile: error: no entry/,
+      block: /after the faults.* logged this \d+ times while the test waited: error: no entry/,
     },
   ])("with the fault $fault", ({ fault, test, plan, block }) => {
     it("fails", async () => {
@@ -145,7 +145,7 @@ describe.runIf(has("go"))("a small server", () => {
     const [cwd, steps] = [newDirectory(), "write:L:1 wait:30 powerOff:all"];
     const args = [...withPlan(`looseFolders ${steps}`), "-o", "logs", "--report"];
     const { stdout } = await run(args, "no-folder-sync", cwd);
-    expect(flat(stdout)).toContain("lost: the rename of state.new to state");
+    expect(flat(stdout)).toContain("lost the rename of state.new to state");
     const log = /log: +(\S+)/.exec(stdout)![1]!;
     expect(readFileSync(join(cwd, log), "utf8")).toMatch(/^ +[\d.]+ S\d \| .* leads in term 1$/m);
     const page = readFileSync(join(cwd, "logs", "report.html"), "utf8");
@@ -173,11 +173,11 @@ describe.runIf(has("go"))("a small server", () => {
     const folder = withFewest();
     const behind = await run(withPlan("kill:F write:L:1 wait:50 kill:L", folder), "no-back-up");
     expect(behind.stdout, behind.stderr).toMatch(
-      /no write succeeds after the faults|a bare majority takes no write/,
+      /no write succeeds after the faults|a bare majority accepts no write/,
     );
-    expect(behind.stderr).toContain("comparing the states of servers needs State");
+    expect(behind.stderr).toContain("comparing replicas needs State");
     const alone = await run(withPlan("wait:10", folder), "no-replicas");
-    expect(alone.stderr).toMatch(/does not form|a bare majority takes no write/);
+    expect(alone.stderr).toMatch(/does not form|a bare majority accepts no write/);
     expect(alone.exitCode).toBe(3);
     const lost = await run(withPlan("write:L:1 wait:30 powerOff:all", folder), "no-sync");
     expect(lost.stdout).toContain("an acknowledged write is missing after the faults");
@@ -226,7 +226,7 @@ describe.runIf(has("go"))("a small server", () => {
 
   it("needs the native engine", async () => {
     const { stderr, exitCode } = await run(["--go", small, "--clock", "real"]);
-    expect(stderr).toContain("native engine, which cannot be used: --clock real was given");
+    expect(stderr).toContain("native engine cannot be used: --clock real was given");
     expect(exitCode).toBe(3);
   });
 

@@ -50,7 +50,7 @@ describe.runIf(has("go"))("part X", () => {
     expect(stdout).toMatch(/just before save 3 of a follower \(S\d\)/);
     expect(stdout).toMatch(/note: +at its last start, S\d had no snapshot in its Persister/);
     expect(log()).toMatch(/^=== PLAN 0\.000 s: step 3, elect:all$/m);
-    expect(stdout).toContain("but no failure is a violation of them");
+    expect(stdout).toContain("but no failure is due to a violation");
     expect(exitCode).toBe(1);
     expect((await run(plan)).exitCode).toBe(0);
   });
@@ -66,7 +66,7 @@ describe.runIf(has("go"))("part X", () => {
     const plan = "servers:3 elect:0 isolate:2 submit:3 wait:200 restart:01 elect:0 catchUp";
     const { stdout } = await run(plan, "retries-at-once");
     expect(stdout).toContain("No Event Storm is violated");
-    expect(stdout).toMatch(/S2 refuses the AppendEntries of S0, the leader: 3\d{3} times/);
+    expect(stdout).toMatch(/S2 rejects AppendEntries from S0, the leader: 3\d{3} times/);
   });
 
   it("finds conflicting entries after a snapshot, and folds the long plan", {

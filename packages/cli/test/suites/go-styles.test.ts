@@ -106,7 +106,7 @@ describe.skipIf(!has("go"))("a Go lab in another style", () => {
   it("is checked however its service receives, and says that the test fails, too", async () => {
     const { text } = await restyled("own-command", "TestBasicAgree2B", "-n", "1");
     expect(text).toContain("State Machine Safety is violated");
-    expect(text).toMatch(/note: the test itself fails in this run, too: .*commit index=1 /);
+    expect(text).toMatch(/note: the test itself also fails in this run: .*commit index=1 /);
   });
 
   it("is checked for its votes if it is unknown whether AppendEntries is accepted", async () => {
@@ -131,7 +131,7 @@ describe.skipIf(!has("go"))("a Go lab in another style", () => {
     ]);
     const { text, exitCode } = await withEpochs("", "TestBasicAgree2B", "-n", "1");
     expect(text).toContain("have no field Term; not checked: Log Matching, Log Terms, Commit Rule");
-    expect(text).toContain("If only the name differs from the paper's: --go-names Term=NAME");
+    expect(text).toContain("If your lab only uses a different name, pass --go-names Term=NAME");
     expect(exitCode).toBe(0);
     const named = await withEpochs(
       "",

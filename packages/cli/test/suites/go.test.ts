@@ -89,7 +89,7 @@ describe.runIf(has("go", "ps"))("--go", () => {
     const megabytes = log("TestPrintsMegabytes");
     expect(megabytes.length).toBeGreaterThan(5_000_000);
     expect(megabytes).toMatch(/\n004999 x+\n +lab_test\.go:\d+: printed enough\n--- FAIL: /);
-    expect(stderr).toContain("1 run has left processes behind, which were ended");
+    expect(stderr).toContain("1 run has left processes running, which were killed");
     const artifacts = readdirSync(join(cwd, "logs")).find((name) => name.endsWith(".artifacts"))!;
     const pid = Number(readFileSync(join(cwd, "logs", artifacts, "pid"), "utf8"));
     // The process has ended, or is a zombie that init has not yet waited for.
@@ -192,7 +192,7 @@ describe.runIf(has("go", "ps"))("--go", () => {
     );
     const { stdout, stderr } = await go(["--go", "lab", "2A", "-n", "3"], { cwd });
     expect(stderr.match(/fmt\.Printf format %d/g)).toHaveLength(1);
-    expect(stderr).toContain("these are findings of go vet; the runs go on");
+    expect(stderr).toContain("these warnings are from go vet; the tests still run");
     expect(lastLine(stdout)).toBe("3 passed, 0 failed");
   });
 

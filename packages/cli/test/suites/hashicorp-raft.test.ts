@@ -1,5 +1,5 @@
 // Runs examples/hashicorp-raft, a real server that has membership changes and actions.
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
@@ -50,6 +50,20 @@ describe.runIf(has("go") && process.platform === "linux")("hashicorp/raft", () =
     expect(runLines(stdout), stderr).toMatchObject([{ outcome: "pass" }]);
   });
 
+  it("starts a new member if no leader can be elected without its vote", async () => {
+    // The first leader has removed the second from its configuration, and refuses to vote for it.
+    const plan =
+      "cluster:3 overlap latency:16 remove:F split:L write:L:7 successor leader add write:L:1 " +
+      "wait:96 heal split:L write:L:1 kill:F start:F successor";
+    const logs = newDirectory();
+    const args = ["TestClusterWeather", "--plan", plan, "-n", "12", "--archive", "-o", logs];
+    expect((await start([...example, ...args])).stdout).toMatch(/\n12 passed, 0 failed$/);
+    const texts = readdirSync(logs)
+      .filter((name) => name.endsWith(".log"))
+      .map((name) => readFileSync(join(logs, name), "utf8"));
+    expect(texts.some((text) => text.includes("S3 starts before AddMember"))).toBe(true);
+  });
+
   it.runIf(has("chromium"))("has a report that opens at the failure", async () => {
     // A defect of v1.8.0: the follower's own snapshot ends just before the leader's entries.
     const plan =
@@ -73,7 +87,7 @@ describe.runIf(has("go") && process.platform === "linux")("hashicorp/raft", () =
     expect(await text('.events [aria-current="true"]')).toContain("a server stays behind");
     expect(await text("tr.leader")).toMatch(/^S\dleader/);
     expect(await text(".legend")).toContain("Client calls");
-    expect(await text("article")).toContain("cut all links of");
+    expect(await text("article")).toContain("isolate L");
     expect(errors).toEqual([]);
   });
 });

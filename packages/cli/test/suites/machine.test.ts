@@ -57,7 +57,7 @@ it.runIf(has("coreutils"))(
     const second = await start(args, { cwd });
     expect(contentOf(join(cwd, "night", "runs.jsonl"))).toContain("sleep 60");
     expect(second.stderr).toContain(
-      `'night' is in use by another raft-stress (process ${first.pid}): wait for its end, or give`,
+      `'night' is in use by another raft-stress (process ${first.pid}): wait for it to finish`,
     );
     expect(second.exitCode).toBe(2);
     first.kill("SIGKILL");
@@ -96,7 +96,7 @@ it("a log that is too long is reported in a sentence", async () => {
   writeFileSync(join(cwd, "long.log"), "raft-stress log, format 1\n");
   truncateSync(join(cwd, "long.log"), 600 * 1024 ** 2);
   const { stderr } = await start(["logs", "long.log"], { cwd });
-  expect(stderr).toMatch(/^raft-stress: 'long\.log' cannot be read: it has more than 512 MB.*$/);
+  expect(stderr).toMatch(/^raft-stress: 'long\.log' cannot be read: it is larger than 512 MB.*$/);
 });
 
 it.skipIf(process.platform !== "linux")("a stopped process of a Raft is replaced", async () => {

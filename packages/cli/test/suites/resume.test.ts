@@ -73,12 +73,13 @@ describe("--resume", () => {
     // Without a run of its own, it cannot pass, however often that is tried.
     for (const _ of [1, 2]) {
       const { stdout, exitCode } = await run("2");
-      expect(stdout).toContain("No run since the code has changed: TestBasicAgree2B;");
+      expect(stdout).toContain("No run since the code changed: TestBasicAgree2B;");
       expect(stdout).not.toContain("failure rate");
       expect(exitCode).toBe(5);
     }
     expect((await run("3")).stderr).toBe(
-      "raft-stress: --resume: the code has changed since the earlier runs, which still count",
+      "raft-stress: --resume: the code has changed since the earlier runs, which " +
+        "stay in the table but do not count for --until or --require",
     );
   });
 
@@ -134,14 +135,14 @@ describe("--resume", () => {
       await run(1, "--resume", "d");
       appendFileSync(join(cwd, "a/notes.txt"), "\n");
       const { stderr } = await run(2, "--resume", "d");
-      expect(stderr).toMatch(/^[^\n]* taken for their output: debug.log$/);
+      expect(stderr).toMatch(/^[^\n]* treated as test output: debug.log$/);
       for (const files of [
         ["../b/late/late.go", "fixtures/input.json", "table.txt", "testdata/input"],
         [".env", "testdata/link/input", "tracked.golden"],
       ]) {
         for (const file of files) appendFileSync(join(cwd, "a", file), "\n");
         const { stderr, exitCode } = await run(2, "--resume", "d");
-        expect(stderr).toContain(`which still count: ${files.join(", ")}\n`);
+        expect(stderr).toContain(`do not count for --until or --require: ${files.join(", ")}\n`);
         expect(exitCode).toBe(5);
       }
       expect((await run(1, "--resume", "unlisted")).exitCode).toBe(5);
@@ -170,7 +171,7 @@ describe("--resume", () => {
     const command = ["--shell", "--exec", 'sh "$PWD/t.sh"', "T", "-n", "4"];
     const claim = ["--require", "50%@90%"];
     const run = () => start([...command, ...claim, "--resume", "d"], { cwd });
-    const output = "raft-stress: changed during the runs, and taken for their output: ../last-seed";
+    const output = "raft-stress: changed during the runs, and treated as test output: ../last-seed";
     expect((await run()).stderr).toContain(output);
     expect(await run()).toMatchObject({ stderr: output, exitCode: 0 });
     await git("checkout .");
@@ -183,7 +184,10 @@ describe("--resume", () => {
     rmSync(join(root, "link"));
     symlinkSync(".", join(root, "link"));
     const { stderr, exitCode } = await run();
-    expect(stderr).toContain("which still count: ../link, ../settings, t.sh");
+    expect(stderr).toContain(
+      "which stay in the table but do not count for --until or --require: ../link, " +
+        "../settings, t.sh",
+    );
     expect(exitCode).toBe(5);
   });
 
@@ -280,7 +284,7 @@ describe("--resume", () => {
     await start([...exec, "T", "-n", "6", "-o", "out"], { cwd });
     const again = await start([...exec, "T", "-n", "10", "--resume", "out"], { cwd });
     expect(lastLine(again.stdout)).toBe("9 passed, 1 failed");
-    expect(again.stderr).toContain("'out' does not list the files that its first runs have tested");
+    expect(again.stderr).toContain("'out' does not record which files its first runs tested");
   });
 
   it("resumes from an --output directory of built-in tests that has a failure", async () => {
@@ -353,7 +357,8 @@ describe("--resume", () => {
       for (const text of ["{", JSON.stringify({ ...kept, tests: [{ name: "T" }] })]) {
         writeFileSync(join(cwd, "d", "runs.json"), text);
         expect((await start([...exec, "T", "--resume", "d"], { cwd })).stderr).toBe(
-          "raft-stress: 'd/runs.json' is not a record of runs: restore it, or remove it to start " +
+          "raft-stress: 'd/runs.json' is not a valid results file: restore it, or " +
+            "remove it to start " +
             "again",
         );
       }

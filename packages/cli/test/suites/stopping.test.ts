@@ -140,13 +140,13 @@ describe.runIf(has("coreutils", "ps"))("a run that ends", () => {
       "2",
     ]);
     expect(exitCode).toBe(0);
-    expect(stderr).toBe("raft-stress: 3 runs have left processes behind, which were ended");
+    expect(stderr).toBe("raft-stress: 3 runs have left processes running, which were killed");
     await allEnded(3);
   });
 
   it.runIf(hasSetsid)("leaves no process in another session behind", async () => {
     const { stderr } = await start(["--exec", `sh -c '${sleepInSession(4)}'`, "-n", "2"]);
-    expect(stderr).toBe("raft-stress: 2 runs have left processes behind, which were ended");
+    expect(stderr).toBe("raft-stress: 2 runs have left processes running, which were killed");
     await allEnded(4);
   });
 });

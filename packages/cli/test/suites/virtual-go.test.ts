@@ -121,7 +121,7 @@ describe.skipIf(!hasGo)("--go on the virtual clock", () => {
     for (const { test, traceHash } of runs)
       expect(Boolean(traceHash), test).toBe(!test.startsWith("TestReal"));
     expect(virtual.stderr).toMatch(/compiling again for real time, because TestReal/);
-    expect(virtual.stderr).toMatch(/the kernel \(network_test\.go:\d+\): TestRealSocketAsFile/);
+    expect(virtual.stderr).toMatch(/a real socket \(network_test\.go:\d+\): TestRealSocketAsFile/);
   });
 
   it.runIf(process.platform === "linux")("reports too few descriptors in a sentence", async () => {
@@ -267,7 +267,7 @@ func TestPolls(t *testing.T) {
     expect(lastLine(good.stdout)).toBe("1 passed, 0 failed");
     expect(lastLine(bad.stdout)).toBe("0 passed, 1 failed");
     for (const { stderr } of [good, bad])
-      expect(stderr).toMatch(/parts_test\.go:10:\d+: .* %d .*\n.* these are findings of go vet/);
+      expect(stderr).toMatch(/parts_test\.go:10:\d+: .* %d .*\n.* these warnings are from go vet/);
 
     const polls = await start(["--go", ".", "TestPolls", "-n", "1", "-T", "5s"], { cwd });
     expect(polls.stdout).toMatch(

@@ -3,6 +3,6 @@ const { write } = process.stderr;
 
 process.stderr.write = (text, ...rest) => {
   const result = write.call(process.stderr, text, ...rest);
-  if (`${text}`.includes("Ctrl-C ends")) process.kill(process.pid, "SIGINT");
+  if (`${text}`.includes("Ctrl-C to exit")) process.kill(process.pid, "SIGINT");
   return result;
 };

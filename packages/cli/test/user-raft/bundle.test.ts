@@ -66,7 +66,7 @@ describe("a Raft that cannot be bundled is reported with the position of the fir
     [
       "a top-level await",
       { "raft.ts": "export const makeRaft = () => {};\nawait null;\n" },
-      "raft.ts:2:1: an await at the top level of a module: a server boots within one event",
+      "raft.ts:2:1: top-level await is not supported: a server boots within one event",
     ],
   ])("%s", async (_, files, sentence) => {
     const cwd = project(files);

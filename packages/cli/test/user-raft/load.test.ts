@@ -144,17 +144,18 @@ describe("a Raft that cannot be used is reported before the first run", () => {
     [
       "no Raft",
       "export const makeRaft = () => {};",
-      "does not fit the contract: MakeRaft must return a Raft, got undefined",
+      "does not implement the required interface: MakeRaft must return a Raft, got undefined",
     ],
     [
       "no kill()",
       `export const makeRaft = () => ({ ${raft}, kill: 1 });`,
-      "does not fit the contract: MakeRaft must return a Raft with a method kill(), got number",
+      "does not implement the required interface: MakeRaft must return a Raft with " +
+        "a method kill(), got number",
     ],
     [
       "a promise that waits for a timer",
       `export const makeRaft = (env) => env.clock.sleep(1).then(() => ({ ${raft} }));`,
-      /^does not fit the contract: MakeRaft returned a promise that is still pending/,
+      /^does not implement .*: MakeRaft returned a promise that is still pending/,
     ],
   ])("%s", async (_, text, why) => {
     const end = await loadEndOf({ "raft.ts": text });

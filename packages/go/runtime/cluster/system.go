@@ -56,7 +56,7 @@ func bind(user any) (s system, methods []string, err error) {
 		field := to.FieldByName(name)
 		if !field.IsValid() {
 			return s, nil, fmt.Errorf("it has a method %s, but its exported methods must be among %s. "+
-				"Begin the names of helpers with a small letter, and give embedded fields a name",
+				"Make helper methods unexported, and give embedded fields a name",
 				name, knownMethods())
 		}
 		if method.Type() != field.Type() {

@@ -234,7 +234,7 @@ func (c *cluster) heartbeats() {
 	later, count := c.idleRequests()
 	c.demand(later.instance != first.instance || count <= 2*usual+len(c.servers),
 		"a leader that is elected again sends more heartbeats",
-		"too many RPCs in idleness: S%d sends %d requests in 2 s, and sent %d in an earlier term",
+		"too many RPCs while idle: S%d sends %d requests in 2 s, and sent %d in an earlier term",
 		first.id, count, usual)
 }
 

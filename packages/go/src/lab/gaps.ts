@@ -48,11 +48,13 @@ export function unknownNames(list: string | undefined, root: string): readonly s
 export function gapLine({ inputs, reason, naming, isOccasional }: Gap): string {
   if (inputs.length === 0) return reason;
   const [none, part] = (["none", "part"] as const).map((it) => namesWith(it, inputs).join(", "));
-  const advice = naming ? `. If only the name differs from the paper's: --go-names ${naming}` : "";
+  const advice = naming
+    ? `. If your lab only uses a different name, pass --go-names ${naming}`
+    : "";
   if (namesWith("all", inputs).length === 0 && part === "")
     return `no invariant is checked: ${reason}${advice}`;
-  const lists = [none && `not checked: ${none}`, part && `checked in part: ${part}`];
-  const scope = isOccasional ? " (in the runs that show this)" : "";
+  const lists = [none && `not checked: ${none}`, part && `partly checked: ${part}`];
+  const scope = isOccasional ? " (only in the affected runs)" : "";
   return `${reason}; ${lists.filter((list) => list !== "").join("; ")}${scope}${advice}`;
 }
 

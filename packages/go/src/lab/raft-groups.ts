@@ -41,8 +41,11 @@ interface End {
   to?: number | undefined;
 }
 
-export const notInPaper = "is no RPC of the paper";
-const sharedEnds: Gap = { inputs: goInputs, reason: "a server starts with the ends of another" };
+export const notInPaper = "is not an RPC from the paper";
+const sharedEnds: Gap = {
+  inputs: goInputs,
+  reason: "a server starts with another server's ClientEnds",
+};
 
 /** Follows which servers a lab's test has started, and to which group each belongs. */
 export class RaftGroups {
@@ -137,7 +140,7 @@ export class RaftGroups {
     const own = names[server];
     if (own === undefined || names.length < ends.length) {
       // Without the hooks in labrpc, which is reported once for all runs, ends have no numbers.
-      const reason = "a server starts before it has a connected end for each server";
+      const reason = "a server starts before it has a connected ClientEnd for each peer";
       if (numbers.some((number) => number !== 0))
         this.gaps.set(reason, { inputs: goInputs, reason });
       return;

@@ -39,7 +39,7 @@ function faultOf(
   if (!Object.hasOwn(meanings, verb)) {
     const verbs = Object.keys(meanings);
     const meant = verbs.find((each) => each.toLowerCase() === verb.toLowerCase());
-    return meant ? `the verb is written ${meant}` : `the verb must be one of ${verbs.join(", ")}`;
+    return meant ? `the step is spelled ${meant}` : `the step must be one of ${verbs.join(", ")}`;
   }
   const { values: kinds, position = at, check } = meanings[verb]!;
   if (at !== position) return `the position is wrong: ${verb} must be step ${position + 1}`;

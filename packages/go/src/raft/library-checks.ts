@@ -206,7 +206,7 @@ export class LibraryChecks implements CheckedRun {
     this.#promises[server]!.logChanged();
     for (const [i, { term, hash }] of entries.entries()) {
       const known = logMatching.find(from + i, term);
-      const command = hash === undefined ? "membership change" : `hash ${hash.toString(16)}`;
+      const command = hash === undefined ? "membership change" : `data hash ${hash.toString(16)}`;
       if (known) logMatching.commandSeen(known, server, command, "in log");
     }
   }

@@ -66,7 +66,7 @@ export class Recording {
       const vote = votedFor === undefined ? "no vote" : `vote for S${votedFor}`;
       this.trace.line("SAVE", server, `term ${term}, ${vote}`);
     } else if (event.type === "members")
-      this.trace.line("CONF", server, `uses the members ${membersText(event.members)}`);
+      this.trace.line("CONF", server, `uses the configuration ${membersText(event.members)}`);
     else if (event.type === "storageFailed")
       this.trace.line("DISK", server, "a write to the log has failed");
   }

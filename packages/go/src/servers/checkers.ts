@@ -96,29 +96,36 @@ function exitFailure({ record, output }: ClusterRun): RunFailure {
   return {
     cause: `a server exits${last.length > 0 ? `: ${patternOf(last.at(-1)!)}` : " without a word"}`,
     ...(last.length > 0 && { headline: `a server exits: ${shownLine(last.at(-1)!)}` }),
-    reason: `S${server} has ended by itself: ${details[0]}`,
+    reason: `S${server} exited unexpectedly: ${details[0]}`,
     excerpt: last.slice(0, -1).map(shownLine),
     sites: stackSites(callsIn(ownText)),
   };
 }
 
 const stricterThanExt4 =
-  "if such a file replaced another by rename or truncation, ext4 would by default have flushed " +
-  "it without fsync (auto_da_alloc); there the simulated disk is stricter than ext4";
+  "real disks lose unsynced writes too; the simulation is stricter than ext4 (auto_da_alloc) " +
+  "only if this file replaced another by rename or truncation";
 
 /** Returns a few things that power losses have undone, preferring those related to the failure. */
 export function lossNotes({ losses, end }: ClusterRecord, failure: RunFailure): readonly string[] {
   const said = [failure.headline, failure.reason, ...(failure.excerpt ?? [])].join(" ");
   const words = new Set(said.split(/[^\w.-]+/));
   const rank = ({ server, text }: LogLine) =>
-    2 * Number(server === end?.server) + Number(words.has(text.split(/[ /]/).at(-1)!));
+    4 * Number(server === end?.server) +
+    2 * Number(words.has(text.split(/[ /]/).at(-1)!)) +
+    Number(text.includes("unsynced writes"));
   const notes = losses
     .toSorted((a, b) => rank(b) - rank(a) || b.atMs - a.atMs)
-    .map(({ server, atMs, text }) => `S${server} at its start at ${seconds(atMs)}: ${text}`);
+    .map(
+      ({ server, atMs, text }) =>
+        `S${server} ${text.replace(/^lost:/, "lost")} (restart at ${seconds(atMs)})`,
+    );
   const all = [...new Set(notes)];
   const shown =
-    all.length > 3 ? [...all.slice(0, 2), `the log has ${all.length - 2} more losses`] : all;
-  const isAllLost = shown.some((text) => /lost: (\d+) of \1 unsynced writes/.test(text));
+    all.length > 3
+      ? [...all.slice(0, 2), `the log lists ${all.length - 2} more lost disk changes`]
+      : all;
+  const isAllLost = shown.some((text) => /lost (\d+) of \1 unsynced writes/.test(text));
   return isAllLost ? [...shown, stricterThanExt4] : shown;
 }
 
@@ -163,7 +170,7 @@ function livenessFailure(run: ClusterRun): RunFailure {
   const shownClue = line === undefined ? clue : shownLine(line);
   const shownSymptom = symptoms[kind]!.replace("change of members", "membership change").replace(
     "takes no write after the faults",
-    "takes no write in the final check",
+    "accepts no write in the final check",
   );
   return {
     cause: symptoms[kind] + (clue === undefined ? "" : `: ${clue}`),
@@ -175,7 +182,7 @@ function livenessFailure(run: ClusterRun): RunFailure {
       hasAnswers ? `${after}, ${answers.join("; ")}` : `S${server} ${after}: ${details[0]}`,
       ...(last
         ? [
-            `S${last.server} prints this ${repeated!.lines.length} times meanwhile: ` +
+            `S${last.server} logged this ${repeated!.lines.length} times while the test waited: ` +
               shownLine(last.text),
           ]
         : []),

@@ -20,7 +20,7 @@ const powerTests = ["PowerLoss", "TornWrites", "LooseFolders"];
 
 export const faults = {
   isolation: {
-    steps: { isolate: { values: some, words: (set) => `cut all links of ${set}` } },
+    steps: { isolate: { values: some, words: (set) => `isolate ${set}` } },
     tests: ["Partitions", "LivenessPartitions", ...withOperator],
     inject(w, victim) {
       w.add("isolate", victim);
@@ -32,7 +32,7 @@ export const faults = {
     },
   },
   split: {
-    steps: { split: { values: ["groups"], words: (groups) => `split the network: ${groups}` } },
+    steps: { split: { values: ["groups"], words: (groups) => `partition the network: ${groups}` } },
     tests: ["Partitions", ...withOperator],
     // Two sides, or two sides with a server in both.
     inject(w, victim) {
@@ -48,7 +48,7 @@ export const faults = {
   oneWayCut: {
     steps: {
       cut: { values: pair, words: (from, to) => `drop all packets from ${from} to ${to}` },
-      mend: { values: pair, words: (from, to) => `let packets pass from ${from} to ${to}` },
+      mend: { values: pair, words: (from, to) => `restore the link from ${from} to ${to}` },
     },
     tests: ["OneWayCuts", "LivenessOneWayCuts", ...withOperator],
     inject(w, victim) {
@@ -83,7 +83,7 @@ export const faults = {
   pause: {
     steps: {
       pause: { values: some, words: (set) => `pause ${set}` },
-      resume: { values: some, words: (set) => `let ${set} go on after the pause` },
+      resume: { values: some, words: (set) => `resume ${set}` },
     },
     tests: ["Pauses", "LivenessPauses", ...withOperator],
     inject: lasting("pause", "resume"),
@@ -106,7 +106,7 @@ export const faults = {
   stalledDisk: {
     steps: {
       stallDisk: { values: some, words: (set) => `stall the disk of ${set}: no sync returns` },
-      resumeDisk: { values: some, words: (set) => `let the disk of ${set} go on` },
+      resumeDisk: { values: some, words: (set) => `resume the disk of ${set}` },
     },
     tests: ["StalledDisks", "LivenessStalledDisks", "Weather"],
     inject: lasting("stallDisk", "resumeDisk"),
@@ -117,7 +117,7 @@ export const faults = {
     inject: stop("powerOff"),
   },
   powerOffAt: {
-    steps: { powerOffAt: before("cut the power and restart", "write or sync") },
+    steps: { powerOffAt: before("power-cycle", "write or sync") },
     tests: powerTests,
     inject: crashAt("powerOffAt", 24),
   },
@@ -138,7 +138,7 @@ export const faults = {
         values: some,
         words: (set) => `fill the disk of ${set}: writes and syncs fail with ENOSPC`,
       },
-      freeDisk: { values: some, words: (set) => `free the disk of ${set}` },
+      freeDisk: { values: some, words: (set) => `free up space on the disk of ${set}` },
     },
     tests: ["IOErrors"],
     inject: lasting("fillDisk", "freeDisk"),
@@ -157,8 +157,8 @@ function before(action: string, calls: string): Meaning {
     values: someAndCount,
     words: (set, count) =>
       count === "1"
-        ? `${action} before the next ${calls} of ${set}`
-        : `${action} before ${calls} ${count} of ${set} from now`,
+        ? `${action} ${set} before its next ${calls}`
+        : `${action} ${set} before ${calls} number ${count}, counted from now`,
   };
 }
 

@@ -68,7 +68,9 @@ function foreignValue(calls: readonly ClientCall[]): RunFailure | undefined {
       return {
         cause: "a write takes effect although it was refused",
         reason: `${seen}, but S${write.server} had answered that write with: ${write.end.text}`,
-        notes: ["if this error leaves the result open, Refused must return false for it"],
+        notes: [
+          "if the write may still take effect after this error, Refused must return false for it",
+        ],
       };
   }
   return undefined;

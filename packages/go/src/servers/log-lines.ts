@@ -96,13 +96,13 @@ export class LogContrast {
       .filter((pattern) => !passed.patterns.has(pattern) && !cause.includes(pattern))
       .sort((a, b) => isUsual(a) - isUsual(b) || gravestFirst(a, b))
       .flatMap((pattern) => lines.find(({ text }) => patternOf(text) === pattern) ?? []);
-    const others = `${passed.runs} passed runs of ${passed === own ? "it" : "any plan"}`;
+    const others = `${passed.runs} passing runs of ${passed === own ? "it" : "any plan"}`;
     return only
       .slice(0, 2)
       .map(
         ({ server, text }) =>
-          `all ${failed.runs} failed runs of this plan have a line like this one of S${server}, ` +
-          `and none of ${others}: ${shownLine(text)}`,
+          `this line from S${server} appears in all ${failed.runs} failing runs of this plan, ` +
+          `and in none of ${others}: ${shownLine(text)}`,
       );
   }
 }

@@ -139,9 +139,11 @@ function violated(violation: RunFailure | undefined, results: Results): Verdict 
   );
   const notes = [
     ...lossNotes({ ...record, losses }, violation),
-    ...(failure
-      ? [`the run also fails without invariants: ${failure.headline ?? failure.cause}`]
-      : []),
+    ...(failure ? [`the run also failed another check: ${headlineOf(failure)}`] : []),
   ];
   return { outcome: "fail", failure: { ...violation, notes } };
+}
+
+function headlineOf({ headline, kind, cause, reason }: RunFailure): string {
+  return headline ?? (kind === "panic" ? reason.split("\n")[0]! : cause);
 }

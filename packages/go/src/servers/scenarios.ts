@@ -49,10 +49,10 @@ const liveness = (fault: string) => ({
 
 export const clusterScenarios: Readonly<Record<string, ClusterScenario>> = {
   TestClusterPartitions: {
-    title: "cuts in both directions",
+    title: "symmetric partitions",
     leastServers: 2,
   },
-  TestClusterOneWayCuts: { title: "cuts in one direction", leastServers: 2 },
+  TestClusterOneWayCuts: { title: "one-way partitions", leastServers: 2 },
   TestClusterSlowLinks: { title: "slow links", leastServers: 2 },
   TestClusterResets: {
     title: "reset connections",
@@ -83,7 +83,7 @@ export const clusterScenarios: Readonly<Record<string, ClusterScenario>> = {
     mode: "looseFolders",
   },
   TestClusterTransfers: {
-    title: "transfers of leadership under faults",
+    title: "leadership transfers under faults",
     needs: ["Transfer"],
     action: transfer,
     leastServers: 2,

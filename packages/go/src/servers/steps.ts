@@ -21,11 +21,14 @@ const table = {
   },
   wait: { addsUp: true, values: [ms], words: (time) => `wait ${time} ms` },
   leader: { values: [], words: () => "wait for a leader, and call it L" },
-  successor: { values: [], words: () => "wait until another server than L leads" },
-  load: { values: [ms], words: (gap) => `from now on each client calls about every ${gap} ms` },
+  successor: { values: [], words: () => "wait until a server other than L is the leader" },
+  load: {
+    values: [ms],
+    words: (gap) => `from now on each client sends a request about every ${gap} ms`,
+  },
   progress: { values: [], words: () => "a write must succeed while the faults last" },
   overlap: { values: [], words: () => "from now on membership changes may overlap" },
-  quiet: { values: [], words: () => "the clients stop" },
+  quiet: { values: [], words: () => "stop the clients" },
   write: {
     shrinksCount: true,
     values: someAndCount,
@@ -34,7 +37,7 @@ const table = {
   },
   read: { values: some, words: (set) => `send one read to ${set}` },
   latency: { values: [ms], words: (time) => `packets take ${time} ms between all servers` },
-  heal: { values: [], words: () => "end all cuts and slow links" },
+  heal: { values: [], words: () => "heal all partitions and slow links" },
   start: { values: some, words: (set) => `start ${set}, if down` },
   tornWrites: { values: [], words: () => "from now on a power loss may keep a part of a write" },
   looseFolders: {
@@ -50,10 +53,10 @@ const table = {
   add: {
     addsServer: true,
     values: [],
-    words: () => "begin to add a new member",
+    words: () => "start adding a new member",
     method: "AddMember",
   },
-  remove: { values: some, words: (set) => `begin to remove ${set}`, method: "RemoveMember" },
+  remove: { values: some, words: (set) => `start removing ${set}`, method: "RemoveMember" },
 } satisfies Record<string, ClusterMeaning>;
 
 export const clusterLanguage: Language<ClusterMeaning> = {
@@ -63,5 +66,5 @@ export const clusterLanguage: Language<ClusterMeaning> = {
   // A run of real servers costs at least ten times as much as one of a lab.
   shrinkPatience: 40,
   roles: Object.fromEntries([...clusterRoles].map((letter) => [letter, letter])),
-  end: "end all faults: each server must recover",
+  end: "heal all faults: each server must recover",
 };

@@ -51,8 +51,8 @@ function checkExit({ run, output, judged }: Ended): Verdict {
 }
 
 const endedEarly =
-  "the run was ended early, because the test had been blocked for a minute while goroutines " +
-  "piled up behind a lock; -T 20m lets it run on";
+  "the run was stopped early, because the test had been blocked for a minute while goroutines " +
+  "piled up behind a lock; -T 20m lets it continue";
 
 /** Finds out why a test reached its time limit, from the stacks that Go prints then. */
 function timeoutVerdict(test: string, run: RunEnd, text: string, limit: string): Verdict {

@@ -152,7 +152,7 @@ it("finds a service that has gone back to an old snapshot", () => {
     )[0];
   const restore = 'set "kv.data", {"#length": 2} | KV.data <- saved';
   expect(first(restore, 10)).toBe(
-    "- S0 restored a snapshot up to index 7 after index 9, and went on with 10",
+    "- S0 restored a snapshot up to index 7 after index 9, and continued with 10",
   );
   expect(first(restore, 8)).toBeUndefined();
   expect(first("leave", 10)).toBeUndefined();

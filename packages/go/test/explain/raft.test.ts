@@ -87,7 +87,7 @@ it("shows an assignment to the log between the making of a request and its sendi
       S0/h 208 set "rf.log", {"#length": 2} | Raft.log <-
       S0 210 call 1, "Raft.AppendEntries", T("Args", {Entries: ${list}})`,
     );
-  const fact = "- S0 made the message at raft.go:205, and set rf.log before it was sent";
+  const fact = "- S0 built the message at raft.go:205, and set rf.log before it was sent";
   expect(lines('{"#length": 1}')).toContain(fact);
   expect(lines('{"#length": 0}')).not.toContain(fact);
 });

@@ -22,8 +22,7 @@ export function withRival(facts: readonly Fact[], writes: WriteLog | undefined):
   const kept = facts.filter((fact) => !isClue(fact) || !isSuperseded(fact, writes));
   const last = kept.findLast(isClue);
   if (last === undefined) return kept;
-  const readings =
-    `S${last.call.from} may have taken that for more than it says, or it is a coincidence and ` +
-    "another rule is wrong";
+  const { from } = last.call;
+  const readings = `S${from} may have misinterpreted that reply, or the bug is elsewhere`;
   return kept.toSpliced(kept.indexOf(last) + 1, 0, readings);
 }

@@ -121,7 +121,7 @@ function withFullStop(text: string): string {
 function proofText({ property, stack, atMs }: Failure, without: string): string {
   const other = stack === undefined ? "fail in this way" : "throw this error";
   const fail = property === undefined ? other : `violate ${property}`;
-  return `a replay without ${without} does not ${fail} by ${seconds(atMs)}`;
+  return `a replay without ${without} does not ${fail} up to ${seconds(atMs)}`;
 }
 
 /** Longer sentences are not read. */

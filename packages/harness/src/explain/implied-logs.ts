@@ -231,7 +231,7 @@ export class ImpliedLogs {
     const count = `${1 + leadership.holdersOf(index).length} of ${this.#servers.length}`;
     return term < leadership.term
       ? `${leader}: an entry of term ${term}, before a majority had acknowledged one of its own`
-      : `${leader}, although with itself only ${count} servers had acknowledged it`;
+      : `${leader}, although only ${count} servers, including itself, had acknowledged it`;
   }
 }
 

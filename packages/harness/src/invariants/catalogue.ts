@@ -216,14 +216,15 @@ export const invariants = {
     "Member Changes",
     "§6",
     "members",
-    "A leader must change the members only when the previous change is committed, and without " +
-      "joint consensus only one voter at a time, after an entry of its own term is committed.",
+    "A leader may start a membership change only after the previous one is committed. Without " +
+      "joint consensus, it must change one voter at a time, and first commit an entry of its own " +
+      "term.",
   ),
   logMembers: invariant(
     "Log Members",
     "§6",
     "members",
-    "A server must use the members in the latest entry of its log that changes them.",
+    "A server must use the latest configuration in its log.",
   ),
 } as const satisfies Record<string, Invariant>;
 

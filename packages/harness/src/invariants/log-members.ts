@@ -23,7 +23,8 @@ export class LogMembers extends Check {
     const isAdded = used.text === "[]" && known.text === setText(this.facts.initialVoters!);
     if (known.text === used.text || isAdded) return;
     const other = known.seen.server === server ? "it had" : `S${known.seen.server}`;
-    const uses = `S${server} uses the members ${used.text} with a log that ends with ${entry}`;
+    const uses =
+      `S${server} uses the configuration ${used.text} with a ` + `log that ends with ${entry}`;
     const sentence = [uses, `with the same log, ${other} used ${known.text}${how}`];
     this.violated(server, sentence, [known.seen, this.now(server, uses)]);
   }

@@ -13,7 +13,7 @@ export class MemberChanges extends Check {
   changed(leader: ServerRecord, old: UsedMembers, later: UsedMembers): void {
     this.checked++;
     const { server, currentTerm, commitIndex } = leader;
-    const what = `S${server} changed the members from ${old.text} to ${later.text}`;
+    const what = `S${server} changed the configuration from ${old.text} to ${later.text}`;
     const violated = (how: string, ...why: string[]) =>
       this.violated(
         server,

@@ -48,9 +48,9 @@ export class StateMachineSafety extends Check {
 
   private digestsDiffer(former: Applied, server: number, index: number): void {
     const theirs = `S${former.server} applied a command at index ${index}`;
-    const ours = `S${server} applied another one`;
+    const ours = `S${server} applied a different one`;
     const events = [evidence(former, former.server, theirs), this.now(server, ours)];
-    const other = former.server === server ? "later another one" : ours;
+    const other = former.server === server ? "later a different one" : ours;
     this.violated(server, `${theirs}, but ${other}`, events, { index });
   }
 

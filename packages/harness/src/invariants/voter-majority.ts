@@ -32,7 +32,7 @@ export class VoterMajority extends Check {
       return;
     const holds = (other: ServerRecord) =>
       other.holds(index, term) || other.holdsOnDisk(index, term);
-    const what = `committed entry ${index} in term ${currentTerm} with the copies of`;
+    const what = `committed entry ${index} in term ${currentTerm} after replicating it to`;
     this.compare(server, what, holds, used, "commitIndex");
   }
 
@@ -51,12 +51,12 @@ export class VoterMajority extends Check {
     const { members, previous, seen } = joint ?? used[1];
     const voters = members.voterSets.find(isMinority)!;
     const decision = `S${leader} ${what} ${serverNames(counted)}`;
-    const sentence = [`${decision}, no majority of the voters ${setText(voters)}`];
+    const sentence = [`${decision}, which is not a majority of the voters ${setText(voters)}`];
     const others = counted.filter((server) => !voters.includes(server));
     if (joint !== undefined) sentence.push("a joint configuration needs a majority of each set");
     else if (2 * counted.length > voters.length) sentence.push(nonVoters(others, members.learners));
     if (previous !== undefined && isQuorum(previous, counted))
-      sentence.push(`they are a majority of the earlier members ${membersText(previous)}`);
+      sentence.push(`they are a majority of the previous configuration ${membersText(previous)}`);
     this.violated(leader, sentence, [seen, this.now(leader, decision, sets(part))]);
   }
 }

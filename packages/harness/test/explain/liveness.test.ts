@@ -154,9 +154,7 @@ describe("explains that followers do not catch up", () => {
         : handler,
     );
     const { sentence, facts } = await explanationOf("TestBasicAgree2B", raft, 3);
-    expect(sentence).toMatch(
-      /^S2 refuses the AppendEntries of S\d, the leader: \d+ times in \S+ s$/,
-    );
+    expect(sentence).toMatch(/^S2 rejects AppendEntries from S\d, the leader: \d+ times in \S+ s$/);
     expect(facts[0]).toMatch(/prevLogIndex \d+/);
     expect(facts.join("\n")).toMatch(/S2 answered AppendEntries\(\d+\) \{"term":1,"success":false/);
   });

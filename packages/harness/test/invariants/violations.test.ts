@@ -190,7 +190,7 @@ const examples: Record<InvariantKey, Example> = {
       "vote again in that term",
     evidence: [
       "#4 S0: S0 requested votes in term 1",
-      "#5 S1: S1 replied without a call of save() since the request arrived",
+      "#5 S1: S1 replied without a call to save() since the request arrived",
     ],
   },
   stableStorage: {
@@ -429,10 +429,11 @@ const examples: Record<InvariantKey, Example> = {
       becomeLeader(world, 0, 1);
     },
     sentence:
-      "S0 leads term 1 with the votes of S0 and S2, no majority of the voters [S0 S1]: " +
+      "S0 leads term 1 with the votes of S0 and S2, which is not a majority of the " +
+      "voters [S0 S1]: " +
       "S2, which is a learner, does not count",
     evidence: [
-      "#4 S0: S0 began to use the members [S0 S1], learners [S2]",
+      "#4 S0: S0 switched to the configuration [S0 S1], learners [S2]",
       "#6 S0: S0 leads term 1 with the votes of S0 and S2",
     ],
   },
@@ -457,11 +458,13 @@ const examples: Record<InvariantKey, Example> = {
         });
     },
     sentence:
-      "S0 changed the members from [S0 S1 S2] and [S0 S1] to [S0 S1 S2] and [S0 S1 S2] before " +
+      "S0 changed the configuration from [S0 S1 S2] and [S0 S1] to [S0 S1 S2] and " +
+      "[S0 S1 S2] before " +
       "the previous change was committed: that change is at index 1, and its commitIndex is 0",
     evidence: [
-      "#10 S0: S0 began to use the members [S0 S1 S2] and [S0 S1]",
-      "#11 S0: S0 changed the members from [S0 S1 S2] and [S0 S1] to [S0 S1 S2] and [S0 S1 S2]",
+      "#10 S0: S0 switched to the configuration [S0 S1 S2] and [S0 S1]",
+      "#11 S0: S0 changed the configuration from [S0 S1 S2] and [S0 S1] to [S0 S1 " +
+        "S2] and [S0 S1 S2]",
     ],
   },
   logMembers: {
@@ -471,11 +474,12 @@ const examples: Record<InvariantKey, Example> = {
       useMembers(world, [1], [0, 1]);
     },
     sentence:
-      "S1 uses the members [S0 S1] with a log that ends with entry 0 of term 0: with the same " +
+      "S1 uses the configuration [S0 S1] with a log that ends with entry 0 of term " +
+      "0: with the same " +
       "log, S0 used [S0 S1 S2]",
     evidence: [
-      "#4 S0: S0 began to use the members [S0 S1 S2]",
-      "#5 S1: S1 uses the members [S0 S1] with a log that ends with entry 0 of term 0",
+      "#4 S0: S0 switched to the configuration [S0 S1 S2]",
+      "#5 S1: S1 uses the configuration [S0 S1] with a log that ends with entry 0 of term 0",
     ],
   },
 };

@@ -102,15 +102,15 @@ function sentenceOf(finding: Finding): string {
       const { count = 0, totalMs = 0 } = finding.delays ?? {};
       const total = `${Number(totalMs.toPrecision(3))} ms in total`;
       const sum =
-        count > finding.lines.length ? `; this run is delayed at ${count} visits, ${total}` : "";
+        count > finding.lines.length ? `; this run is delayed ${count} times, ${total}` : "";
       return `${size}${compared(finding, list(finding.lines.map(clauseOf)))}${sum}${start}`;
     }
     case "timeOfDay":
       return compared(finding, `the test starts ${within(finding.window)}`) + realRate(finding);
     case "inTurn": {
       const { lines } = finding;
-      const other = lines.length > 0 ? `if ${list(lines.map(clauseOf))}` : "with other orders";
-      return compared(finding, "each goroutine runs until it waits", other);
+      const other = lines.length > 0 ? `if ${list(lines.map(clauseOf))}` : "with other schedules";
+      return compared(finding, "goroutines are scheduled in FIFO order", other);
     }
     case "plan":
       return sizeOf(finding.size, finding.isUnfinished) + planRate(finding);
@@ -119,11 +119,14 @@ function sentenceOf(finding: Finding): string {
     case "unproven":
       return unproven(finding);
     case "outOfTime":
-      return "the experiments have ended before its run was repeated";
+      return "the time for shrinking ran out before the run could be replayed";
     case "notRepeated":
-      return "no experiments were made: their first run, with this seed, did not fail in this way";
+      return "the failure was not shrunk, because replaying its seed did not reproduce it";
     case "otherFault":
-      return "nothing is proven: the runs of the experiments have this message from another fault";
+      return (
+        "the failure was not shrunk: the smaller runs fail with the same message, but for a " +
+        "different reason"
+      );
   }
 }
 
@@ -165,23 +168,25 @@ function realRate({ window, rate, control }: Finding & { type: "timeOfDay" }): s
 
 function sizeOf({ steps, stepsBefore }: PlanSize, isUnfinished: boolean): string {
   const whole = isUnfinished ? "(not shrunk yet)" : "(no shorter one was found)";
-  const before = steps < stepsBefore ? `instead of ${stepsBefore}` : whole;
-  return `the plan has ${counted(steps, "step")} ${before}`;
+  return steps < stepsBefore
+    ? `the plan was shrunk from ${stepsBefore} to ${counted(steps, "step")}`
+    : `the plan has ${counted(steps, "step")} ${whole}`;
 }
 
 function planRate({ rate: { failed, runs }, replay }: Finding & { type: "plan" }): string {
   if (runs === 0) return "";
   const { schedules } = replay.variation;
   const kind = schedules === undefined ? "" : ` and --schedules ${schedules}`;
-  const advice = failed === 0 ? ": check a fix with the whole test" : "";
+  const advice = failed === 0 ? ": verify a fix with the full test" : "";
   return `, and fails in ${failed} of ${runs} runs with new seeds${kind}${advice}`;
 }
 
 function withoutPreemption({ control, start }: Finding & { type: "noPreemption" }) {
   const { failed, runs } = control;
-  const when = start === "timeOfDay" ? " that start at its time of day" : "";
+  const when = start === "timeOfDay" ? " that start at the same time of day" : "";
   const which = failed > 0 ? `${failed} of ${counted(runs, "new run")}${when}` : "this run";
-  const clock = "; the date or the exact time decides, perhaps as a seed of random numbers";
+  const clock =
+    "; the failure depends on the date or the exact time, which may be used as a random seed";
   const more = start === "clockSeed" ? clock : "";
   return `it also fails if no goroutine is ever preempted (${which})${more}`;
 }
@@ -189,10 +194,12 @@ function withoutPreemption({ control, start }: Finding & { type: "noPreemption" 
 function unproven({ control, last, isUnfinished }: Finding & { type: "unproven" }): string {
   const facts = [
     ...(control.runs > 0
-      ? [`${counted(control.runs, "run")} without preemption did not fail so`]
+      ? [`${counted(control.runs, "run")} without preemption did not fail this way`]
       : []),
     ...(last ? [`this one needs a preemption at ${shortPlace(last)}`] : []),
   ];
-  const result = isUnfinished ? "no line is proven yet" : "no slow line makes it fail at will";
+  const result = isUnfinished
+    ? "no slow line has been found yet"
+    : "no line was found at which a delay reliably triggers the failure";
   return facts.length === 0 ? result : `${result}: ${facts.join(", and ")}`;
 }

@@ -155,7 +155,7 @@ async function search(
   const identity = JSON.stringify([experiments.identity, job.test, job.seed]);
   const stored = replayedLog === undefined ? undefined : readTrials(replayedLog, identity);
   if (stored === "outdated")
-    notify("the search begins anew: the code, the options or the variables have changed");
+    notify("restarting the search, because the code, the options or the environment changed");
   const known = stored instanceof Map ? stored : new Map();
   const parts = { job, cause, budgetMs, cancelSignal, onProgress, capacity, known };
   const trials = new Trials({ ...parts, try: experiments.try });

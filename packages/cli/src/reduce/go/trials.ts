@@ -259,7 +259,7 @@ export async function shrink<T>(
       const failing = await trials.firstFailing(variationOf(fewer!), seeds);
       if (failing === undefined) return [false];
       seed = failing;
-      trials.stage = `leaving out ${noun}, ${fewer!.length} remain`;
+      trials.stage = `removing ${noun}, ${fewer!.length} remain`;
       return [true];
     },
   });

@@ -91,7 +91,7 @@ export async function bundle(
     if (bundled === undefined) continue;
     // For runs whose process was lost, this process maps the places in the code.
     registerSourceMap(bundled.scriptName, bundled.map);
-    for (const warning of bundled.warnings) output.notify(`raft-stress: ${warning}`);
+    for (const warning of bundled.warnings) output.notify(`raft-stress: warning: ${warning}`);
   }
   return { raft: bundles[0], kv: bundles[1] };
 }
@@ -159,7 +159,7 @@ export async function possibleTests(
     tests: tests.filter(isPossible),
     leftOut: [...missing].map((method) => {
       const names = tests.filter((test) => needOf(test) === method).map(({ name }) => name);
-      return `left out, because the Raft has no ${lacks[method]}: ${names.join(", ")}`;
+      return `skipped, because the Raft has no ${lacks[method]}: ${names.join(", ")}`;
     }),
   };
 }

@@ -83,8 +83,8 @@ export function followAnchors(
     if (numbers.length > 0) warn(`${file}:${line} has moved to line ${numbers[0]}`);
     else
       warn(
-        `${file}:${line} was changed or removed since the proof, so these runs show no fix: ` +
-          "run the test without --slow-lines",
+        `${file}:${line} has been changed or removed, so these runs do not verify a fix: run ` +
+          "the test without --slow-lines",
         "omission",
       );
     return { ...slow, line: numbers[0] ?? line };

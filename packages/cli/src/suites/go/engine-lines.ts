@@ -10,8 +10,8 @@ export function engineLines(
   const lines = [...ignoredFlags];
   if (whyNotNative !== undefined)
     lines.push(
-      "the tests run as WebAssembly, which is slower, has no race detector and no debugger, and " +
-        `does not show who waits for whom: ${whyNotNative}`,
+      "the tests run as WebAssembly, which is slower, has no race detector and no debugger, " +
+        `and does not show which goroutine blocks which: ${whyNotNative}`,
     );
   if (race && !hasRaceDetector)
     lines.push(
@@ -24,7 +24,10 @@ export function engineLines(
 
 /** Returns the line for tests that cannot run on the virtual clock. */
 export function realTimeLine(why: string): string {
-  return `the runs use real time, so no invariant is checked and no seed repeats its run: ${why}`;
+  return (
+    "the tests run in real time, so no invariant is checked " +
+    `and runs cannot be replayed: ${why}`
+  );
 }
 
 /** Returns the line for tests in real time that raft-stress cannot give new programs. */

@@ -136,7 +136,7 @@ export class ExplainedRuns {
   /** Says how a run ends if its violation does not stop it: a grader sees only that. */
   async #ownVerdict(job: Job, how: Omit<Recording, "isRace">, violated?: string) {
     const skip = `--skip-invariants "${[...this.#skipped, violated].join()}"`;
-    const unknown = `it is not known whether the test itself fails, too; ${skip} lets it go on`;
+    const unknown = `it is unknown whether the test itself would fail; ${skip} lets it continue`;
     // The rest of a storm would take minutes.
     const storm = invariants.eventStorm.name;
     if (violated === storm) return [unknown];
@@ -155,7 +155,7 @@ export class ExplainedRuns {
     if (isVoid(judged) || signal.aborted || failure?.property === storm) return [unknown];
     if (failure !== undefined) {
       const [reason] = failure.reason.split("\n");
-      return [`the test itself fails in this run, too: ${reason}; ${skip} explains that failure`];
+      return [`the test itself also fails in this run: ${reason}; ${skip} explains that failure`];
     }
     // No grader runs a plan, so do not say that the test passed: the violation is a bug anyway.
     if (this.#runs.planOf(job)) return [];

@@ -80,8 +80,8 @@ export async function compile(build: GoBuild, notify: (line: string) => void): P
       );
     if (!existsSync(build.binary))
       throw unusable(
-        `--go: the tests in '${build.directory}' are left out by their build constraints: ` +
-          "give --tags",
+        `--go: the tests in '${build.directory}' are excluded by their build constraints: pass ` +
+          "--tags",
       );
     if (compiled.all !== "") notify(compiled.all);
     // After the compilation, because vet needs the compiled packages.
@@ -100,7 +100,7 @@ export async function compile(build: GoBuild, notify: (line: string) => void): P
 
 /** Returns the line that says that the tests have not got the user's binary of a program. */
 export function builtAnew(program: string): string {
-  return `the tests got ${program} as it is built from today's sources`;
+  return `the tests used ${program} as built from the current sources`;
 }
 
 /** Returns the tests in a test binary, without benchmarks. Throws UserError if there are none. */

@@ -115,7 +115,7 @@ function findPackage(directory: string, from: string, names: readonly string[]):
   if (testFiles(root).length > 0) return root;
   const found = packagesBelow(root, maxDepth);
   if (found.length === 0)
-    throw unusable(`--go: there are no Go tests in '${directory}' and the folders below it`);
+    throw unusable(`--go: there are no Go tests in '${directory}' or its subdirectories`);
   // Names of tests and parts of the labs identify the package.
   const named = names.flatMap((name) => {
     if (/^[1-9][A-E]$/.test(name)) return [`Test\\w*${name}`];

@@ -44,8 +44,8 @@ type GoRequest = OpenRequest & { readonly args: readonly string[] };
 const matcherLine = "raft-stress: compiling the matcher for -run and -skip, which happens once ...";
 
 const ownFolderAdvice =
-  "If this package cannot run tests, for example because it parses flags in init, move the file " +
-  "with RaftStressCluster into a folder of its own.";
+  "If this package cannot run tests, for example because it parses flags in init, move the " +
+  "file with RaftStressCluster into its own directory.";
 
 /** Compiles the tests of `--go`. Throws UserError if that is not possible. */
 export async function openGo(request: OpenRequest, given: string): Promise<Suite> {
@@ -94,7 +94,8 @@ function openOnly(opened: GoRequest, packages: readonly NamedPackage[], select: 
       return select(new Map([["", names]]));
     } catch (error) {
       if (error instanceof UserError && first.go === ".")
-        error.message += " (in the Go package of this directory; another one is --go DIR)";
+        error.message +=
+          " (in the current directory's Go package; use --go DIR for another package)";
       throw error;
     }
   });
@@ -141,7 +142,7 @@ async function openSeveral(
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
       const kind = error instanceof NoTests ? "warning" : "omission";
-      opened.warn(`${prefix.slice(0, -1)} is left out: ${error.message}`, kind);
+      opened.warn(`${prefix.slice(0, -1)} was skipped: ${error.message}`, kind);
     }
   }
   if (suites.size === 0) throw unusable("--go: none of the packages can be tested");
@@ -166,7 +167,9 @@ async function openPackage(
   };
   const printFindings = (findings: string) => {
     if (findings !== "")
-      output.notify(`${findings}\nraft-stress: these are findings of go vet; the runs go on`);
+      output.notify(
+        `${findings}\nraft-stress: these warnings are from go vet; the tests still run`,
+      );
   };
   /** `why` is the reason if the whole package runs in real time, and not just single tests. */
   const openReal = async (print: typeof printFindings, why: string | undefined) => {

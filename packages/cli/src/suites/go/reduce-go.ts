@@ -2,13 +2,11 @@ import { formatDuration } from "../../options/durations.ts";
 import { replayOfLog } from "../../options/invocation.ts";
 import type { Experiments } from "../../reduce/go/experiments.ts";
 import { prove } from "../../reduce/go/prove.ts";
-import type { ReduceRequest, Reduction } from "../../reduce/reduction.ts";
+import { leastShareMs, type ReduceRequest, type Reduction } from "../../reduce/reduction.ts";
 import type { Session } from "../request.ts";
 
 /** With --for, the time after the budget for the run that is shown. */
 const recordingWithForMs = 10_000;
-/** However short --for is, a cause gets this long. */
-const leastShareMs = 20_000;
 
 /** Reduces a failure as the options say, and shows the progress. */
 export function reduceGo(

@@ -22,12 +22,12 @@ export function factsOf(run: GoRun, slowLines = ""): readonly Fact[] {
   if (fault !== undefined) {
     // The error, and the line that threw it.
     const [error, place = ""] = fault.split(/\n\s*/);
-    const key = "a fault of raft-stress: invariants were left out in some runs";
+    const key = "a bug in raft-stress prevented invariant checks in some runs";
     facts.push({ kind: "omission", key, text: `${key}: ${error} ${place}` });
   }
   if (isBusy(run)) {
     const [cpu, virtual] = [run.cpuMs, run.virtualMs!].map((ms) => (ms / 1000).toFixed(1));
-    const text = `${cpu} s of processor time for ${virtual} s of virtual time`;
+    const text = `${cpu} s of CPU time for ${virtual} s of virtual time`;
     facts.push({ kind: "busy", key: "", text, rank: -run.cpuMs });
   }
   for (const given of parseSlowLines(slowLines) ?? []) {

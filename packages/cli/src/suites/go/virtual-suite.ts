@@ -53,8 +53,8 @@ interface VirtualPackage {
 type VirtualSuite = Suite & Pick<CompiledTests, "findings">;
 
 const libraryLine =
-  "that includes Go's library, which takes about a minute and happens once; " +
-  "docs/nightly.md names the caches";
+  "this includes the standard library, which takes about a minute the first time; see " +
+  "docs/nightly.md for caching it in CI";
 
 /** Compiles the tests. Returns the reason if they cannot run on the virtual clock. */
 export async function openVirtual(
@@ -68,7 +68,7 @@ export async function openVirtual(
   const debug = opened.request.isDebugged;
   const onCompile = (name: string) => announce(`compiling ${name} for the virtual clock ...`);
   const onCompileTests = (withLibrary: boolean) => {
-    onCompile(basename(directory));
+    onCompile(`the tests in ${basename(directory)}`);
     if (withLibrary) announce(libraryLine);
   };
   const pending: Fact[] = [];

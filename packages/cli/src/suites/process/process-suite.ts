@@ -17,8 +17,8 @@ import type { Target } from "./target.ts";
 export async function prepareProcesses({ options, output, request }: OpenRequest): Promise<void> {
   if (!hasGroups)
     output.notify(
-      "raft-stress: on Windows, -T and Ctrl-C end only the first process of a run, and it prints " +
-        "no stacks",
+      "raft-stress: on Windows, -T and Ctrl-C stop only the first process of a run, and it " +
+        "prints no stacks",
     );
   const { before } = options;
   if (before === undefined) return;

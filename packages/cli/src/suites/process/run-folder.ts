@@ -28,7 +28,7 @@ export class Scratch {
       this.path = mkdtempSync(resolve(tmpdir(), "raft-stress-"));
     } catch (error) {
       throw new UserError(
-        `no directory can be made for temporary files (TMPDIR): ${whyNotWritten(error)}`,
+        `cannot create a temporary directory (TMPDIR): ${whyNotWritten(error)}`,
         exitCodes.notLoaded,
       );
     }

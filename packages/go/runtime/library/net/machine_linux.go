@@ -19,7 +19,7 @@ func raftStressUseSocket()
 //go:linkname raftStressNeedRealTime runtime.raftStressNeedRealTime
 func raftStressNeedRealTime(reason string)
 
-func raftStressNeedKernel() { raftStressNeedRealTime("needs a socket of the kernel") }
+func raftStressNeedKernel() { raftStressNeedRealTime("needs a real socket") }
 
 func raftStressYield() { runtime.Gosched() }
 

@@ -147,8 +147,8 @@ func raftStressSocket() {
 // memory, nor wait for the baton. The host puts the name of the program in the place of PROGRAM.
 func raftStressEndIfMixed() {
 	if shared := raftStressShared; shared.foreign > 0 && shared.hasSockets {
-		raftStressNeedRealTime("uses sockets beside PROGRAM, which is no program of the module")
+		raftStressNeedRealTime("uses sockets and runs PROGRAM, which is outside the module")
 	} else if shared.foreign > 0 && shared.started > 0 {
-		raftStressNeedRealTime("starts servers beside PROGRAM, which is no program of the module")
+		raftStressNeedRealTime("starts servers and runs PROGRAM, which is outside the module")
 	}
 }

@@ -125,7 +125,7 @@ func (mail *raftStressMailBlocks) allocate() uint32 {
 		return block
 	}
 	if mail.made++; int(mail.made) == len(mail.blocks) {
-		raftStressEndForRealTime("has more than 128 MB on their way between processes")
+		raftStressEndForRealTime("has more than 128 MB in flight between processes")
 	}
 	return mail.made
 }

@@ -76,7 +76,7 @@ func (c *raftStressCall) onSocket() (uintptr, Errno) {
 		}
 	default:
 		if c.trap != SYS_IOCTL || n[1] == TIOCINQ {
-			raftStressNeedRealTime("needs a socket of the kernel")
+			raftStressNeedRealTime("needs a real socket")
 		}
 	}
 	return c.perform()
@@ -90,7 +90,7 @@ func (c *raftStressCall) message(m *Msghdr, flags uintptr) (uintptr, Errno) {
 		return raftStressReceive(socket, vectors, flags, m.Name, &m.Namelen)
 	}
 	if m.Controllen > 0 && (*Cmsghdr)(unsafe.Pointer(m.Control)).Level == SOL_SOCKET {
-		raftStressNeedRealTime("needs a socket of the kernel")
+		raftStressNeedRealTime("needs a real socket")
 	}
 	return raftStressSend(socket, vectors, m.Name, m.Namelen)
 }

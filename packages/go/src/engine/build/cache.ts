@@ -67,7 +67,7 @@ export function diskIsFull(details: string): Error {
 function withFolder(error: unknown): unknown {
   const { code } = error as NodeJS.ErrnoException;
   if (code !== "ENOSPC" && code !== "EDQUOT") return error;
-  return diskIsFull(`make room in '${cacheFolder()}' or set XDG_CACHE_HOME`);
+  return diskIsFull(`free up space in '${cacheFolder()}' or set XDG_CACHE_HOME`);
 }
 
 /** Number of compiled tests that are kept, those used last. */

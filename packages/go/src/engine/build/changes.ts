@@ -72,7 +72,7 @@ const newestTested = "go1.27.0";
 export function notSupported({ version }: GoSettings, why: string): NotSupported {
   const remedy = `update raft-stress, or set GOTOOLCHAIN=${newestTested}`;
   return new NotSupported(
-    `raft-stress cannot change the library of ${version}: ${why}`,
+    `raft-stress cannot patch the standard library of ${version}: ${why}`,
     false,
     remedy,
   );
@@ -81,7 +81,7 @@ export function notSupported({ version }: GoSettings, why: string): NotSupported
 /** Returns that error for the output of a failed build, without the folder of the overlay. */
 export function doesNotCompile(settings: GoSettings, output: string): NotSupported {
   const error = firstError(output).replace(/^\S*[\\/]\d+-/, "");
-  return notSupported(settings, `with the changes it does not compile: ${error}`);
+  return notSupported(settings, `it does not compile with the patches: ${error}`);
 }
 
 /** Returns the changed sources of Go's library. Throws NotSupported if a place is missing. */

@@ -60,7 +60,7 @@ export function buildArguments(
 /** The flags that a simulation cannot have, each with the value that turns it off. */
 const unsuitable = [
   // With it, types have other addresses in each process. WebAssembly does not have that mode.
-  { name: "buildmode", on: "pie", off: "default", why: "a seed would not repeat its run" },
+  { name: "buildmode", on: "pie", off: "default", why: "runs would not be reproducible" },
   { name: "trimpath", on: "true", off: "false", why: "a failure could not be traced to its files" },
 ];
 
@@ -77,7 +77,7 @@ export function unsuitableIn(defaults: Flags): readonly string[] {
     .filter(({ name, on }) => defaults.get(name) === on)
     .map(({ name, on, why }) => {
       const flag = on === "true" ? `-${name}` : `-${name}=${on}`;
-      return `${flag} in GOFLAGS is left out, because with it ${why}`;
+      return `${flag} in GOFLAGS is ignored, because with it ${why}`;
     });
 }
 

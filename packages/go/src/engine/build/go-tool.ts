@@ -35,8 +35,8 @@ export function whyNotCompiled(error: CannotCompile): string {
   const line = firstError(error.message);
   if (error instanceof NotSupported) return error.remedy ? `${line}; ${error.remedy}` : line;
   return error instanceof HooksDoNotCompile
-    ? `by a fault of raft-stress, the sources do not compile with its hooks: ${line}`
-    : `for the virtual clock it does not compile: ${line}`;
+    ? `because of a bug in raft-stress, the sources do not compile with its hooks: ${line}`
+    : `it does not compile for the virtual clock: ${line}`;
 }
 
 /** The tests cannot run on the virtual clock. The message is the reason. */

@@ -191,7 +191,9 @@ function remarksOn(story: Story, { note, keys, outdates }: Reached, lost: readon
   const name = story.name(note.server);
   const checked = outdates && lineOf(frameOf(outdates)!);
   if (outdates?.kind === "make" && note.kind === "set")
-    return [`${name} made the message at ${checked}, and set ${targetOf(note)} before it was sent`];
+    return [
+      `${name} built the message at ${checked}, and set ${targetOf(note)} before it was sent`,
+    ];
   if (outdates && note.kind === "set")
     return [`${name} checked ${targetOf(note)} at ${checked}, but it changed before ${name} acted`];
   if (note.kind !== "save" && note.kind !== "snapshot") return [];

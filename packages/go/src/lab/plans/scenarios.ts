@@ -225,7 +225,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
   LargeCommands: {
     ...commands,
     servers: [3],
-    title: "commands of up to 100 KB beside small ones",
+    title: "commands of up to 100 KB mixed with small ones",
     write: (w) => w.rounds(12, () => largeCommands(w)),
   },
 };

@@ -43,13 +43,14 @@ const table = {
     addsUp: true,
     shrinksCount: true,
     values: [count],
-    words: (number) => `give each leader ${counted(number, "command")}`,
+    words: (number) => `propose ${counted(number, "command")} to each leader`,
     needs: "commands",
   },
   submitLarge: {
     shrinksCount: true,
     values: [count, [1, 2 ** 20]],
-    words: (number, bytes) => `give each leader ${counted(number, "command")} of ${bytes} bytes`,
+    words: (number, bytes) =>
+      `propose ${counted(number, "command")} of ${bytes} bytes to each leader`,
     needs: "commands",
   },
   elect: {
@@ -61,9 +62,13 @@ const table = {
           ? `wait until one of ${set} leads`
           : `let ${set} win an election: until then, the requests of the others are lost`,
   },
-  split: { values: ["groups"], words: (groups) => `split the network: ${groups}` },
+  split: { values: ["groups"], words: (groups) => `partition the network: ${groups}` },
   isolate: { values: some, words: (set) => `disconnect ${set}` },
-  cut: { values: pair, words: (from, to) => `lose all from ${from} to ${to}`, never: oneWay },
+  cut: {
+    values: pair,
+    words: (from, to) => `drop all messages from ${from} to ${to}`,
+    never: oneWay,
+  },
   heal: { values: [], words: () => "connect all servers" },
   holdRequests: {
     values: pair,
@@ -74,9 +79,12 @@ const table = {
     values: pair,
     words: (from, to) => `hold back the replies from ${from} to ${to}`,
   },
-  pass: { values: [], words: () => "let new messages pass; the held ones stay behind" },
+  pass: {
+    values: [],
+    words: () => "deliver new messages again, but keep holding the earlier ones",
+  },
   release: { values: [], words: () => "deliver the messages that were held back" },
-  lose: { values: [perCent], words: (share) => `from now on lose ${share}% of the messages` },
+  lose: { values: [perCent], words: (share) => `from now on drop ${share}% of the messages` },
   lateRequests: {
     values: [ms],
     words: (most) => `from now on delay half of the requests by up to ${most} ms`,
@@ -122,7 +130,7 @@ const table = {
     needs: "crashes",
   },
   pause: { values: some, words: (set) => `pause ${set}`, never: "pause a server" },
-  resume: { values: some, words: (set) => `let ${set} go on after the pause` },
+  resume: { values: some, words: (set) => `resume ${set}` },
   slowService: {
     values: ["servers", [1, 500]],
     words: (set, time) => `from now on a service takes ${time} ms for each message, on ${set}`,
@@ -137,16 +145,16 @@ const table = {
   calm: { values: [], words: () => "end all losses, delays and planned crashes" },
   agree: {
     values: some,
-    words: (set) => `end the faults of ${set}, which must agree`,
+    words: (set) => `heal the faults of ${set}, which must reach agreement`,
     // No Raft could pass otherwise.
     check: ([set = ""], size) =>
       set === "all" || new Set(set.match(/\d/g)).size > size / 2
         ? undefined
-        : "the digits must be those of a majority",
+        : "the listed servers must form a majority",
   },
   catchUp: {
     values: [],
-    words: () => "end all faults: all servers must catch up without a new command",
+    words: () => "heal all faults: all servers must catch up without a new command",
     needs: "commands",
   },
   stepDown: {
@@ -155,7 +163,8 @@ const table = {
   },
   flood: {
     values: [],
-    words: () => "end all faults, and restart the leader while requests of old terms keep arriving",
+    words: () =>
+      "heal all faults, and restart the leader while requests of old terms keep arriving",
     needs: "crashes",
     never: repeats,
   },
@@ -178,7 +187,7 @@ export const labLanguage: Language<LabMeaning> = {
   notes: unusualFaults,
   meanings,
   roles: { L: "the leader", F: "a follower" },
-  end: "end all faults: all servers must agree",
+  end: "heal all faults: all servers must agree",
 };
 
 /** Returns a sentence on the faults that the course never injects, if the steps have any. */
@@ -190,7 +199,8 @@ function unusualFaults(steps: readonly Step[]): readonly string[] {
     ...steps.flatMap(([verb]) => meanings[verb]!.never ?? []),
   ]);
   if (never.size === 0) return [];
-  return [`unlike this plan, the course's tests never ${[...never].join(", or ")}`];
+  const faults = [...never].join(", or ");
+  return [`the course's tests never ${faults}, but may still trigger this bug`];
 }
 
 /** Returns the size of all large commands in the text of a plan. */

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { basename } from "node:path";
 import type { InvariantViolation } from "@raft-stress/harness/invariants";
 import type { RaftEvent } from "../../raft/event.ts";
+import type { Site } from "../../verdict/details.ts";
 import { type Frame, isOfGo } from "../../verdict/frames.ts";
 import { siteOf, sourceLines } from "../../verdict/sites.ts";
 import type { RunFailure } from "../../verdict/verdict.ts";
@@ -33,11 +34,12 @@ export function failureOf(violation: InvariantViolation, context: Context): RunF
   const { event, report } = byNumber.get(number)!;
   const isTorn = isTornVote(violation);
   const lead = isTorn ? lastVoteWrite(event.server, context) : lastRoleChange(event, context);
-  const { culprit, within, facts, sites } = blame(
-    context,
-    isTorn && lead ? byNumber.get(lead.event)!.report : report,
-  );
+  const { culprit, within, facts, sites } =
+    separateClusters(violation, context) ??
+    blame(context, isTorn && lead ? byNumber.get(lead.event)!.report : report);
   const detail = within ?? (event.type === "started" ? lostPart(reason) : undefined);
+  // Accepted failures store this. It has no line number, so that it survives an upgrade.
+  const cause = `${details.cause} ${culprit}${detail ? ` (${detail})` : ""}`;
   const isNew = lead !== undefined && details.evidence.every((step) => step.event !== lead.event);
   const shown = [...details.evidence, ...(isNew ? [lead] : [])].sort((a, b) => a.event - b.event);
   const steps = shown.map((step) => {
@@ -49,9 +51,8 @@ export function failureOf(violation: InvariantViolation, context: Context): RunF
   return {
     ...details,
     kind: "violation",
-    // Accepted failures store this. It has no line number, so that it survives an upgrade.
-    cause: `${details.cause} ${culprit}${detail ? ` (${detail})` : ""}`,
-    headline: `${details.cause} ${culprit}`,
+    cause,
+    headline: cause,
     reason,
     event: number,
     atMs: report.atMs,
@@ -76,7 +77,7 @@ function lastVoteWrite(server: number, { byNumber }: Context) {
   const found = [...byNumber].findLast(
     ([, { report }]) => report.server === server && isVoteWrite(report),
   );
-  const text = `S${server} saved a part of a vote`;
+  const text = `S${server} persisted part of a vote`;
   return found && { event: found[0], atMs: found[1].report.atMs, server, text };
 }
 
@@ -92,8 +93,41 @@ function lastRoleChange({ type, server }: RaftEvent, { byNumber }: Context) {
   return undefined;
 }
 
+interface Blame {
+  readonly culprit: string;
+  /** The function of the library. */
+  readonly within?: string | undefined;
+  readonly facts: readonly string[];
+  readonly sites: readonly Site[];
+}
+
+/** Servers that have never had a voter in common conflict even if the library is correct. */
+function separateClusters({ details }: InvariantViolation, context: Context): Blame | undefined {
+  const [first, second] = new Set(details.evidence.flatMap(({ server }) => server ?? []));
+  if (first === undefined || second === undefined) return undefined;
+  const reportsOf = (server: number) =>
+    [...context.byNumber].flatMap(([number, reported]) =>
+      number <= context.number && reported.event.server === server ? reported : [],
+    );
+  const votersOf = (server: number) =>
+    reportsOf(server).flatMap(({ event }) =>
+      event.type === "members" ? event.members.voterSets.flat() : [],
+    );
+  const [ours, theirs] = [votersOf(first), votersOf(second)];
+  if (!ours.includes(first) || !theirs.includes(second) || ours.some((it) => theirs.includes(it)))
+    return undefined;
+  return {
+    culprit: "by servers that were bootstrapped separately",
+    facts: [
+      `the configurations of S${first} and S${second} have no voter in common: bootstrap only ` +
+        "one server, or give all servers the same initial configuration",
+    ],
+    sites: startSites(reportsOf(second)[0]!.report, context.library),
+  };
+}
+
 /** `decisive` is the report whose call stack is shown if the library is at fault. */
-function blame(context: Context, decisive: LibraryReport) {
+function blame(context: Context, decisive: LibraryReport): Blame {
   const { library, reports, byNumber, number } = context;
   const { event, report } = byNumber.get(number)!;
   const breach = library.traits.doesIo ? breachBefore(report, context.breaches) : undefined;

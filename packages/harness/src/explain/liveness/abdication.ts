@@ -43,7 +43,10 @@ export function explainAbdication(standstill: Standstill): Finding | undefined {
       ...(occasion === undefined ? [] : [`this happened when S${server} ${occasion.text}`]),
       ...(heard.length === 0
         ? []
-        : [`${serverNames(heard)} had answered it in the last 200 ms, with itself ${count}`]),
+        : [
+            `${serverNames(heard)} had answered it in the last 200 ms; including itself, that is ` +
+              `${count}`,
+          ]),
       ...(abdications.length < 2
         ? []
         : [`leaders stepped down in their own term ${abdications.length} times`]),

@@ -83,7 +83,7 @@ const although = (text: string, ...details: string[]): Refusal => ({
 export function refusalReason(call: TracedCall, standstill: Standstill): Refusal {
   const { sent, to, from, answer } = call;
   if (answer === undefined) return legal(unansweredReason(call, standstill));
-  if (isGranted(call)) return legal("whose reply that grants it did not arrive in time");
+  if (isGranted(call)) return legal("whose vote did not arrive in time");
   const term = numberOf(sent, "term")!;
   const replyTerm = numberOf(answer, "term") ?? term;
   if (replyTerm > term) return legal(`which was already in term ${replyTerm}`);
@@ -119,7 +119,7 @@ export function refusalReason(call: TracedCall, standstill: Standstill): Refusal
     ...(hasKeptVote
       ? [`S${to} still had its vote of term ${state.currentTerm} for S${state.votedFor}`]
       : []),
-    `${logs}: that of S${from} is up-to-date enough (§5.4.1)`,
+    `${logs}: the log of S${from} is sufficiently up-to-date (§5.4.1)`,
     ...(all.includes(from) && all.includes(to) ? [] : [`S${to} uses ${text}`]),
   );
 }

@@ -21,8 +21,8 @@ function refusedChange({ server, term }: Leadership, end: Standstill): string | 
   if (!members.all.includes(server)) return `${leads}, although it is not among ${members.text}`;
   if (kind !== "noMemberChange") return undefined;
   return states[server]?.lastTerm === term
-    ? `${leads}, but does not complete a change: it still uses ${members.text}`
-    : `${leads} without an entry of that term: it must commit one before it changes the members`;
+    ? `${leads}, but does not complete a membership change: it still uses ${members.text}`
+    : `${leads} without an entry of that term: it must commit one before a membership change`;
 }
 
 function refusedCommands({ server, term, since }: Leadership, { history, endMs }: Standstill) {

@@ -59,7 +59,7 @@ function refuses(exchange: Exchange, { history }: Standstill): Finding | undefin
   const isStuck = known !== undefined && known.reply!.event < last.sent.event;
   return {
     sentence:
-      `S${follower} refuses the AppendEntries of S${leader}, the leader: ` +
+      `S${follower} rejects AppendEntries from S${leader}, the leader: ` +
       `${times(refusals.length)} in ${duration(overMs)}`,
     facts: [
       placeOf(indices, leader, isStuck),

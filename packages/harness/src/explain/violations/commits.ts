@@ -188,7 +188,10 @@ function withoutReply(
       sets("role"),
     );
   const servers = holders === 1 ? "one copy" : `${holders} copies`;
-  return `${servers} sufficed for S${leader}: no old or late acknowledgements make up a majority`;
+  return (
+    `S${leader} committed with only ${servers}: even stale or late acknowledgements do not add ` +
+    "up to a majority"
+  );
 }
 
 /** Returns the highest index that each follower had acknowledged to the leader in its term. */

@@ -293,7 +293,7 @@ function deleted(its: Case): ReturnType<Explain> {
   const moved = movedBack(its.history, its.server, its.failure.event);
   return moved?.event === its.failure.event
     ? {
-        violation: `the log of S${its.server} no longer has its entries at their indices`,
+        violation: `the entries in the log of S${its.server} have moved to different indices`,
         steps: [],
       }
     : occasion(its);

@@ -42,14 +42,14 @@ export function lateSave(sequel: History, server: number, event: number): readon
   const operation = save.detail?.kind === "save" && save.detail.fileOperation;
   if (operation)
     return [
-      `if the run goes on, S${server} next changes a file in event ${save.event} (${operation})`,
+      `if the run continues, S${server} next changes a file in event ${save.event} (${operation})`,
     ];
   const occasion = occasionOf(sequel, server, save.event);
   if (occasion === undefined)
-    return [`if the run goes on, S${server} saves its state ${later}, without a new message`];
+    return [`if the run continues, S${server} saves its state ${later}, without a new message`];
   // After a save in the event itself, the contents are wrong and not the time.
   return own.find(isSave) === save
-    ? [`if the run goes on, S${server} does not save until it has ${occasion.text}, ${later}`]
+    ? [`if the run continues, S${server} does not save until it has ${occasion.text}, ${later}`]
     : [];
 }
 

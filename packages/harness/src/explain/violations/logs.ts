@@ -31,7 +31,7 @@ function sentWrongly(history: History, call: TracedCall): string | undefined {
   if (expected !== undefined && (previousTerm ?? 0) > 0 && previousTerm !== expected)
     return (
       `sent prevLogTerm ${previousTerm} for index ${first}, ` +
-      `${first === 0 ? "where no entry is" : `but its own entry is of term ${expected}`}`
+      `${first === 0 ? "where there is no entry" : `but its own entry is of term ${expected}`}`
     );
   for (let index = first + 1; index <= last!; index++) {
     const [term, ownTerm] = [history.termSent(call, index), termIn(own, index)];

@@ -30,10 +30,13 @@ export function staleRead(history: History, server: number, event: number): read
   const count = `with S${server} itself ${voters.count([server, ...heard])}`;
   if (heard.length > 0)
     return [`after the call it had heard only from ${serverNames(heard.sort())}, ${count}`];
-  const late = "replies to requests from before the call: they do not show that it still led";
+  const late =
+    "replies to requests sent before the call, which do not prove that it was still the leader";
   if (answered.length > 0) return [`after the call it had received only ${late}`];
   const rate = history.last("clock", server, event)?.detail.rate ?? 1;
   const clock = `its clock ran at ${rate} times the normal rate, which extends any lease`;
-  const none = "after the call it had heard from no server: it could not know whether it still led";
+  const none =
+    "after the call it had heard from no server: it could not know whether it was still the " +
+    "leader";
   return rate < 1 ? [none, clock] : [none];
 }

@@ -13,7 +13,7 @@ export function checkMembers(checks: Checks, record: ServerRecord, members: Memb
   // By Log Matching, the log was only extended if it still has its former last entry.
   const isExtended = former !== undefined && record.termAt(former.lastIndex) === former.lastTerm;
   const isSame = former?.text === text;
-  const began = `S${server} began to use the members ${text}`;
+  const began = `S${server} switched to the configuration ${text}`;
   const seen = isSame ? former.seen : evidence(checks.now, server, began);
   // After a truncation, an earlier entry may have the same members.
   const index = !isExtended ? 0 : isSame ? former.index : former.lastIndex + 1;
@@ -35,7 +35,10 @@ export function checkMembers(checks: Checks, record: ServerRecord, members: Memb
 function how(record: ServerRecord, former: UsedMembers, isSame: boolean): string {
   const { commitIndex, baseIndex, lastIndex } = record;
   const isCut = baseIndex < former.lastIndex && !record.holds(former.lastIndex, former.lastTerm);
-  if (isCut) return isSame ? ": it kept them when it deleted the end of its log" : "";
+  if (isCut) return isSame ? ": it kept that configuration when it truncated its log" : "";
   if (isSame || lastIndex > former.lastIndex || commitIndex <= former.commitIndex) return "";
-  return `: they changed when it committed index ${commitIndex}, not when it got the entry`;
+  return (
+    `: the configuration changed when it committed index ${commitIndex}, not when it appended ` +
+    "the entry"
+  );
 }

@@ -240,7 +240,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     faults: heartbeats,
   },
   LargeCommands: {
-    title: "commands of up to 1 MB beside small ones",
+    title: "commands of up to 1 MB mixed with small ones",
     servers: 3,
     duration: longDuration,
     reaches: [],

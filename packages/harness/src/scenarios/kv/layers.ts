@@ -10,7 +10,7 @@ export function layerNotes(error: RunError, cluster: Cluster): readonly string[]
   if (error.details.aspect === "safety") {
     return cluster.monitor === undefined
       ? []
-      : ["no invariant of Raft was violated: the fault is in the service or in its clerk"];
+      : ["no Raft invariant was violated, so the bug is in the service or its clerk"];
   }
   const live = Array.from({ length: cluster.size }, (_, server) => server).filter((server) =>
     cluster.isAlive(server),

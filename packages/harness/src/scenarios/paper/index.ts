@@ -31,9 +31,14 @@ export const paperTests: readonly LabTest[] = [
   changes("ReplaceServers", 3, 6, "each server is replaced by another one", members.replaceServers),
   changes("RemoveLeaders", 5, 5, "leaders are removed from the cluster", members.removeLeaders),
   changes("Learners", 3, 5, "learners are promoted, and join a minority", members.learners),
-  changes("ChangesUnderFaults", 3, 5, "members change during faults", members.underFaults),
+  changes("ChangesUnderFaults", 3, 5, "membership changes during faults", members.underFaults),
   faults("Reads", "reads on new, deposed, paused and partitioned leaders", reads, "readIndex"),
-  faults("Transfers", "transfers to servers in any state", transfers, "transferLeadership"),
+  faults(
+    "Transfers",
+    "leadership transfers to servers in any state",
+    transfers,
+    "transferLeadership",
+  ),
   {
     ...faults("SlowWrites", "servers crash during writes that take time or fail", crashesAtSaves),
     snapshots: true,

@@ -35,7 +35,7 @@ export async function findLines(
   const base: Variation = { ...(plan && { plan }), schedules: "in-turn", starts };
   const setting = settingOf(trials, tested, base, from);
   const control = new Arm(trials, base, trials.newProofSeeds());
-  trials.stage = "letting goroutines run in turn";
+  trials.stage = "trying FIFO scheduling";
   await control.extend(proofRuns, ({ failed }) => trials.usedShare > (failed > 1 ? 0.05 : 0.2));
   const noPreemption = () =>
     ({ type: "noPreemption", control: control.asControl, start: start.type }) as const;
@@ -78,11 +78,11 @@ async function proveLines(
   control: Arm,
 ): Promise<Finding | undefined> {
   const { trials } = setting;
-  trials.stage = "proving it with new seeds";
+  trials.stage = "confirming the result with new seeds";
   const slow = control.with({ slowLines: formatSlowLines(lines) });
   if (!(await failsMore(trials, slow, control))) return undefined;
   const { rate } = slow;
-  trials.stage = "finding out who acts meanwhile";
+  trials.stage = "finding what other goroutines do during the delay";
   const listed = await trials.run({ ...slow.variation, probe: { isListed: true } }, rate.seeds[0]!);
   return {
     delays: listed?.switches?.delays,
@@ -118,7 +118,7 @@ async function whyInTurn(inTurn: Arm, setting: Setting): Promise<Finding | undef
     return findTimeOfDay(trials, inTurn, base.starts.fromMs);
   // A Raft that mostly fails does so for more than one decision of the scheduler.
   if (isLab || failed <= runs / 2) return undefined;
-  trials.stage = "trying other orders";
+  trials.stage = "trying other schedules";
   const others = { ...base, schedules: "plain,points" };
   const passing = await trials.forPasses(() =>
     trials.count(

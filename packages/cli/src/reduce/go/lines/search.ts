@@ -46,7 +46,7 @@ async function searchWith(
     return candidate;
   };
 
-  trials.stage = "making the last lines slow";
+  trials.stage = "delaying the last lines";
   const [last, ...earlier] = switches.lines;
   if (last !== undefined) await attempt([last], tries);
   const others = [...earlier.filter(isOwn), ...earlier.filter((line) => !isOwn(line))];
@@ -56,15 +56,15 @@ async function searchWith(
   // In a long run, each switch that is left out changes all that follows, so that leaving out lines
   // takes many seeds. Trying each line alone is quicker there.
   const scan = async (lines: readonly SwitchedLine[]) => {
-    trials.stage = "making one line slow at a time";
+    trials.stage = "delaying one line at a time";
     for (const line of lines.slice(0, mostScanned))
       if (await attempt([line], Math.ceil(tries / 3), 2)) await attempt([line], tries);
   };
   if (setting.isLab) await scan(others.slice(recentLines));
   if (earlier.length > 0 && (best?.score ?? 0) < goodScore && !trials.isSearchOver) {
-    trials.stage = "leaving out lines";
+    trials.stage = "removing unnecessary delays";
     const needed = await neededLines(trials, setting.failed, switches, tries);
-    trials.stage = "making the remaining lines slow";
+    trials.stage = "delaying the remaining lines";
     if (needed.length > 0 && needed.length <= mostLines) await attempt(needed, tries);
   }
   if (setting.isLab || (best?.score ?? 0) >= goodScore) return best;

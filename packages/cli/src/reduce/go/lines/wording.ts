@@ -39,7 +39,7 @@ function late({ delayMs }: SlowLine): string {
 /** Returns a clause such as `the goroutine at raft.go:534 is 5 ms late`. */
 export function clauseOf(slow: TunedLine): string {
   const place = `${slow.file}:${slow.line}`;
-  if (slow.isGo) return `the goroutine from ${place} runs before its starter goes on`;
+  if (slow.isGo) return `the goroutine from ${place} runs before its parent continues`;
   const clause = {
     before: `the goroutine at ${place} is ${late(slow)}`,
     after: `the goroutine is ${late(slow)} after ${place}`,
@@ -83,7 +83,7 @@ function actAt(line: Line): string {
 export function sleepAdvice({ found, phase }: TunedLine, delayMs: number): string | undefined {
   const sleep = `time.Sleep(${delayMs === 1 ? "" : `${delayMs} * `}time.Millisecond)`;
   const [place, source] = [shortPlace(found), sourceOf(found)];
-  if (phase === "start") return `put ${sleep} first in the goroutine of ${place}`;
+  if (phase === "start") return `put ${sleep} at the start of the goroutine from ${place}`;
   // Cond.Wait takes its lock again, and deferred calls run in the reverse order.
   if (source === "" || (found.isLock && !/Lock\(|Do\(/.test(source))) return undefined;
   if (source.startsWith("defer "))
@@ -91,6 +91,7 @@ export function sleepAdvice({ found, phase }: TunedLine, delayMs: number): strin
   if (phase === "before")
     return `put ${sleep} before ${source.startsWith("case ") ? "the select of " : ""}${place}`;
   if (/^(?:return\b|}$)/.test(source))
-    return `put defer ${sleep} first in the function of ${place}`;
-  return `put ${sleep} ${source.startsWith("select") ? "first in the cases of" : "after"} ${place}`;
+    return `put defer ${sleep} at the start of the function that contains ${place}`;
+  const where = source.startsWith("select") ? "at the start of each case of" : "after";
+  return `put ${sleep} ${where} ${place}`;
 }

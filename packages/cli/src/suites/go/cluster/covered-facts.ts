@@ -20,7 +20,7 @@ export function coveredFacts(
   }
   const lacks = (method: string) => cluster?.system?.methods.includes(method) === false;
   if (cluster?.system?.hasStaleReads) limits.push("linearizable reads, because of StaleReads");
-  if (lacks("State")) limits.push("comparing the states of servers (define State)");
+  if (lacks("State")) limits.push("comparing replicas (define State)");
   if (lacks("Leads") && (hooks === undefined || hooks.whyIncomplete !== undefined))
     limits.push("faults aimed at the leader, if followers forward writes (define Leads)");
   const cgo = [...new Set(binaries.flatMap(({ cgoPackages = [] }) => cgoPackages))];

@@ -32,8 +32,8 @@ export function leaveOutCluster(
   if (file === undefined) return;
   const areOurs = selected().map(({ name }) => file.tests.includes(name));
   const line =
-    `the tests of faults for ${shownPath(file.path)} are left out: they need the native engine, ` +
-    `which cannot be used: ${why}`;
+    `the fault injection tests for ${shownPath(file.path)} were skipped, because the native ` +
+    `engine cannot be used: ${why}`;
   if (!areOurs.includes(false)) throw new UserError(line, exitCodes.notLoaded);
   if (areOurs.includes(true)) omit(`${line}; -skip TestCluster runs only the others`);
 }
@@ -58,11 +58,16 @@ export function possibleTests(
   const gaps = [
     ...leftOut,
     ...file.taken.map((name) => `the package has its own ${name}`),
-    ...(has("State") ? [] : ["comparing the states of servers needs State"]),
-    ...(has("Transfer") || system.servers === 1 ? [] : ["letting each server lead needs Transfer"]),
-    ...(system.hasStaleReads ? ["with StaleReads, only the last reads must be up to date"] : []),
+    ...(has("State") ? [] : ["comparing replicas needs State"]),
+    ...(has("Transfer") || system.servers === 1
+      ? []
+      : ["making each server the leader needs Transfer"]),
+    ...(system.hasStaleReads ? ["with StaleReads, only the final reads must be up to date"] : []),
   ];
-  if (gaps.length > 0) notify(`left out for ${shownPath(file.path)}: ${gaps.join("; ")}`);
+  if (gaps.length > 0)
+    notify(
+      [`some tests and checks are skipped for ${shownPath(file.path)}:`, ...gaps].join("\n  "),
+    );
   return possible;
 }
 

@@ -70,12 +70,15 @@ function whatIsLeftOut(plans: PlanSupport, tests: readonly TestInfo[]): string |
   if (lacked.length === 0) return undefined;
   const why = [...new Set(Object.values(lacks))].join(", and ");
   const names = tests.map(({ name }) => name).join(", ");
-  return `part X has no ${lacked.join(" or ")}, because ${why}${names && `; left out: ${names}`}`;
+  return `part X has no ${lacked.join(" or ")}, because ${why}${names && `; skipped: ${names}`}`;
 }
 
 function checkPlan(plan: string, tests: readonly TestInfo[], { lacks }: PlanSupport): void {
   if (!tests.some(({ isBeyond }) => isBeyond))
-    throw new UserError("--plan needs a test of part X: name one, such as TestRandomWeather2X");
+    throw new UserError(
+      "--plan needs a part X test or a cluster test, such as TestRandomWeather2X or " +
+        "TestClusterWeather",
+    );
   try {
     const steps = parsePlan(plan);
     if (steps[0]![0] !== "servers") throw new BadPlan("for a lab it must begin with servers:N");

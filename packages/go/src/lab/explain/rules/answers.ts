@@ -49,7 +49,7 @@ export function answerTo(story: Story, operation: Operation | undefined, distanc
   const read = `${story.name(returned.server)} read the reply as ${shown(returned.message)}`;
   const stale =
     !isEqual(answer.message, returned.message) &&
-    from(returned, [], begins.aside, `${read}: gob leaves out empty fields`);
+    from(returned, [], begins.aside, `${read}: gob omits fields with zero values`);
   const odd = oddAnswer(story, attempt);
   const told = operation.end?.results.filter((it) => typeof it === "string" || isStruct(it)) ?? [];
   const error = acceptedError(story, answer, operation.end);

@@ -153,7 +153,7 @@ export function otherCommand(story: Story, server: ServerLabel, index: number): 
   const isTable = (value: Value) => typeof value === "object" && !isStruct(value);
   const isShared = isTable(a) && isTable(b) && path !== "Command";
   const difference = isShared
-    ? `${path} has other elements ${after} than it had ${before}`
+    ? `${path} has different elements ${after} than it had ${before}`
     : `${path} is ${shown(a)} ${before}, but ${shown(b)} ${after}`;
   const moved = [later, first].flatMap(({ message, server }) => {
     const given = story

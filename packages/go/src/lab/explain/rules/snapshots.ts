@@ -62,7 +62,7 @@ export function rolledBack(story: Story): Clues {
       if (index === undefined || !before || !next || lastIndexOf(before)! <= index) continue;
       const restore = story.wayFrom(note).filter(isLasting).find(restores);
       if (restore === undefined || (indexOf(next) ?? 0) <= index + 1) continue;
-      const order = `after index ${lastIndexOf(before)}, and went on with ${indexOf(next)}`;
+      const order = `after index ${lastIndexOf(before)}, and continued with ${indexOf(next)}`;
       const fact = `${story.name(note.server)} restored a snapshot up to index ${index} ${order}`;
       return together(fact, { shown: [{ note: restore }] });
     }

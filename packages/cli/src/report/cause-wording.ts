@@ -1,0 +1,21 @@
+// Histories and accepted failures store the text of a cause, so it can never change. Reports show
+// these phrases instead.
+const rewordings: readonly (readonly [stored: string, shown: string])[] = [
+  ["the same seed gave another run", "the same seed produced a different run"],
+  ["a server exits without a word", "a server exits without printing anything"],
+  ["wait for ever", "are blocked forever"],
+  ["waits for ever", "is blocked forever"],
+  ["a command got another index than expected", "a command got an unexpected index"],
+  ["is applied at another index than", "is applied at a different index than"],
+  ["an operation had another result than expected", "an operation had an unexpected result"],
+  ["a client got another value than", "a client read a different value than"],
+  ["an operation was carried out that was not committed", "an uncommitted operation was applied"],
+  ["servers have carried out an operation", "servers have applied an operation"],
+  ["an operation that was not carried out", "an operation that was not applied"],
+  ["the version does not fit the number of puts", "the version does not match the number of puts"],
+  ["leaders do not stay in a healed majority", "leadership is unstable in a healed majority"],
+];
+
+export function reworded(cause: string): string {
+  return rewordings.reduce((text, [stored, shown]) => text.replace(stored, shown), cause);
+}
