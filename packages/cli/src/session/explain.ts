@@ -51,13 +51,15 @@ export async function explain(
     onReduced();
     return { ...cause, shortest };
   };
+  const mainCauses = Math.min(causes.length, explainedCauses);
   const postponed: [Cause, Refine][] = [];
   for (const [i, cause] of causes.entries()) {
-    if (cancelSignal.aborted || (i >= explainedCauses && shareOf(1) < leastShareMs)) break;
+    if (cancelSignal.aborted || (i >= mainCauses && shareOf(1) < leastShareMs)) break;
     const reduction = await backend.reduce!({
       cause: cause.text,
       run: cause.shortest,
-      shareMs: shareOf(causes.length - i),
+      // The less frequent causes get only the time that the others leave.
+      shareMs: shareOf((i < mainCauses ? mainCauses : causes.length) - i),
       cancelSignal,
       startProgress: (ms) => startSearchProgress(cause.shortest.job.test, ms, options, output),
       saveLog: (result) => saveLog(result, i === 0 ? "shortest" : `shortest-${i + 1}`),
