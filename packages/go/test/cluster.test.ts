@@ -128,15 +128,15 @@ describe("the output of servers", () => {
     const contrast = new LogContrast();
     const printing = (...lines: readonly string[]) => recordOf(lines.map((it) => ["log", 0, it]));
     for (const word of ["one", "two", "three"]) {
-      contrast.add(printing("won term 1"), "plan", undefined);
-      contrast.add(printing("won term 2", "dropped entry 7", word), "plan", "cause");
+      contrast.add(printing("won term 1"), "plan", undefined, word);
+      for (const _ of ["run", "replay"])
+        contrast.add(printing("won term 2", "dropped entry 7", word), "plan", "cause", word);
     }
     expect(
       contrast.sentences(printing("won term 3", "one", "dropped entry 9"), "plan", "cause"),
     ).toEqual([
       "this line from S0 appears in all 3 failing runs of this plan, and in none " +
-        "of 3 passing runs " +
-        "of it: dropped entry 9",
+        "of 3 passing runs of it: dropped entry 9",
     ]);
   });
 });

@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
 import { completeOptions } from "../../src/options/complete.ts";
@@ -9,6 +10,7 @@ import { renderTable } from "../../src/report/table.ts";
 import { count, emptyTally, type Tally } from "../../src/results/tally.ts";
 import { goalOf } from "../../src/runner/goal.ts";
 import { createPaints } from "../../src/terminal/output.ts";
+import { fileOf } from "../support/rafts.ts";
 import { ending, type FakeRun, finished, someTests } from "../support/tests.ts";
 
 const plain = createPaints(false);
@@ -193,7 +195,7 @@ describe("JSON lines", () => {
         workers: 4,
         clock: "virtual",
         raft: "built-in",
-        version: "1.2.0",
+        version: JSON.parse(readFileSync(fileOf("package.json"), "utf8")).version,
         node: process.versions.node,
       },
       { ...run, ...counts, iteration: 0, seed: "0000000000000000", outcome: "pass" },

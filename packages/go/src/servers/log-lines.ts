@@ -66,9 +66,16 @@ export class LogContrast {
   readonly #passed = new Map<string, Printed>();
   /** By plan and cause, what each failed run has printed. */
   readonly #failed = new Map<string, Printed>();
+  /** A failed run is replayed to explain and record it, which adds no evidence. */
+  readonly #counted = new Set<string>();
 
   /** `plan` is undefined unless other runs may have it, too. `cause` is that of a failed run. */
-  add({ lines }: ClusterRecord, plan: string | undefined, cause: string | undefined): void {
+  add(
+    { lines }: ClusterRecord,
+    plan: string | undefined,
+    cause: string | undefined,
+    seed: string,
+  ): void {
     const patterns = new Set(lines.map(({ text }) => patternOf(text)));
     if (cause === undefined) {
       for (const key of new Set(["", plan ?? ""])) {
@@ -76,7 +83,8 @@ export class LogContrast {
         for (const each of patterns)
           if (known.patterns.size < mostPatterns) known.patterns.add(each);
       }
-    } else if (plan !== undefined) {
+    } else if (plan !== undefined && !this.#counted.has(`${seed} ${plan}`)) {
+      this.#counted.add(`${seed} ${plan}`);
       const known = entryOf(this.#failed, `${plan}\n${cause}`, patterns);
       known.patterns = new Set([...known.patterns].filter((each) => patterns.has(each)));
     }
@@ -89,8 +97,8 @@ export class LogContrast {
     const [failed, all] = [this.#failed.get(`${plan}\n${cause}`), this.#passed.get("")];
     const own = this.#passed.get(plan);
     const passed = own !== undefined && own.runs >= leastRuns ? own : all;
-    if (!failed || !passed || failed.runs < leastRuns || passed.patterns.size >= mostPatterns)
-      return [];
+    if (!failed || !passed || Math.min(failed.runs, passed.runs) < leastRuns) return [];
+    if (passed.patterns.size >= mostPatterns) return [];
     const isUsual = (pattern: string) => Number(all!.patterns.has(pattern));
     const only = [...failed.patterns]
       .filter((pattern) => !passed.patterns.has(pattern) && !cause.includes(pattern))

@@ -56,7 +56,7 @@ export class ClusterRuns {
     // No other run has the plan of a seed.
     const shared = plan === this.#runner.planOf(result.job) ? undefined : plan;
     if (run.stopped === undefined && !(stopsLivelockEarly && failure))
-      this.#contrast.add(record, shared, failure?.cause);
+      this.#contrast.add(record, shared, failure?.cause, result.job.seed);
     const kept = record.losses
       .filter(({ text }) => text.startsWith("kept"))
       .map(({ text }) => ({
