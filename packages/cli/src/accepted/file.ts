@@ -81,7 +81,7 @@ function faultOf(entry: Readonly<Record<string, unknown>>): string | undefined {
   if (lacked !== undefined) return `it needs a "${lacked}"`;
   for (const [name, value] of Object.entries(entry)) {
     if (!fields.some((field) => field === name))
-      return `"${name}" is not a valid field; ` + `expected one of ${fields.join(", ")}`;
+      return `"${name}" is not a valid field; expected one of ${fields.join(", ")}`;
     const expected = name === "subtests" ? "a list" : name === "exitStatus" ? "a number" : "a text";
     if (kindOf(value) !== expected)
       return `"${name}" must be ${expected}, got ${JSON.stringify(value)}`;

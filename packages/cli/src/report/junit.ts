@@ -102,7 +102,7 @@ function testCase(
     .filter(({ acceptedFor }) => acceptedFor === undefined)
     .toSorted((a, b) => b.count - a.count);
   const [main] = found;
-  const message = `${failed} of ${total} runs failed: ` + `${found.map(headlineOf).join("; ")}`;
+  const message = `${failed} of ${total} runs failed: ${found.map(headlineOf).join("; ")}`;
   const blocks = causesOf({ tests: [tally] })
     .toSorted((a, b) => b.count - a.count)
     .map((cause) => causeBlock(cause, options).join("\n"));
