@@ -264,7 +264,7 @@ describe("a Raft that uses global timers, clocks and random numbers", () => {
       while (alive) {
         await new Promise((done) => setTimeout(done, 20 + Math.random() * 30));
         if (env.me === 0) raft.sendToAll();
-        console.log(id, Date.now(), performance.now());
+        if (alive) console.log(id, Date.now(), performance.now());
       }
     };
     void rest();
