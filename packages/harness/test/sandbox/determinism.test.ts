@@ -1,6 +1,6 @@
 import type { MakeRaft } from "@raft-stress/raft/api";
 import fc from "fast-check";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { type Program, runServers, withAmbient } from "../support/ambient.ts";
 import { FixedLeader } from "../support/fixed-leader.ts";
 import { identity, run } from "../support/runs.ts";
@@ -304,6 +304,9 @@ describe("a Raft that uses global timers, clocks and random numbers", () => {
     );
     expect(identity(traced)).toEqual(identity(noTrace));
     expect(traced.log).toMatch(/\d{6} INFO S1 #\d+ [0-9a-f-]{36} 15778368\d{5} \d/);
+    // Without withAmbient, the servers would print to the real console.
+    const log = vi.spyOn(console, "log").mockImplementation(() => {});
+    onTestFinished(() => log.mockRestore());
     expect((await run("TestBasicAgree2B", ordinary, { clock: "real" })).outcome).toBe("pass");
   });
 });
