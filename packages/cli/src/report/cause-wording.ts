@@ -4,6 +4,8 @@ const rewordings: readonly (readonly [stored: string, shown: string])[] = [
   ["the same seed gave another run", "the same seed produced a different run"],
   ["a server exits without a word", "a server exits without printing anything"],
   ["wait for ever", "are blocked forever"],
+  ["of processor time", "of CPU time"],
+  ["without a switch of goroutines", "without a goroutine switch"],
   ["waits for ever", "is blocked forever"],
   ["a command got another index than expected", "a command got an unexpected index"],
   ["is applied at another index than", "is applied at a different index than"],

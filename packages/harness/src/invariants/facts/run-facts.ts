@@ -53,7 +53,9 @@ export abstract class RunFacts {
     if (this.usesFiles) return "a completed write to a file";
     // An adapted Raft that has not written anything yet may use either.
     const isAdapted = this.records.some(({ raft }) => raft?.snapshotSupport !== undefined);
-    return isAdapted ? "a write to its storage" : "a call to save()";
+    // A Raft in Go has no save() method, and no instance in this process.
+    const isExternal = this.records.every(({ raft }) => raft === undefined);
+    return isAdapted || isExternal ? "a write to its storage" : "a call to save()";
   }
 
   /** The current event. */
