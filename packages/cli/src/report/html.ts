@@ -61,7 +61,9 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
   const runs = (investigation ? runsOf(investigation) : []).filter((it) => it.entries.length);
   const output = runs.length === 0 && path !== undefined && endOfLog(path);
   const log = path === undefined ? [] : [{ label: "log", line: path }];
-  const [sentence = headline, ...others] = sentences;
+  // Below a headline such as "a server stays behind", the sentences only give details.
+  const isHeadlineFirst = failure.headline !== undefined && property === undefined;
+  const [sentence = headline, ...others] = isHeadlineFirst ? [headline, ...sentences] : sentences;
   const title = property === undefined ? headline : `${property}, ${failure.source}`;
   const withSource = <Row extends { readonly place?: string }>(row: Row) => {
     const source = sources[row.place ?? ""];

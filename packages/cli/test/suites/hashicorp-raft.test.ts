@@ -85,6 +85,7 @@ describe.runIf(has("go") && process.platform === "linux")("hashicorp/raft", () =
     await page.locator("canvas").first().waitFor();
     const text = (selector: string) => page.locator(selector).textContent();
     expect(await text('.events [aria-current="true"]')).toContain("a server stays behind");
+    expect(await page.getByRole("heading", { name: /^a server stays behind/ }).count()).toBe(1);
     expect(await text("tr.leader")).toMatch(/^S\dleader/);
     expect(await text(".legend")).toContain("Client calls");
     expect(await text("article")).toContain("isolate L");
