@@ -101,9 +101,14 @@ function complaintOf(
     run.cluster?.end?.kind === "form"
       ? ["If the servers must be joined or bootstrapped, add a method AfterFirstStart."]
       : [];
+  const problem =
+    run.cluster?.end?.kind === "majority"
+      ? "the cluster accepts no write while a minority with S0 is isolated, so no test was run. " +
+        "Check that all servers are voters, and that a write needs only a majority of them."
+      : "the cluster does not work even without any fault, so no test was run. Check this file " +
+        "and the settings of the servers.";
   return [
-    `${shownPath(path)}: the cluster does not work even without any fault, so no test was run. ` +
-      "Check this file and the settings of the servers.",
+    `${shownPath(path)}: ${problem}`,
     ...new Set(
       [headline.replace(" after the faults", ""), ...reason.split("\n")].map((line) => `  ${line}`),
     ),
