@@ -41,6 +41,16 @@ it("a plan has only steps that its system can take", () => {
 });
 
 it.each([
+  [34_000, 17_000],
+  [600_000, 60_000],
+])("with %i ms to recover, some liveness plans check again after %i ms", (recoveryMs, waitMs) => {
+  const plans = [..."0123456789"].map((digit) =>
+    clusterPlanOf("TestClusterLivenessKills", digit.repeat(16), { ...system, recoveryMs }),
+  );
+  expect(plans.join("\n")).toContain(`progress wait:${waitMs} progress start:`);
+});
+
+it.each([
   ["type RaftStressCluster struct{}", true],
   ["type (\n\tRaftStressCluster struct{ a int }\n)", true],
   ["type RaftStressCluster = other.Cluster", true],

@@ -1,5 +1,6 @@
 // The parts of a plan for real servers. Times are in election timeouts.
 import type { Inject } from "./faults.ts";
+import { ms } from "./values.ts";
 import type { ClusterWriter } from "./writer.ts";
 
 /** What an operator or a client does during a fault, and just after it. */
@@ -167,6 +168,10 @@ export function faultyMinority(w: ClusterWriter, swarm: Swarm): boolean {
   const ends = w.pick(swarm.own)(w, w.chance(swarm.leaderPerCent) ? "L" : w.follower());
   w.wait(0.1, 2).setLoad(0);
   w.add("progress");
+  // Some outages begin only when a transport times out. Reconnect backoff grows with the length of
+  // a fault, so the fault stays well below the time that the server then has to recover.
+  if (w.chance(25))
+    w.add("wait", Math.min(Math.round(w.system.recoveryMs / 2), ms[1])).add("progress");
   for (const [verb, ...values] of ends) w.add(verb, ...values);
   w.wait(2, 6);
   return true;
