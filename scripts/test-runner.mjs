@@ -66,8 +66,7 @@ class WithDeclaredPrograms extends WithCpuTime {
   /** @override @param {import("vitest").RunnerTestSuite} suite */
   async onBeforeRunSuite(suite) {
     runner.declare = (needed) => this.#enter(TestRunner.getCurrentTest() ?? suite, needed);
-    // A skipped suite is never left, so its links would stay for the next file.
-    if (suite.mode !== "skip") this.#enter(suite, this.#declaredFor(suite));
+    this.#enter(suite, this.#declaredFor(suite));
     await super.onBeforeRunSuite(suite);
   }
 
@@ -119,6 +118,8 @@ class WithDeclaredPrograms extends WithCpuTime {
   }
 
   #updateLinks() {
+    // Vitest calls no hook after a skipped suite or test, so its links would never be removed.
+    for (const task of this.#running.keys()) if (task.mode === "skip") this.#running.delete(task);
     const needed = new Set([...this.#running.values()].flat());
     for (const program of this.#linked)
       if (!needed.has(program))

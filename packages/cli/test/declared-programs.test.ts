@@ -10,7 +10,12 @@ describe.skipIf(process.platform === "win32")("a test finds", () => {
     expect(found()).toEqual(["git"]);
   });
 
-  it("no program of the test before it", () => {
+  it.runIf(has("git"))("its program before it skips itself", ({ skip }) => {
+    expect(found()).toEqual(["git"]);
+    skip("the next test checks that the program is removed");
+  });
+
+  it("no program of the tests before it", () => {
     expect(found()).toEqual([]);
   });
 
