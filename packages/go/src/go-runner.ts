@@ -1,4 +1,5 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
+import { currentCheckouts } from "@raft-stress/harness/failure";
 import { compileTests } from "./compile.ts";
 import { selectedLevel } from "./engine/arguments.ts";
 import { NativeRunner } from "./engine/native/runner.ts";
@@ -10,7 +11,6 @@ import type { GoJob, GoRun, GoRunnerOptions } from "./go-run.ts";
 import type { KindFindings, TestKind } from "./kind/test-kind.ts";
 import { createReader, instrument, type Known, kindOf, type Reading } from "./kinds.ts";
 import { noLab } from "./lab/instrumentation.ts";
-import { currentCheckouts } from "./verdict/cause.ts";
 import { failureBeforeStop, withPlace } from "./verdict/stopped.ts";
 
 /** The race detector makes a run take at most about so many times as long. */

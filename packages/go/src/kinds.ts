@@ -1,5 +1,6 @@
 // The list of all kinds of Go tests. Both the main thread and the workers load it.
 
+import { setCheckouts } from "@raft-stress/harness/failure";
 import type { Instrument } from "./engine/build/instrumentation.ts";
 import type { RunReader } from "./engine/run/reader.ts";
 import { plainKind, scheduleHooks } from "./kind/plain.ts";
@@ -9,7 +10,6 @@ import { labKind } from "./lab/kind.ts";
 import { serversKind } from "./servers/kind.ts";
 import type { ServerFacts } from "./servers/reader.ts";
 import { anyCause } from "./verdict/any-cause.ts";
-import { setCheckouts } from "./verdict/cause.ts";
 import { logCallsIn } from "./verdict/log-calls.ts";
 import type { Judged } from "./verdict/outcome.ts";
 

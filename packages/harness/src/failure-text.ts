@@ -24,9 +24,10 @@ export function describeFailure(
   simulation: Simulation,
   monitor: Monitor | undefined,
 ): Failure {
-  const { cause, expected, seen, server, timeline, symptom } = error.details;
+  const { id, cause, expected, seen, server, timeline, symptom } = error.details;
   const stack = error.stack === undefined ? undefined : withSourcePositions(error.stack);
   return {
+    id: id ?? { message: cause },
     cause,
     reason: withScriptPositions(error.message),
     step: lab.currentStep,

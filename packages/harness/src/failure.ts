@@ -1,5 +1,6 @@
 import { inspect } from "node:util";
 import type { Action } from "./action.ts";
+import type { FailureId } from "./failure/id.ts";
 import { machineName } from "./sim/sim-event.ts";
 import type { Symptom } from "./symptom.ts";
 
@@ -15,6 +16,8 @@ import type { Symptom } from "./symptom.ts";
 export type Aspect = "safety" | "progress" | "economy";
 
 export interface Details {
+  /** Default: the cause, as the message of the test. */
+  readonly id?: FailureId;
   readonly cause: string;
   readonly expected?: string;
   readonly seen?: string;
@@ -109,6 +112,7 @@ export class InvariantViolation extends Error {
     const statements = further.length > 0 && { statements: [sentence].flat() };
     const cause = `${property} is violated`;
     this.details = {
+      id: { check: `invariant/${symptom?.kind ?? property}` },
       cause,
       property,
       source,
@@ -121,6 +125,9 @@ export class InvariantViolation extends Error {
     delete this.stack;
   }
 }
+
+/** The same bug has other numbers in other runs. Digits within a name, as in v8, stay. */
+const masked = (text: string) => text.replaceAll(/(?<![\w$])\d+(\.\d+)?/g, "#");
 
 /** The implementation under test threw, or broke the contract of the API. */
 export class ImplementationError extends Error {
@@ -140,18 +147,16 @@ export class ImplementationError extends Error {
    * `doing` names the code that failed, e.g. `the handler of AppendEntries`. `problem` is what the
    * server did; by default, that it threw.
    */
-  constructor(
-    server: number | undefined,
-    doing: string,
-    thrown: unknown,
-    problem = `threw in ${doing}: ${describeThrown(thrown)}`,
-  ) {
-    super(`${server === undefined ? "a server" : machineName(server)} ${problem}`, {
+  constructor(server: number | undefined, doing: string, thrown: unknown, problem?: string) {
+    const message = problem ?? describeThrown(thrown);
+    const sentence = problem ?? `threw in ${doing}: ${message}`;
+    super(`${server === undefined ? "a server" : machineName(server)} ${sentence}`, {
       cause: thrown,
     });
-    // The same fault has other numbers in other runs. Digits within a name, as in v8, stay.
+    const source = problem ? { check: "interface" } : { check: "thrown", component: masked(doing) };
     this.details = {
-      cause: problem.replaceAll(/(?<![\w$])\d+(\.\d+)?/g, "#"),
+      id: { ...source, message: masked(message) },
+      cause: masked(sentence),
       ...(server === undefined ? {} : { server }),
     };
     const stack = stackOf(thrown);

@@ -1,9 +1,9 @@
-import type { Explanation } from "./explain/explanation.ts";
-import type { Aspect, Evidence } from "./failure.ts";
+import type { Outcome, RunFailure } from "./failure/run-failure.ts";
 import type { BeforeEvent } from "./sim/run-observer.ts";
 import type { Job } from "./sim/seed.ts";
 import type { TraceEntry, TraceLevel } from "./sim/trace.ts";
-import type { Symptom } from "./symptom.ts";
+
+export type { Outcome };
 
 /** The input and the result of a run. Plain data, since both are sent between threads. */
 
@@ -47,54 +47,10 @@ export interface RunSettings {
   readonly beforeEvent?: BeforeEvent;
 }
 
-/**
- * - `pass`
- * - `fail`: an assertion of the test failed, or an invariant is violated
- * - `stuck`: the run reached a limit of virtual time or of events, or no events are left while the
- *   test still waits
- * - `timeout`: the run reached the limit of real time (reported by the thread that watches it)
- * - `crash`: the implementation threw, exited or ran out of memory
- * - `nondeterministic`: the same seed gave another run
- */
-export type Outcome = "pass" | "fail" | "stuck" | "timeout" | "crash" | "nondeterministic";
-
-/** Why a run did not pass. */
-export interface Failure {
-  /** One sentence without the numbers that vary between runs. Runs are grouped by it. */
-  readonly cause: string;
-  /** One sentence with all values. */
-  readonly reason: string;
-  readonly expected?: string | undefined;
-  readonly seen?: string | undefined;
-  /** Absent for external tests. `progress`: no leader was elected or no entry committed in time. */
-  readonly aspect?: Aspect;
-  /** The failure as data, for its explanation. */
-  readonly symptom?: Symptom;
-  /** The step of the test that was running. */
-  readonly step?: string;
-  /** Virtual time since the run began. */
+/** The failure of a run in the TypeScript simulator, which always knows when it happened. */
+export interface Failure extends RunFailure {
   readonly atMs: number;
-  /** Number of the event that failed. */
   readonly event: number;
-  /** The server whose code was running, if any. */
-  readonly server?: number | undefined;
-  readonly stack?: string | undefined;
-  /** A diagram of the client operations that contradict each other, one line each. */
-  readonly timeline?: readonly string[] | undefined;
-  /** Other unusual facts at the end of the run, one sentence each, such as blocked handlers. */
-  readonly notes?: readonly string[] | undefined;
-  /** Where the implementation failed, e.g. `raft.ts:12:34 (campaign)`. */
-  readonly place?: string | undefined;
-  /** The name of the invariant that was violated. */
-  readonly property?: string;
-  /** The section or figure of the paper that states the invariant. */
-  readonly source?: string;
-  /** The events that contradict each other, oldest first. */
-  readonly evidence?: readonly Evidence[];
-  /** The facts of `reason` one by one, the main one first, if it has several. */
-  readonly statements?: readonly string[];
-  /** The events that led to the failure, if they were found. */
-  readonly explanation?: Explanation;
 }
 
 export interface IterationResult {

@@ -199,6 +199,7 @@ function nondeterministic(first: Pass, explanation: readonly string[]): Conclusi
   const isFrame = (line: string) => /^ +at .*:\d+:\d+\)?$/.test(line);
   const frames = explanation.filter(isFrame);
   const failure: Failure = {
+    id: { check: "determinism" },
     cause,
     reason: `${cause}: ${explanation
       .filter((line) => !isFrame(line))

@@ -4,7 +4,14 @@ import type { Options } from "../options/table.ts";
 import { formatPercent } from "../results/statistics.ts";
 import { type CauseCount, rowsOf, type Tally, type TestTally } from "../results/tally.ts";
 import { type AcceptedFailure, findAcceptedFile, rateOf, readAccepted } from "./file.ts";
-import { countsOf, hasOtherSubtest, isTooFrequent, matches, type NamedTest } from "./matching.ts";
+import {
+  countsOf,
+  hasOtherSubtest,
+  isBroad,
+  isTooFrequent,
+  matches,
+  type NamedTest,
+} from "./matching.ts";
 import { nearMiss } from "./near-miss.ts";
 
 /** Entries that have not occurred, with the runs of their tests; undefined for a deleted test. */
@@ -41,13 +48,13 @@ export class Acceptance {
       for (const found of row.causes.values()) Object.assign(found, this.#judge(row, found));
   }
 
-  #judge(row: TestTally, found: CauseCount): Pick<CauseCount, "acceptedFor" | "nearMiss"> {
+  #judge(row: TestTally, found: CauseCount): Partial<CauseCount> {
     const { test } = row;
     const same = this.entries.filter((entry) => matches(entry, test, found));
     if (same.length === 0) return { nearMiss: nearMiss(this.entries, test, found) };
     const entry = jointEntry(same.filter((each) => !hasOtherSubtest(each, found)));
     if (entry && !isTooFrequent(entry, countsOf(entry, [row])))
-      return { acceptedFor: entry.reason };
+      return { acceptedFor: entry.reason, isAcceptedBroadly: isBroad(entry, test, found) };
     const limit = entry ? `up to ${entry.maxRate} of the runs` : "other subtests";
     return { nearMiss: `it is accepted in ${limit} of ${test.name}` };
   }

@@ -1,5 +1,6 @@
 // Makes the entries that accept the failures of some runs.
 import { fingerprintOf } from "../fingerprint/fingerprint.ts";
+import { linesIn } from "../fingerprint/message.ts";
 import { occurrenceOf } from "../results/occurrence.ts";
 import type { Counts } from "../results/significance.ts";
 import { formatPercent, wilsonInterval } from "../results/statistics.ts";
@@ -8,6 +9,7 @@ import { type AcceptedFailure, labelOf, rateOf } from "./file.ts";
 import {
   countsOf,
   hasOtherSubtest,
+  isBroad,
   isTooFrequent,
   matches,
   type NamedTest,
@@ -68,10 +70,14 @@ function identityOf(test: NamedTest, found: CauseCount) {
  */
 function updated(entry: AcceptedFailure, test: NamedTest, found: CauseCount): AcceptedFailure {
   const now = identityOf(test, found);
-  if (entry.anchor !== undefined) return { ...entry, anchor: now.anchor };
+  if (isBroad(entry, test, found)) return { ...entry, ...now, pattern: undefined };
+  if (entry.pattern) return entry.anchor === undefined ? entry : { ...entry, anchor: now.anchor };
+  const id = entry.id ?? now.id;
+  if (entry.anchor !== undefined) return { ...entry, id, anchor: now.anchor };
   const isOfCommand = test.package === undefined && entry.exitStatus === undefined;
-  const isFormer = isOfCommand && (test.command ?? test.name) === entry.test && !entry.pattern;
-  return isFormer ? { ...entry, ...now } : entry;
+  const isFormer = isOfCommand && (test.command ?? test.name) === entry.test;
+  // An id has no lines, so it must not replace a text that has them.
+  return isFormer ? { ...entry, ...now } : linesIn(entry.cause!) === "" ? { ...entry, id } : entry;
 }
 
 function widened(entry: AcceptedFailure, found: CauseCount, counts: Counts): AcceptedFailure {

@@ -1,5 +1,7 @@
 // Changes the file of accepted failures in place, so that its comments and its order stay.
+
 import { existsSync, realpathSync, renameSync, writeFileSync } from "node:fs";
+import { idFields } from "@raft-stress/harness/failure";
 import {
   applyEdits,
   createScanner,
@@ -111,7 +113,7 @@ function withEntry(text: string, index: number, entry: AcceptedFailure): string 
     text.slice(0, start),
     separator === undefined ? "," : "",
     text.slice(start, end),
-    `\n${JSON.stringify(entry, [...fields], 2)}`.replaceAll("\n", "\n    "),
+    `\n${JSON.stringify(entry, [...fields, ...idFields], 2)}`.replaceAll("\n", "\n    "),
     index < list.children!.length ? "," : "",
     text[end] === "]" ? "\n  " : "",
     text.slice(end),

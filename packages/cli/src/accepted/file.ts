@@ -1,6 +1,8 @@
 // The file in which a team lists the failures that it knows.
+
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
+import { idFields } from "@raft-stress/harness/failure";
 import type { Fingerprint } from "../fingerprint/fingerprint.ts";
 import { foldersUpToRoot } from "../fingerprint/project.ts";
 import { UserError } from "../terminal/exit-codes.ts";
@@ -31,6 +33,7 @@ export const fields = [
   "test",
   "subtests",
   "cause",
+  "id",
   "pattern",
   "exitStatus",
   "code",
@@ -74,6 +77,13 @@ export function readAccepted(file: string): readonly AcceptedFailure[] {
   return stored.failures;
 }
 
+const anId = `an object with texts for some of ${idFields.join(", ")}`;
+const kinds: Readonly<Record<string, string>> = {
+  subtests: "a list",
+  exitStatus: "a number",
+  id: anId,
+};
+
 function faultOf(entry: Readonly<Record<string, unknown>>): string | undefined {
   const lacked = ["test", "pattern" in entry ? "pattern" : "cause", "reason"].find(
     (name) => !entry[name],
@@ -82,7 +92,7 @@ function faultOf(entry: Readonly<Record<string, unknown>>): string | undefined {
   for (const [name, value] of Object.entries(entry)) {
     if (!fields.some((field) => field === name))
       return `"${name}" is not a valid field; expected one of ${fields.join(", ")}`;
-    const expected = name === "subtests" ? "a list" : name === "exitStatus" ? "a number" : "a text";
+    const expected = kinds[name] ?? "a text";
     if (kindOf(value) !== expected)
       return `"${name}" must be ${expected}, got ${JSON.stringify(value)}`;
   }
@@ -94,6 +104,9 @@ function faultOf(entry: Readonly<Record<string, unknown>>): string | undefined {
 function kindOf(value: unknown): string | undefined {
   if (typeof value === "string") return "a text";
   if (Number.isInteger(value)) return "a number";
-  const isList = Array.isArray(value) && value.every((each) => typeof each === "string");
-  return isList ? "a list" : undefined;
+  if (typeof value !== "object" || value === null) return undefined;
+  if (Object.values(value).some((each) => typeof each !== "string")) return undefined;
+  if (Array.isArray(value)) return "a list";
+  const isId = Object.keys(value).every((name) => idFields.some((field) => field === name));
+  return isId ? anId : undefined;
 }

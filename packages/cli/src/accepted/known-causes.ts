@@ -1,4 +1,3 @@
-import { placesIn } from "../fingerprint/message.ts";
 import type { TestInfo } from "../jobs/select.ts";
 import type { Options } from "../options/table.ts";
 import { caseInfo, caseRun, failedParts, fullName } from "../results/cases.ts";
@@ -7,7 +6,8 @@ import type { RunResult } from "../results/run-result.ts";
 import { rowOf, rowsOf, type TestTally } from "../results/tally.ts";
 import type { Acceptance } from "./acceptance.ts";
 
-type CodeOf = (test: TestInfo, cause: string) => CauseCount["code"];
+type CodeOf = (test: TestInfo, location: string) => CauseCount["code"];
+type Identity = Pick<CauseCount, "cause" | "id">;
 type LogLimits = Pick<Options, "maxLogs" | "archive">;
 
 /** The number of logs that are kept of an accepted cause of a test. */
@@ -20,7 +20,7 @@ export class KnownCauses {
   readonly #codeOf: CodeOf | undefined;
   readonly #codes = new Map<string, CauseCount["code"]>();
   /** For each test and entry with a pattern, the first cause that has matched. */
-  readonly #examples = new Map<string, string>();
+  readonly #examples = new Map<string, Identity>();
 
   constructor(tests: readonly TestInfo[], acceptance?: Acceptance, codeOf?: CodeOf) {
     this.#tests = tests;
@@ -28,14 +28,16 @@ export class KnownCauses {
     this.#codeOf = codeOf;
   }
 
-  #code(test: TestInfo, cause: string): CauseCount["code"] {
-    const key = JSON.stringify([test.prefix, placesIn(cause)]);
-    if (!this.#codes.has(key)) this.#codes.set(key, this.#codeOf?.(test, cause));
+  #code(test: TestInfo, { id, cause }: Identity): CauseCount["code"] {
+    // A result of an earlier version has its lines only in its text.
+    const location = id === undefined ? cause : (id.location ?? "");
+    const key = JSON.stringify([test.prefix, location]);
+    if (!this.#codes.has(key)) this.#codes.set(key, this.#codeOf?.(test, location));
     return this.#codes.get(key);
   }
 
   #entryOf(test: TestInfo, found: CauseCount) {
-    return this.#acceptance?.entryOf(test, { ...found, code: this.#code(test, found.cause) });
+    return this.#acceptance?.entryOf(test, { ...found, code: this.#code(test, found) });
   }
 
   #failures(index: number, run: RunResult) {
@@ -61,24 +63,26 @@ export class KnownCauses {
   }
 
   #groupedFailure(test: TestInfo, run: RunResult) {
-    const [cause, ...others] = causesOfRun(run).map((found) => {
+    const [first, ...others] = causesOfRun(run).map((found): Identity => {
       const entry = this.#entryOf(test, found);
-      if (!entry?.pattern) return found.cause;
+      const own = { cause: found.cause, id: found.id };
+      if (!entry?.pattern) return own;
       const key = JSON.stringify([fullName(test), entry]);
-      if (!this.#examples.has(key)) this.#examples.set(key, found.cause);
+      if (!this.#examples.has(key)) this.#examples.set(key, own);
       return this.#examples.get(key)!;
     });
+    const causes = [first!, ...others].map(({ cause }) => cause);
     const further = run.failure!.further?.flatMap((each, i) =>
-      others[i] === cause || others.indexOf(others[i]!) < i ? [] : { ...each, cause: others[i]! },
+      causes.indexOf(others[i]!.cause) <= i ? [] : { ...each, ...others[i]! },
     );
-    return { ...run.failure!, cause: cause!, ...(further && { further }) };
+    return { ...run.failure!, ...first!, ...(further && { further }) };
   }
 
   /** Gives the causes of a counted run their code, which `merge` and `accept` may not have. */
   addCode(index: number, result: RunResult, tally: TestTally): void {
     for (const { test, found } of this.#failures(index, result)) {
       const counted = rowOf(tally, test)?.causes.get(found.cause);
-      if (counted !== undefined) counted.code = this.#code(test, found.cause);
+      if (counted !== undefined) counted.code = this.#code(test, found);
     }
   }
 

@@ -1,13 +1,9 @@
 // Compares one entry of the file with the failures of one test.
-import { differences } from "../fingerprint/fingerprint.ts";
+import { isSpecific } from "@raft-stress/harness/failure";
+import { differences, matchesBroadly } from "../fingerprint/fingerprint.ts";
 import type { TestInfo } from "../jobs/select.ts";
 import { otherCases } from "../results/cases.ts";
-import {
-  type CauseCount,
-  otherCauses,
-  unknownFailure,
-  unusableReport,
-} from "../results/cause-count.ts";
+import { type CauseCount, noMessage, otherCauses, unusableReport } from "../results/cause-count.ts";
 import { occurrenceOf } from "../results/occurrence.ts";
 import { type Counts, chanceOfFailures } from "../results/significance.ts";
 import type { TestTally } from "../results/tally.ts";
@@ -52,21 +48,37 @@ export function isOfTest(entry: AcceptedFailure, test: NamedTest): boolean {
   return namesTest(entry, test) || (entry.test === test.command && entry.exitStatus === undefined);
 }
 
-/** Says why no entry can accept these failures; undefined if one can. */
-export function whyUnacceptable(test: NamedTest, { cause }: CauseCount): string | undefined {
-  if (cause.startsWith(unusableReport)) return "without a report, any test may have failed";
-  if (cause === unknownFailure) return "without a message, every failure of the test would match";
+/** Says why no entry matches these failures, not even a pattern; undefined if one can. */
+function whyUnmatchable(test: NamedTest, { cause, id }: CauseCount): string | undefined {
+  const is = (kind: typeof noMessage) =>
+    id === undefined ? cause.startsWith(kind.cause) : id.check === kind.check;
+  if (is(unusableReport)) return "without a report, any test may have failed";
+  if (is(noMessage)) return "without a message, every failure of the test would match";
   const isMixed = cause === otherCauses || (test.command && test.name === otherCases);
   return isMixed ? "this cause stands for many different failures" : undefined;
 }
 
+const notSpecific =
+  "it has no message or source line of its own, so unrelated failures would match too; let the " +
+  "test print why it fails, or have its runner write a report to {junit}";
+
+/** Says why `accept` writes no entry for these failures; undefined if it does. */
+export function whyUnacceptable(test: NamedTest, found: CauseCount): string | undefined {
+  return whyUnmatchable(test, found) ?? (isUnspecific(found) ? notSpecific : undefined);
+}
+
+const isUnspecific = ({ id }: CauseCount) => id !== undefined && !isSpecific(id);
+
 /** Reports whether a failure is that of an entry, whatever its subtests and its rate are. */
 export function matches(entry: AcceptedFailure, test: NamedTest, found: CauseCount): boolean {
-  return (
-    isOfTest(entry, test) &&
-    whyUnacceptable(test, found) === undefined &&
-    differences(entry, occurrenceOf(test, found)).length === 0
-  );
+  if (!isOfTest(entry, test) || whyUnmatchable(test, found) !== undefined) return false;
+  const occurrence = occurrenceOf(test, found);
+  return differences(entry, occurrence).length === 0 || matchesBroadly(entry, occurrence);
+}
+
+/** Reports whether an entry that matches a failure would match unrelated ones as well. */
+export function isBroad(entry: AcceptedFailure, test: NamedTest, found: CauseCount): boolean {
+  return isUnspecific(found) || differences(entry, occurrenceOf(test, found)).length > 0;
 }
 
 /** Reports whether the failure has occurred in a subtest that its entry does not list. */

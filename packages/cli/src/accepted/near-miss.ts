@@ -47,7 +47,9 @@ const mostChangedWords = 6;
 /** Advice to widen an entry must never lead to accepting a different bug. */
 function isSimilar(entry: AcceptedFailure, found: Occurrence): boolean {
   // No part of a violation's cause varies between runs.
-  if (found.cause.includes(" is violated")) return false;
+  if (found.id?.check?.startsWith("invariant/")) return false;
+  // A pattern can only cover another message of the same check.
+  if (entry.id && found.id && entry.id.check !== found.id.check) return false;
   return changedWords(entry, found).size <= mostChangedWords;
 }
 
@@ -69,6 +71,7 @@ function clauseFor(part: Difference, entry: AcceptedFailure, found: Occurrence):
   }
   if (entry.pattern) return `has the pattern '${entry.pattern}', not '${messageOf(found.cause)}'`;
   const { before, now } = changedWords(entry, found);
+  if (before === now) return 'has this "cause", but another "id": remove the "id" to compare texts';
   return `has '${before}' where this one has '${now}'; if that part varies, give it a "pattern"`;
 }
 

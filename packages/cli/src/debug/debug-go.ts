@@ -3,10 +3,11 @@
 import { realpathSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type BreakPoint, type CompiledTests, type GoJob, isTesterFile } from "@raft-stress/go";
+import type { RunFailure } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
 import { execa } from "execa";
 import { variationOf } from "../options/table.ts";
-import type { RunFailure, RunResult } from "../results/run-result.ts";
+import type { RunResult } from "../results/run-result.ts";
 import { openRequest } from "../session/open-session.ts";
 import { openGo } from "../suites/go/go-suite.ts";
 import { timeoutOf } from "../suites/go/virtual-runs.ts";

@@ -81,12 +81,12 @@ export function sourceNamed(name: string, directory: string, sources: readonly s
   return files.find((path) => dirname(path) === directory) ?? (files[1] ? undefined : files[0]);
 }
 
-/** Returns the code at the locations in a cause. `find` returns the path of a source file. */
+/** Returns the code at the `location` of an id. `find` returns the path of a source file. */
 export function failingCode(
-  cause: string,
+  location: string,
   find: (name: string) => string | undefined,
 ): FailingCode | undefined {
-  const codes = placesIn(cause).flatMap(({ file, line }) => {
+  const codes = placesIn(location).flatMap(({ file, line }) => {
     const path = find(file);
     return path === undefined ? [] : (codeAt(path, line) ?? []);
   });

@@ -1,54 +1,99 @@
 // Recognises a failure of an earlier command, for accepted failures and the history. Within one
-// command no line moves, so the cause itself, from which the fingerprint is made, groups failures.
+// command no line moves, so the cause itself groups failures.
+import { type FailureId, idFields } from "@raft-stress/harness/failure";
 import { type FailingCode, isAtAnchor } from "./anchor.ts";
 import { exitStatusSuffix, isSameMessage, linesIn, matchesPattern, messageOf } from "./message.ts";
 
 /** What is stored of a failure. An absent field matches anything. */
 export interface Fingerprint {
+  /** Compared only if the failure or the fingerprint is from before 1.4.0, and so has no `id`. */
   readonly cause?: string | undefined;
-  /** Written by a user, and used instead of `cause`. */
+  readonly id?: FailureId | undefined;
+  /** Written by a user, and used instead of `cause` and `id`. */
   readonly pattern?: string | undefined;
   readonly anchor?: string | undefined;
   /** Only for a command of --exec as a whole. */
   readonly exitStatus?: number | undefined;
 }
 
-/** A failure that has occurred. */
+/** A failure that has occurred. See `RunFailure` for the fields. */
 export interface Occurrence {
   readonly cause: string;
+  readonly id?: FailureId | undefined;
   readonly code?: FailingCode | undefined;
   readonly exitStatus?: number | undefined;
-  /** The cause that 1.2.0 gave it, if that knew less about the failure. */
   readonly formerCause?: string | undefined;
+  readonly broadCause?: string | undefined;
 }
 
-export function fingerprintOf({ cause, code, exitStatus }: Occurrence) {
+export function fingerprintOf({ cause, id, code, exitStatus }: Occurrence) {
   // Without the source, only its number tells a line from another one with the same message.
   const keepsLines = code === undefined && pinnedLines(cause) !== "";
   return {
     cause: keepsLines ? cause.replace(exitStatusSuffix, "") : messageOf(cause),
+    id: id && { ...withoutLines(id), ...(keepsLines && id.location && { location: id.location }) },
     anchor: code?.anchor,
     exitStatus,
   };
 }
 
+/** Returns an id without the line numbers and the directories of its source files. */
+export function withoutLines(id: FailureId): FailureId {
+  return Object.fromEntries(
+    idFields.flatMap((name) => {
+      const value = id[name];
+      return value ? [[name, name === "check" ? value : messageOf(value)]] : [];
+    }),
+  );
+}
+
+/** Returns a text that is equal for two ids if they differ at most in their lines. */
+export const idKey = (id: FailureId) => JSON.stringify(withoutLines(id));
+
 /** Lines of Go files have never been compared. */
-const pinnedLines = (cause: string) => linesIn(cause.replaceAll(/(?<=\.go):\d+/g, ""));
+const pinnedLines = (text = "") => linesIn(text.replaceAll(/(?<=\.go):\d+/g, ""));
 
 export type Difference = "message" | "code" | "line" | "exitStatus";
 
 /** Returns the parts in which a failure differs from a fingerprint; none if it matches. */
 export function differences(stored: Fingerprint, found: Occurrence): readonly Difference[] {
-  const { cause = "", pattern, anchor, exitStatus } = stored;
-  const matched = [found.cause, (anchor === undefined && found.formerCause) || []]
-    .flat()
-    .find((each) => (pattern ? matchesPattern(pattern, each) : isSameMessage(cause, each)));
-  const lines = anchor === undefined ? pinnedLines(pattern ?? cause) : "";
+  const { anchor, exitStatus } = stored;
+  const { isSame, linesBefore, linesNow } = compareMessages(stored, found);
   const differs: Readonly<Record<Difference, boolean>> = {
-    message: matched === undefined,
+    message: !isSame,
     code: anchor !== undefined && !isAtAnchor(anchor, found.code),
-    line: lines !== "" && lines !== pinnedLines(matched ?? found.cause),
+    line: anchor === undefined && linesBefore !== "" && linesBefore !== linesNow,
     exitStatus: exitStatus !== undefined && exitStatus !== found.exitStatus,
   };
   return (Object.keys(differs) as Difference[]).filter((part) => differs[part]);
+}
+
+function compareMessages(stored: Fingerprint, found: Occurrence) {
+  const { id, pattern, cause, anchor } = stored;
+  if (id && found.id && !pattern)
+    return {
+      isSame: idKey(id) === idKey(found.id),
+      linesBefore: pinnedLines(id.location),
+      linesNow: pinnedLines(found.id.location),
+    };
+  const matched = [found.cause, (anchor === undefined && found.formerCause) || []]
+    .flat()
+    .find((each) => hasText(stored, each));
+  return {
+    isSame: matched !== undefined,
+    linesBefore: pinnedLines(pattern ?? cause),
+    linesNow: pinnedLines(matched ?? found.cause),
+  };
+}
+
+function hasText({ cause = "", pattern }: Fingerprint, text: string): boolean {
+  return pattern ? matchesPattern(pattern, text) : isSameMessage(cause, text);
+}
+
+/**
+ * Reports whether 1.3.0 stored this fingerprint for the failure at a time when it could not tell
+ * that from other failures of the test.
+ */
+export function matchesBroadly(stored: Fingerprint, { broadCause }: Occurrence): boolean {
+  return stored.id === undefined && broadCause !== undefined && hasText(stored, broadCause);
 }

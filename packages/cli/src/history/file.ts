@@ -7,7 +7,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { remasked } from "@raft-stress/go/diagnose";
+import { remasked } from "@raft-stress/harness/failure";
 import { execa } from "execa";
 import type { Occurrence } from "../fingerprint/fingerprint.ts";
 import type { Options } from "../options/table.ts";

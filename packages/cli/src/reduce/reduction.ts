@@ -1,5 +1,5 @@
 // What every backend does with a failure after the runs: `Backend.reduce`.
-import type { Proof } from "@raft-stress/go/diagnose";
+import type { Proof } from "@raft-stress/harness/failure";
 import type { RunResult } from "../results/run-result.ts";
 import type { FailedRun } from "../results/tally.ts";
 

@@ -25,9 +25,18 @@ export function acceptedLists(tally: Tally, report: AcceptedReport | undefined) 
   const masked = rowsOf(tally)
     .filter((row) => row.failed === row.total && acceptedOf(row).length > 0)
     .map(({ test }) => test.name);
+  const broad = rowsOf(tally).flatMap((row) =>
+    acceptedOf(row).some(({ isAcceptedBroadly }) => isAcceptedBroadly) ? row.test.name : [],
+  );
   const which = hasFailed(tally) ? "These failures" : "All failures";
   return [
     { heading: `${which} are accepted by ${report.file}:`, items: occurred },
+    {
+      heading:
+        "Warning: the entries of these tests also accept unrelated failures. Run accept on these " +
+        "results to narrow them:",
+      items: broad,
+    },
     { heading: "No run passed, so an accepted failure may hide later ones in:", items: masked },
     {
       heading:

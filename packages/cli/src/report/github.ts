@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { appendFileSync, existsSync, statSync } from "node:fs";
 import { relative, resolve, sep } from "node:path";
+import { locationsOf } from "@raft-stress/harness/failure";
 import { plainText } from "@raft-stress/harness/results";
 import { type Cause, causesOf, type Tally } from "../results/tally.ts";
 import { causeBlock } from "./cause-block.ts";
@@ -46,8 +47,7 @@ function placeOf(
   const places = [
     ...[...lines, ...meanwhile, ...steps.filter(({ isCause }) => isCause)],
     ...[failure, ...(failure.sites ?? [])],
-    // For Go code, the text contains the place: `lab_test.go:17: ...` or `... (raft.go:33)`.
-    { place: /[\p{L}\w.-]+\.go:\d+/u.exec(cause.text)?.[0] },
+    ...locationsOf(failure.id ?? {}).map((place) => ({ place })),
     ...steps.toReversed(),
   ];
   const found = places.flatMap(({ place = "" }) => fromRoot(place, root, options) ?? []);

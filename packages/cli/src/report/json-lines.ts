@@ -1,7 +1,8 @@
+import type { RunFailure } from "@raft-stress/harness/failure";
 import { coverageKeys, invariantKeys, invariants, jsonLine } from "@raft-stress/harness/results";
 import { ownVersion } from "../options/invocation.ts";
 import { caseName } from "../results/cases.ts";
-import type { RunFailure, RunFinished, RunResult } from "../results/run-result.ts";
+import type { RunFinished, RunResult } from "../results/run-result.ts";
 import {
   acceptedOf,
   casesOf,
@@ -102,6 +103,7 @@ function failureFields(failure: RunFailure | undefined): object {
     symptom: undefined,
     statements: undefined,
     formerCause: undefined,
+    broadCause: undefined,
   };
   const plain = (step: object) => ({ ...step, action: undefined });
   return {

@@ -3,12 +3,11 @@
 
 import { existsSync } from "node:fs";
 import { basename, isAbsolute, resolve } from "node:path";
-import type { Site } from "@raft-stress/go/diagnose";
 import type { ShownEvent } from "@raft-stress/harness";
+import type { RunFailure, Site } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
 import type { Investigations } from "../reduce/reduction.ts";
 import { sumOf } from "../results/cause-count.ts";
-import type { RunFailure } from "../results/run-result.ts";
 import { type Cause, type FailedRun, failedRun } from "../results/tally.ts";
 import { reworded } from "./cause-wording.ts";
 

@@ -1,4 +1,5 @@
 // Counts the failures of one test by their causes.
+import type { FailureId } from "@raft-stress/harness/failure";
 import type { FailingCode } from "../fingerprint/anchor.ts";
 import { provenSources } from "./proven-sources.ts";
 import type { RunResult } from "./run-result.ts";
@@ -6,6 +7,8 @@ import type { RunResult } from "./run-result.ts";
 /** Failures of one test with one cause. */
 export interface CauseCount {
   readonly cause: string;
+  /** Absent in results from before 1.4.0. */
+  readonly id?: FailureId | undefined;
   count: number;
   /** The number of these failures that started while threads were waiting for a processor. */
   underLoad: number;
@@ -18,6 +21,8 @@ export interface CauseCount {
   /** The reason of its entry in --accepted, or else why the closest entry does not apply. */
   acceptedFor?: string | undefined;
   nearMiss?: string | undefined;
+  /** Whether that entry would also accept unrelated failures of the test. */
+  isAcceptedBroadly?: boolean | undefined;
 }
 
 /** The shortest failed run with a cause. */
@@ -37,9 +42,10 @@ export interface FailedRun
 const maxCauses = 100;
 export const otherCauses = "other causes";
 
-/** Begins the cause of a run of --exec whose `{junit}` report is missing or broken. */
-export const unusableReport = "no usable JUnit report";
-export const unknownFailure = "the runner gave no message for this test";
+/** The check of a run of --exec whose `{junit}` report is missing or broken. */
+export const unusableReport = { check: "junit-report", cause: "no usable JUnit report" };
+/** The same for a test whose runner says only that it has failed. */
+export const noMessage = { check: "no-message", cause: "the runner gave no message for this test" };
 
 export function failedRun(result: RunResult, log: string | undefined): FailedRun {
   const { job, outcome, failure, external, events = 0, traceHash, variation, violationAt } = result;
@@ -61,7 +67,7 @@ export function addCause(causes: Map<string, CauseCount>, more: CauseCount): voi
   const cause = causes.has(more.cause) || causes.size < maxCauses ? more.cause : otherCauses;
   const known = causes.get(cause);
   if (!known) {
-    causes.set(cause, { ...more, cause });
+    causes.set(cause, cause === more.cause ? { ...more } : { ...more, cause, id: undefined });
     return;
   }
   Object.assign(known, sumOf(known, more));
@@ -78,6 +84,7 @@ export function sumOf(first: CauseCount, second: CauseCount): CauseCount {
       subtests.set(name, (subtests.get(name) ?? 0) + count);
   return {
     ...first,
+    ...(first.id === undefined && first.cause === second.cause && { id: second.id }),
     count: first.count + second.count,
     underLoad: first.underLoad + second.underLoad,
     shortest: runToShow(first.shortest, second.shortest),
@@ -99,6 +106,7 @@ export function causesOfRun(result: RunResult, log?: string, firstAt = 0): reado
     const subtests = own?.subtests?.map((name) => [name, 1]);
     return {
       cause: own?.cause ?? outcome,
+      id: own?.id,
       count: 1,
       underLoad: external?.underLoad ? 1 : 0,
       firstAt,

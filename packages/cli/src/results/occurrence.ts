@@ -1,3 +1,4 @@
+import type { RunFailure } from "@raft-stress/harness/failure";
 import type { Occurrence } from "../fingerprint/fingerprint.ts";
 import { exitStatusSuffix } from "../fingerprint/message.ts";
 import type { TestInfo } from "../jobs/select.ts";
@@ -6,14 +7,22 @@ import type { CauseCount } from "./cause-count.ts";
 /** Returns what a fingerprint is made from, and compared with. */
 export function occurrenceOf(
   test: Pick<TestInfo, "package" | "command">,
-  { cause, code, shortest: { failure } }: CauseCount,
+  { cause, id, code, shortest: { failure } }: CauseCount,
 ): Occurrence {
   const isCommand = test.package === undefined && test.command === undefined;
-  const status = isCommand ? exitStatusSuffix.exec(failure?.reason ?? "")?.[1] : undefined;
+  const own = [failure, ...(failure?.further ?? [])].find((each) => each?.cause === cause);
   return {
     cause,
+    id,
     code,
-    exitStatus: status === undefined ? undefined : Number(status),
-    formerCause: failure?.cause === cause ? failure.formerCause : undefined,
+    exitStatus: isCommand && failure ? exitStatusOf(failure) : undefined,
+    formerCause: own?.formerCause,
+    broadCause: own?.broadCause,
   };
+}
+
+/** Before 1.4.0, only the reason had the status. */
+function exitStatusOf({ id, exitStatus, reason }: RunFailure): number | undefined {
+  const stored = id === undefined ? exitStatusSuffix.exec(reason)?.[1] : undefined;
+  return stored === undefined ? exitStatus : Number(stored);
 }

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import type { RunFailure } from "./run-result.ts";
+import type { RunFailure } from "@raft-stress/harness/failure";
 
 /** Returns the text of the lines that experiments have proven, by place; undefined if none. */
 export function provenSources({ proof, explanation }: RunFailure) {

@@ -1,13 +1,8 @@
 import type { CodeBlock, Variation } from "@raft-stress/go";
-import type { RunFailure as JudgedFailure } from "@raft-stress/go/diagnose";
 import type { IterationResult } from "@raft-stress/harness";
+import type { RunFailure } from "@raft-stress/harness/failure";
 import type { Fact } from "./facts.ts";
 import type { LogContent } from "./log-store.ts";
-
-export interface RunFailure extends JudgedFailure {
-  /** See `Occurrence`. */
-  readonly formerCause?: string | undefined;
-}
 
 /** The result of one test within a run of --exec, as its runner has reported it. */
 export interface CaseResult {

@@ -257,7 +257,9 @@ export function testRecord(test: TestTally, { next, missing }: RunsBefore): Test
     histogram: { buckets: [...histogram.buckets] },
     largest,
     // The next command may have another file of accepted failures.
-    causes: [...causes.values()].map(({ acceptedFor, nearMiss, ...cause }) => cause),
+    causes: [...causes.values()].map(
+      ({ acceptedFor, nearMiss, isAcceptedBroadly, ...cause }) => cause,
+    ),
     ...(test.cases.size > 0 && { cases: [...test.cases.values()].map(caseRecord) }),
     ...(test.unnamedRuns > 0 && { unnamedRuns: test.unnamedRuns }),
     ...(checkCounts.length > 0 && {

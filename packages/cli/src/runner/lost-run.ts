@@ -1,4 +1,5 @@
-import type { Failure, Job } from "@raft-stress/harness";
+import type { Job } from "@raft-stress/harness";
+import type { NewFailure } from "@raft-stress/harness/failure";
 import { formatDuration } from "../options/durations.ts";
 import type { RunResult } from "../results/run-result.ts";
 import type { Loss } from "./executor.ts";
@@ -52,6 +53,7 @@ export function lostResult(
     events: number,
     traceHash: "",
     failure: {
+      id: found.id,
       cause: found.cause,
       reason,
       atMs: virtualMs,
@@ -70,32 +72,40 @@ export function codePosition(stack: string | undefined): string {
     : `; its code was${stack.split("\n")[0]!.replace(/^\s*at/, " at")}`;
 }
 
-type Texts = Pick<Failure, "cause" | "reason">;
+type Texts = Pick<NewFailure, "id" | "cause" | "reason">;
 
 function timeoutTexts(loss: Loss, timeoutMs: number, event: string, at: string): Texts {
   const limit = `${formatDuration(timeoutMs)} of real time`;
   return hungInEvent(loss, timeoutMs)
     ? {
+        id: { check: "endless-event" },
         cause: "an event never ended: endless loop?",
         reason: `${event}, ${at}, never ended: the run was stopped after ${limit} (--timeout)`,
       }
     : {
+        id: { check: "timeout" },
         cause: `no end within ${limit}`,
         reason: `still running after ${limit} (--timeout): event ${loss.event}, ${at}`,
       };
 }
 
 function crashTexts(loss: Loss, event: string, at: string): Texts {
-  const cause = loss.why === "memory" ? outOfMemory : crashCause(loss);
-  return { cause, reason: loss.event === 0 ? cause : `${cause} in ${event}, ${at}` };
+  const { id, cause } = loss.why === "memory" ? outOfMemory : crashCause(loss);
+  return { id, cause, reason: loss.event === 0 ? cause : `${cause} in ${event}, ${at}` };
 }
 
-const outOfMemory = "out of memory";
+const outOfMemory = { id: { check: "limit/memory" }, cause: "out of memory" };
 
 /** Returns the cause of a crash from the message of Node or V8. */
-function crashCause({ what, message }: Loss): string {
+function crashCause({ what, message }: Loss): Omit<Texts, "reason"> {
   const exitCode = /^worker exited with code: (\d+)$/.exec(message)?.[1];
-  if (exitCode !== undefined) return `the implementation called process.exit (code ${exitCode})`;
+  if (exitCode !== undefined) {
+    const cause = `the implementation called process.exit (code ${exitCode})`;
+    return { id: { check: `exit-status/${exitCode}` }, cause };
+  }
   if (/heap out of memory|invalid size error/.test(message)) return outOfMemory;
-  return `the run's ${what} crashed: ${message}`;
+  return {
+    id: { check: `crash/${what}`, message },
+    cause: `the run's ${what} crashed: ${message}`,
+  };
 }

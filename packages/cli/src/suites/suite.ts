@@ -37,7 +37,7 @@ export interface Suite {
   /** Prepares the runs. Throws UserError if the tested code cannot be used. */
   start(session: Session, order: Pick<RunOrder, "throughRound">, logs: string): Promise<Backend>;
   /** Returns the code at the place of a cause; undefined if that is not known. */
-  codeOf?(test: TestInfo, cause: string): CauseCount["code"];
+  codeOf?(test: TestInfo, location: string): CauseCount["code"];
   /** Returns the files of the tested code, for --watch. */
   sources?(): readonly string[];
   /** Ends what the suite has started, and removes its temporary files. */

@@ -85,11 +85,12 @@ it("does not accept another exit status or message, and says what differs", () =
 });
 
 it.each([
-  ["Log Terms is violated", "Log Matching is violated"],
-  ["no leader was elected", "panic: index out of range"],
-])("does not suggest widening '%s' to cover '%s'", (known, other) => {
+  ["Log Terms is violated", "Log Matching is violated", { check: "invariant/logMatching" }],
+  ["no leader was elected", "panic: index out of range", { message: "panic: index out of range" }],
+])("does not suggest widening '%s' to cover '%s'", (known, other, id) => {
   const entries = night(script, [fail(known)]).accept();
-  expect(night(script, [fail(other)], entries)).toMatchObject({ isRed: true, note: undefined });
+  const { isRed, note } = night(script, [fail(other, { id })], entries);
+  expect([isRed, note]).toEqual([true, undefined]);
 });
 
 it("counts any number of messages of one pattern together, and keeps ten logs", () => {

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { causeOf, remasked, setCheckouts } from "@raft-stress/go/diagnose";
+import { causeOf, remasked, setCheckouts } from "@raft-stress/harness/failure";
 import fc from "fast-check";
 import { afterEach, describe, expect, it } from "vitest";
 import { failingCode } from "../../src/fingerprint/anchor.ts";

@@ -1,4 +1,5 @@
 import { writeFileSync } from "node:fs";
+import type { RunFailure } from "@raft-stress/harness/failure";
 import fc from "fast-check";
 import { expect, it, onTestFinished } from "vitest";
 import { anyCause } from "../../../go/src/verdict/any-cause.ts";
@@ -6,7 +7,6 @@ import { causeBlock } from "../../src/report/cause-block.ts";
 import { closing } from "../../src/report/closing.ts";
 import { junitReport } from "../../src/report/junit.ts";
 import { markdownSummary } from "../../src/report/markdown.ts";
-import type { RunFailure } from "../../src/results/run-result.ts";
 import { causesOf, count, emptyTally, mergeTallies, type Tally } from "../../src/results/tally.ts";
 import { createPaints } from "../../src/terminal/output.ts";
 import { newDirectory } from "../support/command.ts";

@@ -1,6 +1,6 @@
+import { causeOf, normalised } from "@raft-stress/harness/failure";
 import { describe, expect, it } from "vitest";
 import { anyCause } from "../../../go/src/verdict/any-cause.ts";
-import { causeOf, normalised } from "../../../go/src/verdict/cause.ts";
 import { goPanic } from "../../../go/src/verdict/failure.ts";
 import { goTestFailure } from "../../../go/src/verdict/messages.ts";
 
@@ -169,9 +169,10 @@ describe("causes", () => {
 
 it("random commands do not divide a cause, nor fill its line", () => {
   const [first, second] = ["aB3-", "Zy_9"].map((part) =>
-    causeOf(`one(${part.repeat(1250)}) failed to reach agreement`, undefined),
+    causeOf(`one(${part.repeat(1250)}) failed to reach agreement`),
   );
   expect(first).toEqual({
+    id: { message: "one(#) failed to reach agreement" },
     cause: "one(#) failed to reach agreement",
     reason: "one(aB3-aB3-...[5000 characters]) failed to reach agreement",
   });

@@ -7,11 +7,11 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parseArgs } from "node:util";
+import type { RunFailure } from "@raft-stress/harness/failure";
 import { describe, expect, it, vi } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
 import { commandLineSource, completeOptions } from "../../src/options/complete.ts";
-import type { RunFailure } from "../../src/results/run-result.ts";
 import { runTests } from "../../src/session/run-tests.ts";
 import { newDirectory, runLines } from "../support/command.ts";
 

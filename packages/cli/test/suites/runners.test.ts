@@ -1,7 +1,7 @@
 // fixtures/runners has small projects, and what Cargo 1.95 and pytest 9.2 printed for them.
 import { cpSync, readFileSync, truncateSync } from "node:fs";
 import { join } from "node:path";
-import { verdict } from "@raft-stress/go/diagnose";
+import { verdict } from "@raft-stress/harness/failure";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Project } from "../../src/fingerprint/project.ts";
@@ -23,7 +23,10 @@ const recorded = (name: string) => readFileSync(join(root, name), "utf8");
 const parsed = (xml: string) => readJunit(project({ "report.xml": xml }));
 
 function judged(output: string, exitCode = 1, junit?: ReturnType<typeof readJunit>) {
-  const whole = exitCode === 0 ? ({ outcome: "pass" } as const) : verdict("failed", "it failed");
+  const whole =
+    exitCode === 0
+      ? ({ outcome: "pass" } as const)
+      : verdict("failed", { id: {}, cause: "it failed" });
   return judgeRun({ whole, output, exitCode, timedOut: false, junit }, ledger);
 }
 
@@ -121,7 +124,7 @@ describe("pytest", () => {
       '  File "/usr/lib/threading.py", line 327 in wait',
       `  File "${root}/${file}", line 11 in test_elects`,
     ].join("\n");
-    const whole = verdict("timeout", "still running");
+    const whole = verdict("timeout", { id: { check: "timeout" }, cause: "still running" });
     const { failure } = judgeRun({ whole, output, exitCode: undefined, timedOut: true }, ledger);
     expect(failure!.cause).toBe(`still running in test_elects (${file}:11)`);
   });

@@ -1,4 +1,5 @@
 import type { TraceEntry } from "@raft-stress/harness/explain";
+import type { Verdict } from "@raft-stress/harness/failure";
 import type { Build, Instrumentation } from "../engine/build/instrumentation.ts";
 import type { RunReader } from "../engine/run/reader.ts";
 import type { ScheduleProfile } from "../engine/run/schedule.ts";
@@ -8,7 +9,6 @@ import type { PlanRun } from "../plans/taken.ts";
 import type { Gap } from "../raft/calls.ts";
 import type { FoundViolation } from "../raft/violation.ts";
 import type { Judged } from "../verdict/outcome.ts";
-import type { Verdict } from "../verdict/verdict.ts";
 
 /**
  * Everything that differs between a plain Go test, a test of a lab and a test of real servers.

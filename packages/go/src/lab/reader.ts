@@ -1,4 +1,6 @@
 // Reads the reports of one run of a lab, and judges it.
+
+import type { Verdict } from "@raft-stress/harness/failure";
 import type { RunReader } from "../engine/run/reader.ts";
 import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
 import { withPlan } from "../plans/report.ts";
@@ -6,7 +8,6 @@ import type { PlanRun } from "../plans/taken.ts";
 import { checkViolation, type FoundViolation, foundViolation } from "../raft/violation.ts";
 import { type Checker, type Ended, judge } from "../verdict/checker.ts";
 import { endCheckers, stopCheckers } from "../verdict/checkers.ts";
-import type { Verdict } from "../verdict/verdict.ts";
 import { NoteCollector } from "./notes/collector.ts";
 import { labLanguage } from "./plans/steps.ts";
 import { RaftReports, stages } from "./raft-reports.ts";
@@ -37,7 +38,7 @@ function checkPlan(evidence: LabEvidence): Verdict | undefined {
   if (found === undefined) return undefined;
   const general = judge(endCheckers, evidence);
   if (general.failure?.kind !== "failed") return general;
-  return { ...general, failure: { ...general.failure, ...found } };
+  return { ...general, failure: { ...general.failure, ...found, id: { message: found.cause } } };
 }
 
 export function labReader(request: ReadRequest): RunReader<LabFindings> {

@@ -1,4 +1,4 @@
-import type { Verdict } from "../verdict/verdict.ts";
+import type { Verdict } from "@raft-stress/harness/failure";
 import type { Language } from "./language.ts";
 import type { PlanRun } from "./taken.ts";
 import { parseSteps } from "./text.ts";
@@ -23,6 +23,9 @@ export function withPlan(
     ...verdict,
     failure: {
       ...failure,
+      ...(failure.id?.message?.startsWith("=== PLAN ") && {
+        id: { ...failure.id, message: undefined },
+      }),
       reason: withoutOurLine(failure.reason),
       cause: withoutOurLine(failure.cause),
       // Code of raft-stress says nothing to the user.

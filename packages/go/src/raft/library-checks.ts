@@ -61,9 +61,7 @@ export class LibraryChecks implements CheckedRun {
     this.#checked = invariantsFor(traits);
     this.#report = report;
     const checks = new ComparableChecks(this, servers, false);
-    checks.initialVoters = [];
-    checks.writesTakeTime = true;
-    checks.saved();
+    checks.observeLibrary();
     this.#checks = checks;
     this.#messages = new MessageMonitor(checks, {
       voted: (server, term, candidate) => this.#checkSavedVote(server, term, candidate),
@@ -138,8 +136,7 @@ export class LibraryChecks implements CheckedRun {
 
   #checkState(record: ServerRecord): void {
     this.#states.check(record, this.#views[record.server]!);
-    record.savesAtLastEventEnd = record.saves;
-    for (const check of record.atEventEnd.splice(0)) check();
+    record.finishObservedEvent();
   }
 
   #started(record: ServerRecord, state: PersistedState): void {
@@ -149,8 +146,7 @@ export class LibraryChecks implements CheckedRun {
     const view = new ServerView(state);
     this.#views[server] = view;
     this.#promises[server]!.restarting(view);
-    record.begin();
-    record.hasInspect = true;
+    record.beginObserved();
     // A cluster may be founded with a snapshot, whose entries nobody was seen to commit.
     if (electionSafety.leaders === 0)
       while (committed.lastIndex < snapshot.index)
@@ -201,7 +197,7 @@ export class LibraryChecks implements CheckedRun {
     // Founding servers write the entries of term 1 themselves.
     if (electionSafety.of(1) === undefined)
       for (let i = 0; entries[i]?.term === 1; i++) logMatching.mayHold(server, from + i, 1);
-    record.saves++;
+    record.markPersisted();
     this.#checkState(record);
     this.#promises[server]!.logChanged();
     for (const [i, { term, hash }] of entries.entries()) {
@@ -231,7 +227,7 @@ export class LibraryChecks implements CheckedRun {
 
   #checkMembers(record: ServerRecord): void {
     // `#committed` has already checked the quorum of each commit.
-    record.used &&= { ...record.used, commitIndex: record.commitIndex };
+    record.markCommitsChecked();
     checkMembers(this.#checks, record, this.#views[record.server]!.members);
   }
 
@@ -274,7 +270,7 @@ export class LibraryChecks implements CheckedRun {
     if (paper.kind === rpcKinds.requestVote)
       this.#possibleVotes.add(`${record.server} ${paper.term} ${paper.from}`);
     // It may bring a later leader's entries, which replace those acknowledged in its own term.
-    else if (isFromDeposed) record.acknowledgedToLeader = undefined;
+    else if (isFromDeposed) record.forgetAcknowledgedToLeader();
     this.#messages.requestArrived(record.server, paper);
   }
 
@@ -284,7 +280,7 @@ export class LibraryChecks implements CheckedRun {
     if ((reply.voteGranted ?? reply.success) === false) return;
     if (reply.voteGranted && paper.term === view.currentTerm) view.votedFor = paper.from;
     // Saved state is compared directly, so the monitor must not infer it from the number of saves.
-    record.saves++;
+    record.markPersisted();
     this.#messages.replySent(record.server, paper, { success: true, ...reply });
     this.#checkState(record);
     // A follower's members agree with its log again once it has handled the whole request.

@@ -1,8 +1,8 @@
 import { basename } from "node:path";
+import type { Verdict } from "@raft-stress/harness/failure";
 import type { InvariantViolation, ViolationDetails } from "@raft-stress/harness/invariants";
 import type { Ended } from "../verdict/checker.ts";
 import { callsIn, lineOf, ownFrames } from "../verdict/frames.ts";
-import type { Verdict } from "../verdict/verdict.ts";
 
 /** A violation of an invariant of Raft. */
 export interface FoundViolation extends ViolationDetails {

@@ -1,13 +1,18 @@
 // Judges a run of real servers.
 
+import {
+  causeOf,
+  foundBy,
+  idAt,
+  type NewFailure,
+  type RunFailure,
+} from "@raft-stress/harness/failure";
 import type { TakenStep } from "../plans/taken.ts";
-import { causeOf } from "../verdict/cause.ts";
 import type { Checker } from "../verdict/checker.ts";
 import { goPanic } from "../verdict/failure.ts";
-import { callsIn, innermostText } from "../verdict/frames.ts";
+import { callsIn, innermost, innermostText, positionOf } from "../verdict/frames.ts";
 import { processStacks } from "../verdict/processes.ts";
 import { siteOf, stackSites } from "../verdict/sites.ts";
-import type { RunFailure } from "../verdict/verdict.ts";
 import { divergence } from "./divergence.ts";
 import { historyFailure } from "./history.ts";
 import { patternOf, repeatedLine, seconds, shownLine } from "./log-lines.ts";
@@ -30,7 +35,7 @@ export const clusterCheckers: readonly Checker<ClusterRun>[] = [
   failing((run) => run.record.end && livenessFailure(run)),
 ];
 
-function failing(find: (run: ClusterRun) => RunFailure | undefined): Checker<ClusterRun> {
+function failing(find: (run: ClusterRun) => NewFailure | undefined): Checker<ClusterRun> {
   return (run) => {
     const failure = find(run);
     if (failure === undefined) return undefined;
@@ -40,31 +45,43 @@ function failing(find: (run: ClusterRun) => RunFailure | undefined): Checker<Clu
   };
 }
 
-export const mistakeCause = "a mistake in RaftStressCluster, not in the servers";
+/** Returns the failure for a mistake in the user's test file. */
+export function mistake(reason: string): NewFailure {
+  const cause = "a mistake in RaftStressCluster, not in the servers";
+  return { id: { check: mistakeCheck }, cause, reason };
+}
+
+const mistakeCheck = "test-file";
+export const isMistake = (failure: RunFailure | undefined) => failure?.id?.check === mistakeCheck;
 
 /** Returns a failure that needs no history and no waiting. */
-function certainFailure(run: ClusterRun): RunFailure | undefined {
+function certainFailure(run: ClusterRun): NewFailure | undefined {
   const { kind, details } = run.record.end!;
   const [text = "", stack = ""] = details;
   if (kind === "internal") throw new Error(text);
-  if (kind === "mistake") return { cause: mistakeCause, reason: text };
+  if (kind === "mistake") return mistake(text);
   if (kind === "states") return divergence(run.record);
   if (kind === "exit") return exitFailure(run);
   if (kind === "recovered") return handlerPanic(run.record, text);
   if (kind !== "panic") return undefined;
   const calls = callsIn(stack);
   const reason = `it panics in ${innermostText(calls)}: ${text}`;
-  return { cause: mistakeCause, reason, sites: stackSites(calls) };
+  return { ...mistake(reason), sites: stackSites(calls) };
 }
 
 /** Package http has printed the stack below the message. */
-function handlerPanic({ lines, end }: ClusterRecord, message: string): RunFailure {
+function handlerPanic({ lines, end }: ClusterRecord, message: string): NewFailure {
   const own = lines.filter(({ server }) => server === end!.server).map(({ text }) => text);
   const stack = own.slice(own.findLastIndex((line) => line.includes(": panic serving ")));
   const calls = callsIn(stack.join("\n"));
-  const { cause, reason } = causeOf(`panic in an HTTP handler: ${message}`, innermostText(calls));
+  const { id, cause, reason } = foundBy(
+    "handler-panic",
+    "panic in an HTTP handler",
+    causeOf(message, innermost(calls)),
+  );
   return {
     kind: "panic",
+    id,
     cause,
     reason: `${reason}, in S${end!.server}`,
     sites: stackSites(calls),
@@ -74,7 +91,7 @@ function handlerPanic({ lines, end }: ClusterRecord, message: string): RunFailur
 const isFramePosition = (line: LogLine | undefined) =>
   /^\s+\S+\.(?:go|s):\d+$/.test(line?.text ?? "");
 
-function exitFailure({ record, output }: ClusterRun): RunFailure {
+function exitFailure({ record, output }: ClusterRun): NewFailure {
   const { server, details } = record.end!;
   const [process] = [...record.processes].findLast(([, id]) => id === server)!;
   const stacks = processStacks(output).find((each) => each.process === process);
@@ -94,6 +111,7 @@ function exitFailure({ record, output }: ClusterRun): RunFailure {
     .slice(-4)
     .map(({ text }) => text);
   return {
+    id: { check: "server-exit", ...(last.length > 0 && { message: patternOf(last.at(-1)!) }) },
     cause: `a server exits${last.length > 0 ? `: ${patternOf(last.at(-1)!)}` : " without a word"}`,
     ...(last.length > 0 && { headline: `a server exits: ${shownLine(last.at(-1)!)}` }),
     reason: `S${server} exited unexpectedly: ${details[0]}`,
@@ -147,7 +165,7 @@ const symptoms: Readonly<Record<string, string>> = {
  * One symptom has several causes. So the cause also has the best clue: the leader's answer, else
  * the line that repeats, else the place of an unusual wait.
  */
-function livenessFailure(run: ClusterRun): RunFailure {
+function livenessFailure(run: ClusterRun): NewFailure {
   const { record } = run;
   const { kind, server, details, atMs } = record.end!;
   const hasAnswers = !["behind", "lead", "change", "hook"].includes(kind);
@@ -155,10 +173,10 @@ function livenessFailure(run: ClusterRun): RunFailure {
   const repeated = repeatedLine(record, atMs, server);
   // If a server stays behind without any complaint, its leader has probably stopped sending.
   const waits = unusualWaits(run, kind === "behind" && repeated === undefined);
-  const clue =
-    answer !== undefined && answer !== noAnswer
-      ? patternOf(answer)
-      : (repeated?.pattern ?? waits.find(({ isSelect }) => !isSelect)?.place);
+  const message =
+    answer !== undefined && answer !== noAnswer ? patternOf(answer) : repeated?.pattern;
+  const wait = message === undefined ? waits.find(({ isSelect }) => !isSelect) : undefined;
+  const clue = message ?? wait?.place;
   const after = `after ${record.system!.recoveryMs / 1000} s`;
   const answers = details.flatMap((text, id) =>
     text === ""
@@ -173,6 +191,10 @@ function livenessFailure(run: ClusterRun): RunFailure {
     "accepts no write in the final check",
   );
   return {
+    id: {
+      ...idAt(`liveness/${kind}`, wait && positionOf(wait.frame)),
+      ...(message && { message }),
+    },
     cause: symptoms[kind] + (clue === undefined ? "" : `: ${clue}`),
     headline: shownSymptom + (shownClue === undefined ? "" : `: ${shownClue}`),
     reason: [

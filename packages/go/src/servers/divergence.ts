@@ -1,9 +1,9 @@
 // Describes replicas that have different states at the same applied index.
-import type { RunFailure } from "../verdict/verdict.ts";
+import type { NewFailure } from "@raft-stress/harness/failure";
 import { seconds, shownLine } from "./log-lines.ts";
 import type { ClusterRecord, Replica } from "./record.ts";
 
-export function divergence(record: ClusterRecord): RunFailure {
+export function divergence(record: ClusterRecord): NewFailure {
   const replicas = record.replicas!.toSorted((a, b) => a.server - b.server);
   const sharing = ({ hash }: Replica) => replicas.filter((other) => other.hash === hash).length;
   const fewest = Math.min(...replicas.map(sharing));
@@ -11,7 +11,7 @@ export function divergence(record: ClusterRecord): RunFailure {
   const hashes = replicas.map(({ server, hash }) => `S${server} has ${hash}`).join(", ");
   const headline = `Replicas diverged at applied index ${replicas[0]!.position}`;
   return {
-    // Histories and accepted failures store this text.
+    id: { check: "replica-divergence" },
     cause: "two states differ at one position",
     headline,
     reason: [

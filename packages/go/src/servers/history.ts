@@ -1,4 +1,6 @@
 // Checks what the clients of real servers have seen, with the checker of the harness.
+
+import type { NewFailure } from "@raft-stress/harness/failure";
 import {
   drawTimeline,
   explainViolation,
@@ -9,7 +11,6 @@ import {
   type StringStoreOutput,
   stringStore,
 } from "@raft-stress/harness/linearizability";
-import type { RunFailure } from "../verdict/verdict.ts";
 import type { ClientCall, ClusterRecord } from "./record.ts";
 
 type KeyOperation = Operation<StringStoreInput, StringStoreOutput>;
@@ -33,7 +34,7 @@ function operationOf(
 }
 
 /** Returns undefined if the history is linearizable. */
-export function historyFailure(record: ClusterRecord): RunFailure | undefined {
+export function historyFailure(record: ClusterRecord): NewFailure | undefined {
   const { calmMs = Infinity } = record;
   const calls = [...record.calls.values()];
   const operations = calls.flatMap((call) => operationOf(call, record));
@@ -46,6 +47,7 @@ export function historyFailure(record: ClusterRecord): RunFailure | undefined {
     .find((part) => !isLinearizable(stringStore, part));
   const example = explainViolation(stringStore, lost ?? first);
   return {
+    id: { check: lost ? "lost-write" : "linearizability" },
     cause: lost
       ? "an acknowledged write is missing after the faults"
       : "the history of the clients is not linearizable",
@@ -56,16 +58,21 @@ export function historyFailure(record: ClusterRecord): RunFailure | undefined {
 }
 
 /** Finds a read of a value that no write can have stored. */
-function foreignValue(calls: readonly ClientCall[]): RunFailure | undefined {
+function foreignValue(calls: readonly ClientCall[]): NewFailure | undefined {
   const writes = new Map(calls.map((call) => [call.value, call]));
   for (const { key, value, end, server } of calls) {
     if (value !== undefined || end?.outcome !== "done" || end.text === "") continue;
     const write = writes.get(end.text);
     const seen = `S${server} returned ${JSON.stringify(end.text.slice(0, 80))} for ${key}`;
     if (write?.key !== key)
-      return { cause: "a read returns a value that nobody has written to its key", reason: seen };
+      return {
+        id: { check: "unwritten-value" },
+        cause: "a read returns a value that nobody has written to its key",
+        reason: seen,
+      };
     if (write.end?.outcome === "refused")
       return {
+        id: { check: "refused-write" },
         cause: "a write takes effect although it was refused",
         reason: `${seen}, but S${write.server} had answered that write with: ${write.end.text}`,
         notes: [

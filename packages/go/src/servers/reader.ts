@@ -1,5 +1,6 @@
 // Reads the reports of one run of real servers, and judges it.
 import type { TraceEntry } from "@raft-stress/harness/explain";
+import type { RunFailure, Verdict } from "@raft-stress/harness/failure";
 import type { RunReader } from "../engine/run/reader.ts";
 import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
 import { withPlan } from "../plans/report.ts";
@@ -7,8 +8,7 @@ import { PlanCollector, type PlanRun } from "../plans/taken.ts";
 import { uncheckedFor } from "../raft/library-invariants.ts";
 import { type Checker, type Ended, judge } from "../verdict/checker.ts";
 import { checkRace, endCheckers, stopCheckers } from "../verdict/checkers.ts";
-import type { RunFailure, Verdict } from "../verdict/verdict.ts";
-import { type ClusterRun, clusterCheckers, lossNotes, mistakeCause } from "./checkers.ts";
+import { type ClusterRun, clusterCheckers, isMistake, lossNotes } from "./checkers.ts";
 import { type Covered, coveredBy } from "./covered.ts";
 import { isFrameReport, LibraryReports } from "./libraries/reports.ts";
 import { checkLibraryRun, type LibraryRun } from "./libraries/run-checks.ts";
@@ -63,9 +63,7 @@ interface Results {
 const checkers: readonly Checker<Results>[] = [
   // A data race or a mistake in the test file can cause anything else.
   ({ blackBox }) =>
-    blackBox.failure?.kind === "race" || blackBox.failure?.cause === mistakeCause
-      ? blackBox
-      : undefined,
+    blackBox.failure?.kind === "race" || isMistake(blackBox.failure) ? blackBox : undefined,
   // A violation is closer to the bug than what the clients saw.
   (results) => violated(results.hooked?.failure, results),
   ({ blackBox }) => blackBox.failure && blackBox,

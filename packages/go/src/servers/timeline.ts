@@ -1,11 +1,11 @@
 // Puts everything that happened in a run of real servers into one numbered sequence, and records it
 // as the trace that report.html draws.
 import { type TraceEntry, testerEntry } from "@raft-stress/harness/explain";
+import type { RunFailure } from "@raft-stress/harness/failure";
 import type { TakenStep } from "../plans/taken.ts";
 import { planWords } from "../plans/words.ts";
 import type { RaftEvent } from "../raft/event.ts";
 import { Recording } from "../raft/recording.ts";
-import type { RunFailure } from "../verdict/verdict.ts";
 import { shownLine } from "./log-lines.ts";
 import type { ClientCall, ClusterRecord } from "./record.ts";
 import { clusterLanguage } from "./steps.ts";

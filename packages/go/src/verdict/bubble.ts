@@ -1,13 +1,13 @@
 // Reads the panic with which testing/synctest ends a bubble whose goroutines all wait.
-import type { FoundCause } from "./details.ts";
+import { idAt, type NewFailure } from "@raft-stress/harness/failure";
 import { goPanicAt } from "./failure.ts";
-import { innermostText } from "./frames.ts";
+import { innermost, innermostText } from "./frames.ts";
 import { isIn, parseGoroutines } from "./goroutines.ts";
 import { waitSites } from "./sites.ts";
-import { testSites, whereIs } from "./test-goroutine.ts";
+import { testPosition, testSites, whereIs } from "./test-goroutine.ts";
 
 /** Returns where the goroutines wait. The panic itself has only the line of `synctest.Test`. */
-export function bubbleDeadlock(output: string): FoundCause | undefined {
+export function bubbleDeadlock(output: string): NewFailure | undefined {
   const at = goPanicAt(output);
   if (at === -1 || !/^panic: deadlock: .*bubble/.test(output.slice(at))) return undefined;
   const waiting = parseGoroutines(output.slice(at))
@@ -18,13 +18,16 @@ export function bubbleDeadlock(output: string): FoundCause | undefined {
   const others = waiting.filter((each) => each !== own);
   if (own !== undefined) {
     const cause = `deadlock: all goroutines in the synctest bubble wait for ever${whereIs(own)}`;
-    return { cause, reason: cause, sites: [...testSites(own), ...waitSites(others)] };
+    const id = idAt("deadlock/bubble", testPosition(own));
+    return { id, cause, reason: cause, sites: [...testSites(own), ...waitSites(others)] };
   }
   // The order of goroutines varies between runs.
   const [first] = others
-    .map(({ state, frames }) => `(${state}) in ${innermostText(frames)}`)
-    .toSorted();
+    .map(({ state, frames }) => ({ state, frames, text: `(${state}) in ${innermostText(frames)}` }))
+    .toSorted((a, b) => (a.text < b.text ? -1 : 1));
   if (first === undefined) return undefined;
-  const cause = `deadlock: when the test in the synctest bubble ends, a goroutine waits ${first}`;
-  return { cause, reason: cause, sites: waitSites(others) };
+  const { text, frames, state } = first;
+  const cause = `deadlock: when the test in the synctest bubble ends, a goroutine waits ${text}`;
+  const id = { ...idAt("deadlock/bubble-ended", innermost(frames)), message: state };
+  return { id, cause, reason: cause, sites: waitSites(others) };
 }

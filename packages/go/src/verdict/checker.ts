@@ -1,6 +1,6 @@
+import type { Verdict } from "@raft-stress/harness/failure";
 import type { RunEnd } from "../engine/run/runner.ts";
 import type { Judged } from "./outcome.ts";
-import type { Verdict } from "./verdict.ts";
 
 /** What every checker gets to see. A kind of test adds what it has read from the reports. */
 export interface Ended {

@@ -1,19 +1,25 @@
 // The checkers that judge every Go test on the virtual clock.
 
+import { idAt, type Verdict, verdict } from "@raft-stress/harness/failure";
 import type { RunEnd } from "../engine/run/runner.ts";
 import { type Checker, type Ended, judge } from "./checker.ts";
 import { guessedDeadlock } from "./deadlock.ts";
 import { hasFailed, raceReport } from "./failure.ts";
 import { isIn } from "./goroutines.ts";
-import { detailed, judgeFailure, judgeSignal } from "./outcome.ts";
+import { judgeFailure, judgeSignal } from "./outcome.ts";
 import { judgeGoPass } from "./passed.ts";
 import { withoutServerStacks } from "./processes.ts";
 import { crashVerdict, stuckVerdict } from "./server-outcome.ts";
 import { waitSites } from "./sites.ts";
 import { checkLimits, failureBeforeStop } from "./stopped.ts";
-import { lastGoroutines, testGoroutine, testSites, whereIs } from "./test-goroutine.ts";
-import { type Verdict, verdict } from "./verdict.ts";
-import { lockDeadlock } from "./waits.ts";
+import {
+  lastGoroutines,
+  testGoroutine,
+  testPosition,
+  testSites,
+  whereIs,
+} from "./test-goroutine.ts";
+import { deadlockOf, lockDeadlock } from "./waits.ts";
 
 /** For a run that raft-stress has stopped, in order of precedence. */
 export const stopCheckers: readonly Checker[] = [failureBeforeStop, checkLimits];
@@ -68,19 +74,21 @@ function timeoutVerdict(test: string, run: RunEnd, text: string, limit: string):
     const [first] = all
       .filter(({ holders }) => holders.length > 0)
       .sort((a, b) => b.waitedMs - a.waitedMs);
-    const cause = deadlock ?? (first ? lockDeadlock(first, all) : `deadlock${where}`);
-    return {
-      outcome: "stuck",
-      failure: { kind: "deadlock", cause, reason: cause, sites, notes: [endedEarly] },
-    };
+    const unknown = { id: idAt("deadlock", testPosition(own)), cause: `deadlock${where}` };
+    const found = deadlock ?? (first ? lockDeadlock(first, all) : unknown);
+    return verdict("deadlock", { ...found, sites, notes: [endedEarly] });
   }
-  if (deadlock !== undefined) return detailed(verdict("deadlock", deadlock), { sites });
+  if (deadlock !== undefined) return verdict("deadlock", { ...deadlock, sites });
   // All goroutines waited for more than a second until the limit, and none of them in a sleep.
   const sleeps = lastGoroutines(text).some(({ state }) => /^sleep\b/.test(state));
   if ((run.lastWaitMs ?? 0) > 1000 && !sleeps) {
     const others = all.filter((each) => each !== own && !isIn(each, "testing.tRunner"));
-    const found = verdict("deadlock", `deadlock: all goroutines wait for ever${where}`);
-    return detailed(found, { sites: [...sites, ...waitSites(others)] });
+    const found = deadlockOf(
+      "all-blocked",
+      `all goroutines wait for ever${where}`,
+      testPosition(own),
+    );
+    return verdict("deadlock", { ...found, sites: [...sites, ...waitSites(others)] });
   }
   const sentence = `still running after ${limit} of virtual time (--timeout)${where}`;
   const waitedMs = own && own.state !== "sleep" ? own.waitedMs || own.minutes * 60_000 : 0;
@@ -88,5 +96,6 @@ function timeoutVerdict(test: string, run: RunEnd, text: string, limit: string):
     run.virtualMs !== undefined && {
       waitedSinceMs: Math.max(0, Math.round(run.virtualMs - waitedMs)),
     };
-  return detailed(verdict("timeout", sentence), { sites, ...since });
+  const id = idAt("timeout/virtual", testPosition(own));
+  return verdict("timeout", { id, cause: sentence, sites, ...since });
 }

@@ -1,8 +1,11 @@
 // Guesses who has a lock from stacks and sources. In real time and as WebAssembly, that is not
 // recorded.
+
 import { readFileSync } from "node:fs";
-import { type Call, callText, isOfGo } from "./frames.ts";
+import type { NewFailure } from "@raft-stress/harness/failure";
+import { type Call, callText, isOfGo, positionOf } from "./frames.ts";
 import type { Goroutine } from "./goroutines.ts";
+import { deadlockOf } from "./waits.ts";
 
 /** Reports whether a goroutine has waited for a lock for a minute or longer. */
 const isLockedOut = (goroutine: Goroutine): boolean =>
@@ -19,14 +22,20 @@ const inWait = /^(?:chan send|chan receive|sync\.WaitGroup\.Wait)\b/;
 export function guessedDeadlock(
   own: Goroutine | undefined,
   all: readonly Goroutine[],
-): string | undefined {
+): NewFailure | undefined {
   const [blocked] = own !== undefined && isLockedOut(own) ? methodsOf(own) : [];
   if (blocked === undefined) return undefined;
   const others = all.flatMap((goroutine) => {
     const calls = methodsOf(goroutine).filter((call) => receiverOf(call) === receiverOf(blocked));
     return goroutine === own || calls.length === 0 ? [] : [{ goroutine, calls }];
   });
-  const sentence = `deadlock: the test waits for a lock in ${callText(blocked)}`;
+  const found = (kind: string, guess: string, holder?: Call) =>
+    deadlockOf(
+      kind,
+      `the test waits for a lock in ${callText(blocked)}; ${guess}`,
+      positionOf(blocked),
+      holder && positionOf(holder),
+    );
   const mutex = lockCall.exec(linesUpTo(blocked)?.at(-1) ?? "")?.[1];
   const takesLock = (call: Call) => takes(call, mutex);
   const waiting = others.find(
@@ -37,11 +46,15 @@ export function guessedDeadlock(
   );
   if (waiting !== undefined) {
     const [operation] = inWait.exec(waiting.goroutine.state)!;
-    return `${sentence}; ${callText(waiting.calls[0]!)} may have it, and waits in ${operation}`;
+    const holder = waiting.calls[0]!;
+    const guess = `${callText(holder)} may have it, and waits in ${operation}`;
+    return found("holder-blocked", guess, holder);
   }
-  if (twice === undefined) return `${sentence}; a function may have returned without Unlock`;
+  if (twice === undefined)
+    return found("holder-ended", "a function may have returned without Unlock");
   const [inner, outer] = twice.calls as [Call, Call];
-  return `${sentence}; ${callText(outer)} may have it, and calls ${inner.name.split(".").at(-1)}`;
+  const guess = `${callText(outer)} may have it, and calls ${inner.name.split(".").at(-1)}`;
+  return found("own-lock", guess, outer);
 }
 
 /** Returns the address of the receiver in `raft.(*Raft).Start(0x6a01c0, ...)`. */

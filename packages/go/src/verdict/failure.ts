@@ -1,7 +1,7 @@
 // Reads the failures that are no messages of a test: panics, data races, and those of frameworks.
-import { causeOf, type FoundCause } from "./cause.ts";
+import { causeOf, idAt, type NewFailure, positionText } from "@raft-stress/harness/failure";
 import { failingCall } from "./failing-call.ts";
-import { callsIn, innermostText, isOfGo, moduleFrames } from "./frames.ts";
+import { callsIn, innermost, isOfGo, moduleFrames } from "./frames.ts";
 import { parseGoroutines } from "./goroutines.ts";
 import { siteOf, stackSites } from "./sites.ts";
 
@@ -9,14 +9,14 @@ import { siteOf, stackSites } from "./sites.ts";
  * Returns `panic: MESSAGE` or `fatal error: MESSAGE` of a Go program, with the innermost function
  * that is not Go's own.
  */
-export function goPanic(output: string): FoundCause | undefined {
+export function goPanic(output: string): NewFailure | undefined {
   const at = goPanicAt(output);
   if (at === -1) return undefined;
   const text = output.slice(at);
   const line = text.slice(0, text.search(/$/m));
   const message = line.replace(/ \[recovered(?:, repanicked)?\]$/, "");
   const sites = stackSites(parseGoroutines(text)[0]?.frames ?? []);
-  return { ...causeOf(message, innermostText(callsIn(text))), ...(sites.length > 0 && { sites }) };
+  return { ...causeOf(message, innermost(callsIn(text))), ...(sites.length > 0 && { sites }) };
 }
 
 /**
@@ -40,7 +40,7 @@ export const raceReport = /^(?:\S.*)?WARNING: DATA RACE\r?$/m;
 const mostRaces = 100;
 
 /** Returns the first data race, with the other ones as `further`. */
-export function goRace(output: string): FoundCause | undefined {
+export function goRace(output: string): NewFailure | undefined {
   const reports = output.split(raceReport, mostRaces + 1).slice(1);
   const races = reports.map((report) => raceIn(report.split("==================", 1)[0]!));
   const [first, ...further] = races.filter(
@@ -50,24 +50,29 @@ export function goRace(output: string): FoundCause | undefined {
 }
 
 /** The cause has the two accesses in alphabetical order, because Go may report either one first. */
-function raceIn(report: string): FoundCause {
+function raceIn(report: string): NewFailure {
   const accesses = report.split("\n\n", 2).map((text) => ({
     role: /^(?:Previous )?(?:atomic )?write /im.test(text) ? "write" : "read",
     calls: callsIn(text),
   }));
-  const places = new Set(accesses.flatMap(({ calls }) => innermostText(calls) ?? []));
+  const byText = new Map(
+    accesses.flatMap(({ calls }) => innermost(calls) ?? []).map((at) => [positionText(at), at]),
+  );
+  const places = [...byText.keys()].sort();
   const sites = accesses.flatMap(({ role, calls }) => {
     const frame = moduleFrames(calls)[0] ?? calls.find((call) => !isOfGo(call));
     return frame === undefined ? [] : [siteOf(role, frame)];
   });
-  return { ...causeOf("data race", [...places].toSorted().join(" and ") || undefined), sites };
+  const cause = places.length === 0 ? "data race" : `data race in ${places.join(" and ")}`;
+  const id = idAt("data-race", ...places.map((text) => byText.get(text)));
+  return { id, cause, reason: cause, sites };
 }
 
 /**
  * Parses `Fatal: no leader` and the positions below, as the labs since 2025 print them. The last
  * position is in the test.
  */
-export function labFatal(output: string): FoundCause | undefined {
+export function labFatal(output: string): NewFailure | undefined {
   const [lines, text, last] =
     /^(Fatal: .*)(?:\n[ \t]+(?:\S*\/)?(\S+\.go:\d+))+$/m.exec(output) ?? [];
   if (text !== undefined) {
@@ -75,13 +80,14 @@ export function labFatal(output: string): FoundCause | undefined {
     const isOfTester = !lines!.split("\n")[1]!.includes("_test.go:");
     // The innermost call is that of the tester's function that has printed this.
     const sites = stackSites(failingCall(output)?.frames.slice(1) ?? []).slice(-1);
-    const cause = { ...causeOf(text, last), ...(sites.length > 0 && { sites }) };
-    return isOfTester ? { ...cause, cause: causeOf(text, undefined).cause } : cause;
+    const located = causeOf(text, { location: last });
+    const failure = isOfTester ? { ...causeOf(text), reason: located.reason } : located;
+    return { ...failure, ...(sites.length > 0 && { sites }) };
   }
   // See runtime/library/testing in packages/go.
   const place = /^raft-stress: .* after FailNow at (?:.*\/)?(\S+)$/m.exec(output)?.[1];
   const message = place && /^Fatal: .*/m.exec(output)?.[0];
-  return message ? causeOf(message, place) : undefined;
+  return message ? causeOf(message, { location: place }) : undefined;
 }
 
 /** Reports whether a Go test has failed by itself in this output. */
@@ -90,11 +96,11 @@ export function hasFailed(output: string): boolean {
 }
 
 /** Parses the first `[FAILED] MESSAGE` of Ginkgo, and the position below it. */
-export function ginkgoFailure(output: string): FoundCause | undefined {
+export function ginkgoFailure(output: string): NewFailure | undefined {
   const at = output.search(/^ {2}\[(?:FAILED|PANICKED|TIMEDOUT)\] (?!in \[)/m);
   const rest = at === -1 ? "" : output.slice(at);
   const found = /^ {2}In \[[^\]]*\] at: (?:.*\/)?([^/]+\.go:\d+)/m.exec(rest);
   if (!found) return undefined;
   const message = rest.slice(rest.indexOf("] ") + 2, found.index).replaceAll(/\s+/g, " ");
-  return causeOf(message.trim(), found[1]);
+  return causeOf(message.trim(), { location: found[1] });
 }

@@ -1,5 +1,7 @@
 // The calls in Go's stacks, and whose code they are in.
+
 import { basename } from "node:path";
+import { type CodePosition, positionText } from "@raft-stress/harness/failure";
 import { isTesterFile } from "./tester-files.ts";
 
 export interface Frame {
@@ -97,11 +99,22 @@ export function ownFrames<Each extends Frame>(
 export const lineOf = ({ file, line }: Pick<Frame, "file" | "line">): string =>
   `${basename(file)}:${line}`;
 
-/** Returns `raft.(*Raft).tick (raft.go:12)`. Stored causes have this form. */
-export const callText = (frame: Frame): string => `${basename(frame.name)} (${lineOf(frame)})`;
+export const positionOf = (frame: Frame): CodePosition => ({
+  name: basename(frame.name),
+  location: lineOf(frame),
+});
 
-/** Returns the `callText` of the innermost function that is not Go's own. */
-export function innermostText(frames: readonly Frame[]): string | undefined {
+/** Returns `raft.(*Raft).tick (raft.go:12)`. Stored causes have this form. */
+export const callText = (frame: Frame): string => positionText(positionOf(frame));
+
+/** Returns the position of the innermost function that is not Go's own. */
+export function innermost(frames: readonly Frame[]): CodePosition | undefined {
   const frame = frames.find((each) => !isOfGo(each));
-  return frame && callText(frame);
+  return frame && positionOf(frame);
+}
+
+/** Returns the `callText` of that function. */
+export function innermostText(frames: readonly Frame[]): string | undefined {
+  const position = innermost(frames);
+  return position && positionText(position);
 }

@@ -1,8 +1,6 @@
 // Reads the output of a Go test: how it ended, and why. `--exec` uses this, too.
 
 export { anyCause } from "./any-cause.ts";
-export { causeOf, type FoundCause, lastErrorLine, remasked, setCheckouts } from "./cause.ts";
-export type { Site } from "./details.ts";
 export { ginkgoFailure, goPanic, goRace, labFatal } from "./failure.ts";
 export { logCallsIn } from "./log-calls.ts";
 export { goTestFailure, type IsLog } from "./messages.ts";
@@ -21,4 +19,3 @@ export {
   wasOverloaded,
   whereStopped,
 } from "./stopped.ts";
-export { type Proof, type RunFailure, type Verdict, verdict } from "./verdict.ts";

@@ -1,8 +1,14 @@
 // Reads the messages of a failed Go test, and chooses the one that is its failure.
 
+import {
+  causeOf,
+  lastError,
+  lastErrorLine,
+  type NewFailure,
+  type Site,
+  unspecificCause,
+} from "@raft-stress/harness/failure";
 import { assertionLines } from "./assertions.ts";
-import { causeOf, type FoundCause, lastErrorLine } from "./cause.ts";
-import type { Site } from "./details.ts";
 import { type FailingCall, failingCall, reasonOf } from "./failing-call.ts";
 import { lineOf, moduleFrames } from "./frames.ts";
 import { stackSites } from "./sites.ts";
@@ -23,6 +29,8 @@ interface Message {
   readonly at: number;
   /** For a failure without a message, the last one before it. */
   readonly earlier?: Message;
+  /** Whether `text` only says that the test gave no message. */
+  readonly isOurs?: boolean;
 }
 
 /** The lines that Go prints for tests, and their messages with the lines that continue them. */
@@ -64,7 +72,7 @@ const exampleOutputs =
   /^--- FAIL: (Example\S*) .*\ngot:\n([\s\S]*?)\nwant( \(unordered\))?:\n([\s\S]*?)\nFAIL$/m;
 
 /** Returns the first line in which the output of an Example differs from that in its comment. */
-function exampleFailure(output: string): FoundCause | undefined {
+function exampleFailure(output: string): NewFailure | undefined {
   const [, name, printed, isUnordered, expected] = exampleOutputs.exec(output) ?? [];
   if (name === undefined) return undefined;
   const linesOf = (text: string) => text.trim().split("\n");
@@ -73,12 +81,13 @@ function exampleFailure(output: string): FoundCause | undefined {
     const line = own.find((each, i) => (isUnordered ? !other.includes(each) : each !== other[i]));
     return line === undefined ? "nothing more" : `\`${line}\``;
   };
-  const sentence = `${name} printed ${firstOnlyIn(got, want)}, expected ${firstOnlyIn(want, got)}`;
-  return causeOf(sentence, undefined);
+  const [seen, wanted] = [firstOnlyIn(got, want), firstOnlyIn(want, got)];
+  const id = { ...causeOf(`${seen} ${wanted}`).id, check: "example-output" };
+  return { ...causeOf(`${name} printed ${seen}, expected ${wanted}`), id };
 }
 
 /** Returns the message with which a Go test has failed first. */
-export function goTestFailure(output: string, isLog?: IsLog): FoundCause | undefined {
+export function goTestFailure(output: string, isLog?: IsLog): NewFailure | undefined {
   if (!/^\s*--- FAIL: /m.test(output)) return undefined;
   const example = exampleFailure(output);
   if (example !== undefined) return example;
@@ -86,14 +95,14 @@ export function goTestFailure(output: string, isLog?: IsLog): FoundCause | undef
   const call = failingCall(output);
   const known = call && messageOf(call, messages, output);
   const found = known ?? guessedMessage(messages, isLog);
-  if (!found)
-    return causeOf(lastErrorLine(output) ?? "the test failed without a message", undefined);
-  const { cause, reason, excerpt } = causeOfMessage(found);
+  if (!found) return lastError(output) ?? unspecificCause("the test failed without a message");
+  const { id, cause, reason, excerpt } = causeOfMessage(found);
   const alike = messages.filter(({ place }) => place === found.place).slice(0, mostSubtests);
   const tests = [found, ...alike.filter((each) => causeOfMessage(each).cause === cause)];
   const subtests = [...new Set(tests.flatMap(({ test }) => (test?.includes("/") ? [test] : [])))];
   const sites = known ? sitesOf(known, call) : [];
   return {
+    id,
     cause,
     reason: found.test?.includes("/") ? `${reason} in ${found.test}` : reason,
     ...(excerpt.length > 0 && { excerpt }),
@@ -122,7 +131,8 @@ function messageOf(call: FailingCall, all: readonly Message[], output: string) {
   const printed = where === "none" ? undefined : lastErrorLine(lastLine(output.slice(0, at)));
   const text = printed ?? `t.${method} was called without a message`;
   const earlier = printed === undefined ? before.at(-1) : undefined;
-  return logged ?? { test, place: lineOf(frame), text, at, ...(earlier && { earlier }) };
+  const isOurs = printed === undefined;
+  return logged ?? { test, place: lineOf(frame), text, at, isOurs, ...(earlier && { earlier }) };
 }
 
 const lastLine = (text: string) => text.slice(text.trimEnd().lastIndexOf("\n") + 1);
@@ -156,7 +166,7 @@ export function excerptOf(lines: readonly string[]): readonly string[] {
 }
 
 /** One assertion in a table has one cause, so that lacks the subtest's name. */
-function causeOfMessage({ test = "", place, text, earlier }: Message) {
+function causeOfMessage({ test = "", place, text, earlier, isOurs }: Message) {
   const [first = "", ...others] = messageLines(text);
   const name = test.includes("/") ? test.slice(test.lastIndexOf("/") + 1) : undefined;
   // Go writes the spaces in a name as underscores.
@@ -171,9 +181,11 @@ function causeOfMessage({ test = "", place, text, earlier }: Message) {
     first,
   );
   if (earlier) others.push(`after ${earlier.place}: ${assertionLines(earlier.text)[0]}`);
+  const { id, cause } = causeOf(general);
   return {
-    cause: `${place}: ${causeOf(general, undefined).cause}`,
-    reason: `${place}: ${causeOf(first, undefined).reason}`,
+    id: isOurs ? { location: place } : { ...id, location: place },
+    cause: `${place}: ${cause}`,
+    reason: `${place}: ${causeOf(first).reason}`,
     excerpt: excerptOf(others),
   };
 }

@@ -1,13 +1,24 @@
+import {
+  type FailureKind,
+  foundBy,
+  idAt,
+  type NewFailure,
+  type Verdict,
+  verdict,
+} from "@raft-stress/harness/failure";
 import { bubbleDeadlock } from "./bubble.ts";
-import type { FoundCause } from "./cause.ts";
 import { guessedDeadlock } from "./deadlock.ts";
-import type { Details } from "./details.ts";
 import { failingCall } from "./failing-call.ts";
 import { goPanicAt, raceReport } from "./failure.ts";
 import { goTestFailure } from "./messages.ts";
 import type { Selection } from "./passed.ts";
-import { lastGoroutines, testGoroutine, testSites, whereIs } from "./test-goroutine.ts";
-import { type FailureKind, type Verdict, verdict } from "./verdict.ts";
+import {
+  lastGoroutines,
+  testGoroutine,
+  testPosition,
+  testSites,
+  whereIs,
+} from "./test-goroutine.ts";
 
 /** The test whose output is judged. */
 export interface Judged extends Selection {
@@ -17,34 +28,25 @@ export interface Judged extends Selection {
   /** Whether it is a test binary of --go. */
   readonly isGo: boolean;
   /** Returns the cause in its output, which may be that of a program in any language. */
-  causeIn(output: string): FoundCause | undefined;
+  causeIn(output: string): NewFailure | undefined;
 }
-
-/** Returns a failed verdict with what else the output shows. Empty lists are left out. */
-export function detailed(found: Verdict, details: Details): Verdict {
-  const known = Object.entries(details).filter(
-    ([, value]) => value !== undefined && value.length !== 0,
-  );
-  return { ...found, failure: { ...found.failure!, ...Object.fromEntries(known) } };
-}
-
-export const verdictFor = (kind: FailureKind, found: FoundCause): Verdict =>
-  detailed(verdict(kind, found.cause), found);
 
 /** Returns the verdict for a process that a signal has ended. */
 export function judgeSignal(signal: string, output: string, judged: Judged): Verdict {
   const found = signal === "SIGQUIT" ? undefined : judged.causeIn(output);
   const sentence = `killed by ${signal}`;
-  return found
-    ? verdict("signal", `${sentence}: ${found.cause}`, `${sentence}: ${found.reason}`)
-    : verdict("signal", sentence);
+  const check = `signal/${signal}`;
+  if (found === undefined) return verdict("signal", { id: { check }, cause: sentence });
+  const { id, cause, reason } = foundBy(check, sentence, found);
+  return verdict("signal", { id, cause, reason });
 }
 
 /** `how`: what became of the process. */
 export function stillRunning(output: string, { test, limit }: Judged, how: string): Verdict {
   const own = testGoroutine(lastGoroutines(output), test);
   const cause = `still running after ${limit} (--timeout)${whereIs(own)}`;
-  return verdictFor("timeout", { cause, reason: `${cause}; ${how}`, sites: testSites(own) });
+  const id = idAt("timeout", testPosition(own));
+  return verdict("timeout", { id, cause, reason: `${cause}; ${how}`, sites: testSites(own) });
 }
 
 /** Returns the verdict for a process with an exit status other than 0. */
@@ -59,21 +61,24 @@ export function judgeFailure(
     const deadlock = guessedDeadlock(own, all);
     return deadlock === undefined
       ? stillRunning(output, judged, "the log has all goroutines")
-      : detailed(verdict("deadlock", deadlock), { sites: testSites(own) });
+      : verdict("deadlock", { ...deadlock, sites: testSites(own) });
   }
   const kind = failedKind(output);
   // A test that has failed in a bubble often leaves goroutines behind.
   const bubble = kind === "panic" ? bubbleDeadlock(output) : undefined;
   if (bubble !== undefined) {
     const own = goTestFailure(output.slice(0, goPanicAt(output)));
-    return failingCall(output) && own ? verdictFor("failed", own) : verdictFor("deadlock", bubble);
+    return failingCall(output) && own ? verdict("failed", own) : verdict("deadlock", bubble);
   }
   const status = `exit status ${exitCode}`;
   const found = judged.causeIn(output);
-  if (found === undefined) return verdict(kind, status);
+  // Any failure ends with status 1, whereas a silent program chooses another status for a reason.
+  const id = exitCode === 1 ? {} : { check: `exit-status/${exitCode}` };
+  if (found === undefined) return verdict(kind, { id, cause: status });
   // The output of a Go test shows how it ended, so the exit status adds nothing.
   const isClear = judged.isGo && (kind !== "failed" || output.includes("--- FAIL"));
-  return verdictFor(kind, isClear ? found : { ...found, reason: `${found.reason} (${status})` });
+  if (isClear) return verdict(kind, found);
+  return verdict(kind, { ...found, reason: `${found.reason} (${status})`, exitStatus: exitCode });
 }
 
 function failedKind(text: string): FailureKind {

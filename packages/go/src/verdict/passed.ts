@@ -1,5 +1,5 @@
 // Judges a Go test binary that has ended with status 0. Go also passes a test that has not run.
-import { type Verdict, verdict } from "./verdict.ts";
+import { type Verdict, verdict } from "@raft-stress/harness/failure";
 
 /** Of a run that has passed, so many bytes at the end of its output are read first. */
 export const passTailBytes = 64 * 1024;
@@ -68,11 +68,14 @@ export function judgeGoPass(output: string, test: string, selection: Selection):
   if (hasRunNone) {
     // Go says this also of a test none of whose subtests is selected.
     if (selectsSubtests) return skipped;
-    return verdict("no-test", "no test was run: the binary found none of this name");
+    return verdict("no-test", {
+      id: { check: "no-test" },
+      cause: "no test was run: the binary found none of this name",
+    });
   }
   if (!/PASS\r?$/m.test(ending)) {
     const why = "the test binary did not print PASS: the process ended before the test did";
-    return verdict("no-test", `exit status 0, but ${why}`);
+    return verdict("no-test", { id: { check: "early-exit" }, cause: `exit status 0, but ${why}` });
   }
   const subtests = selected.filter(({ name }) => levelsOf(name) > levelsOf(test));
   const hasSkippedSubtest = subtests.some(({ isSkipped }) => isSkipped);

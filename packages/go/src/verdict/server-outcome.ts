@@ -1,14 +1,18 @@
 // Verdicts for runs in which a server, a process that the test has started, is at fault.
 
-import { causeOf, type FoundCause } from "./cause.ts";
+import {
+  causeOf,
+  idAt,
+  type NewFailure,
+  type Verdict,
+  verdict,
+} from "@raft-stress/harness/failure";
 import { goPanic, hasFailed } from "./failure.ts";
-import { innermostText } from "./frames.ts";
+import { innermost, innermostText } from "./frames.ts";
 import { parseGoroutines } from "./goroutines.ts";
 import { excerptOf, messageLines } from "./messages.ts";
-import { detailed, verdictFor } from "./outcome.ts";
 import { type ProcessStacks, processStacks } from "./processes.ts";
 import { stackSites } from "./sites.ts";
-import { type Verdict, verdict } from "./verdict.ts";
 import { lockDeadlock } from "./waits.ts";
 
 /** A server that has waited for a lock for so many virtual milliseconds is in a deadlock. */
@@ -31,12 +35,12 @@ export function crashVerdict(output: string): Verdict | undefined {
     if (found === undefined) continue;
     if (hasFailed(crash.before)) break;
     const kind = crash.kind === "FATAL" ? "failed" : "panic";
-    return inServer(crash.server, verdictFor(kind, found));
+    return inServer(crash.server, verdict(kind, found));
   }
   return undefined;
 }
 
-function causeOfCrash({ kind, before, text }: ProcessStacks): FoundCause | undefined {
+function causeOfCrash({ kind, before, text }: ProcessStacks): NewFailure | undefined {
   const [crashed] = parseGoroutines(text);
   // Later output is that of other processes.
   const [ownText] = /^[\s\S]*?\ngoroutine \d+ (?:.+\n?)+/.exec(text) ?? [""];
@@ -44,7 +48,7 @@ function causeOfCrash({ kind, before, text }: ProcessStacks): FoundCause | undef
   const { frames = [] } = crashed ?? {};
   const [headline = "", ...others] = messageLines(lastLogged(before));
   const excerpt = excerptOf(others);
-  return { ...causeOf(headline, innermostText(frames)), sites: stackSites(frames), excerpt };
+  return { ...causeOf(headline, innermost(frames)), sites: stackSites(frames), excerpt };
 }
 
 const logTime = /^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d(?:\.\d+)? /;
@@ -70,8 +74,9 @@ export function stuckVerdict(output: string): Verdict | undefined {
       frames.some(({ name }) => /\.raftStressLoop$/.test(name)),
     );
     if (busy === undefined) continue;
-    const found = verdict("spinning", `busy loop in ${innermostText(busy.frames)}`);
-    return inServer(server, detailed(found, { sites: stackSites(busy.frames) }));
+    const id = idAt("busy-loop", innermost(busy.frames));
+    const cause = `busy loop in ${innermostText(busy.frames)}`;
+    return inServer(server, verdict("spinning", { id, cause, sites: stackSites(busy.frames) }));
   }
   for (const { server, all } of servers) {
     const first = all.find(({ holders, waitedMs }) => holders.length > 0 && waitedMs >= deadlockMs);

@@ -1,7 +1,7 @@
 // Chooses the lines of a stack that a block shows, and reads their text.
 import { readFileSync, realpathSync } from "node:fs";
+import type { Site } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
-import type { Site } from "./details.ts";
 import type { Frame } from "./frames.ts";
 import { moduleFrames } from "./frames.ts";
 import type { Goroutine } from "./goroutines.ts";

@@ -1,16 +1,24 @@
 // Judges and describes runs that raft-stress has stopped.
+
+import { idAt, type Verdict, verdict } from "@raft-stress/harness/failure";
 import type { RunEnd, StopReason } from "../engine/run/runner.ts";
 import type { Ended } from "./checker.ts";
 import { failingCall } from "./failing-call.ts";
 import { goRace, hasFailed, raceReport } from "./failure.ts";
-import { callsIn, innermostText, isOfDependency, isOfGo, lineOf, moduleFrames } from "./frames.ts";
+import {
+  callsIn,
+  innermost,
+  innermostText,
+  isOfDependency,
+  isOfGo,
+  lineOf,
+  moduleFrames,
+} from "./frames.ts";
 import { parseGoroutines } from "./goroutines.ts";
-import { detailed, verdictFor } from "./outcome.ts";
 import { processStacks } from "./processes.ts";
 import { crashVerdict, inServer, stuckVerdict } from "./server-outcome.ts";
 import { stackSites } from "./sites.ts";
-import { lastGoroutines, testGoroutine, whereIs, whereTestIs } from "./test-goroutine.ts";
-import { type Verdict, verdict } from "./verdict.ts";
+import { lastGoroutines, testGoroutine, testPosition, whereIs } from "./test-goroutine.ts";
 
 /** The reasons to stop a run that are not failures in themselves. */
 const harmlessStops: Partial<Record<StopReason, string>> = {
@@ -24,13 +32,14 @@ export function failureBeforeStop({ run, output }: Omit<Ended, "judged">): Verdi
   const until = run.stopped && harmlessStops[run.stopped];
   if (until === undefined) return undefined;
   const race = goRace(output);
-  if (race !== undefined) return verdictFor("race", race);
+  if (race !== undefined) return verdict("race", race);
   // Go prints the message only when the test ends, so only its position is known.
   const frames = failingCall(output)?.frames ?? [];
   const [failed] = moduleFrames(frames);
   if (failed === undefined) return undefined;
   const sentence = `${lineOf(failed)}: the test fails here, and goes on until ${until}`;
-  return detailed(verdict("failed", sentence), { sites: stackSites(frames) });
+  const id = { check: `failed-before-stop/${run.stopped}`, location: lineOf(failed) };
+  return verdict("failed", { id, cause: sentence, sites: stackSites(frames) });
 }
 
 /** Whether a run shows a failure besides that of its verdict, which a retry must not hide. */
@@ -41,26 +50,32 @@ export function hasOtherFailure({ failure }: Verdict, output: string): boolean {
 /** Judges a run that has exceeded a limit of memory, processor time or output. */
 export function checkLimits({ run, output, judged: { test } }: Ended): Verdict | undefined {
   if (run.stopped === undefined) return undefined;
+  const check = `limit/${run.stopped}`;
   const inLoop = loopSentences[run.stopped];
-  if (inLoop !== undefined) return spinningVerdict(inLoop, output);
-  const where = whereTestIs(output, test);
+  if (inLoop !== undefined) return spinningVerdict(check, inLoop, output);
+  const own = testGoroutine(lastGoroutines(output), test);
+  const where = whereIs(own);
+  const id = idAt(check, testPosition(own));
   switch (run.stopped) {
     case "memory": {
       const sentence = `the run used more than ${run.memoryLimitBytes! / 1024 ** 3} GB of memory`;
-      return inServer(stoppedServer(output)?.server, verdict("memory", sentence, sentence + where));
+      const found = { id: { check }, cause: sentence, reason: sentence + where };
+      return inServer(stoppedServer(output)?.server, verdict("memory", found));
     }
     case "overdue": {
       const sentence = `spinning: 5 minutes of processor time${where}`;
-      return stuckVerdict(output) ?? verdict("spinning", sentence);
+      return stuckVerdict(output) ?? verdict("spinning", { id, cause: sentence });
     }
     case "busy": {
       const sentence = `still running after 20 s of processor time with the race detector${where}`;
-      return stuckVerdict(output) ?? verdict("timeout", sentence);
+      return stuckVerdict(output) ?? verdict("timeout", { id, cause: sentence });
     }
     case "late": {
       const waited = `${where} for ${minutesWaited(test, output)}m`;
       const sentence = `still running at the end of --for${waited}`;
-      return crashVerdict(output) ?? stuckVerdict(output) ?? verdict("timeout", sentence);
+      return (
+        crashVerdict(output) ?? stuckVerdict(output) ?? verdict("timeout", { id, cause: sentence })
+      );
     }
     default:
       return undefined;
@@ -74,7 +89,7 @@ const loopSentences: Readonly<Record<string, string>> = {
 };
 
 /** A loop ran for too long. Go has printed the stack of its goroutine, unless it is WebAssembly. */
-function spinningVerdict(sentence: string, text: string): Verdict {
+function spinningVerdict(check: string, sentence: string, text: string): Verdict {
   const stopped = stoppedServer(text);
   const running = parseGoroutines(stopped?.text ?? text).find(({ state }) =>
     /^(?:running|syscall)$/.test(state),
@@ -82,7 +97,8 @@ function spinningVerdict(sentence: string, text: string): Verdict {
   const place = running && innermostText(running.frames);
   const where = place === undefined ? "" : ` in ${place}`;
   const sites = stackSites(running?.frames ?? []);
-  return inServer(stopped?.server, detailed(verdict("spinning", `${sentence}${where}`), { sites }));
+  const id = idAt(check, running && innermost(running.frames));
+  return inServer(stopped?.server, verdict("spinning", { id, cause: sentence + where, sites }));
 }
 
 /** Returns the stacks of the server that was running when the run was stopped, if one was. */

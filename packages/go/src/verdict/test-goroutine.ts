@@ -1,8 +1,8 @@
 // Finds the goroutine of a test among those of its process.
 
-import type { Site } from "./details.ts";
+import type { CodePosition, Site } from "@raft-stress/harness/failure";
 import type { Frame } from "./frames.ts";
-import { innermostText, isOfGo } from "./frames.ts";
+import { innermost, innermostText, isOfGo } from "./frames.ts";
 import { type Goroutine, isIn, parseGoroutines } from "./goroutines.ts";
 import { stackSites } from "./sites.ts";
 
@@ -47,6 +47,11 @@ export function whereIs(own: Goroutine | undefined): string {
   const place = own && innermostText(framesOfTest(own));
   if (own === undefined || place === undefined) return "";
   return `, the test ${own.state.startsWith("run") ? "is" : `waits (${own.state})`} in ${place}`;
+}
+
+/** Returns the position that `whereIs` names. */
+export function testPosition(own: Goroutine | undefined): CodePosition | undefined {
+  return own && innermost(framesOfTest(own));
 }
 
 /** Returns the lines at which a test is. */

@@ -1,5 +1,6 @@
 // Follows goroutines to those that they wait for.
-import { innermostText } from "./frames.ts";
+import { type CodePosition, idAt, type NewFailure } from "@raft-stress/harness/failure";
+import { innermost, innermostText } from "./frames.ts";
 import type { Goroutine, Holder } from "./goroutines.ts";
 
 /** A goroutine, the one that it waits for, and so on. */
@@ -43,18 +44,41 @@ export function followWaits(
   }
 }
 
+/** `kind` names the check, and `positions` are those in the sentence. */
+export function deadlockOf(
+  kind: string,
+  sentence: string,
+  ...positions: readonly (CodePosition | undefined)[]
+): NewFailure {
+  const cause = `deadlock: ${sentence}`;
+  return { id: idAt(`deadlock/${kind}`, ...positions), cause, reason: cause };
+}
+
 /** Says why the lock that `first` waits for is not released. `first` must have holders. */
-export function lockDeadlock(first: Goroutine, all: readonly Goroutine[]): string {
+export function lockDeadlock(first: Goroutine, all: readonly Goroutine[]): NewFailure {
   const { links, end, other } = followWaits(first, all, ({ holders }) => holders.length > 0);
   const place = ({ frames }: Goroutine) => innermostText(frames);
   const { line } = holderOf(links.at(-1)!);
-  if (other === undefined)
-    return `deadlock: a goroutine took a lock at ${line}, and ended without Unlock`;
-  if (end === "itself") return `deadlock: ${place(other)} waits for a lock that it took at ${line}`;
-  if (end === "busy")
-    return `deadlock: ${place(other)} waits (${other.state}) with the lock that it took at ${line}`;
+  const taken = { location: line };
+  if (other === undefined) {
+    const sentence = `a goroutine took a lock at ${line}, and ended without Unlock`;
+    return deadlockOf("holder-ended", sentence, taken);
+  }
+  if (end === "itself") {
+    const sentence = `${place(other)} waits for a lock that it took at ${line}`;
+    return deadlockOf("own-lock", sentence, innermost(other.frames), taken);
+  }
+  if (end === "busy") {
+    const sentence = `${place(other)} waits (${other.state}) with the lock that it took at ${line}`;
+    return deadlockOf("holder-blocked", sentence, innermost(other.frames), taken);
+  }
   const waits = links
     .slice(links.indexOf(other))
-    .map((each) => `${place(each)} waits for the lock of ${holderOf(each).line}`);
-  return `deadlock: ${waits.toSorted().join(", and ")}`;
+    .map((each) => ({
+      text: `${place(each)} waits for the lock of ${holderOf(each).line}`,
+      positions: [innermost(each.frames), { location: holderOf(each).line }],
+    }))
+    .toSorted((a, b) => (a.text < b.text ? -1 : 1));
+  const sentence = waits.map(({ text }) => text).join(", and ");
+  return deadlockOf("cycle", sentence, ...waits.flatMap(({ positions }) => positions));
 }

@@ -1,7 +1,7 @@
 import { Trace, tracePacket } from "@raft-stress/harness/explain";
+import type { RunFailure, Verdict } from "@raft-stress/harness/failure";
 import { expect, it } from "vitest";
 import { explainMessages } from "../../src/lab/explain/rules/messages.ts";
-import type { RunFailure, Verdict } from "../../src/verdict/verdict.ts";
 
 /** Returns the trace of three servers. S1 is the leader, and sends nothing to S2. */
 function recorded() {

@@ -120,7 +120,7 @@ it.each([
   ],
 ])("follows the holders of locks: %s", (waits, expected) => {
   const all = waiting(waits);
-  expect(lockDeadlock(all[0]!, all)).toBe(`deadlock: ${expected}`);
+  expect(lockDeadlock(all[0]!, all).cause).toBe(`deadlock: ${expected}`);
 });
 
 it("follows a sender to the last receiver of its channel, but no receiver to a sender", () => {

@@ -16,7 +16,7 @@ const judged = { test: "TestA", limit: "1s", isGo: true, causeIn: () => undefine
 
 function goDeadlock(output: string, test: string) {
   const all = parseGoroutines(output);
-  return guessedDeadlock(testGoroutine(all, test), all);
+  return guessedDeadlock(testGoroutine(all, test), all)?.cause;
 }
 
 describe("a deadlock in a Go test is reported with the possible holder of the lock", () => {

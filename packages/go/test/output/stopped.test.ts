@@ -1,7 +1,7 @@
+import { verdict } from "@raft-stress/harness/failure";
 import { expect, it } from "vitest";
 import type { RunEnd } from "../../src/engine/run/runner.ts";
 import { failureBeforeStop, hasOtherFailure } from "../../src/verdict/stopped.ts";
-import { verdict } from "../../src/verdict/verdict.ts";
 
 const race = "WARNING: DATA RACE\nWrite at 0x1 by goroutine 7:\n  a.tick()\n      /a/a.go:3 +0x1\n";
 const error = "raft-stress: TestA calls t.Error:\na.TestA(...)\n\t/a/a_test.go:5\n";
@@ -15,7 +15,7 @@ it.each(["busy", "unsimulated", "late"])("a run stopped as %s keeps its failures
 });
 
 it("a timeout is not retried on a faster machine if the run has failed before", () => {
-  const timeout = verdict("timeout", "still running");
+  const timeout = verdict("timeout", { id: { check: "timeout" }, cause: "still running" });
   expect([race, error, ""].map((output) => hasOtherFailure(timeout, output))).toEqual([
     true,
     true,

@@ -7,11 +7,11 @@
 // is a struct. Line 0 is outside the user's code, line 100 in another file, and line 200 in Raft.
 // What follows the bar describes the statement, as hooks/code.go does.
 
+import type { RunFailure } from "@raft-stress/harness/failure";
 import type { GoRun } from "../../src/go-run.ts";
 import { explainFailure } from "../../src/lab/explain/index.ts";
 import { Story } from "../../src/lab/explain/slice/story.ts";
 import { parseNotes } from "../../src/lab/notes/notes.ts";
-import type { RunFailure } from "../../src/verdict/verdict.ts";
 
 const parts = /^(?:@(\d+) )?(\S+) +(\d+) (\w+) ?([^|]*?)(?: *\|(.*?)<-(.*?)(?:!(.*))?)?$/;
 const owners: Readonly<Record<string, string>> = { rf: "raft", kv: "object", reply: "reply" };

@@ -30,6 +30,7 @@ export function stoppedAsRequested(event: SimEvent, number: number): StuckError 
 export function endlessEvents(event: SimEvent, count: number, nowMs: number): StuckError {
   const cause = "endless events at the same virtual time";
   return new StuckError(`${cause} (${count} at ${nowMs} ms; the last is ${event.describe()})`, {
+    id: { check: "limit/events-per-instant" },
     cause,
     symptom: { kind: "endlessEvents" },
     ...serverOf(event),
@@ -39,13 +40,17 @@ export function endlessEvents(event: SimEvent, count: number, nowMs: number): St
 /** The run reached a limit, e.g. `600 s`. */
 export function notEndedAfter(limit: string, waits: Waits): StuckError {
   const cause = `the test had not ended after ${limit}`;
-  return new StuckError(`${cause}${waits}`, { cause, aspect: "progress" });
+  return new StuckError(`${cause}${waits}`, {
+    id: { check: "limit/run", message: limit },
+    cause,
+    aspect: "progress",
+  });
 }
 
 /** No event is scheduled, and the test has not ended. */
 export function deadlock(waits: Waits): StuckError {
   const cause = "deadlock: no event is scheduled and the test is still waiting";
-  return new StuckError(`${cause}${waits}`, { cause });
+  return new StuckError(`${cause}${waits}`, { id: { check: "deadlock" }, cause });
 }
 
 function serverOf({ owner }: SimEvent): { readonly server?: number } {

@@ -1,11 +1,12 @@
 // How the experiments with a failure of a Go test can end, and the words for each end.
-import type { Proof } from "@raft-stress/go/diagnose";
+
 import {
   formatTimeOfDay,
   type Line,
   type StartWindow,
   type Variation,
 } from "@raft-stress/go/variation";
+import type { Proof } from "@raft-stress/harness/failure";
 import { formatDuration } from "../../options/durations.ts";
 import { formatPercent } from "../../results/statistics.ts";
 import { counted } from "../../terminal/text.ts";

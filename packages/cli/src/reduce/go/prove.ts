@@ -1,6 +1,7 @@
 // `Backend.reduce` for a Go package on the virtual clock.
-import type { Proof } from "@raft-stress/go/diagnose";
+
 import type { Variation } from "@raft-stress/go/variation";
+import type { Proof } from "@raft-stress/harness/failure";
 import type { RunResult } from "../../results/run-result.ts";
 import { cleanRunsToShowFix } from "../../results/statistics.ts";
 import { failureFor, type ReduceRequest, type Reduction, type Refine } from "../reduction.ts";

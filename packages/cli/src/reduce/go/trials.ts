@@ -11,6 +11,8 @@ import { leaveOut, type Reduced } from "../leave-out.ts";
 export interface Trial {
   /** Empty if it has passed. A run has several if it has several data races. */
   readonly causes: readonly string[];
+  /** The first source line of each cause, or "". Absent in trials that 1.3.0 has stored. */
+  readonly lines?: readonly string[];
   readonly virtualMs: number;
   readonly startOfDayMs: number | undefined;
   readonly switches: Switches | undefined;
@@ -50,8 +52,6 @@ export function sumOf(first: Rate, second: Rate): Rate {
     nearby: first.nearby + second.nearby,
   };
 }
-
-const placeIn = (cause: string) => /[^\s(]+\.go:\d+/.exec(cause)?.[0];
 
 export interface TrialsOptions {
   readonly try: Try;
@@ -220,10 +220,10 @@ export class Trials {
   }
 
   #rateOf(trial: Trial, seed: string): Rate {
-    const { causes } = trial;
+    const { causes, lines } = trial;
     if (this.hasCause(trial)) return { ...noRuns, runs: 1, failed: 1, seeds: [seed] };
-    const place = placeIn(this.#cause);
-    const isNearby = place !== undefined && causes.some((cause) => placeIn(cause) === place);
+    const line = this.first.lines?.[this.first.causes.indexOf(this.#cause)];
+    const isNearby = Boolean(line && lines?.includes(line));
     return { ...noRuns, runs: 1, others: Number(causes.length > 0), nearby: Number(isNearby) };
   }
 

@@ -1,6 +1,6 @@
 import { accessSync, constants, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { setCheckouts } from "@raft-stress/go/diagnose";
+import { setCheckouts } from "@raft-stress/harness/failure";
 import { failingCode } from "../../fingerprint/anchor.ts";
 import { Project } from "../../fingerprint/project.ts";
 import { quoted } from "../../options/invocation.ts";
@@ -41,8 +41,8 @@ export async function openExec(opened: OpenRequest, command: string): Promise<Su
   return {
     ...processSuite(opened, target, new Scratch(), async () => tests),
     // The locations in the causes of reported tests start at the root.
-    codeOf: (test, cause) =>
-      failingCode(cause, (name) =>
+    codeOf: (test, location) =>
+      failingCode(location, (name) =>
         project.find(test.command === undefined ? name : join(project.root, name)),
       ),
   };

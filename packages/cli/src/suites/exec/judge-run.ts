@@ -1,10 +1,19 @@
 // Combines how a command has ended with what its test runner has reported.
-import { causeOf, lastErrorLine, type Verdict, verdict } from "@raft-stress/go/diagnose";
+import {
+  causeOf,
+  foundBy,
+  lastError,
+  prefixed,
+  type RunFailure,
+  unspecificCause,
+  type Verdict,
+  verdict,
+} from "@raft-stress/harness/failure";
 import { plainText } from "@raft-stress/harness/results";
-import { exitStatusSuffix, placesIn } from "../../fingerprint/message.ts";
+import { exitStatusSuffix } from "../../fingerprint/message.ts";
 import type { Project } from "../../fingerprint/project.ts";
 import { unusableReport } from "../../results/cause-count.ts";
-import type { CaseResult, RunFailure } from "../../results/run-result.ts";
+import type { CaseResult } from "../../results/run-result.ts";
 import type { Ending } from "../output/outcome.ts";
 import type { Judgement } from "../process/target.ts";
 import { readCargo } from "./runners/cargo.ts";
@@ -43,7 +52,7 @@ export function judgeRun(run: EndedRun, project: Project): Judgement {
   }
   const own = failureOutsideTests(run, whole, report);
   // Without a location, the verdict has found only the runner's summary.
-  const isLocated = placesIn(whole.failure?.cause ?? "").length > 0;
+  const isLocated = whole.failure?.id?.location !== undefined;
   return {
     outcome: whole.outcome === "pass" ? "fail" : whole.outcome,
     failure: own ?? (isLocated ? run.whole.failure! : failed!.failure!),
@@ -76,8 +85,8 @@ function failureOutsideTests(run: EndedRun, whole: Judgement, report: RunnerRepo
   if (report.cases.every(({ failure }) => failure === undefined)) return whole.failure;
   const isUsual = junit ? exitCode < firstAbnormalStatus : statusesOfFailedTests.includes(exitCode);
   if (isUsual && report.isComplete) return undefined;
-  const line = lastErrorLine(plainText(output)) ?? "no output";
-  const found = causeOf(`the command also failed outside its reported tests: ${line}`, undefined);
+  const last = lastError(plainText(output)) ?? unspecificCause("no output");
+  const found = prefixed("the command also failed outside its reported tests", last);
   return withStatus({ kind: "failed", ...found }, exitCode);
 }
 
@@ -85,7 +94,7 @@ function withDetails({ whole, exitCode, timedOut, output }: EndedRun, project: P
   const { failure } = whole;
   if (failure === undefined) return whole;
   if (timedOut) return { ...whole, failure: withPythonStack(failure, output, project) };
-  if (exitCode === undefined || !exitStatusSuffix.test(failure.reason)) return whole;
+  if (exitCode === undefined || failure.exitStatus === undefined) return whole;
   return { ...whole, failure: withStatus(failure, exitCode) };
 }
 
@@ -93,14 +102,16 @@ function withDetails({ whole, exitCode, timedOut, output }: EndedRun, project: P
 function withStatus(failure: RunFailure, exitCode: number): RunFailure {
   const suffix = ` (exit status ${exitCode})`;
   const reason = failure.reason.replace(exitStatusSuffix, "") + suffix;
-  return { ...failure, reason, cause: exitCode === 1 ? failure.cause : failure.cause + suffix };
+  const cause = exitCode === 1 ? failure.cause : failure.cause + suffix;
+  return { ...failure, reason, cause, exitStatus: exitCode };
 }
 
 function withoutReport({ outcome, failure }: Judgement, why: string): Judgement {
-  const { cause, reason } = causeOf(`${unusableReport}: ${why}`, undefined);
-  if (failure === undefined) return verdict("failed", cause, reason);
-  const texts = { cause: `${cause}; ${failure.cause}`, reason: `${reason}; ${failure.reason}` };
-  return { outcome, failure: { ...failure, ...texts } };
+  const found = foundBy(unusableReport.check, unusableReport.cause, causeOf(why));
+  if (failure === undefined) return verdict("failed", found);
+  const cause = `${found.cause}; ${failure.cause}`;
+  const reason = `${found.reason}; ${failure.reason}`;
+  return { outcome, failure: { ...failure, id: found.id, cause, reason } };
 }
 
 /** A script may expect or retry a failure, so the exit status decides unless there is a report. */

@@ -60,9 +60,9 @@ export function lineNamer(sourcesOfModule: () => readonly string[]) {
   };
 }
 
-/** Returns the code at the places in a cause of the package in a directory, with one anchor. */
-export function codeOfCause(cause: string, directory: string, sources: readonly string[]) {
-  return failingCode(cause, (name) => sourceNamed(name, directory, sources));
+/** Returns the code at the `location` of a failure of the package in a directory. */
+export function codeAtLocation(location: string, directory: string, sources: readonly string[]) {
+  return failingCode(location, (name) => sourceNamed(name, directory, sources));
 }
 
 /** Returns the value of --slow-lines with the numbers that its anchors have in today's sources. */

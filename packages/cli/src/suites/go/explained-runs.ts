@@ -101,7 +101,9 @@ export class ExplainedRuns {
       `${again.run.traceHash} after ${again.run.wakeUps}`;
     const own = (await by(first)).failure;
     const failure =
-      own === undefined ? { cause, reason } : { ...own, notes: [...(own.notes ?? []), reason] };
+      own === undefined
+        ? { id: { check: "determinism" }, cause, reason }
+        : { ...own, notes: [...(own.notes ?? []), reason] };
     return { ...result, outcome: "nondeterministic", failure };
   }
 

@@ -16,7 +16,7 @@ import { prepareProcesses, processSuite } from "../process/process-suite.ts";
 import { Scratch } from "../process/run-folder.ts";
 import type { OpenRequest } from "../request.ts";
 import type { Suite } from "../suite.ts";
-import { codeOfCause, followAnchors } from "./anchors.ts";
+import { codeAtLocation, followAnchors } from "./anchors.ts";
 import { clusterTests, leaveOutCluster } from "./cluster/select-cluster.ts";
 import { engineLines, oldProgramsLine, realTimeLine } from "./engine-lines.ts";
 import { withCoverage } from "./go-coverage.ts";
@@ -82,8 +82,8 @@ async function openPackages(request: OpenRequest, given: string): Promise<Suite>
     ...suite,
     select: async () =>
       (await suite.select()).map((test) => ({ ...test, ...inModule(directoryOf(test)) })),
-    codeOf: (test, cause) =>
-      codeOfCause(cause, directoryOf(test), sourcesOfModule(directoryOf(test))),
+    codeOf: (test, location) =>
+      codeAtLocation(location, directoryOf(test), sourcesOfModule(directoryOf(test))),
   };
 }
 

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative, sep } from "node:path";
 import { moduleFile } from "@raft-stress/go/arguments";
-import { setCheckouts } from "@raft-stress/go/diagnose";
+import { setCheckouts } from "@raft-stress/harness/failure";
 import type { AcceptedFailure } from "../../accepted/file.ts";
 import { type NamedTest, testNameOf } from "../../accepted/matching.ts";
 import { Project } from "../../fingerprint/project.ts";

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { howFar, isUnfinished, whereStopped } from "@raft-stress/go/diagnose";
 import type { Variation } from "@raft-stress/go/variation";
 import type { Job } from "@raft-stress/harness";
+import { locationsOf } from "@raft-stress/harness/failure";
 import type { Recording } from "../../reduce/go/experiments.ts";
 import type { Trial } from "../../reduce/go/trials.ts";
 import type { Fact } from "../../results/facts.ts";
@@ -134,10 +135,12 @@ export class VirtualExecutor implements Executor {
     return this.runs.runAndDiscard(job, { variation, signal, isTrial: true }, (judged) => {
       const { switches, schedule, virtualMs = 0, fingerprints } = judged.run;
       const { failure } = judged.result;
-      const causes = failure ? [failure, ...(failure.further ?? [])].map(({ cause }) => cause) : [];
+      const failures = failure ? [failure, ...(failure.further ?? [])] : [];
+      const causes = failures.map(({ cause }) => cause);
+      const lines = failures.map(({ id = {} }) => locationsOf(id)[0] ?? "");
       const { startOfDayMs } = schedule;
       const taken = judged.run.planRun?.steps;
-      const trial = { causes, switches, virtualMs, startOfDayMs, taken, fingerprints };
+      const trial = { causes, lines, switches, virtualMs, startOfDayMs, taken, fingerprints };
       return isVoid(judged) ? undefined : trial;
     });
   }

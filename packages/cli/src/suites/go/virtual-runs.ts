@@ -4,9 +4,10 @@ import { type GoJob, type GoRun, type GoRunner, wholeOutput } from "@raft-stress
 import { hasOtherFailure, wasOverloaded } from "@raft-stress/go/diagnose";
 import type { Job } from "@raft-stress/harness";
 import { explanationLines } from "@raft-stress/harness/explain";
+import type { RunFailure } from "@raft-stress/harness/failure";
 import { formatSeed, parseSeed, runSeed } from "@raft-stress/harness/seed";
 import { type Options, variationOf } from "../../options/table.ts";
-import type { RunFailure, RunResult } from "../../results/run-result.ts";
+import type { RunResult } from "../../results/run-result.ts";
 import { awaitInterrupt } from "../../terminal/interrupt.ts";
 import { parseLabLine } from "../output/lab-line.ts";
 import { RunLog } from "../output/run-log.ts";

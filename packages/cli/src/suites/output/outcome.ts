@@ -7,9 +7,8 @@ import {
   judgeSignal,
   passTailBytes,
   stillRunning,
-  type Verdict,
-  verdict,
 } from "@raft-stress/go/diagnose";
+import { causeOf, type Verdict, verdict } from "@raft-stress/harness/failure";
 import { formatDuration } from "../../options/durations.ts";
 import type { Options } from "../../options/table.ts";
 import type { RunLog } from "./run-log.ts";
@@ -57,7 +56,10 @@ export function judgeProcess(
   const { exitCode, signal } = ending;
   const judged = judgedOf(test);
   if (ending.notStarted !== undefined)
-    return verdict("not-started", `the command could not be started: ${ending.notStarted}`);
+    return verdict("not-started", {
+      id: { ...causeOf(ending.notStarted).id, check: "not-started" },
+      cause: `the command could not be started: ${ending.notStarted}`,
+    });
   if (ending.timedOut) {
     const endedBySignal = ending.killed
       ? `${timeoutSignal} did not end it within ${formatDuration(grace)}, it was killed`
@@ -70,7 +72,10 @@ export function judgeProcess(
       ? judgePass(log, judged.test)
       : judgeFailure(exitCode, log.whole(), judged);
   if (signal === "SIGKILL" && ending.machineOutOfMemory)
-    return verdict("memory", "killed by SIGKILL while the machine was out of memory");
+    return verdict("memory", {
+      id: { check: "machine-memory" },
+      cause: "killed by SIGKILL while the machine was out of memory",
+    });
   return judgeSignal(signal, log.whole(), judged);
 }
 
@@ -86,6 +91,6 @@ export function judgePass(log: Output, test: string): Verdict {
   const isWhole = tail.length < passTailBytes;
   const cargoFoundNone = isWhole && counts.length > 0 && counts.every((count) => count === 0);
   return cargoFoundNone || tail.includes("testing: warning: no tests to run")
-    ? verdict("no-test", "the command found no test to run")
+    ? verdict("no-test", { id: { check: "no-test" }, cause: "the command found no test to run" })
     : { outcome: "pass" };
 }

@@ -1,5 +1,5 @@
-import type { Verdict } from "@raft-stress/go/diagnose";
 import type { Job } from "@raft-stress/harness";
+import type { Verdict } from "@raft-stress/harness/failure";
 import type { TestInfo } from "../../jobs/select.ts";
 import type { ExternalOrigin } from "../../results/log-file.ts";
 import type { RunResult } from "../../results/run-result.ts";

@@ -1,11 +1,11 @@
 // Explains the failure of a lab from its trace, its notes and its stacks. The complaint of the test
 // says where to begin; way-back.ts chooses the events from there.
 import { basename } from "node:path";
+import type { RunFailure, TimedVerdict } from "@raft-stress/harness/failure";
 import type { RunEnd } from "../../engine/run/runner.ts";
 import { lineOf } from "../../verdict/frames.ts";
 import { crashIn, goroutinesOf } from "../../verdict/processes.ts";
 import { isTesterFile } from "../../verdict/tester-files.ts";
-import type { RunFailure, TimedVerdict } from "../../verdict/verdict.ts";
 import { isField, type Key, overlap, partsOf } from "../notes/code.ts";
 import { type Note, parseNotes } from "../notes/notes.ts";
 import type { LabFindings } from "../reader.ts";

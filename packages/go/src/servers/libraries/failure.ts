@@ -1,12 +1,11 @@
 // Describes a violated invariant: what happened, at which lines, and whose code is at fault.
 import { existsSync } from "node:fs";
 import { basename } from "node:path";
+import type { RunFailure, Site } from "@raft-stress/harness/failure";
 import type { InvariantViolation } from "@raft-stress/harness/invariants";
 import type { RaftEvent } from "../../raft/event.ts";
-import type { Site } from "../../verdict/details.ts";
 import { type Frame, isOfGo } from "../../verdict/frames.ts";
 import { siteOf, sourceLines } from "../../verdict/sites.ts";
-import type { RunFailure } from "../../verdict/verdict.ts";
 import { seconds } from "../log-lines.ts";
 import type { Library } from "./library.ts";
 import type { LibraryReport, LibraryReports } from "./reports.ts";
@@ -34,11 +33,12 @@ export function failureOf(violation: InvariantViolation, context: Context): RunF
   const { event, report } = byNumber.get(number)!;
   const isTorn = isTornVote(violation);
   const lead = isTorn ? lastVoteWrite(event.server, context) : lastRoleChange(event, context);
-  const { culprit, within, facts, sites } =
+  const { component, culprit, within, facts, sites } =
     separateClusters(violation, context) ??
     blame(context, isTorn && lead ? byNumber.get(lead.event)!.report : report);
   const detail = within ?? (event.type === "started" ? lostPart(reason) : undefined);
-  // Accepted failures store this. It has no line number, so that it survives an upgrade.
+  // Neither has a line number, so that an accepted failure survives an upgrade of the library.
+  const id = { ...details.id, component: detail ? `${component} (${detail})` : component };
   const cause = `${details.cause} ${culprit}${detail ? ` (${detail})` : ""}`;
   const isNew = lead !== undefined && details.evidence.every((step) => step.event !== lead.event);
   const shown = [...details.evidence, ...(isNew ? [lead] : [])].sort((a, b) => a.event - b.event);
@@ -51,6 +51,7 @@ export function failureOf(violation: InvariantViolation, context: Context): RunF
   return {
     ...details,
     kind: "violation",
+    id,
     cause,
     headline: cause,
     reason,
@@ -94,6 +95,8 @@ function lastRoleChange({ type, server }: RaftEvent, { byNumber }: Context) {
 }
 
 interface Blame {
+  /** See `FailureId`. */
+  readonly component: string;
   readonly culprit: string;
   /** The function of the library. */
   readonly within?: string | undefined;
@@ -117,6 +120,7 @@ function separateClusters({ details }: InvariantViolation, context: Context): Bl
   if (!ours.includes(first) || !theirs.includes(second) || ours.some((it) => theirs.includes(it)))
     return undefined;
   return {
+    component: "bootstrap",
     culprit: "by servers that were bootstrapped separately",
     facts: [
       `the configurations of S${first} and S${second} have no voter in common: bootstrap only ` +
@@ -136,6 +140,7 @@ function blame(context: Context, decisive: LibraryReport): Blame {
     const store = reports.storeOf(server, storeNames.indexOf(breach.store))!;
     const start = [...byNumber.values()].find((it) => it.event.server === server)!;
     return {
+      component: `${breach.store} ${store.name}`,
       culprit: `by the ${breach.store} ${store.name}`,
       facts: [`the ${breach.store} of S${server} ${breach.text} (${seconds(atMs)})`],
       // A method that comes from an embedded type has no source line.
@@ -147,6 +152,7 @@ function blame(context: Context, decisive: LibraryReport): Blame {
   }
   if (event.type === "started" && !library.traits.doesIo)
     return {
+      component: `application of ${library.name}`,
       culprit: `by the state that the application restores for ${library.name}`,
       facts: [
         "the HardState, entries and snapshot of a Ready must be synced before its replies are " +
@@ -156,6 +162,7 @@ function blame(context: Context, decisive: LibraryReport): Blame {
     };
   const frames = framesOf(decisive).slice(0, 2);
   return {
+    component: library.name,
     culprit: `in ${library.name}`,
     within: frames[0] && functionOf(frames[0]),
     facts: [],

@@ -1,6 +1,7 @@
 // Checks Raft's invariants on what the libraries of a run have reported.
+
+import type { RunFailure } from "@raft-stress/harness/failure";
 import { LibraryChecks } from "../../raft/library-checks.ts";
-import type { RunFailure } from "../../verdict/verdict.ts";
 import type { Timeline } from "../timeline.ts";
 import { failureOf, isTornVote } from "./failure.ts";
 import { libraries } from "./instrumentation.ts";

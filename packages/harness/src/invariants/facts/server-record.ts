@@ -172,6 +172,33 @@ export class ServerRecord {
     this.clearEvent();
   }
 
+  /** The server booted. It has no `Raft` object, but whoever observes it knows its whole state. */
+  beginObserved(): void {
+    this.begin();
+    this.hasInspect = true;
+  }
+
+  /** The observer knows that the log, as the next check of the state sees it, is persisted. */
+  markPersisted(): void {
+    this.saves++;
+  }
+
+  /** The state has been checked at the end of an event. Runs the checks that waited for that. */
+  finishObservedEvent(): void {
+    this.savesAtLastEventEnd = this.saves;
+    for (const check of this.atEventEnd.splice(0)) check();
+  }
+
+  /** The observer has checked the quorum of each commit so far, so `checkMembers` need not. */
+  markCommitsChecked(): void {
+    this.used &&= { ...this.used, commitIndex: this.commitIndex };
+  }
+
+  /** A request may legally replace the entries that the server acknowledged to the leader. */
+  forgetAcknowledgedToLeader(): void {
+    this.acknowledgedToLeader = undefined;
+  }
+
   /**
    * The files of a crashed server may be ahead of inspect(): a new leader's entries may already
    * have replaced acknowledged ones. Keeps only the acknowledgements that no such request can undo.

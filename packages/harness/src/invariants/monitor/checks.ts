@@ -112,6 +112,16 @@ export class Checks extends RunFacts implements Record<InvariantKey, Check> {
     );
   }
 
+  /**
+   * Prepares the checks for servers that run a Raft library: they learn of their members from their
+   * logs, always persist their state, and go on working while they write it.
+   */
+  observeLibrary(): void {
+    this.initialVoters = [];
+    this.writesTakeTime = true;
+    this.saved();
+  }
+
   /** A server called save(). */
   saved(): void {
     if (this.hasSaved) return;

@@ -1,8 +1,8 @@
 // Says in words at which lines goroutines are late.
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
-import type { Proof } from "@raft-stress/go/diagnose";
 import type { Line, SlowLine } from "@raft-stress/go/variation";
+import type { Proof } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
 import type { TunedLine } from "./tuning.ts";
 

@@ -1,12 +1,12 @@
 // Reads the message and the line of a failure from the text that a runner has for one test.
 
-import { anyCause, causeOf } from "@raft-stress/go/diagnose";
+import { anyCause } from "@raft-stress/go/diagnose";
+import { causeOf, type RunFailure } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
 import { readLines } from "../../../fingerprint/anchor.ts";
 import { placesIn } from "../../../fingerprint/message.ts";
 import type { Project } from "../../../fingerprint/project.ts";
-import { unknownFailure } from "../../../results/cause-count.ts";
-import type { RunFailure } from "../../../results/run-result.ts";
+import { noMessage } from "../../../results/cause-count.ts";
 import { sections } from "./report.ts";
 
 interface Place {
@@ -31,7 +31,7 @@ export function failuresIn(text: string, project: Project, summary = ""): readon
   const messages = rustPanics(text) ?? pythonError(text) ?? [errorWithStack(text, summary)];
   return messages.map((message, i) => {
     const failure = failureOf(message, project);
-    const hasFormer = i === 0 && found !== undefined && placesIn(found.cause).length > 0;
+    const hasFormer = i === 0 && found !== undefined && found.id.location !== undefined;
     return hasFormer ? { ...failure, formerCause: found.cause } : failure;
   });
 }
@@ -55,30 +55,34 @@ export function siteOf(role: string, { file, line }: Place, project: Project) {
 }
 
 function failureOf({ text, stack }: Message, project: Project): RunFailure {
-  const [headline = unknownFailure, ...rest] = text
-    .split("\n")
-    .filter((line) => line.trim() !== "");
+  const [headline, ...rest] = text.split("\n").filter((line) => line.trim() !== "");
   const own = stack.filter(({ file }) => project.find(file) !== undefined);
   const excerpt = excerptOf(rest);
   const sites = own.slice(0, 3).map((each, i) => siteOf(i === 0 ? "at" : "from", each, project)!);
+  const locations = locationsIn(own.length > 0 ? own : stack.slice(0, 1), project);
+  const { id, cause, reason } = causeOf(headline ?? noMessage.cause, {
+    location: locations.join(" from ") || undefined,
+  });
+  const location = locations.join(", ") || undefined;
   return {
     kind: "failed",
-    ...causeOf(headline, locationOf(own.length > 0 ? own : stack.slice(0, 1), project)),
+    id: headline ? { ...id, location } : location ? { location } : { check: noMessage.check },
+    cause,
+    reason,
     ...(excerpt.length > 0 && { excerpt }),
     ...(sites.length > 0 && { sites }),
   };
 }
 
 /** A helper of the tests fails at one line for all its callers, so the outermost one is added. */
-function locationOf(stack: readonly Place[], project: Project): string | undefined {
+function locationsIn(stack: readonly Place[], project: Project): readonly string[] {
   const [inner, ...callers] = new Set(
     stack.map(
       ({ file, line }) => `${project.fromRoot(file) ?? file.replace(/.*[\\/]/, "")}:${line}`,
     ),
   );
-  return callers.length > 0 && /test|spec/i.test(inner!)
-    ? `${inner} from ${callers.at(-1)}`
-    : inner;
+  if (inner === undefined) return [];
+  return callers.length > 0 && /test|spec/i.test(inner) ? [inner, callers.at(-1)!] : [inner];
 }
 
 function excerptOf(all: readonly string[]): readonly string[] {

@@ -1,7 +1,7 @@
 // Reads the terminal output of pytest.
-import { causeOf } from "@raft-stress/go/diagnose";
+import { causeOf, foundBy, type RunFailure } from "@raft-stress/harness/failure";
 import type { Project } from "../../../fingerprint/project.ts";
-import type { CaseResult, RunFailure } from "../../../results/run-result.ts";
+import type { CaseResult } from "../../../results/run-result.ts";
 import { failuresIn, joinFailures } from "./failures.ts";
 import { countIn, joinReports, type RunnerReport, sections } from "./report.ts";
 
@@ -67,7 +67,7 @@ function readSession(text: string, summary: string | undefined, project: Project
 function abortsIn(text: string): readonly RunFailure[] {
   const lines = /^(?:INTERNALERROR> (.+)|!+ ((?:KeyboardInterrupt|\S*Exit:).*?) !+)$/gm;
   const [, internal, why = internal] = [...text.matchAll(lines)].at(-1) ?? [];
-  return why ? [{ kind: "failed", ...causeOf(`pytest was aborted: ${why}`, undefined) }] : [];
+  return why ? [{ kind: "failed", ...foundBy("aborted", "pytest was aborted", causeOf(why)) }] : [];
 }
 
 const partHeading =

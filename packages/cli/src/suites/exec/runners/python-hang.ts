@@ -1,5 +1,5 @@
+import { idAt, positionText, type RunFailure } from "@raft-stress/harness/failure";
 import type { Project } from "../../../fingerprint/project.ts";
-import type { RunFailure } from "../../../results/run-result.ts";
 import { siteOf } from "./failures.ts";
 import { sections } from "./report.ts";
 
@@ -17,10 +17,11 @@ export function withPythonStack(failure: RunFailure, output: string, project: Pr
   if (stack === undefined) return failure;
   // The inner frames of a loop that polls differ from run to run.
   const outer = stack.findLast(isTest) ?? stack.at(-1)!;
-  const cause = `${failure.cause} in ${outer.name} (${project.fromRoot(outer.file)}:${outer.line})`;
+  const at = { name: outer.name, location: `${project.fromRoot(outer.file)}:${outer.line}` };
+  const cause = `${failure.cause} in ${positionText(at)}`;
   const sites = [...new Set([...stack.slice(0, 2), outer])].map(
     (frame, i) => siteOf(i === 0 ? "waits" : "from", frame, project)!,
   );
   const reason = `${cause}; the log has all threads`;
-  return { ...failure, cause, reason, sites, formerCause: failure.cause };
+  return { ...failure, id: idAt("timeout", at), cause, reason, sites, formerCause: failure.cause };
 }

@@ -1,4 +1,5 @@
-import type { CaseResult, RunFailure } from "../../../results/run-result.ts";
+import type { RunFailure } from "@raft-stress/harness/failure";
+import type { CaseResult } from "../../../results/run-result.ts";
 
 /** What the output or the JUnit report of a test runner says about one run. */
 export interface RunnerReport {

@@ -1,6 +1,8 @@
 // Reads the output of vitest's default and verbose reporters.
+
+import type { RunFailure } from "@raft-stress/harness/failure";
 import type { Project } from "../../../fingerprint/project.ts";
-import type { CaseResult, RunFailure } from "../../../results/run-result.ts";
+import type { CaseResult } from "../../../results/run-result.ts";
 import { failuresIn, joinFailures } from "./failures.ts";
 import { countIn, joinReports, type RunnerReport, sections } from "./report.ts";
 

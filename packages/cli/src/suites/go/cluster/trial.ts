@@ -3,8 +3,14 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { type GoRun, type GoRunner, wholeOutput } from "@raft-stress/go";
 import { type ClusterFile, type System, trialPlan } from "@raft-stress/go/cluster";
-import { busyLoopIn, mistakeCause, shownLine, waitsIn } from "@raft-stress/go/cluster-verdict";
-import type { RunFailure } from "@raft-stress/go/diagnose";
+import {
+  busyLoopIn,
+  isMistake,
+  mistake,
+  shownLine,
+  waitsIn,
+} from "@raft-stress/go/cluster-verdict";
+import type { RunFailure } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
 import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
 import { awaitInterrupt } from "../../../terminal/interrupt.ts";
@@ -64,9 +70,9 @@ export async function tryCluster(
         );
       return { system: record.system!, usualWaits, warnings };
     }
-    const skipped = { cause: mistakeCause, reason: "Setup calls t.Skip, or TestMain runs no test" };
+    const skipped = mistake("Setup calls t.Skip, or TestMain runs no test");
     complaint ||= complaintOf(file, failure ?? skipped, run);
-    if (failure?.cause === mistakeCause) break;
+    if (isMistake(failure)) break;
     if (failure)
       warnings.push(`a trial run without faults failed: ${failure.headline ?? failure.cause}`);
   }
@@ -80,18 +86,15 @@ export function refuseRealTime({ path }: ClusterFile, { whyRealTime }: GoRun): v
   throw new UserError(`${shownPath(path)}: ${why}; see docs/go-simulation.md`, exitCodes.notLoaded);
 }
 
-function complaintOf(
-  { path }: ClusterFile,
-  { cause, reason, headline = cause }: RunFailure,
-  run: GoRun,
-): string {
-  if (cause === mistakeCause)
+function complaintOf({ path }: ClusterFile, failure: RunFailure, run: GoRun): string {
+  const { id, cause, reason, headline = cause } = failure;
+  if (isMistake(failure))
     return [
       `${shownPath(path)}: RaftStressCluster cannot be used: ${reason}`,
       ...lastLines(run),
     ].join("\n");
   // The servers' last lines would be from long after the read.
-  if (/linearizable|write is missing/.test(cause))
+  if (id?.check === "linearizability" || id?.check === "lost-write")
     return [
       `${shownPath(path)}: reads were not linearizable in the trial run, so no test was run.`,
       ...reason.split("\n").map((line) => `  ${line}`),

@@ -1,6 +1,6 @@
 // Reads the message of a failed test. No other part of an explanation looks at its words.
 
-import type { RunFailure } from "../../../verdict/verdict.ts";
+import type { RunFailure } from "@raft-stress/harness/failure";
 import { differenceText, type WrongValue, wrongValueIn } from "../../../verdict/wrong-value.ts";
 
 /** What a run has failed at. */

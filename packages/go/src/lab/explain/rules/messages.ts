@@ -1,6 +1,6 @@
 // Explains a failure by the trace of Raft's messages, as the harness does for its own runs.
 import { explain, type TraceEntry } from "@raft-stress/harness/explain";
-import type { RunFailure, TimedVerdict } from "../../../verdict/verdict.ts";
+import type { RunFailure, TimedVerdict } from "@raft-stress/harness/failure";
 import { complaintOf } from "./complaints.ts";
 
 /**
@@ -72,7 +72,7 @@ function late(failure: RunFailure, delivery: Delivery, entries: readonly TraceEn
   steps.push(stepOf(delivery, server, `the killed instance of ${delivered}`));
   const explanation = { sentence: `${delivered} after the test had killed it`, facts: [], steps };
   const cause = `${failure.cause} (from the killed instance of the server)`;
-  return { ...failure, cause, explanation };
+  return { ...failure, id: { ...failure.id, check: "killed-instance" }, cause, explanation };
 }
 
 /** States what a server had delivered before, unless the delivery follows that. */

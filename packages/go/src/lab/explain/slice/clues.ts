@@ -1,6 +1,6 @@
 import type { Explanation, TraceEntry } from "@raft-stress/harness/explain";
+import type { RunFailure } from "@raft-stress/harness/failure";
 import type { Goroutine } from "../../../verdict/goroutines.ts";
-import type { RunFailure } from "../../../verdict/verdict.ts";
 import type { Key } from "../../notes/code.ts";
 import type { Note, Value } from "../../notes/notes.ts";
 import type { Dependence } from "./causes.ts";

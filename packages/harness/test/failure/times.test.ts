@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { normalised, remasked } from "../../src/verdict/cause.ts";
+import { normalised, remasked } from "../../src/failure/mask.ts";
 
 const names = (date: Date, options: Intl.DateTimeFormatOptions) =>
   date.toLocaleString("en-US", { timeZone: "UTC", ...options });

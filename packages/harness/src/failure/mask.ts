@@ -1,19 +1,19 @@
+// Masks the parts of a message that vary between runs of the same failure.
 import { existsSync, realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { stripVTControlCharacters } from "node:util";
-import type { FoundCause } from "./details.ts";
-
-export type { FoundCause };
-
-/** The start and the end of a longer message are kept: either may contain the reason. */
-const longestReason = 500;
 
 /** A word of this length with digits and both cases is data, such as a random command. */
 const data = /[\w-]{200,}/g;
 const isMixed = (word: string) => [/\d/, /[a-z]/, /[A-Z]/].every((kind) => kind.test(word));
 const shortened = (word: string) => `${word.slice(0, 8)}...[${word.length} characters]`;
 const shortenedData = /[\w-]{8}\.\.\.\[\d+ characters\]/g;
+
+/** Abbreviates the words of a message that are data. */
+export function withoutData(message: string): string {
+  return message.replace(data, (word) => (isMixed(word) ? shortened(word) : word));
+}
 
 /** Programs also print the paths of Windows with slashes, or with doubled backslashes. */
 function patternOf(path: string): string {
@@ -118,49 +118,4 @@ const valueParts: readonly (readonly [RegExp, string])[] = [
 export function remasked(masked: string): string {
   const rules = [...timeParts, ...valueParts];
   return rules.reduce((text, [pattern, mask]) => text.replace(pattern, mask), masked);
-}
-
-/** `frame`: the position in the code. */
-export function causeOf(message: string, frame: string | undefined): FoundCause {
-  const text = message.trim().replace(data, (word) => (isMixed(word) ? shortened(word) : word));
-  const at = frame === undefined ? "" : ` in ${frame}`;
-  // Masked first: where a text is cut depends on the lengths of its numbers.
-  const cause = withoutMiddle(normalised(text), "#");
-  return { cause: `${cause}${at}`, reason: `${withoutMiddle(text, text.length)}${at}` };
-}
-
-function withoutMiddle(text: string, length: number | "#"): string {
-  if (text.length <= longestReason) return text;
-  const [start, end] = [text.slice(0, longestReason / 2), text.slice(-longestReason / 2)];
-  return `${start} ... (${length} characters) ... ${end}`;
-}
-
-/** `\r` is a carriage return in `plainText`: programs print it after their progress. */
-const failureWords =
-  /(?<=\b|\\r)(?:error|failed|failure|fatal|panic|assert\w*|exception|(?:un)?expected|abort\w*)\b/i;
-const failureMark = /(?<=\b|\\r)(?:FAIL|not ok)\b/;
-/** Matches lines that report a failure without its cause. */
-const uninformative =
-  /^(?:FAIL(?:\t.*)?|(?:=== [A-Z]+|--- FAIL:|make:) .*|exit status \d+|\d+ passed, \d+ failed)$/;
-
-const searchedCharacters = 4 * 1024 ** 2;
-/** An earlier line with "error" is probably about an error that the program has handled. */
-const recentLines = 1000;
-
-/** Returns the last line with a word such as "error", else with FAIL, else the last line. */
-export function lastErrorLine(output: string): string | undefined {
-  const lines = output
-    .slice(output.lastIndexOf("\n", output.length - searchedCharacters) + 1)
-    .split("\n")
-    .map((line) => line.trim())
-    .filter((line) => line !== "" && !uninformative.test(line));
-  const last =
-    lines.slice(-recentLines).findLast((line) => failureWords.test(line)) ??
-    lines.findLast((line) => failureMark.test(line)) ??
-    lines.at(-1);
-  if (last === undefined) return undefined;
-  // `causeOf` removes the middle of a long line.
-  const at = (failureWords.exec(last) ?? failureMark.exec(last))?.index ?? 0;
-  if (last.length > longestReason && at > longestReason / 4) return `... ${last.slice(at)}`;
-  return last.replace(/^\d{4}[/-]\d{2}[/-]\d{2}[ T]\d{2}:\d{2}:\d{2}(?:[.,]\d+)?Z? /, "");
 }

@@ -1,0 +1,62 @@
+// What makes two failures the same. The rule is in docs/accepted-failures.md.
+
+/**
+ * The identity of a failure, as data. Accepted failures and histories store it, so the fields of a
+ * released failure never change. It has none of our own sentences, which leaves those free to
+ * change.
+ *
+ * Within one command, failures are grouped by their `cause`. So two failures with different ids
+ * must not have the same cause.
+ */
+export interface FailureId {
+  /**
+   * The name of the check that failed, such as `data-race` or `invariant/logMatching`. Absent if
+   * the test or the command has failed by itself.
+   */
+  readonly check?: string | undefined;
+  /** The part of the tested code that is at fault, such as a function, a library or a store. */
+  readonly component?: string | undefined;
+  /** The failing source lines as `FILE:LINE`, separated by `, `. */
+  readonly location?: string | undefined;
+  /** What the test or the tested code has said, masked. Never the summary of a test runner. */
+  readonly message?: string | undefined;
+}
+
+export const idFields = ["check", "component", "location", "message"] as const;
+
+/** Reports whether an id tells its failure from the other ways in which a test can fail. */
+export function isSpecific({ check, location, message }: FailureId): boolean {
+  return Boolean(check || location || message);
+}
+
+/** A position in the tested code. */
+export interface CodePosition {
+  /** The function. */
+  readonly name?: string | undefined;
+  /** `FILE:LINE` */
+  readonly location?: string | undefined;
+}
+
+/** Returns `raft.(*Raft).tick (raft.go:12)`, or the part of it that is known. */
+export function positionText({ name, location }: CodePosition): string {
+  return name && location ? `${name} (${location})` : (name ?? location ?? "");
+}
+
+/** Returns the id of a failure that involves these positions. Unknown ones are left out. */
+export function idAt(
+  check: string | undefined,
+  ...positions: readonly (CodePosition | undefined)[]
+): FailureId {
+  const component = positions.flatMap((each) => each?.name ?? []).join(", ");
+  const location = positions.flatMap((each) => each?.location ?? []).join(", ");
+  return {
+    ...(check && { check }),
+    ...(component && { component }),
+    ...(location && { location }),
+  };
+}
+
+/** Returns the source lines of an id. */
+export function locationsOf({ location }: FailureId): readonly string[] {
+  return location?.split(/(?<=:\d+), /) ?? [];
+}

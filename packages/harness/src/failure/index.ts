@@ -1,0 +1,25 @@
+// Failures of every kind of test: their type, their identity, and how to read them from output.
+// Nothing here loads the simulation.
+
+export { causeOf, foundBy, prefixed, unspecificCause } from "./cause.ts";
+export {
+  type CodePosition,
+  type FailureId,
+  idAt,
+  idFields,
+  isSpecific,
+  locationsOf,
+  positionText,
+} from "./id.ts";
+export {
+  pytestError,
+  pythonTraceback,
+  rustPanic,
+  sanitizerSummary,
+  stackWithAt,
+} from "./languages.ts";
+export { isRunnerSummary, lastError, lastErrorLine } from "./last-error.ts";
+export { currentCheckouts, normalised, remasked, setCheckouts } from "./mask.ts";
+export type { Proof } from "./proof.ts";
+export type { FailureKind, NewFailure, RunFailure, Site } from "./run-failure.ts";
+export { type TimedVerdict, type Verdict, verdict } from "./verdict.ts";

@@ -1,0 +1,115 @@
+import type { Explanation } from "../explain/explanation.ts";
+import type { Aspect, Evidence } from "../failure.ts";
+import type { Symptom } from "../symptom.ts";
+import type { FailureId } from "./id.ts";
+import type { Proof } from "./proof.ts";
+
+/**
+ * - `pass`
+ * - `fail`: an assertion of the test failed, or an invariant is violated
+ * - `stuck`: the run reached a limit of virtual time or of events, or no events are left while the
+ *   test still waits
+ * - `timeout`: the run reached the limit of real time (reported by the thread that watches it)
+ * - `crash`: the implementation threw, exited or ran out of memory
+ * - `nondeterministic`: the same seed gave another run
+ */
+export type Outcome = "pass" | "fail" | "stuck" | "timeout" | "crash" | "nondeterministic";
+
+/** How an external run failed, in more detail than its outcome. */
+export type FailureKind =
+  | "failed"
+  | "panic"
+  | "race"
+  | "timeout"
+  | "deadlock"
+  | "spinning"
+  | "violation"
+  | "signal"
+  | "memory"
+  | "no-test"
+  | "not-started";
+
+/** A line of the user's code that bears on a failure. */
+export interface Site {
+  /** What happens there, in a word: `at`, `from`, `waits`, `read`, `write`. */
+  readonly role: string;
+  /** `raft/raft.go:534`, relative to the working directory if the file is below it. */
+  readonly place: string;
+  /** The text of that line when the run was made; absent if the file cannot be read. */
+  readonly source?: string;
+}
+
+/** Why a run did not pass, for every kind of test. Plain data, which runs.json stores. */
+export interface RunFailure {
+  /** Absent in results that were stored before 1.4.0. */
+  readonly id?: FailureId | undefined;
+  /** One sentence without the numbers that vary between runs. Runs are grouped by it. */
+  readonly cause: string;
+  /** One sentence with all values. */
+  readonly reason: string;
+  /** Shown in place of the cause, whose text has no values. */
+  readonly headline?: string;
+  readonly kind?: FailureKind;
+  /** The other failures of the run, such as data races. Each counts as a cause of its own. */
+  readonly further?: readonly RunFailure[];
+  /** The cause that 1.2.0 gave this failure, if that differs. */
+  readonly formerCause?: string | undefined;
+  /** The cause that 1.3.0 gave this failure and unrelated ones, such as ctest's `Failed`. */
+  readonly broadCause?: string | undefined;
+  /** The exit status of a command that has failed by itself, if `reason` ends with it. */
+  readonly exitStatus?: number | undefined;
+  readonly expected?: string | undefined;
+  readonly seen?: string | undefined;
+  /** Absent for external tests. `progress`: no leader was elected or no entry committed in time. */
+  readonly aspect?: Aspect;
+  /** The failure as data, for its explanation. */
+  readonly symptom?: Symptom;
+  /** The step of the test that was running. */
+  readonly step?: string;
+  /** Virtual time since the run began. An external command has no time and no events. */
+  readonly atMs?: number;
+  /** Number of the event that failed. */
+  readonly event?: number;
+  /** The server whose code was running, if any. */
+  readonly server?: number | undefined;
+  readonly stack?: string | undefined;
+  /** A diagram of the client operations that contradict each other, one line each. */
+  readonly timeline?: readonly string[] | undefined;
+  /** Other unusual facts at the end of the run, one sentence each, such as blocked handlers. */
+  readonly notes?: readonly string[] | undefined;
+  /** Where the implementation failed, e.g. `raft.ts:12:34 (campaign)`. */
+  readonly place?: string | undefined;
+  /** The name of the invariant that was violated. */
+  readonly property?: string;
+  /** The section or figure of the paper that states the invariant. */
+  readonly source?: string;
+  /** The events that contradict each other, oldest first. */
+  readonly evidence?: readonly Evidence[];
+  /** The facts of `reason` one by one, the main one first, if it has several. */
+  readonly statements?: readonly string[];
+  /** The events that led to the failure, if they were found. */
+  readonly explanation?: Explanation;
+  /** The lines that bear on the failure, the innermost first. */
+  readonly sites?: readonly Site[];
+  /** The next few lines of a message of many. */
+  readonly excerpt?: readonly string[];
+  /** The subtests that failed in this way, such as `TestSave/memory`. */
+  readonly subtests?: readonly string[];
+  /** For a run that reached its time limit, the virtual time since which its test had waited. */
+  readonly waitedSinceMs?: number;
+  /** For a test with a fault plan, that plan in plain words, a step to a line. */
+  readonly plan?: readonly string[];
+  readonly proof?: Proof;
+  /** If a service has rejected an ApplyMsg: where its Raft has sent that, after which event. */
+  readonly delivery?: {
+    readonly event: number;
+    readonly goroutine: number;
+    readonly file: string;
+    readonly line: number;
+  };
+}
+
+/** A failure that this version makes. Whoever makes one gives it an id. */
+export interface NewFailure extends RunFailure {
+  readonly id: FailureId;
+}

@@ -1,0 +1,48 @@
+import type { FailureKind, NewFailure, Outcome, RunFailure } from "./run-failure.ts";
+
+/** The result of a run. */
+export interface Verdict {
+  readonly outcome: Outcome;
+  /** Whether the test skipped itself. Its outcome is `pass`. */
+  readonly isSkipped?: boolean;
+  /** Whether it is skipped because the test has no subtest of this name. */
+  readonly isUnknown?: boolean;
+  /** Whether it has passed with a subtest that skipped itself. */
+  readonly hasSkippedSubtest?: boolean;
+  /** Absent if the run passed. */
+  readonly failure?: RunFailure;
+}
+
+/** A verdict with the test's own time. */
+export interface TimedVerdict extends Verdict {
+  readonly seconds: number;
+}
+
+const outcomeOf: Readonly<Record<FailureKind, Outcome>> = {
+  failed: "fail",
+  panic: "crash",
+  race: "fail",
+  timeout: "timeout",
+  deadlock: "stuck",
+  spinning: "timeout",
+  violation: "fail",
+  signal: "crash",
+  memory: "crash",
+  "no-test": "fail",
+  "not-started": "crash",
+};
+
+/** The reason defaults to the cause, and empty lists are left out. */
+export function verdict(
+  kind: FailureKind,
+  failure: Omit<NewFailure, "reason"> & { readonly reason?: string },
+): Verdict {
+  const known = Object.entries(failure).filter(([, value]) =>
+    Array.isArray(value) ? value.length > 0 : value !== undefined,
+  );
+  const { id, cause } = failure;
+  return {
+    outcome: outcomeOf[kind],
+    failure: { id, cause, reason: cause, ...Object.fromEntries(known), kind },
+  };
+}
