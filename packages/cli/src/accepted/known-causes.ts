@@ -1,6 +1,6 @@
 import type { TestInfo } from "../jobs/select.ts";
 import type { Options } from "../options/table.ts";
-import { caseInfo, caseRun, failedParts, fullName } from "../results/cases.ts";
+import { caseInfo, caseRun, failedParts, flakyCases, fullName } from "../results/cases.ts";
 import { type CauseCount, causesOfRun, otherCauses } from "../results/cause-count.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { rowOf, rowsOf, type TestTally } from "../results/tally.ts";
@@ -10,8 +10,8 @@ type CodeOf = (test: TestInfo, location: string) => CauseCount["code"];
 type Identity = Pick<CauseCount, "cause" | "id">;
 type LogLimits = Pick<Options, "maxLogs" | "archive">;
 
-/** The number of logs that are kept of an accepted cause of a test. */
-const maxAcceptedLogs = 10;
+/** The number of logs that are kept of a flaky test, or of an accepted cause of a test. */
+const maxKnownLogs = 10;
 
 /** Recognises accepted failures while the runs go on. Their rates are known only at the end. */
 export class KnownCauses {
@@ -28,9 +28,8 @@ export class KnownCauses {
     this.#codeOf = codeOf;
   }
 
-  #code(test: TestInfo, { id, cause }: Identity): CauseCount["code"] {
-    // A result of an earlier version has its lines only in its text.
-    const location = id === undefined ? cause : (id.location ?? "");
+  #code(test: TestInfo, { id }: Identity): CauseCount["code"] {
+    const location = id?.location ?? "";
     const key = JSON.stringify([test.prefix, location]);
     if (!this.#codes.has(key)) this.#codes.set(key, this.#codeOf?.(test, location));
     return this.#codes.get(key);
@@ -91,14 +90,19 @@ export class KnownCauses {
     return this.#failures(index, result).every(({ test, found }) => this.#entryOf(test, found));
   }
 
-  /** Reports whether to keep the log of a failed run that `tally` has not counted yet. */
+  /** Reports whether to keep the log of a run that `tally` has not counted yet. */
   needsLog(index: number, result: RunResult, tally: TestTally, limits: LogLimits): boolean {
     const { maxLogs = Number.POSITIVE_INFINITY, archive } = limits;
+    if (result.outcome === "pass") {
+      const flaky = flakyCases(result).map((each) => rowOf(tally, caseInfo(tally.test, each)));
+      const isNew = (row?: TestTally) => (row?.flaky?.count ?? 0) < Math.min(maxLogs, maxKnownLogs);
+      return archive || flaky.length === 0 || flaky.some(isNew);
+    }
     return this.#failures(index, this.grouped(index, result)).some(({ test, found }) => {
       const causes = rowOf(tally, test)?.causes;
       const earlier = (causes?.get(found.cause) ?? causes?.get(otherCauses))?.count ?? 0;
       if (earlier >= maxLogs) return false;
-      return earlier < maxAcceptedLogs || archive || !this.#entryOf(test, found);
+      return earlier < maxKnownLogs || archive || !this.#entryOf(test, found);
     });
   }
 

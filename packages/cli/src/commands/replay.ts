@@ -123,6 +123,7 @@ async function logRequest(
         ...repeated,
         exec,
         shell,
+        failOnFlaky: external.failOnFlaky ?? false,
         go: go === undefined ? undefined : fromHere(go, directory),
         tags,
         testArgs,

@@ -1,9 +1,11 @@
 // The part of a fingerprint that comes from the source. An anchor identifies a line by its text and
 // its function. Equal lines in one function, such as `t.Fatal(err)`, are told apart in two ways,
 // by their position and by the code above them, so that an edit seldom changes both.
+
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { locationsOf } from "@raft-stress/harness/failure";
 import { placesIn } from "./message.ts";
 
 /** The code at the source locations of a cause. */
@@ -86,9 +88,10 @@ export function failingCode(
   location: string,
   find: (name: string) => string | undefined,
 ): FailingCode | undefined {
-  const codes = placesIn(location).flatMap(({ file, line }) => {
-    const path = find(file);
-    return path === undefined ? [] : (codeAt(path, line) ?? []);
+  const codes = locationsOf({ location }).flatMap((each) => {
+    const [place] = placesIn(each);
+    const path = place && find(each.slice(0, each.lastIndexOf(":")));
+    return path === undefined ? [] : (codeAt(path, place!.line) ?? []);
   });
   if (codes.length === 0) return undefined;
   const twins = codes.flatMap((code) => code.twins ?? []);

@@ -1,6 +1,6 @@
 // Recognises a failure of an earlier command, for accepted failures and the history. Within one
 // command no line moves, so the cause itself groups failures.
-import { type FailureId, idFields } from "@raft-stress/harness/failure";
+import { type FailureId, locationsOf } from "@raft-stress/harness/failure";
 import { type FailingCode, isAtAnchor } from "./anchor.ts";
 import { exitStatusSuffix, isSameMessage, linesIn, matchesPattern, messageOf } from "./message.ts";
 
@@ -39,12 +39,14 @@ export function fingerprintOf({ cause, id, code, exitStatus }: Occurrence) {
 
 /** Returns an id without the line numbers and the directories of its source files. */
 export function withoutLines(id: FailureId): FailureId {
-  return Object.fromEntries(
-    idFields.flatMap((name) => {
-      const value = id[name];
-      return value ? [[name, name === "check" ? value : messageOf(value)]] : [];
-    }),
-  );
+  const { check, component, message } = id;
+  const files = locationsOf(id).map((each) => each.replace(/^.*[\\/]|:\d+$/g, ""));
+  return {
+    ...(check && { check }),
+    ...(component && { component: messageOf(component) }),
+    ...(files.length > 0 && { location: files.join(", ") }),
+    ...(message && { message: messageOf(message) }),
+  };
 }
 
 /** Returns a text that is equal for two ids if they differ at most in their lines. */

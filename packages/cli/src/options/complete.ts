@@ -111,6 +111,8 @@ function checkCombination(options: Options, given: ReadonlySet<OptionName>): voi
     "--skip-invariants does not apply to --exec: its runs are not checked for invariants":
       exec !== undefined && options.skipInvariants !== undefined,
     "--shell needs --exec": options.shell && exec === undefined,
+    "--fail-on-flaky needs --exec: other tests are never retried":
+      options.failOnFlaky && exec === undefined,
     "--tags needs --go": options.tags !== undefined && go === undefined,
     "--test-args and go test flags such as -run and -short need --go":
       options.testArgs !== undefined && go === undefined,

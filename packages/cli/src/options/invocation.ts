@@ -120,7 +120,7 @@ export function externalReplayFor(
           "startTime",
           "skipInvariants",
         )
-      : optionWords(options, "exec", "shell");
+      : optionWords(options, "exec", "shell", "failOnFlaky");
   const limit = optionWords(options, "timeout");
   return (test, seed, log) => {
     if (log !== undefined && exec?.includes("{iter}")) return replayOfLog(log);

@@ -192,6 +192,10 @@ const external = {
       "those of any runner that writes JUnit XML to the path {junit}.",
   ),
   shell: toggle("With --exec: run the command in /bin/sh."),
+  failOnFlaky: toggle(
+    "With --exec: a test that passes only when its runner retries it fails. By default, it is " +
+      "counted and listed as flaky.",
+  ),
   before: text(
     "CMD",
     "Run this shell command once before the tests, for instance 'npm run build' to build the " +

@@ -15,7 +15,7 @@ const sharedOptions = [
   ...(["clock", "engine", "race", "skipInvariants", "goNames", "coverage"] as const),
   ...(["plan", "schedules", "slowLines", "maxStall", "startTime", "checkDeterminism"] as const),
   ...(["timeout", "timeoutSignal", "grace", "keepHung"] as const),
-  ...(["logLimit", "archive", "verbose", "timing"] as const),
+  ...(["logLimit", "archive", "verbose", "timing", "failOnFlaky"] as const),
 ] satisfies readonly OptionName[];
 
 /** What goes through Redis. */

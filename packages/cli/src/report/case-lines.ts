@@ -7,7 +7,9 @@ const maxRows = 1000;
 
 function shownCases(command: TestTally): readonly TestTally[] {
   const all = casesOf(command);
-  return all.length <= maxRows ? all : all.filter(({ failed }) => failed > 0).slice(0, maxRows);
+  return all.length <= maxRows
+    ? all
+    : all.filter(({ failed, flaky }) => failed > 0 || flaky).slice(0, maxRows);
 }
 
 export function shownRows({ tests }: Tally): readonly TestTally[] {
@@ -35,4 +37,26 @@ export function caseLines({ tests }: Tally): readonly string[] {
         (hidden > 0 ? `; ${hidden} tests are only in --json and --junit` : "")
       );
     });
+}
+
+const maxFlakyLines = 20;
+
+/** Lists the tests that passed only on a retry, the most frequent first. */
+export function flakyLines({ tests }: Tally): readonly string[] {
+  const rows = tests
+    .flatMap(casesOf)
+    .filter(({ flaky }) => flaky !== undefined)
+    .toSorted((a, b) => b.flaky!.count - a.flaky!.count);
+  if (rows.length === 0) return [];
+  const hidden = rows.length - maxFlakyLines;
+  return [
+    `${counted(rows.length, "flaky test")} passed only on a retry, which --fail-on-flaky counts ` +
+      "as a failure:",
+    ...rows.slice(0, maxFlakyLines).map(({ test, total, flaky }) => {
+      const { count, reason, log } = flaky!;
+      const runs = `${count} of ${counted(total, "run")}`;
+      return `  ${test.name}, ${runs}: ${reason}${log === undefined ? "" : ` (log: ${log})`}`;
+    }),
+    ...(hidden > 0 ? [`  and ${hidden} more, which --json and --junit list`] : []),
+  ];
 }

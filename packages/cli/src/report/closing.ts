@@ -133,7 +133,7 @@ function causeLines(tally: Tally, options: ClosingOptions, paint: Paints): reado
  */
 function proofLine(tally: Tally, scope: string): readonly string[] {
   const { tests } = tally;
-  const clean = tests.filter((test) => test.failed === 0 && test.total > 0);
+  const clean = tests.filter((test) => test.failed === 0 && !test.flaky && test.total > 0);
   const totals = clean.map((test) => runsOfThisCode(tally, test));
   const least = Math.min(...totals);
   if (clean.length === 0 || least <= 1) return [];

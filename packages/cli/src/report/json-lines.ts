@@ -1,7 +1,7 @@
 import type { RunFailure } from "@raft-stress/harness/failure";
 import { coverageKeys, invariantKeys, invariants, jsonLine } from "@raft-stress/harness/results";
 import { ownVersion } from "../options/invocation.ts";
-import { caseName } from "../results/cases.ts";
+import { caseName, flakyCases } from "../results/cases.ts";
 import type { RunFinished, RunResult } from "../results/run-result.ts";
 import {
   acceptedOf,
@@ -61,6 +61,7 @@ export function runLine({
     outcome: result.isSkipped ? "skip" : outcome,
     ...failureFields(failure),
     failedCases: failedCases(result),
+    flakyCases: retriedCases(result),
     accepted: isAccepted || undefined,
     schedule: result.schedule,
     excused: result.excused,
@@ -91,6 +92,12 @@ function failedCases({ reported }: RunResult): readonly object[] | undefined {
   const failed = reported?.cases.filter(({ failure }) => failure !== undefined) ?? [];
   if (failed.length === 0) return undefined;
   return failed.map((each) => ({ test: caseName(each), ...failureFields(each.failure) }));
+}
+
+function retriedCases(result: RunResult): readonly object[] | undefined {
+  const flaky = flakyCases(result);
+  if (flaky.length === 0) return undefined;
+  return flaky.map((each) => ({ test: caseName(each), ...failureFields(each.retried) }));
 }
 
 function failureFields(failure: RunFailure | undefined): object {
@@ -149,6 +156,7 @@ export function summaryLine(tally: Tally, ending: ClosingOptions): string {
       failed,
       total,
       ...(skipped > 0 && { skipped }),
+      flaky: tally.tests[i]!.flaky?.count,
       lostChecks: lostCheckCounts(tally, test.name),
       mean: rounded(seconds.mean, 4),
       sd: rounded(seconds.deviation, 4),
@@ -158,12 +166,13 @@ export function summaryLine(tally: Tally, ending: ClosingOptions): string {
   });
 }
 
-function caseFields({ test, failed, total, skipped, seconds }: TestTally): object {
+function caseFields({ test, failed, total, skipped, flaky, seconds }: TestTally): object {
   return {
     test: test.name,
     failed,
     total,
     ...(skipped > 0 && { skipped }),
+    flaky: flaky?.count,
     ...(seconds.count > 0 && { mean: rounded(seconds.mean, 4), sd: rounded(seconds.deviation, 4) }),
   };
 }

@@ -88,14 +88,15 @@ function testCase(
   if (total === 0) return { kind: "skipped", xml: `${start}><skipped/></testcase>` };
   const notes =
     remarks.length > 0 ? [`      <system-out>${escaped(remarks.join("\n"))}</system-out>`] : [];
-  if (tally.failed === 0 && notes.length === 0) return { kind: "pass", xml: `${start}/>` };
+  if (tally.failed === 0 && !tally.flaky && notes.length === 0)
+    return { kind: "pass", xml: `${start}/>` };
   // As Surefire and nextest report a test that passes in the end.
   const accepted = acceptedOf(tally).map((found) => {
     const [{ count, acceptedFor }, cause] = [found, headlineOf(found)];
     const message = attribute(`${count} of ${total} runs failed: ${cause} (${acceptedFor})`);
     return `      <flakyFailure message="${message}" type="accepted"/>`;
   });
-  const end = [...accepted, ...notes, "    </testcase>"];
+  const end = [...accepted, ...retriedElement(tally), ...notes, "    </testcase>"];
   if (failed === 0) return { kind: "pass", xml: [`${start}>`, ...end].join("\n") };
   const found = rowsOf({ tests: [tally] })
     .flatMap(({ causes }) => [...causes.values()])
@@ -113,6 +114,12 @@ function testCase(
     ...end,
   ];
   return { kind: "failure", xml: lines.join("\n") };
+}
+
+function retriedElement({ flaky, total }: TestTally): readonly string[] {
+  if (flaky === undefined) return [];
+  const message = `${flaky.count} of ${total} runs passed only on a retry: ${flaky.reason}`;
+  return [`      <flakyFailure message="${attribute(message)}" type="retried"/>`];
 }
 
 const entities: Readonly<Record<string, string>> = {

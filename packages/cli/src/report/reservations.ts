@@ -2,7 +2,7 @@ import { distinct } from "../results/facts.ts";
 import type { Tally } from "../results/tally.ts";
 import type { Shortfall } from "../runner/conclusion.ts";
 import { counted } from "../terminal/text.ts";
-import { caseLines } from "./case-lines.ts";
+import { caseLines, flakyLines } from "./case-lines.ts";
 import { longRunLines } from "./long-runs.ts";
 import { lostCheckLines } from "./lost-checks.ts";
 
@@ -19,6 +19,7 @@ export function reservations(tally: Tally, gaps: Gaps): readonly string[] {
   return [
     ...(skipped ? [`Turned off by --skip-invariants: ${skipped.join(", ")}`] : []),
     ...caseLines(tally),
+    ...flakyLines(tally),
     ...skippedSubtestsLine(tally),
     ...fastLine(tally),
     ...lostCheckLines(tally),

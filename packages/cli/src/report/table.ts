@@ -56,7 +56,7 @@ export function renderTable(counted: Tally, options: TableOptions, paint: Paints
   const name: Column = { heading: "Test", cell: (test) => paintName(test, width, paint) };
   const fits = (text: string) => stripVTControlCharacters(text.split("\n")[0]!).length <= width;
   const groups = [
-    countColumns,
+    counted.tests.some(({ flaky }) => flaky) ? [...countColumns, flakyColumn] : countColumns,
     ...(options.timing ? [timingColumns(options)] : []),
     ...(options.stats ? [statsColumns(options.maxFailures)] : []),
     ...(options.stats && isExternal(options) ? [labColumns(tally)] : []),
@@ -106,6 +106,9 @@ const countColumns: readonly Column[] = [
   },
 ];
 
+/** It comes last, so that the others are where scripts expect them. */
+const flakyColumn: Column = { heading: "Flaky", cell: ({ flaky }) => String(flaky?.count ?? 0) };
+
 const labHeadings: Readonly<Record<LabCount, string>> = {
   servers: "Servers",
   rpcs: "RPCs",
@@ -141,7 +144,7 @@ function paintName(tally: TestTally, width: number, paint: Paints): string {
   const { failed, total } = tally;
   const name = shownName(tally, width);
   if (total === 0) return name;
-  if (failed > 0 && unacceptedRuns(tally) === 0) return paint.yellow(name);
+  if ((failed > 0 || tally.flaky) && unacceptedRuns(tally) === 0) return paint.yellow(name);
   return failed > 0 ? paint.red(name) : paint.green(name);
 }
 

@@ -42,6 +42,11 @@ export function failedParts(test: TestInfo, result: RunResult) {
   ];
 }
 
+/** Returns the tests of a run that passed only on a retry. */
+export function flakyCases({ reported }: Pick<RunResult, "reported">): readonly CaseResult[] {
+  return reported?.cases.filter(({ retried }) => retried !== undefined) ?? [];
+}
+
 /** Returns a name that no other row has: two commands may report the same test. */
 export function fullName({ name, command }: TestInfo): string {
   return command === undefined ? name : `${command} > ${name}`;

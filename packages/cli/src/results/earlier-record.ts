@@ -8,7 +8,7 @@ import type { TestedCode } from "./tested-files.ts";
 
 export interface TestRecord
   extends RunsBefore,
-    Pick<TestTally, "excused" | "failed" | "largest" | "total"> {
+    Pick<TestTally, "excused" | "failed" | "flaky" | "largest" | "total"> {
   readonly name: string;
   /** See `TestInfo`. */
   readonly prefix?: string | undefined;

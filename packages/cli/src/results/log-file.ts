@@ -7,6 +7,7 @@ import type { RunResult } from "./run-result.ts";
 export interface ExternalOrigin extends Variation {
   readonly exec?: string | undefined;
   readonly shell?: boolean | undefined;
+  readonly failOnFlaky?: boolean | undefined;
   readonly go?: string | undefined;
   readonly tags?: string | undefined;
   readonly testArgs?: string | undefined;
@@ -151,6 +152,7 @@ export function parseLogHeader(text: string): LogHeader | undefined {
 const externalTypes = {
   exec: "string",
   shell: "boolean",
+  failOnFlaky: "boolean",
   go: "string",
   tags: "string",
   testArgs: "string",

@@ -12,6 +12,8 @@ export interface CaseResult {
   readonly isSkipped?: boolean;
   readonly seconds?: number | undefined;
   readonly failure?: RunFailure | undefined;
+  /** For a test that passed only on a retry, how its earlier attempts failed. */
+  readonly retried?: RunFailure | undefined;
 }
 
 /** What the test runner of --exec has reported about a run. */

@@ -203,6 +203,7 @@ function restoreTest(test: TestInfo, record: TestRecord | undefined): TestTally 
   return {
     ...tally,
     unnamedRuns: record.unnamedRuns ?? 0,
+    flaky: record.flaky,
     total,
     failed,
     skipped,
@@ -252,6 +253,7 @@ export function testRecord(test: TestTally, { next, missing }: RunsBefore): Test
     failed,
     ...(skipped > 0 && { skipped }),
     ...(passedFast > 0 && { passedFast }),
+    flaky: test.flaky,
     excused,
     moments: momentsOf((name) => test[name]),
     histogram: { buckets: [...histogram.buckets] },

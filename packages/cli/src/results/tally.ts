@@ -1,5 +1,5 @@
 import type { TestInfo } from "../jobs/select.ts";
-import { caseInfo, caseRun, maxCases, otherCases } from "./cases.ts";
+import { caseInfo, caseRun, flakyCases, maxCases, otherCases } from "./cases.ts";
 import { addCause, type CauseCount, causesOfRun, type FailedRun, sumOf } from "./cause-count.ts";
 import { type Fact, Facts } from "./facts.ts";
 import type { RunFinished, RunResult } from "./run-result.ts";
@@ -26,6 +26,14 @@ interface LargestRun {
   readonly log: string | undefined;
 }
 
+/** Runs in which a test passed only on a retry. For a command, those with any such test. */
+export interface FlakyRuns {
+  readonly count: number;
+  /** Why an attempt failed in one of them, and the log of that run. */
+  readonly reason: string;
+  readonly log?: string | undefined;
+}
+
 /**
  * Totals over the runs of a test. Their size does not depend on the number of runs. The moments of
  * a number include only the runs that report it.
@@ -41,6 +49,7 @@ export interface TestTally extends Readonly<Record<(typeof momentNames)[number],
   excused: number;
   /** Runs that passed only when they were repeated on a faster simulated machine. */
   passedFast: number;
+  flaky?: FlakyRuns | undefined;
   /** The distribution of the test's own time. */
   readonly histogram: TimeHistogram;
   readonly largest: { [N in WatchedNumber]?: LargestRun };
@@ -185,9 +194,17 @@ function countCases(command: TestTally, result: RunResult, log: string | undefin
     const row = caseRow(command, caseInfo(command.test, each));
     if (each.isSkipped) row.skipped++;
     else countRun(row, caseRun(result, each), log);
+    if (each.retried) addFlaky(row, { count: 1, reason: each.retried.reason, log });
     return row;
   });
+  const [flaky] = flakyCases(result);
+  if (flaky) addFlaky(command, { count: 1, reason: flaky.retried!.reason, log });
   if (hasUnnamed) addUnnamedRuns(command, 1, new Set(rows));
+}
+
+function addFlaky(test: TestTally, more: FlakyRuns): void {
+  const shown = test.flaky?.log === undefined ? more : test.flaky;
+  test.flaky = { ...shown, count: (test.flaky?.count ?? 0) + more.count };
 }
 
 function caseRow({ test: command, cases, unnamedRuns }: TestTally, test: TestInfo): TestTally {
@@ -274,6 +291,7 @@ function merge(test: TestTally, more: TestTally): void {
   test.skipped += more.skipped;
   test.excused += more.excused;
   test.passedFast += more.passedFast;
+  if (more.flaky) addFlaky(test, more.flaky);
   for (const name of momentNames) test[name].include(more[name]);
   test.histogram.include(more.histogram.buckets);
   for (const name of watchedNumbers) keepLargest(test, name, more.largest[name]);

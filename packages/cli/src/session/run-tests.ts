@@ -165,7 +165,8 @@ async function makeRuns(
     failedBefore: tally.tests.map((test) => known.unacceptedBefore(test)),
     isAccepted: (test, result) => known.isAccepted(test, result),
     save(result, test) {
-      if (result.outcome !== "pass" && !known.needsLog(test, result, tally.tests[test]!, options))
+      const mayNeedNoLog = result.outcome !== "pass" || result.reported !== undefined;
+      if (mayNeedNoLog && !known.needsLog(test, result, tally.tests[test]!, options))
         return undefined;
       const finishedBefore = tally.passed + tally.failed;
       const path = saveLog(result, `${finishedBefore}`);

@@ -5,6 +5,7 @@ import { failingCode } from "../../fingerprint/anchor.ts";
 import { Project } from "../../fingerprint/project.ts";
 import { quoted } from "../../options/invocation.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
+import type { Options } from "../../options/table.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { judgePass, judgeProcess } from "../output/outcome.ts";
 import { prepareProcesses, processSuite } from "../process/process-suite.ts";
@@ -34,7 +35,7 @@ export async function openExec(opened: OpenRequest, command: string): Promise<Su
     checkProgram(words[0]!, request.directory);
   const project = new Project(request.directory);
   setCheckouts([project.root]);
-  const target = await execTarget(command, words, project, runTimeoutMs(options));
+  const target = await execTarget(command, words, project, options);
   // The patterns are the names of the rows in the table.
   const names = request.patterns.length > 0 ? request.patterns : [rowName(command, words[0])];
   const tests = [...new Set(names)].map((name) => namedTest("exec", name));
@@ -53,10 +54,11 @@ async function execTarget(
   command: string,
   words: readonly string[],
   project: Project,
-  timeoutMs: number,
+  options: Options,
 ): Promise<Target> {
+  const [timeoutMs, { failOnFlaky }] = [runTimeoutMs(options), options];
   const { directory } = project;
-  const readJunit = command.includes("{junit}") ? await junitReader(project) : undefined;
+  const readJunit = command.includes("{junit}") ? await junitReader() : undefined;
   const added = vitestArguments(words, directory);
   const variables = pytestVariables(command);
   const shell = words.length === 0;
@@ -78,13 +80,13 @@ async function execTarget(
   };
   return {
     subject: `--exec ${command}`,
-    origin: { exec: command, shell },
+    origin: { exec: command, shell, ...(failOnFlaky && { failOnFlaky }) },
     timeoutMs,
     launch,
     judge({ test, artifacts }, ending, log, limits) {
       const whole = judgeProcess(ending, log, limits, { test, timeoutMs }, judgePass);
       const junit = readJunit?.(join(artifacts, reportName));
-      return judgeRun({ ...ending, whole, output: log.whole(), junit }, project);
+      return judgeRun({ ...ending, whole, output: log.whole(), junit, failOnFlaky }, project);
     },
   };
 }

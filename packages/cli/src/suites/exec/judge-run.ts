@@ -16,41 +16,52 @@ import { unusableReport } from "../../results/cause-count.ts";
 import type { CaseResult } from "../../results/run-result.ts";
 import type { Ending } from "../output/outcome.ts";
 import type { Judgement } from "../process/target.ts";
-import { readCargo } from "./runners/cargo.ts";
-import { joinFailures } from "./runners/failures.ts";
-import { readPytest } from "./runners/pytest.ts";
+import { printedReport, writtenReport } from "./run-report.ts";
+import { joinFailures, locatedFailures, narrowed } from "./runners/failures.ts";
+import { goTestExit } from "./runners/go-output.ts";
+import type { TestCase } from "./runners/junit-xml.ts";
 import { withPythonStack } from "./runners/python-hang.ts";
-import { joinReports, type RunnerReport } from "./runners/report.ts";
-import { readVitest } from "./runners/vitest.ts";
+import { readRemarks } from "./runners/remarks.ts";
+import type { RunnerReport } from "./runners/report.ts";
 
 interface EndedRun extends Pick<Ending, "exitCode" | "timedOut"> {
   /** The verdict for the process as a whole. */
   readonly whole: Verdict;
   readonly output: string;
   /** See `JunitReader`. Undefined if the command has no `{junit}`. */
-  readonly junit?: readonly CaseResult[] | string | undefined;
+  readonly junit?: readonly TestCase[] | string | undefined;
+  /** Whether a test that passes only on a retry fails. */
+  readonly failOnFlaky?: boolean;
 }
 
 export function judgeRun(run: EndedRun, project: Project): Judgement {
-  const { junit } = run;
+  const { junit, output, exitCode } = run;
   const whole = withDetails(run, project);
-  if (typeof junit === "string") return withoutReport(whole, junit);
-  const printed = readOutput(run.output, project);
-  // The output still matters: vitest leaves unhandled errors out of its report.
+  if (typeof junit === "string") {
+    const { crash } = readRemarks(plainText(output));
+    return withoutReport(crash && whole.failure ? { ...whole, failure: crash } : whole, junit);
+  }
   const report = junit
-    ? { ...printed, cases: junit, isComplete: true, hasUnnamed: false }
-    : printed;
-  if (report === undefined) return whole;
-  const { cases, hasUnnamed = false } = report;
+    ? writtenReport(junit, output, exitCode === 0, project)
+    : printedReport(output, project);
+  if (report === undefined) return withBetterCause(run, whole, project);
+  const judged = judgeReport(run, whole, report);
+  return run.failOnFlaky ? withFlakyFailed(judged, report) : withUnnamedRetries(judged, report);
+}
+
+function judgeReport(run: EndedRun, whole: Judgement, report: RunnerReport): Judgement {
+  const { cases, hasUnnamed = false, crash } = report;
   const failed = cases.find(({ failure }) => failure !== undefined);
   const reported = { cases, hasUnnamed, explainsFailure: false };
-  if (whole.outcome === "pass" && !junit)
+  if (whole.outcome === "pass" && !run.junit)
     return failed ? { ...whole, facts: [ignoredFailure(failed)] } : { ...whole, reported };
-  if (whole.outcome === "pass" && !failed) {
+  if (whole.outcome === "pass" && !failed && !crash) {
     if (cases.length === 0) return withoutReport(whole, "it has no test");
     return { ...whole, reported, isSkipped: cases.every(({ isSkipped }) => isSkipped) };
   }
-  const own = failureOutsideTests(run, whole, report);
+  const outside = failureOutsideTests(run, whole, report);
+  const own =
+    crash && outside && !run.timedOut ? narrowed(outside, [crash])[0] : (outside ?? crash);
   // Without a location, the verdict has found only the runner's summary.
   const isLocated = whole.failure?.id?.location !== undefined;
   return {
@@ -63,12 +74,39 @@ export function judgeRun(run: EndedRun, project: Project): Judgement {
   };
 }
 
-function readOutput(output: string, project: Project): RunnerReport | undefined {
-  // Most commands are none of these runners, and their output may be long.
-  if (!/running \d+ test| RUN |test session starts| in \d+\.\d+s/.test(output)) return undefined;
-  // Rust's test binaries also select a character set when they end a colour.
-  const text = plainText(output.replaceAll("\u001b(B", ""));
-  return joinReports([readCargo, readPytest, readVitest].map((read) => read(text, project)));
+/** Counts the failed attempts of flaky tests as their results. */
+function withFlakyFailed(judged: Judgement, { unnamedRetries = 0 }: RunnerReport): Judgement {
+  const { reported } = judged;
+  if (reported === undefined) return judged;
+  const cases = reported.cases.map(({ retried, ...each }) =>
+    retried ? { ...each, failure: retried } : each,
+  );
+  if (judged.outcome !== "pass") return { ...judged, reported: { ...reported, cases } };
+  const failure = cases.find((each) => each.failure !== undefined)?.failure;
+  if (failure !== undefined)
+    return { outcome: "fail", failure, reported: { ...reported, cases, explainsFailure: true } };
+  if (unnamedRetries === 0) return judged;
+  return { ...verdict("failed", unspecificCause(retriesAreUnnamed)), reported };
+}
+
+const retriesAreUnnamed = "the runner retried tests without naming them: use its verbose output";
+
+function withUnnamedRetries(judged: Judgement, { unnamedRetries = 0 }: RunnerReport): Judgement {
+  if (unnamedRetries === 0) return judged;
+  return {
+    ...judged,
+    facts: [...(judged.facts ?? []), { kind: "warning", text: retriesAreUnnamed }],
+  };
+}
+
+/** Replaces a guess at the cause of a command without results per test, if its output says more. */
+function withBetterCause(run: EndedRun, whole: Judgement, project: Project): Judgement {
+  const { failure } = whole;
+  if (failure?.exitStatus === undefined || failure.id?.location !== undefined) return whole;
+  const output = plainText(run.output);
+  const better = locatedFailures(output, project)[0] ?? goTestExit(output);
+  if (better === undefined) return whole;
+  return { ...whole, failure: narrowed(failure, [withStatus(better, failure.exitStatus)])[0]! };
 }
 
 /** The exit statuses with which vitest and pytest, make, and Cargo report failed tests. */

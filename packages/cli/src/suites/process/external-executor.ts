@@ -4,6 +4,7 @@ import type { Job } from "@raft-stress/harness";
 import type { RunOrder } from "../../jobs/order.ts";
 import { shellWord } from "../../options/invocation.ts";
 import { environmentName, type Options } from "../../options/table.ts";
+import { flakyCases } from "../../results/cases.ts";
 import type { Fact } from "../../results/facts.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import {
@@ -141,7 +142,9 @@ export class ExternalExecutor implements Executor {
       seconds: ownSeconds ?? ending.realMs / 1000,
       realMs: ending.realMs,
       ...lab,
-      ...((!hasPassed || options.archive) && { files: filesOf(folder) }),
+      ...((!hasPassed || options.archive || flakyCases(verdict).length > 0) && {
+        files: filesOf(folder),
+      }),
     };
   }
 

@@ -1,15 +1,45 @@
 // Reads the output of `cargo test`, or of a test binary of Rust.
+import { causeOf, prefixed, type RunFailure, unspecificCause } from "@raft-stress/harness/failure";
 import type { Project } from "../../../fingerprint/project.ts";
 import type { CaseResult } from "../../../results/run-result.ts";
 import { failuresIn, joinFailures } from "./failures.ts";
 import { countIn, joinReports, type RunnerReport, sections } from "./report.ts";
 
 /** Matches the start of a test binary, with the line in which Cargo names it unless it is quiet. */
-const binaryStart = /^(?: +((?:Running|Doc-tests) .*)\n\n)?running \d+ tests?$/gm;
+const binaryStart = /^(?: +((?:Running|Doc-tests) .*)\n\n)?running \d+ tests?$/;
+const binaryEnd = /^test result: |^(error): (?:doc)?test failed, to rerun/;
+
+/** Tests may start test binaries and print their output, so starts and ends can be nested. */
+function binariesIn(output: string) {
+  const starts: { readonly title: string; readonly from: number; readonly at: number }[] = [];
+  let depth = 0;
+  const marks = new RegExp(`${binaryStart.source}|${binaryEnd.source}`, "gm");
+  for (const { 0: mark, 1: title = "", 2: isOfCargo, index } of output.matchAll(marks)) {
+    if (binaryEnd.test(mark)) depth = isOfCargo ? 0 : Math.max(0, depth - 1);
+    else if (depth > 0 && title === "") depth++;
+    else {
+      depth = 1;
+      starts.push({ title, at: index, from: index + mark.length });
+    }
+  }
+  return starts.map(({ title, from }, i) => ({
+    title,
+    body: output.slice(from, starts[i + 1]?.at),
+  }));
+}
+
+const childOutput = /^running \d+ tests?\n(?:(?!running \d+ test).*\n)*?test result: .*\n/gm;
+
+/** Returns the lines about the binary's own tests, up to the details of their failures. */
+function progressIn(text: string): string {
+  const end = text.lastIndexOf("\ntest result: ");
+  const own = (end === -1 ? text : text.slice(0, end + 1)).replace(childOutput, "");
+  return own.split(/^(?:failures|successes):$/m, 1)[0]!;
+}
 
 export function readCargo(output: string, project: Project): RunnerReport | undefined {
   let target: string | undefined;
-  const binaries = sections(output, binaryStart).map(({ title, body }) => {
+  const binaries = binariesIn(output).map(({ title, body }) => {
     // Doc tests may run in two parts below one title.
     if (title !== "") target = /([\w-]+?)(?:-[\da-f]{16}\b.*)?$/.exec(title)?.[1];
     return readBinary(body, target, project);
@@ -22,7 +52,7 @@ export function readCargo(output: string, project: Project): RunnerReport | unde
 
 function readBinary(text: string, target: string | undefined, project: Project): RunnerReport {
   const summary = text.match(/^test result: .*/gm)?.at(-1);
-  const [progress = ""] = text.split(/^(?:failures:$|successes:$|test result: )/m, 1);
+  const progress = progressIn(text);
   // With --nocapture, the output of a test stands between its name and its result.
   const started = sections(
     progress,
@@ -37,7 +67,11 @@ function readBinary(text: string, target: string | undefined, project: Project):
           .split("\n\n", 1)[0]!
           .match(/(?<=^ {4}).+/gm),
   );
-  const captured = sections(text.slice(0, listAt), /^---- (.+) stdout ----$/gm);
+  // The output of a child binary may have such titles, too.
+  const details = text
+    .slice(0, listAt)
+    .replaceAll(/^---- (.+) stdout ----$/gm, (line, name) => (failed.has(name) ? line : ""));
+  const captured = sections(details, /^---- (.+) stdout ----$/gm);
   // The result follows at once if tests run in parallel; any output after it is another test's.
   const inline = started.filter(({ body }) => !body.startsWith("FAILED"));
   const outputs = new Map([
@@ -60,6 +94,22 @@ function readBinary(text: string, target: string | undefined, project: Project):
     cases: [...others, ...failures],
     isComplete: summary !== undefined && countIn(summary, "failed") === failed.size,
     hasUnnamed: passed < countIn(summary ?? "", "passed"),
+    crash: crashIn(text),
+  };
+}
+
+/** Cargo does not say which test was running when a signal ended their process. */
+function crashIn(text: string): RunFailure | undefined {
+  const ended = /process didn't exit successfully: `\S*?([\w-]+)-[\da-f]{16}.*\(signal: \d+, (\w+)/;
+  const [, binary, signal] = ended.exec(text) ?? [];
+  if (binary === undefined) return undefined;
+  const message = /^(?:thread '.*' .*has overflowed|memory allocation of).*/m.exec(text)?.[0];
+  const phrase = `the tests of ${binary} were killed by ${signal}`;
+  const found = message ? prefixed(phrase, causeOf(message)) : unspecificCause(phrase);
+  return {
+    kind: "signal",
+    ...found,
+    id: { ...found.id, check: `signal/${signal}`, component: binary },
   };
 }
 

@@ -1,39 +1,98 @@
-// Reads the message and the line of a failure from the text that a runner has for one test.
-
-import { anyCause } from "@raft-stress/go/diagnose";
-import { causeOf, type RunFailure } from "@raft-stress/harness/failure";
+// Makes the failures of one test from the text that a runner has for it.
+import {
+  causeOf,
+  foundBy,
+  lastError,
+  type NewFailure,
+  type RunFailure,
+} from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
 import { readLines } from "../../../fingerprint/anchor.ts";
-import { placesIn } from "../../../fingerprint/message.ts";
 import type { Project } from "../../../fingerprint/project.ts";
 import { noMessage } from "../../../results/cause-count.ts";
-import { sections } from "./report.ts";
-
-interface Place {
-  readonly file: string;
-  readonly line: number;
-}
-
-interface Message {
-  /** The first line is the headline. */
-  readonly text: string;
-  /** The innermost first. */
-  readonly stack: readonly Place[];
-}
+import { goExit, knownFailure } from "./go-output.ts";
+import {
+  exceptionGroup,
+  innerErrors,
+  type Message,
+  outerErrors,
+  type Place,
+  printedAssertions,
+} from "./messages.ts";
 
 const maxExcerptLines = 4;
+
+/** The failure of a test about which its runner says nothing more. */
+export const withoutMessage: NewFailure = {
+  kind: "failed",
+  id: { check: noMessage.check },
+  cause: noMessage.cause,
+  reason: noMessage.cause,
+};
 
 /** Returns at least one failure. `summary`: the runner's short form of the message. */
 export function failuresIn(text: string, project: Project, summary = ""): readonly RunFailure[] {
   // Go's output needs its own reader. Tools such as gotestsum copy it into their reports.
-  const found = anyCause(text);
+  const found = knownFailure(text);
   if (found && /^\s*--- FAIL: /m.test(text)) return [{ kind: "failed", ...found }];
-  const messages = rustPanics(text) ?? pythonError(text) ?? [errorWithStack(text, summary)];
-  return messages.map((message, i) => {
-    const failure = failureOf(message, project);
-    const hasFormer = i === 0 && found !== undefined && found.id.location !== undefined;
-    return hasFormer ? { ...failure, formerCause: found.cause } : failure;
-  });
+  const messages = outerErrors(text, summary);
+  const formerCause = found?.id.location === undefined ? undefined : found.cause;
+  const outer = messages.map((message, i) => ({
+    ...failureOf(message, project),
+    ...(i === 0 && formerCause && { formerCause }),
+  }));
+  // A Go test that ends its process has no `--- FAIL` line.
+  if (/^(?:=== RUN |FAIL\t)/m.test(text))
+    return narrowed(outer[0]!, [formerCause ? found! : (goExit(text) ?? withoutMessage)]);
+  const inner = innerErrors(text, messages[0]!)?.map((each) => failureOf(each, project));
+  return inner ? narrowed(outer[0]!, inner) : outer;
+}
+
+/** Returns failures as better readings of `broad`, which is what 1.3.0 has stored for them. */
+export function narrowed(
+  broad: RunFailure,
+  failures: readonly RunFailure[],
+): readonly RunFailure[] {
+  const { cause, formerCause } = broad;
+  return failures.map((failure) => ({
+    kind: "failed",
+    ...failure,
+    ...(formerCause && { formerCause }),
+    ...(failure.cause !== cause && cause !== noMessage.cause && { broadCause: cause }),
+  }));
+}
+
+/** Returns the failures with a source line in the output of a test or a command, if it has any. */
+export function locatedFailures(output: string, project: Project): readonly NewFailure[] {
+  const messages = exceptionGroup(output) ?? printedAssertions(output);
+  return messages.map((each) => failureOf(each, project));
+}
+
+/** The lines with which Rust's and GoogleTest's programs announce a test. */
+const progressLines = /^(?:running \d+ tests?|test \S+ \.\.\. *|\[[ =A-Z-]{10}\] .*)$/gm;
+
+/**
+ * Returns the failures of a test that its runner knows only as a process, from what it printed.
+ * `ending`: how that process ended, unless it merely exited with an error.
+ */
+export function failuresOfProcess(
+  output: string,
+  ending: string | undefined,
+  project: Project,
+): readonly NewFailure[] {
+  const check = `ended/${ending && causeOf(ending).cause}`;
+  // How far a test got before its time limit varies from run to run.
+  if (ending && /time/i.test(ending)) return [{ ...causeOf(ending), id: { check } }];
+  const known = knownFailure(output);
+  const located = [...locatedFailures(output, project), ...(known?.id.location ? [known] : [])];
+  // What precedes GoogleTest's first line about the test is the same in every run.
+  const own = output.replace(/^[\s\S]*^\[ RUN {6}\] .*$/m, "").replace(progressLines, "");
+  if (ending === undefined)
+    return located.length > 0 ? located : [lastError(own) ?? withoutMessage];
+  const last = own.trim().split("\n").at(-1)!;
+  const message = located.at(-1) ?? lastError(last);
+  if (message === undefined) return [{ ...causeOf(ending), id: { check } }];
+  return [...located.slice(0, -1), foundBy(check, causeOf(ending).cause, message)];
 }
 
 /** Returns the first failure, with the other distinct ones as `further`. */
@@ -54,7 +113,7 @@ export function siteOf(role: string, { file, line }: Place, project: Project) {
   return { role, place: `${shownPath(path)}:${line}`, ...(source && { source }) };
 }
 
-function failureOf({ text, stack }: Message, project: Project): RunFailure {
+function failureOf({ text, stack }: Message, project: Project): NewFailure {
   const [headline, ...rest] = text.split("\n").filter((line) => line.trim() !== "");
   const own = stack.filter(({ file }) => project.find(file) !== undefined);
   const excerpt = excerptOf(rest);
@@ -90,53 +149,4 @@ function excerptOf(all: readonly string[]): readonly string[] {
   const lines = all[0] === "- Expected" ? all.filter((line) => /^[-+]/.test(line)) : all;
   const excerpt = lines.slice(0, maxExcerptLines).map((line) => line.slice(0, 200));
   return lines.length > maxExcerptLines ? [...excerpt, "..."] : excerpt;
-}
-
-/** The first panic usually causes the others. It may be expected, so the last one counts, too. */
-function rustPanics(text: string): readonly Message[] | undefined {
-  const panics = sections(text, /^ *thread '.*' (?:\(\d+\) )?panicked at (.+:\d+):\d+:\n/gm);
-  if (panics.length === 0) return undefined;
-  return [panics[0]!, panics.at(-1)!].map(({ title, body }) => ({
-    text: `panic: ${body.split(/^(?:stack backtrace:|note: run with|$)/m, 1)[0]}`,
-    stack: placesOf(title, /^(.+):(\d+)$/g),
-  }));
-}
-
-const chainedException = /^(?:During handling of the above|The above exception was).*:$/m;
-
-/** Reads the last exception in a traceback of pytest, or in one of Python itself. */
-function pythonError(chain: string): readonly Message[] | undefined {
-  const text = chain.split(chainedException).at(-1)!;
-  const marked = [...text.matchAll(/^E {3,}(.*)$/gm)].map(([, line]) => line);
-  if (marked.length > 0) {
-    const stack = placesOf(text, /^(?!E )([^\s>].*?\.py):(\d+):(?: |$)/gm).toReversed();
-    return [{ text: marked.join("\n"), stack }];
-  }
-  const [, trace] = text.split(/^Traceback \(most recent call last\):\n/m);
-  if (trace === undefined) return undefined;
-  const stack = placesOf(trace, /^ {2}File "(.+)", line (\d+)/gm).toReversed();
-  return [{ text: trace.slice(trace.search(/^\S/m)), stack }];
-}
-
-/** A frame of Node, vitest or Java: `at f (a.js:1:2)`, `❯ f a.ts:1:2`, `at A.f(A.java:1)`. */
-const frame =
-  /^[ \t]*(?:at|❯) (?:.*\(|.*? )??(?:file:\/\/)?([^\s(]+\.\w+):(\d+)(?::\d+)?\)?(?: \{)?$/gm;
-
-function errorWithStack(text: string, summary: string): Message {
-  const stack = placesOf(text, frame);
-  const message = (
-    stack.length > 0 ? text.slice(0, text.search(/^[ \t]*(?:at|❯) /m)) : text
-  ).trim();
-  // Node joins the lines of its summary.
-  const repeatsSummary = message.split("\n", 1)[0]!.includes(/^.{0,30}/.exec(summary)![0]);
-  // Some runners give every failure the same summary, such as "Failed".
-  const isGeneral = /^(?:test )?(?:fail\w*|error)\W*$/i.test(summary) && message !== "";
-  return {
-    text: repeatsSummary || isGeneral ? message : `${summary}\n${message}`,
-    stack: stack.length > 0 ? stack : placesIn(text.slice(0, 10_000)),
-  };
-}
-
-function placesOf(text: string, pattern: RegExp): readonly Place[] {
-  return [...text.matchAll(pattern)].map(([, file, line]) => ({ file: file!, line: Number(line) }));
 }

@@ -1,31 +1,30 @@
-// Reads the JUnit XML that a command writes to the path of `{junit}`.
+// Parses the JUnit XML that a command writes to the path of `{junit}`.
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { plainText } from "@raft-stress/harness/results";
 import type { parseXml, XmlElement } from "@rgrove/parse-xml";
-import type { Project } from "../../../fingerprint/project.ts";
-import type { CaseResult } from "../../../results/run-result.ts";
 import { whyNotWritten } from "../../../terminal/exit-codes.ts";
 import { decode } from "../../../terminal/text-file.ts";
-import { failuresIn, joinFailures } from "./failures.ts";
 
 /** The whole document is held in memory, and parsing it delays the other runs. */
 const maxMegabytes = 32;
 
 /** Returns the tests in a report, or a clause that says why it cannot be used. */
-export type JunitReader = (path: string) => readonly CaseResult[] | string;
+export type JunitReader = (path: string) => readonly TestCase[] | string;
 
 /** Loads the parser, which other commands do not need. It expands no entities of a document. */
-export async function junitReader(project: Project): Promise<JunitReader> {
+export async function junitReader(): Promise<JunitReader> {
   const { parseXml: parse } = await import("@rgrove/parse-xml");
   return (path) => {
-    let elements: readonly TestCase[];
     try {
-      elements = reportFiles(path).flatMap((file) => testCasesIn(rootOf(file, parse)));
+      const roots = reportFiles(path).map((file) => rootOf(file, parse));
+      // Failsafe and TestNG put files of their own into the directory.
+      const suites = roots.filter(({ name }) => /^testsuites?$/.test(name));
+      if (suites.length > 0) return suites.flatMap((suite) => testCasesIn(suite));
+      return `its root is <${roots[0]!.name}>, expected <testsuites> or <testsuite>`;
     } catch (error) {
       return whyNotWritten(error);
     }
-    return resultsOf(elements, project);
   };
 }
 
@@ -48,25 +47,22 @@ function rootOf(file: string, parse: typeof parseXml): XmlElement {
   // XML forbids control characters, but runners copy colours and other output into it.
   const text = plainText(decode(readFileSync(file)).replace(/&#(?:27|x1b);/gi, "\u001b")).trim();
   if (text === "") throw new Error("it is empty");
-  let root: XmlElement;
   try {
-    root = parse(text).root!;
+    return parse(text).root!;
   } catch (error) {
     throw new Error(`it is not valid XML: ${(error as Error).message.split("\n", 1)[0]}`);
   }
-  if (/^testsuites?$/.test(root.name)) return root;
-  throw new Error(`its root is <${root.name}>, expected <testsuites> or <testsuite>`);
 }
 
-function childrenOf(parent: XmlElement, ...names: readonly string[]): readonly XmlElement[] {
+export function childrenOf(parent: XmlElement, ...names: readonly string[]): readonly XmlElement[] {
   return parent.children.filter(
     (child): child is XmlElement => "attributes" in child && names.includes(child.name),
   );
 }
 
-const failuresOf = (element: XmlElement) => childrenOf(element, "failure", "error");
+export const failuresOf = (element: XmlElement) => childrenOf(element, "failure", "error");
 
-interface TestCase {
+export interface TestCase {
   readonly element: XmlElement;
   /** The names of the suites around it, the outermost first. */
   readonly suites: readonly string[];
@@ -82,49 +78,10 @@ function testCasesIn(suite: XmlElement, outer: readonly string[] = []): readonly
     ...childrenOf(suite, "testsuite", "testsuites").flatMap((each) => testCasesIn(each, suites)),
   ];
   const countsFailures = Number(failures) > 0 || Number(errors) > 0;
-  if (countsFailures && cases.every(({ element }) => failuresOf(element).length === 0))
+  // Surefire also counts the attempts of a test that has passed in the end.
+  const hasFailed = ({ element }: TestCase) =>
+    childrenOf(element, "failure", "error", "flakyFailure", "flakyError").length > 0;
+  if (countsFailures && !cases.some(hasFailed))
     throw new Error(`<${suite.name}> counts failures or errors, but none of its tests has one`);
   return cases;
-}
-
-function resultsOf(cases: readonly TestCase[], project: Project): readonly CaseResult[] {
-  const results: CaseResult[] = [];
-  for (const { element, suites } of cases) {
-    const name = nameOf(element, suites, project).replaceAll(/\s/g, " ");
-    const failures = failuresOf(element).flatMap(({ text, attributes }) =>
-      failuresIn(text, project, attributes.message),
-    );
-    // pytest repeats a failed test whose teardown fails, too.
-    const isRepeated = results.at(-1)?.name === name && childrenOf(element, "error").length > 0;
-    const first = isRepeated && results.at(-1)!.failure ? results.pop() : undefined;
-    const failure = joinFailures([...(first ? [first.failure!] : []), ...failures]);
-    const { time = "", status = "" } = element.attributes;
-    // pytest leaves out the name of a test that it has aborted.
-    const isSkipped =
-      element.attributes.name === undefined ||
-      childrenOf(element, "skipped").length > 0 ||
-      /notrun|disabled/.test(status);
-    const seconds = first?.seconds ?? Number.parseFloat(time);
-    results.push({
-      name,
-      failure,
-      isSkipped: isSkipped && !failure,
-      seconds: Number.isFinite(seconds) && seconds >= 0 ? seconds : undefined,
-    });
-  }
-  return results;
-}
-
-/** Tests of pytest and vitest get the names that they have in the output of these runners. */
-function nameOf({ attributes }: XmlElement, suites: readonly string[], project: Project): string {
-  const { name = "a test without a name", classname = "" } = attributes;
-  // Node's runner gives every test the class `test`.
-  if (classname === "" || classname === "test") return [...suites, name].join(" > ");
-  const parts = classname.split(".");
-  for (let length = parts.length; length > 0 && suites[0] === "pytest"; length--) {
-    const file = project.fromRoot(`${parts.slice(0, length).join("/")}.py`);
-    if (file !== undefined) return [file, ...parts.slice(length), name].join("::");
-  }
-  const owner = (/\.[cm]?[jt]sx?$/.test(classname) && project.fromRoot(classname)) || classname;
-  return classname === name ? owner : `${owner} > ${name}`;
 }

@@ -2,15 +2,15 @@
 import { causeOf, foundBy, type RunFailure } from "@raft-stress/harness/failure";
 import type { Project } from "../../../fingerprint/project.ts";
 import type { CaseResult } from "../../../results/run-result.ts";
-import { failuresIn, joinFailures } from "./failures.ts";
+import { failuresIn, joinFailures, withoutMessage } from "./failures.ts";
 import { countIn, joinReports, type RunnerReport, sections } from "./report.ts";
 
 const summaryLine =
   /^(?:=+ )?(\d+ (?:passed|failed|skipped|deselected|x\w+|errors?|warnings?)\b.*) in [\d.]+s.*$/m;
 
 /** `tests/test_log.py::TestLog::test_append[a b]` */
-const nodeId = String.raw`[^\s:]+\.\w+::[^\s[]+(?:\[.*?\](?= |$))?`;
-const results = "PASSED|FAILED|ERROR|SKIPPED|XFAIL|XPASS";
+const nodeId = String.raw`(?:[^\s:]+\.\w+|[^\s:][^\n:]*\.py)::[^\s[]+(?:\[.*?\](?= |$))?`;
+const results = "PASSED|FAILED|ERROR|SKIPPED|XFAIL|XPASS|RERUN";
 
 export function readPytest(output: string, project: Project): RunnerReport | undefined {
   // The output and the summary of each session alternate.
@@ -47,10 +47,13 @@ function readSession(text: string, summary: string | undefined, project: Project
     }
   }
   const resultOf = new Map([...progress, ...listed].map(({ id, result }) => [id, result]));
+  const reruns = progress.filter(({ result }) => result === "RERUN").map(({ id }) => id);
   const cases = [...resultOf].map(([id, result]): CaseResult => {
     const failure = joinFailures(failures.get(id) ?? []);
     const name = id.replace(/^[^:]+/, (file) => project.fromRoot(file) ?? file);
-    return { name, failure, isSkipped: !failure && /SKIPPED|XFAIL/.test(result) };
+    const isRetried = result === "PASSED" && !failure && reruns.includes(id);
+    const isSkipped = !failure && /SKIPPED|XFAIL|RERUN/.test(result);
+    return { name, failure, isSkipped, ...(isRetried && { retried: withoutMessage }) };
   });
   const passed = [...progress, ...listed].filter(({ result }) => result === "PASSED");
   return {
@@ -59,6 +62,7 @@ function readSession(text: string, summary: string | undefined, project: Project
       summary !== undefined && failed === countIn(summary, "failed") + countIn(summary, "error"),
     errors: abortsIn(text),
     hasUnnamed: passed.length < countIn(summary ?? "", "passed"),
+    unnamedRetries: countIn(summary ?? "", "rerun") - reruns.length,
     hasStopped: /^!+ .*(?:stopping after|Interrupted: )/m.test(text),
   };
 }
@@ -97,7 +101,7 @@ function progressIn(text: string): readonly Line[] {
 /** Reads the short summary. It also lists subtests, and files that cannot be imported. */
 function listedIn(text: string): readonly Line[] {
   const line = new RegExp(
-    String.raw`^(?:SUB)?(PASSED|FAILED|ERROR)(?:[[(].*?[\])])? (${nodeId}|\S+\.py)(?: - .*)?$`,
+    String.raw`^(?:SUB)?(PASSED|FAILED|ERROR)(?:[[(].*?[\])])? (${nodeId}|[^\n:]+?\.py)(?: - .*)?$`,
     "gm",
   );
   return [...text.matchAll(line)].map(([, result, id]) => ({

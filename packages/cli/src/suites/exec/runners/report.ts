@@ -12,6 +12,10 @@ export interface RunnerReport {
   readonly hasStopped?: boolean;
   /** Failures that belong to no test, such as an unhandled rejection. */
   readonly errors?: readonly RunFailure[];
+  /** The end of a process that ran tests, which therefore have no result. */
+  readonly crash?: RunFailure | undefined;
+  /** Retries of passing tests that it has counted without naming them. */
+  readonly unnamedRetries?: number;
 }
 
 /** Returns the report of several runners or test binaries; undefined if there is none. */
@@ -24,12 +28,15 @@ export function joinReports(all: readonly (RunnerReport | undefined)[]): RunnerR
     hasUnnamed: reports.some(({ hasUnnamed }) => hasUnnamed),
     hasStopped: reports.some(({ hasStopped }) => hasStopped),
     errors: reports.flatMap(({ errors = [] }) => errors),
+    crash: reports.find(({ crash }) => crash !== undefined)?.crash,
+    unnamedRetries: reports.reduce((sum, { unnamedRetries = 0 }) => sum + unnamedRetries, 0),
   };
 }
 
 /** Returns the text below each heading, with the first group of its match. `heading` is global. */
 export function sections(text: string, heading: RegExp) {
   return [...text.matchAll(heading)].map((found, i, all) => ({
+    heading: found[0],
     title: found[1] ?? "",
     body: text.slice(found.index + found[0].length, all[i + 1]?.index),
   }));

@@ -3,7 +3,7 @@
 import type { RunFailure } from "@raft-stress/harness/failure";
 import type { Project } from "../../../fingerprint/project.ts";
 import type { CaseResult } from "../../../results/run-result.ts";
-import { failuresIn, joinFailures } from "./failures.ts";
+import { failuresIn, joinFailures, withoutMessage } from "./failures.ts";
 import { countIn, joinReports, type RunnerReport, sections } from "./report.ts";
 
 export function readVitest(output: string, project: Project): RunnerReport | undefined {
@@ -39,7 +39,13 @@ function readRun(text: string, project: Project): RunnerReport {
   });
   const others = lines
     .filter(({ mark }) => mark !== "×")
-    .map(({ mark, ...line }): CaseResult => ({ ...line, isSkipped: mark !== "✓" }));
+    .map(
+      ({ mark, isRetried, ...line }): CaseResult => ({
+        ...line,
+        isSkipped: mark !== "✓",
+        ...(mark === "✓" && isRetried && { retried: withoutMessage }),
+      }),
+    );
   const suites = [...ofSuites].map(([name, all]) => ({ name, failure: joinFailures(all) }));
   return {
     cases: [...others, ...failed, ...suites],
@@ -58,7 +64,8 @@ function testLines(text: string, project: Project) {
     const [, name = line!, ms] =
       /^(.*) (\d+)ms(?: \(re\w+ x\d+\)| \d+ MB heap used| \[.*\])*$/.exec(line!) ?? [];
     const seconds = ms === undefined ? undefined : Number(ms) / 1000;
-    return { mark: mark!, name: nameOf(name, project), seconds };
+    const isRetried = line!.slice(name.length).includes("(retry x");
+    return { mark: mark!, isRetried, name: nameOf(name, project), seconds };
   });
 }
 

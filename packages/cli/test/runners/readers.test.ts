@@ -8,17 +8,18 @@ import { Project } from "../../src/fingerprint/project.ts";
 import { caseName } from "../../src/results/cases.ts";
 import type { CaseResult } from "../../src/results/run-result.ts";
 import { judgeRun } from "../../src/suites/exec/judge-run.ts";
-import { failuresIn } from "../../src/suites/exec/runners/failures.ts";
+import { failuresIn, failuresOfProcess } from "../../src/suites/exec/runners/failures.ts";
 import { junitReader } from "../../src/suites/exec/runners/junit-xml.ts";
 import { vitestArguments } from "../../src/suites/exec/runners/name-tests.ts";
 import { newDirectory, start } from "../support/command.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
+import { recordingsOf } from "./recordings.ts";
 
 const root = newDirectory();
 cpSync(new URL("../fixtures/runners", import.meta.url), root, { recursive: true });
 const ledger = new Project(root);
-const readJunit = await junitReader(ledger);
+const readJunit = await junitReader();
 const recorded = (name: string) => readFileSync(join(root, name), "utf8");
 const parsed = (xml: string) => readJunit(project({ "report.xml": xml }));
 
@@ -31,8 +32,7 @@ function judged(output: string, exitCode = 1, junit?: ReturnType<typeof readJuni
 }
 
 /** Returns "passed", "skipped" or the causes of each test. */
-function outcomes(cases: readonly CaseResult[] | string) {
-  if (typeof cases === "string") throw new Error(cases);
+function outcomes(cases: readonly CaseResult[]) {
   return Object.fromEntries(
     cases.map(({ failure, isSkipped, ...named }) => {
       const causes = failure && [failure, ...(failure.further ?? [])].map(({ cause }) => cause);
@@ -88,7 +88,7 @@ describe("pytest", () => {
     };
     expect(rows("pytest.txt")).toEqual(failed);
     expect(rows("pytest-named.txt")).toEqual(all);
-    expect(outcomes(parsed(recorded("pytest.xml")))).toEqual(all);
+    expect(outcomes(judged("", 1, parsed(recorded("pytest.xml"))).reported!.cases)).toEqual(all);
   });
 
   it("reports an aborted session, although its report has only ordinary failures", () => {
@@ -181,12 +181,114 @@ describe("a JUnit report", () => {
   });
 
   it("neither overrides a failed command nor is overridden by status 0", () => {
-    expect(judged("", 1, [{ name: "a" }])).toMatchObject({
+    expect(judged("", 1, parsed('<testsuite><testcase name="a"/></testsuite>'))).toMatchObject({
       outcome: "fail",
       reported: { explainsFailure: false },
     });
     expect(judged("", 0, parsed(recorded("pytest.xml"))).outcome).toBe("fail");
-    expect(judged("", 0, [{ name: "a", isSkipped: true }]).isSkipped).toBe(true);
+    const skipped = '<testsuite><testcase name="a"><skipped/></testcase></testsuite>';
+    expect(judged("", 0, parsed(skipped)).isSkipped).toBe(true);
+  });
+});
+
+describe("an error that wraps others", () => {
+  const causes = (text: string) => failuresIn(text, ledger).map(({ cause }) => cause);
+
+  it("has the root cause in Python and JavaScript", () => {
+    const python = [
+      "x.py:2: in work\nE   KeyError: 'term'\n",
+      "The above exception was the direct cause of the following exception:",
+      "x.py:5: in test_a\nE   RuntimeError: worker failed",
+    ];
+    expect(causes(python.join("\n"))).toEqual([
+      "RuntimeError: worker failed, caused by KeyError: 'term' in x.py:5",
+    ]);
+    const node = [
+      "Error: worker failed\n    at Object.<anonymous> (/x.cjs:2:39)",
+      "  [cause]: Error: disk is full\n      at work (/x.cjs:1:25)\n}",
+    ];
+    expect(causes(node.join("\n"))).toEqual([
+      "Error: worker failed, caused by Error: disk is full in x.cjs:2",
+    ]);
+  });
+
+  it("has each failure of JUnit's assertAll", () => {
+    const error = "org.opentest4j.AssertionFailedError";
+    const text = [
+      "org.opentest4j.MultipleFailuresError: Multiple Failures (2 failures)",
+      `\t${error}: term\n\t${error}: entry lost\n\tat T.main(T.java:2)`,
+      `\tSuppressed: ${error}: term\n\t\tat T.lambda$main$0(T.java:3)`,
+      `\tSuppressed: ${error}: entry lost\n\t\tat T.lambda$main$1(T.java:4)`,
+    ];
+    expect(causes(text.join("\n"))).toEqual([
+      `${error}: term in T.java:3`,
+      `${error}: entry lost in T.java:4`,
+    ]);
+  });
+});
+
+it("finds the assertion that aborts a C program, and ignores progress before a timeout", () => {
+  const output = "step 3\na: a.c:2: main: Assertion `lost == 0' failed.\n";
+  expect(failuresOfProcess(output, "Subprocess aborted", ledger)[0]!.id).toEqual({
+    check: "ended/Subprocess aborted",
+    location: "a.c:2",
+    message: "Assertion `lost == #' failed.",
+  });
+  expect(failuresOfProcess("step 3", "Timeout", ledger)[0]!.id).toEqual({ check: "ended/Timeout" });
+});
+
+it.each([
+  ["a crashed JVM", recordingsOf("surefire").outputOf("crash"), "a JVM exited with status 3"],
+  ["a file that jest cannot load", recordingsOf("jest").outputOf("load"), "failed to run"],
+])("a failed test does not explain %s that the report leaves out", (_, output, cause) => {
+  expect(judged(output, 1, parsed(recorded("pytest.xml")))).toMatchObject({
+    failure: { cause: expect.stringContaining(cause) },
+    reported: { explainsFailure: false },
+  });
+});
+
+it("does not count the tests of a child binary that prints to the same output", () => {
+  const child =
+    "\nrunning 1 test\ntest child ... FAILED\n\ntest result: FAILED. 0 passed; 1 failed\n";
+  const output = `running 1 test\n${child}test parent ... ok\n\ntest result: ok. 1 passed\n`;
+  expect(outcomes(judged(output, 0).reported!.cases)).toEqual({ parent: "passed" });
+});
+
+describe("the command", { tags: "ci" }, () => {
+  it("refuses to accept a failure without a message, and warns about such an entry", async () => {
+    const cwd = newDirectory();
+    const silent = ["--exec", 'node -e "process.exit(1)"', "-n", "2"];
+    await start([...silent, "-o", "night"], { cwd });
+    expect((await start(["accept", "night"], { cwd })).stdout).toMatch(
+      /^not accepted: node: exit status 1 \(it has no message or source line of its own/,
+    );
+    const failures = [{ test: "node", cause: "exit status 1", reason: "known" }];
+    const old = project({ "raft-stress.accepted.json": JSON.stringify({ version: 1, failures }) });
+    const { stdout, exitCode } = await start(silent, { cwd: old });
+    expect([exitCode, stdout]).toEqual([0, expect.stringContaining("also accept unrelated")]);
+  });
+
+  it("shows a flaky test everywhere, and fails only with --fail-on-flaky", async () => {
+    const [xml] = Object.values(recordingsOf("surefire").runs.retried!.reports);
+    const cwd = project({ "report.xml": xml!.join("\n") });
+    const copy = `node -e "fs.copyFileSync('report.xml', process.argv[1])" {junit}`;
+    const command = ["--exec", copy, "-n", "2", "-o", "logs"];
+    const { stdout, exitCode } = await start([...command, "--junit=out.xml", "--json=out"], {
+      cwd,
+    });
+    expect(exitCode).toBe(0);
+    expect(stdout).toMatch(/replicates +│ +0 │ +2 │.*│ +2 │/);
+    expect(stdout).toMatch(/replicates, 2 of 2 runs: [\s\S]*entry lost[\s\S]*logs.node_0.log/);
+    expect(stdout).not.toContain("failure rate below");
+    expect(readFileSync(join(cwd, "out.xml"), "utf8")).toMatch(/<flakyFailure.*type="retried"/);
+    const lines = readFileSync(join(cwd, "out"), "utf8").trim().split("\n");
+    expect(JSON.parse(lines[1]!).flakyCases[0].id.message).toContain("entry lost");
+    expect(JSON.parse(lines.at(-1)!).tests[0]).toMatchObject({ failed: 0, flaky: 2 });
+    const resumed = await start(["--exec", copy, "-n", "3", "--resume", "logs"], { cwd });
+    expect(resumed.stdout).toContain("3 of 3 runs");
+
+    const strict = await start(["--exec", copy, "-n", "1", "--fail-on-flaky"], { cwd });
+    expect([strict.exitCode, strict.stdout]).toEqual([1, expect.stringMatching(/replay:.*flaky/)]);
   });
 });
 

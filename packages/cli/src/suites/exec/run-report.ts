@@ -1,0 +1,61 @@
+// Combines what a test runner has printed with the JUnit report that it has written.
+import { type RunFailure, unspecificCause } from "@raft-stress/harness/failure";
+import { plainText } from "@raft-stress/harness/results";
+import type { Project } from "../../fingerprint/project.ts";
+import type { CaseResult } from "../../results/run-result.ts";
+import { readCargo } from "./runners/cargo.ts";
+import { junitCases } from "./runners/junit-cases.ts";
+import type { TestCase } from "./runners/junit-xml.ts";
+import { readPytest } from "./runners/pytest.ts";
+import { readRemarks } from "./runners/remarks.ts";
+import { joinReports, type RunnerReport } from "./runners/report.ts";
+import { readVitest } from "./runners/vitest.ts";
+
+/** Returns undefined if the output is not that of a runner that we can read. */
+export function printedReport(output: string, project: Project): RunnerReport | undefined {
+  // Most commands are none of these runners, and their output may be long.
+  if (!/running \d+ test| RUN |test session starts| in \d+\.\d+s/.test(output)) return undefined;
+  // Rust's test binaries also select a character set when they end a colour.
+  const text = plainText(output.replaceAll("\u001b(B", ""));
+  return joinReports([readCargo, readPytest, readVitest].map((read) => read(text, project)));
+}
+
+/** The output still matters, because reports leave out crashes, retries and unhandled errors. */
+export function writtenReport(
+  junit: readonly TestCase[],
+  output: string,
+  hasPassed: boolean,
+  project: Project,
+): RunnerReport {
+  const printed = printedReport(output, project);
+  const remarks = readRemarks(plainText(output));
+  const cases = withPrinted(junitCases(junit, { project, remarks, hasPassed }), printed);
+  const unloaded = cases.filter(({ name }) => name.startsWith("Test suite failed to run")).length;
+  return {
+    cases,
+    isComplete: true,
+    hasStopped: printed?.hasStopped || remarks.hasStopped,
+    errors: [...(printed?.errors ?? []), ...(unloaded < remarks.unloadedFiles ? [notLoaded] : [])],
+    crash: remarks.crash,
+  };
+}
+
+const notLoaded: RunFailure = {
+  kind: "failed",
+  ...unspecificCause(
+    "a test file failed to run, and the report leaves it out: set " +
+      "JEST_JUNIT_REPORT_TEST_SUITE_ERRORS=true",
+  ),
+};
+
+/** The report of vitest lacks retries, and lists the tests of a crashed worker as passed. */
+function withPrinted(cases: readonly CaseResult[], printed: RunnerReport | undefined) {
+  if (printed === undefined) return cases;
+  const byName = new Map(printed.cases.map((each) => [each.name, each]));
+  const mayLackResults = !printed.hasUnnamed && Boolean(printed.errors?.length);
+  return cases.flatMap((each) => {
+    const { retried = byName.get(each.name)?.retried, failure, isSkipped, name } = each;
+    if (failure !== undefined || isSkipped) return each;
+    return mayLackResults && !byName.has(name) ? [] : { ...each, ...(retried && { retried }) };
+  });
+}

@@ -1,0 +1,159 @@
+// Turns the elements of a JUnit report into results. There is no standard for retries, crashes and
+// unfinished tests, so this follows the reports of real runners in test/runners/recordings.
+import type { RunFailure } from "@raft-stress/harness/failure";
+import type { XmlElement } from "@rgrove/parse-xml";
+import type { Project } from "../../../fingerprint/project.ts";
+import type { CaseResult } from "../../../results/run-result.ts";
+import {
+  failuresIn,
+  failuresOfProcess,
+  joinFailures,
+  narrowed,
+  withoutMessage,
+} from "./failures.ts";
+import { childrenOf, failuresOf, type TestCase } from "./junit-xml.ts";
+import { isGeneralSummary } from "./messages.ts";
+import type { Remarks } from "./remarks.ts";
+
+interface Context {
+  readonly project: Project;
+  readonly remarks: Remarks;
+  /** Whether the command has exited with status 0. */
+  readonly hasPassed: boolean;
+}
+
+export function junitCases(cases: readonly TestCase[], context: Context): readonly CaseResult[] {
+  const byName = new Map<string, TestCase[]>();
+  for (const each of cases) {
+    const name = nameOf(each.element, each.suites, context.project).replaceAll(/\s/g, " ");
+    const namesakes = byName.get(name) ?? [];
+    byName.set(name, namesakes);
+    namesakes.push(each);
+  }
+  return [...byName].flatMap(([name, namesakes]) => {
+    const results = namesakes.map(({ element }) => resultOf(name, element, context));
+    return results.length > 1 && areOneTest(namesakes, results, context)
+      ? joined(results)
+      : results;
+  });
+}
+
+/** Elements with one name are either different tests, or the attempts and phases of one test. */
+function areOneTest(
+  cases: readonly TestCase[],
+  results: readonly CaseResult[],
+  { remarks, hasPassed }: Context,
+): boolean {
+  if (cases[0]!.suites[0] === "pytest") return true;
+  const failed = results.filter(({ failure }) => failure !== undefined).length;
+  const hasError = cases.some(({ element }) => childrenOf(element, "error").length > 0);
+  if (failed === results.length) return hasError || remarks.repeatsTests;
+  return failed > 0 && (hasPassed || remarks.repeatsTests) && isPassed(results.at(-1)!);
+}
+
+const isPassed = ({ failure, isSkipped }: CaseResult) => failure === undefined && !isSkipped;
+
+function joined(attempts: readonly CaseResult[]): CaseResult {
+  const last = attempts.at(-1)!;
+  const failures = attempts.flatMap(({ failure }) => failure ?? []);
+  // jest-junit repeats an error without its text.
+  const described = failures.filter(({ cause }) => cause !== "{}");
+  const failure = joinFailures(described.length > 0 ? described : failures);
+  if (isPassed(last)) return { ...last, retried: failure ?? withoutMessage };
+  return { ...last, failure, isSkipped: failure === undefined };
+}
+
+function resultOf(name: string, element: XmlElement, context: Context): CaseResult {
+  const { project, remarks } = context;
+  const { time = "", status = "" } = element.attributes;
+  const [skipped] = childrenOf(element, "skipped");
+  const seconds = Number.parseFloat(time);
+  const timed = { name, seconds: Number.isFinite(seconds) && seconds >= 0 ? seconds : undefined };
+  // Node runs its unfinished tests, and ignores their failures. jest-junit lists them as passed.
+  const isTodo =
+    skipped?.attributes.type === "todo" ||
+    (time === "0" && remarks.todo.some((title) => ` ${name}`.endsWith(` ${title}`)));
+  const failed = skipped?.attributes.type === "todo" ? [] : failuresOf(element);
+  const read = (attempt: XmlElement) => failuresOfAttempt(attempt, element, context);
+  const failure = joinFailures([...failed.flatMap(read), ...notStarted(element, project)]);
+  if (failure !== undefined) return { ...timed, failure, isSkipped: false };
+  // pytest leaves out the name of a test that it has aborted.
+  const isAborted = element.attributes.name === undefined;
+  if (isTodo || isAborted || skipped || /notrun|disabled/.test(status))
+    return { ...timed, isSkipped: true };
+  const printed = remarks.retried.get(element.attributes.name!);
+  const retried = joinFailures([
+    ...childrenOf(element, "flakyFailure", "flakyError").flatMap(read),
+    ...(printed === undefined ? [] : printedFailures(printed, element, project)),
+  ]);
+  return { ...timed, isSkipped: false, ...(retried && { retried }) };
+}
+
+/** Only ctest gives its tests a status. It knows no more of them than their output. */
+const isOfCtest = ({ attributes }: XmlElement) => /^(?:run|fail|notrun)$/.test(attributes.status!);
+
+function printedFailures(text: string, test: XmlElement, project: Project) {
+  return isOfCtest(test) ? failuresOfProcess(text, undefined, project) : failuresIn(text, project);
+}
+
+/** ctest fails a test that it cannot start, although its report calls that test skipped. */
+function notStarted(test: XmlElement, project: Project): readonly RunFailure[] {
+  const why = childrenOf(test, "skipped")[0]?.attributes.message ?? "";
+  const isFailure = isOfCtest(test) && /^(?:Unable|Required|Fixture|Failed|Insufficient)/.test(why);
+  return isFailure ? failuresOfProcess("", why, project) : [];
+}
+
+const textOf = (parent: XmlElement, ...names: readonly string[]) =>
+  childrenOf(parent, ...names)
+    .map(({ text }) => text)
+    .join("\n");
+
+/** `attempt` is an element such as `<failure>` within the element `test`. */
+function failuresOfAttempt(
+  attempt: XmlElement,
+  test: XmlElement,
+  { project, remarks }: Context,
+): readonly RunFailure[] {
+  const { message = "", type = "" } = attempt.attributes;
+  // Not `attempt.text`: that would include the captured output of a retry.
+  const own = attempt.children.map((child) => ("attributes" in child ? "" : textOfNode(child)));
+  const text = own.join("") + textOf(attempt, "stackTrace");
+  const failures = failuresIn(text, project, message);
+  const narrow = (better: readonly RunFailure[]) => narrowed(failures[0]!, better);
+  const [, title] = /^\s*● Test suite failed to run\n([\s\S]*)/.exec(text) ?? [];
+  if (title !== undefined) return narrow(failuresIn(title, project));
+  // For Node, a file whose process fails is a test.
+  if (/cause: 'test failed',\s+exitCode: /.test(text)) {
+    const output = remarks.printed.get(test.attributes.name ?? "") ?? "";
+    return narrow(failuresOfProcess(output, /signal: '(\w+)'/.exec(text)?.[1], project));
+  }
+  // nextest names the type of a failure in this way.
+  const isOfProcess =
+    /^test (?:abort|timeout)/.test(type) ||
+    (text.trim() === "" && (isOfCtest(test) || isGeneralSummary(message)));
+  if (!isOfProcess) return failures;
+  const streams = ["system-out", "system-err"];
+  const output = textOf(attempt, ...streams) || textOf(test, ...streams);
+  const ending = isGeneralSummary(message)
+    ? type.startsWith("test ")
+      ? type
+      : undefined
+    : message;
+  return narrow(failuresOfProcess(output, ending, project));
+}
+
+const textOfNode = (node: object) => ("text" in node ? String(node.text) : "");
+
+/** Tests of pytest and vitest get the names that they have in the output of these runners. */
+function nameOf({ attributes }: XmlElement, suites: readonly string[], project: Project): string {
+  const { name = "a test without a name", classname = "" } = attributes;
+  // Node's runner gives every test the class `test`.
+  if (classname === "" || classname === "test") return [...suites, name].join(" > ");
+  const parts = classname.split(".");
+  for (let length = parts.length; length > 0 && suites[0] === "pytest"; length--) {
+    const file = project.fromRoot(`${parts.slice(0, length).join("/")}.py`);
+    if (file !== undefined) return [file, ...parts.slice(length), name].join("::");
+  }
+  const owner = (/\.[cm]?[jt]sx?$/.test(classname) && project.fromRoot(classname)) || classname;
+  return classname === name ? owner : `${owner} > ${name}`;
+}

@@ -1,0 +1,140 @@
+// Finds the messages and stacks in the text that a runner has for one failed test.
+import { placesIn } from "../../../fingerprint/message.ts";
+import { sections } from "./report.ts";
+
+export interface Place {
+  readonly file: string;
+  readonly line: number;
+}
+
+export interface Message {
+  /** The first line is the headline. */
+  readonly text: string;
+  /** The innermost first. */
+  readonly stack: readonly Place[];
+}
+
+/** Returns the errors that the runner has caught. `summary` is its short form of the message. */
+export function outerErrors(text: string, summary: string): readonly Message[] {
+  return rustPanics(text) ?? pythonError(text) ?? [errorWithStack(text, summary)];
+}
+
+/**
+ * Returns the errors inside one that only groups or wraps them, because that one is the same for
+ * all of them. Undefined if the error is not of this kind.
+ */
+export function innerErrors(text: string, outer: Message): readonly Message[] | undefined {
+  return exceptionGroup(text) ?? failedAssertions(text, outer) ?? rootCause(text, outer);
+}
+
+/** The first panic usually causes the others. It may be expected, so the last one counts, too. */
+function rustPanics(text: string): readonly Message[] | undefined {
+  const panics = sections(text, /^ *thread '.*' (?:\(\d+\) )?panicked at (.+:\d+):\d+:\n/gm);
+  if (panics.length === 0) return undefined;
+  return [panics[0]!, panics.at(-1)!].map(({ title, body }) => ({
+    text: `panic: ${body.split(/^(?:stack backtrace:|note: run with|$)/m, 1)[0]}`,
+    stack: placesOf(title, /^(.+):(\d+)$/g),
+  }));
+}
+
+const chainedException = /^(?:During handling of the above|The above exception was).*:$/m;
+
+/** Reads the last exception in a traceback of pytest, or in one of Python itself. */
+function pythonError(chain: string): readonly Message[] | undefined {
+  const text = chain.split(chainedException).at(-1)!;
+  const marked = [...text.matchAll(/^E {3,}(.*)$/gm)].map(([, line]) => line);
+  if (marked.length > 0) {
+    const stack = placesOf(text, /^(?!E )([^\s>].*?\.py):(\d+):(?: |$)/gm).toReversed();
+    return [{ text: marked.join("\n"), stack }];
+  }
+  const [, trace] = text.split(/^Traceback \(most recent call last\):\n/m);
+  if (trace === undefined) return undefined;
+  return [{ text: trace.slice(trace.search(/^\S/m)), stack: pythonStack(trace) }];
+}
+
+const pythonStack = (text: string) => placesOf(text, /^ {2}File "(.+)", line (\d+)/gm).toReversed();
+
+/** Returns the exceptions in a Python `ExceptionGroup`, as a `TaskGroup` raises it. */
+export function exceptionGroup(text: string): readonly Message[] | undefined {
+  const start = text.search(/^ *\+ Exception Group Traceback /m);
+  if (start === -1) return undefined;
+  const [group = "", ...members] = text
+    .slice(start)
+    .split(/^ *\+[-+]+ (?:\d+|\.\.\.) -+$/m)
+    .map((part) => [...part.matchAll(/^ *\| (.*)$/gm)].map(([, line]) => line).join("\n"));
+  const leaves = members
+    .filter((member) => !/ \(\d+ sub-exceptions?\)$|^and \d+ more exception/m.test(member))
+    .flatMap((member) => pythonError(member) ?? { text: member, stack: [] })
+    .map(({ text, stack }) => ({ text, stack: [...stack, ...pythonStack(group)] }));
+  return leaves.length > 0 ? leaves : undefined;
+}
+
+/** JUnit's `assertAll` attaches each failure to one error. */
+function failedAssertions(text: string, outer: Message): readonly Message[] | undefined {
+  if (!/^.*\(\d+ failures?\)$/m.test(outer.text)) return undefined;
+  const failures = text.split(/^\tSuppressed: /m).slice(1);
+  return failures.length > 0 ? failures.map((each) => errorWithStack(each, "")) : undefined;
+}
+
+/** Adds the root cause to an error of Python, Java or JavaScript whose message lacks it. */
+function rootCause(text: string, outer: Message): readonly Message[] | undefined {
+  const [before, after] = text.split(/^The above exception was the direct cause.*$/m);
+  const causes = text.split(
+    /^(?:Caused by| *(?:\[cause\]|cause)): (?=[\w.$]+(?: \[\w+\])?(?::|$))/m,
+  );
+  const root =
+    after !== undefined
+      ? pythonError(before!)?.[0]
+      : causes.length > 1
+        ? errorWithStack(causes.at(-1)!, "")
+        : undefined;
+  if (root === undefined) return undefined;
+  const [headline = "", ...rest] = outer.text.split("\n");
+  const [cause = ""] = root.text.split("\n");
+  if (headline.includes(cause.replace(/^.*?: /, ""))) return undefined;
+  return [{ ...outer, text: [`${headline}, caused by ${cause}`, ...rest].join("\n") }];
+}
+
+/** A frame of Node, vitest or Java: `at f (a.js:1:2)`, `❯ f a.ts:1:2`, `at A.f(A.java:1)`. */
+const frame =
+  /^[ \t]*(?:at|❯) (?:.*\(|.*? )??(?:file:\/\/)?([^\s(]+\.\w+):(\d+)(?::\d+)?\)?(?: \{)?$/gm;
+
+/** Some runners give every failure the same summary. */
+export const isGeneralSummary = (summary: string) =>
+  /^(?:(?:test )?(?:fail\w*|error))?\W*$/i.test(summary);
+
+export function errorWithStack(text: string, summary: string): Message {
+  const stack = placesOf(text, frame);
+  const message = (
+    stack.length > 0 ? text.slice(0, text.search(/^[ \t]*(?:at|❯) /m)) : text
+  ).trim();
+  // Node joins the lines of its summary.
+  const repeatsSummary = message.split("\n", 1)[0]!.includes(/^.{0,30}/.exec(summary)![0]);
+  const isGeneral = isGeneralSummary(summary) && message !== "";
+  return {
+    text: repeatsSummary || isGeneral ? message : `${summary}\n${message}`,
+    stack: stack.length > 0 ? stack : placesIn(text.slice(0, 10_000)),
+  };
+}
+
+/** `a.cc:7: Failure` of GoogleTest, `a.cc:7: FAILED:` of Catch2, `a: a.c:7: f: Assertion ...` */
+const failedCheck = new RegExp(
+  /^(?:\S+: )?(\S[^:\n]*\.(?:c|cc|cpp|cxx|h|hpp))[:(](\d+)\)?: /.source +
+    /(?:Failure$|FAILED:|(?:FATAL |fatal )?(?:ERROR|error):|.*: (?=Assertion ))/.source,
+  "gm",
+);
+
+/** Returns the failed assertions that a test in C or C++ has printed. */
+export function printedAssertions(output: string): readonly Message[] {
+  return [...output.matchAll(failedCheck)].map(({ 0: start, 1: file, 2: line, index }) => ({
+    text: output
+      .slice(index + start.length)
+      .trimStart()
+      .split(/\n\n|\n\[ /, 1)[0]!,
+    stack: [{ file: file!, line: Number(line) }],
+  }));
+}
+
+function placesOf(text: string, pattern: RegExp): readonly Place[] {
+  return [...text.matchAll(pattern)].map(([, file, line]) => ({ file: file!, line: Number(line) }));
+}

@@ -1,0 +1,71 @@
+// Reads what runners print about a run, but leave out of their JUnit reports.
+import { causeOf, type NewFailure } from "@raft-stress/harness/failure";
+import { sections } from "./report.ts";
+
+export interface Remarks {
+  /** By the name of a test, what is known of an attempt that failed before another one passed. */
+  readonly retried: ReadonlyMap<string, string>;
+  /** By the name of a test file whose process failed, what it printed last. */
+  readonly printed: ReadonlyMap<string, string>;
+  /** The titles of tests that are not written yet. */
+  readonly todo: readonly string[];
+  /** Whether the report has an element for each attempt at a test. */
+  readonly repeatsTests: boolean;
+  /** Whether a failure has stopped the runner, so that later tests did not run. */
+  readonly hasStopped: boolean;
+  /** The number of test files that could not be loaded. */
+  readonly unloadedFiles: number;
+  /** The crash of a process whose tests may be missing from the report. */
+  readonly crash: NewFailure | undefined;
+}
+
+export function readRemarks(output: string): Remarks {
+  return {
+    retried: new Map([...ctestAttempts(output), ...jestAttempts(output)]),
+    printed: new Map(nodeFileOutputs(output)),
+    todo: [...output.matchAll(/^ +✎ todo (.+)$/gm)].map(([, title]) => title!),
+    // gotestsum
+    repeatsTests: /^DONE \d+ runs, /m.test(output),
+    // Maven's reactor, nextest and ctest
+    hasStopped: /^\[INFO\] .+ SKIPPED$|tests? w(?:as|ere) not run due to /m.test(output),
+    unloadedFiles: new Set(output.match(/^ ?FAIL .*(?=\n +● Test suite failed to run$)/gm)).size,
+    crash: jvmCrash(output),
+  };
+}
+
+const ctestResult = /^(?:[\d /]+)? Test +#\d+: (.+?) \.+ *(Passed|.*\*\*\*.*?) +[\d.]+ sec$/gm;
+
+/** With `--repeat until-pass`, the report has only the last attempt. */
+function ctestAttempts(output: string) {
+  return sections(output, ctestResult)
+    .filter(({ heading }) => /\*\*\*(?!Skipped|Not Run)/.test(heading))
+    .map(({ title, body }) => [title, body.split(/^ +Start +\d+: /m, 1)[0]!] as const);
+}
+
+/** Jest prints these only with `logErrorsBeforeRetry`. */
+function jestAttempts(output: string) {
+  return sections(output, /^ LOGGING RETRY ERRORS {2}(.+)\n RETRY \d+ *$/gm).map(
+    ({ title, body }) => [title, body.split(/^ ?(?:RETRY|PASS|FAIL) /m, 1)[0]!] as const,
+  );
+}
+
+/** Node's `spec` reporter prints the output of a file just before its result. */
+function nodeFileOutputs(output: string) {
+  const results = sections(output, /^ *[✔✖▶ℹ﹣⚠] (.*?)(?: \([\d.]+ms\).*)?$(?:\n {2}.*)*/gm);
+  const first = output.slice(0, Math.max(0, output.search(/^ *[✔✖▶ℹ﹣⚠] /m)));
+  // The first result of a file counts: the summary repeats it.
+  return results.map(({ title }, i) => [title, results[i - 1]?.body ?? first] as const).reverse();
+}
+
+const jvmExits = [
+  /forked VM terminated without properly saying goodbye[\s\S]*?Process Exit Code: (\d+)/,
+  /Process 'Gradle Test Executor \d+' finished with non-zero exit value (\d+)/,
+];
+
+function jvmCrash(output: string): NewFailure | undefined {
+  const status = jvmExits.map((pattern) => pattern.exec(output)?.[1]).find(Boolean);
+  if (status === undefined) return undefined;
+  const test = /Crashed tests:\n(?:\[ERROR\] )?(\S+)/.exec(output)?.[1];
+  const cause = `a JVM exited with status ${status} while it ran ${test ?? "tests"}`;
+  return { ...causeOf(cause), id: { check: `jvm-exit/${status}`, component: test }, cause };
+}
