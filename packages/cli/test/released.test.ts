@@ -1,6 +1,6 @@
 // Programs and data of released commits work with today's command. Those in the folder of a commit
 // were written for it or by it.
-import { cpSync, readFileSync } from "node:fs";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
@@ -10,7 +10,7 @@ import { fileOf } from "./support/rafts.ts";
 
 const released = fileURLToPath(new URL("released", import.meta.url));
 
-const commits = ["a6089d0", "b704044", "130dbe55", "2983c356", "2fae477f", "2fe021a2"];
+const commits = ["a6089d0", "b704044", "130dbe55", "2983c356", "2fae477f", "2fe021a2", "e033e0a0"];
 
 /** The earlier runs determine the seed. */
 const env = { RAFT_STRESS_SEED: undefined };
@@ -179,6 +179,27 @@ describe.runIf(has("go") && process.platform === "linux")("2fe021a2", () => {
     ).tests;
     expect(causes[0].cause).toBe(cause);
     expect(causes[0].count).toBeGreaterThan(2);
+  });
+});
+
+describe.runIf(has("go") && process.platform === "linux")("e033e0a0", () => {
+  const options = { cwd: copyOf("e033e0a0"), env };
+  const config = ["--config", "config.json"];
+  const accepted = ["--accepted", "accepted.json"];
+
+  it("has a history that knows today's failures, which have ids", async () => {
+    const { stdout } = await start([...config, "--history", "history.jsonl"], options);
+    expect(stdout).toContain("No new cause");
+  });
+
+  it("has accepted failures that match before and after accept gives them ids", async () => {
+    const resumed = await start([...config, ...accepted, "--resume", "go", "-n", "3"], options);
+    expect(resumed.stdout).toMatch(/All failures are accepted(.*\n)+5 runs in .* after 10 earlier/);
+    const { stdout } = await start(["accept", "go", ...accepted], options);
+    expect(stdout.match(/^updated /gm)).toHaveLength(5);
+    const source = join(options.cwd, "flaky/flaky_test.go");
+    writeFileSync(source, `// The lines move.\n${readFileSync(source, "utf8")}`);
+    expect((await start([...config, ...accepted], options)).exitCode).toBe(0);
   });
 });
 
