@@ -81,7 +81,12 @@ function optionsFor(file: string) {
  * Packages that load native addons, which are not supported. The script cannot require them, so
  * packages with an optional addon, such as msgpackr, use their JavaScript instead.
  */
-const addonLoaders = ["bindings", "node-gyp-build", "node-gyp-build-optional-packages"];
+const addonLoaders = [
+  "bindings",
+  "dtrace-provider",
+  "node-gyp-build",
+  "node-gyp-build-optional-packages",
+];
 
 /** Maps imports of raft-stress's own packages to the versions of this command. */
 function ownPackages(): Record<string, string> {
@@ -103,7 +108,7 @@ function ownPackages(): Record<string, string> {
 function withModuleRequire(code: string): string {
   // esbuild's helpers precede the first file, which begins with a comment with its name.
   const end = Math.max(0, code.search(/^\/\/ /m));
-  const helper = /^(var __commonJS = .*\n.*)\{ exports: \{\} \}/m;
+  const helper = /^(var __commonJS = [^;]*?)\{ exports: \{\} \}/m;
   return code.slice(0, end).replace(helper, "$1{ exports: {}, require }") + code.slice(end);
 }
 
