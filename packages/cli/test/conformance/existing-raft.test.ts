@@ -88,6 +88,18 @@ it.each(Object.entries(transports))("counts, checks and explains %s", async (_, 
   expect(stuck!.failure?.explanation?.sentence).toMatch(/^S\d rejects AppendEntries from S\d/);
 });
 
+it("explains an election, although the replies to a leader fit several requests", async () => {
+  const reply = 'this.#send(leader, { type: "append_response", ok, matchIndex });';
+  const ignoresHeartbeats: Edit = ["node.ts", reply, `if (!ok || entries.length > 0) ${reply}`];
+  const needsLongerLog: Edit = [
+    "node.ts",
+    "const isUpToDate = ",
+    "const isUpToDate = request.lastLogIndex < store.lastIndex ? false : ",
+  ];
+  const [stuck] = await run([ignoresHeartbeats, needsLongerLog], "TestRejoin2B");
+  expect(stuck!.failure?.explanation?.sentence).toMatch(/not elected|no vote from|does not vote/);
+});
+
 it("claims nothing about unreadable messages", async () => {
   const [count, stuck] = await run([...binary, neverBacksUp], "TestCount2B", "TestRejoin2B");
   expect(count!.failure).toBeUndefined();

@@ -4,7 +4,7 @@ import { stepsIn, textOf } from "../draft.ts";
 import type { Explanation } from "../explanation.ts";
 import type { History } from "../history.ts";
 import { lastWrites } from "../last-writes.ts";
-import { numberOf } from "../packets.ts";
+import { numberOf, type PacketEntry } from "../packets.ts";
 import type { WriteLog } from "../variables.ts";
 import { openWrite } from "../writes.ts";
 import { explainAbdication } from "./abdication.ts";
@@ -58,16 +58,17 @@ function findingOf(standstill: Standstill): Finding | undefined {
   const { kind } = standstill;
   // In these cases elections and logs were in order, and the test waited for something else.
   if (kind === "noRead") return undefined;
-  const unclear = explainUnclear(standstill);
+  const leader = lastLeader(standstill);
+  const isAboutVotes = leader === undefined || kind === "noTransfer";
+  const unclear = explainUnclear(standstill, isAboutVotes);
   if (unclear !== undefined) return explainWaiting(standstill) ?? unclear;
   if (kind === "noTransfer") return lostElection(standstill);
   if (kind === "noStepDown") return explainIgnoredTerms(standstill);
-  const leader = lastLeader(standstill);
   const refused = leader && explainRefusedProposals(leader, standstill);
   if (refused && kind === "noCommandAccepted") return refused;
   return (
     explainWaiting(standstill) ??
-    explainLoneLeader(standstill) ??
+    (unclearIn(standstill, false).length === 0 ? explainLoneLeader(standstill) : undefined) ??
     explainRemovedCandidate(standstill) ??
     (leader && explainReplication(leader, standstill)) ??
     explainAbdication(standstill) ??
@@ -77,9 +78,21 @@ function findingOf(standstill: Standstill): Finding | undefined {
   );
 }
 
-/** The other findings rest on messages that were not sent, which needs all of them to be known. */
-function explainUnclear(standstill: Standstill): Finding | undefined {
-  const unclear = standstill.history.unclear.filter(({ atMs }) => atMs >= standstill.startMs);
+/** Returns the unreadable messages, and the unmatched replies to votes or else to other requests. */
+function unclearIn({ history, startMs }: Standstill, ofVotes: boolean): PacketEntry[] {
+  return history.unclear.filter(
+    ({ atMs, detail }) =>
+      atMs >= startMs &&
+      (detail.readAs === "unreadable" || "voteGranted" in detail.fields === ofVotes),
+  );
+}
+
+/**
+ * The other findings rest on messages that were not sent, so all messages of their kind must be
+ * known: the votes if an election has failed, and otherwise the replies to the leader.
+ */
+function explainUnclear(standstill: Standstill, isAboutVotes: boolean): Finding | undefined {
+  const unclear = unclearIn(standstill, isAboutVotes);
   if (unclear.length === 0) return undefined;
   const unreadable = unclear.find(({ detail }) => detail.readAs === "unreadable");
   const { server, event, text } = unreadable ?? unclear[0]!;
