@@ -5,7 +5,9 @@ import realFs from "node:fs";
 import { promisify } from "node:util";
 import { currentHost, perServer } from "../sim/current-run.ts";
 import type { HostDisk } from "../sim/host-disk.ts";
-import { type FsFunction, operations, ServerFiles } from "./server-files.ts";
+import { promisedCall } from "./file-promises.ts";
+import { streamMembers } from "./file-streams.ts";
+import { type FileApi, type FsFunction, operations, ServerFiles } from "./server-files.ts";
 import { emptyVolume } from "./volume.ts";
 
 /** For code that runs on no server, such as a client. Nothing checks or keeps its files. */
@@ -18,15 +20,15 @@ const scratchDisk = perServer(
   }),
 );
 
-function currentApi(): Readonly<Record<string, unknown>> {
+function currentApi(): FileApi {
   const disk = currentHost()?.disk ?? scratchDisk();
   disk.files ??= new ServerFiles(emptyVolume());
   return (disk.files as ServerFiles).api(disk);
 }
 
-function call(owner: unknown, name: string, args: readonly unknown[]): unknown {
+function call(name: string, args: readonly unknown[]): unknown {
   try {
-    return Reflect.apply(Reflect.get(owner as object, name), owner, args);
+    return currentApi()[name]!(...args);
   } catch (error) {
     // The frames of memfs would push the caller's out of the stack.
     if (error instanceof Error) Error.captureStackTrace(error, call);
@@ -34,13 +36,11 @@ function call(owner: unknown, name: string, args: readonly unknown[]): unknown {
   }
 }
 
-export function fileFunctions(): Record<string, FsFunction> {
+export function fileFunctions(): Record<string, unknown> {
   const names = operations.flatMap((name) => [name, `${name}Sync`]);
   const members: Record<string, FsFunction> = {};
-  for (const name of [...names, "createReadStream", "createWriteStream"]) {
-    members[name] = (...args) =>
-      args[0] === 1 || args[0] === 2 ? onOutput(name, args) : call(currentApi(), name, args);
-  }
+  for (const name of names)
+    members[name] = (...args) => (isOutput(args[0]) ? onOutput(name, args) : call(name, args));
   // These symbols tell promisify() the names of the several results.
   for (const name of ["read", "readv", "write", "writev"] as const) {
     for (const symbol of Object.getOwnPropertySymbols(realFs[name]))
@@ -50,18 +50,22 @@ export function fileFunctions(): Record<string, FsFunction> {
   const promisedExists = (path: unknown) => new Promise((resolve) => exists!(path, resolve));
   Reflect.set(exists!, promisify.custom, promisedExists);
   for (const each of [realpath!, realpathSync!]) Reflect.set(each, "native", each);
-  return members;
+  return { ...members, ...streamMembers((fd) => (isOutput(fd) ? members : currentApi())) };
 }
 
 export function filePromises(): Record<string, FsFunction> {
   return Object.fromEntries(
     operations
       .filter((name) => name in realFs.promises)
-      .map((name) => [name, (...args: unknown[]) => call(currentApi().promises, name, args)]),
+      .map((name) => [name, (...args: unknown[]) => promisedCall(currentApi(), name, args)]),
   );
 }
 
 /** Loggers such as pino write to the descriptors of the standard output and error. */
+function isOutput(descriptor: unknown): boolean {
+  return descriptor === 1 || descriptor === 2;
+}
+
 function onOutput(name: string, args: readonly unknown[]): unknown {
   const [descriptor, data] = args;
   const isWrite = /^(write|append)/.test(name);

@@ -4,17 +4,21 @@ import { resolve } from "node:path";
 import type { Volume } from "memfs";
 import type { Files, HostDisk } from "../sim/host-disk.ts";
 import { shownPath } from "../source-positions.ts";
+import { systemCall } from "./system-calls.ts";
 import { copyOfVolume, releaseRemovedFiles } from "./volume.ts";
 
 export type FsFunction = (...args: unknown[]) => unknown;
 
+/** The `operations` on the files of one server, by their names in `node:fs`. */
+export type FileApi = Readonly<Record<string, FsFunction>>;
+
 /** The functions that exist with a callback, and with `Sync` after their name. */
 export const operations = [
   "access", "appendFile", "chmod", "chown", "close", "copyFile", "cp", "exists", "fchmod", "fchown",
-  "fdatasync", "fstat", "fsync", "ftruncate", "futimes", "link", "lstat", "mkdir", "mkdtemp",
-  "open", "opendir", "read", "readdir", "readFile", "readlink", "readv", "realpath", "rename", "rm",
-  "rmdir", "stat", "statfs", "symlink", "truncate", "unlink", "utimes", "write", "writeFile",
-  "writev",
+  "fdatasync", "fstat", "fsync", "ftruncate", "futimes", "lchown", "link", "lstat", "lutimes",
+  "mkdir", "mkdtemp", "open", "opendir", "read", "readdir", "readFile", "readlink", "readv",
+  "realpath", "rename", "rm", "rmdir", "stat", "statfs", "symlink", "truncate", "unlink", "utimes",
+  "write", "writeFile", "writev",
 ]; // biome-ignore format: a list
 
 /** The operations that change what a restarted server reads, and how the trace names them. */
@@ -44,7 +48,7 @@ export class ServerFiles implements Files {
   readonly #volume: Volume;
   /** The path of each open file, for the trace. */
   readonly #paths = new Map<unknown, unknown>();
-  #api: Readonly<Record<string, unknown>> | undefined;
+  #api: FileApi | undefined;
 
   constructor(volume: Volume) {
     this.#volume = volume;
@@ -54,14 +58,13 @@ export class ServerFiles implements Files {
     return new ServerFiles(copyOfVolume(this.#volume));
   }
 
-  /** Returns the members of `node:fs`. `disk` must be the same at each call. */
-  api(disk: HostDisk): Readonly<Record<string, unknown>> {
+  /** `disk` must be the same at each call. */
+  api(disk: HostDisk): FileApi {
     if (this.#api !== undefined) return this.#api;
-    const api = Object.create(this.#volume) as Record<string, unknown>;
+    const api: Record<string, FsFunction> = {};
     for (const name of operations) {
       api[`${name}Sync`] = (...args: unknown[]) => this.#runNow(disk, systemCalls(name, args));
-      // On the volume itself, because its promises, file handles and streams call these.
-      Reflect.set(this.#volume, name, (...args: unknown[]) => this.#runLater(disk, name, args));
+      api[name] = (...args: unknown[]) => this.#runLater(disk, name, args);
     }
     this.#api = api;
     return api;
@@ -73,9 +76,10 @@ export class ServerFiles implements Files {
     return next.value;
   }
 
-  #runLater(disk: HostDisk, name: string, args: unknown[]): void {
-    if (name === "close" && args.length === 1) args.push(() => {});
-    const callback = args.pop();
+  #runLater(disk: HostDisk, name: string, given: unknown[]): void {
+    if (name === "close" && given.at(1) === undefined) given[1] = () => {};
+    const callback = given.pop();
+    const args = name === "read" ? withBuffer(given) : given;
     if (typeof callback !== "function")
       throw new TypeError(`fs.${name}() needs a callback as its last argument`);
     if (
@@ -94,6 +98,7 @@ export class ServerFiles implements Files {
       disk.schedule(next.value[0].endsWith("sync"), () => {
         let result: unknown;
         try {
+          checkSignal(name, args.at(-1));
           result = this.#execute(disk, ...next.value);
         } catch (error) {
           callback(error);
@@ -107,9 +112,9 @@ export class ServerFiles implements Files {
 
   #execute(disk: HostDisk, name: string, ...args: unknown[]): unknown {
     const volume = this.#volume;
-    const run = () => callSync(volume, name, args);
+    const run = () => systemCall(volume, name, args);
     const [first, second] = args;
-    if (name === "rename" || name === "rm") releaseRemovedFiles(volume);
+    if (name === "rename" || name.startsWith("rm")) releaseRemovedFiles(volume);
     if (name !== "open") {
       const describe = changes[name];
       if (describe === undefined) return run();
@@ -130,16 +135,19 @@ export class ServerFiles implements Files {
   }
 }
 
-function callSync(volume: Volume, name: string, args: readonly unknown[]): unknown {
-  try {
-    return Reflect.apply(Reflect.get(volume, `${name}Sync`), volume, args);
-  } catch (thrown) {
-    // The user may be looking at a real file of that name.
-    const error = thrown as NodeJS.ErrnoException;
-    if (error.code === "ENOENT")
-      error.message += " (files are simulated: a server has only those that it has created)";
-    throw error;
-  }
+/** Rewrites the forms of `read` that give the buffer among the options, or not at all. */
+function withBuffer([descriptor, given, ...rest]: readonly unknown[]): unknown[] {
+  if (ArrayBuffer.isView(given)) return [descriptor, given, ...rest];
+  const options = (given ?? {}) as { readonly buffer?: unknown };
+  return [descriptor, options.buffer ?? Buffer.alloc(16_384), options];
+}
+
+/** Throws as `readFile` and `writeFile` do between two system calls, if their signal is aborted. */
+function checkSignal(name: string, options: unknown): void {
+  const { signal } = (options ?? {}) as { readonly signal?: AbortSignal };
+  if (!name.endsWith("File") || !signal?.aborted) return;
+  const error = new Error("The operation was aborted", { cause: signal.reason });
+  throw Object.assign(error, { name: "AbortError", code: "ABORT_ERR" });
 }
 
 function creates(flags: unknown): boolean {

@@ -27,16 +27,33 @@ function memfs(): typeof import("memfs") {
   return library;
 }
 
+/** A process of Node has about this many descriptors open before it runs any code. */
+const firstDescriptor = 20;
+
+function newVolume(): Volume {
+  const volume = new (memfs().Volume)();
+  const core = volume._core;
+  // memfs numbers the descriptors of all volumes together, so they would depend on earlier runs.
+  const newFdNumber = () => {
+    let descriptor = firstDescriptor;
+    while (core.fds[descriptor] !== undefined) descriptor++;
+    core.releasedFds.length = 0;
+    return descriptor;
+  };
+  Object.assign(core, { newFdNumber });
+  return volume;
+}
+
 /** Returns an in-memory file system that has only the directories which every process has. */
 export function emptyVolume(): Volume {
-  const volume = new (memfs().Volume)();
+  const volume = newVolume();
   for (const directory of [process.cwd(), temporaryDirectory, homeDirectory])
     volume.mkdirSync(directory, { recursive: true });
   return volume;
 }
 
 export function copyOfVolume(source: Volume): Volume {
-  const target = new (memfs().Volume)();
+  const target = newVolume();
   /** The first path of each inode, to keep hard links. */
   const paths = new Map<number, string>();
   const copyDirectory = (directory: string): void => {
@@ -62,8 +79,8 @@ export function copyOfVolume(source: Volume): Volume {
 }
 
 /**
- * memfs keeps the files that rename() has replaced or rm() has removed in a table, which only
- * statfs() reads. A Raft that replaces its log at each save would run out of memory.
+ * memfs keeps removed directories in a table, which only statfs() reads. A Raft that replaces a
+ * directory at each save would run out of memory.
  */
 export function releaseRemovedFiles(volume: Volume): void {
   volume._core.inodes = {};

@@ -4,42 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
-import type { MakeRaft } from "@raft-stress/raft/api";
 import { expect, it } from "vitest";
-import { Cluster } from "../../src/cluster/cluster.ts";
-import { runVirtual } from "../../src/sim/run-loop.ts";
-import { runServer, withAmbient } from "../support/ambient.ts";
-import { newSimulation } from "../support/world.ts";
-
-type Fs = typeof realFs;
-type On = <T>(server: number, code: () => T | Promise<T>) => Promise<T | undefined>;
-
-/** Runs a script on two idle servers, which overwrite the file `state` when they are killed. */
-function withServers<T>(script: (fs: Fs, on: On, cluster: Cluster) => Promise<T>): Promise<T> {
-  return withAmbient(async ({ requireBuiltin }) => {
-    const fs = requireBuiltin("fs") as Fs;
-    const makeRaft: MakeRaft = () => ({
-      start: () => ({ index: -1, term: 0, isLeader: false }),
-      getState: () => ({ term: 0, isLeader: false }),
-      snapshot() {},
-      kill: () => fs.writeFileSync("state", "from kill()"),
-      handlers: {},
-    });
-    const simulation = newSimulation();
-    const cluster = new Cluster(simulation, makeRaft, { servers: 2, snapshots: false });
-    const on: On = (server, code) => cluster.callServer(server, "the script", code, undefined);
-    const result = Promise.all([cluster.start(0), cluster.start(1)]).then(() =>
-      script(fs, on, cluster),
-    );
-    result.then(
-      () => simulation.stop(),
-      () => simulation.stop(),
-    );
-    await runVirtual(simulation);
-    if (simulation.error) throw simulation.error;
-    return result;
-  });
-}
+import { runServer } from "../support/ambient.ts";
+import { type Fs, withServers } from "../support/files.ts";
 
 async function storageCode(fs: Fs, directory: string) {
   const [log, moved] = [join(directory, "log"), join(directory, "moved")];
@@ -135,4 +102,37 @@ it("does not keep the files that a rename has replaced", async () => {
     }),
   );
   expect(inodes).toBeLessThan(20);
+});
+
+it("lets a library derive its own streams, as graceful-fs does", async () => {
+  const seen = await withServers((fs, on) =>
+    on(0, () => {
+      fs.writeFileSync("state", "contents");
+      const stream = Object.create(Object.create(fs.ReadStream.prototype));
+      Reflect.apply(fs.ReadStream, stream, ["state"]);
+      return text(stream);
+    }),
+  );
+  expect(seen).toBe("contents");
+});
+
+it("leaves the first chunks if a server crashes while it writes several", async () => {
+  const seen = await withServers(async (fs, on, cluster) => {
+    cluster.armCrash(0, { at: "save", nth: 2, moment: "after" });
+    await on(0, () => void fs.promises.writeFile("log", ["first", "second"]));
+    await cluster.simulation.sleep(100);
+    await cluster.start(0);
+    return on(0, () => fs.readFileSync("log", "utf8"));
+  });
+  expect(seen).toBe("first");
+});
+
+it("stops reading and writing when the signal is aborted", async () => {
+  const seen = await withServers((fs, on) =>
+    on(0, async () => {
+      const written = fs.promises.writeFile("log", "x", { signal: AbortSignal.abort() });
+      return [await written.catch((error: Error) => error.name), fs.existsSync("log")];
+    }),
+  );
+  expect(seen).toEqual(["AbortError", false]);
 });
