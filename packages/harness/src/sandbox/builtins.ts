@@ -1,7 +1,9 @@
 import { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
+import { isBuiltin } from "node:module";
 import { keepAsyncContext } from "../sim/async-context.ts";
 import { builtinModule, forbiddenNamespace, frozenCopy, withMembers } from "./forbidden.ts";
 import { fileFunctions, filePromises } from "./fs-module.ts";
+import { heapResources, monitorEventLoopDelay, PerformanceObserver } from "./idle-machine.ts";
 import { simulatedOs } from "./os.ts";
 import { randomFunctions, repeatableCrypto } from "./randomness.ts";
 import { repeatableSerialization } from "./serialization.ts";
@@ -11,9 +13,10 @@ import { timersPromises } from "./timers-promises.ts";
 /** Modules without side effects, whose results are repeatable. Unknown modules are forbidden. */
 const pure: ReadonlySet<string> = new Set([
   "assert", "assert/strict", "buffer", "constants", "diagnostics_channel", "events", "path",
-  "path/posix", "path/win32", "punycode", "querystring", "stream", "stream/consumers",
-  "stream/promises", "string_decoder", "sys", "url", "util", "util/types", "_stream_duplex",
-  "_stream_passthrough", "_stream_readable", "_stream_transform", "_stream_writable",
+  "path/posix", "path/win32", "punycode", "querystring", "readline", "readline/promises", "stream",
+  "stream/consumers", "stream/promises", "string_decoder", "sys", "url", "util", "util/types",
+  "_stream_duplex", "_stream_passthrough", "_stream_readable", "_stream_transform",
+  "_stream_writable",
 ]); // biome-ignore format: a list
 
 /** Members of other modules that are repeatable and have no side effects. */
@@ -21,6 +24,7 @@ const harmless: Readonly<Record<string, (member: string) => boolean>> = {
   crypto: (member) => repeatableCrypto.has(member),
   http: (member) => ["METHODS", "STATUS_CODES"].includes(member),
   module: (member) => ["builtinModules", "isBuiltin"].includes(member),
+  net: (member) => member.startsWith("isIP"),
   os: (member) =>
     ["EOL", "endianness", "devNull", "constants", "platform", "arch", "type"].includes(member),
   "stream/web": (member) => !/^(Dec|C)ompressionStream$/.test(member),
@@ -66,6 +70,13 @@ export class SimulatedBuiltins {
     return this.#modules.get(name);
   }
 
+  #requireAtRunTime(specifier: string): unknown {
+    if (isBuiltin(specifier)) return this.require(specifier);
+    const advice = "createRequire() finds only Node's own modules in a bundle: use import";
+    const error = new Error(`Cannot find module '${specifier}' (${advice})`);
+    throw Object.assign(error, { code: "MODULE_NOT_FOUND" });
+  }
+
   #create(name: string, specifier: string): unknown {
     if (name === "timers/promises") return timersPromises;
     if (name === "process" || name === "console") return this.#ambient()[name];
@@ -83,7 +94,9 @@ export class SimulatedBuiltins {
       case "timers":
         return { ...timers, promises: timersPromises };
       case "perf_hooks":
-        return { performance };
+        return { performance, monitorEventLoopDelay, PerformanceObserver };
+      case "module":
+        return { createRequire: () => (specifier: string) => this.#requireAtRunTime(specifier) };
       case "crypto":
         return { ...randomFunctions, webcrypto: crypto, subtle: Reflect.get(crypto, "subtle") };
       case "fs":
@@ -96,7 +109,7 @@ export class SimulatedBuiltins {
         keepAsyncContext();
         return { AsyncLocalStorage: RecordedStorage, AsyncResource };
       case "v8":
-        return repeatableSerialization;
+        return { ...repeatableSerialization, ...heapResources };
       case "tty":
         return { isatty: () => false };
       case "worker_threads":
@@ -139,5 +152,5 @@ export function simulatedWebCrypto(real: object): object {
 export const forbiddenGlobals = [
   "fetch", "WebSocket", "EventSource", "MessageChannel", "BroadcastChannel", "Worker",
   "CompressionStream", "DecompressionStream", "Request", "Response", "File",
-  "PerformanceObserver", "PerformanceMark", "localStorage", "sessionStorage", "gc",
+  "PerformanceMark", "localStorage", "sessionStorage", "gc",
 ]; // biome-ignore format: a list

@@ -5,9 +5,30 @@ const why = "its result is not repeatable (only --clock real allows it)";
 
 const whyNoFiles = "the simulated files do not support it (see docs/existing-raft.md)";
 
+let isLoading = false;
+
+/**
+ * While `load` runs, a forbidden call only throws. Libraries find out what the platform offers by
+ * trying it when they are loaded, and do without it if it throws. An error that nothing catches
+ * still ends the loading.
+ */
+export function allowingProbes<T>(load: () => T): T {
+  const former = isLoading;
+  isLoading = true;
+  try {
+    return load();
+  } finally {
+    isLoading = former;
+  }
+}
+
 /** Fails the run for a call. `caller`: the replacement that was called. */
 function refuseCall(name: string, caller: (...args: never[]) => unknown): never {
-  return refuse(`called ${name}()`, /^(new )?fs\./.test(name) ? whyNoFiles : why, caller);
+  const [action, reason] = [`called ${name}()`, /^(new )?fs\./.test(name) ? whyNoFiles : why];
+  if (!isLoading) return refuse(action, reason, caller);
+  const error = new Error(`${action}: ${reason}`);
+  Error.captureStackTrace(error, caller);
+  throw error;
 }
 
 /**

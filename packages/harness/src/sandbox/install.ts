@@ -8,7 +8,13 @@ import {
   simulatedWebCrypto,
 } from "./builtins.ts";
 import { simulatedConsole } from "./console.ts";
-import { forbiddenDuringRuns, forbiddenFunction } from "./forbidden.ts";
+import {
+  allowingProbes,
+  forbiddenDuringRuns,
+  forbiddenFunction,
+  withMembers,
+} from "./forbidden.ts";
+import { eventLoopUtilization, PerformanceObserver } from "./idle-machine.ts";
 import { handlesError, simulatedProcess } from "./process.ts";
 import { random, resetRandomOutsideServers } from "./randomness.ts";
 import { type Replacement, SharedObjects } from "./shared-objects.ts";
@@ -52,7 +58,7 @@ export function installAmbient(): Ambient {
   const objects: AmbientObjects = {
     process: simulatedProcess(requireBuiltin),
     console: simulatedConsole(console),
-    performance: simulatedPerformance(performance),
+    performance: withMembers(simulatedPerformance(performance), { eventLoopUtilization }),
     crypto: simulatedWebCrypto(globalThis.crypto),
   };
   const replacements: Replacement[] = [
@@ -76,7 +82,7 @@ export function installAmbient(): Ambient {
     requireBuiltin,
     evaluate(module) {
       resetRandomOutsideServers();
-      return module();
+      return allowingProbes(module);
     },
     uninstall() {
       Object.assign(sandbox, formerSandbox);
@@ -92,6 +98,7 @@ function globals(objects: AmbientObjects): Replacement[] {
     queueMicrotask,
     ...objects,
     ...weakReferences,
+    PerformanceObserver,
     Date: SimulatedDate,
   };
   return [
@@ -105,6 +112,11 @@ function globals(objects: AmbientObjects): Replacement[] {
 
 type Anything = (...args: unknown[]) => unknown;
 
+/** Not an arrow function, because libraries such as cbor-x call Node's with `new`. */
+function zeroedBuffer(size: number): Buffer {
+  return Buffer.alloc(size);
+}
+
 /** Replaces members of globals that are not replaced themselves. */
 function globalMembers(): Replacement[] {
   const replacements: Replacement[] = [
@@ -114,8 +126,8 @@ function globalMembers(): Replacement[] {
     // Worker threads use it between runs, to wait for the next task.
     [Atomics, "wait", forbiddenDuringRuns("Atomics.wait", Atomics.wait as Anything)],
     // Uninitialised buffers contain old data, and pooled ones have varying offsets.
-    [Buffer, "allocUnsafe", (size: number) => Buffer.alloc(size)],
-    [Buffer, "allocUnsafeSlow", (size: number) => Buffer.alloc(size)],
+    [Buffer, "allocUnsafe", zeroedBuffer],
+    [Buffer, "allocUnsafeSlow", zeroedBuffer],
     [Buffer, "poolSize", 0],
   ];
   // These resolve in real time, in another thread.

@@ -1,4 +1,5 @@
 import { currentHost } from "../sim/current-run.ts";
+import { osResources } from "./idle-machine.ts";
 import { homeDirectory, temporaryDirectory } from "./volume.ts";
 
 /** The functions of `node:os` that loggers and storage code call, with fixed results. */
@@ -7,5 +8,6 @@ export const simulatedOs = {
   tmpdir: () => temporaryDirectory,
   homedir: () => homeDirectory,
   release: () => "0.0.0",
-  availableParallelism: () => 1,
+  userInfo: () => ({ username: "raft", uid: 1000, gid: 1000, shell: null, homedir: homeDirectory }),
+  ...osResources,
 };

@@ -4,6 +4,7 @@ import { currentHost, perServer, refuse } from "../sim/current-run.ts";
 import type { ErrorOrigin } from "../sim/sandbox.ts";
 import { traceStream } from "./console.ts";
 import { forbiddenFunction, frozenCopy, membersOf } from "./forbidden.ts";
+import { processResources } from "./idle-machine.ts";
 import { nextTick } from "./ticks.ts";
 import { simulatedHrtime, virtualNowMs } from "./time.ts";
 
@@ -29,7 +30,7 @@ export function simulatedProcess(requireBuiltin: (name: string) => unknown): obj
   const simulated = Object.create(EventEmitter.prototype) as object;
   const members: Record<string, unknown> = {};
   for (const [name, { value }] of membersOf(process)) members[name] = standIn(name, value);
-  Object.assign(members, emitterMethods(simulated), {
+  Object.assign(members, emitterMethods(simulated), processResources, {
     hrtime: simulatedHrtime,
     uptime: () => virtualNowMs() / 1000,
     stdin: undefined,

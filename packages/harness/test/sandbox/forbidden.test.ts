@@ -32,11 +32,8 @@ const globalCalls: Record<string, () => unknown> = {
   "process.kill()": () => process.kill(1),
   "process.abort()": () => process.abort(),
   "process.chdir()": () => process.chdir("/"),
-  "process.memoryUsage()": () => process.memoryUsage(),
-  "process.cpuUsage()": () => process.cpuUsage(),
   "process.exit(3)": () => process.exit(3),
   "process.exit()": () => process.exit(),
-  "performance.eventLoopUtilization()": () => performance.eventLoopUtilization(),
 };
 
 // biome-ignore lint/suspicious/noExplicitAny: a module as code without types sees it
@@ -46,7 +43,6 @@ const moduleCalls: Record<string, [module: string, call: (it: Loose) => unknown]
   "fs.watch()": ["node:fs", (fs) => fs.watch(".")],
   "fs.promises.watch()": ["fs", (fs) => fs.promises.watch(".")],
   "fs.promises.watch() of fs/promises": ["fs/promises", (fs) => fs.watch(".")],
-  "new fs.ReadStream()": ["fs", (fs) => new fs.ReadStream("/etc/hostname")],
   "net.connect()": ["net", (net) => net.connect(1)],
   "new net.Socket()": ["net", (net) => new net.Socket()],
   "http.globalAgent.destroy()": ["http", (http) => http.globalAgent.destroy()],
@@ -59,14 +55,11 @@ const moduleCalls: Record<string, [module: string, call: (it: Loose) => unknown]
     (threads) => threads.receiveMessageOnPort(),
   ],
   "cluster.fork()": ["cluster", (cluster) => cluster.fork()],
-  "os.cpus()": ["os", (os) => os.cpus()],
+  "os.setPriority()": ["os", (os) => os.setPriority(0)],
+  "v8.writeHeapSnapshot()": ["v8", (v8) => v8.writeHeapSnapshot()],
   "vm.runInThisContext()": ["vm", (vm) => vm.runInThisContext("1")],
-  "v8.getHeapStatistics()": ["v8", (v8) => v8.getHeapStatistics()],
   "zlib.gzip()": ["zlib", (zlib) => zlib.gzip("x", () => {})],
   "zlib.createGzip()": ["zlib", (zlib) => zlib.createGzip()],
-  "readline.createInterface()": ["readline", (readline) => readline.createInterface({})],
-  "perf_hooks.monitorEventLoopDelay()": ["perf_hooks", (hooks) => hooks.monitorEventLoopDelay()],
-  "module.createRequire()": ["module", (module) => module.createRequire("/")],
   "inspector.open()": ["inspector", (inspector) => inspector.open()],
   "domain.create()": ["domain", (domain) => domain.create()],
   "new tty.WriteStream()": ["tty", (tty) => new tty.WriteStream(1)],
@@ -111,10 +104,10 @@ describe("a call that is not repeatable fails the run", () => {
 
   test("and the cause keeps the digits in the name of the call", async () => {
     const failure = await failureOf(({ ambient }) =>
-      (ambient.requireBuiltin("v8") as typeof import("node:v8")).getHeapStatistics(),
+      (ambient.requireBuiltin("v8") as typeof import("node:v8")).getHeapCodeStatistics(),
     );
     expect(failure?.details).toMatchObject({
-      cause: expect.stringMatching(/^called v8\.getHeapStatistics\(\): /) as unknown,
+      cause: expect.stringMatching(/^called v8\.getHeapCodeStatistics\(\): /) as unknown,
     });
   });
 
@@ -134,7 +127,66 @@ describe("a call that is not repeatable fails the run", () => {
   });
 });
 
+describe("while a module is loaded, a forbidden call", () => {
+  test("only throws, so that a library can find out what the platform offers", async () => {
+    const { value, error } = await runServer(({ ambient }) =>
+      ambient.evaluate(() => {
+        try {
+          return new Response("");
+        } catch (thrown) {
+          return String(thrown);
+        }
+      }),
+    );
+    expect(error).toBeUndefined();
+    expect(value).toContain("called new Response(): ");
+  });
+
+  test("ends the loading if nothing catches it", async () => {
+    await withAmbient(({ evaluate }) => {
+      expect(() => evaluate(() => new Response(""))).toThrow("called new Response(): ");
+    });
+  });
+
+  test("fails the run again afterwards, even if it is caught", async () => {
+    const failure = await failureOf(({ ambient }) => {
+      ambient.evaluate(() => {});
+      expect(() => new Response("")).toThrow();
+    });
+    expect(failure?.message).toContain("S0 called new Response(): ");
+  });
+});
+
 describe("modules", () => {
+  test("describe the same idle machine to every run", async () => {
+    const measure = () =>
+      runServer(({ ambient: { requireBuiltin } }) => {
+        const [os, v8, hooks] = ["os", "v8", "perf_hooks"].map(requireBuiltin) as Loose[];
+        new hooks.PerformanceObserver(() => {}).observe({ entryTypes: ["gc"] });
+        const delay = hooks.monitorEventLoopDelay();
+        delay.enable();
+        const ofProcess = [process.memoryUsage(), process.cpuUsage(), process.umask()];
+        return [os.cpus().length, delay.max, os.freemem(), v8.getHeapStatistics(), ofProcess];
+      });
+    const [first, second] = [await measure(), await measure()];
+    expect(first.error).toBeUndefined();
+    expect(first.value?.slice(0, 2)).toEqual([1, 0]);
+    expect(second.value).toEqual(first.value);
+  });
+
+  test("are what createRequire finds, and nothing else is", async () => {
+    await withAmbient(({ requireBuiltin }) => {
+      const require = (requireBuiltin("module") as Loose).createRequire(import.meta.url);
+      expect(require("node:fs")).toBe(requireBuiltin("fs"));
+      expect(() => require("vitest")).toThrow("Cannot find module 'vitest' (createRequire() finds");
+    });
+  });
+
+  test("let a library call Buffer.allocUnsafeSlow with new, as Node does", async () => {
+    const { value } = await runServer(() => Reflect.construct(Buffer.allocUnsafeSlow, [2]));
+    expect(value).toEqual(Buffer.alloc(2));
+  });
+
   const unavailable = new Set([
     "wasi", "sea", "sqlite", "test", "test/reporters", "trace_events", "repl", "punycode", "ffi",
     "sys", "quic", "_stream_wrap",
@@ -158,6 +210,7 @@ describe("modules", () => {
     const known: Record<string, string[]> = {
       async_hooks: ["AsyncResource"],
       module: ["isBuiltin"],
+      net: ["isIP", "isIPv4", "isIPv6"],
       os: ["EOL", "arch", "devNull", "endianness", "platform", "type"],
     };
     await withAmbient(({ requireBuiltin }) => {
@@ -178,7 +231,6 @@ describe("modules", () => {
         "net",
         "os",
         "perf_hooks",
-        "readline",
         "tls",
         "tty",
         "v8",
