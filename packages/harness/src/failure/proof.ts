@@ -26,4 +26,6 @@ export interface Proof {
   readonly isUnfinished?: boolean;
   /** The command that continues such a search. */
   readonly goOn?: string;
+  /** Whether a search without a result has at least seen that preemption matters. */
+  readonly needsPreemption?: boolean;
 }

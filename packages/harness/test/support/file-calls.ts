@@ -98,7 +98,8 @@ export class FileCalls {
       ["readdir", this.#pick([path, this.#top]), { withFileTypes: force }],
       ["rename", path, other],
       ["rename", path, other],
-      ["rm", path, { recursive, force }],
+      // Below a file or a loop of links, the error of rmSync depends on Node's version.
+      ["rm", join(this.#top, this.#pick(["a", "b", "c"])), { recursive, force }],
       ["rmdir", path],
       ["stat", path, { bigint: force }],
       ["truncate", path, this.#random.int(0, 12)],

@@ -78,7 +78,7 @@ function findingOf(standstill: Standstill): Finding | undefined {
   );
 }
 
-/** Returns the unreadable messages, and the unmatched replies to votes or else to other requests. */
+/** Returns the unreadable messages, and the unmatched replies to votes or to other requests. */
 function unclearIn({ history, startMs }: Standstill, ofVotes: boolean): PacketEntry[] {
   return history.unclear.filter(
     ({ atMs, detail }) =>
