@@ -408,6 +408,16 @@ describe("goroutines that wait", () => {
     );
   });
 
+  it("name the blocked holder of their lock even after a short wait", () => {
+    const both = waiting(10, "sync.Mutex.Lock", lock(20)) + waiting(20, "chan send");
+    const short = both.replaceAll(/waited: \d+ ms/g, "waited: 300 ms");
+    const fact =
+      "S1 waits for a lock at raft.go:10; a goroutine took it at raft.go:7, and waits at raft.go:20";
+    expect(stuck(short)).toContain(fact);
+    // A sleep without a call of Sleep in that line is a delay of the schedule.
+    expect(stuck(short.replace("[chan send", "[sleep")).join()).not.toContain("took it");
+  });
+
   it("count in a killed server only if it was stuck before, and has no successor", () => {
     const stacks = waiting(20, "chan send").replace('"raft",0,1,false', '"kv",0,1,true');
     const first = (notes: string) =>

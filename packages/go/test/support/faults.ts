@@ -27,6 +27,9 @@ export const faults: Readonly<Record<string, readonly Change[]>> = {
     ["raft/election.go", "rf.log.lastTerm()}", "$&; if BUG { args.LastLogTerm = 0 }"],
   ],
   "blocked-ticker": [["raft/raft.go", "ticker() {", "$& if BUG { <-make(chan bool) }"]],
+  "sleeps-with-lock": [
+    ["raft/raft.go", "rf.campaign()\n\t\t}", "$&; if BUG { time.Sleep(1200 * time.Millisecond) }"],
+  ],
   // The leader sends its next heartbeats only when all replies to the last ones have come.
   "heartbeat-waits": [
     ["raft/raft.go", "\t\t\trf.sendToAll()", "\t\t\tif BUG { rf.round() } else { rf.sendToAll() }"],

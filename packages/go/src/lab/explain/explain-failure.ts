@@ -11,6 +11,7 @@ import { type Note, parseNotes } from "../notes/notes.ts";
 import type { LabFindings } from "../reader.ts";
 import { type Complaint, complaintOf } from "./rules/complaints.ts";
 import { divergence } from "./rules/damage.ts";
+import { heldLocks } from "./rules/held-locks.ts";
 import { explainMessages } from "./rules/messages.ts";
 import { labelOf } from "./rules/raft.ts";
 import { erasedSnapshot, hasNothingToApply } from "./rules/snapshots.ts";
@@ -99,7 +100,9 @@ function explained(evidence: Evidence, complaint: Complaint, output: string): Ru
   const saves = [...way.reached.values()].filter(({ keys }) => lost.some((key) => keys.has(key)));
   const remarked = [...added.filter(({ outdates }) => outdates), ...saves];
   const remarks = remarked.flatMap((each) => remarksOn(story, each, lost));
-  const facts = [...(clues.facts ?? []), ...remarks.slice(0, 1), ...complaints];
+  const told = [clues.sentence ?? "", ...(clues.facts ?? []), ...steps.map(({ text }) => text)];
+  const locks = failure.kind === "failed" || isStandstill ? heldLocks(evidence, told) : [];
+  const facts = [...locks, ...(clues.facts ?? []), ...remarks.slice(0, 1), ...complaints];
   if (!clues.sentence && facts.length + steps.length === 0) return failure;
   const { place: reported, ...rest } = failure;
   const [said, ...others] = failure.statements ?? [failure.reason];

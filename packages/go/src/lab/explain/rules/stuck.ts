@@ -9,6 +9,7 @@ import type { Clues, Evidence, ShownEvent } from "../slice/clues.ts";
 import { framesOf } from "../slice/story.ts";
 import { addTo, listed, seconds } from "../slice/values.ts";
 import { placeOf } from "../words/steps.ts";
+import { blockedText } from "./held-locks.ts";
 
 const longMs = 2000;
 /** A leader without a majority keeps its clerks waiting for seconds in runs that pass, too. */
@@ -93,6 +94,8 @@ export function whoIsStuck(
     const taken = `took it at ${holderOf(last).line}`;
     if (end === "ended") return `${start}; a goroutine ${taken}, and ended without Unlock`;
     if (end === "itself") return `${start}; the same goroutine ${taken}`;
+    const blocked = other && blockedText(other);
+    if (blocked) return `${start}; a goroutine ${taken}, and ${blocked}`;
     const now = other && frameOf(other)?.name.split(".").at(-1);
     return `${start}; a goroutine ${taken}${now ? `, and is now in ${now}` : ""}`;
   });
