@@ -10,6 +10,7 @@
  * - `realTime`: what the test does that is not simulated, such as `opens a plugin`.
  * - `slowed`: the code of a slow line that has made a goroutine late. `key` is that line.
  * - `busy`: the times of a run that is slower than in real time.
+ * - `busyLoop`: the rounds and times of a loop that makes a run of a lab slow. `key` is its line.
  * - `longRun`: what the longest run of a test has done. `rank` is minus its real milliseconds.
  * - `unchecked`: the name of an invariant that a Go run has not shown the inputs for.
  * - `lostCheck`: a requested check that the run lacked, such as `the virtual clock`.
@@ -30,6 +31,7 @@ export type FactKind =
   | "realTime"
   | "slowed"
   | "busy"
+  | "busyLoop"
   | "longRun"
   | "stopped"
   | "unfinished"

@@ -64,6 +64,8 @@ export interface RunResult
   readonly onFastMachine?: boolean;
   /** Whether a Go test lacked the race detector that --race asks for. */
   readonly isUndetected?: boolean;
+  /** Whether a bug of raft-stress has lost its verdict. It is neither counted nor made again. */
+  readonly isUnreadable?: boolean;
   /** The requested checks that this run lacked, as noun phrases: `the race detector`. */
   readonly lostChecks?: readonly string[];
   /** See `GoRun`. */

@@ -69,6 +69,8 @@ export interface CurrentRun {
   readonly runMs: number;
   /** The process id and the unfinished log of an external run, or the place of a stopped one. */
   readonly where?: string;
+  /** Whether it has failed already, and is being repeated or explained. */
+  readonly hasFailed?: boolean;
 }
 
 /** The limits of a batch. The first one that is reached ends it. */

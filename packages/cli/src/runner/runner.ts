@@ -210,6 +210,8 @@ export class Runner {
     const { save, onRun, isAccepted, options, tests, order } = this.#options;
     this.#batches.recordCost(run.test, result.realMs);
     order.ended?.(run, result.realMs);
+    // The executor has reported a fact, which keeps the command from passing.
+    if (result.isUnreadable) return;
     if (result.outcome !== "pass" && !isAccepted?.(run.test, result)) {
       this.#failures[run.test]! += 1;
       this.#dropIfFailedEnough(run.test);

@@ -15,7 +15,11 @@ export function goPanic(output: string): NewFailure | undefined {
   const text = output.slice(at);
   const line = text.slice(0, text.search(/$/m));
   const message = line.replace(/ \[recovered(?:, repanicked)?\]$/, "");
-  const sites = stackSites(parseGoroutines(text)[0]?.frames ?? []);
+  const { frames = [], closedAt } = parseGoroutines(text)[0] ?? {};
+  // The goroutine may have recovered from that panic, and have another one now.
+  const closer = closedAt && message.includes("closed channel") ? [closedAt] : [];
+  const own = stackSites(frames);
+  const sites = own.toSpliced(1, 0, ...closer.map((frame) => siteOf("closed", frame)));
   return { ...causeOf(message, innermost(callsIn(text))), ...(sites.length > 0 && { sites }) };
 }
 

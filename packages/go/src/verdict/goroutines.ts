@@ -1,6 +1,6 @@
 // Parses the stacks of goroutines that Go prints at a panic or a signal. The virtual clock adds
 // whom each one waits for; see waits_linux.go in runtime/library/runtime.
-import type { ServerLabel } from "./frames.ts";
+import type { Frame, ServerLabel } from "./frames.ts";
 import { type Call, callsIn } from "./frames.ts";
 
 export interface Goroutine {
@@ -22,6 +22,8 @@ export interface Goroutine {
   readonly partner: number | undefined;
   /** The goroutines that have the lock that it waits for. */
   readonly holders: readonly Holder[];
+  /** Where the channel was closed at which it has last panicked. */
+  readonly closedAt?: Pick<Frame, "file" | "line">;
 }
 
 export interface Holder {
@@ -40,6 +42,7 @@ export function parseGoroutines(text: string): readonly Goroutine[] {
     const [stack] = text.slice(index, headings[i + 1]?.index).split(/\n\r?\n/, 1) as [string];
     const label = /^server: (\["\w+",-?\d+,-?\d+,(?:true|false)\])$/m.exec(stack)?.[1];
     const holders = stack.matchAll(/^lock: taken by goroutine (\d+) at .*?([^/]+:\d+)$/gm);
+    const closer = /^channel: closed by goroutine \d+ at (.*):(\d+)$/m.exec(stack);
     return {
       id: Number(id),
       state: status!.split(/,| labels:/)[0]!,
@@ -51,6 +54,7 @@ export function parseGoroutines(text: string): readonly Goroutine[] {
       waitedMs: Number(/^waited: (\d+) ms$/m.exec(stack)?.[1] ?? 0),
       partner: Number(/^channel: last used by goroutine (\d+)$/m.exec(stack)?.[1]) || undefined,
       holders: Array.from(holders, ([, id, line]) => ({ id: Number(id), line: line! })),
+      ...(closer && { closedAt: { file: closer[1]!, line: Number(closer[2]) } }),
     };
   });
 }

@@ -16,6 +16,7 @@ export {
   hasOtherFailure,
   howFar,
   isUnfinished,
+  unreadableReports,
   wasOverloaded,
   whereStopped,
 } from "./stopped.ts";

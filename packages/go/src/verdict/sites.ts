@@ -7,7 +7,7 @@ import { moduleFrames } from "./frames.ts";
 import type { Goroutine } from "./goroutines.ts";
 
 /** Returns the lines of a frame's file; none if it cannot be read. */
-export function sourceLines({ file }: Frame): readonly string[] {
+export function sourceLines({ file }: Pick<Frame, "file">): readonly string[] {
   try {
     return readFileSync(file, "utf8").split("\n");
   } catch {
@@ -15,7 +15,7 @@ export function sourceLines({ file }: Frame): readonly string[] {
   }
 }
 
-export function siteOf(role: string, frame: Frame): Site {
+export function siteOf(role: string, frame: Pick<Frame, "file" | "line">): Site {
   const source = sourceLines(frame)[frame.line - 1]?.trim().slice(0, 200);
   // A patched dependency is compiled through a link; see engine/build/dependencies.ts.
   const isLinked = source !== undefined && /\/links-\w+\/pkg\/mod\//.test(frame.file);

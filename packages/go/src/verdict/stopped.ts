@@ -25,6 +25,7 @@ const harmlessStops: Partial<Record<StopReason, string>> = {
   late: "--for ends",
   busy: "the time limit of the race detector",
   unsimulated: "it needs real time",
+  unreadable: "its reports cannot be read",
 };
 
 /** Finds a failure in a run that would otherwise be dropped, or repeated in another way. */
@@ -46,6 +47,8 @@ export function failureBeforeStop({ run, output }: Omit<Ended, "judged">): Verdi
 export function hasOtherFailure({ failure }: Verdict, output: string): boolean {
   return raceReport.test(output) || (failure?.kind === "timeout" && !!failingCall(output));
 }
+
+export const unreadableReports = "a bug in raft-stress made the reports of a run unreadable";
 
 /** Judges a run that has exceeded a limit of memory, processor time or output. */
 export function checkLimits({ run, output, judged: { test } }: Ended): Verdict | undefined {
@@ -77,6 +80,8 @@ export function checkLimits({ run, output, judged: { test } }: Ended): Verdict |
         crashVerdict(output) ?? stuckVerdict(output) ?? verdict("timeout", { id, cause: sentence })
       );
     }
+    case "unreadable":
+      return verdict("signal", { id: { check: "unreadable-reports" }, cause: unreadableReports });
     default:
       return undefined;
   }

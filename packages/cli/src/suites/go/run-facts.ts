@@ -36,3 +36,18 @@ export function factsOf(run: GoRun, slowLines = ""): readonly Fact[] {
   }
   return facts;
 }
+
+/** A loop with fewer rounds in a processor millisecond is not where the time goes. */
+const minRoundsPerMs = 200;
+
+/** Names the loop that has made a run of a lab slower than real time. */
+export function busyLoopFacts(test: string, run: GoRun): readonly Fact[] {
+  const { hottestLoop: loop, cpuMs, virtualMs } = run;
+  // Other tests may compute for long on purpose.
+  const isLab = run.gaps !== undefined;
+  if (!isLab || loop === undefined || virtualMs === undefined) return [];
+  if (cpuMs < Math.max(500, virtualMs) || loop.rounds < minRoundsPerMs * cpuMs) return [];
+  const [cpu, virtual] = [cpuMs, virtualMs].map((ms) => (ms / 1000).toFixed(1));
+  const text = `${cpu} s of CPU time for ${virtual} s of virtual time`;
+  return [{ kind: "busyLoop", test, key: loop.line, text, rank: -cpuMs }];
+}

@@ -20,6 +20,7 @@ import { after } from "../../runner/timer.ts";
 import { checkSpace } from "../process/run-folder.ts";
 import { ExplainedRuns } from "./explained-runs.ts";
 import type { RealTimeTests } from "./real-time-tests.ts";
+import { busyLoopFacts } from "./run-facts.ts";
 import {
   discard,
   isVoid,
@@ -34,8 +35,6 @@ const shortWorkMs = 5000;
 
 interface VirtualExecutorParts extends VirtualRunsParts {
   readonly realTime: RealTimeTests;
-  /** The facts for `takeFacts`, to which the runner adds, too. */
-  readonly pending: Fact[];
 }
 
 type OnResult = (result: RunResult) => void;
@@ -55,6 +54,8 @@ export class VirtualExecutor implements Executor {
   readonly #active = new Map<Job, number>();
   /** The active runs that have ended, and are being repeated or explained. */
   readonly #ended = new Map<Job, RunResult>();
+  /** The active runs that have failed, from the end of their first execution on. */
+  readonly #failed = new Set<Job>();
   /** The runs that an interrupt has stopped, each with the function that gets its place. */
   readonly #locating = new Map<Job, (where: string) => void>();
   readonly #cancelStop: (() => void) | undefined;
@@ -90,7 +91,10 @@ export class VirtualExecutor implements Executor {
     this.#active.set(job, performance.now());
     let judged: Judged | undefined;
     try {
-      judged = await this.runs.runWithRetryIfOverloaded(job, { signal });
+      judged = await this.runs.runWithRetryIfOverloaded(job, { signal }, ({ result }) => {
+        if (result.failure !== undefined) this.#failed.add(job);
+      });
+      this.#parts.pending.push(...busyLoopFacts(job.test, judged.run));
       const { whyRealTime, failedBeforeStop = false } = judged.run;
       const tellPlace = this.#locating.get(job);
       tellPlace?.(whereStopped(job.test, judged.run));
@@ -98,11 +102,14 @@ export class VirtualExecutor implements Executor {
       this.#ended.set(job, judged.result);
       if (whyRealTime !== undefined) this.#parts.realTime.add(job.test, whyRealTime);
       if (!isVoid(judged)) await this.#finish(judged, onResult);
+      else if (judged.run.stopped === "unreadable")
+        this.runs.withFiles(judged, { ...judged.result, isUnreadable: true }, onResult);
       return whyRealTime === undefined || failedBeforeStop;
     } finally {
       if (judged) discard(judged);
       this.#active.delete(job);
       this.#ended.delete(job);
+      this.#failed.delete(job);
     }
   }
 
@@ -167,6 +174,7 @@ export class VirtualExecutor implements Executor {
     const virtual = [...this.#active].map(([job, startedMs]) => ({
       job,
       runMs: nowMs - startedMs,
+      ...(this.#failed.has(job) && { hasFailed: true }),
     }));
     return [...virtual, ...this.#parts.realTime.currentRuns()];
   }

@@ -1,12 +1,13 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type GoJob, type GoRun, type GoRunner, wholeOutput } from "@raft-stress/go";
-import { hasOtherFailure, wasOverloaded } from "@raft-stress/go/diagnose";
+import { hasOtherFailure, unreadableReports, wasOverloaded } from "@raft-stress/go/diagnose";
 import type { Job } from "@raft-stress/harness";
 import { explanationLines } from "@raft-stress/harness/explain";
 import type { RunFailure } from "@raft-stress/harness/failure";
 import { formatSeed, parseSeed, runSeed } from "@raft-stress/harness/seed";
 import { type Options, variationOf } from "../../options/table.ts";
+import type { Fact } from "../../results/facts.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import { awaitInterrupt } from "../../terminal/interrupt.ts";
 import { parseLabLine } from "../output/lab-line.ts";
@@ -31,6 +32,8 @@ export interface VirtualRunsParts {
   readonly scratch: Scratch;
   readonly options: Options;
   readonly cluster: ClusterRuns | undefined;
+  /** The facts for `takeFacts`, to which the runner adds, too. */
+  readonly pending: Fact[];
 }
 
 /** With less virtual time for work, the speed of the machine cannot have made a test fail. */
@@ -51,10 +54,12 @@ export class VirtualRuns {
   readonly #scratch: Scratch;
   readonly #options: Options;
   readonly #cluster: ClusterRuns | undefined;
+  readonly #pending: Fact[];
   readonly #dueToSpeed = new Map<string, boolean>();
   #lastNumber = 0;
 
-  constructor({ runner, scratch, options, cluster }: VirtualRunsParts) {
+  constructor({ runner, scratch, options, cluster, pending }: VirtualRunsParts) {
+    this.#pending = pending;
     this.#cluster = cluster;
     this.#runner = runner;
     this.#scratch = scratch;
@@ -85,6 +90,7 @@ export class VirtualRuns {
       outputFile,
     });
     await awaitInterrupt(run.signal);
+    if (run.stopped === "unreadable") this.#pending.push(unreadableFact(job, run));
     const own = this.#resultOf(job, run, performance.now() - startMs);
     const result = this.#cluster?.compared(own, run, variation) ?? own;
     const isFast = how.machine === "fast";
@@ -105,8 +111,13 @@ export class VirtualRuns {
    * The simulated machine is slow, which ends busy tests sooner. If a run has failed for that
    * reason, its repetition on a fast machine counts. The caller must `discard` the result.
    */
-  async runWithRetryIfOverloaded(job: Job, how: How = {}): Promise<Judged> {
+  async runWithRetryIfOverloaded(
+    job: Job,
+    how: How = {},
+    onFirstRun?: (first: Judged) => void,
+  ): Promise<Judged> {
     const usual = await this.once(job, how);
+    onFirstRun?.(usual);
     const { run, result } = usual;
     const { failure } = result;
     const hasWorked = wasOverloaded(run) && run.virtualMs! - run.idleMs! >= leastWorkMs;
@@ -203,6 +214,14 @@ export class VirtualRuns {
   }
 }
 
+/** The run has no result, so the command must not pass. */
+function unreadableFact({ test, seed }: Job, { damage }: GoRun): Fact {
+  const text =
+    `A run of ${test} is not counted, because ${unreadableReports} ` +
+    `(seed ${seed}: ${damage}); please report this`;
+  return { kind: "omission", test, key: `unreadable ${test}`, text };
+}
+
 export function discard({ outputFile }: Judged): void {
   rmSync(outputFile, { force: true });
 }
@@ -217,7 +236,11 @@ export function timeoutOf(runner: GoRunner, test: string, { timeout, plan }: Opt
   return timeout ?? runner.kindOf(test).timeoutMs?.(plan) ?? runner.timeoutMs;
 }
 
-/** Reports whether a run has no verdict, because the command is ending or it needs real time. */
-export function isVoid({ run }: Judged): boolean {
-  return run.stopped === "closed" || (run.stopped === "unsimulated" && !run.failedBeforeStop);
+/**
+ * Reports whether a run has no verdict, because the command is ending, it needs real time, or its
+ * reports are damaged.
+ */
+export function isVoid({ run: { stopped, failedBeforeStop } }: Judged): boolean {
+  const isGivenUp = stopped === "unsimulated" || stopped === "unreadable";
+  return stopped === "closed" || (isGivenUp && !failedBeforeStop);
 }

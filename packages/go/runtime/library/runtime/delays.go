@@ -168,6 +168,7 @@ func raftStressSleep(gp *g, ns int64) {
 // RaftStressLoop is called once in 20,000 rounds of the user's loops. A yield would not be enough,
 // because the clock may advance only when all goroutines wait.
 func RaftStressLoop() {
+	raftStressSampleLoop()
 	raftStressSleep(getg(), int64(raftStressSchedule.loopUnits*raftStressSchedule.unitNs))
 }
 

@@ -86,3 +86,6 @@ func raftStressLocked(unsafe.Pointer, uintptr) { getg().raftStress.isLocking = f
 
 //go:linkname raftStressUnlocked
 func raftStressUnlocked(unsafe.Pointer) { raftStressPointAfter() }
+
+// raftStressSampleLoop does nothing: only native runs name a busy loop.
+func raftStressSampleLoop() {}

@@ -15,6 +15,7 @@ const (
 	raftStressStackText
 	raftStressSwitchText
 	raftStressRefusal
+	raftStressLoopSample
 )
 
 // raftStressReportBuffer keeps the reports of all processes until there are enough for a write.
@@ -33,6 +34,7 @@ func raftStressSend(kind int32, content unsafe.Pointer, length uintptr) {
 	if raftStress.hasHost == 0 {
 		return
 	}
+	isOutermost := raftStressBeginReport()
 	padded := (length + 3) &^ 3
 	if b.used+headBytes+padded > uintptr(len(b.bytes)) {
 		raftStressFlush()
@@ -46,12 +48,13 @@ func raftStressSend(kind int32, content unsafe.Pointer, length uintptr) {
 		raftStressWrite(content, length)
 		var zeros int32
 		raftStressWrite(unsafe.Pointer(&zeros), padded-length)
-		return
+	} else {
+		memmove(unsafe.Pointer(&b.bytes[b.used]), content, length)
+		// What the buffer held before must not get into the hash of the reports.
+		memclrNoHeapPointers(add(head, headBytes+length), padded-length)
+		b.used += padded
 	}
-	memmove(unsafe.Pointer(&b.bytes[b.used]), content, length)
-	// What the buffer held before must not get into the hash of the reports.
-	memclrNoHeapPointers(add(head, headBytes+length), padded-length)
-	b.used += padded
+	raftStressEndReport(isOutermost)
 }
 
 //go:nowritebarrierrec
@@ -62,8 +65,10 @@ func raftStressSendText(kind int32, text string) {
 //go:nowritebarrierrec
 func raftStressFlush() {
 	b := &raftStressShared.buffer
+	isOutermost := raftStressBeginReport()
 	raftStressWrite(unsafe.Pointer(&b.bytes), b.used)
 	b.used = 0
+	raftStressEndReport(isOutermost)
 }
 
 //go:nowritebarrierrec

@@ -71,9 +71,13 @@ func raftStressUnlocked(lock unsafe.Pointer) {
 
 // raftStressUse is called when a goroutine sends to a channel or receives from it.
 func raftStressUse(c *hchan, isSend bool) {
-	if c != nil && isSend {
+	// See raftStressClosing.
+	if c == nil || c.closed != 0 {
+		return
+	}
+	if isSend {
 		c.raftStressSender = getg().goid
-	} else if c != nil {
+	} else {
 		c.raftStressReceiver = getg().goid
 	}
 }
@@ -84,6 +88,7 @@ func raftStressShowWait(gp *g) {
 	isOurs := panicking.Load() != 0 || raftStressLog.isPrinting
 	if isOurs {
 		raftStressShowServer(gp)
+		raftStressShowCloser(gp)
 	}
 	if !isOurs || readgstatus(gp)&^_Gscan != _Gwaiting {
 		return

@@ -5,6 +5,7 @@ import type { Socket } from "node:net";
 import { constants } from "node:os";
 import { getSystemErrorMap } from "node:util";
 import type { EngineRun } from "../run/runner.ts";
+import { EndMarkReader } from "./end-mark.ts";
 
 /** See `Request` in the launcher. */
 export interface Request {
@@ -25,9 +26,6 @@ export interface Launched {
   readonly ended: Promise<Ending>;
 }
 
-const endMark = Buffer.from("\xf5raft-stress", "latin1");
-const endBytes = endMark.length + 4;
-
 /** Those of this thread that have no run. */
 const idle: Launcher[] = [];
 /** Resolves when those that have been told to end have done so. */
@@ -37,8 +35,7 @@ export class Launcher {
   readonly #path: string;
   readonly #child: ChildProcess;
   readonly #socket: Socket | undefined;
-  /** The last bytes on the socket. The end of a run may arrive in two parts. */
-  #last: Buffer = Buffer.alloc(0);
+  readonly #ends = new EndMarkReader();
   #onStart = (_reply: number | Error): void => {};
   #onReports = (_bytes: Buffer): void => {};
   #onEnd = (_ending: Ending): void => {};
@@ -110,12 +107,9 @@ export class Launcher {
   }
 
   #read(chunk: Buffer): void {
-    const last = chunk.length < endBytes ? Buffer.concat([this.#last, chunk]) : chunk;
-    this.#last = last.subarray(-endBytes);
-    const isEnd = this.#last.length === endBytes && this.#last.indexOf(endMark) === 0;
-    const reports = isEnd ? chunk.subarray(0, -endBytes) : chunk;
+    const { reports, status } = this.#ends.read(chunk);
     if (reports.length > 0) this.#onReports(reports);
-    if (isEnd) this.#onEnd(endingOf(this.#last.readUInt32LE(endMark.length)));
+    if (status !== undefined) this.#onEnd(endingOf(status));
   }
 }
 

@@ -20,6 +20,11 @@ const channelOf = (value: string) => `func raftStressChannelOf(gp *g) *hchan { r
 
 const fromSeed: Edit = { from: "getg().m", to: "raftStressSource()" };
 
+const atClosedChannel = (message: string, count: number): Edit => ({
+  ...before(`panic(plainError("${message}"))`, "raftStressFoundClosed(c)"),
+  count,
+});
+
 /** See calls_linux.go and disk_linux.go. `rest` are the arguments after the third. */
 const simulated = (rest: string): readonly Edit[] => [
   {
@@ -65,6 +70,13 @@ export const libraryChanges: Changes = {
       { declare: channelOf("gp.waiting.c"), until: 25 },
       { declare: channelOf("gp.waiting.c.get()"), since: 26 },
     ],
+    // A panic at a closed channel says who has closed it.
+    "closechan(c)": [
+      after("c.closed = 1", "raftStressClosing(c)"),
+      atClosedChannel("close of closed channel", 1),
+    ],
+    "chansend(c, ep, block, callerpc)": atClosedChannel("send on closed channel", 2),
+    selectgo: atClosedChannel("send on closed channel", 1),
 
     // While a goroutine computes, time passes and others run, such as the timer that is to stop it.
     // The bytes that it allocates measure its work, because they are the same in each run.
@@ -77,7 +89,8 @@ export const libraryChanges: Changes = {
 
     signal_recv: { from: "notetsleepg(&sig.note, -1)", to: "raftStressAwaitSignal()" },
     dieFromSignal: { begin: "raftStressLeave()" },
-    startpanic_m: { begin: "raftStressCrash(); raftStressExit()" },
+    "sighandler(sig, info, ctxt, gp)": { begin: "if raftStressPutsOff(sig) { return }" },
+    startpanic_m: { begin: "raftStressBeginReport(); raftStressCrash(); raftStressExit()" },
     fatalpanic: { begin: "raftStressBreakAtEnd()" },
     fatalthrow: { begin: "raftStressBreakAtEnd()" },
     // Go calls this after it has printed the stacks of a crash.

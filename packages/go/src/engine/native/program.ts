@@ -230,9 +230,9 @@ class Program {
     this.#watchdog = watchdog;
     take = (chunk) => {
       this.#stream.push(chunk);
+      const { whyRealTime, refusal, damage } = this.#stream;
       // If a server has found that, the test would go on without it.
-      if (this.#stream.whyRealTime !== undefined || this.#stream.refusal !== undefined)
-        this.#kill();
+      if (whyRealTime !== undefined || refusal !== undefined || damage !== undefined) this.#kill();
     };
     for (const chunk of early) take(chunk);
     const obey = (order: Order) => {
@@ -250,14 +250,19 @@ class Program {
     watchdog.close();
     this.#orders.off("message", obey);
     const hasEndedItself = ending.signal === undefined && watchdog.stopped === undefined;
-    launcher.release(hasEndedItself && !this.#isWaiting);
+    if (hasEndedItself) this.#stream.checkComplete();
+    launcher.release(hasEndedItself && !this.#isWaiting && this.#stream.damage === undefined);
     return ending;
   }
 
   #resultOf(ending: Ending): RunEnd {
     const { outputFile, isRace, folder } = this.#task;
+    const { cpuMs, memoryLimitBytes } = this.#watchdog!;
+    // What follows a violation is not judged, and neither is a run that the command has closed.
+    const isJudged = this.#violationAt === 0 && this.#watchdog!.stopped !== "closed";
+    const damage = isJudged ? this.#stream.damage : undefined;
+    const stopped = damage === undefined ? this.#watchdog!.stopped : "unreadable";
     const { end } = this.#stream;
-    const { stopped, cpuMs, memoryLimitBytes } = this.#watchdog!;
     // A server that the test kills cannot report its data races with its exit status.
     const hasRace =
       isRace &&
@@ -277,6 +282,7 @@ class Program {
       signal: ending.signal,
       stopped: whyRealTime === undefined ? stopped : "unsimulated",
       whyRealTime,
+      ...(damage !== undefined && { damage }),
       memoryLimitBytes,
       ...(this.#firstViolationAt > 0 && { violationAt: this.#firstViolationAt }),
       output: withRealPaths(output, folder),
@@ -297,6 +303,7 @@ class Program {
       }),
       ...this.#stream.switches.result(),
       ...(this.#stream.stacks.length > 0 && { stacks: `${Buffer.concat(this.#stream.stacks)}` }),
+      hottestLoop: this.#stream.hottestLoop(),
       reached: [...this.#reached],
     };
   }

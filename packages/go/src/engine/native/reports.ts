@@ -1,5 +1,7 @@
 import { createHash } from "node:crypto";
+import { basename } from "node:path";
 import type { RunReader } from "../run/reader.ts";
+import type { HotLoop } from "../run/runner.ts";
 import { SwitchCollector } from "../run/switches.ts";
 
 /** The kinds of reports, as reports_linux.go numbers them. */
@@ -13,8 +15,21 @@ const kinds = {
   stacks: 7,
   switch: 8,
   refusal: 9,
+  loop: 10,
 } as const;
 const headBytes = 16;
+/** See loops_linux.go and runtime/schedule.go. */
+const roundsPerSample = 16 * 20_000;
+/** A report never has more bytes than a string can hold. */
+const maxLength = 2 ** 29;
+
+/** Reports whether a program can have written this header. */
+function isHeader(kind: number, length: number): boolean {
+  if (kind === kinds.end) return length === 64;
+  if (kind === kinds.refusal) return length === 4;
+  if (kind === kinds.numbers && length % 4 !== 0) return false;
+  return kind >= kinds.text && kind <= kinds.loop && length >= 0 && length < maxLength;
+}
 
 /** What a program reports when it ends or prints stacks. */
 export interface ProgramReport {
@@ -41,12 +56,16 @@ export class ReportStream {
   #length = 0;
   readonly switches = new SwitchCollector();
   readonly stacks: Buffer[] = [];
+  /** The estimated rounds of each loop, by its line. */
+  readonly #rounds = new Map<string, number>();
   /** The latest one. A program that exits while it prints stacks sends two. */
   end: ProgramReport | undefined;
   /** What the test does that is not simulated, if it has ended for that reason. */
   whyRealTime: string | undefined;
   /** The number of the error with which a limit of the system has ended it. */
   refusal: number | undefined;
+  /** Why the stream cannot be read any further. The earlier reports have been passed on. */
+  damage: string | undefined;
 
   /** `ask` is called when a process waits to learn which program it is to start. */
   constructor(
@@ -60,6 +79,7 @@ export class ReportStream {
   }
 
   push(chunk: Uint8Array): void {
+    if (this.damage !== undefined) return;
     const length = this.#length + chunk.length;
     if (length > this.#bytes.length) {
       const larger = new Uint8Array(2 * length);
@@ -68,9 +88,19 @@ export class ReportStream {
     }
     this.#bytes.set(chunk, this.#length);
     this.#length = length;
-    const read = this.#read();
-    this.#bytes.copyWithin(0, read, this.#length);
-    this.#length -= read;
+    try {
+      const read = this.#read();
+      this.#bytes.copyWithin(0, read, this.#length);
+      this.#length -= read;
+    } catch (error) {
+      // A reader throws, too, if damaged bytes happen to look like a report.
+      this.damage = error instanceof Error ? error.message : String(error);
+    }
+  }
+
+  /** Call it if the program has exited by itself. Only a signal can end it within a report. */
+  checkComplete(): void {
+    if (this.#length > 0) this.damage ??= `the last report is cut off after ${this.#length} bytes`;
   }
 
   /** Reads all complete reports. Returns their length in bytes. */
@@ -84,8 +114,10 @@ export class ReportStream {
     };
     while (at + headBytes <= this.#length) {
       const head = at >> 2;
-      const kind = words[head];
+      const kind = words[head]!;
       const length = words[head + 1]!;
+      if (!isHeader(kind, length))
+        throw new Error(`a report has the kind ${kind} and the length ${length}`);
       const start = at + headBytes;
       const end = start + ((length + 3) & ~3);
       if (end > this.#length) break;
@@ -106,6 +138,7 @@ export class ReportStream {
         else if (kind === kinds.stacks) this.stacks.push(Buffer.from(bytes()));
         else if (kind === kinds.switch) this.switches.add(text());
         else if (kind === kinds.refusal) this.refusal = words[start >> 2];
+        else if (kind === kinds.loop) this.#loop(bytes());
         else this.whyRealTime = text();
       }
       at = end;
@@ -128,6 +161,17 @@ export class ReportStream {
       hasForeign: number(5) > 0,
       processes: number(6),
     };
+  }
+
+  #loop(report: Buffer): void {
+    const line = `${basename(report.toString("utf8", 4))}:${report.readInt32LE(0)}`;
+    this.#rounds.set(line, (this.#rounds.get(line) ?? 0) + roundsPerSample);
+  }
+
+  /** Returns the loop with the most rounds; undefined if all have few. */
+  hottestLoop(): HotLoop | undefined {
+    const [line, rounds] = [...this.#rounds].toSorted(([, a], [, b]) => b - a)[0] ?? [];
+    return line === undefined ? undefined : { line, rounds: rounds! };
   }
 
   /** Returns the hash of all reports and of the output. */

@@ -87,7 +87,7 @@ export interface BreakPoint {
  * Why a run was stopped. It used too much processor time as a whole (`overdue`), with the race
  * detector (`busy`) or without a switch of goroutines (`spinning`). It prints without end
  * (`output`). The time for all runs is over (`late`). It does what is not simulated, so that the
- * test needs real time (`unsimulated`).
+ * test needs real time (`unsimulated`). Its stream of reports is damaged (`unreadable`).
  */
 export type StopReason =
   | "overdue"
@@ -97,7 +97,15 @@ export type StopReason =
   | "output"
   | "late"
   | "closed"
-  | "unsimulated";
+  | "unsimulated"
+  | "unreadable";
+
+export interface HotLoop {
+  /** `raft.go:200` */
+  readonly line: string;
+  /** An estimate, from samples. */
+  readonly rounds: number;
+}
 
 export interface EngineRun {
   /** Undefined if the program did not end by itself. */
@@ -108,6 +116,8 @@ export interface EngineRun {
   readonly stopped: StopReason | undefined;
   /** If `stopped` is `unsimulated`, a line such as "opens a plugin". A stack may follow it. */
   readonly whyRealTime?: string | undefined;
+  /** If `stopped` is `unreadable`, what is wrong with its reports. */
+  readonly damage?: string;
   readonly schedule: Schedule;
   /** Of a watched run, or one with slow lines. */
   readonly switches?: Switches;
@@ -128,6 +138,8 @@ export interface EngineRun {
   readonly idleMs?: number;
   /** How often all goroutines waited. */
   readonly wakeUps?: number;
+  /** The loop with the most rounds. Only native programs report it. */
+  readonly hottestLoop?: HotLoop | undefined;
   readonly traceHash?: string;
   /** The names of the user's variables that it has read; `*` for the whole environment. */
   readonly readVariables?: readonly string[];
