@@ -1,6 +1,8 @@
 import { existsSync } from "node:fs";
 import type { ShownEvent } from "@raft-stress/harness";
 import type { Investigation } from "../reduce/reduction.ts";
+import { sumOf } from "../results/cause-count.ts";
+import { linesElsewhere } from "../results/other-lines.ts";
 import { cleanRunsToShowFix, formatInterval, wilsonInterval } from "../results/statistics.ts";
 import type { Cause, FailedRun, TestTally } from "../results/tally.ts";
 import { stoppedByFailures } from "../runner/goal.ts";
@@ -48,12 +50,16 @@ export function causeBlock(cause: Cause, options: ClosingOptions): readonly stri
     ...remarks(cause, shown, options).flatMap(([label, text]) => labelled(label, text, width)),
     ...(log === undefined ? [] : [`  log:    ${log}`, ...filesBeside(log)]),
     `  replay: ${proof?.command ?? options.replayCommand(job.test, job.seed, log)}`,
-    ...(proof?.goOn ? [`  resume: ${proof.goOn}`] : []),
+    ...(shown.resume ? [`  resume: ${shown.resume}`] : []),
     ...(external ? [`  exact:  ${external.command}`] : []),
     ...(fix === undefined ? [] : labelled("fixed", fix, width)),
   ];
+  const others = otherRunTexts(cause, shown).flatMap(({ text, log }) => [
+    ...labelled("other", text, width),
+    `${"".padEnd(labelWidth)}${log}`,
+  ]);
   const room = usualLines - fitted(headline, width).length - head.length - tail.length;
-  return [headline, ...head, ...evidenceLines(shown, plan, width, room), ...tail];
+  return [headline, ...head, ...evidenceLines(shown, plan, width, room), ...tail, ...others];
 }
 
 /** A shrunk plan gets more room, because each of its steps matters. */
@@ -138,7 +144,8 @@ function siteLines(shown: ShownCause, width: number): readonly string[] {
     (steps.length > 0 && headline.startsWith(`${at}:`)) ||
     facts.some((fact) => typeof fact === "string" && `${fact} `.includes(` ${at} `));
   const untold = shown.sites
-    .filter((site) => !isTold(site.place))
+    // Only this site says who has closed a channel, also if an event has the same line.
+    .filter((site) => site.role === "closed" || !isTold(site.place))
     // A caller needs the line that it calls above it.
     .map((site, i) =>
       i === 0 && site.role === "from" && !place ? { ...site, role: "caller" } : site,
@@ -176,17 +183,36 @@ function remarks(cause: Cause, shown: ShownCause, options: ClosingOptions): read
 /** Says in which subtests, and at which other lines, runs have failed in the same way. */
 export function alsoTexts({ otherLines }: Cause, { subtests }: ShownCause): readonly string[] {
   const counts = subtests.map(([name, count]) => `${name.slice(name.indexOf("/") + 1)} ${count}`);
-  // `a_test.go:43, :68`
-  const lines = otherLines
+  const lines = shortened(otherLines);
+  return [
+    ...(counts.length > 0 ? [`failures in ${counts.length} subtests: ${few(counts, 8)}`] : []),
+    ...(lines.length > 0 ? [`the same message at ${few(lines, 8)}`] : []),
+  ];
+}
+
+/** Sorts source lines, and names each file once: `a_test.go:43, :68`. */
+function shortened(lines: readonly string[]): readonly string[] {
+  return lines
     .toSorted((a, b) => a.localeCompare(b, "en", { numeric: true }))
     .map((line, i, all) => {
       const [file] = line.split(":");
       return all[i - 1]?.startsWith(`${file}:`) ? line.slice(file!.length) : line;
     });
-  return [
-    ...(counts.length > 0 ? [`failures in ${counts.length} subtests: ${few(counts, 8)}`] : []),
-    ...(lines.length > 0 ? [`the same message at ${few(lines, 8)}`] : []),
-  ];
+}
+
+/** Says which lines only other runs of the cause point to. Each text is followed by a log. */
+export function otherRunTexts({ count: runs, tests }: Cause, shown: ShownCause) {
+  const { steps, sites, failure, run } = shown;
+  const { lines = {} } = tests.map(({ found }) => found).reduce(sumOf);
+  const all = [...steps, ...(failure.explanation?.steps ?? []), ...sites];
+  const places = [...all, ...(failure.proof?.lines ?? [])].map(({ place }) => place);
+  return linesElsewhere(lines, places, runs)
+    .filter(({ log }) => log !== run.log)
+    .map(({ places: [first, ...more], count, log }) => {
+      const also = more.length > 0 ? ` (this one also to ${shortened(more).join(", ")})` : "";
+      const point = count === 1 ? "points" : "point";
+      return { text: `${count} of the ${runs} runs ${point} to ${first}${also}:`, log };
+    });
 }
 
 function few(items: readonly string[], most: number): string {
@@ -195,9 +221,10 @@ function few(items: readonly string[], most: number): string {
 }
 
 /** Returns the remarks on the run, and the result of experiments that have proven no line. */
-export function notesOf({ tests }: Cause, { failure }: ShownCause): readonly string[] {
+export function notesOf({ tests }: Cause, { failure, resume }: ShownCause): readonly string[] {
   const { notes = [], proof, waitedSinceMs } = failure;
-  const isNote = proof !== undefined && proof.lines === undefined && proof.rate === undefined;
+  const isNeedless = proof?.goOn !== undefined && resume === undefined;
+  const isNote = proof && proof.lines === undefined && proof.rate === undefined && !isNeedless;
   const hint = waitedSinceMs === undefined ? [] : shorterLimit(tests, waitedSinceMs / 1000);
   const nearMisses = new Set(tests.flatMap(({ found }) => found.nearMiss ?? []));
   return [

@@ -14,7 +14,7 @@ import { counted, grouped, wrap } from "../terminal/text.ts";
 import { type AcceptedReport, acceptedLists } from "./accepted-lines.ts";
 import { blockWidth, causeBlock } from "./cause-block.ts";
 import { coveredLines } from "./covered.ts";
-import { type Gaps, reservations } from "./reservations.ts";
+import { type Gaps, reservations, sentenceOf } from "./reservations.ts";
 import { fitted } from "./rows.ts";
 import { shownCause } from "./shown-cause.ts";
 import { invariantUse, statsLines, unreachedEvents } from "./stats-lines.ts";
@@ -91,7 +91,10 @@ export function closing(tally: Tally, options: ClosingOptions, paint: Paints): r
     ...skippedLine(tally).flatMap(wrapped),
     ...invariantsLine(tally, skippedInvariants).flatMap(wrapped),
     ...coveredLines(tally).flatMap(wrapped),
-    ...reservations(tally, { skippedInvariants, shortfalls }).flatMap(wrapped),
+    ...reservations(tally, { skippedInvariants }).flatMap(wrapped),
+    ...(shortfalls ?? []).flatMap((each) =>
+      wrap(sentenceOf(each), each.isLong ? blockWidth(options) : width),
+    ),
     ...nightPart(options, paint),
     ...wrapped(speedLine(tally, options)),
     ...(options.isReplay ? [] : adviceLines(tally, options)),

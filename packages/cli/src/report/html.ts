@@ -10,7 +10,7 @@ import type { RunResult } from "../results/run-result.ts";
 import { type Cause, causesOf, rowsOf, type Tally } from "../results/tally.ts";
 import type { Session } from "../suites/request.ts";
 import { markUnwritten } from "../terminal/output.ts";
-import { alsoTexts, notesOf } from "./cause-block.ts";
+import { alsoTexts, notesOf, otherRunTexts } from "./cause-block.ts";
 import { shownCause } from "./shown-cause.ts";
 
 export interface ReportParts {
@@ -76,6 +76,7 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
       ...shown.facts.filter((fact) => typeof fact === "string"),
       ...(place === undefined ? [] : [`at ${place}`]),
       ...alsoTexts(cause, shown).map((text) => `also: ${text}`),
+      ...otherRunTexts(cause, shown).map(({ text, log }) => `${text} ${log}`),
       ...notesOf(cause, shown),
     ],
     ...((proof?.lines || proof?.rate) && {
@@ -98,7 +99,7 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
     isAboutProgress: failure.aspect === "progress",
     commands: [
       { label: "replay", line: proof?.command ?? parts.replayCommand(job.test, job.seed) },
-      ...(proof?.goOn ? [{ label: "resume", line: proof.goOn }] : []),
+      ...(shown.resume ? [{ label: "resume", line: shown.resume }] : []),
       ...log,
     ],
     runs,

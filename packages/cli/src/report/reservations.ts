@@ -23,7 +23,7 @@ export function reservations(tally: Tally, gaps: Gaps): readonly string[] {
     ...skippedSubtestsLine(tally),
     ...fastLine(tally),
     ...lostCheckLines(tally),
-    ...busyLine(tally),
+    ...busyLines(tally),
     ...longRunLines(tally),
     ...distinct(tally.facts.of("slowed")).map(({ key, text }) => `Slow line ${key}: ${text}`),
     ...shortfalls.map(sentenceOf),
@@ -50,7 +50,13 @@ function fastLine({ tests }: Tally): readonly string[] {
   ];
 }
 
-function busyLine({ facts }: Tally): readonly string[] {
+function busyLines({ facts }: Tally): readonly string[] {
+  const loops = distinct(facts.of("busyLoop"));
+  if (loops.length > 0)
+    return [
+      ...loops.slice(0, 3).map(({ key, text }) => `A busy loop at ${key} makes runs slow: ${text}`),
+      "Let a loop that waits block on a sync.Cond or a channel, or call time.Sleep in each round",
+    ];
   const [slowest, ...others] = facts.of("busy");
   if (slowest === undefined) return [];
   const more = others.length > 0 ? `, and so do ${counted(others.length, "more test")}` : "";

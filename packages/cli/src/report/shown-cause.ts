@@ -28,6 +28,8 @@ export interface ShownCause {
   readonly sites: readonly Site[];
   /** The subtests with their numbers of failures, the highest first; none if there is only one. */
   readonly subtests: readonly (readonly [string, number])[];
+  /** The command that continues an unfinished search, if that is worth the time. */
+  readonly resume: string | undefined;
 }
 
 interface Context {
@@ -67,7 +69,19 @@ export function shownCause(cause: Cause, { explained, packageDirectory }: Contex
     place: isPlaceShown ? undefined : place,
     sites: sites.filter(({ place, source }) => source || !headline.startsWith(`${place}:`)),
     subtests: subtests.length > 1 ? subtests : [],
+    resume: needsSearch(cause, failure) ? failure.proof?.goOn : undefined,
   };
+}
+
+/**
+ * Slow lines make a rare failure frequent. One that most runs have needs none, and neither does one
+ * with an explanation, unless experiments have shown that it depends on a preemption.
+ */
+function needsSearch({ tests }: Cause, { proof, explanation, plan }: RunFailure): boolean {
+  if (plan !== undefined || (proof?.type !== "unproven" && proof?.type !== "outOfTime"))
+    return true;
+  const isFrequent = tests.some(({ tally, found }) => found.count > Math.max(1, tally.total / 2));
+  return !isFrequent && (proof.needsPreemption === true || !explanation?.steps.length);
 }
 
 /** Describes a cause in one line, with the values of its shortest run instead of `#`. */

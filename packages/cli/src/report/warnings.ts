@@ -1,4 +1,8 @@
 import { distinct, type Fact, type Facts, runsOf } from "../results/facts.ts";
+import { wrap } from "../terminal/text.ts";
+
+/** Leaves room for `raft-stress: ` in 100 columns. */
+const warningWidth = 87;
 
 /** Returns the lines for stderr on what the runs have shown. */
 export function warningsOfRuns(facts: Facts): readonly string[] {
@@ -14,7 +18,7 @@ export function warningsOfRuns(facts: Facts): readonly string[] {
     ...(leaks > 0 ? [`${leaking} left processes running, which were killed`] : []),
     ...facts.of("stopped").map(({ test, runs = 1, text }) => {
       const which = runs === 1 ? `a run of ${test}` : `${runs} runs of ${test}, one of them`;
-      return `not counted: --for stopped ${which} ${text}`;
+      return wrap(`not counted: --for stopped ${which} ${text}`, warningWidth).join("\n");
     }),
     ...sentences(facts, ({ runs }) => runs !== 0),
   ];

@@ -1,6 +1,7 @@
 // Counts the failures of one test by their causes.
 import type { FailureId } from "@raft-stress/harness/failure";
 import type { FailingCode } from "../fingerprint/anchor.ts";
+import { linesOfRun, type NamedLines, sumOfLines } from "./other-lines.ts";
 import { provenSources } from "./proven-sources.ts";
 import type { RunResult } from "./run-result.ts";
 
@@ -17,6 +18,8 @@ export interface CauseCount {
   shortest: FailedRun;
   /** How many of these failures each subtest of a Go test had. */
   subtests?: Readonly<Record<string, number>>;
+  /** The source lines that the explanations of these failures name. */
+  lines?: NamedLines;
   code?: FailingCode | undefined;
   /** The reason of its entry in --accepted, or else why the closest entry does not apply. */
   acceptedFor?: string | undefined;
@@ -89,6 +92,7 @@ export function sumOf(first: CauseCount, second: CauseCount): CauseCount {
     underLoad: first.underLoad + second.underLoad,
     shortest: runToShow(first.shortest, second.shortest),
     ...(subtests.size > 0 && { subtests: Object.fromEntries(subtests) }),
+    ...(second.lines && { lines: sumOfLines(first.lines, second.lines) }),
   };
 }
 
@@ -104,6 +108,7 @@ export function causesOfRun(result: RunResult, log?: string, firstAt = 0): reado
   const shortest = failedRun(result, log);
   return [failure, ...(failure?.further ?? [])].map((own) => {
     const subtests = own?.subtests?.map((name) => [name, 1]);
+    const lines = own === failure ? linesOfRun(result, log) : undefined;
     return {
       cause: own?.cause ?? outcome,
       id: own?.id,
@@ -112,6 +117,7 @@ export function causesOfRun(result: RunResult, log?: string, firstAt = 0): reado
       firstAt,
       shortest,
       ...(subtests && { subtests: Object.fromEntries(subtests) }),
+      ...(lines && { lines }),
     };
   });
 }

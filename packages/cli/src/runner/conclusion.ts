@@ -25,6 +25,8 @@ export interface Shortfall {
   readonly text: string;
   /** The tests that have no result because of it. */
   readonly tests?: readonly string[];
+  /** Whether it says where goroutines were, which is too long for one line even in a file. */
+  readonly isLong?: boolean;
 }
 
 /** Returns 0 only if a test has run, all failures are accepted, and nothing falls short. */
@@ -84,9 +86,10 @@ function unfinishedTests({ tests, facts }: Tally, { ranges }: Demands): readonly
     tests,
   });
   return [
-    ...stopped.map(({ test, text }) =>
-      shortfall(`${test} has no finished run: --for stopped it ${text}`, [test!]),
-    ),
+    ...stopped.map(({ test, text }) => ({
+      ...shortfall(`${test} has no finished run: --for stopped it ${text}`, [test!]),
+      isLong: true,
+    })),
     ...(others.length > 0
       ? [shortfall(`No finished run when the command ended: ${others.join(", ")}`, others)]
       : []),
@@ -113,7 +116,7 @@ function endlessRuns({ tests, facts }: Tally): readonly Shortfall[] {
     const longestMs = -(longRuns.find(({ test }) => test === name)?.rank ?? -1000 * real.mean);
     if (-run.rank! <= endlessFactor * longestMs) return [];
     const text = `A run of ${name} appears to hang: --for stopped it ${run.text}`;
-    return { status: exitCodes.noEvidence, text };
+    return { status: exitCodes.noEvidence, text, isLong: true };
   });
 }
 

@@ -34,7 +34,7 @@ export function reportSlowRuns(
   const due = runs.filter((run) => Math.floor(run.runMs / slowMs) > (reported.get(key(run)) ?? 0));
   for (const run of due) reported.set(key(run), Math.floor(run.runMs / slowMs));
   const others = `more runs, for at least ${formatDuration(slowMs)}`;
-  for (const line of listed(due, "still running", others)) notify(line);
+  for (const line of stillGoing(due, others)) notify(line);
 }
 
 /** A run is never reported as unusual before it has taken so many real milliseconds. */
@@ -58,9 +58,9 @@ export function watchUnusualRuns(
       if (!limit || run.runMs < Math.max(limit.unusualMs, 2 * (reportedMs.get(name) ?? 0)))
         return [];
       reportedMs.set(name, run.runMs);
-      return { ...run, where: limit.why };
+      return run.hasFailed ? run : { ...run, where: limit.why };
     });
-    for (const line of listed(due, "still running", "more runs")) notify(line);
+    for (const line of stillGoing(due, "more runs", onNextLine)) notify(line);
   }, 1000);
 }
 
@@ -70,12 +70,18 @@ const leastMs = 1000;
 /** Returns a line for each run that an interrupt ended, as one of them may have hung. */
 export function interruptedRuns(runs: readonly CurrentRun[]): readonly string[] {
   const long = runs.filter(({ runMs }) => runMs >= leastMs);
-  return listed(
-    long,
-    "interrupted",
-    "more runs",
-    (where) => `\n${wrap(`  ${where}`, 100).join("\n")}`,
-  );
+  return listed(long, "interrupted", "more runs", onNextLine);
+}
+
+const onNextLine = (where: string) => `\n${wrap(`  ${where}`, 100).join("\n")}`;
+
+/** A run that has failed is not "still running", which would suggest that it hangs. */
+function stillGoing(runs: readonly CurrentRun[], others: string, placed?: typeof onNextLine) {
+  const [running, failed] = [false, true].map((has) => runs.filter((it) => !!it.hasFailed === has));
+  return [
+    ...listed(running!, "still running", others, placed),
+    ...listed(failed!, "explaining a failure", others, placed),
+  ];
 }
 
 function listed(

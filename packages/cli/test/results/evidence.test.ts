@@ -39,7 +39,9 @@ it("a stopped run seems endless beside far shorter ones, until it is finished", 
     }
     return shortfallsOf(tally, {});
   };
-  expect(after([1, 3])).toEqual([{ status: 5, text: expect.stringContaining("appears to hang") }]);
+  expect(after([1, 3])).toMatchObject([
+    { status: 5, text: expect.stringContaining("appears to hang") },
+  ]);
   expect(after([1, 900])).toEqual([]);
   expect(after([1, 3], [2, 3], [3, 3], [4, 3], [5, 2000])).toEqual([]);
   expect(after([1, 3], [0, 3])).toEqual([]);

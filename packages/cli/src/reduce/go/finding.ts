@@ -88,6 +88,8 @@ export function proofOf(finding: Finding): Omit<Proof, "command"> {
     ...(lines.length > 0 && { lines }),
     ...(finding.type === "slowLines" && { meanwhile: finding.meanwhile }),
     ...("withGoTest" in finding && finding.withGoTest && { withGoTest: finding.withGoTest }),
+    ...(finding.type === "unproven" &&
+      (finding.last !== undefined || finding.control.runs > 0) && { needsPreemption: true }),
     ...("isUnfinished" in finding && { isUnfinished: finding.isUnfinished }),
   };
 }
