@@ -43,6 +43,7 @@ describe.runIf(has("go"))("an accepted failure", () => {
         package: "flaky",
         test: "TestDice",
         cause: "dice_test.go: bad luck",
+        id: { location: "dice_test.go", message: "bad luck" },
         code: 't.Fatal("bad luck")',
         anchor: expect.any(String),
         maxRate: expect.stringMatching(/^\d\d%$/),
