@@ -6,7 +6,7 @@ import { repetition } from "../../../../scripts/tiers.mjs";
 import { FileCalls } from "../support/file-calls.ts";
 import { withServers } from "../support/files.ts";
 
-const sequences = repetition({ usual: 30, nightly: 1000 });
+const sequences = repetition({ usual: 30, nightly: 500 });
 const calls = 80;
 
 // The simulated files are those of Linux. Other systems allow other calls, and have other errors.

@@ -74,6 +74,9 @@ export class FileCalls {
   #pathCall(): Call {
     const [path, other, data] = [this.#path(), this.#path(), this.#data()];
     const [recursive, force] = [this.#pick([true, false]), this.#pick([true, false])];
+    const outer = join(this.#top, this.#pick(["a", "b", "c"]));
+    // Below a dangling link, Node's own forms of a recursive mkdir have different errors.
+    const nested = this.#hasLinks ? outer : path;
     const withLinks: Call[] = [
       ["symlink", this.#pick(["a", "b", "c", other]), path],
       ["symlink", this.#pick(["a", "b", "c", other]), path],
@@ -92,14 +95,14 @@ export class FileCalls {
       ["link", path, other],
       ["lstat", path],
       ["mkdir", path],
-      ["mkdir", path, { recursive: true }],
-      ["mkdir", `${path}/`, { recursive, mode: 0o770 }],
+      ["mkdir", nested, { recursive: true }],
+      ["mkdir", `${nested}/`, { recursive, mode: 0o770 }],
       ["readFile", path, this.#pick([undefined, "utf8", { encoding: "hex" }, { flag: "a+" }])],
       ["readdir", this.#pick([path, this.#top]), { withFileTypes: force }],
       ["rename", path, other],
       ["rename", path, other],
       // Below a file or a loop of links, the error of rmSync depends on Node's version.
-      ["rm", join(this.#top, this.#pick(["a", "b", "c"])), { recursive, force }],
+      ["rm", outer, { recursive, force }],
       ["rmdir", path],
       ["stat", path, { bigint: force }],
       ["truncate", path, this.#random.int(0, 12)],
