@@ -1,6 +1,6 @@
 // Keeps the stream of reports whole when the host stops a run. SIGQUIT can arrive in any thread and
-// at any instruction, and its handler sends a last report. If that happened in the middle of another
-// report or of a write, the host would get half a report, or a part of the buffer twice.
+// at any instruction, and its handler sends a last report. If that happened in the middle of
+// another report or of a write, the host would get half a report, or a part of the buffer twice.
 
 package runtime
 
@@ -49,7 +49,7 @@ func raftStressEndReport(isOutermost bool) {
 	releasem(getg().m)
 }
 
-// raftStressPutsOff reports whether a signal must wait for the end of the report that it interrupts.
+// raftStressPutsOff reports whether a signal must wait for the end of a report.
 //
 //go:nowritebarrierrec
 func raftStressPutsOff(signal uint32) bool {
