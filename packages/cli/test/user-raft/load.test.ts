@@ -88,7 +88,8 @@ describe("a Raft is loaded", () => {
       "node_modules/esm-dep/index.mjs": "export const fromEsm = 'esm';",
       "node_modules/cjs-dep/package.json": '{ "main": "main.js" }',
       "node_modules/cjs-dep/main.js":
-        "leaked = module.require('util').types.isMap(new Map()); module.exports = 'cjs' + leaked;",
+        "var own = module; leaked = own.require('util').types.isMap(new Map());" +
+        "module.exports = 'cjs' + leaked;",
     });
     expect(log).toMatch(
       /INFO S2 #\d+ 0 Follower lead 8 esm cjstrue configured plain 7 raft\.ts src\n/,
