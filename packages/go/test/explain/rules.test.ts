@@ -411,9 +411,9 @@ describe("goroutines that wait", () => {
   it("name the blocked holder of their lock even after a short wait", () => {
     const both = waiting(10, "sync.Mutex.Lock", lock(20)) + waiting(20, "chan send");
     const short = both.replaceAll(/waited: \d+ ms/g, "waited: 300 ms");
-    const fact =
-      "S1 waits for a lock at raft.go:10; a goroutine took it at raft.go:7, and waits at raft.go:20";
-    expect(stuck(short)).toContain(fact);
+    expect(stuck(short)[0]).toMatch(
+      /^- S1 waits for a lock at \S*go:10; a goroutine took it at \S*:7, and waits at \S*go:20$/,
+    );
     // A sleep without a call of Sleep in that line is a delay of the schedule.
     expect(stuck(short.replace("[chan send", "[sleep")).join()).not.toContain("took it");
   });
