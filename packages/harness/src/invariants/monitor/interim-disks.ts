@@ -60,7 +60,8 @@ export class InterimDisks {
     const disk = diskOf(server, interim.saved);
     if (!disk?.isComplete || simulation.stopped) return;
     const { snapshotIndex } = interim;
-    if (disk.baseServiceIndex > snapshotIndex) {
+    // A Raft with its own snapshots keeps them in its state.
+    if (disk.baseServiceIndex > snapshotIndex && !this.checks.hasOpaqueSnapshots) {
       snapshotConsistency.savedSeparately(server, disk.baseIndex, snapshotIndex);
       return;
     }
