@@ -14,6 +14,7 @@ export async function makeRaft(env: RaftEnv) {
     stateMachine: { apply: adapter.apply, snapshot: adapter.snapshot, restore: adapter.restore },
   });
   return adapter.raft({
+    node,
     receive: (message, from) => node.receive(from, message),
     propose: (command) => node.propose(command),
     compact: () => node.compact(),

@@ -1,6 +1,7 @@
-import type { Raft, RaftEnv, RaftView, StartResult } from "../api.ts";
+import type { Members, Raft, RaftEnv, RaftView, StartResult } from "../api.ts";
 import type { AppliedCommands } from "./applied-commands.ts";
-import type { LogEntry, NodeHooks } from "./types.ts";
+import { optionalMethods, refused } from "./optional-methods.ts";
+import type { LogEntry, NodeHooks, NodeMembers } from "./types.ts";
 
 /** The arguments of the RPC method `Call`. */
 export interface Envelope<Message> {
@@ -21,6 +22,9 @@ export function adaptedRaft<Id, Message, Entry extends LogEntry>(
   }
   const inspect = () => viewOf(node, ids, applied);
   return {
+    ...optionalMethods(env, ids, node, inspect),
+    // The harness reads this key. A plain name could be a field of a Raft without an adapter.
+    ...{ [Symbol.for("raft-stress.node")]: node.node },
     inspect,
     start: starter(env, inspect, (command) => node.propose(command)),
     getState() {
@@ -71,9 +75,7 @@ function starter(env: RaftEnv, inspect: () => RaftView, propose: (command: unkno
         (value) => value === false && dropped(),
         (error: unknown) => {
           dropped();
-          // A node rejects proposals when it loses its leadership, but not with these errors.
-          if (error instanceof TypeError || error instanceof ReferenceError) throw error;
-          env.log("INFO", `propose() was rejected: ${String(error)}`);
+          refused(env, "propose", error);
         },
       );
     }
@@ -86,7 +88,7 @@ function viewOf<Id, Entry extends LogEntry>(
   ids: readonly Id[],
   applied: AppliedCommands,
 ): RaftView {
-  const { role, term, votedFor, commitIndex: committed, log, snapshot } = node.state();
+  const { role, term, votedFor, commitIndex: committed, log, snapshot, members } = node.state();
   if (typeof log?.at !== "function") throw wrong("log", "an array of entries", log);
   const base = integer("snapshot.index", snapshot?.index ?? 0);
   const lastIndex = base + integer("log.length", log.length);
@@ -96,6 +98,7 @@ function viewOf<Id, Entry extends LogEntry>(
   if (vote < 0 && votedFor && votedFor !== -1)
     throw wrong("votedFor", `null or one of ${ids.join(", ")}`, votedFor);
   return {
+    ...(members && { members: membersOf(members, ids) }),
     role: roleOf(role),
     currentTerm: integer("term", term),
     votedFor: vote < 0 ? undefined : vote,
@@ -115,6 +118,20 @@ function viewOf<Id, Entry extends LogEntry>(
         if (node.isCommand === undefined || node.isCommand(entryAt(index))) count++;
       return count;
     },
+  };
+}
+
+function membersOf<Id>(members: NodeMembers<Id>, ids: readonly Id[]): Members {
+  const servers = (name: string, list: readonly Id[]) => {
+    if (Array.isArray(list) && list.every((id) => ids.includes(id)))
+      return list.map((id) => ids.indexOf(id));
+    throw wrong(`members.${name}`, `an array of ids among ${ids.join(", ")}`, list);
+  };
+  const { voters, oldVoters, learners = [] } = members;
+  const old = oldVoters?.length ? [servers("oldVoters", oldVoters)] : [];
+  return {
+    voterSets: [...old, servers("voters", voters)],
+    learners: servers("learners", learners),
   };
 }
 

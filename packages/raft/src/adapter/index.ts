@@ -4,7 +4,7 @@ import { AppliedCommands } from "./applied-commands.ts";
 import type { Integer, LogEntry, NodeHooks } from "./types.ts";
 
 export type { RaftEnv, RaftMessage } from "../api.ts";
-export type { NodeHooks, NodeState } from "./types.ts";
+export type { NodeHooks, NodeMembers, NodeState } from "./types.ts";
 
 /** What a node of an existing Raft needs from the tests. The functions do not use `this`. */
 export interface Adapter<Id> {
@@ -13,6 +13,8 @@ export interface Adapter<Id> {
   readonly ids: Id[];
   /** The ids of the other nodes. */
   readonly peers: Id[];
+  /** The first voters, for a Raft with membership changes. Empty on a node that joins later. */
+  readonly initialVoters: Id[];
   /** Sends a one-way message. */
   send(to: Id, message: unknown): void;
   /** Sends a request and resolves to its reply. Rejects if either is lost. */
@@ -46,6 +48,7 @@ export function createAdapter<Id extends string | number | bigint = string>(
     id: ids[env.me]!,
     ids: [...ids],
     peers: ids.toSpliced(env.me, 1),
+    initialVoters: env.initialVoters.map((server) => ids[server]!),
     send: (to, message) => env.send!(serverOf(to), message),
     async call<Reply>(to: Id, message: unknown) {
       const reply = await env.peers[serverOf(to)]!.call("Call", { from: env.me, message });

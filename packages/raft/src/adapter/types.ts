@@ -17,6 +17,15 @@ export interface NodeState<Id, Entry> {
   readonly log: { readonly length: number; at(position: number): Entry | undefined };
   /** The index and term of the entry before `log`, if the log has been compacted. */
   readonly snapshot?: { readonly index: Integer; readonly term: Integer } | null | undefined;
+  /** With `changeMembers`: the latest membership in the log, whether or not it is committed. */
+  readonly members?: NodeMembers<Id> | undefined;
+}
+
+export interface NodeMembers<Id> {
+  readonly voters: readonly Id[];
+  /** During joint consensus, the voters of the old membership. */
+  readonly oldVoters?: readonly Id[] | null | undefined;
+  readonly learners?: readonly Id[] | undefined;
 }
 
 /** How the tests reach one node of an existing Raft. */
@@ -34,6 +43,20 @@ export interface NodeHooks<Id, Message, Entry> {
   isCommand?(entry: Entry): boolean;
   /** Asks the node to take a snapshot. Without this hook, the tests of part 2D are left out. */
   compact?(): unknown;
+  /**
+   * Starts a membership change; called only on a leader, and again until `state().members` shows
+   * it. Return `false` to refuse it: the tests then ask for a change of one voter at a time.
+   */
+  changeMembers?(voters: Id[], learners: Id[]): unknown;
+  /**
+   * Starts a linearizable read. Resolves to the log index that must be applied before the state
+   * machine is read. To refuse, it may reject or resolve to undefined.
+   */
+  readIndex?(): Promise<Integer | undefined> | Integer | undefined;
+  /** Starts to hand leadership to another node; called only on a leader. */
+  transferLeadership?(to: Id): unknown;
+  /** What your own tests get from `cluster.node()` and `cluster.call()`. */
+  readonly node?: unknown;
   /** Needed only for messages that raft-stress does not recognize. */
   toRaftMessage?(message: Message): RaftMessage | undefined;
 }
