@@ -22,6 +22,9 @@ export interface FailureId {
   readonly message?: string | undefined;
 }
 
+/** The `check` of a failure that is a mistake in the user's test, and says nothing of the Raft. */
+export const testMistakeCheck = "test-mistake";
+
 export const idFields = ["check", "component", "location", "message"] as const;
 
 /** Reports whether an id tells its failure from the other ways in which a test can fail. */

@@ -10,6 +10,7 @@ export {
   isSpecific,
   locationsOf,
   positionText,
+  testMistakeCheck,
 } from "./id.ts";
 export {
   pytestError,
