@@ -1,16 +1,16 @@
 import { aspectOf } from "./adversary/excused.ts";
-import {
-  evidenceLines,
-  ImplementationError,
-  InvariantViolation,
-  type RunError,
-} from "./failure.ts";
+import { evidenceLines, InvariantViolation, type RunError } from "./failure.ts";
 import type { Monitor } from "./invariants/monitor/monitor.ts";
 import type { Failure } from "./run-types.ts";
 import type { Lab } from "./scenarios/lab/lab.ts";
 import type { Simulation } from "./sim/simulation.ts";
 import type { Trace, TraceLevel } from "./sim/trace.ts";
-import { firstPlace, withScriptPositions, withSourcePositions } from "./source-positions.ts";
+import {
+  firstPlace,
+  sourceAt,
+  withScriptPositions,
+  withSourcePositions,
+} from "./source-positions.ts";
 
 export function recordFailure({ trace }: Simulation, failure: Failure): void {
   if (failure.server === undefined) trace.test(failure.reason);
@@ -26,6 +26,7 @@ export function describeFailure(
 ): Failure {
   const { id, cause, expected, seen, server, timeline, symptom } = error.details;
   const stack = error.stack === undefined ? undefined : withSourcePositions(error.stack);
+  const place = stack ? firstPlace(stack) : undefined;
   return {
     id: id ?? { message: cause },
     cause,
@@ -40,7 +41,8 @@ export function describeFailure(
     timeline,
     ...(symptom && { symptom }),
     stack,
-    place: error instanceof ImplementationError && stack ? firstPlace(stack) : undefined,
+    place,
+    ...(place !== undefined && id?.location !== undefined && { excerpt: sourceAt(place) }),
     ...(error instanceof InvariantViolation ? describeViolation(error, monitor) : {}),
   };
 }

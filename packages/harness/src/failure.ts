@@ -12,8 +12,12 @@ import type { Symptom } from "./symptom.ts";
 /**
  * The kind of requirement that a failure breaks. Safety must hold on any network. Progress and
  * economy (few RPCs, few bytes) are required only while messages are not delayed for long.
+ *
+ * The others occur only in users' tests. `assertion`: it holds if the scenario runs as written.
+ * `scenario`: the scenario cannot go on, because of the Raft or the test. `mistake`: the test is
+ * wrong.
  */
-export type Aspect = "safety" | "progress" | "economy";
+export type Aspect = "safety" | "progress" | "economy" | "assertion" | "scenario" | "mistake";
 
 export interface Details {
   /** Default: the cause, as the message of the test. */

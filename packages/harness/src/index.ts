@@ -3,7 +3,7 @@ export type { Explanation, ShownEvent, ShownEvent as Step } from "./explain/expl
 export type { Evidence } from "./failure.ts";
 export { type ProbeEnd, probe } from "./probe.ts";
 export * from "./results.ts";
-export { runIteration, type ServiceImplementation } from "./run.ts";
+export { runIteration, runTest, type ServiceImplementation } from "./run.ts";
 export type {
   ClockKind,
   Failure,
@@ -33,3 +33,4 @@ export type {
   TraceEntry,
   TraceLevel,
 } from "./sim/trace.ts";
+export { declaredTests, type TestFile, type UserTest } from "./user-tests/declare.ts";

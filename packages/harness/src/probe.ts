@@ -4,7 +4,7 @@ import { recovered } from "./cluster/recovery.ts";
 import { checkFirstState, ShapeError } from "./cluster/shape.ts";
 import { HarnessFault, ImplementationError, isOfClass, StuckError } from "./failure.ts";
 import type { ClockKind } from "./run-types.ts";
-import { type OptionalMethod, optionalMethods } from "./scenarios/lab/lab-test.ts";
+import { isUsable, type OptionalMethod, optionalMethods } from "./scenarios/lab/lab-test.ts";
 import { defaultLimits } from "./sim/limits.ts";
 import { runReal, runVirtual, startStopwatchUs } from "./sim/run-loop.ts";
 import { type BeforeEvent, EventReporter } from "./sim/run-observer.ts";
@@ -55,15 +55,6 @@ export async function probe(
   simulation.recent.giveBack();
   sandbox.endRun?.();
   return probeEnd(simulation.error, methods);
-}
-
-/** Reports whether the tests can use an optional method. */
-function isUsable(raft: Raft, name: OptionalMethod): boolean {
-  if (typeof raft[name] !== "function") return false;
-  if (name === "snapshot") return raft.snapshotSupport !== "none";
-  if (name === "changeMembers") return raft.inspect?.().members !== undefined;
-  // A Raft may have a private transferLeadership() that chooses the successor itself.
-  return name === "readIndex" || raft[name].length > 0 || !/^[^(]*\(\s*\)/.test(`${raft[name]}`);
 }
 
 /** The first call of every test is getState(), so it is checked too. */

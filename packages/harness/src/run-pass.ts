@@ -15,7 +15,7 @@ import {
 import { describeFailure, recordFailure } from "./failure-text.ts";
 import { Monitor } from "./invariants/monitor/monitor.ts";
 import { unansweredCalls } from "./net/unanswered.ts";
-import type { Failure, Outcome, RunSettings } from "./run-types.ts";
+import type { Failure, Goal, Outcome, RunSettings } from "./run-types.ts";
 import { layerNotes } from "./scenarios/kv/layers.ts";
 import { Lab, type LabCounts } from "./scenarios/lab/lab.ts";
 import { clusterSize, type LabTest } from "./scenarios/lab/lab-test.ts";
@@ -26,6 +26,7 @@ import type { RunObserver } from "./sim/run-observer.ts";
 import { sandbox } from "./sim/sandbox.ts";
 import type { Omission, Seed } from "./sim/seed.ts";
 import { Simulation } from "./sim/simulation.ts";
+import { notesOnUserTest } from "./user-tests/notes.ts";
 
 /** The result of executing a run once. A run is executed again to confirm or explain a failure. */
 export interface Pass {
@@ -34,6 +35,7 @@ export interface Pass {
   /** A failure that the run's schedule excuses. */
   readonly excused: Failure | undefined;
   readonly counts: LabCounts;
+  readonly goals: readonly Goal[] | undefined;
   readonly simulation: Simulation;
   readonly monitor: Monitor | undefined;
   /** Whether a server may have seen another server's changes to built-in objects. */
@@ -118,6 +120,8 @@ export async function runPass(
     if (error !== undefined && isAboutProgress(error)) notes = unansweredCalls(simulation);
     if (test.service !== undefined && isRunError(error))
       notes = [...layerNotes(error, cluster), ...notes];
+    if (lab.userScript !== undefined && isRunError(error))
+      notes = [...notesOnUserTest(error, lab), ...notes];
     cluster.shutDown();
   };
   await (settings.clock === "real"
@@ -134,7 +138,14 @@ export async function runPass(
       ? []
       : simulation.recent.lines(simulation.methods);
   simulation.recent.giveBack();
-  const common = { counts, simulation, monitor, sharedChanges, lastEvents };
+  const common = {
+    counts,
+    goals: lab.userScript?.goals(),
+    simulation,
+    monitor,
+    sharedChanges,
+    lastEvents,
+  };
   if (error === undefined)
     return { outcome: "pass", failure: undefined, excused: undefined, ...common };
   const failure = {

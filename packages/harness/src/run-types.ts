@@ -53,6 +53,15 @@ export interface Failure extends RunFailure {
   readonly event: number;
 }
 
+/** Something that at least one run of a user's test is meant to reach, such as a `sometimes`. */
+export interface Goal {
+  /** Identifies it in all runs of its test. */
+  readonly key: string;
+  /** What to say if no run reaches it. */
+  readonly text: string;
+  readonly isReached: boolean;
+}
+
 export interface IterationResult {
   readonly job: Job;
   readonly outcome: Outcome;
@@ -79,6 +88,8 @@ export interface IterationResult {
   readonly checkCounts?: readonly number[];
   /** Counts of the situations that the tests aim at, in the order of `coverageKeys`. */
   readonly coverage?: readonly number[];
+  /** Only of a user's test. */
+  readonly goals?: readonly Goal[];
   readonly failure?: Failure;
   /** With checks `race`: the adversarial schedule, and which requirements were checked. */
   readonly schedule?: string;

@@ -37,9 +37,19 @@ export async function runIteration(
   makeRaft: MakeRaft,
   settings: RunSettings,
   kv: ServiceImplementation = {},
+): Promise<IterationResult> {
+  return runTest(findTest(job.test), job, makeRaft, settings, kv);
+}
+
+/** Like `runIteration`, for a test that need not be a built-in one. */
+export async function runTest(
+  test: LabTest,
+  job: Job,
+  makeRaft: MakeRaft,
+  settings: RunSettings,
+  kv: ServiceImplementation = {},
   repeatsLeft = 3,
 ): Promise<IterationResult> {
-  const test = findTest(job.test);
   const raftOf = ({ service }: LabTest) => (service && kv.makeRaft) ?? makeRaft;
   const seed = simulationSeed(job);
   const startMs = performance.now();
@@ -60,8 +70,8 @@ export async function runIteration(
   const { outcome, failure, log } = await conclude(first, difference, settings, pass);
   // The sandbox has recorded the changed properties, and isolates them in the next run.
   if (sharedChanges && repeatsLeft > 0)
-    return runIteration(job, makeRaft, settings, kv, repeatsLeft - 1);
-  const { simulation, counts, monitor, excused } = first;
+    return runTest(test, job, makeRaft, settings, kv, repeatsLeft - 1);
+  const { simulation, counts, monitor, excused, goals } = first;
   return {
     job,
     outcome,
@@ -77,6 +87,7 @@ export async function runIteration(
     ...(monitor === undefined
       ? {}
       : { checkCounts: monitor.checkCounts(), coverage: monitor.coverage.values() }),
+    ...(goals === undefined ? {} : { goals }),
     ...(failure === undefined ? {} : { failure }),
     ...(schedule === undefined ? {} : { schedule: describeSchedule(schedule) }),
     ...(excused === undefined ? {} : { excused: excused.reason }),

@@ -104,6 +104,16 @@ export function firstPlace(stack: string): string | undefined {
   return own.find((found) => !accessor.test(found)) ?? own[0] ?? places[0];
 }
 
+/** Returns the line of code at a result of `firstPlace`; none if the file is on another machine. */
+export function sourceAt(place: string): readonly string[] {
+  const [, file = "", line] = /^(.+?):(\d+):\d+/.exec(place) ?? [];
+  try {
+    return [readFileSync(file, "utf8").split("\n")[Number(line) - 1]!.trim()];
+  } catch {
+    return [];
+  }
+}
+
 /** Reports whether a place is in an installed package, or in the adapter of raft-stress. */
 export function isLibrary(place: string): boolean {
   return /node_modules\/|packages\/raft\/(src|dist)\/adapter\//.test(place);

@@ -25,6 +25,6 @@ export function isExcused(
   const aspect = aspectOf(error);
   if (aspect === "safety") return false;
   if (omitsSteps) return true;
-  if (schedule === undefined) return false;
-  return aspect === "progress" ? !schedule.fair : schedule.boundUs > economicalBoundUs;
+  if (schedule === undefined || aspect === "assertion" || aspect === "mistake") return false;
+  return aspect === "economy" ? schedule.boundUs > economicalBoundUs : !schedule.fair;
 }

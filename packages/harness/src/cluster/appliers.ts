@@ -116,10 +116,12 @@ export class SnapshotApplier implements Applier {
     }
     applyInOrder(this.#server, this.#logs, index, command);
     this.#lastApplied = index;
-    if ((index + 1) % this.#plan.snapshotInterval === 0) this.#takeSnapshot(index, raft);
+    if ((index + 1) % this.#plan.snapshotInterval === 0) this.takeSnapshot(raft);
   }
 
-  #takeSnapshot(index: number, raft: Raft | undefined): void {
+  /** Passes a snapshot of all applied commands to Raft. */
+  takeSnapshot(raft: Raft | undefined): void {
+    const index = this.#lastApplied;
     while (this.#written < index)
       this.#text += `,${JSON.stringify(this.#logs.at(this.#server, ++this.#written)) ?? "null"}`;
     const snapshot = encoder.encode(`[${index},${this.#text}]`);

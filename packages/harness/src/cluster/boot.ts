@@ -35,6 +35,7 @@ export function bootServer(
   );
   simulation.runAs(server);
   const startRaft = (applier: Applier) => {
+    incarnation.applier = applier;
     const env = raftEnv(cluster, machine, incarnation, boot, applier);
     try {
       incarnation.raft = recovered(cluster.makeRaft(env));

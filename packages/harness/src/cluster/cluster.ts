@@ -4,7 +4,7 @@ import { copyOverWire } from "../net/wire.ts";
 import { mix32 } from "../sim/random.ts";
 import type { Servers } from "../sim/sim-event.ts";
 import type { Simulation } from "../sim/simulation.ts";
-import { labSnapshots } from "./appliers.ts";
+import { type Applier, labSnapshots } from "./appliers.ts";
 import { defaultPace } from "./apply-channel.ts";
 import { bootServer } from "./boot.ts";
 import { Connections } from "./connections.ts";
@@ -115,6 +115,11 @@ export class Cluster extends Connections implements ObservedCluster {
   /** The Raft of a running server. Call it only in an event of that server. */
   raft(server: number): Raft | undefined {
     return this.isAlive(server) ? this.machines[server]!.incarnation!.raft : undefined;
+  }
+
+  /** The state machine of a running server. */
+  applier(server: number): Applier | undefined {
+    return this.isAlive(server) ? this.machines[server]!.incarnation!.applier : undefined;
   }
 
   /** Returns the server with the largest persisted Raft state. */

@@ -3,6 +3,7 @@ import type { Raft } from "@raft-stress/raft/api";
 import type { ClientEnd } from "../net/network.ts";
 import type { Files, HostDisk } from "../sim/host-disk.ts";
 import type { Incarnation } from "../sim/sim-event.ts";
+import type { Applier } from "./appliers.ts";
 import { defaultPace } from "./apply-channel.ts";
 
 import type { MemoryPersister } from "./persister.ts";
@@ -39,6 +40,8 @@ export class ServerIncarnation implements Incarnation {
   /** The highest index applied by `service`; 0 without one. */
   lastApplied = 0;
   raft: Raft | undefined = undefined;
+  /** Receives what Raft applies. */
+  applier: Applier | undefined = undefined;
   /** Set when the server boots. */
   fileDisk: (HostDisk & { detach(): Files | undefined }) | undefined = undefined;
   /** The service above Raft; undefined for the test's own, which only records commands. */

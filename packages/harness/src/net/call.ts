@@ -33,6 +33,15 @@ const {
   handlerPoll: pollKind,
 } = eventKinds;
 
+/** Sees each request and reply that is about to arrive. */
+export interface Interceptor {
+  /**
+   * Returns true to keep the message from arriving. The interceptor must then drop the call, or
+   * schedule its event again, unless it holds the message for ever.
+   */
+  intercepts(call: Call): boolean;
+}
+
 /** While a handler runs, the network checks at this interval that its server still exists. */
 const handlerPollUs = 100_000;
 
@@ -121,6 +130,9 @@ export class Call implements EventAction, Packet {
   }
 
   run({ kind }: SimEvent): void {
+    const { interceptor } = this.network;
+    const isArrival = interceptor !== undefined && (kind === requestKind || kind === replyKind);
+    if (isArrival && interceptor.intercepts(this)) return;
     switch (kind) {
       case requestKind:
         this.dispatch();
@@ -138,6 +150,18 @@ export class Call implements EventAction, Packet {
       default:
         this.deliverReply();
     }
+  }
+
+  /** The request or reply in transit. `isAddresseeUp`: the process it was sent to still runs. */
+  inTransit() {
+    const { end, isReply } = this;
+    return {
+      isReply,
+      from: isReply ? end.to : end.from,
+      to: isReply ? end.from : end.to,
+      value: isReply ? this.reply : this.args,
+      isAddresseeUp: (isReply ? this.caller : this.server?.incarnation)?.alive === true,
+    };
   }
 
   release(crashed: Incarnation): void {
@@ -272,8 +296,8 @@ export class Call implements EventAction, Packet {
     this.network.simulation.schedule(event, delayUs);
   }
 
-  /** The link is cut: the call fails after a timeout. */
-  private failAfterTimeout(): void {
+  /** The message is lost: the call fails after a timeout. */
+  failAfterTimeout(): void {
     this.lose(delayOf(failToReach(this)));
   }
 

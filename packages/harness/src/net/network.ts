@@ -3,7 +3,7 @@ import { mix32, randomKeys } from "../sim/random.ts";
 import { hasStep, type StepKind } from "../sim/seed.ts";
 import type { Incarnation } from "../sim/sim-event.ts";
 import type { Simulation } from "../sim/simulation.ts";
-import { Call, ignoreReply, OneWayCall } from "./call.ts";
+import { Call, type Interceptor, ignoreReply, OneWayCall } from "./call.ts";
 import type { Links } from "./links.ts";
 import { MessageReader } from "./message-reader.ts";
 import { type Method, Methods } from "./methods.ts";
@@ -57,6 +57,8 @@ export class Network {
   usedOldMessages: OldMessages | undefined = undefined;
   /** Set if a test crashes servers at deliveries. */
   deliveries: DeliveryWatch | undefined = undefined;
+  /** Set if a test has rules for messages. */
+  interceptor: Interceptor | undefined = undefined;
   /** The number of the latest call. */
   lastCall = 0;
   /** Number of calls, including those over disabled ends, but no stand-alone replies. */

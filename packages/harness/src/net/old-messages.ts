@@ -115,7 +115,7 @@ export class OldMessages {
     const lateness = this.#lateness;
     if (lateness === undefined) return transit;
     if (request.draw(purposes.lateRequest, 1000) < lateness.lateRequests) {
-      this.#deliverAgain(request, delayOf(transit) + drawDelayUs(request, lateness));
+      this.deliverAgain(request, delayOf(transit) + drawDelayUs(request, lateness));
       return lose(request.draw(purposes.timeout, maxTimeoutMs) * usPerMs);
     }
     if (request.draw(purposes.duplicate, 1000) < lateness.duplicates) {
@@ -145,7 +145,7 @@ export class OldMessages {
     for (let number = 0; number < count; number++) {
       const key = mix32(this.#key, this.#replays++);
       const { request } = candidates[scale32(mix32(key, 1), candidates.length)]!;
-      this.#deliverAgain(request, replayUs.least + scale32(mix32(key, 2), replayUs.span));
+      this.deliverAgain(request, replayUs.least + scale32(mix32(key, 2), replayUs.span));
     }
     return count;
   }
@@ -160,7 +160,8 @@ export class OldMessages {
     this.#highestRank = this.#pool.reduce((highest, kept) => Math.max(highest, kept.rank), -1);
   }
 
-  #deliverAgain(sent: SentRequest, delayUs: number): void {
+  /** Delivers a copy of a request after a delay. Its reply is lost. */
+  deliverAgain(sent: SentRequest, delayUs: number): void {
     this.#network.simulation.schedule(new OldRequest(this.#network, copyOf(sent)).event, delayUs);
   }
 }

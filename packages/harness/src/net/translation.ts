@@ -42,7 +42,8 @@ export class Translation {
   private readonly network: Network;
   private readonly end: ClientEnd;
   private readonly method: Method;
-  private result: RaftMessage | undefined = undefined;
+  /** What the handler has returned, if that is a reply. */
+  result: RaftMessage | undefined = undefined;
   private hasArrived = false;
   private hasResult = false;
   // The observer's records.

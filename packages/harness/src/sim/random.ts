@@ -143,6 +143,7 @@ export const randomKeys = {
   client: 11,
   disk: 12,
   files: 13,
+  userTest: 14,
   clusterSize: 20,
 } as const;
 

@@ -96,6 +96,10 @@ export class Simulation {
   /** Set on the real clock; called when an event is scheduled or the run stops. */
   onScheduled: (() => void) | undefined = undefined;
   eventEndObserver: EventEndObserver | undefined = undefined;
+  /** Set by a user's test. Called after every event, including those of the test. */
+  afterEvent: (() => void) | undefined = undefined;
+  /** Set by a user's test, whose code can throw anything: returns the error that ends the run. */
+  classifyError: ((thrown: unknown) => unknown) | undefined = undefined;
   readonly waits = new Waits();
   /**
    * Whether a temporary server is running that only reads a disk (see cluster/disk-reader.ts). Its
@@ -291,8 +295,9 @@ export class Simulation {
   }
 
   /** Ends the run with an error. Later errors are ignored, because the first may cause them. */
-  fail(thrown: unknown): void {
-    if (this.stopped || this.isFromCrashedServer(thrown)) return;
+  fail(given: unknown): void {
+    if (this.stopped || this.isFromCrashedServer(given)) return;
+    const thrown = this.classifyError === undefined ? given : this.classifyError(given);
     if (this.options.ignoresTestFailures && isOfClass(thrown, TestFailure)) return;
     this.error = isRunError(thrown) || isHarnessFault(thrown) ? thrown : HarnessFault.of(thrown);
     this.stop();
@@ -326,8 +331,9 @@ export class Simulation {
    */
   failOutside(thrown: unknown, what: string, server: number | undefined): void {
     const known = server === TESTER ? undefined : server;
+    const isOfUserTest = server === TESTER && this.classifyError !== undefined;
     this.fail(
-      isRunError(thrown) || isHarnessFault(thrown)
+      isRunError(thrown) || isHarnessFault(thrown) || isOfUserTest
         ? thrown
         : new ImplementationError(known, what, thrown),
     );
@@ -370,6 +376,7 @@ export class Simulation {
     while (this.deferred.length > 0) this.deferred.shift()!();
     this.observer?.end?.();
     this.currentServer = TESTER;
+    this.afterEvent?.();
     this.inEvent = false;
   }
 

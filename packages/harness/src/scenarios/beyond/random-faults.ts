@@ -83,7 +83,7 @@ function startPermanentFaults(phase: FaultPhase): string[] {
  * A random mix of faults. Each kind occurs in half of the runs, because a mix of all kinds would
  * hide what two or three of them cause together.
  */
-export async function randomFaults(phase: FaultPhase): Promise<void> {
+export async function randomFaults(phase: FaultPhase, hasClient = true): Promise<void> {
   const { random, lab } = phase;
   const permanent = startPermanentFaults(phase);
   const kinds = temporaryFaults.filter(() => random.chance(50));
@@ -92,7 +92,7 @@ export async function randomFaults(phase: FaultPhase): Promise<void> {
     `permanent faults: ${permanent.join(", ") || "none"}; ` +
       `temporary faults: ${count} of ${kinds.length} kinds`,
   );
-  if (random.chance(90)) phase.startClient(random.logUniform(5, 500), 200);
+  if (hasClient && random.chance(90)) phase.startClient(random.logUniform(5, 500), 200);
   for (let i = 0; i < count; i++) {
     const startMs = random.below(Math.floor(phase.endMs - lab.simulation.nowMs));
     phase.background(`temporary fault ${i}`, async (own) => {

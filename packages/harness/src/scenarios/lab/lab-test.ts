@@ -1,4 +1,5 @@
 import type { KvModule } from "@raft-stress/kv/api";
+import type { Raft } from "@raft-stress/raft/api";
 import type { BeyondLab } from "../../cluster/observer.ts";
 import type { Service } from "../../cluster/service.ts";
 import type { CoverageCounter } from "../../invariants/facts/coverage.ts";
@@ -9,9 +10,9 @@ import type { Lab } from "./lab.ts";
 /**
  * A part of a lab. 2A to 2D: Raft. 3A and 3B: the key/value service until 2024. 4A to 4C: the
  * key/value service since 2025. 2X and 3X: additional tests of Raft and of the service. 2P: the
- * rest of the paper.
+ * rest of the paper. The user's own tests belong to no part.
  */
-export type Part = RaftPart | "3A" | "3B" | "3X" | "4A" | "4B" | "4C";
+export type Part = RaftPart | "3A" | "3B" | "3X" | "4A" | "4B" | "4C" | "";
 type RaftPart = "2A" | "2B" | "2C" | "2D" | "2X" | "2P";
 
 /** The methods of Raft that only some tests need. */
@@ -22,6 +23,15 @@ export const optionalMethods = [
   "snapshot",
 ] as const;
 export type OptionalMethod = (typeof optionalMethods)[number];
+
+/** Reports whether the tests can use an optional method. */
+export function isUsable(raft: Raft, name: OptionalMethod): boolean {
+  if (typeof raft[name] !== "function") return false;
+  if (name === "snapshot") return raft.snapshotSupport !== "none";
+  if (name === "changeMembers") return raft.inspect?.().members !== undefined;
+  // A Raft may have a private transferLeadership() that chooses the successor itself.
+  return name === "readIndex" || raft[name].length > 0 || !/^[^(]*\(\s*\)/.test(`${raft[name]}`);
+}
 
 /** One test, of a lab or beyond it. */
 export interface LabTest extends BeyondLab {

@@ -3,6 +3,7 @@ import type { StartResult } from "@raft-stress/raft/api";
 import type { Acceptance, Cluster } from "../../cluster/cluster.ts";
 import { sameCommand } from "../../cluster/service-log.ts";
 import { TestFailure } from "../../failure.ts";
+import type { Goal } from "../../run-types.ts";
 import { type RandomStream, randomKeys } from "../../sim/random.ts";
 import type { Servers } from "../../sim/sim-event.ts";
 import type { Simulation } from "../../sim/simulation.ts";
@@ -55,6 +56,8 @@ export class Lab {
   readonly simulation: Simulation;
   /** The random stream of the test's main task. */
   readonly random: RandomStream;
+  /** Set by a user's test. `position`: the line that it has reached. */
+  userScript: { goals(): readonly Goal[]; position(): string | undefined } | undefined = undefined;
   readonly #test: LabTest;
   #step = "set up the cluster";
   /** The totals at the first `begin` and at the latest one. */
@@ -114,13 +117,13 @@ export class Lab {
   }
 
   /** Writes the last line that the course's tester prints. Throws if the test took too long. */
-  end(): void {
+  end(limitMs = testLimitMs): void {
     this.#finished = true;
-    if (this.simulation.nowMs > testLimitMs) {
+    if (this.simulation.nowMs > limitMs) {
       const seen = `${(this.simulation.nowMs / 1000).toFixed(1)} s`;
-      throw new TestFailure(`test took longer than ${testLimitMs / 1000} seconds (${seen})`, {
-        cause: `test took longer than ${testLimitMs / 1000} seconds`,
-        expected: `at most ${testLimitMs / 1000} s`,
+      throw new TestFailure(`test took longer than ${limitMs / 1000} seconds (${seen})`, {
+        cause: `test took longer than ${limitMs / 1000} seconds`,
+        expected: `at most ${limitMs / 1000} s`,
         seen,
       });
     }

@@ -36,7 +36,7 @@ export async function change(phase: FaultPhase, voters: Servers, learners: Serve
 }
 
 /** Returns voters that differ from the present ones in at most one server. */
-function oneStep(present: Servers, wanted: Servers): Servers {
+export function oneStep(present: Servers, wanted: Servers): Servers {
   const added = wanted.find((server) => !present.includes(server));
   const removed = present.find((server) => !wanted.includes(server));
   return added === undefined ? present.filter((server) => server !== removed) : [...present, added];

@@ -1,3 +1,4 @@
+import type { Simulation } from "../../sim/simulation.ts";
 import type { FaultPhase } from "../beyond/fault-phase.ts";
 import { checkAgreement, heal, livenessBoundMs, livenessLimit } from "../beyond/liveness.ts";
 import { expect, expectProgress } from "../lab/expect.ts";
@@ -5,26 +6,34 @@ import { expect, expectProgress } from "../lab/expect.ts";
 /** Begins a read on each server. Its index must not be below that of any command applied before. */
 function readOnAll({ lab: { cluster, simulation } }: FaultPhase, returned: number[] = []) {
   return cluster.visit(cluster.servers, (server) => {
-    const [applied, began] = [cluster.logs.maxIndex, simulation.events];
+    const before = { applied: cluster.logs.maxIndex, event: simulation.events };
     void Promise.resolve(cluster.raft(server)!.readIndex!()).then((index) => {
       if (index === undefined) return;
       returned.push(index);
-      expect(index >= applied, () => {
-        const read = `S${server} returned ${index} from readIndex()`;
-        const text = `${read}, although index ${applied} had been applied before the call`;
-        simulation.trace.test(text, { kind: "read", began, index });
-        const cause = "a read misses a command that was applied before it";
-        const expected = `readIndex() of S${server} to return at least ${applied}`;
-        return {
-          cause,
-          expected,
-          seen: `${index}`,
-          server,
-          aspect: "safety",
-          symptom: { kind: "staleRead" },
-        };
-      });
+      checkReadIndex(simulation, server, index, before);
     });
+  });
+}
+
+/** Fails if a read misses a command. `before`: the highest applied index when the read began. */
+export function checkReadIndex(
+  simulation: Simulation,
+  server: number,
+  index: number,
+  { applied, event }: { readonly applied: number; readonly event: number },
+): void {
+  expect(index >= applied, () => {
+    const read = `S${server} returned ${index} from readIndex()`;
+    const text = `${read}, although index ${applied} had been applied before the call`;
+    simulation.trace.test(text, { kind: "read", began: event, index });
+    return {
+      cause: "a read misses a command that was applied before it",
+      expected: `readIndex() of S${server} to return at least ${applied}`,
+      seen: `${index}`,
+      server,
+      aspect: "safety",
+      symptom: { kind: "staleRead" },
+    };
   });
 }
 

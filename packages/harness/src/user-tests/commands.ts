@@ -1,0 +1,108 @@
+import type { StartResult } from "@raft-stress/raft/api";
+import { sameCommand } from "../cluster/service-log.ts";
+import type { Servers } from "../sim/sim-event.ts";
+import { checkCommand, checkServer, checkServers, need, timeoutOf } from "./arguments.ts";
+import {
+  type Context,
+  type Methods,
+  noProgress,
+  situation,
+  unlessPaused,
+  within,
+} from "./context.ts";
+import type { ApiCall } from "./script.ts";
+
+/** A new leader gets this time to commit the old entry, before the command is proposed again. */
+const retryMs = 2000;
+/** A leader may refuse commands for a while, for example during a transfer. */
+const refusedRetryMs = 20;
+
+export function commandMethods(
+  context: Context,
+): Methods<"leader" | "propose" | "tryPropose" | "commit"> {
+  const { cluster, view } = context;
+  const tryPropose = async (call: ApiCall, server: number, command: unknown) => {
+    const started = cluster.startCommand(checkServer(server, cluster.size), checkCommand(command));
+    const { index, term, isLeader } = await unlessPaused(context, call, started);
+    return isLeader ? { index, term } : undefined;
+  };
+  return {
+    tryPropose,
+    leader: async (call, options = {}) => awaitLeader(context, call, timeoutOf(options)),
+    async propose(call, server, command) {
+      const wasRunning = cluster.isAlive(checkServer(server, cluster.size));
+      const proposal = await tryPropose(call, server, command);
+      if (proposal !== undefined) return proposal;
+      const seen = `${situation(context)}; use tryPropose() if that may happen`;
+      if (!wasRunning) throw call.site.mistake(`${call.name} needs a running server`, seen);
+      const what = cluster.isAlive(server) ? "refused the command" : "crashed in propose()";
+      throw call.site.failure("scenario", `S${server} ${what}`, seen);
+    },
+    async commit(call, given, options = {}) {
+      const timeoutMs = timeoutOf(options, "on");
+      const on = options.on === undefined ? undefined : checkServers(options.on, cluster.size);
+      need(on?.length !== 0, "at least one server in `on`", options.on);
+      const command = checkCommand(given);
+      const index = await commit(context, command, on, timeoutMs);
+      if (index !== undefined) return index;
+      const leader = view.leader();
+      const missed = on?.find(
+        (each) => leader !== undefined && !view.reachedBy(leader).includes(each),
+      );
+      if (missed !== undefined) {
+        const summary = `${call.name} waits for S${missed}, which the leader does not reach`;
+        throw call.site.mistake(summary, situation(context));
+      }
+      throw noProgress(context, call, `a command was not committed ${within(timeoutMs)}`);
+    },
+  };
+}
+
+export async function awaitLeader(context: Context, call: ApiCall, timeoutMs: number) {
+  let leader: number | undefined;
+  const hasLeader = () => {
+    leader = context.view.leader();
+    return leader !== undefined;
+  };
+  if (await context.script.expect(hasLeader, timeoutMs)) return leader!;
+  throw noProgress(context, call, `no leader was elected ${within(timeoutMs)}`);
+}
+
+/** Returns the index of the command; undefined if it is not applied in time. */
+async function commit(
+  { cluster, view, script }: Context,
+  command: unknown,
+  on: Servers | undefined,
+  timeoutMs: number,
+): Promise<number | undefined> {
+  const { logs, simulation } = cluster;
+  /** The lowest index that the command can still have. An equal one may be before it. */
+  let index = Infinity;
+  let latest: StartResult | undefined;
+  let retryAtMs = 0;
+  let isProposing = false;
+  const isApplied = () => {
+    while (index <= logs.maxIndex && !sameCommand(logs.committed(index).command, command)) index++;
+    return index <= logs.maxIndex;
+  };
+  const propose = async (leader: number) => {
+    isProposing = true;
+    const nextIndex = logs.maxIndex + 1;
+    const result = await cluster.startCommand(leader, command);
+    isProposing = false;
+    retryAtMs = simulation.nowMs + (result.isLeader ? retryMs : refusedRetryMs);
+    if (!result.isLeader) return;
+    latest = result;
+    index = Math.min(index, result.isTentative ? nextIndex : result.index);
+  };
+  const isDone = () => {
+    const leader = view.leader();
+    const servers = on ?? (leader === undefined ? undefined : view.reachedBy(leader));
+    if (isApplied() && servers?.every((server) => view.lastApplied(server) >= index)) return true;
+    if (leader === undefined || isProposing || simulation.nowMs < retryAtMs) return false;
+    const mayBeDropped = latest?.isTentative === true && !isApplied();
+    if (latest?.term !== view.role(leader)!.term || mayBeDropped) void propose(leader);
+    return false;
+  };
+  return (await script.expect(isDone, timeoutMs)) ? index : undefined;
+}

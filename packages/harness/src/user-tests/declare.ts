@@ -1,0 +1,120 @@
+import type { Test, TestFunction, TestOptions } from "@raft-stress/raft/test";
+import type { Lab } from "../scenarios/lab/lab.ts";
+import type { LabTest, OptionalMethod } from "../scenarios/lab/lab-test.ts";
+import { checkFunction, checkOptions, checkServers, need } from "./arguments.ts";
+import { Misuse, Site } from "./errors.ts";
+import { facadeOf } from "./facade.ts";
+import { resetCluster } from "./faults.ts";
+import { methodOfFeature } from "./features.ts";
+import { MessageRules } from "./message-rules.ts";
+import { Script } from "./script.ts";
+import { ClusterView } from "./view.ts";
+
+/** A compiled file of `--tests`. */
+export interface TestFile {
+  /** Its name in stacks. */
+  readonly scriptName: string;
+  /** Evaluates it with new module-level state. `test`: what it imports from raft-stress/test. */
+  evaluate(test: Test): void;
+}
+
+export interface UserTest extends LabTest {
+  /** `figure8.ts:6` */
+  readonly line: string;
+  /** The optional methods without which it is skipped. */
+  readonly methods: readonly OptionalMethod[];
+}
+
+interface Declaration {
+  readonly name: string;
+  readonly options: TestOptions;
+  readonly run: TestFunction;
+  readonly site: Site;
+}
+
+const maxServers = 25;
+const maxNameLength = 100;
+
+/** Returns the tests of a file. Throws what its evaluation throws. */
+export function declaredTests(file: TestFile): readonly UserTest[] {
+  return declarationsOf(file).map((declared) => {
+    const { name, options, site } = declared;
+    const { servers = 3, voters, needs = [] } = options;
+    const line = site.line ?? file.scriptName;
+    return {
+      name,
+      alias: name,
+      part: "",
+      title: line,
+      line,
+      servers: typeof servers === "number" ? servers : servers.toSorted((a, b) => a - b),
+      initialVoters: voters && [...voters],
+      methods: needs.map((feature) => methodOfFeature[feature]),
+      reliable: true,
+      snapshots: true,
+      run: (lab) => run(lab, file, declared),
+    };
+  });
+}
+
+function declarationsOf(file: TestFile): readonly Declaration[] {
+  const declarations: Declaration[] = [];
+  let isLoading = true;
+  const test = (name: string, ...rest: [TestFunction] | [TestOptions, TestFunction]) => {
+    const [options, run] = rest.length === 1 ? [{}, rest[0]] : rest;
+    const declaration = { name, options, run, site: Site.of(test) };
+    try {
+      if (!isLoading) throw new Misuse("must be called while its file is loaded, not in a test");
+      checkDeclaration(declaration);
+    } catch (error) {
+      if (!(error instanceof Misuse)) throw error;
+      const wrong = new TypeError(`test() ${error.message}`);
+      wrong.stack = `${wrong}\n${declaration.site.frames}`;
+      throw wrong;
+    }
+    declarations.push(declaration);
+  };
+  file.evaluate(test as Test);
+  isLoading = false;
+  return declarations;
+}
+
+function checkDeclaration({ name, options, run }: Declaration): void {
+  // The name must survive a command line and the header of a log.
+  const isName = typeof name === "string" && /^(?![-\s])[^\p{Cc}]*[^\p{Cc}\s]$/u.test(name);
+  const expected = `a name of 1 to ${maxNameLength} characters on one line, not starting with -`;
+  need(isName && name.length <= maxNameLength, expected, name);
+  if (typeof options === "function") throw new Misuse("needs its options before the function");
+  checkFunction(run);
+  checkOptions(options, "servers", "voters", "needs");
+  const { servers = 3, voters, needs = [] } = options;
+  const sizes = [servers].flat();
+  const isSize = (size: number) => Number.isInteger(size) && size >= 1 && size <= maxServers;
+  need(sizes.length > 0 && sizes.every(isSize), `1 to ${maxServers} servers`, servers);
+  if (voters !== undefined) {
+    const isList = Array.isArray(voters) && voters.length > 0;
+    const areDistinct = isList && checkServers(voters, Math.min(...sizes)).length === voters.length;
+    need(areDistinct, "a list of different servers as voters", voters);
+  }
+  const features = Object.keys(methodOfFeature);
+  const areFeatures = Array.isArray(needs) && needs.every((name) => features.includes(name));
+  need(areFeatures, `a list of ${features.join(", ")} as needs`, needs);
+}
+
+async function run(lab: Lab, file: TestFile, { name, options, site }: Declaration): Promise<void> {
+  const { cluster, simulation } = lab;
+  const script = new Script(simulation, file.scriptName, site);
+  const view = new ClusterView(cluster, options.voters);
+  const messages = new MessageRules(cluster);
+  const context = { lab, cluster, script, view, messages, initialVoters: options.voters };
+  lab.userScript = script;
+  resetCluster(context);
+  lab.begin(`Test: ${name} ...`);
+  await script.run(() => {
+    // Evaluated again, because variables of the module would carry over from earlier runs.
+    const declared = declarationsOf(file).find((each) => each.name === name);
+    if (declared !== undefined) return declared.run(facadeOf(context));
+    throw site.mistake("the name of the test differs each time that its file is loaded");
+  });
+  lab.end(Infinity);
+}

@@ -1,0 +1,109 @@
+// Makes a given server win an election without a hook in the Raft. It uses only what a network and
+// a clock can do, so whatever a Raft does wrong meanwhile is a real bug.
+import type { Message } from "@raft-stress/raft/test";
+import { serverNames } from "../sim/sim-event.ts";
+import { checkServer, timeoutOf } from "./arguments.ts";
+import { type Context, type Methods, situation, within } from "./context.ts";
+import { Misuse } from "./errors.ts";
+import type { MessageRule } from "./message-rules.ts";
+
+/** With slow clocks, the rivals do not time out and raise their terms. */
+const slowRate = 0.001;
+const slowMs = 2000;
+/** In between, their clocks run: a server may refuse votes until it has missed its leader. */
+const normalMs = 1500;
+/** The clocks stay slow until the first heartbeats of the winner have arrived. */
+const afterWinMs = 20;
+
+export function electionMethods(context: Context): Methods<"elect" | "tryElect" | "campaign"> {
+  const { cluster, view, script, messages } = context;
+  const { simulation } = cluster;
+  const slowed = new Set<number>();
+  let elections = 0;
+  let isElecting = false;
+
+  const setSlowed = (isSlow: (server: number) => boolean) => {
+    for (const server of cluster.servers) {
+      const wanted = isSlow(server);
+      if (wanted === slowed.has(server)) continue;
+      cluster.setClockRate(server, wanted ? slowRate : 1);
+      if (wanted) slowed.add(server);
+      else slowed.delete(server);
+    }
+  };
+
+  /** Gives a server the advantage in elections until `isDone`. Returns whether that came true. */
+  const favour = async (server: number, isDone: () => boolean, timeoutMs: number) => {
+    if (isElecting) throw new Misuse("cannot run while another election is being decided");
+    isElecting = true;
+    const election = ++elections;
+    const rule: MessageRule = {
+      name: `electing S${server}`,
+      action: { type: "drop" },
+      matches: (message) => message.from !== server && keepsFromWinning(context, message),
+    };
+    messages.rules.push(rule);
+    // A leader with a slow clock would rely on its lease for too long.
+    const isRival = (other: number) => other !== server && view.role(other)?.isLeader === false;
+    const endMs = simulation.nowMs + timeoutMs;
+    let hasSucceeded = false;
+    for (let isSlow = true; !hasSucceeded && endMs - simulation.nowMs >= 1; isSlow = !isSlow) {
+      setSlowed((other) => isSlow && isRival(other));
+      const waitMs = Math.min(isSlow ? slowMs : normalMs, endMs - simulation.nowMs);
+      hasSucceeded = await script.waitFor(isDone, waitMs);
+    }
+    messages.remove(rule);
+    isElecting = false;
+    const restore = () => election === elections && setSlowed(() => false);
+    simulation.wakeTester("restores the clocks", restore, afterWinMs * 1000);
+    return hasSucceeded;
+  };
+
+  const tryElect = async (server: number, timeoutMs: number): Promise<boolean> => {
+    if (view.leads(server)) return true;
+    if (!view.isMajority(server)) return false;
+    simulation.trace.test(`elect S${server}`);
+    return favour(server, () => view.leads(server), timeoutMs);
+  };
+
+  return {
+    async campaign({ site }, server, options = {}) {
+      const timeoutMs = timeoutOf(options);
+      const before = view.role(checkServer(server, cluster.size));
+      if (before === undefined || before.isLeader || cluster.isPaused(server))
+        throw new Misuse(`needs a running server that is not a leader, got S${server}`);
+      simulation.trace.test(`let S${server} start an election`);
+      // It may also learn of a later term from a reply.
+      const isCandidate = () =>
+        (view.role(server)?.term ?? 0) > before.term &&
+        view.read(server, (raft) => raft.inspect?.().role) !== "follower";
+      if (await favour(server, isCandidate, timeoutMs)) return;
+      const summary = `S${server} started no election ${within(timeoutMs)}`;
+      throw site.failure("scenario", summary, situation(context));
+    },
+    tryElect: async (_, server, options = {}) =>
+      tryElect(checkServer(server, cluster.size), timeoutOf(options)),
+    async elect({ site }, server, options = {}) {
+      const timeoutMs = timeoutOf(options);
+      if (await tryElect(checkServer(server, cluster.size), timeoutMs)) return;
+      const seen = situation(context);
+      if (!view.isMajority(server))
+        throw site.mistake(`S${server} cannot be elected, because it reaches no majority`, seen);
+      const supporters = view.supporters(server);
+      if (view.isMajority(server, supporters))
+        throw site.failure("scenario", `S${server} was not elected ${within(timeoutMs)}`, seen);
+      const ahead = view.reachedBy(server).filter((other) => !supporters.includes(other));
+      throw site.failure(
+        "scenario",
+        `S${server} cannot be elected, because its log is not up to date`,
+        `it is behind ${serverNames(ahead)}; use tryElect() if that may happen`,
+      );
+    },
+  };
+}
+
+/** Reports whether a message of a rival asks for a vote, or resets election timers. */
+function keepsFromWinning({ view }: Context, { type, from }: Message): boolean {
+  if (type === "Unknown") return view.role(from)?.isLeader === true;
+  return type !== "Other" && !type.endsWith("Reply");
+}

@@ -1,0 +1,104 @@
+import type { RaftMessage } from "@raft-stress/raft/api";
+import type { Message } from "@raft-stress/raft/test";
+import type { Cluster } from "../cluster/cluster.ts";
+import type { Call, Interceptor } from "../net/call.ts";
+import type { Network } from "../net/network.ts";
+import { isRequest } from "../raft-message.ts";
+
+export type RuleAction =
+  | { readonly type: "drop" | "hold" }
+  | { readonly type: "delay" | "duplicate"; readonly delayUs: number };
+
+export interface HeldMessage {
+  readonly message: Message;
+  readonly call: Call;
+}
+
+export interface MessageRule {
+  /** For logs and reports: `cluster.drop() at votes.ts:12`. */
+  readonly name: string;
+  readonly action: RuleAction;
+  matches(message: Message): boolean;
+  /** Called with each message that the rule acts on. */
+  onMatch?(held: HeldMessage): void;
+}
+
+/** Drops, delays, duplicates and holds the messages that are about to arrive. */
+export class MessageRules implements Interceptor {
+  /** The first match wins. */
+  readonly rules: MessageRule[] = [];
+  readonly #network: Network;
+  /** The calls whose message is on its way again. No rule acts on it a second time. */
+  readonly #resent = new Set<Call>();
+
+  constructor({ network }: Cluster) {
+    this.#network = network;
+    network.interceptor = this;
+  }
+
+  remove(rule: MessageRule): void {
+    if (this.rules.includes(rule)) this.rules.splice(this.rules.indexOf(rule), 1);
+  }
+
+  /** Puts a message back on its way. */
+  resend(call: Call, delayUs: number): void {
+    this.#resent.add(call);
+    this.#network.simulation.schedule(call.event, delayUs);
+  }
+
+  isOnItsWay(call: Call): boolean {
+    return this.#resent.has(call);
+  }
+
+  intercepts(call: Call): boolean {
+    if (this.#resent.delete(call)) return this.#redirects(call);
+    if (this.rules.length === 0) return false;
+    const network = this.#network;
+    const { from, to, isReply, isAddresseeUp } = call.inTransit();
+    if (!isAddresseeUp || !network.isOpen(from, to)) return false;
+    const message = this.#read(call);
+    // A call returns only once, so its reply cannot be duplicated.
+    const rule = this.rules.find(
+      (each) => !(isReply && each.action.type === "duplicate") && each.matches(message),
+    );
+    if (rule === undefined) return false;
+    const { action } = rule;
+    const { trace } = network.simulation;
+    if (trace.debugOn)
+      trace.test(`${action.type} ${message.type}(${call.number}) S${from} -> S${to}: ${rule.name}`);
+    rule.onMatch?.({ message, call });
+    if (action.type === "drop") call.failAfterTimeout();
+    if (action.type === "delay") this.resend(call, action.delayUs);
+    if (action.type === "duplicate") network.oldMessages.deliverAgain(call, action.delayUs);
+    return action.type !== "duplicate";
+  }
+
+  /** If the addressee of a late request has restarted, the new process receives it. */
+  #redirects(call: Call): boolean {
+    const { isReply, isAddresseeUp } = call.inTransit();
+    if (isReply || isAddresseeUp) return false;
+    this.#network.oldMessages.deliverAgain(call, 0);
+    call.failAfterTimeout();
+    return true;
+  }
+
+  #read(call: Call): Message {
+    const { from, to, value } = call.inTransit();
+    // The envelope of `adapter.call()` is ours.
+    const isWrapped = call.method.name === "Call" && "message" in Object(value);
+    const payload = isWrapped ? (value as { readonly message: unknown }).message : value;
+    return { ...(this.#meaningOf(call) ?? { type: "Unknown" }), from, to, payload };
+  }
+
+  #meaningOf(call: Call): RaftMessage | undefined {
+    const { translation, method, end, args } = call;
+    const { isReply, value } = call.inTransit();
+    const { reader } = this.#network;
+    const request = translation ? translation.message : reader.read(end.from, args, method.name);
+    if (!isReply) return request;
+    if (request === undefined) return undefined;
+    // If the handler returns nothing, the reply is a message of its own.
+    if (!isRequest(request) || value === undefined) return { type: "Other" };
+    return translation ? translation.result : reader.read(end.to, value, method.name, request);
+  }
+}

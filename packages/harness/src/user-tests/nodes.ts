@@ -1,0 +1,80 @@
+import type { Raft } from "@raft-stress/raft/api";
+import { checkCommand, checkFunction, checkServer, need, timeoutOf } from "./arguments.ts";
+import {
+  type Context,
+  deliveries,
+  type Methods,
+  situation,
+  unlessPaused,
+  within,
+} from "./context.ts";
+import { Misuse } from "./errors.ts";
+import { type ApiCall, Rejection } from "./script.ts";
+
+/** The key under which the adapter stores its `node`. It has no other link to the harness. */
+const nodeKey = Symbol.for("raft-stress.node");
+
+function nodeOf(raft: Raft): unknown {
+  if (!(nodeKey in raft)) return raft;
+  if (raft[nodeKey] !== undefined) return raft[nodeKey];
+  throw new Misuse("needs your node: add `node` to the hooks of adapter.raft()");
+}
+
+export function nodeMethods(
+  context: Context,
+): Methods<"running" | "state" | "applied" | "node" | "call"> {
+  const { cluster, view } = context;
+  const node = (_: ApiCall, server: number) => {
+    const raft = cluster.raft(checkServer(server, cluster.size));
+    if (raft !== undefined) return nodeOf(raft);
+    throw new Misuse(`needs a running server, but S${server} is down: see cluster.running()`);
+  };
+  return {
+    node,
+    running: () => cluster.servers.filter((server) => cluster.isAlive(server)),
+    state: (_, server) => view.state(checkServer(server, cluster.size)),
+    applied: (_, server) => view.applied(checkServer(server, cluster.size)),
+    async call(call, server, action, options = {}) {
+      checkFunction(action);
+      const timeoutMs = timeoutOf(options, "proposes");
+      const { proposes = [] } = options;
+      need(Array.isArray(proposes), "a list of commands in `proposes`", proposes);
+      for (const command of proposes) cluster.monitor?.startUnanswered(checkCommand(command));
+      const own = cluster.isAlive(checkServer(server, cluster.size)) && node(call, server);
+      const answer = await ask(context, call, server, () => action(own));
+      if (!(await context.script.expect(answer.isOver, timeoutMs))) {
+        const summary = `the function of ${call.name} did not return ${within(timeoutMs)}`;
+        throw call.site.failure("scenario", summary, situation(context));
+      }
+      await deliveries(context, server);
+      const outcome = answer.outcome();
+      if (outcome?.status === "fulfilled") return outcome.value;
+      if (outcome !== undefined) throw new Rejection(outcome.reason);
+      const error = new Error(`S${server} was down before ${call.name} returned`);
+      error.stack = `Error: ${error.message}\n${call.site.frames}`;
+      throw new Rejection(error);
+    },
+  };
+}
+
+/** Starts a function on a server. It is over when it has settled, or when the server is down. */
+export async function ask<T>(
+  context: Context,
+  call: ApiCall,
+  server: number,
+  action: (raft: Raft) => T | Promise<T>,
+) {
+  const { cluster } = context;
+  const raft = cluster.raft(server);
+  const isDown = () => raft === undefined || cluster.raft(server) !== raft;
+  let outcome: PromiseSettledResult<T> | undefined;
+  const start = () => {
+    const result = new Promise<T>((resolve) => resolve(action(raft!)));
+    void Promise.allSettled([result]).then(([settled]) => {
+      // The code of a server that crashes in an event runs on, but its client hears nothing.
+      if (!isDown()) outcome = settled;
+    });
+  };
+  await unlessPaused(context, call, cluster.callServer(server, call.name, start, undefined));
+  return { outcome: () => outcome, isOver: () => outcome !== undefined || isDown() };
+}

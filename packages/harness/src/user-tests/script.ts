@@ -1,0 +1,299 @@
+import type { TaskSignal } from "@raft-stress/raft/test";
+import {
+  HarnessFault,
+  ImplementationError,
+  isHarnessFault,
+  isOfClass,
+  isRunError,
+  type RunError,
+} from "../failure.ts";
+import type { Goal } from "../run-types.ts";
+import { callbackEvent } from "../sim/callback.ts";
+import { defaultLimits } from "../sim/limits.ts";
+import { randomKeys } from "../sim/random.ts";
+import { Host } from "../sim/sandbox.ts";
+import { eventKinds, TESTER } from "../sim/sim-event.ts";
+import type { Simulation } from "../sim/simulation.ts";
+import { errorOfTest, isThrownIn, Misuse, Site, show } from "./errors.ts";
+
+/** One call of the API by the test. */
+export interface ApiCall {
+  /** `cluster.commit()` */
+  readonly name: string;
+  readonly site: Site;
+}
+
+/** Rejects the promise of a call. All other errors of a call end the run. */
+export class Rejection {
+  readonly reason: unknown;
+
+  constructor(reason: unknown) {
+    this.reason = reason;
+  }
+}
+
+/** Knows whether the test has awaited it: `await` and `then()` both read its constructor. */
+class WatchedPromise<T> extends Promise<T> {
+  isAwaited = false;
+}
+
+Object.defineProperty(WatchedPromise.prototype, "constructor", {
+  get(this: WatchedPromise<unknown>) {
+    this.isAwaited = true;
+    return Promise;
+  },
+});
+
+/** Below the limits of the simulation, whose failures would be blamed on the Raft. */
+const maxTestMs = defaultLimits.maxVirtualMs - 10_000;
+const maxCallsPerInstant = defaultLimits.maxEventsPerInstant / 8;
+
+/** The time that tasks have to return. A wait in them reaches its default limit first. */
+const taskEndMs = 60_000;
+
+/**
+ * Executes the code of a user's test in a run: its calls, waits and tasks. That code always runs in
+ * events of the test, so that a server neither owns its timers nor is blamed for its errors.
+ */
+export class Script {
+  /** Called after every event. */
+  readonly watchers = new Set<() => void>();
+  /** Time limits begin no earlier, because random faults may prevent all progress until then. */
+  faultsEndMs = 0;
+  /** Whether the test has waited for anything. */
+  hasWaited = false;
+  readonly #simulation: Simulation;
+  readonly #scriptName: string;
+  readonly #goals = new Map<string, Goal>();
+  readonly #signal = { aborted: false };
+  readonly #pending = new Set<ApiCall>();
+  readonly #tasks = new Set<Site>();
+  #newCalls: (readonly [ApiCall, WatchedPromise<unknown>])[] = [];
+  /** The place of the latest call, or else of the test. */
+  #lastSite: Site;
+  #instant = { atUs: -1, calls: 0 };
+
+  constructor(simulation: Simulation, scriptName: string, declaredAt: Site) {
+    this.#simulation = simulation;
+    this.#scriptName = scriptName;
+    this.#lastSite = declaredAt;
+    // With a host, the test has simulated timers, Math.random and console.
+    const stream = () => simulation.random.stream(randomKeys.ambient, TESTER);
+    simulation.hosts[TESTER] = new Host({ server: TESTER, alive: true }, stream);
+    simulation.afterEvent = this.#afterEvent.bind(this);
+    simulation.classifyError = this.#classify.bind(this);
+  }
+
+  /** Runs the test function, and waits for all that it has started. */
+  async run(test: () => unknown): Promise<void> {
+    const simulation = this.#simulation;
+    const declaredAt = this.#lastSite;
+    const overdue = () => simulation.fail(this.#notEnded());
+    simulation.wakeTester("reaches its time limit", overdue, maxTestMs * 1000);
+    await simulation.sleep(0);
+    await this.task(test, declaredAt);
+    // The last calls of the test are checked for a missing await at the end of this event.
+    await simulation.sleep(0);
+    this.#signal.aborted = true;
+    await this.join(this.#tasks);
+    // A sleep may have lost a race. If a function continues after it, that shows here.
+    const unfinished = () => [...this.#pending].find(({ name }) => name !== "cluster.sleep()");
+    await this.waitFor(() => this.#pending.size === 0 || unfinished() !== undefined, maxTestMs);
+    const call = unfinished();
+    if (call !== undefined)
+      throw call.site.mistake(
+        `the test ended during ${call.name}`,
+        "await the function that calls it, or start that with cluster.background()",
+      );
+  }
+
+  /** Runs an asynchronous function of the test. If it throws, the run ends. */
+  task<T>(task: () => T | Promise<T>, site: Site): Promise<T> {
+    return new Promise((resolve) => {
+      const simulation = this.#simulation;
+      const fail = (thrown: unknown) => {
+        const error = this.#errorOf(thrown, site);
+        // An assertion may have failed only because the call before it was not awaited.
+        simulation.atEventEnd(() => simulation.fail(this.#missingAwait() ?? error));
+      };
+      new Promise<T>((returned) => returned(task())).then(resolve, fail);
+    });
+  }
+
+  background<T>(task: (signal: TaskSignal) => Promise<T>, site: Site): Promise<T> {
+    this.#tasks.add(site);
+    return this.task(() => task(this.#signal), site).finally(() => this.#tasks.delete(site));
+  }
+
+  /** Waits until a set of tasks, whose signal is aborted, is empty. */
+  async join(tasks: ReadonlySet<Site>): Promise<void> {
+    if (await this.waitFor(() => tasks.size === 0, taskEndMs)) return;
+    throw [...tasks][0]!.mistake(
+      `this task has not returned ${taskEndMs / 1000} s after its signal was aborted`,
+      "write its loop as while (!signal.aborted)",
+    );
+  }
+
+  /** Calls a synchronous function of the test, such as a condition. */
+  evaluate(code: () => unknown, { name, site }: ApiCall): unknown {
+    const simulation = this.#simulation;
+    const server = simulation.currentServer;
+    simulation.runAs(TESTER);
+    let result: unknown;
+    try {
+      result = code();
+    } catch (thrown) {
+      throw this.#errorOf(thrown, site);
+    } finally {
+      simulation.runAs(server);
+    }
+    if (result instanceof Promise) throw site.mistake(`${name} needs a function that is not async`);
+    return result;
+  }
+
+  /** Demands a boolean: a condition may lack its `return`, or return a server's number. */
+  holds(condition: () => unknown, call: ApiCall): boolean {
+    const result = this.evaluate(condition, call);
+    if (typeof result === "boolean") return result;
+    const summary = `${call.name} needs a function that returns true or false`;
+    throw call.site.mistake(summary, `got ${show(result)}`);
+  }
+
+  /** Records a goal. It stays reached. */
+  goal(text: string, isReached: boolean, key = text): void {
+    if (!this.#goals.get(key)?.isReached) this.#goals.set(key, { key, text, isReached });
+  }
+
+  goals(): readonly Goal[] {
+    return [...this.#goals.values()];
+  }
+
+  /** The place of the latest call that waits. */
+  position(): string | undefined {
+    return this.#lastSite.line;
+  }
+
+  /** Executes a synchronous call of the API. An error ends the run, even if it is caught. */
+  callSync<T>(call: ApiCall, action: () => T): T {
+    try {
+      return action();
+    } catch (thrown) {
+      const error = errorOfCall(thrown, call);
+      this.#simulation.fail(error);
+      throw error;
+    }
+  }
+
+  /** Executes an asynchronous call of the API. After an error, the promise never settles. */
+  callAsync<T>(call: ApiCall, action: () => Promise<T>): Promise<T> {
+    const simulation = this.#simulation;
+    this.hasWaited = true;
+    this.#lastSite = call.site;
+    this.#pending.add(call);
+    const returnTo = (settle: () => void) =>
+      simulation.wakeTester(`returns from ${call.name}`, () => {
+        this.#pending.delete(call);
+        settle();
+      });
+    const promise = new WatchedPromise<T>((resolve, reject) => {
+      const failed = (thrown: unknown) => {
+        if (thrown instanceof Rejection) returnTo(() => reject(thrown.reason));
+        else simulation.fail(errorOfCall(thrown, call));
+      };
+      action().then((result) => returnTo(() => resolve(result)), failed);
+    });
+    this.#newCalls.push([call, promise]);
+    if (this.#instant.atUs !== simulation.nowUs)
+      this.#instant = { atUs: simulation.nowUs, calls: 0 };
+    if (++this.#instant.calls > maxCallsPerInstant)
+      simulation.fail(call.site.mistake("no time passes in this loop", "add cluster.sleep()"));
+    return promise;
+  }
+
+  /** Like `waitFor`, for what must happen: the time during random faults does not count. */
+  async expect(holds: () => boolean, timeoutMs: number): Promise<boolean> {
+    for (let leftMs = timeoutMs; !(await this.waitFor(holds, leftMs)); ) {
+      leftMs = this.faultsEndMs + timeoutMs - this.#simulation.nowMs;
+      if (leftMs < 1) return false;
+    }
+    return true;
+  }
+
+  /** Resolves to true after the first event after which `holds` is true, or else to false. */
+  async waitFor(holds: () => boolean, timeoutMs: number): Promise<boolean> {
+    if (holds()) return true;
+    const simulation = this.#simulation;
+    return new Promise((resolve) => {
+      const timer = callbackEvent(eventKinds.testerWake, undefined, "stops waiting", () => {
+        this.watchers.delete(watch);
+        resolve(false);
+      });
+      const watch = () => {
+        if (!holds()) return;
+        this.watchers.delete(watch);
+        simulation.queue.cancel(timer);
+        simulation.wakeTester("wakes up", () => resolve(true));
+      };
+      this.watchers.add(watch);
+      simulation.schedule(timer, Math.round(timeoutMs * 1000));
+    });
+  }
+
+  #afterEvent(): void {
+    const simulation = this.#simulation;
+    if (simulation.stopped) return;
+    try {
+      this.#checkAwaited();
+      for (const watch of this.watchers) watch();
+    } catch (thrown) {
+      simulation.fail(isRunError(thrown) ? thrown : HarnessFault.of(thrown));
+    }
+  }
+
+  #checkAwaited(): void {
+    if (this.#newCalls.length === 0) return;
+    const missing = this.#missingAwait();
+    this.#newCalls = [];
+    if (missing !== undefined) throw missing;
+  }
+
+  #missingAwait(): RunError | undefined {
+    const [call] = this.#newCalls.find(([, promise]) => !promise.isAwaited) ?? [];
+    return call?.site.mistake(
+      `${call.name} is not awaited`,
+      "add await, or use cluster.background() to run it concurrently",
+    );
+  }
+
+  #errorOf(thrown: unknown, site: Site): RunError | HarnessFault {
+    if (isRunError(thrown) || isHarnessFault(thrown)) return thrown;
+    return errorOfTest(thrown, this.#scriptName, site);
+  }
+
+  /** Finds the errors of the test among those that reach the simulation by other ways. */
+  #classify(thrown: unknown): unknown {
+    if (isOfClass(thrown, ImplementationError)) {
+      const { details, cause, message } = thrown as ImplementationError;
+      // The sandbox has refused something.
+      if (details.server === TESTER) return new Site(cause as Error).mistake(message);
+      // The Raft has called a function of the test, such as a listener.
+      return isThrownIn(cause, this.#scriptName) ? this.#errorOf(cause, this.#lastSite) : thrown;
+    }
+    // A timer or an unhandled rejection. An error from the harness has no frame of the test.
+    const isOurs = thrown instanceof Error && !/raft-stress:\//.test(String(thrown.stack));
+    return isOurs ? thrown : this.#errorOf(thrown, this.#lastSite);
+  }
+
+  #notEnded(): RunError {
+    const summary = `the test has not ended after ${maxTestMs / 1000} s`;
+    const [call] = this.#pending;
+    return call === undefined
+      ? this.#lastSite.mistake(summary, "after this line, it awaits a promise that never settles")
+      : call.site.mistake(summary, `it is still in ${call.name}; does a loop never end?`);
+  }
+}
+
+function errorOfCall(thrown: unknown, { name, site }: ApiCall): RunError | HarnessFault {
+  if (thrown instanceof Misuse) return site.mistake(`${name} ${thrown.message}`);
+  return isRunError(thrown) || isHarnessFault(thrown) ? thrown : HarnessFault.of(thrown);
+}

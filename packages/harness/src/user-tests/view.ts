@@ -1,0 +1,130 @@
+import type { Raft } from "@raft-stress/raft/api";
+import type { LogState, ServerState } from "@raft-stress/raft/test";
+import type { Cluster } from "../cluster/cluster.ts";
+import { checkServerState } from "../cluster/shape.ts";
+import { ImplementationError } from "../failure.ts";
+import { type Servers, serverNames } from "../sim/sim-event.ts";
+import { copyOfMembers } from "../sim/trace.ts";
+
+/** Reads the state of a cluster between two events, without an event of its own. */
+export class ClusterView {
+  readonly #cluster: Cluster;
+  readonly #initialVoters: Servers;
+
+  constructor(cluster: Cluster, initialVoters: Servers | undefined) {
+    this.#cluster = cluster;
+    this.#initialVoters = initialVoters ?? cluster.servers;
+  }
+
+  /** Calls a function that only reads a server, with that server's clock; undefined if down. */
+  read<T>(server: number, read: (raft: Raft) => T): T | undefined {
+    const raft = this.#cluster.raft(server);
+    if (raft === undefined) return undefined;
+    const { simulation } = this.#cluster;
+    const caller = simulation.currentServer;
+    simulation.runAs(server);
+    try {
+      return read(raft);
+    } catch (thrown) {
+      throw ImplementationError.of(server, "getState() or inspect()", thrown);
+    } finally {
+      simulation.runAs(caller);
+    }
+  }
+
+  role(server: number): Pick<ServerState, "term" | "isLeader"> | undefined {
+    return this.read(server, (raft) => checkServerState(server, raft.getState()));
+  }
+
+  state(server: number): ServerState | undefined {
+    return this.read(server, (raft) => {
+      const { term, isLeader } = checkServerState(server, raft.getState());
+      const view = raft.inspect?.();
+      const log = view && {
+        firstIndex: view.firstIndex,
+        lastIndex: view.lastIndex,
+        lastTerm: view.termAt(view.lastIndex),
+        commitIndex: view.commitIndex,
+      };
+      return { term, isLeader, log, members: view?.members && copyOfMembers(view.members) };
+    });
+  }
+
+  /** The highest index in a server's state machine, which is empty after a crash. */
+  lastApplied(server: number): number {
+    return this.#cluster.applier(server)?.lastApplied ?? 0;
+  }
+
+  applied(server: number): unknown[] {
+    return this.#cluster.logs.upTo(server, this.lastApplied(server)).slice(1);
+  }
+
+  /** The members that a server can exchange messages with, including itself. */
+  reachedBy(server: number): number[] {
+    const cluster = this.#cluster;
+    const { network } = cluster;
+    const { voterSets, learners } = this.#members(server);
+    const isActive = (other: number) =>
+      cluster.isAlive(other) && cluster.isConnected(other) && !cluster.isPaused(other);
+    if (!isActive(server)) return [];
+    return [...new Set([...voterSets.flat(), ...learners])].filter(
+      (other) => isActive(other) && network.isOpen(server, other) && network.isOpen(other, server),
+    );
+  }
+
+  /** Reports whether some servers are a majority in the membership that a server uses. */
+  isMajority(server: number, servers: Servers = this.reachedBy(server)): boolean {
+    return this.#members(server).voterSets.every(
+      (voters) => 2 * voters.filter((voter) => servers.includes(voter)).length > voters.length,
+    );
+  }
+
+  /** Reports whether a server is a leader that reaches a majority, and no later term. */
+  leads(server: number): boolean {
+    const role = this.role(server);
+    if (!role?.isLeader) return false;
+    const reached = this.reachedBy(server);
+    const isBehind = (other: number) => this.role(other)!.term <= role.term;
+    return this.isMajority(server, reached) && reached.every(isBehind);
+  }
+
+  leader(): number | undefined {
+    return this.#cluster.servers.find((server) => this.leads(server));
+  }
+
+  /** The members that would vote for a server, judging by their logs (§5.4.1). */
+  supporters(server: number): number[] {
+    const own = this.state(server)?.log;
+    const isAhead = (log: LogState | undefined) =>
+      own && log && (log.lastTerm - own.lastTerm || log.lastIndex - own.lastIndex) > 0;
+    return this.reachedBy(server).filter((other) => !isAhead(this.state(other)?.log));
+  }
+
+  /** Describes all servers and the faults in effect, for the report of a wait that has failed. */
+  describe(): string {
+    const cluster = this.#cluster;
+    const groups = new Map<string, number[]>();
+    for (const server of cluster.servers) {
+      const text = this.#describe(server);
+      groups.set(text, [...(groups.get(text) ?? []), server]);
+    }
+    const { links } = cluster.network;
+    return [
+      ...[...groups].map(([text, servers]) => `${serverNames(servers)} ${text}`),
+      ...(links === undefined ? [] : [`open links: ${`${links}`.replaceAll(";", ",")}`]),
+    ].join("; ");
+  }
+
+  #describe(server: number): string {
+    const role = this.role(server);
+    if (role === undefined) return "down";
+    const paused = this.#cluster.isPaused(server) ? "paused, " : "";
+    const leads = role.isLeader ? "leader " : "";
+    return `${paused}${leads}in term ${role.term} with ${this.lastApplied(server)} applied`;
+  }
+
+  #members(server: number) {
+    const members = this.read(server, (raft) => raft.inspect?.().members);
+    return members ?? { voterSets: [this.#initialVoters], learners: [] };
+  }
+}
