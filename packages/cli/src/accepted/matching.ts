@@ -1,5 +1,5 @@
 // Compares one entry of the file with the failures of one test.
-import { isSpecific } from "@raft-stress/harness/failure";
+import { isSpecific, testMistakeCheck } from "@raft-stress/harness/failure";
 import { differences, matchesBroadly } from "../fingerprint/fingerprint.ts";
 import type { TestInfo } from "../jobs/select.ts";
 import { otherCases } from "../results/cases.ts";
@@ -54,6 +54,7 @@ function whyUnmatchable(test: NamedTest, { cause, id }: CauseCount): string | un
     id === undefined ? cause.startsWith(kind.cause) : id.check === kind.check;
   if (is(unusableReport)) return "without a report, any test may have failed";
   if (is(noMessage)) return "without a message, every failure of the test would match";
+  if (id?.check === testMistakeCheck) return "it is a mistake in the test: correct the test";
   const isMixed = cause === otherCauses || (test.command && test.name === otherCases);
   return isMixed ? "this cause stands for many different failures" : undefined;
 }
