@@ -40,8 +40,8 @@ const runs = {
     { letter: "l" },
   ),
   watch: toggle(
-    "Rerun the tests when a source file of --raft, --kv or --go changes. Tests that failed run " +
-      "first.",
+    "Rerun the tests when a source file of --raft, --kv, --tests or --go changes. Tests that " +
+      "failed run first.",
   ),
   growth: value<number, number>({
     letter: "g",
@@ -79,6 +79,15 @@ const implementation = {
       "and makeClerk.",
     { bare: "my-kv.ts", defaultText: "built-in" },
   ),
+  tests: value<readonly string[]>({
+    argument: "FILE",
+    expected: "the paths of files, separated by commas",
+    isList: true,
+    parse: (text) => (text.split(",").includes("") ? undefined : text.split(",")),
+    sentence:
+      "Add your own tests: a TypeScript or JavaScript file that uses raft-stress/test. Can be " +
+      "repeated. Without TEST..., only these tests run.",
+  }),
   clock: choice(
     ["virtual", "real"],
     "virtual: simulated time; real: real timers. A Go package that cannot run on the virtual " +
