@@ -133,16 +133,29 @@ export function replayOfLog(log: string): string {
 }
 
 /** Returns the command line that runs a test on a user's Raft. */
-export function testCommandFor(option: "go" | "kv" | "raft", file: string, test: string): string {
-  return `${startedAs()} --${option} ${shellWord(file)} ${test}`;
+export function testCommandFor(
+  option: "go" | "kv" | "raft" | "tests",
+  file: string,
+  test = "",
+): string {
+  return `${startedAs()} --${option} ${shellWord(file)} ${test}`.trimEnd();
 }
 
 /** Returns the command line that runs the built-in tests with these options. */
 export function runCommand(
   patterns: readonly string[],
-  options: Pick<Options, "iter" | "workers" | "raft" | "kv" | "race" | "skipInvariants">,
+  options: Pick<Options, "iter" | "workers" | "raft" | "kv" | "tests" | "race" | "skipInvariants">,
 ): string {
-  const words = optionWords(options, "iter", "workers", "race", "raft", "kv", "skipInvariants");
+  const words = optionWords(
+    options,
+    "iter",
+    "workers",
+    "race",
+    "raft",
+    "kv",
+    "tests",
+    "skipInvariants",
+  );
   return `${[startedAs(), ...patterns.map(shellWord)].join(" ")}${words}`;
 }
 
@@ -153,12 +166,13 @@ export function replayCommandFor(options: Options): (test: string, seed: string)
     options,
     "raft",
     "kv",
+    "tests",
     "clock",
     "race",
     "checkDeterminism",
     "skipInvariants",
   );
-  return (test, seed) => `${start} ${test} --seed ${seed} -n 1${words}`;
+  return (test, seed) => withTest(start, test, `--seed ${seed} -n 1${words}`);
 }
 
 /** Returns the version of this package. */
