@@ -14,11 +14,13 @@ export type Engine = Pick<
   | "parseSeed"
   | "runIteration"
   | "runSeed"
+  | "runTest"
 > &
   Pick<typeof import("@raft-stress/raft"), "makeRaft" | "makeServiceRaft"> & {
     /** The built-in key/value service. */
     readonly kv: typeof import("@raft-stress/kv");
-  } & Pick<typeof import("./user-raft/load.ts"), "loadImplementation" | "loadService">;
+  } & Pick<typeof import("./user-raft/load.ts"), "loadImplementation" | "loadService"> &
+  Pick<typeof import("./user-raft/load-tests.ts"), "loadTests">;
 
 /**
  * The bundles that the build makes, with V8's compiled code of each (see scripts/bundle.mjs). They

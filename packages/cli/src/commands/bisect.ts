@@ -1,3 +1,4 @@
+import { resolve } from "node:path";
 import { type CommitRule, commitConfidence, commitRule } from "../bisect/commit-rule.ts";
 import { Repository } from "../bisect/repository.ts";
 import { WorkTree } from "../bisect/work-tree.ts";
@@ -46,7 +47,9 @@ export async function run(words: readonly string[], given: Options): Promise<num
 /** Sets one seed for all commits, so that equal code gives equal results. Throws UserError. */
 function optionsFor(given: Options, command: readonly string[]): Options {
   const seed = given.seed ?? randomSeed();
-  if (command.length === 0) return { ...given, seed };
+  // Not those of each commit: a test is usually written after the bug.
+  const tests = given.tests?.map((file) => resolve(file));
+  if (command.length === 0) return { ...given, seed, tests };
   if (given.exec !== undefined || given.go !== undefined || given.raft !== undefined)
     throw new UserError(
       "bisect: the command after -- is run as the test: remove --exec, --go and --raft",

@@ -13,7 +13,13 @@ const templates = new URL("../../templates/", import.meta.url);
  * Writes an empty Raft, or with --kv an empty service, with hints and the types of the contract.
  * Never overwrites a file. Returns the exit status. Throws UserError.
  */
-export async function run(words: readonly string[], options: Options): Promise<number> {
+export async function run(
+  words: readonly string[],
+  options: Options,
+  given: { readonly tests?: unknown } = {},
+): Promise<number> {
+  // A configuration file may name test files that exist already.
+  if (given.tests !== undefined) return writeTests(words, options);
   if (options.go !== undefined || words[0]?.endsWith(".go")) return writeCluster(words, options);
   const isService = options.kv !== undefined;
   const [file = options.kv ?? "my-raft.ts"] = words;
@@ -27,6 +33,21 @@ export async function run(words: readonly string[], options: Options): Promise<n
   );
   const test = isService ? "TestBasic3A" : "TestInitialElection2A";
   output.print(`First test: ${testCommandFor(isService ? "kv" : "raft", file, test)}`);
+  return exitCodes.passed;
+}
+
+/** Writes a skeleton of the user's own tests. */
+async function writeTests(words: readonly string[], options: Options) {
+  const [file = "", ...others] = [...options.tests!, ...words];
+  if (others.length > 0 || ![".ts", ".mts"].includes(extname(file)))
+    throw new UserError(
+      "init --tests writes one TypeScript file: give one name that ends in .ts, got " +
+        `'${[file, ...others].join(" ")}'`,
+    );
+  await writeNew(file, await readFile(new URL("my-tests.ts", templates), "utf8"));
+  const output = createOutput(options);
+  output.print(`Wrote ${file}: two tests to start from. Add --raft to run them on your Raft.`);
+  output.print(`First run: ${testCommandFor("tests", file)}`);
   return exitCodes.passed;
 }
 

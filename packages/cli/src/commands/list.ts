@@ -1,11 +1,11 @@
 import { catalogue } from "../jobs/catalogue.ts";
-import { selectTests, showSizes, type TestInfo } from "../jobs/select.ts";
+import { selectTests, showSizes, type TestInfo, userSuite } from "../jobs/select.ts";
 import type { Options } from "../options/table.ts";
 import type { PossibleTests } from "../suites/built-in/implementation.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
 
-/** Headings for the tests that run only if they are named, by suite or edition. */
+/** Headings for the tests that are not of the Raft lab, by suite or edition. */
 const headings: Readonly<Record<string, string>> = {
   beyond: "Additional fault tests (run only if selected by 2X, a name or a pattern)",
   paper:
@@ -13,6 +13,7 @@ const headings: Readonly<Record<string, string>> = {
   kv2024: "Key/value labs until 2024 (kv2024; kv selects all key/value labs)",
   rsm: "Replicated state machine below the key/value service (rsm)",
   kv2025: "Key/value labs since 2025 (kv2025)",
+  [userSuite]: `Your tests (${userSuite})`,
 };
 
 /** Prints the tests that match the patterns, or all of them. Returns the exit status. */
@@ -31,16 +32,20 @@ export async function run(patterns: readonly string[], options: Options): Promis
     }
     return exitCodes.passed;
   }
-  const { tests: named, warnings } =
-    patterns.length === 0 ? { tests: catalogue, warnings: [] } : selectTests(patterns, catalogue);
-  for (const warning of warnings) output.notify(`raft-stress: ${warning}`);
-  const { tests, leftOut } = await possibleFor(named, patterns, options);
+  const choose = (userTests: readonly TestInfo[]) => {
+    const all = [...catalogue, ...userTests];
+    if (patterns.length === 0) return all;
+    const { tests, warnings } = selectTests(patterns, all);
+    for (const warning of warnings) output.notify(`raft-stress: ${warning}`);
+    return tests;
+  };
+  const { tests, leftOut } = await possibleFor(choose, patterns, options);
   const lines = tableLines(tests);
   const print = (includes: (test: TestInfo) => boolean) =>
     lines.filter((_, row) => includes(tests[row]!)).forEach(output.print);
-  const ofLab = tests.filter((test) => !test.onlyWhenNamed);
-  print((test) => !test.onlyWhenNamed);
-  let isFirst = ofLab.length === 0;
+  const isOfLab = ({ suite }: TestInfo) => suite === "raft";
+  print(isOfLab);
+  let isFirst = !tests.some(isOfLab);
   for (const [name, heading] of Object.entries(headings)) {
     const includes = ({ suite, edition = suite }: TestInfo) => edition === name;
     if (!tests.some(includes)) continue;
@@ -71,25 +76,28 @@ async function declaredGoTests(go: string, words: readonly string[], options: Op
 
 /** Returns the tests that the Raft of --raft can run, and why it cannot run the others. */
 async function possibleFor(
-  tests: readonly TestInfo[],
+  choose: (userTests: readonly TestInfo[]) => readonly TestInfo[],
   patterns: readonly string[],
   options: Options,
 ): Promise<PossibleTests> {
-  if (options.raft === undefined) return { tests, leftOut: [] };
+  if ((options.raft ?? options.tests) === undefined) return { tests: choose([]), leftOut: [] };
   const { openRequest } = await import("../session/open-session.ts");
   const { implementationFiles, startPool } = await import("../suites/built-in/implementation.ts");
   const { possibleTests } = await import("../suites/built-in/implementation.ts");
+  const { userTestsOf } = await import("../suites/built-in/user-tests.ts");
   const opened = await openRequest({ patterns, options, directory: process.cwd() });
   const { executor } = await startPool(opened, implementationFiles(opened));
-  const possible = await possibleTests(executor, options, tests);
-  await executor.close();
-  return possible;
+  try {
+    return await possibleTests(executor, options, choose(await userTestsOf(options, executor)));
+  } finally {
+    await executor.close();
+  }
 }
 
 function tableLines(tests: readonly TestInfo[]): string[] {
   const rows = tests.map((test) => [
     test.name,
-    test.alias,
+    test.suite === userSuite ? "" : test.alias,
     test.part,
     `${showSizes(test.servers)} servers`,
     test.title,

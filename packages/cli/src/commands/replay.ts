@@ -22,7 +22,9 @@ const usage = "give the log of a run (replay FILE), or a run seed and a test (re
  * from the environment and the configuration file.
  */
 type GivenOptions = DebugOptions &
-  Partial<Readonly<Record<"raft" | "kv" | "engine" | "timeout" | "skipInvariants", unknown>>>;
+  Partial<
+    Readonly<Record<"raft" | "kv" | "tests" | "engine" | "timeout" | "skipInvariants", unknown>>
+  >;
 
 /** Repeats the run of a log, or the run with a seed of a test. Returns the exit status. */
 export async function run(
@@ -121,6 +123,7 @@ async function logRequest(
       iteration: header.iteration,
       options: {
         ...repeated,
+        tests: undefined,
         exec,
         shell,
         failOnFlaky: external.failOnFlaky ?? false,
@@ -152,6 +155,10 @@ async function logRequest(
       ...repeated,
       raft: given.raft === undefined ? raft : options.raft,
       kv: given.kv === undefined ? kv : options.kv,
+      tests:
+        given.tests === undefined
+          ? header.tests?.map((file) => fromHere(file, directory))
+          : options.tests,
       race: header.adversarial,
       checkDeterminism: header.outcome === "nondeterministic" && clock === "virtual",
     },

@@ -24,7 +24,7 @@ export async function run(patterns: readonly string[], options: Options): Promis
  */
 async function watchTests(request: SessionRequest): Promise<number> {
   const { options } = request;
-  const given = [options.raft, options.kv].flatMap((file) => file ?? []);
+  const given = [options.raft, options.kv, options.tests].flatMap((file) => file ?? []);
   const sources = given.map((file) => resolve(request.directory, file));
   let last: Finished = { failed: new Set(), seed: "", sources };
   for (;;) {
@@ -41,7 +41,7 @@ async function watchTests(request: SessionRequest): Promise<number> {
       if (options.go !== undefined) last = { ...last, sources: await goSources(request) };
     }
     const { sources } = last;
-    if (sources.length === 0) throw new UserError("--watch needs --raft, --kv or --go");
+    if (sources.length === 0) throw new UserError("--watch needs --raft, --kv, --tests or --go");
     const files = sources.length === 1 ? basename(sources[0]!) : `${sources.length} files`;
     const status = await untilInterrupted(async (cancelSignal) => {
       process.stderr.write(`\nraft-stress: watching ${files} for changes; press Ctrl-C to exit\n`);

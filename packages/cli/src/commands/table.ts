@@ -29,6 +29,7 @@ export const commands: readonly CommandSpec[] = [
     options: {
       go: "List the tests of this Go package.",
       raft: "List the tests that this Raft supports.",
+      tests: "Also list the tests in this file.",
     },
     load: () => import("./list.ts"),
   },
@@ -44,6 +45,7 @@ export const commands: readonly CommandSpec[] = [
     options: {
       raft: "Use this Raft instead of the one in the log.",
       kv: "Use this service instead of the one in the log.",
+      tests: "Use this test file instead of those in the log.",
       engine: "Use this Go engine instead of the one in the log.",
       skipInvariants: "Do not check these invariants.",
     },
@@ -125,6 +127,7 @@ export const commands: readonly CommandSpec[] = [
     options: {
       go: "Test this Go package at each commit.",
       raft: "Test this Raft at each commit.",
+      tests: "Run the tests in this file, as it is now, at each commit.",
       for: "How long to look for failures at BAD (default: 1m).",
     },
     makesRuns: true,
@@ -142,6 +145,7 @@ export const commands: readonly CommandSpec[] = [
     sentence: "Write a Raft skeleton with hints to FILE (default: my-raft.ts).",
     options: {
       kv: "Write a key/value service skeleton instead (default: my-kv.ts).",
+      tests: "Write a skeleton of your own tests to this file instead.",
       go: "Write the test file for real servers into DIR instead (default: cluster_test.go).",
     },
     load: () => import("./init.ts"),

@@ -3,7 +3,8 @@ import { withScriptPositions } from "@raft-stress/harness/results";
 import { isExternal } from "../options/table.ts";
 import { openSession } from "../session/open-session.ts";
 import { selectBuiltIn, subjectOf } from "../suites/built-in/built-in-suite.ts";
-import { bundle, implementationFiles } from "../suites/built-in/implementation.ts";
+import { bundle, hasUserCode, implementationFiles } from "../suites/built-in/implementation.ts";
+import { findUserTests } from "../suites/built-in/user-tests.ts";
 import type { OpenRequest } from "../suites/request.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import type { Output } from "../terminal/output.ts";
@@ -25,13 +26,14 @@ export async function debugRun(
         "another kind",
     );
   const files = implementationFiles(opened);
-  if (!step && files.raft === undefined && files.kv === undefined)
+  if (!step && !hasUserCode(files))
     throw new UserError(
       "replay: --break-at stops in your own code, and this run has the built-in Raft; --step " +
         "works with it",
     );
   const bundles = await bundle(files, opened);
-  const session = await openSession(opened, await selectBuiltIn(opened), subjectOf(opened));
+  const selected = await selectBuiltIn(opened, await findUserTests(opened));
+  const session = await openSession(opened, selected, subjectOf(opened));
   const { tests, seed } = session;
   if (tests.length > 1)
     throw new UserError(`replay: --break-at and --step need one test, got ${tests.length}`);

@@ -44,7 +44,12 @@ export async function runDebugged(
     debugged.kill("SIGKILL");
   });
   const request: DebugRequest = {
-    setup: { ...setup, raft: withSources(setup.raft), kv: withSources(setup.kv) },
+    setup: {
+      ...setup,
+      raft: withSources(setup.raft),
+      kv: withSources(setup.kv),
+      tests: setup.tests?.map((bundle) => withSources(bundle)!),
+    },
     job,
     event,
   };

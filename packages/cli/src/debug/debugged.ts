@@ -3,7 +3,7 @@
 import { type Debugger, open, Session, url, waitForDebugger } from "node:inspector";
 import type { Failure, Job, RunSettings, TraceEntry } from "@raft-stress/harness";
 import { checkService, isNotLoaded, loadSubject } from "../workers/subject.ts";
-import type { WorkerSetup } from "../workers/task.ts";
+import { bundlesOf, type WorkerSetup } from "../workers/task.ts";
 
 export interface DebugRequest {
   readonly setup: WorkerSetup;
@@ -46,22 +46,20 @@ process.once("message", ({ setup, job, event }: DebugRequest) => {
 async function debug(setup: WorkerSetup, job: Job, event: number | undefined): Promise<void> {
   const subject = await loadSubject(setup);
   checkService([job.test], subject);
-  const { events, failure, entries } = await subject.runIteration(
-    job,
-    subject.raft.makeRaft,
-    { ...setup.settings, ...(event === undefined ? { record: true } : stopBefore(event, setup)) },
-    subject.kv,
-  );
+  const { events, failure, entries } = await subject.run(job, {
+    ...setup.settings,
+    ...(event === undefined ? { record: true } : stopBefore(event, setup)),
+  });
   send({ type: "ended", events, failure, entries: entries ?? [] });
 }
 
-function stopBefore(wanted: number, { raft, kv }: WorkerSetup): Partial<RunSettings> {
+function stopBefore(wanted: number, setup: WorkerSetup): Partial<RunSettings> {
   let stop: FirstStatement | undefined;
   return {
     confirmFailures: false,
     beforeEvent(event, timeUs) {
       if (event === wanted) {
-        stop = new FirstStatement([raft?.scriptName, kv?.scriptName]);
+        stop = new FirstStatement(bundlesOf(setup).map(({ scriptName }) => scriptName));
         waitForClient(timeUs / 1000);
       }
       stop?.beforeEvent(event);
@@ -89,7 +87,7 @@ class FirstStatement {
   #state: "armed" | "reached" | "over" = "armed";
 
   /** Sets a breakpoint at each position where a debugger can stop. Only the first one stops. */
-  constructor(names: readonly (string | undefined)[]) {
+  constructor(names: readonly string[]) {
     const scripts: Debugger.ScriptParsedEventDataType[] = [];
     this.#session.connect();
     this.#session.on("Debugger.scriptParsed", ({ params }) => scripts.push(params));

@@ -1,6 +1,6 @@
-import type { KvTest, LabTest } from "@raft-stress/harness";
+import type { KvTest, LabTest, UserTest } from "@raft-stress/harness";
 import type { Engine } from "../bundles.ts";
-import type { TestInfo } from "./select.ts";
+import { type TestInfo, userSuite } from "./select.ts";
 
 /**
  * Returns the tests of the Raft lab in course order, those beyond it, those of the rest of the
@@ -18,6 +18,11 @@ export function describeTests({
     ...paperTests.map((test) => describeBeyond("paper", test)),
     ...kvTests.map((test) => ({ ...describeKv(test), onlyWhenNamed: true })),
   ];
+}
+
+export function describeUserTest({ name, title, servers, methods }: UserTest): TestInfo {
+  const needs = methods.length > 0 && { needsAll: methods };
+  return { suite: userSuite, name, alias: name, part: "", aliasPart: "", title, servers, ...needs };
 }
 
 function describeBeyond(suite: string, test: LabTest): TestInfo {

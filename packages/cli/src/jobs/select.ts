@@ -29,11 +29,16 @@ export interface TestInfo {
   readonly reaches?: readonly CoverageCounter[];
   /** The optional method that the Raft must have. */
   readonly needs?: OptionalMethod;
+  /** The same for a user's test, which may need several. */
+  readonly needsAll?: readonly OptionalMethod[];
   /** Whether the test is excluded from the default tests, which are those of the Raft lab. */
   readonly onlyWhenNamed?: boolean;
   /** Whether the test belongs to no course. The name of a suite does not select such tests. */
   readonly isBeyond?: boolean;
 }
+
+/** The suite of the tests of --tests. */
+export const userSuite = "user";
 
 /** Formats sizes as `5`, as `3-7` if there is no gap, or as `4, 6`. */
 export function showSizes(sizes: ClusterSizes): string {
@@ -58,7 +63,9 @@ export function selectTests(
   catalogue: readonly TestInfo[],
 ): Selection {
   const warnings: string[] = [];
-  const words = patterns.flatMap((pattern) => withoutCommas(pattern, warnings));
+  const words = patterns.flatMap((pattern) =>
+    userTestNamed(pattern, catalogue) ? pattern : withoutCommas(pattern, warnings),
+  );
   if (words.length === 0)
     return { tests: catalogue.filter((test) => !test.onlyWhenNamed), warnings };
   const chosen = new Set<TestInfo>();
@@ -66,6 +73,11 @@ export function selectTests(
     for (const test of expand(word, catalogue)) chosen.add(test);
   }
   return { tests: [...chosen], warnings };
+}
+
+/** The name of a user's test is any text, so it may also look like a list or a pattern. */
+function userTestNamed(word: string, catalogue: readonly TestInfo[]): TestInfo | undefined {
+  return catalogue.find(({ suite, name }) => suite === userSuite && name === word);
 }
 
 /** Splits a list of names at its commas, with a warning. Keeps a regular expression whole. */
@@ -81,11 +93,15 @@ function withoutCommas(pattern: string, warnings: string[]): readonly string[] {
  * a suite can have tests with the same name.
  */
 export function wordFor(name: string, tests: readonly TestInfo[]): string {
-  const edition = tests.find((test) => test.name === name)?.edition;
+  const { edition, suite } = tests.find((test) => test.name === name) ?? {};
+  // Alone, a word such as `merge` could be taken for a command.
+  if (suite === userSuite && /^[a-z]+$/.test(name)) return `${suite}:${name}`;
   return edition === undefined ? name : `${edition}:${name}`;
 }
 
 function expand(word: string, catalogue: readonly TestInfo[]): readonly TestInfo[] {
+  const own = userTestNamed(word, catalogue);
+  if (own !== undefined) return [own];
   const wholeSuite = catalogue.filter((test) => isOf(word, test));
   if (wholeSuite.length > 0) {
     const ofCourse = wholeSuite.filter((test) => !test.isBeyond);

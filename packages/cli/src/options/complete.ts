@@ -128,6 +128,7 @@ function checkCombination(options: Options, given: ReadonlySet<OptionName>): voi
       resume !== undefined && output !== undefined && resume !== output,
     [`--raft does not apply to ${external}`]: isExternal(options) && options.raft !== undefined,
     [`--kv does not apply to ${external}`]: isExternal(options) && options.kv !== undefined,
+    [`--tests does not apply to ${external}`]: isExternal(options) && options.tests !== undefined,
     "--clock virtual does not apply to --exec: it runs in real time":
       exec !== undefined && clock === "virtual",
     "--history needs all shards: pass it to raft-stress merge":

@@ -1,6 +1,7 @@
 // `Backend.reduce` for the built-in tests. It repeats a failed run with changes: with other random
 // numbers from some of its events on, and with fewer calls, commands and faults.
 import type { RunSettings } from "@raft-stress/harness";
+import { testMistakeCheck } from "@raft-stress/harness/failure";
 import { formatSeed, parseSeed } from "@raft-stress/harness/seed";
 import type { RunResult } from "../results/run-result.ts";
 import type { BatchEnd, Executor } from "../runner/executor.ts";
@@ -53,6 +54,8 @@ export async function reduceBuiltIn(
   // A run whose thread was lost has no events.
   if (events === 0 || failure === undefined || !["fail", "stuck", "crash"].includes(outcome))
     return { type: "unrecorded" };
+  // There is nothing about the Raft to search for.
+  if (failure.id?.check === testMistakeCheck) return { type: "unrecorded" };
   const failed = { job, events, cause, isSafety: failure.aspect === "safety" };
   const found = await investigate(untilCancelled(executor, cancelSignal), failed, budgetMs);
   const [shortest, original] = found.failing;

@@ -2,6 +2,7 @@ import type { RunFailure } from "@raft-stress/harness/failure";
 import { coverageKeys, invariantKeys, invariants, jsonLine } from "@raft-stress/harness/results";
 import { ownVersion } from "../options/invocation.ts";
 import { caseName, flakyCases } from "../results/cases.ts";
+import { unreachedGoals, unsupportedTests } from "../results/goals.ts";
 import type { RunFinished, RunResult } from "../results/run-result.ts";
 import {
   acceptedOf,
@@ -50,7 +51,8 @@ export function runLine({
   result,
   log,
   isAccepted,
-}: RunFinished & { isAccepted?: boolean }): string {
+  replay,
+}: RunFinished & { isAccepted?: boolean; replay?: string | undefined }): string {
   const { job, outcome, failure, external } = result;
   return jsonLine({
     v,
@@ -69,6 +71,7 @@ export function runLine({
     withoutRaceDetector: result.isUndetected,
     lostChecks: result.lostChecks?.length ? result.lostChecks : undefined,
     log,
+    replay,
     seconds: rounded(result.seconds, 6),
     realMs: rounded(result.realMs, 3),
     servers: result.servers,
@@ -149,6 +152,8 @@ export function summaryLine(tally: Tally, ending: ClosingOptions): string {
     skippedInvariants,
     lostChecks: lostCheckCounts(tally),
     covered: coveredSummary(tally),
+    unreached: unlessEmpty(unreachedGoals(tally)),
+    unsupported: unlessEmpty(unsupportedTests(tally)),
     ...proofsOf(tally),
     ...(ending.accepted && { accepted: acceptedFailures(tally) }),
     tests: tally.tests.map(({ test, failed, total, skipped, seconds, coverage, cases }, i) => ({
@@ -165,6 +170,8 @@ export function summaryLine(tally: Tally, ending: ClosingOptions): string {
     })),
   });
 }
+
+const unlessEmpty = <T>(items: readonly T[]) => (items.length > 0 ? items : undefined);
 
 function caseFields({ test, failed, total, skipped, flaky, seconds }: TestTally): object {
   return {

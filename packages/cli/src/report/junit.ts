@@ -1,4 +1,5 @@
 import { plainText } from "@raft-stress/harness/results";
+import { unreachedGoals, unsupportedTests } from "../results/goals.ts";
 import {
   acceptedOf,
   causesOf,
@@ -27,12 +28,16 @@ export function junitReport(tally: Tally, options: ClosingOptions): string {
   const inPart = new Set(tally.facts.of("skippedSubtest").map(({ test }) => test));
   const remarksOn = ({ test, total }: TestTally) => [
     ...(inPart.has(test.name) ? ["some subtests were skipped"] : []),
+    ...unreachedGoals(tally).flatMap((goal) =>
+      goal.test === test.name ? `not reached in any run: ${goal.text}` : [],
+    ),
     ...Object.entries(lostCheckCounts(tally, test.name) ?? {}).map(
       ([check, runs]) => `${runs} of ${total} runs lacked ${check}`,
     ),
   ];
   const cases = [
     ...rowsOf(tally).map((each) => testCase(each, errorOf(each), remarksOn(each), options)),
+    ...unsupportedTests(tally).map((name) => skippedCase(caseStart("unsupported", name, 0))),
     ...errors
       .filter(({ tests }) => tests === undefined)
       .map((error) => errorCase(caseStart("raft-stress", sentenceOf(error), 0), error)),
@@ -68,6 +73,10 @@ function caseStart(suite: string, name: string, seconds: number): string {
   return `    <testcase ${names} time="${seconds.toFixed(3)}"`;
 }
 
+function skippedCase(start: string): TestCase {
+  return { kind: "skipped", xml: `${start}><skipped/></testcase>` };
+}
+
 function errorCase(start: string, error: Shortfall): TestCase {
   const element = `<error message="${attribute(sentenceOf(error))}">${escaped(error.text)}</error>`;
   return { kind: "error", xml: `${start}>${element}</testcase>` };
@@ -85,7 +94,7 @@ function testCase(
   const suite = part === "" ? test.suite : `${test.suite}.${part}`;
   const start = caseStart(suite, test.name, real.sum);
   if (error !== undefined) return errorCase(start, error);
-  if (total === 0) return { kind: "skipped", xml: `${start}><skipped/></testcase>` };
+  if (total === 0) return skippedCase(start);
   const notes =
     remarks.length > 0 ? [`      <system-out>${escaped(remarks.join("\n"))}</system-out>`] : [];
   if (tally.failed === 0 && !tally.flaky && notes.length === 0)

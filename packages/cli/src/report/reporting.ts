@@ -78,7 +78,10 @@ export function startReporting(
       if (run.result.outcome !== "pass") known.addCode(run.test, result, tally.tests[run.test]!);
       comment = request.comment?.(run, backend.origin.simulation) ?? comment;
       record.add(run);
-      files.json?.write(runLine({ ...run, isAccepted }));
+      const { job, outcome } = run.result;
+      const replay =
+        outcome === "pass" ? undefined : backend.replayCommand(job.test, job.seed, run.log);
+      files.json?.write(runLine({ ...run, isAccepted, replay }));
       const line = options.quiet || isAccepted ? undefined : failureLine(tally, run, paint.red);
       if (line !== undefined) output.print(line);
     },

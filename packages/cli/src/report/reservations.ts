@@ -1,4 +1,5 @@
 import { distinct } from "../results/facts.ts";
+import { unreachedGoals, unsupportedTests } from "../results/goals.ts";
 import type { Tally } from "../results/tally.ts";
 import type { Shortfall } from "../runner/conclusion.ts";
 import { counted } from "../terminal/text.ts";
@@ -21,6 +22,8 @@ export function reservations(tally: Tally, gaps: Gaps): readonly string[] {
     ...caseLines(tally),
     ...flakyLines(tally),
     ...skippedSubtestsLine(tally),
+    ...unsupportedLine(tally),
+    ...unreachedGoals(tally).map(({ test, text }) => `Not reached in any run of ${test}: ${text}`),
     ...fastLine(tally),
     ...lostCheckLines(tally),
     ...busyLines(tally),
@@ -37,6 +40,13 @@ export function sentenceOf({ text }: Shortfall): string {
 function skippedSubtestsLine({ facts }: Tally): readonly string[] {
   const names = facts.of("skippedSubtest").map(({ test }) => test);
   return names.length === 0 ? [] : [`Passed with skipped subtests: ${names.join(", ")}`];
+}
+
+function unsupportedLine(tally: Tally): readonly string[] {
+  const names = unsupportedTests(tally);
+  return names.length === 0
+    ? []
+    : [`Skipped, because the Raft lacks a feature: ${names.join(", ")}`];
 }
 
 function fastLine({ tests }: Tally): readonly string[] {

@@ -2,7 +2,7 @@ import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { planTestsIn } from "@raft-stress/go/plans";
 import { catalogue } from "../jobs/catalogue.ts";
-import type { TestInfo } from "../jobs/select.ts";
+import { type TestInfo, userSuite } from "../jobs/select.ts";
 import { runCommand } from "../options/invocation.ts";
 import { isExternal } from "../options/table.ts";
 import type { Session } from "../suites/request.ts";
@@ -92,9 +92,10 @@ export function suggestion({
   if (part !== undefined)
     return { why: "the remaining lab tests", command: runCommand([part], options) };
   const beyond = [...new Set(tests.map(beyondLabOf))].filter((name) => name !== undefined);
-  if (beyond.length === 0 || (beyond.some((part) => part.startsWith("2")) && beyond.length > 1))
-    return undefined;
-  if (!tests.some(({ isBeyond }) => isBeyond))
+  const areOwn = tests.every(({ suite }) => suite === userSuite);
+  if (beyond.length === 0 && !areOwn) return undefined;
+  if (beyond.some((part) => part.startsWith("2")) && beyond.length > 1) return undefined;
+  if (!areOwn && !tests.some(({ isBeyond }) => isBeyond))
     return {
       why: "faults that the lab's tests never inject",
       command: runCommand(beyond, options),

@@ -15,6 +15,9 @@
  * - `unchecked`: the name of an invariant that a Go run has not shown the inputs for.
  * - `lostCheck`: a requested check that the run lacked, such as `the virtual clock`.
  * - `covered`: how to make real servers do the event `key`. `runs` counts how often they did.
+ * - `goal`: what to say if no run of a test reaches the goal `key`, such as a `sometimes`. `runs`
+ *   counts those that did.
+ * - `unsupported`: the name of a selected test that was skipped, because the Raft lacks a feature.
  * - `notCovered`: something that a passing run of real servers has not checked or simulated.
  * - `stopped`: how far a run got that the end of --for has stopped: `after 3.0 s`.
  * - `unfinished`: the same for a run that had worked for long, until --resume finishes it. `key` is
@@ -39,6 +42,8 @@ export type FactKind =
   | "outdated"
   | "unchecked"
   | "covered"
+  | "goal"
+  | "unsupported"
   | "notCovered"
   | "lostCheck"
   | "unknownTest"

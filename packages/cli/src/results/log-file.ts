@@ -24,6 +24,8 @@ export interface LogOrigin {
   readonly raft: string | undefined;
   /** The file of the key/value service, if it is not the built-in one. */
   readonly kv?: string | undefined;
+  /** The files of --tests. */
+  readonly tests?: readonly string[] | undefined;
   /** Hash of the user's code and everything it imports; undefined for the built-in code. */
   readonly codeHash?: string | undefined;
   readonly external?: ExternalOrigin;
@@ -38,6 +40,7 @@ export interface LogHeader {
   readonly seed: string;
   readonly raft: string;
   readonly kv: string | undefined;
+  readonly tests?: readonly string[] | undefined;
   /** Undefined for a built-in test. */
   readonly external?: ExternalOrigin;
   readonly clock: ClockKind;
@@ -73,6 +76,7 @@ export function formatLogHeader(
     seed: job.seed,
     implementation: origin.raft,
     service: origin.kv,
+    "test files": origin.tests?.join(","),
     "code hash": origin.codeHash,
     external: origin.external && JSON.stringify({ ...origin.external, ...result.variation }),
     clock: settings.clock,
@@ -140,6 +144,7 @@ export function parseLogHeader(text: string): LogHeader | undefined {
     skippedInvariants: fields.get("skipped invariants")?.split(", "),
     raft: fields.get("implementation") ?? "built-in",
     kv: fields.get("service"),
+    tests: fields.get("test files")?.split(","),
     ...(external !== undefined && { external: parseExternal(external) }),
     directory: fields.get("directory") ?? ".",
     outcome: fields.get("outcome") ?? "unknown",

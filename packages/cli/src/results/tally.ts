@@ -172,6 +172,8 @@ export function count(tally: Tally, { result, test: index, log }: RunFinished): 
   const { name } = test.test;
   tally.facts.remove("unfinished", name, `${result.job.iteration}`);
   for (const fact of result.facts ?? []) tally.facts.add({ ...fact, test: name });
+  for (const { key, text, isReached } of result.goals ?? [])
+    tally.facts.add({ kind: "goal", key, text, test: name, runs: Number(isReached) });
   if (ownMsOf(result) >= longRunMs) tally.facts.add({ ...longRunFact(result), test: name });
   if (result.isUnknown) tally.facts.add({ kind: "unknownTest", text: "", test: name });
   if (result.hasSkippedSubtest) tally.facts.add({ kind: "skippedSubtest", text: "", test: name });

@@ -3,6 +3,7 @@
 import { selectsSubtests } from "@raft-stress/go/arguments";
 import { formatSlowLines, parseSlowLines } from "@raft-stress/go/variation";
 import type { NightReport } from "../history/changes.ts";
+import { userSuite } from "../jobs/select.ts";
 import type { Range } from "../options/shard.ts";
 import { distinct } from "../results/facts.ts";
 import type { Demands as Recorded } from "../results/runs-record.ts";
@@ -52,6 +53,7 @@ export function shortfallsOf(tally: Tally, demands: Demands): readonly Shortfall
   return [
     ...withoutResult,
     ...(withoutResult.length === 0 ? allSkipped(tally, demands) : []),
+    ...excusedTests(tally, demands),
     ...outdatedTests(tally),
     ...endlessRuns(tally),
     ...missingEvidence(tally, demands),
@@ -94,6 +96,20 @@ function unfinishedTests({ tests, facts }: Tally, { ranges }: Demands): readonly
       ? [shortfall(`No finished run when the command ended: ${others.join(", ")}`, others)]
       : []),
   ];
+}
+
+/** An excused run ends early, before the assertions of a user's test. */
+function excusedTests({ tests }: Tally, { ranges }: Demands): readonly Shortfall[] {
+  const names = tests
+    .filter(
+      ({ test, total, excused }) => test.suite === userSuite && total > 0 && excused === total,
+    )
+    .map(({ test }) => test.name);
+  if (names.length === 0 || ranges !== undefined) return [];
+  const text =
+    `No run reached the end of the test, because messages were lost or late: ${names.join(", ")}` +
+    "; use more runs or other seeds";
+  return [{ status: exitCodes.noEvidence, text, tests: names }];
 }
 
 function outdatedTests(tally: Tally): readonly Shortfall[] {

@@ -1,4 +1,5 @@
 import type { Job, OptionalMethod, RunSettings } from "@raft-stress/harness";
+import type { TestInfo } from "../jobs/select.ts";
 import type { Fact } from "../results/facts.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { isShortage, whyAndWhere } from "../terminal/exit-codes.ts";
@@ -43,8 +44,13 @@ export interface Loss {
 }
 
 export type BatchEnd =
-  /** `methods`: with `loadFor`, the optional methods of the user's Raft, if they are known. */
-  | { readonly type: "done"; readonly methods?: readonly OptionalMethod[] | undefined }
+  | {
+      readonly type: "done";
+      /** With `loadFor`, the optional methods of the user's Raft, if they are known. */
+      readonly methods?: readonly OptionalMethod[] | undefined;
+      /** With `loadFor`, the tests of --tests. */
+      readonly userTests?: readonly TestInfo[];
+    }
   | Loss
   /** The implementation or the external command cannot be started. */
   | {

@@ -1,48 +1,50 @@
 import { basename, dirname, extname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { shownPath } from "@raft-stress/harness/results";
-import type { BuildFailure, BuildOptions, Message, Metafile } from "esbuild";
+import type { BuildFailure, BuildOptions, Message, Metafile, Plugin } from "esbuild";
 import { builtFile } from "../bundles.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { withClassNames } from "./class-names.ts";
 import type { BundledRaft } from "./load.ts";
 import { loaderFor, placesOfModules } from "./module-place.ts";
+import type { CodeOption } from "./raft-file.ts";
 import { isStateless } from "./stateless.ts";
 
 /**
  * Bundles a TypeScript or JavaScript file in memory. `given` is the file as the user gave it with
- * `option`. Throws UserError with the first error.
+ * `option`. `prefix` makes the name of the script unique: two files may have the same name. Throws
+ * UserError with the first error.
  */
 export async function bundleRaft(
   file: string,
   given: string,
-  option: "--raft" | "--kv" = "--raft",
+  option: CodeOption = "--raft",
+  prefix = option === "--kv" ? "kv-" : "",
 ): Promise<BundledRaft> {
   const directory = dirname(file);
   const { outputFiles, metafile, warnings } = await runEsbuild(file, given, option);
   const [map, script] = outputFiles.map(({ text }) => text) as [string, string];
-  // The files of a Raft and of a service may have the same name.
-  const prefix = option === "--kv" ? "kv-" : "";
   const code = withClassNames(withModuleRequire(script).replace(/^#!/, "//"));
   return {
     scriptName: `raft-stress:/${prefix}${basename(file).replaceAll(/[^\w.-]/g, "_")}`,
+    given,
     code,
     map: withAbsoluteSources(map, directory),
     strict: isStrict(metafile),
-    isStateless: isStateless(code),
-    warnings: warnings.map((message) => sentenceOf(message, directory)),
+    isStateless: option !== "--tests" && isStateless(code),
+    warnings: warnings.map((message) => sentenceOf(message, directory, option)),
   };
 }
 
 let currentBuilds = 0;
 
-async function runEsbuild(file: string, given: string, option: string) {
+async function runEsbuild(file: string, given: string, option: CodeOption) {
   const esbuild = await import("esbuild");
   currentBuilds += 1;
   try {
-    return await esbuild.build(optionsFor(file));
+    return await esbuild.build(optionsFor(file, option === "--tests" ? [testImports] : []));
   } catch (error) {
-    const why = whyNotBundled(error, dirname(file));
+    const why = whyNotBundled(error, dirname(file), option);
     throw new UserError(`${option}: '${given}' cannot be loaded: ${why}`, exitCodes.notLoaded);
   } finally {
     currentBuilds -= 1;
@@ -51,7 +53,7 @@ async function runEsbuild(file: string, given: string, option: string) {
   }
 }
 
-function optionsFor(file: string) {
+function optionsFor(file: string, plugins: readonly Plugin[]) {
   return {
     // Relative, because esbuild treats a * in a directory's name as a pattern.
     entryPoints: [`./${basename(file)}`],
@@ -73,9 +75,26 @@ function optionsFor(file: string) {
     legalComments: "none",
     external: addonLoaders,
     alias: ownPackages(),
-    plugins: [placesOfModules],
+    plugins: [...plugins, placesOfModules],
   } satisfies BuildOptions;
 }
+
+/** Leaves raft-stress/test to `loadTests`, and refuses the modules of other test runners. */
+const testImports: Plugin = {
+  name: "test-imports",
+  setup(build) {
+    build.onResolve({ filter: /^(?:raft-stress|@raft-stress\/raft)\/test$/ }, () => ({
+      path: "raft-stress/test",
+      external: true,
+    }));
+    build.onResolve({ filter: /^(?:vitest|@jest\/globals|node:test|raft-stress)$/ }, ({ path }) => {
+      const text =
+        `'${path}' does not work in the simulator: import test from 'raft-stress/test', and ` +
+        "assertions from node:assert or chai";
+      return { errors: [{ text }] };
+    });
+  },
+};
 
 /**
  * Packages that load native addons, which are not supported. The script cannot require them, so
@@ -133,12 +152,12 @@ function withAbsoluteSources(text: string, directory: string): string {
 }
 
 /** Returns the first error as the end of a sentence. */
-function whyNotBundled(error: unknown, directory: string): string {
+function whyNotBundled(error: unknown, directory: string, option: CodeOption): string {
   const errors = error instanceof Error && "errors" in error ? (error as BuildFailure).errors : [];
   const [first] = errors;
   if (first === undefined) return withoutErrors(String(error));
   const more = errors.length > 1 ? ` (and ${errors.length - 1} more errors)` : "";
-  return `${sentenceOf(first, directory)}${more}`;
+  return `${sentenceOf(first, directory, option)}${more}`;
 }
 
 function withoutErrors(text: string): string {
@@ -149,14 +168,17 @@ function withoutErrors(text: string): string {
     : `esbuild, which compiles it, failed: ${firstLine(text)}`;
 }
 
-function sentenceOf({ text, location }: Message, directory: string): string {
+function sentenceOf({ text, location }: Message, directory: string, option: CodeOption): string {
   const place = location
     ? `${shownPath(resolve(directory, location.file))}:${location.line}:${location.column + 1}: `
     : "";
-  const what = /top-level await/i.test(text)
-    ? "top-level await is not supported: a server boots within one event and cannot wait; move " +
-      "it into an async function that makeRaft starts"
-    : firstLine(text);
+  const advice =
+    option === "--tests"
+      ? "move it into a test"
+      : "a server boots within one event and cannot wait; move it into an async function that " +
+        "makeRaft starts";
+  const isAwait = /top-level await/i.test(text);
+  const what = isAwait ? `top-level await is not supported: ${advice}` : firstLine(text);
   return `${place}${what}`;
 }
 

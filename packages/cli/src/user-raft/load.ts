@@ -23,6 +23,8 @@ import {
 export interface BundledRaft {
   /** The script's name in stacks. */
   readonly scriptName: string;
+  /** The path as the user gave it. */
+  readonly given?: string;
   /** CommonJS that requires only Node's own modules. */
   readonly code: string;
   /** Source map of `code`, as JSON. Its sources are absolute paths. */
@@ -90,7 +92,7 @@ export async function loadService(bundle: BundledRaft, clock: ClockKind): Promis
 }
 
 /** Evaluates the module in an event, so that rejected promises are reported, too. */
-async function checkEvaluation(evaluate: () => unknown, clock: ClockKind): Promise<void> {
+export async function checkEvaluation(evaluate: () => unknown, clock: ClockKind): Promise<void> {
   const loaded = await probe(() => {
     evaluate();
     return idleRaft;
@@ -101,15 +103,18 @@ async function checkEvaluation(evaluate: () => unknown, clock: ClockKind): Promi
 /** Installed once for each thread. */
 let ambient: Pick<Ambient, "evaluate" | "requireBuiltin"> | undefined;
 
-function loadModule<Exported>(
+/** `provided`: returns a module that is neither in the bundle nor one of Node's. */
+export function loadModule<Exported>(
   bundle: BundledRaft,
   clock: ClockKind,
   select: (exports: unknown) => Exported,
+  provided?: (name: string) => object | undefined,
 ) {
   registerSourceMap(bundle.scriptName, bundle.map);
   ambient ??= clock === "virtual" ? installAmbient() : installForRealClock();
   const { evaluate, requireBuiltin } = ambient;
-  const script = compile(bundle, requireFrom(requireBuiltin), select);
+  const require = requireFrom(requireBuiltin);
+  const script = compile(bundle, (name) => provided?.(name) ?? require(name), select);
   const evaluateScript = () => evaluate(script);
   const shared = bundle.isStateless ? evaluateScript() : undefined;
   return {

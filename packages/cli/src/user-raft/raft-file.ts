@@ -4,6 +4,9 @@ import { nearest } from "../options/nearest.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { checkCode, readText } from "../terminal/text-file.ts";
 
+/** The options that name a file with code. */
+export type CodeOption = "--raft" | "--kv" | "--tests";
+
 const extensions = [".ts", ".mts", ".cts", ".tsx", ".js", ".mjs", ".cjs", ".jsx"];
 
 /**
@@ -13,7 +16,7 @@ const extensions = [".ts", ".mts", ".cts", ".tsx", ".js", ".mjs", ".cjs", ".jsx"
 export function raftFile(
   given: string | undefined,
   directory: string,
-  option: "--raft" | "--kv" = "--raft",
+  option: CodeOption = "--raft",
 ): string | undefined {
   if (given === undefined) return undefined;
   const notFound = (sentence: string) =>
@@ -25,7 +28,7 @@ export function raftFile(
   if (file === undefined)
     throw notFound(
       `'${given}' is a directory without an index file, and its package.json names no file; ` +
-        "give the file of the implementation",
+        `give the file of the ${option === "--tests" ? "tests" : "implementation"}`,
     );
   if (!extensions.includes(extname(file).toLowerCase()))
     throw notFound(

@@ -3,7 +3,7 @@
 import { registerSourceMap } from "@raft-stress/harness/results";
 import type { Batch, Results } from "../runner/executor.ts";
 import { Pool } from "./pool.ts";
-import type { FromChild, PoolSetup, ToChild } from "./task.ts";
+import { bundlesOf, type FromChild, type PoolSetup, type ToChild } from "./task.ts";
 
 /** Interval at which the current runs are reported to the command, in real milliseconds. */
 const reportEveryMs = 500;
@@ -26,8 +26,7 @@ process.on("uncaughtException", ({ stack, message }) =>
 
 function setUp(poolSetup: PoolSetup): void {
   // The stacks of threads that hang need the source maps.
-  for (const bundle of [poolSetup.setup.raft, poolSetup.setup.kv])
-    if (bundle !== undefined) registerSourceMap(bundle.scriptName, bundle.map);
+  for (const bundle of bundlesOf(poolSetup.setup)) registerSourceMap(bundle.scriptName, bundle.map);
   pool = new Pool(poolSetup, () => void setTimeout(killProcess, sendTimeoutMs));
   setInterval(() => send({ type: "currentRuns", runs: pool.currentRuns() }), reportEveryMs);
 }

@@ -1,14 +1,17 @@
-import type { ServiceImplementation } from "@raft-stress/harness";
+import type { IterationResult, Job, RunSettings } from "@raft-stress/harness";
 import { loadEngine } from "../bundles.ts";
+import { describeUserTest } from "../jobs/describe-tests.ts";
+import type { TestInfo } from "../jobs/select.ts";
 import type { Implementation } from "../user-raft/load.ts";
 import type { WorkerSetup } from "./task.ts";
 import { tuneEngine } from "./thread-settings.ts";
 
 /** The code that the runs of this thread test, and the function that executes a run. */
 export interface Subject {
-  readonly runIteration: typeof import("@raft-stress/harness").runIteration;
+  run(job: Job, settings: RunSettings): Promise<IterationResult>;
   readonly raft: Implementation;
-  readonly kv: ServiceImplementation;
+  /** The tests of --tests. */
+  readonly userTests: readonly TestInfo[];
   /**
    * Returns a function that a test needs and that the service lacks; undefined if there is none.
    */
@@ -22,9 +25,14 @@ class ServiceNotLoaded extends Error {
 }
 
 /** Loads the engine and the implementation. Throws NotLoaded if the user's code cannot be used. */
-export async function loadSubject({ raft, kv, settings }: WorkerSetup): Promise<Subject> {
+export async function loadSubject({
+  raft,
+  kv,
+  tests = [],
+  settings,
+}: WorkerSetup): Promise<Subject> {
   const engine = loadEngine();
-  const { runIteration, makeRaft, makeServiceRaft } = engine;
+  const { runIteration, runTest, makeRaft, makeServiceRaft } = engine;
   const { clock } = settings;
   tuneEngine();
   const implementation: Implementation =
@@ -37,10 +45,17 @@ export async function loadSubject({ raft, kv, settings }: WorkerSetup): Promise<
       : await engine.loadService(kv, clock).catch((error) => {
           throw isNotLoaded(error) ? new ServiceNotLoaded(error.message) : error;
         });
+  const services = { ...service, ...(raft === undefined && { makeRaft: makeServiceRaft }) };
+  const userTests = await engine.loadTests(tests, clock);
   return {
-    runIteration,
+    run(job, given) {
+      const own = userTests.find(({ name }) => name === job.test);
+      return own === undefined
+        ? runIteration(job, implementation.makeRaft, given, services)
+        : runTest(own, job, implementation.makeRaft, given);
+    },
     raft: implementation,
-    kv: { ...service, ...(raft === undefined && { makeRaft: makeServiceRaft }) },
+    userTests: userTests.map(describeUserTest),
     missingFor: (name) =>
       engine.kvTests
         .find((test) => test.name === name)

@@ -10,9 +10,16 @@ export interface WorkerSetup {
   readonly raft: BundledRaft | undefined;
   /** The key/value service under test; undefined for the built-in one. */
   readonly kv?: BundledRaft | undefined;
+  /** The files of --tests. */
+  readonly tests?: readonly BundledRaft[] | undefined;
   readonly settings: RunSettings;
   /** Whether to record which parts of the user's code run. */
   readonly coverage?: boolean;
+}
+
+/** Returns all the code of the user. */
+export function bundlesOf({ raft, kv, tests = [] }: WorkerSetup): readonly BundledRaft[] {
+  return [raft, kv, ...tests].filter((bundle) => bundle !== undefined);
 }
 
 export interface Task {

@@ -6,11 +6,11 @@ import type { CoverageRecorder } from "../code-coverage/recorder.ts";
 import type { Batch, Results } from "../runner/executor.ts";
 import { takeCells } from "./run-watch.ts";
 import { checkService, isNotLoaded, loadSubject, type Subject } from "./subject.ts";
-import type { Task, TaskEnd, WorkerSetup } from "./task.ts";
+import { bundlesOf, type Task, type TaskEnd, type WorkerSetup } from "./task.ts";
 import { tuneForFewRuns } from "./thread-settings.ts";
 
 const setup = workerData as WorkerSetup;
-const isBuiltIn = setup.raft === undefined && setup.kv === undefined;
+const isBuiltIn = bundlesOf(setup).length === 0;
 
 // The output of an implementation must not be mixed with the command's JSON lines.
 process.stdout.write = process.stderr.write.bind(process.stderr);
@@ -40,7 +40,7 @@ export default async function work({ cells, batch }: Task): Promise<TaskEnd> {
     if (batch.loadFor !== undefined) {
       const methods = await ready.raft.check(progress);
       checkService(batch.loadFor, ready);
-      return { end: { type: "done", methods }, results: [] };
+      return { end: { type: "done", methods, userTests: ready.userTests }, results: [] };
     }
     return { end: { type: "done" }, results: await runBatch(batch, progress, ready) };
   } catch (error) {
@@ -53,7 +53,6 @@ export default async function work({ cells, batch }: Task): Promise<TaskEnd> {
 }
 
 async function runBatch(batch: Batch, progress: Int32Array, ready: Subject): Promise<Results> {
-  const { runIteration, raft, kv } = ready;
   const settings: RunSettings = {
     ...setup.settings,
     ...batch.settings,
@@ -66,7 +65,7 @@ async function runBatch(batch: Batch, progress: Int32Array, ready: Subject): Pro
     if ((failuresLeft[job.test] ?? 1) <= 0) continue;
     progress.fill(0);
     Atomics.store(progress, progressCells.job, position + 1);
-    const result = await runIteration(job, raft.makeRaft, settings, kv);
+    const result = await ready.run(job, settings);
     if (result.outcome !== "pass" && failuresLeft[job.test] !== undefined)
       failuresLeft[job.test]! -= 1;
     results.push([position, result]);

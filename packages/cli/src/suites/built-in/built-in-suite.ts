@@ -5,14 +5,15 @@ import { selectTests, type TestInfo, wordFor } from "../../jobs/select.ts";
 import { replayCommandFor } from "../../options/invocation.ts";
 import type { Executor } from "../../runner/executor.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
-import type { WorkerSetup } from "../../workers/task.ts";
+import { bundlesOf, type WorkerSetup } from "../../workers/task.ts";
 import type { OpenRequest, Session } from "../request.ts";
 import type { Backend, Suite } from "../suite.ts";
 import { implementationFiles, possibleTests, startPool } from "./implementation.ts";
+import { codeOfTest, sourcesOf, userTestsOf } from "./user-tests.ts";
 
 /** The built-in tests, on the built-in Raft or the user's. */
 export interface BuiltInSuite extends Suite {
-  /** What the worker threads receive; undefined with --dry-run, which starts none. */
+  /** What the worker threads receive; undefined if --dry-run starts none. */
   readonly setup: WorkerSetup | undefined;
   start(session: Session): Promise<Backend>;
 }
@@ -23,17 +24,21 @@ export async function openBuiltIn(opened: OpenRequest): Promise<BuiltInSuite> {
   const files = implementationFiles(opened);
   const isBuiltIn = files.raft === undefined && files.kv === undefined;
   if (options.coverage && isBuiltIn) throw coverageError();
-  const pool = options.dryRun ? undefined : await startPool(opened, files);
+  // Only a thread can say which tests a file has.
+  const pool = options.dryRun && !options.tests ? undefined : await startPool(opened, files);
+  const sources = () => (pool ? bundlesOf(pool.setup).flatMap(sourcesOf) : []);
   return {
     opened,
     subject: subjectOf(opened),
     setup: pool?.setup,
     async select() {
-      const selected = await selectBuiltIn(opened);
+      const selected = await selectBuiltIn(opened, await userTestsOf(options, pool?.executor));
       if (pool === undefined || isBuiltIn) return selected;
       const { tests, leftOut } = await possibleTests(pool.executor, options, selected);
       if (tests.length === 0) throw new UserError(leftOut.join("; "), exitCodes.noTest);
       for (const sentence of leftOut) opened.warn(sentence);
+      for (const { name } of selected.filter((test) => !tests.includes(test)))
+        opened.facts.add({ kind: "unsupported", text: name, runs: 0 });
       return tests;
     },
     async start(session) {
@@ -42,7 +47,8 @@ export async function openBuiltIn(opened: OpenRequest): Promise<BuiltInSuite> {
       const covering = options.coverage ? await coverageBackend(executor, setup, session) : {};
       return { ...backend(executor, setup, session), ...covering };
     },
-    sources: () => [pool?.setup.raft, pool?.setup.kv].flatMap((bundle) => sourcesOf(bundle)),
+    sources,
+    codeOf: (test, location) => codeOfTest(test, location, pool?.setup),
     close: async () => pool?.executor.close(),
   };
 }
@@ -51,12 +57,6 @@ export async function openBuiltIn(opened: OpenRequest): Promise<BuiltInSuite> {
 function areRunsFew({ options, tests }: Session): boolean {
   if (options.loop || (options.for ?? options.until) !== undefined) return false;
   return tests.length * options.iter <= (tests.every(({ suite }) => suite === "raft") ? 1500 : 250);
-}
-
-/** Returns the user's files in a bundle, without those of packages. */
-function sourcesOf(bundle: WorkerSetup["raft"]): readonly string[] {
-  const { sources } = JSON.parse(bundle?.map ?? '{"sources":[]}') as { sources: string[] };
-  return sources.filter((file) => !file.includes("node_modules"));
 }
 
 export function coverageError(): UserError {
@@ -69,18 +69,17 @@ export function subjectOf({ options: { raft = "built-in", kv } }: OpenRequest): 
 }
 
 /** Returns the built-in tests that a request names. Throws UserError. */
-export async function selectBuiltIn({
-  request,
-  output,
-  options,
-}: OpenRequest): Promise<readonly TestInfo[]> {
-  const { catalogue } = await import("../../jobs/catalogue.ts");
-  const isBuiltIn = options.raft === undefined && options.kv === undefined;
+export async function selectBuiltIn(
+  { request, output, options }: OpenRequest,
+  userTests: readonly TestInfo[],
+): Promise<readonly TestInfo[]> {
+  const catalogue = [...(await import("../../jobs/catalogue.ts")).catalogue, ...userTests];
+  const isBuiltIn = (options.raft ?? options.kv ?? options.tests) === undefined;
   const hint = isBuiltIn ? goHint(request.patterns, catalogue, process.cwd()) : undefined;
   if (hint !== undefined) output.notify(`raft-stress: ${hint}`);
-  // With --kv the default tests are those of the key/value lab.
-  const patterns =
-    options.kv !== undefined && request.patterns.length === 0 ? ["kv2024"] : request.patterns;
+  // With --kv and --tests the default tests are not those of the Raft lab.
+  const defaults = [...(options.kv ? ["kv2024"] : []), ...userTests.map(({ name }) => name)];
+  const patterns = request.patterns.length === 0 ? defaults : request.patterns;
   const { tests, warnings } = selectTests(patterns, catalogue);
   for (const warning of warnings) output.notify(`raft-stress: ${warning}`);
   return tests;
@@ -117,7 +116,12 @@ function backend(
   return {
     executor,
     ...(settings.clock === "virtual" && { reduce }),
-    origin: { raft: options.raft ?? "built-in", kv: options.kv, codeHash: codeHash(setup) },
+    origin: {
+      raft: options.raft ?? "built-in",
+      kv: options.kv,
+      tests: options.tests,
+      codeHash: codeHash(setup),
+    },
     replayCommand: (test, seed) => replayCommand(wordFor(test, tests), seed),
   };
 }
@@ -142,8 +146,8 @@ async function coverageBackend(
 }
 
 /** Returns a hash of the user's code, which shows whether the code has changed since a run. */
-function codeHash({ raft, kv }: WorkerSetup): string | undefined {
-  const code = [raft, kv].flatMap((bundle) => bundle?.code ?? []);
+function codeHash(setup: WorkerSetup): string | undefined {
+  const code = bundlesOf(setup).map((bundle) => bundle.code);
   if (code.length === 0) return undefined;
   return createHash("sha256").update(code.join("\n")).digest("hex").slice(0, 16);
 }

@@ -2,7 +2,7 @@ import type { OptionalMethod } from "@raft-stress/harness";
 import type { TestInfo } from "../../jobs/select.ts";
 import { formatDuration } from "../../options/durations.ts";
 import type { Options } from "../../options/table.ts";
-import type { Executor } from "../../runner/executor.ts";
+import type { BatchEnd, Executor } from "../../runner/executor.ts";
 import { goalOf } from "../../runner/goal.ts";
 import { codePosition } from "../../runner/lost-run.ts";
 import { checkDescriptors, processors } from "../../runner/machine-load.ts";
@@ -17,14 +17,21 @@ import type { OpenRequest } from "../request.ts";
 interface ImplementationFiles {
   readonly raft: string | undefined;
   readonly kv: string | undefined;
+  /** The files of --tests: their paths, and how the user gave them. */
+  readonly tests: ReadonlyMap<string, string>;
 }
 
-/** Returns the files of --raft and --kv. Throws UserError if one does not exist. */
+export function hasUserCode({ raft, kv, tests }: ImplementationFiles): boolean {
+  return raft !== undefined || kv !== undefined || tests.size > 0;
+}
+
+/** Returns the files of --raft, --kv and --tests. Throws UserError if one does not exist. */
 export function implementationFiles({ options, request }: OpenRequest): ImplementationFiles {
   const { directory } = request;
   return {
     raft: raftFile(options.raft, directory),
     kv: raftFile(options.kv, directory, "--kv"),
+    tests: new Map(options.tests?.map((given) => [raftFile(given, directory, "--tests")!, given])),
   };
 }
 
@@ -46,7 +53,7 @@ export async function startPool(
   const { timeoutMs } = goalOf(options);
   // One more thread repeats the runs of a lost one.
   checkDescriptors(descriptorsPerThread * (Math.min(workers, processors) + 1));
-  const isBuiltIn = files.raft === undefined && files.kv === undefined;
+  const isBuiltIn = !hasUserCode(files);
   if (isBuiltIn || isDebugged()) {
     const setup = {
       ...(await (isBuiltIn ? { raft: undefined } : bundle(files, opened))),
@@ -77,7 +84,7 @@ function isDebugged(): boolean {
 
 /** Bundles the user's files, and loads the list of tests at the same time. */
 export async function bundle(
-  { raft, kv }: ImplementationFiles,
+  { raft, kv, tests }: ImplementationFiles,
   { options, output }: OpenRequest,
 ): Promise<Bundles> {
   const { bundleRaft } = await import("../../user-raft/bundle.ts");
@@ -86,6 +93,7 @@ export async function bundle(
     import("../../jobs/catalogue.ts"),
     raft === undefined ? undefined : bundleRaft(raft, options.raft!),
     kv === undefined ? undefined : bundleRaft(kv, options.kv!, "--kv"),
+    ...[...tests].map(([file, given], i) => bundleRaft(file, given, "--tests", `tests${i}-`)),
   ]);
   for (const bundled of bundles) {
     if (bundled === undefined) continue;
@@ -93,38 +101,42 @@ export async function bundle(
     registerSourceMap(bundled.scriptName, bundled.map);
     for (const warning of bundled.warnings) output.notify(`raft-stress: warning: ${warning}`);
   }
-  return { raft: bundles[0], kv: bundles[1] };
+  const [ofRaft, ofService, ...ofTests] = bundles;
+  return { raft: ofRaft, kv: ofService, tests: ofTests.filter((each) => each !== undefined) };
 }
 
 /**
- * Loads the user's code. Returns the optional methods of the Raft; undefined if they are not known.
- * Throws UserError if the code cannot be used for the tests.
+ * Loads the user's code. Returns the optional methods of the Raft, if they are known, and the
+ * user's tests. Throws UserError if the code cannot be used for `tests`.
  */
-async function loadImplementation(
+export async function loadUserCode(
   executor: Executor,
   options: Options,
   tests: readonly TestInfo[],
-): Promise<readonly OptionalMethod[] | undefined> {
+): Promise<Omit<Extract<BatchEnd, { readonly type: "done" }>, "type">> {
   const { raft, kv } = options;
   const loadFor = tests.map(({ name }) => name);
   const end = await executor.run({ jobs: [], loadFor }, () => {});
-  if (end.type === "done") return end.methods;
+  if (end.type === "done") return end;
   const ofService = `--kv: '${kv}'`;
   const ofRaft = `--raft: '${raft}'`;
-  if (end.type === "notLoaded")
-    throw new UserError(
-      `${end.what !== undefined ? ofService : ofRaft} ${end.why}`,
-      exitCodes.notLoaded,
-    );
+  if (end.type === "notLoaded") {
+    const which = end.what === "the service" ? ofService : (end.what ?? ofRaft);
+    throw new UserError(`${which} ${end.why}`, exitCodes.notLoaded);
+  }
   if (end.type === "fault") throw new Error(end.stack);
   // The module is loaded when the first server starts. Later failures are reported by the runs.
-  if (end.event > 0) return undefined;
+  if (end.event > 0 && options.tests === undefined) return {};
   const limit = formatDuration(loadLimitMs(goalOf(options).timeoutMs));
   const how =
     end.why === "timeout"
       ? `did not load within ${limit}${codePosition(end.stack)}`
       : `ended its ${end.what} while it was loaded: ${end.message}`;
-  const which = [...(raft === undefined ? [] : [ofRaft]), ...(kv === undefined ? [] : [ofService])];
+  const which = [
+    ...(raft === undefined ? [] : [ofRaft]),
+    ...(kv === undefined ? [] : [ofService]),
+    ...(options.tests ?? []).map((file) => `--tests: '${file}'`),
+  ];
   throw new UserError(`${which.join(" or ")} ${how}`, exitCodes.notLoaded);
 }
 
@@ -148,13 +160,13 @@ export async function possibleTests(
   options: Options,
   tests: readonly TestInfo[],
 ): Promise<PossibleTests> {
-  const methods = await loadImplementation(executor, options, tests);
-  const needOf = ({ needs, part }: TestInfo) => (part === "2D" ? "snapshot" : needs);
-  const isPossible = (test: TestInfo) => {
-    const need = needOf(test);
-    return need === undefined || methods === undefined || methods.includes(need);
-  };
-  const missing = new Set(tests.flatMap((test) => (isPossible(test) ? [] : needOf(test)!)));
+  const { methods } = await loadUserCode(executor, options, tests);
+  const needsOf = ({ needs, needsAll = [], part }: TestInfo): readonly OptionalMethod[] =>
+    part === "2D" ? ["snapshot"] : needs === undefined ? needsAll : [needs];
+  const needOf = (test: TestInfo) =>
+    needsOf(test).find((need) => methods?.includes(need) === false);
+  const isPossible = (test: TestInfo) => needOf(test) === undefined;
+  const missing = new Set(tests.flatMap((test) => needOf(test) ?? []));
   return {
     tests: tests.filter(isPossible),
     leftOut: [...missing].map((method) => {
