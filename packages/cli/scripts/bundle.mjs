@@ -54,11 +54,13 @@ await Promise.all([
     stdin: {
       contents: `
         export {
-          beyondTests, formatSeed, kvTests, labTests, paperTests, parseSeed, runIteration, runSeed
+          beyondTests, formatSeed, kvTests, labTests, paperTests, parseSeed, runIteration, runSeed,
+          runTest
         } from "@raft-stress/harness";
         export { makeRaft, makeServiceRaft } from "@raft-stress/raft";
         export * as kv from "@raft-stress/kv";
-        export { loadImplementation, loadService } from "../dist/user-raft/load.js";`,
+        export { loadImplementation, loadService } from "../dist/user-raft/load.js";
+        export { loadTests } from "../dist/user-raft/load-tests.js";`,
       resolveDir: here,
     },
     outfile: `${dist}engine.cjs`,
@@ -97,7 +99,25 @@ await Promise.all([
         "const importMeta = import.meta; const require = requireFrom(importMeta.url);",
     },
   }),
+  // CommonJS for both `import` and `require`: Jest loads no modules unless it is configured to.
+  build({
+    ...shared,
+    entryPoints: [`${dist}api/stress.js`],
+    outfile: `${dist}stress.cjs`,
+    format: "cjs",
+    sourcemap: false,
+    banner: { js: 'const importMeta = { url: require("node:url").pathToFileURL(__filename) };' },
+  }),
 ]);
+
+// One file, because the types of a CommonJS module cannot import those of a module.
+const [types, functions] = ["types", "stress"].map((name) =>
+  readFileSync(`${dist}api/${name}.d.ts`, "utf8").replace(/^(import .*|export \{\};)\n/gm, ""),
+);
+writeFileSync(
+  `${dist}stress.d.cts`,
+  `/// <reference path="../modules.d.ts" />\n${types}${functions}export {};\n`,
+);
 
 // Source of ASCII characters alone loads several times as fast. esbuild leaves others in comments
 // and regular expressions.

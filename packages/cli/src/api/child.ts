@@ -1,0 +1,30 @@
+// The main module of the process that `stress()` starts. It is the command, which also stops when
+// it is asked to, or when its parent is gone: test runners kill their workers without warning. It is
+// not bundled, so it can import only files that the package contains.
+import { fileURLToPath } from "node:url";
+import { startCommand } from "../bundles.ts";
+
+/** The time that the command has to stop its runs and to write its results. */
+const stopMs = 10_000;
+
+/** The exit status after SIGTERM. */
+const terminated = 143;
+
+let isStopping = false;
+
+function stop(): void {
+  if (isStopping) return;
+  isStopping = true;
+  const exit = () => process.exit(terminated);
+  // Without a listener, no runs are in progress.
+  if (process.emit("SIGTERM", "SIGTERM")) setTimeout(exit, stopMs).unref();
+  else exit();
+}
+
+process.on("message", stop).on("disconnect", stop);
+process.channel?.unref();
+if (!process.connected) stop();
+
+// Replay commands name the program that was started.
+process.argv[1] = fileURLToPath(new URL("../../bin/raft-stress.mjs", import.meta.url));
+startCommand();

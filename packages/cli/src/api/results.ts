@@ -1,0 +1,80 @@
+import { resolve } from "node:path";
+import type { StressFailure, StressResult } from "./types.ts";
+
+/** The fields of the JSON lines that are used here; see report/json-lines.ts. */
+type Line =
+  | { readonly type: "start"; readonly seed: string }
+  | ({ readonly type: "run"; readonly outcome: "pass" } | FailedRunLine)
+  | { readonly type: "run"; readonly outcome: "skip" }
+  | SummaryLine;
+
+type FailedRunLine = Omit<StressFailure, "count" | "accepted"> & {
+  readonly type: "run";
+  readonly accepted?: true;
+};
+
+interface SummaryLine extends Partial<Pick<StressResult, "unreached" | "shortfalls">> {
+  readonly type: "summary";
+  readonly passed: number;
+  readonly failed: number;
+  readonly unsupported?: readonly string[];
+  readonly tests: readonly { test: string; total: number; failed: number; skipped?: number }[];
+}
+
+/** Collects the JSON lines of a command. Its size does not depend on the number of runs. */
+export class ResultReader {
+  readonly #directory: string;
+  readonly #failures = new Map<string, StressFailure>();
+  #seed = "";
+  #summary: SummaryLine | undefined;
+
+  constructor(directory: string) {
+    this.#directory = directory;
+  }
+
+  add(text: string): void {
+    const line = parsed(text);
+    if (line?.type === "start") this.#seed = line.seed;
+    else if (line?.type === "summary") this.#summary = line;
+    else if (line?.type === "run" && line.outcome !== "pass" && line.outcome !== "skip")
+      this.#addFailure(line);
+  }
+
+  #addFailure(line: FailedRunLine): void {
+    const { test, cause, outcome, reason, seed, replay, accepted = false } = line;
+    const log = line.log && resolve(this.#directory, line.log);
+    const key = JSON.stringify([test, cause]);
+    const first = { test, cause, count: 0, outcome, reason, seed, accepted, log, replay };
+    const known = this.#failures.get(key) ?? first;
+    this.#failures.set(key, { ...known, count: known.count + 1 });
+  }
+
+  /** Returns undefined if the command ended without a summary. */
+  result(status: number, report: string): StressResult | undefined {
+    if (this.#summary === undefined) return undefined;
+    const { passed, failed, tests } = this.#summary;
+    const { unsupported = [], unreached = [], shortfalls = [] } = this.#summary;
+    const skipped = tests.filter(({ total, skipped = 0 }) => total === 0 && skipped > 0);
+    return {
+      status,
+      seed: this.#seed,
+      passed,
+      failed,
+      tests: tests.map(({ test, total, failed }) => ({ name: test, runs: total, failed })),
+      failures: [...this.#failures.values()],
+      skipped: [...unsupported, ...skipped.map(({ test }) => test)],
+      unreached,
+      shortfalls,
+      report,
+    };
+  }
+}
+
+/** A configuration file may print to stdout too, and a killed command may leave half a line. */
+function parsed(text: string): Line | undefined {
+  try {
+    return JSON.parse(text) as Line;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,105 @@
+// The main export of the package. The command runs in a child process, because it handles signals,
+// and because the simulator replaces the globals of its threads.
+import { spawn } from "node:child_process";
+import { statSync } from "node:fs";
+import { resolve } from "node:path";
+import { createInterface } from "node:readline";
+import { fileURLToPath } from "node:url";
+import { commandLineOf } from "./arguments.ts";
+import { ResultReader } from "./results.ts";
+import type { StressOptions, StressResult } from "./types.ts";
+
+/** The command has failed, or could not run. The message is its report. */
+export class StressError extends Error {
+  override readonly name = "StressError";
+  /** The exit status of the command. */
+  declare readonly status: number;
+  /** Undefined if the command did not get as far as its summary. */
+  declare readonly result: StressResult | undefined;
+
+  constructor(message: string, status: number, result: StressResult | undefined) {
+    super(message);
+    // Not enumerable, because test runners would print the whole report a second time.
+    Object.defineProperties(this, { status: { value: status }, result: { value: result } });
+  }
+}
+
+/** The end of a longer report is kept: a Raft on the real clock may print without limit. */
+const maxReportLength = 1_000_000;
+/** The time that the command has to end its processes. */
+const stopMs = 20_000;
+/** The exit statuses for a command without a run, and for one that was killed. */
+const [noEvidence, killed] = [5, 137];
+
+/**
+ * Runs the command raft-stress. Resolves if it passes, and otherwise rejects with a `StressError`,
+ * whose message is the report with the replay commands.
+ */
+export async function stress(options: StressOptions = {}): Promise<StressResult> {
+  const { status, report, result } = await runCommand(options);
+  if (status !== 0)
+    throw new StressError(`${headline(status, result)}\n\n${report}`, status, result);
+  // A shard may have no runs. Otherwise this happens with --dry-run in a configuration file.
+  if (result === undefined || (result.passed + result.failed === 0 && !options.shard))
+    throw new StressError(`no test has run\n\n${report}`, noEvidence, result);
+  // Nobody reads the report of a test that passes.
+  const warn = (text: string) => process.emitWarning(text, "RaftStressWarning");
+  if (result.skipped.length > 0) warn(`skipped: ${result.skipped.join(", ")}`);
+  for (const { test, text } of result.unreached) warn(`not reached in any run of ${test}: ${text}`);
+  return result;
+}
+
+function headline(status: number, result: StressResult | undefined): string {
+  const failure = result?.failures.find(({ accepted }) => !accepted);
+  if (failure !== undefined) {
+    const { passed, failed } = result!;
+    return `${failed} of ${passed + failed} runs failed; ${failure.test}: ${failure.cause}`;
+  }
+  return result?.shortfalls[0]?.split("\n")[0] ?? `raft-stress ended with status ${status}`;
+}
+
+async function runCommand(options: StressOptions) {
+  const { args, variables } = commandLineOf(options);
+  const { signal } = options;
+  if (signal?.aborted) throw signal.reason;
+  const cwd = resolve(options.cwd ?? ".");
+  // Node would report that its own program does not exist.
+  if (!statSync(cwd, { throwIfNoEntry: false })?.isDirectory())
+    throw new TypeError(`stress() needs a directory as cwd, got '${options.cwd}'`);
+  // With NODE_TEST_CONTEXT, a `node --test` of --exec would run no tests, and pass.
+  const env = { ...process.env, NODE_TEST_CONTEXT: undefined, ...options.env, ...variables };
+  const program = fileURLToPath(new URL("child.js", import.meta.url));
+  const child = spawn(process.execPath, [program, ...args], {
+    cwd,
+    env,
+    stdio: ["ignore", "pipe", "pipe", "ipc"],
+    windowsHide: true,
+    // Windows would kill it with this process, before it can end the processes of its runs.
+    detached: process.platform === "win32",
+  });
+  const ended = new Promise<number | null>((done, fail) =>
+    child.on("close", done).on("error", fail),
+  );
+  const reader = new ResultReader(cwd);
+  let report = "";
+  if (child.stdout) createInterface(child.stdout).on("line", (line) => reader.add(line));
+  child.stderr?.setEncoding("utf8").on("data", (text: string) => {
+    report = (report + text).slice(-maxReportLength);
+  });
+  let killer: NodeJS.Timeout | undefined;
+  const stop = () => {
+    // A message, because Windows has no signal that a process can handle. It may have ended.
+    child.send("stop", () => {});
+    killer = setTimeout(() => child.kill("SIGKILL"), stopMs);
+  };
+  signal?.addEventListener("abort", stop);
+  try {
+    const status = (await ended) ?? killed;
+    if (signal?.aborted) throw signal.reason;
+    report = report.trimEnd();
+    return { status, report, result: reader.result(status, report) };
+  } finally {
+    clearTimeout(killer);
+    signal?.removeEventListener("abort", stop);
+  }
+}

@@ -1,0 +1,147 @@
+// The types of `stress()`. This file imports nothing, so that it can be published as it is.
+
+/** A time with its unit, such as `"500ms"`, `"90s"` or `"8h"`. */
+export type Duration = `${number}${"ms" | "s" | "m" | "h"}` | (string & {});
+
+type List = string | readonly string[];
+
+/**
+ * The options of the command, named as in the configuration file. docs/options.md describes them.
+ * The environment and the configuration file provide the defaults, as for the command.
+ */
+export interface CommandOptions {
+  workers: number;
+  iter: number;
+  sequential: boolean;
+  loop: boolean;
+  growth: number;
+  shard: `${number}/${number}`;
+  loadLimit: number;
+
+  raft: string;
+  kv: string;
+  tests: List;
+  clock: "virtual" | "real";
+  race: boolean;
+  skipInvariants: List;
+  timeout: Duration;
+
+  go: string;
+  tags: List;
+  testArgs: string;
+  goNames: List;
+  engine: "auto" | "native" | "wasm";
+  plan: string;
+  schedules: List;
+  slowLines: List;
+  maxStall: Duration;
+  startTime: string;
+  coverprofile: string;
+
+  exec: string;
+  shell: boolean;
+  before: string;
+  timeoutSignal: string;
+  grace: Duration;
+  keepHung: boolean;
+  logLimit: string;
+
+  seed: string;
+  checkDeterminism: boolean;
+
+  failFast: boolean;
+  bail: boolean;
+  maxFailures: number;
+  for: Duration;
+  until: `${number}%@${number}%`;
+  require: `${number}%@${number}%`;
+
+  output: string;
+  resume: string;
+  verbose: number;
+  archive: boolean;
+  maxLogs: number;
+  timing: boolean;
+  stats: boolean;
+  coverage: boolean;
+  report: boolean;
+  explainBudget: Duration | 0;
+  junit: string;
+  summary: string;
+  history: string;
+  accepted: string;
+  color: "auto" | "always" | "never";
+  /** Default: true, so that the report has no line for each failed run. */
+  quiet: boolean;
+  slow: Duration;
+
+  config: string;
+  profile: string;
+}
+
+export type StressOptions = {
+  readonly [Name in keyof CommandOptions]?: CommandOptions[Name] | undefined;
+} & {
+  /** The names or patterns of the tests to run: `TEST...` on the command line. */
+  readonly select?: List | undefined;
+  /** The directory in which the command runs. Paths in options are relative to it. */
+  readonly cwd?: string | undefined;
+  /** Added to the environment of this process. Undefined removes a variable. */
+  readonly env?: Readonly<Record<string, string | undefined>> | undefined;
+  /** Stops the command. When its processes have ended, the promise rejects with the reason. */
+  readonly signal?: StressSignal | undefined;
+};
+
+/** An `AbortSignal`. Described here so that these types need neither Node's nor the DOM's. */
+export interface StressSignal {
+  readonly aborted: boolean;
+  readonly reason?: unknown;
+  addEventListener(type: "abort", listener: () => void): void;
+  removeEventListener(type: "abort", listener: () => void): void;
+}
+
+export interface StressResult {
+  /** The exit status of the command. */
+  readonly status: number;
+  /** The seed from which those of all runs are derived. */
+  readonly seed: string;
+  /** Numbers of runs. `failed` includes accepted failures. */
+  readonly passed: number;
+  readonly failed: number;
+  readonly tests: readonly StressTest[];
+  /** One for each test and cause. */
+  readonly failures: readonly StressFailure[];
+  /** The selected tests that did not run: they skipped themselves, or the Raft lacks a feature. */
+  readonly skipped: readonly string[];
+  /** What no run of a test has reached, such as a `sometimes` or a rule for messages. */
+  readonly unreached: readonly { readonly test: string; readonly text: string }[];
+  /** What was asked for and not done. Each makes the command fail. */
+  readonly shortfalls: readonly string[];
+  /** The text that the command has printed. */
+  readonly report: string;
+}
+
+export interface StressTest {
+  readonly name: string;
+  /** The runs that passed or failed. */
+  readonly runs: number;
+  readonly failed: number;
+}
+
+export interface StressFailure {
+  readonly test: string;
+  /** The same for all runs that fail in this way. */
+  readonly cause: string;
+  /** The number of these runs. The other fields describe the first. */
+  readonly count: number;
+  readonly outcome: "fail" | "stuck" | "timeout" | "crash" | "nondeterministic";
+  /** The cause with its values. */
+  readonly reason: string;
+  readonly seed: string;
+  /** Whether the file of accepted failures lists it. */
+  readonly accepted: boolean;
+  /** The absolute path of the log, if one was saved. */
+  readonly log: string | undefined;
+  /** The command line that repeats the run, in the directory `cwd`. */
+  readonly replay: string;
+}
