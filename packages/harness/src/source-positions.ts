@@ -116,7 +116,7 @@ export function sourceAt(place: string): readonly string[] {
 
 /** Reports whether a place is in an installed package, or in the adapter of raft-stress. */
 export function isLibrary(place: string): boolean {
-  return /node_modules\/|packages\/raft\/(src|dist)\/adapter\//.test(place);
+  return /node_modules\/|packages\/raft\/(src|dist)\/adapter\//.test(place.replaceAll("\\", "/"));
 }
 
 function placeOfFrame(line: string): string | undefined {

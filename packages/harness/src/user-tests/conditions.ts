@@ -2,7 +2,7 @@
 import { isOfClass, TestFailure } from "../failure.ts";
 import { checkDuration, checkFunction, checkText, need, timeoutOf } from "./arguments.ts";
 import { type Context, type Methods, situation, within } from "./context.ts";
-import { show } from "./errors.ts";
+import { masked, show } from "./errors.ts";
 
 export function conditionMethods(
   context: Context,
@@ -32,7 +32,7 @@ export function conditionMethods(
       // Shrinking removes messages and crashes. A property that is declared later may rely on them.
       const aspect = script.hasWaited ? "assertion" : "safety";
       const violated = (detail?: string) => {
-        const id = { check: "property", message: name };
+        const id = { check: "property", message: masked(name) };
         return call.site.failure(aspect, `the property "${name}" is violated`, detail, { id });
       };
       const watch = () => {

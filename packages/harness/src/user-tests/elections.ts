@@ -103,7 +103,9 @@ export function electionMethods(context: Context): Methods<"elect" | "tryElect" 
 }
 
 /** Reports whether a message of a rival asks for a vote, or resets election timers. */
-function keepsFromWinning({ view }: Context, { type, from }: Message): boolean {
+function keepsFromWinning({ view }: Context, { type, from, to, term }: Message): boolean {
   if (type === "Unknown") return view.role(from)?.isLeader === true;
-  return type !== "Other" && !type.endsWith("Reply");
+  // A deposed leader must learn of it from a refusal, or it would refuse all pre-votes.
+  const isStale = term !== undefined && term < (view.role(to)?.term ?? 0);
+  return type !== "Other" && !type.endsWith("Reply") && !isStale;
 }

@@ -69,7 +69,7 @@ export class Site {
 }
 
 /** Digits within a name, as in v8, stay. The numbers of servers vary between runs. */
-function masked(text: string): string {
+export function masked(text: string): string {
   return text.replaceAll(/(?<=^|[^\w$]|\bS)\d+(\.\d+)?/g, "#");
 }
 

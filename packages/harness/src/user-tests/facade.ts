@@ -14,6 +14,12 @@ import type { ApiCall, Script } from "./script.ts";
 
 type Method = (call: ApiCall, ...args: never[]) => unknown;
 
+/**
+ * Conditions call these after every event. They need their place only for an error, and recording
+ * it each time would take most of a run's time.
+ */
+const readers = new Set(["now", "running", "state", "applied", "node"]);
+
 /** Returns the `cluster` of a user's test: plain functions, and no object of the harness. */
 export function facadeOf(context: Context): TestCluster {
   const { cluster, script } = context;
@@ -62,8 +68,14 @@ function exposed<Api>(script: Script, owner: string, methods: Record<keyof Api, 
   const entries = Object.entries<Method>(methods).map(([key, method]) => {
     const name = `${owner}.${key}()`;
     const isAsync = method.constructor.name === "AsyncFunction";
+    const lazyCall: ApiCall = {
+      name,
+      get site() {
+        return Site.of(exposedMethod);
+      },
+    };
     const exposedMethod = (...args: never[]): unknown => {
-      const call = { name, site: Site.of(exposedMethod) };
+      const call = readers.has(key) ? lazyCall : { name, site: Site.of(exposedMethod) };
       const action = () => method(call, ...args);
       return isAsync
         ? script.callAsync(call, action as () => Promise<unknown>)

@@ -9,7 +9,7 @@ export function notesOnUserTest({ details: { id, symptom } }: RunError, lab: Lab
   return [
     ...(where === "" ? [] : [`the test was ${where}`]),
     ...(symptom?.kind === "proposedCommands"
-      ? ["if the test has proposed it with cluster.call(), list it in the option `proposes`"]
+      ? ["if the test has proposed it to a node, it must use cluster.call() with `proposes`"]
       : []),
   ];
 }

@@ -96,6 +96,7 @@ export class Script {
     await simulation.sleep(0);
     this.#signal.aborted = true;
     await this.join(this.#tasks);
+    await this.#timers();
     // A sleep may have lost a race. If a function continues after it, that shows here.
     const unfinished = () => [...this.#pending].find(({ name }) => name !== "cluster.sleep()");
     await this.waitFor(() => this.#pending.size === 0 || unfinished() !== undefined, maxTestMs);
@@ -105,6 +106,16 @@ export class Script {
         `the test ended during ${call.name}`,
         "await the function that calls it, or start that with cluster.background()",
       );
+  }
+
+  /** Lets the test's pending timers fire, as Node would before it exits: they may assert. */
+  async #timers(): Promise<void> {
+    const simulation = this.#simulation;
+    const delaysMs = simulation.queue
+      .values()
+      .filter(({ kind, owner }) => kind === eventKinds.serverTimer && owner === TESTER)
+      .map(({ timeUs }) => (timeUs - simulation.nowUs) / 1000);
+    if (delaysMs.length > 0) await simulation.sleep(Math.min(Math.max(...delaysMs) + 1, taskEndMs));
   }
 
   /** Runs an asynchronous function of the test. If it throws, the run ends. */
