@@ -1,6 +1,6 @@
 // The main module of the process that `stress()` starts. It is the command, which also stops when
-// it is asked to, or when its parent is gone: test runners kill their workers without warning. It is
-// not bundled, so it can import only files that the package contains.
+// it is asked to, or when its parent is gone: test runners kill their workers without warning. It
+// is not bundled, so it can import only files that the package contains.
 import { fileURLToPath } from "node:url";
 import { startCommand } from "../bundles.ts";
 

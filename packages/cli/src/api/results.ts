@@ -18,7 +18,17 @@ interface SummaryLine extends Partial<Pick<StressResult, "unreached" | "shortfal
   readonly passed: number;
   readonly failed: number;
   readonly unsupported?: readonly string[];
-  readonly tests: readonly { test: string; total: number; failed: number; skipped?: number }[];
+  readonly tests: readonly TestFields[];
+}
+
+interface TestFields {
+  readonly test: string;
+  readonly total: number;
+  readonly failed: number;
+  readonly skipped?: number;
+  readonly flaky?: number;
+  /** The tests that the runner of --exec has reported. */
+  readonly cases?: readonly TestFields[];
 }
 
 /** Collects the JSON lines of a command. Its size does not depend on the number of runs. */
@@ -54,7 +64,8 @@ export class ResultReader {
     if (this.#summary === undefined) return undefined;
     const { passed, failed, tests } = this.#summary;
     const { unsupported = [], unreached = [], shortfalls = [] } = this.#summary;
-    const skipped = tests.filter(({ total, skipped = 0 }) => total === 0 && skipped > 0);
+    const rows = tests.flatMap((test) => test.cases ?? test);
+    const skipped = rows.filter(({ total, skipped = 0 }) => total === 0 && skipped > 0);
     return {
       status,
       seed: this.#seed,
@@ -63,6 +74,7 @@ export class ResultReader {
       tests: tests.map(({ test, total, failed }) => ({ name: test, runs: total, failed })),
       failures: [...this.#failures.values()],
       skipped: [...unsupported, ...skipped.map(({ test }) => test)],
+      flaky: rows.filter(({ flaky = 0 }) => flaky > 0).map(({ test }) => test),
       unreached,
       shortfalls,
       report,

@@ -45,6 +45,7 @@ export async function stress(options: StressOptions = {}): Promise<StressResult>
   // Nobody reads the report of a test that passes.
   const warn = (text: string) => process.emitWarning(text, "RaftStressWarning");
   if (result.skipped.length > 0) warn(`skipped: ${result.skipped.join(", ")}`);
+  if (result.flaky.length > 0) warn(`passed only when retried: ${result.flaky.join(", ")}`);
   for (const { test, text } of result.unreached) warn(`not reached in any run of ${test}: ${text}`);
   return result;
 }

@@ -51,6 +51,7 @@ export interface CommandOptions {
 
   failFast: boolean;
   bail: boolean;
+  failOnFlaky: boolean;
   maxFailures: number;
   for: Duration;
   until: `${number}%@${number}%`;
@@ -113,6 +114,8 @@ export interface StressResult {
   readonly failures: readonly StressFailure[];
   /** The selected tests that did not run: they skipped themselves, or the Raft lacks a feature. */
   readonly skipped: readonly string[];
+  /** The tests that the runner of `exec` has passed only when it retried them. */
+  readonly flaky: readonly string[];
   /** What no run of a test has reached, such as a `sometimes` or a rule for messages. */
   readonly unreached: readonly { readonly test: string; readonly text: string }[];
   /** What was asked for and not done. Each makes the command fail. */
