@@ -228,6 +228,11 @@ function noTest(word: string, tests: readonly TestInfo[]): UserError {
         "with Make(peers, me, persister, applyCh) and labrpc",
       exitCodes.noTest,
     );
+  if (/\.[cm]?[jt]s$/.test(word))
+    return new UserError(
+      `no test matches '${word}': write --tests before each test file, and --raft before a Raft`,
+      exitCodes.noTest,
+    );
   const hint =
     similar.length > 0
       ? `nearest: ${similar.join(", ")}`

@@ -54,6 +54,7 @@ Examples:
   raft-stress Churn2C --until 1%@95%           until the failure rate is shown to be below 1%
   raft-stress 2C -l --for 8h                   as many runs as fit into 8 hours
   raft-stress --raft my-raft.ts 2A             your own Raft
+  raft-stress --tests my-tests.ts -n 500       your own tests
   raft-stress --go src/raft1 3B -n 50 -p 2 -r  a Go lab, with the race detector
   raft-stress --go server TestCluster -n 20    a real Go server, with injected faults
   raft-stress --go ./... -short -count=50      all packages of a module, with go test flags

@@ -52,7 +52,7 @@ export async function loadSubject({
       const own = userTests.find(({ name }) => name === job.test);
       return own === undefined
         ? runIteration(job, implementation.makeRaft, given, services)
-        : runTest(own, job, implementation.makeRaft, given);
+        : runTest(own, job, implementation.makeRaft, { ...given, synchronous: false });
     },
     raft: implementation,
     userTests: userTests.map(describeUserTest),

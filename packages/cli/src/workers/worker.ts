@@ -56,7 +56,7 @@ async function runBatch(batch: Batch, progress: Int32Array, ready: Subject): Pro
   const settings: RunSettings = {
     ...setup.settings,
     ...batch.settings,
-    synchronous: isBuiltIn,
+    synchronous: setup.raft === undefined && setup.kv === undefined,
     progress,
   };
   const failuresLeft: Record<string, number> = { ...batch.failuresLeft };
