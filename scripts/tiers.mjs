@@ -19,6 +19,7 @@ export const ciFiles = [
   "cli/test/{accepted/earlier-versions,results/full-disk}",
   "cli/test/{commands/init,history/history,report/panel,suites/stopping,terminal/interrupt}",
   "cli/test/remote/*",
+  "cli/test/{api/installed,api/stopping,user-tests/command}",
   "cli/test/transcripts/transcripts",
   "cli/test/user-raft/{containment,lost-threads}",
   // They compile Go packages of their own, or another variant of Go's standard library. The quick
