@@ -8,6 +8,8 @@ export const plainSettings: RunSettings;
 export interface ThreadOptions {
   /** Undefined: the built-in Raft. */
   readonly raft: BundledRaft | undefined;
+  /** The files of --tests. */
+  readonly tests?: readonly BundledRaft[];
   /** What differs from the command's own. */
   readonly settings?: Partial<RunSettings>;
 }
@@ -26,4 +28,4 @@ export class RaftThread {
 }
 
 /** A file as one script, which threads can be given. */
-export function bundle(file: string): Promise<BundledRaft>;
+export function bundle(file: string, option?: "--raft" | "--tests"): Promise<BundledRaft>;

@@ -18,10 +18,10 @@ export class RaftThread {
   #pool;
 
   /** @param {ThreadOptions} options */
-  constructor({ raft, settings }) {
+  constructor({ raft, tests, settings }) {
     // As the command does before it starts its threads.
     process.env.TZ = "UTC";
-    const setup = { raft, settings: { ...plainSettings, ...settings } };
+    const setup = { raft, tests, settings: { ...plainSettings, ...settings } };
     this.#pool = new Pool({ setup, workers: 1, timeoutMs });
   }
 
@@ -56,7 +56,8 @@ export class RaftThread {
 /**
  * A file as one script, which threads can be given.
  * @param {string} file
+ * @param {"--raft" | "--tests"} [option]
  */
-export function bundle(file) {
-  return bundleRaft(file, file);
+export function bundle(file, option) {
+  return bundleRaft(file, file, option, option === "--tests" ? "tests-" : "");
 }

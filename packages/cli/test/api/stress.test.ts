@@ -1,0 +1,83 @@
+import { existsSync } from "node:fs";
+import { describe, expect, expectTypeOf, it, vi } from "vitest";
+import { commandLineOf, type reservedOptions } from "../../src/api/arguments.ts";
+import { ResultReader } from "../../src/api/results.ts";
+import type { CommandOptions } from "../../src/api/types.ts";
+import type { OptionName } from "../../src/options/table.ts";
+import { fixtures } from "../support/command.ts";
+import { project } from "../support/project.ts";
+import { StressError, stress } from "../support/stress.ts";
+import { imports } from "../support/user-tests.ts";
+
+describe("the options of stress()", () => {
+  it("are those of the command", () => {
+    type Reserved = (typeof reservedOptions)[number];
+    expectTypeOf<keyof CommandOptions | Reserved>().toEqualTypeOf<OptionName>();
+    const options = { select: ["-x", "2A"], iter: 5, tests: ["a", "b"], race: true, go: undefined };
+    expect(commandLineOf({ ...options, failFast: false, verbose: 2, quiet: false })).toEqual({
+      args: "--json=- --progress=none --iter=5 --tests=a,b --race -- -x 2A".split(" "),
+      variables: {
+        RAFT_STRESS_WATCH: "false",
+        RAFT_STRESS_QUIET: "false",
+        RAFT_STRESS_FAIL_FAST: "false",
+        RAFT_STRESS_VERBOSE: "2",
+      },
+    });
+  });
+
+  it.for([
+    ["2A", "needs an object of options"],
+    [{ select: [] }, "an empty list for select"],
+    [{ tests: [] }, "an empty list for tests"],
+    [{ watch: true }, "has no option watch"],
+  ])("cannot be %j", ([options, message]) => {
+    expect(() => commandLineOf(options as object)).toThrow(message as string);
+  });
+});
+
+it("the result names the skipped and the flaky tests of a runner", () => {
+  const reader = new ResultReader(".");
+  const cases = [
+    { test: "a", total: 2, failed: 0, flaky: 1 },
+    { test: "b", total: 0, failed: 0, skipped: 2 },
+  ];
+  const tests = [{ test: "npm", total: 2, failed: 0, flaky: 1, cases }];
+  reader.add("a line of the configuration file");
+  reader.add(JSON.stringify({ type: "summary", passed: 2, failed: 0, tests }));
+  expect(reader.result(0, "")).toMatchObject({ flaky: ["a"], skipped: ["b"] });
+});
+
+describe("stress()", () => {
+  it("rejects with the report and the failures", async () => {
+    const options = { select: "TestInitialElection2A", raft: fixtures.neverElects, iter: 2 };
+    const error = await stress(options).catch((thrown) => thrown);
+    expect(error).toBeInstanceOf(StressError);
+    expect(error.message).toMatch(/^2 of 2 runs failed; TestInitial.*\n {2}replay: .* --seed /s);
+    expect(error.result).toMatchObject({
+      status: 1,
+      seed: "0000000000000001",
+      tests: [{ name: "TestInitialElection2A", runs: 2, failed: 2 }],
+      failures: [{ count: 2, outcome: "fail", replay: expect.stringContaining(" -n 1 --raft ") }],
+    });
+    expect(existsSync(error.result.failures[0].log)).toBe(true);
+  });
+
+  it("resolves if all runs pass, and warns of what they missed", { tags: "ci" }, async () => {
+    const cwd = project({ "t.ts": `${imports} test("t", async (c) => c.sometimes("x", false));` });
+    const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+    const result = await stress({ cwd, tests: "t.ts", iter: 3 });
+    const warnings = warn.mock.calls.map(([text]) => text);
+    warn.mockRestore();
+    expect(result).toMatchObject({ status: 0, passed: 3, failed: 0, failures: [] });
+    expect(warnings).toEqual(['not reached in any run of t: "x" at t.ts:1 was never true']);
+  });
+
+  it("never passes without a run", { tags: "ci" }, async () => {
+    const cwd = project({ "raft-stress.config.json": '{ "dryRun": true }' });
+    await expect(stress({ cwd })).rejects.toThrow(/^no test has run/);
+    await expect(stress({ iter: 0 })).rejects.toThrow("--iter must be a whole number");
+    await expect(stress({ select: "TestNone" })).rejects.toMatchObject({ status: 4 });
+    await expect(stress({ itr: 5 } as object)).rejects.toThrow("unknown option '--itr=5'");
+    await expect(stress({ cwd: "no such directory" })).rejects.toThrow("needs a directory");
+  });
+});
