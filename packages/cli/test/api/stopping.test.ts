@@ -10,7 +10,8 @@ import { stress, stressFile } from "../support/stress.ts";
 /** Starts a child, writes the ids of itself, its parent and its child, and waits for ever. */
 const waits = `
   const { renameSync, writeFileSync } = require("node:fs");
-  const child = require("node:child_process").spawn(process.execPath, ["-e", "setInterval(() => {}, 1e3)"]);
+  const { spawn } = require("node:child_process");
+  const child = spawn(process.execPath, ["-e", "setInterval(() => {}, 1e3)"]);
   writeFileSync(__dirname + "/new", JSON.stringify([process.ppid, process.pid, child.pid]));
   renameSync(__dirname + "/new", __dirname + "/pids");`;
 

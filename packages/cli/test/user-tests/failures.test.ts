@@ -232,7 +232,8 @@ describe("on other Rafts", { tags: "ci" }, () => {
       project({
         "raft.ts": `import { createAdapter } from "raft-stress/raft/adapter";
           const state = () => ({ role: "follower", term: 0, commitIndex: 0, log: [] });
-          export const makeRaft = (env) => createAdapter(env).raft({ receive() {}, propose() {}, state });`,
+          export const makeRaft = (env) =>
+            createAdapter(env).raft({ receive() {}, propose() {}, state });`,
       }),
       "raft.ts",
     );
