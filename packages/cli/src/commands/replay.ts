@@ -21,10 +21,8 @@ const usage = "give the log of a run (replay FILE), or a run seed and a test (re
  * Options given on the command line. They override the options in the log, which override those
  * from the environment and the configuration file.
  */
-type GivenOptions = DebugOptions &
-  Partial<
-    Readonly<Record<"raft" | "kv" | "tests" | "engine" | "timeout" | "skipInvariants", unknown>>
-  >;
+type GivenOptions = DebugOptions & Partial<Readonly<Record<Overriding, unknown>>>;
+type Overriding = "raft" | "kv" | "tests" | "engine" | "timeout" | "skipInvariants" | "assertions";
 
 /** Repeats the run of a log, or the run with a seed of a test. Returns the exit status. */
 export async function run(
@@ -131,6 +129,7 @@ async function logRequest(
         tags,
         testArgs,
         goNames: options.goNames ?? external.goNames,
+        assertions: given.assertions ? options.assertions : (external.assertions ?? "auto"),
         ...variationOf(external),
         coverage: coverage || options.coverage,
         race,

@@ -94,7 +94,7 @@ function isNested(value: unknown): boolean {
   return typeof value === "object" && value !== null && !(value instanceof URL);
 }
 
-const variations = "--plan, --schedules, --slow-lines, --max-stall and --start-time";
+const variations = "--plan, --workloads, --schedules, --slow-lines, --max-stall and --start-time";
 
 /** Throws UserError for options that exclude each other, or that need another option. */
 function checkCombination(options: Options, given: ReadonlySet<OptionName>): void {
@@ -119,6 +119,8 @@ function checkCombination(options: Options, given: ReadonlySet<OptionName>): voi
     [`${variations} need --go and the virtual clock`]:
       Object.values(variationOf(options)).some((text) => text !== undefined) &&
       (go === undefined || clock === "real"),
+    "--assertions on needs --go and the virtual clock":
+      options.assertions === "on" && (go === undefined || clock === "real"),
     "--coverprofile needs --go": options.coverprofile !== undefined && go === undefined,
     "--bail skips runs that --shard and --history need, so it cannot be combined with them":
       options.bail && (shard !== undefined || history !== undefined),

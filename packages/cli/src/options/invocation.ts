@@ -114,6 +114,8 @@ export function externalReplayFor(
           "coverage",
           "goNames",
           "plan",
+          "workloads",
+          "assertions",
           "schedules",
           "slowLines",
           "maxStall",

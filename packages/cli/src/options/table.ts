@@ -147,6 +147,21 @@ const go = {
     "Use this fault plan instead of generating one from the seed. Applies to part X and to " +
       "real servers.",
   ),
+  workloads: value<string>({
+    argument: "LIST",
+    defaultText: "all",
+    expected: "names of workloads, such as watch,lease, or none",
+    isList: true,
+    parse: (text) => (/^\w+(?:,\w+)*$/.test(text) ? text : undefined),
+    sentence:
+      "The workloads of RaftStressCluster that generated plans use, or none. A plan that is " +
+      "given with --plan uses those that it names.",
+  }),
+  assertions: choice(
+    ["auto", "on", "off"],
+    "Whether a failed assertion of the Antithesis SDK fails a simulated Go test. auto: only in " +
+      "the tests of real servers.",
+  ),
   schedules: value<string>({
     argument: "LIST",
     defaultText: "a mix",
@@ -425,6 +440,6 @@ export function isExternal({ exec, go }: Pick<Options, "exec" | "go">): boolean 
 
 /** Returns the options that change what the seed of a Go test does. */
 export function variationOf(given: Variation) {
-  const { plan, schedules, slowLines, startTime, maxStall } = given;
-  return { plan, schedules, slowLines, startTime, maxStall };
+  const { plan, workloads, schedules, slowLines, startTime, maxStall } = given;
+  return { plan, workloads, schedules, slowLines, startTime, maxStall };
 }

@@ -14,6 +14,7 @@ import type { Subject, Traits } from "../tested-code/subject.ts";
 const sharedOptions = [
   ...(["clock", "engine", "race", "skipInvariants", "goNames", "coverage"] as const),
   ...(["plan", "schedules", "slowLines", "maxStall", "startTime", "checkDeterminism"] as const),
+  ...(["workloads", "assertions"] as const),
   ...(["timeout", "timeoutSignal", "grace", "keepHung"] as const),
   ...(["logLimit", "archive", "verbose", "timing", "failOnFlaky"] as const),
 ] satisfies readonly OptionName[];

@@ -12,6 +12,7 @@ export interface ExternalOrigin extends Variation {
   readonly tags?: string | undefined;
   readonly testArgs?: string | undefined;
   readonly goNames?: string | undefined;
+  readonly assertions?: "on" | "off" | undefined;
   readonly race?: boolean | undefined;
   readonly coverage?: boolean | undefined;
   /** The value of --timeout, if it was given. */
@@ -165,7 +166,9 @@ const externalTypes = {
   coverage: "boolean",
   timeoutMs: "number",
   goNames: "string",
+  assertions: "string",
   plan: "string",
+  workloads: "string",
   schedules: "string",
   slowLines: "string",
   startTime: "string",

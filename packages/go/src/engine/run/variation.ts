@@ -7,6 +7,8 @@ export { formatSlowLines, isLine, type Line, parseSlowLines, type SlowLine } fro
 export interface Variation {
   /** The steps of a test of part X, instead of those that the seed chooses. */
   readonly plan?: string | undefined;
+  /** The workloads of real servers that generated plans use. By default they use all. */
+  readonly workloads?: string | undefined;
   /** The kinds of schedules among which the seed chooses. */
   readonly schedules?: string | undefined;
   /** Unless `schedules` is given, goroutines run in turn everywhere else. */
@@ -19,6 +21,8 @@ export interface Variation {
   readonly starts?: StartWindow | "usual";
   /** Only for the search for a smaller plan: a livelock of real servers ends early. */
   readonly stopsLivelockEarly?: boolean;
+  /** The same: real servers pass once they accept a write after the faults, or are slow to. */
+  readonly skipsFinalChecks?: boolean;
   /** Only for experiments. */
   readonly probe?: Probe;
 }
