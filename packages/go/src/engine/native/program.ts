@@ -49,6 +49,8 @@ const starts = { foreign: 0, built: 1, nothing: 2 } as const;
 const aboutVariables = "\x02";
 /** The question of debugger_linux.go. */
 const forDebugger = "\x03";
+/** The question of runtime/cluster/verdict.go. */
+const aboutVerdict = "\x04";
 
 /** The exit status of a program in which Go has found a data race. */
 const raceStatus = 66;
@@ -161,6 +163,9 @@ class Program {
     } else if (question.startsWith(aboutVariables)) {
       this.#readVariables.add(question.slice(1));
       this.#answer(0);
+    } else if (question === aboutVerdict) {
+      // A data race decides a run even if it comes later.
+      this.#answer(Number(!this.#task.isRace && this.#reader.isDecided?.() === true));
     } else if (question === forDebugger) {
       this.#awaitDebugger(virtualMs);
     } else {

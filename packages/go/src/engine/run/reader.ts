@@ -8,6 +8,8 @@ export type Report = string | Int32Array;
 export interface RunReader<Result extends Findings = Findings> {
   /** Returns true once the reports have shown a violation. The engine then ends the run. */
   take(report: Report, virtualMs: number): boolean;
+  /** Whether the reports so far decide the verdict. A run that asks for this may then end. */
+  isDecided?(): boolean;
   /** Receives a note of a recorded run, or a part of one. */
   note?(part: Buffer, virtualMs: number): void;
   /** Whether a report can differ between equal runs, and must stay out of the trace hash. */
