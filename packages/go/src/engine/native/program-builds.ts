@@ -62,6 +62,11 @@ export class ProgramBuilds {
     given.set("race", String(tests.hasRaceDetector));
     const settings = await goSettings(directory, variables);
     const target = covering(nativeTarget(settings, given), tests.coverage);
+    const name = basename(resolve(directory, program[0]!).replace(/\/v\d+$/, ""), ".go");
+    let end = () => {};
+    const ended = new Promise<void>((done) => {
+      end = done;
+    });
     const file = await cachedBinary({
       target,
       directory,
@@ -69,9 +74,8 @@ export class ProgramBuilds {
       instrument,
       startedBy: tests.placed,
       packages: await packagesOf(directory, target, program),
-      onCompile: () =>
-        onCompile?.(basename(resolve(directory, program[0]!).replace(/\/v\d+$/, ""), ".go")),
-    });
+      onCompile: () => onCompile?.(name, ended),
+    }).finally(end);
     this.#options.onProgram?.(JSON.parse(readFileSync(hooksFile(file), "utf8")));
     return file;
   }

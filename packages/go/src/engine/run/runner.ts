@@ -21,8 +21,8 @@ export interface EngineOptions {
   readonly tags?: string | undefined;
   /** Arguments for the test binary, such as `-test.short`. */
   readonly args?: readonly string[];
-  /** Called before a program that the tests start is compiled. */
-  readonly onCompile?: (program: string) => void;
+  /** Called before a program that the tests start is compiled. `ended` never rejects. */
+  readonly onCompile?: (program: string, ended: Promise<unknown>) => void;
   /** Called when a test gets a program from today's sources instead of the binary at a path. */
   readonly onReplace?: (path: string) => void;
   /** Called with `Instrumented.placed` of each program that the tests start. */
