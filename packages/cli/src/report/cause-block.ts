@@ -65,10 +65,17 @@ export function causeBlock(cause: Cause, options: ClosingOptions): readonly stri
 /** A shrunk plan gets more room, because each of its steps matters. */
 const mostPlanLines = { shrunk: 20, whole: 10 };
 
-/** Keeps the first line of a long plan, and the last ones, which lead to the failure. */
-function folded({ plan = [], proof }: ShownCause["failure"]): readonly string[] {
+/** Keeps the first line of a long plan, and the last ones before the first sign of the failure. */
+function folded(failure: ShownCause["failure"]): readonly string[] {
+  const { plan = [], proof, planLinesBefore: end = plan.length } = failure;
   if (plan.length <= mostPlanLines[proof ? "shrunk" : "whole"]) return plan;
-  return [plan[0]!, "... (the log has all steps)", ...plan.slice(-3)];
+  const start = Math.max(1, end - 3);
+  return [
+    plan[0]!,
+    ...(start > 1 ? ["... (the log has all steps)"] : []),
+    ...plan.slice(start, end),
+    ...(end < plan.length ? ["... (the other steps follow the first sign of the failure)"] : []),
+  ];
 }
 
 /** Wraps a sentence before its last clause if that takes no more lines: `, and in 0 of 20`. */

@@ -99,6 +99,8 @@ export interface RunFailure {
   readonly waitedSinceMs?: number;
   /** For a test with a fault plan, that plan in plain words, a step to a line. */
   readonly plan?: readonly string[];
+  /** How many lines of `plan` come before the first sign of the failure; by default all. */
+  readonly planLinesBefore?: number;
   readonly proof?: Proof;
   /** If a service has rejected an ApplyMsg: where its Raft has sent that, after which event. */
   readonly delivery?: {
