@@ -45,6 +45,8 @@ export interface CodeRow {
 
 /** One cause of failures, over all tests. */
 export interface CauseReport {
+  /** For the list of causes. The default is `sentence`. */
+  readonly title?: string;
   /** What went wrong, in a sentence. */
   readonly sentence: string;
   /** Facts that support the sentence. */

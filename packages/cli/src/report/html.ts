@@ -64,12 +64,15 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
   // Below a headline such as "a server stays behind", the sentences only give details.
   const isHeadlineFirst = failure.headline !== undefined && property === undefined;
   const [sentence = headline, ...others] = isHeadlineFirst ? [headline, ...sentences] : sentences;
-  const title = property === undefined ? headline : `${property}, ${failure.source}`;
+  // The headline of a violation in real servers also says whose code is at fault.
+  const isInLibrary = property !== undefined && failure.headline !== undefined;
+  const title = property === undefined || isInLibrary ? headline : `${property}, ${failure.source}`;
   const withSource = <Row extends { readonly place?: string }>(row: Row) => {
     const source = sources[row.place ?? ""];
     return source === undefined ? row : { ...row, source };
   };
   return {
+    ...(isInLibrary && { title: headline }),
     sentence,
     facts: [
       ...others,

@@ -75,7 +75,7 @@ function CauseTab({ cause, isOpen, open }: CauseTabProps) {
   const failed = cause.tests.reduce((sum, row) => sum + row.failed, 0);
   return (
     <button type="button" aria-current={isOpen} onClick={open}>
-      <strong>{failed} ×</strong> {cause.sentence}
+      <strong>{failed} ×</strong> {cause.title ?? cause.sentence}
     </button>
   );
 }
