@@ -30,6 +30,7 @@ const (
 	raftStressKindSend
 	raftStressKindReceive
 	raftStressKindUnsupported
+	raftStressKindTermRace
 )
 
 // The reasons for raftStressKindUnsupported.
@@ -110,13 +111,21 @@ func raftStressAtomically() func() {
 }
 
 // raftStressIsObserved is called when a node starts, and reports whether its hooks are active.
-func raftStressIsObserved() bool {
+// `succeeds` says that the node takes the place of one that the process has stopped.
+func raftStressIsObserved(succeeds bool) bool {
 	defer raftStressAtomically()()
+	if succeeds {
+		raftStressNodes--
+	}
 	if raftStressNodes++; raftStressNodes == 2 {
 		raftStressReport(raftStressKindUnsupported, raftStressSeveralNodes)
 	}
 	return raftStressNodes == 1 && raftStressServer >= 0
 }
+
+// raftStressKeepsState reports whether a node starts from the state of a stopped one. With new
+// stores it may belong to another group, and what it lacks was not lost.
+func raftStressKeepsState(stoppedTerm, term uint64) bool { return term > 1 || stoppedTerm <= 1 }
 
 func raftStressReport(kind int32, values ...uint64) {
 	if raftStressServer < 0 {

@@ -7,6 +7,7 @@
 package raft
 
 import (
+	"reflect"
 	"slices"
 	"strconv"
 
@@ -18,6 +19,8 @@ const raftStressLibrary = 1
 
 var (
 	raftStressNode *raft
+	// The node for which Node.Stop has last returned.
+	raftStressStopped *raft
 	// What was last reported.
 	raftStressRole, raftStressTerm, raftStressCommitted, raftStressLastIndex uint64
 	// The number of the latest request. The library replies before it handles the next one.
@@ -50,9 +53,10 @@ func (l *raftLog) raftStressIsNode() bool {
 }
 
 func raftStressBoot(r *raft) *raft {
-	if !raftStressIsObserved() {
+	if !raftStressIsObserved(r.raftStressSucceeds()) {
 		return r
 	}
+	raftStressRole, raftStressTerm, raftStressCommitted = 0, 0, 0
 	base := r.raftLog.firstIndex() - 1
 	baseTerm, termErr := r.raftLog.term(base)
 	entries, err := r.raftLog.entries(base+1, noLimit)
@@ -68,6 +72,23 @@ func raftStressBoot(r *raft) *raft {
 	raftStressReport(raftStressKindBoot, raftStressWithEntries(head, entries)...)
 	r.raftStressMembers(r.trk.Config)
 	return r
+}
+
+func (r *raft) raftStressStop() {
+	defer raftStressHide()()
+	raftStressStopped = r
+}
+
+// A RawNode has no method to stop it, but two of them cannot share a Storage.
+func (r *raft) raftStressSucceeds() bool {
+	defer raftStressHide()()
+	old := raftStressNode
+	if old == nil || old.id != r.id || !raftStressKeepsState(old.Term, r.Term) {
+		return false
+	}
+	storage := r.raftLog.storage
+	return old == raftStressStopped ||
+		reflect.ValueOf(storage).Comparable() && storage == old.raftLog.storage
 }
 
 func raftStressWithEntries[Entry pb.Entry | *pb.Entry](values []uint64, entries []Entry) []uint64 {

@@ -10,7 +10,7 @@ var raftStressNode *Raft
 
 // raftStressBoot reports what a node has read from its stores, before it handles any message.
 func raftStressBoot(r *Raft) {
-	if !raftStressIsObserved() {
+	if !raftStressIsObserved(r.raftStressSucceeds()) {
 		return
 	}
 	raftStressDescribeStores(r)
@@ -33,6 +33,13 @@ func raftStressBoot(r *Raft) {
 	}, entries...)...)
 	r.raftStressMembers()
 	r.raftStressCommit()
+}
+
+func (r *Raft) raftStressSucceeds() bool {
+	defer raftStressHide()()
+	old := raftStressNode
+	return old != nil && old.shutdown && old.localID == r.localID &&
+		raftStressKeepsState(old.currentTerm, r.currentTerm)
 }
 
 func raftStressAddress(encoded []byte) uint64 {

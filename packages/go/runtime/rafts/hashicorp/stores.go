@@ -153,6 +153,10 @@ type raftStressStable struct {
 	StableStore
 	// The confirmed values by the number of their key.
 	known map[uint64]uint64
+	// The writes of the term that have begun and ended, and the value of the latest one.
+	termsBegun, termsEnded int
+	latestTerm             uint64
+	isTermRacing           bool
 }
 
 var raftStressKeys = map[string]uint64{
@@ -164,7 +168,30 @@ func (s *raftStressStable) Set(key, value []byte) error {
 }
 
 func (s *raftStressStable) SetUint64(key []byte, value uint64) error {
+	if string(key) == string(keyCurrentTerm) {
+		defer s.writingTerm(value)()
+	}
 	return s.wrote(key, value, s.StableStore.SetUint64(key, value))
+}
+
+// writingTerm returns the function to call after the write. The heartbeat handler writes the term
+// concurrently with the main loop, and a correct store may then keep the lower of the two values.
+func (s *raftStressStable) writingTerm(term uint64) func() {
+	defer raftStressAtomically()()
+	wasIdle := s.termsBegun == s.termsEnded
+	if !wasIdle || term < s.latestTerm {
+		s.isTermRacing = true
+		raftStressReport(raftStressKindTermRace, 1)
+	}
+	s.termsBegun, s.latestTerm = s.termsBegun+1, term
+	own := s.termsBegun
+	return func() {
+		defer raftStressAtomically()()
+		if s.termsEnded++; s.isTermRacing && wasIdle && s.termsBegun == own {
+			s.isTermRacing = false
+			raftStressReport(raftStressKindTermRace, 0)
+		}
+	}
 }
 
 func (s *raftStressStable) Get(key []byte) ([]byte, error) {

@@ -5,6 +5,7 @@ const syncAtEnd = { begin: "defer r.raftLog.raftStressSync()" };
 
 const edits: Changes[string] = {
   "NewRawNode(config)": { from: "newRaft(config)", to: "raftStressBoot($&)" },
+  "(n *node) Stop": { begin: "defer n.rn.raft.raftStressStop()" },
   "(r *raft) Step(m)": { begin: "r.raftStressPass(raftStressKindReceive, m)" },
   // The closure sees the term, which `send` fills in.
   "(r *raft) send(m)": { begin: "defer func() { r.raftStressPass(raftStressKindSend, m) }()" },
