@@ -2,6 +2,7 @@
 import type { CompiledTests } from "./compile.ts";
 import type { CodeBlock } from "./engine/build/target.ts";
 import type { EngineJob, EngineOptions, EngineRun } from "./engine/run/runner.ts";
+import type { AssertionMode } from "./kind/assertions.ts";
 import type { LabFindings } from "./lab/reader.ts";
 import type { ServerFindings } from "./servers/reader.ts";
 
@@ -9,6 +10,8 @@ export interface GoRunnerOptions extends Omit<EngineOptions, "instrument"> {
   readonly tests: CompiledTests;
   /** The names of invariants whose violations are ignored. */
   readonly skippedInvariants?: readonly string[] | undefined;
+  /** In which tests assertions count. `on` needs tests that were compiled to observe them. */
+  readonly assertions?: AssertionMode | undefined;
   /** What the lab calls the RPCs and fields of the paper: `LeaderCommit=Committed`. */
   readonly names?: string | undefined;
   /** Whether the user's -run pattern selects subtests. */

@@ -9,7 +9,7 @@ import type { RunSetup } from "./engine/run/runner.ts";
 import { WasmRunner } from "./engine/wasm/runner.ts";
 import type { GoJob, GoRun, GoRunnerOptions } from "./go-run.ts";
 import type { KindFindings, TestKind } from "./kind/test-kind.ts";
-import { createReader, instrument, type Known, kindOf, type Reading } from "./kinds.ts";
+import { createReader, instrumentWith, type Known, kindOf, type Reading } from "./kinds.ts";
 import { noLab } from "./lab/instrumentation.ts";
 import { failureBeforeStop, withPlace } from "./verdict/stopped.ts";
 
@@ -40,6 +40,7 @@ export class GoRunner {
     const Runner = options.tests.engine === "wasm" ? WasmRunner : NativeRunner;
     this.binaries = [options.tests.placed];
     const onProgram = (placed: object) => this.binaries.push(placed);
+    const instrument = instrumentWith(options.tests.observesAssertions);
     this.#usual = new Runner({ ...options, instrument, onProgram });
   }
 
@@ -102,7 +103,9 @@ export class GoRunner {
   async #runUndetected(job: GoJob): Promise<GoRun> {
     const { directory, tags } = this.#options;
     const { coverage, hasDebugInformation: debug } = this.#options.tests;
-    const request = { directory, tags, debug, cover: coverage !== undefined };
+    const { observesAssertions = false } = this.#options.tests;
+    const request = { directory, tags, debug, cover: coverage !== undefined, observesAssertions };
+    const instrument = instrumentWith(observesAssertions);
     this.#withoutDetector ??= compileTests(request).then(async (tests) => {
       const runner = new NativeRunner({ ...this.#options, tests, instrument });
       // The watchdog needs an earlier run to recognise a loop that keeps the processor.
@@ -138,6 +141,7 @@ export class GoRunner {
       directory,
       plan,
       isRecorded,
+      assertionMode: this.#options.assertions ?? "auto",
       skippedInvariants: job.skippedInvariants ?? this.#options.skippedInvariants ?? [],
       judged: {
         test,

@@ -1,5 +1,6 @@
 // NeedsPrograms is the name in b704044.
 
+export type { AssertionFacts } from "./assertions/instrumentation.ts";
 export { type CompiledTests, compileTests } from "./compile.ts";
 export {
   CannotCompile,

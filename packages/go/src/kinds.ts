@@ -1,8 +1,10 @@
 // The list of all kinds of Go tests. Both the main thread and the workers load it.
 
 import { setCheckouts } from "@raft-stress/harness/failure";
+import { type AssertionFacts, withAssertionHooks } from "./assertions/instrumentation.ts";
 import type { Instrument } from "./engine/build/instrumentation.ts";
 import type { RunReader } from "./engine/run/reader.ts";
+import { type AssertionMode, readerWithAssertions } from "./kind/assertions.ts";
 import { plainKind, scheduleHooks } from "./kind/plain.ts";
 import type { KindFindings, ReadRequest, TestKind } from "./kind/test-kind.ts";
 import type { LabFacts } from "./lab/instrumentation.ts";
@@ -14,7 +16,7 @@ import { logCallsIn } from "./verdict/log-calls.ts";
 import type { Judged } from "./verdict/outcome.ts";
 
 /** What the kinds have learned about a package. */
-export type Known = LabFacts & ServerFacts;
+export type Known = LabFacts & ServerFacts & AssertionFacts;
 
 /** From the most general to the most specific. */
 export const kinds: readonly TestKind<Known>[] = [plainKind, labKind, serversKind];
@@ -23,11 +25,21 @@ export function kindOf(test: string, known: Known): TestKind<Known> {
   return kinds.findLast((kind) => kind.owns(test, known))!;
 }
 
-export const instrument: Instrument = (build) =>
-  kinds.reduce((inner, kind) => kind.instrument(build, inner), scheduleHooks(build));
+/** Without `observesAssertions`, only the kinds for which they count by default observe them. */
+export function instrumentWith(observesAssertions = false): Instrument {
+  return (build) => {
+    const { tested } = build;
+    const all = kinds.reduce((inner, kind) => kind.instrument(build, inner), scheduleHooks(build));
+    const isDefault =
+      tested !== undefined &&
+      kinds.some((kind) => kind.judgesAssertions && kind.addedTests(tested).length > 0);
+    return observesAssertions || isDefault ? withAssertionHooks(build, all) : all;
+  };
+}
 
 /** A `ReadRequest` without functions, so that it can be sent to a worker thread. */
-export interface Reading extends Omit<ReadRequest, "judged"> {
+export interface Reading extends Omit<ReadRequest, "judged" | "assertions"> {
+  readonly assertionMode: AssertionMode;
   readonly known: Known;
   readonly directory: string;
   readonly checkouts: readonly string[];
@@ -35,8 +47,11 @@ export interface Reading extends Omit<ReadRequest, "judged"> {
 }
 
 export function createReader(reading: unknown): RunReader<KindFindings> {
-  const { known, directory, checkouts, judged, ...request } = reading as Reading;
+  const { known, directory, checkouts, judged, assertionMode, ...rest } = reading as Reading;
   setCheckouts(checkouts);
   const causeIn = (output: string) => anyCause(output, logCallsIn(directory));
-  return kindOf(judged.test, known).reader({ ...request, judged: { ...judged, causeIn } }, known);
+  const [kind, request] = [kindOf(judged.test, known), { ...rest, judged: { ...judged, causeIn } }];
+  return known.observesAssertions
+    ? readerWithAssertions(kind, assertionMode, request, known)
+    : kind.reader(request, known);
 }

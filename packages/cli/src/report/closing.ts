@@ -12,6 +12,7 @@ import { exitCodes } from "../terminal/exit-codes.ts";
 import type { Paints } from "../terminal/output.ts";
 import { counted, grouped, wrap } from "../terminal/text.ts";
 import { type AcceptedReport, acceptedLists } from "./accepted-lines.ts";
+import { assertionLines } from "./assertions.ts";
 import { blockWidth, causeBlock } from "./cause-block.ts";
 import { coveredLines } from "./covered.ts";
 import { type Gaps, reservations, sentenceOf } from "./reservations.ts";
@@ -91,6 +92,7 @@ export function closing(tally: Tally, options: ClosingOptions, paint: Paints): r
     ...skippedLine(tally).flatMap(wrapped),
     ...invariantsLine(tally, skippedInvariants).flatMap(wrapped),
     ...coveredLines(tally).flatMap(wrapped),
+    ...assertionLines(tally).flatMap(wrapped),
     ...reservations(tally, { skippedInvariants }).flatMap(wrapped),
     ...(shortfalls ?? []).flatMap((each) =>
       wrap(sentenceOf(each), each.isLong ? blockWidth(options) : width),

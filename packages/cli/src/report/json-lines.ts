@@ -16,6 +16,7 @@ import {
 } from "../results/tally.ts";
 import type { Goal } from "../runner/goal.ts";
 import type { Session } from "../suites/request.ts";
+import { assertionSummary } from "./assertions.ts";
 import type { ClosingOptions } from "./closing.ts";
 import { coveredSummary } from "./covered.ts";
 import { lostCheckCounts } from "./lost-checks.ts";
@@ -154,6 +155,7 @@ export function summaryLine(tally: Tally, ending: ClosingOptions): string {
     covered: coveredSummary(tally),
     unreached: unlessEmpty(unreachedGoals(tally)),
     unsupported: unlessEmpty(unsupportedTests(tally)),
+    assertions: assertionSummary(tally),
     ...proofsOf(tally),
     ...(ending.accepted && { accepted: acceptedFailures(tally) }),
     tests: tally.tests.map(({ test, failed, total, skipped, seconds, coverage, cases }, i) => ({

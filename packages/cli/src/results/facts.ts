@@ -18,6 +18,8 @@
  * - `goal`: what to say if no run of a test reaches the goal `key`, such as a `sometimes`. `runs`
  *   counts those that did.
  * - `unsupported`: the name of a selected test that was skipped, because the Raft lacks a feature.
+ * - `operations`: the name of a workload. `runs` counts its operations with the outcome in `key`.
+ * - `assertion`: the place of the assertion `key`. `runs` counts the runs that have satisfied it.
  * - `notCovered`: something that a passing run of real servers has not checked or simulated.
  * - `stopped`: how far a run got that the end of --for has stopped: `after 3.0 s`.
  * - `unfinished`: the same for a run that had worked for long, until --resume finishes it. `key` is
@@ -44,6 +46,8 @@ export type FactKind =
   | "covered"
   | "goal"
   | "unsupported"
+  | "operations"
+  | "assertion"
   | "notCovered"
   | "lostCheck"
   | "unknownTest"

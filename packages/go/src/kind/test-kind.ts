@@ -1,5 +1,6 @@
 import type { TraceEntry } from "@raft-stress/harness/explain";
 import type { Verdict } from "@raft-stress/harness/failure";
+import type { AssertionReports, SeenAssertion } from "../assertions/reports.ts";
 import type { Build, Instrumentation } from "../engine/build/instrumentation.ts";
 import type { RunReader } from "../engine/run/reader.ts";
 import type { ScheduleProfile } from "../engine/run/schedule.ts";
@@ -26,6 +27,8 @@ export interface TestKind<Known = unknown> {
   planOf(test: string, seed: string, known: Known): string | undefined;
   profile(test: string, plan: string | undefined): ScheduleProfile;
   environment?(variation: Variation): Variables;
+  /** Whether assertions count by default. Its reader then puts them into the verdict itself. */
+  readonly judgesAssertions?: boolean;
   /** Creates the reader that judges one run. */
   reader(request: ReadRequest, known: Known): RunReader<KindFindings>;
   /** The default of --timeout in virtual time, if it is not the general one. */
@@ -42,6 +45,8 @@ export interface ReadRequest {
   /** Whether to record the trace of the servers. */
   readonly isRecorded: boolean;
   readonly skippedInvariants: readonly string[];
+  /** Undefined if assertions do not count. */
+  readonly assertions?: AssertionReports | undefined;
 }
 
 /** The verdict on a run, and what the checks of plans and of Raft's invariants have seen. */
@@ -56,6 +61,8 @@ export interface KindFindings {
   /** An internal error of the checks, after which nothing was checked. */
   readonly fault?: string | undefined;
   readonly planRun?: PlanRun;
+  /** The assertions that the run has met; undefined if they did not count. */
+  readonly assertions?: readonly SeenAssertion[];
   /** The trace of the servers; empty if it was not recorded. */
   readonly entries?: readonly TraceEntry[];
 }

@@ -33,6 +33,12 @@ export function callsIn(text: string): readonly Call[] {
   }));
 }
 
+/** Parses `LINE\tFUNCTION\tFILE`, as instrumented code reports a call. */
+export function parseFrame(text: string): Frame {
+  const [line, name = "", ...file] = text.split("\t");
+  return { name, file: file.join("\t"), line: Number(line) };
+}
+
 /** The folders of Go's library. No other import path can begin with one of them. */
 const goLibrary = new Set(
   (

@@ -192,7 +192,11 @@ async function openPackage(
     if (why !== undefined) leaveOutCluster(directory, why, () => select(testsIn(directory)), omit);
     const target = goTarget({ ...build, go, testArgs, args, timeoutMs: runTimeoutMs(options) });
     const warnings = () => builtPrograms().map(builtAnew);
-    const lost = options.clock !== "real" && { lostChecks: ["the virtual clock"] };
+    const lostChecks = [
+      "the virtual clock",
+      ...(options.assertions === "on" ? ["assertions"] : []),
+    ];
+    const lost = options.clock !== "real" && { lostChecks };
     return processSuite(opened, { ...target, ...lost, warnings }, scratch, async () =>
       select(names),
     );

@@ -13,6 +13,7 @@ import { awaitInterrupt } from "../../terminal/interrupt.ts";
 import { parseLabLine } from "../output/lab-line.ts";
 import { RunLog } from "../output/run-log.ts";
 import { filesOf, type Scratch } from "../process/run-folder.ts";
+import { assertionFacts } from "./assertion-facts.ts";
 import type { ClusterRuns } from "./cluster/cluster-runs.ts";
 import { factsOf } from "./run-facts.ts";
 
@@ -183,7 +184,10 @@ export class VirtualRuns {
       ...(run.checkCounts?.length && { checkCounts: run.checkCounts }),
       ...(run.ranWithoutRaceDetector && { isUndetected: true }),
       ...(lostChecks.length > 0 && { lostChecks }),
-      facts: factsOf(run, this.#options.slowLines),
+      facts: [
+        ...factsOf(run, this.#options.slowLines),
+        ...assertionFacts(run, this.#runner.binaries),
+      ],
       ...(run.violationAt !== undefined && { violationAt: run.violationAt }),
       schedule: run.schedule.name,
       fingerprints: run.fingerprints,

@@ -1,0 +1,42 @@
+// What the runs have shown about the assertions of the Antithesis SDK, besides failures.
+import { distinct, runsOf } from "../results/facts.ts";
+import type { Tally } from "../results/tally.ts";
+import { counted } from "../terminal/text.ts";
+
+/** The SDK requires that some run reaches these, and for Sometimes that it holds. */
+const mustBeSatisfied = ["Sometimes", "Reachable", "Always"];
+const maxShown = 10;
+
+/** Returns the field `assertions` of the JSON summary; undefined if none is known. */
+export function assertionSummary({ facts }: Pick<Tally, "facts">) {
+  const all = facts.of("assertion");
+  if (all.length === 0) return undefined;
+  const satisfied = new Set(all.filter((fact) => runsOf([fact]) > 0).map(({ key }) => key));
+  const known = distinct(all);
+  const unsatisfied = mustBeSatisfied.flatMap((type) =>
+    known
+      .filter(({ key }) => key!.startsWith(`${type} `) && !satisfied.has(key))
+      .map(({ key, text }) => ({ type, message: key!.slice(type.length + 1), place: text })),
+  );
+  return { total: known.length, unsatisfied };
+}
+
+export function assertionLines(tally: Pick<Tally, "facts">): readonly string[] {
+  const summary = assertionSummary(tally);
+  if (summary === undefined) return [];
+  const { total, unsatisfied } = summary;
+  const checked = `${counted(total, "assertion")} of the Antithesis SDK checked`;
+  if (unsatisfied.length === 0) return [checked];
+  const more = unsatisfied.length - maxShown;
+  return [
+    `${checked}; no run satisfied ${unsatisfied.length} of them:`,
+    ...unsatisfied
+      .slice(0, maxShown)
+      .map(({ type, message, place }) =>
+        type === "Always"
+          ? `- Always "${message}" was never reached (${place})`
+          : `- ${type} "${message}" (${place})`,
+      ),
+    ...(more > 0 ? [`- and ${more} more, which --json lists`] : []),
+  ];
+}

@@ -1,0 +1,6 @@
+//go:build !race
+
+package assert
+
+func raftStressHide() {}
+func raftStressShow() {}

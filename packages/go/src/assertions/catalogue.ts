@@ -1,0 +1,49 @@
+// Finds the assertions in a source file, so that those which no run reaches are known too.
+import { type Assertion, type AssertionType, sdkPackage } from "./sdk.ts";
+
+const tokens =
+  /\/\/.*|\/\*[\s\S]*?\*\/|`[^`]*`|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|[\p{L}\d_]+|\S/gu;
+
+/** Only finds messages that are string literals. `types` has the SDK's functions by name. */
+export function assertionsIn(
+  file: string,
+  source: string,
+  types: ReadonlyMap<string, AssertionType | undefined>,
+): readonly Assertion[] {
+  if (!source.includes(`"${sdkPackage}"`)) return [];
+  const found = [...source.matchAll(tokens)].filter(([text]) => !/^\/[/*]/.test(text));
+  const words = found.map(([text]) => text);
+  const before = words[words.indexOf(`"${sdkPackage}"`) - 1] ?? "";
+  const alias = before !== "import" && /^(?:[\p{L}\d_]+|\.)$/u.test(before) ? before : "assert";
+  return found.flatMap(({ 0: name, index }, at) => {
+    const type = types.get(name);
+    const isQualified = words[at - 1] === ".";
+    const isOfSdk = alias === "." ? !isQualified : isQualified && words[at - 2] === alias;
+    if (type === undefined || !isOfSdk || words[at + 1] !== "(") return [];
+    // The message is the last argument but one in all functions.
+    const [literal, ...more] = argumentsAt(words, at + 2).at(-2) ?? [];
+    const message = more.length === 0 ? unquoted(literal ?? "") : undefined;
+    const line = source.slice(0, index).split("\n").length;
+    return message === undefined ? [] : [{ type, message, file, line }];
+  });
+}
+
+/** Returns the tokens of each argument of the call whose first token is at `start`. */
+function argumentsAt(words: readonly string[], start: number): readonly (readonly string[])[] {
+  const all: string[][] = [[]];
+  for (let at = start, depth = 0; at < words.length; at++) {
+    const word = words[at]!;
+    depth += Number(/^[([{]$/.test(word)) - Number(/^[)\]}]$/.test(word));
+    if (depth < 0) break;
+    if (word === "," && depth === 0) all.push([]);
+    else all.at(-1)!.push(word);
+  }
+  return all.filter((argument) => argument.length > 0);
+}
+
+function unquoted(literal: string): string | undefined {
+  if (literal.startsWith("`")) return literal.slice(1, -1);
+  // Other escapes of Go are not those of JSON.
+  const isJson = /^"(?:[^\\\t]|\\["\\nrt]|\\u[\da-fA-F]{4})*"$/.test(literal);
+  return isJson ? JSON.parse(literal) : undefined;
+}

@@ -1,0 +1,102 @@
+// Collects the reports of runtime/assertions, and turns failed assertions into failures.
+
+import { causeOf, foundBy, type RunFailure, type Verdict } from "@raft-stress/harness/failure";
+import type { Report } from "../engine/run/reader.ts";
+import { type Frame, isOfGo, parseFrame } from "../verdict/frames.ts";
+import { siteOf } from "../verdict/sites.ts";
+import type { Assertion, AssertionType } from "./sdk.ts";
+
+type Head = readonly [
+  kind: "assertion",
+  type: AssertionType | `declared ${AssertionType}`,
+  holds: boolean,
+  message: string,
+  process: number,
+  details: Readonly<Record<string, string>>,
+];
+
+export interface SeenAssertion extends Assertion {
+  /** A Sometimes or Reachable has held, or another assertion was evaluated. */
+  readonly isSatisfied: boolean;
+}
+
+interface FailedAssertion extends Assertion {
+  readonly process: number;
+  readonly details: Head[5];
+  readonly frames: readonly Frame[];
+  readonly atMs: number;
+}
+
+export function isAssertionReport(report: Report): report is string {
+  return typeof report === "string" && report.startsWith('["assertion",');
+}
+
+const maxDetails = 12;
+
+export class AssertionReports {
+  readonly #seen = new Map<string, SeenAssertion>();
+  readonly #failed: FailedAssertion[] = [];
+
+  get seen(): readonly SeenAssertion[] {
+    return [...this.#seen.values()];
+  }
+
+  take(report: string, atMs: number): void {
+    const [head, ...calls] = report.split("\n");
+    const [, kind, holds, message, process, details] = JSON.parse(head!) as Head;
+    const type = kind.replace("declared ", "") as AssertionType;
+    const frames = calls.map(parseFrame);
+    const assertion = { type, message, file: frames[0]!.file, line: frames[0]!.line };
+    const isSatisfied = type === kind && (holds || type !== "Sometimes");
+    const key = `${type} ${message}`;
+    if (!this.#seen.get(key)?.isSatisfied) this.#seen.set(key, { ...assertion, isSatisfied });
+    if (isSatisfied && !holds) this.#failed.push({ ...assertion, process, details, frames, atMs });
+  }
+
+  /** Returns one failure for each failed assertion, the earliest first. */
+  failures(serverOf: (process: number) => number | undefined = () => undefined): RunFailure[] {
+    return this.#failed
+      .map((failed) => failureOf(failed, serverOf(failed.process)))
+      .filter(({ cause }, at, all) => all.findIndex((other) => other.cause === cause) === at);
+  }
+}
+
+function failureOf(failed: FailedAssertion, server: number | undefined): RunFailure {
+  const { type, message, details, frames, atMs } = failed;
+  const { id, cause, reason } = foundBy("assertion", "an assertion fails", causeOf(message));
+  const event = type === "Unreachable" ? "was reached" : "was false";
+  const where = server === undefined ? "" : ` in S${server}`;
+  const lines = Object.entries(details).map(([name, value]) => `${name}: ${value}`);
+  const omitted = lines.length - maxDetails;
+  return {
+    kind: "failed",
+    id,
+    cause,
+    reason: [
+      reason,
+      `assert.${type} ${event}${where} at ${(atMs / 1000).toFixed(3)} s`,
+      ...(lines.length > 0 ? [`details: ${lines.slice(0, maxDetails).join(", ")}`] : []),
+      ...(omitted > 0 ? [`${omitted} more details are not shown`] : []),
+    ].join("\n"),
+    atMs,
+    sites: frames
+      .filter((frame, at) => at === 0 || !isOfGo(frame))
+      .map((frame, at) => siteOf(at === 0 ? "at" : "from", frame)),
+  };
+}
+
+/**
+ * A failed assertion is closer to the bug than its symptoms, so it comes first. Each other failure
+ * stays a cause of the run, so that accepting an assertion hides nothing else.
+ */
+export function withAssertions(verdict: Verdict, failed: readonly RunFailure[]): Verdict {
+  const [first, ...others] = failed;
+  if (first === undefined) return verdict;
+  if (verdict.failure === undefined)
+    return {
+      outcome: "fail",
+      failure: { ...first, ...(others.length > 0 && { further: others }) },
+    };
+  const { further = [], ...own } = verdict.failure;
+  return { ...verdict, failure: { ...first, further: [...others, own, ...further] } };
+}

@@ -1,0 +1,58 @@
+// Finds assertions of the Antithesis SDK in sources, and judges their reports.
+import { expect, it } from "vitest";
+import { assertionsIn } from "../src/assertions/catalogue.ts";
+import { AssertionReports, withAssertions } from "../src/assertions/reports.ts";
+import { sdkPackage } from "../src/assertions/sdk.ts";
+
+const types = new Map([
+  ["Sometimes", "Sometimes"],
+  ["Reachable", "Reachable"],
+] as const);
+
+it.each([
+  ["", 'assert.Sometimes(f(a, "x"), "one", map[string]any{"a": 1, "b": g(2, 3)})', ["one"]],
+  ["", 'assert.Reachable(\n`a "raw", text`,\nnil,\n)', ['a "raw", text']],
+  ["", 'assert.Sometimes(c == \')\', "a \\"b\\"", nil)', ['a "b"']],
+  ["", '// assert.Reachable("no", nil)\n/* assert.Reachable("no", nil) */', []],
+  ["", 'assert.Reachable(name, nil); assert.Reachable("a" + b, nil)', []],
+  ["sdk", 'sdk.Reachable("yes", nil); assert.Reachable("no", nil)', ["yes"]],
+  [".", 'Reachable("yes", nil); other.Reachable("no", nil)', ["yes"]],
+])("with the import name '%s', %j has the messages %j", (name, code, messages) => {
+  const source = `package p\nimport (\n"fmt"\n${name} "${sdkPackage}"\n)\n${code}`;
+  const found = assertionsIn("p.go", source, types);
+  expect(found.map(({ message, line }) => [message, line])).toEqual(messages.map((it) => [it, 6]));
+});
+
+function reportsOf(...all: [kind: string, holds: boolean, message: string][]) {
+  const reports = new AssertionReports();
+  for (const head of all)
+    reports.take(`${JSON.stringify(["assertion", ...head, 1, {}])}\n3\tmain.f\t/p.go`, 0);
+  return reports;
+}
+
+it("a Sometimes is satisfied once it has held, and never fails a run", () => {
+  const reports = reportsOf(
+    ["Sometimes", true, "a"],
+    ["Sometimes", false, "a"],
+    ["Sometimes", false, "b"],
+    ["declared Always", false, "c"],
+  );
+  expect(reports.seen.map(({ isSatisfied }) => isSatisfied)).toEqual([true, false, false]);
+  expect(reports.failures()).toEqual([]);
+});
+
+it("each failed assertion, and the run's own failure, is a cause of its own", () => {
+  const failed = reportsOf(
+    ["Always", false, "a"],
+    ["Unreachable", false, "b"],
+    ["Always", false, "a"],
+  ).failures();
+  const own = { cause: "panic", reason: "panic" };
+  const { outcome, failure } = withAssertions({ outcome: "crash", failure: own }, failed);
+  expect([outcome, failure!.cause, ...failure!.further!.map(({ cause }) => cause)]).toEqual([
+    "crash",
+    "an assertion fails: a",
+    "an assertion fails: b",
+    "panic",
+  ]);
+});
