@@ -18,6 +18,8 @@ export class Storage {
   vote: number;
   /** False between the two writes of a vote. */
   isVoteWhole = true;
+  /** While the library's writes of the term race, a correct store may keep a lower one. */
+  isTermRacing = false;
   /** After a failed write, the log may have entries that the store has not confirmed. */
   hasFailed = false;
   snapshot: LogPosition;
@@ -67,7 +69,7 @@ export class Storage {
     const breaches: Breach[] = [];
     const lost = (store: Breach["store"], what: string) =>
       breaches.push({ store, text: `confirmed ${what}, but did not return it after the restart` });
-    if (found.term < this.term) lost("StableStore", `term ${this.term}`);
+    if (found.term < this.term && !this.isTermRacing) lost("StableStore", `term ${this.term}`);
     else if (found.voteTerm < this.voteTerm || (this.isVoteWhole && this.#hasOtherVote(found)))
       lost("StableStore", `the vote of term ${this.voteTerm}`);
     if (found.snapshot.index < this.snapshot.index)

@@ -1,0 +1,39 @@
+// The source lines behind the reports of a library.
+import type { Site } from "@raft-stress/harness/failure";
+import { type Frame, isOfGo } from "../../verdict/frames.ts";
+import { siteOf, sourceLines } from "../../verdict/sites.ts";
+import type { Library } from "./library.ts";
+import { type LibraryReport, reportKinds } from "./reports.ts";
+
+/** The hooks are in these small functions. The decision was made by their callers. */
+const helpers = /^(?:set[A-Z]\w*|become[A-Z]\w*|Respond|send|append|appendEntry|commitTo)$/;
+
+export function framesOf(report: LibraryReport | undefined): readonly Frame[] {
+  const frames = report?.stack.filter((it) => !isOfGo(it) && !helpers.test(functionOf(it))) ?? [];
+  // Instead of a deferred closure, show the line at which its function returns.
+  return frames.filter(({ name }, i) => !name.startsWith(`${frames[i + 1]?.name}.`));
+}
+
+export function functionOf({ name }: Frame): string {
+  return name.split(".").findLast((part) => !/^(?:func|deferwrap|gowrap)?\d+$/.test(part))!;
+}
+
+/** The hook at a start is on a line of the library that has no part in the state that it reads. */
+export function shownFrames(report: LibraryReport | undefined, { importPath }: Library) {
+  const frames = framesOf(report);
+  if (report?.kind !== reportKinds.boot) return frames;
+  return frames.filter(({ name }) => !name.startsWith(`${importPath}.`));
+}
+
+/** Returns the line at which the application starts the library. */
+export function startSites(boot: LibraryReport, library: Library): readonly Site[] {
+  const [caller] = shownFrames(boot, library);
+  return caller ? [siteOf("start", caller)] : [];
+}
+
+/** A deferred reply is sent at a closing brace. The head of that function says more. */
+export function innermostSite(frame: Frame): Site {
+  const lines = sourceLines(frame).slice(0, frame.line);
+  if (lines.at(-1) !== "}") return siteOf("at", frame);
+  return siteOf("in", { ...frame, line: 1 + lines.findLastIndex((it) => it.startsWith("func ")) });
+}
