@@ -1,7 +1,7 @@
 // The invariants of real servers, on made-up reports of the hooks in Raft libraries.
 import { describe, expect, it } from "vitest";
 import { LibraryReports, reportKinds } from "../src/servers/libraries/reports.ts";
-import { checkLibraryRun } from "../src/servers/libraries/run-checks.ts";
+import { LibraryRunChecks } from "../src/servers/libraries/run-checks.ts";
 import { ClusterRecorder } from "../src/servers/record.ts";
 import { Timeline } from "../src/servers/timeline.ts";
 
@@ -113,7 +113,7 @@ class Run {
 
   check(skipped: string[] = []) {
     const driver = { record: new ClusterRecorder().record, steps: [], plan: "cluster:3", endMs: 0 };
-    const result = checkLibraryRun(this.reports, new Timeline(driver, false), skipped)!;
+    const result = new LibraryRunChecks(this.reports, skipped).finish(new Timeline(driver, false))!;
     expect(result.fault).toBeUndefined();
     return result;
   }
@@ -263,6 +263,60 @@ it("finds a torn vote, and does not let it hide a later violation", () => {
   const { tornVote, failure } = run.grant(1, 2, 4, { saves: false }).check();
   expect(tornVote?.cause).toBe("Stable Storage is violated in hashicorp/raft");
   expect(failure?.property).toBe("Write-Ahead Rule");
+});
+
+describe("a store", () => {
+  const tornVote = (run: Run) =>
+    run.grant(1, 0, 2).enter(1, 3).tell("stable", 1, 2, 3).boot(1, { term: 3, votedFor: 0 });
+
+  it("is not blamed for a violation on another server", () => {
+    const lostTerm = () => new Run().enter(2, 6).boot(2, { term: 5 });
+    expect(tornVote(lostTerm()).check().tornVote?.cause).toContain("in hashicorp/raft");
+    expect(lostTerm().grant(1, 0, 2, { saves: false }).check().failure?.cause).toContain(
+      "in hashicorp/raft",
+    );
+  });
+
+  it("is not blamed for a violation that its data has no part in", () => {
+    const run = new Run().tell("misread", 1, 0, 1).grant(1, 0, 2).grant(1, 2, 2);
+    expect(run.check().failure?.cause).toBe("One Vote per Term is violated in hashicorp/raft");
+  });
+
+  it("is not blamed for keeping the lower of two racing terms, which are both shown", () => {
+    const run = new Run().enter(1, 2).grant(1, 0, 3).tell("termRace", 1, 1).tell("stable", 1, 1, 2);
+    run.tell("boot", 1, hashicorp, nameOf(1), nameOf(1), 2, 3, nameOf(0), 0, 0, ...entriesOf([1]));
+    const { cause, explanation } = run.check().failure!;
+    expect(cause).toContain("Stable Storage is violated in hashicorp/raft");
+    expect(explanation!.steps.map(({ text }) => text)).toEqual(
+      expect.arrayContaining(["S1 persisted term 3", "S1 persisted term 2"]),
+    );
+  });
+});
+
+it("shows both writes if a term decreases", () => {
+  const { explanation } = new Run().enter(0, 4).enter(1, 4).enter(0, 3).check().failure!;
+  expect(explanation!.steps.map(({ text }) => text)).toEqual([
+    "S0 set its term to 4",
+    "S0 set its term to 3",
+  ]);
+});
+
+it("finds a violation while the run goes on, although members and servers appear late", () => {
+  const run = new Run();
+  const checks = new LibraryRunChecks(run.reports, []);
+  const steps = [
+    () => run.replicate().tell("commit", 0, 2),
+    () => run.change(3, [0, 1, 2, 3]),
+    () => run.boot(3),
+    () => run.enter(3, 2).boot(1, { term: 2, votedFor: 0, log: [1, 2] }),
+    () => run.enter(3, 1),
+  ];
+  expect(steps.map((step) => step() && checks.isViolated())).toEqual([
+    ...Array(4).fill(false),
+    true,
+  ]);
+  // The verdict has been promised, so nothing may revise it.
+  expect(run.tell("unsupported", 2, 0).check().failure?.property).toBe("Monotone Term");
 });
 
 it("checks nothing if a process has several nodes, and says so", () => {

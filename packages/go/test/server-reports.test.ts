@@ -4,18 +4,15 @@ import type { RunEnd } from "../src/engine/run/runner.ts";
 import { serversReader } from "../src/servers/reader.ts";
 
 /** The reports are one second apart. */
-function failureOf(reports: readonly unknown[][], output = "") {
+function failureOf(reports: readonly unknown[][], output = "", plan = "cluster:3") {
   const judged = { test: "TestClusterKills", limit: "1m", isGo: true, causeIn: () => undefined };
-  const reader = serversReader(
-    { judged, plan: "cluster:3", isRecorded: false, skippedInvariants: [] },
-    {},
-  );
+  const reader = serversReader({ judged, plan, isRecorded: false, skippedInvariants: [] }, {});
   const start = [
     ["system", { servers: 3, recoveryMs: 3000, methods: [], actions: [] }],
     ["process", 1, 2],
   ];
   for (const [at, report] of [...start, ...reports].entries())
-    reader.take(JSON.stringify(["cluster", ...report]), 1000 * at);
+    reader.take(JSON.stringify(report[0] === "plan" ? report : ["cluster", ...report]), 1000 * at);
   return reader.finish({ exitCode: 2 } as RunEnd, output).verdict.failure!;
 }
 
@@ -87,4 +84,69 @@ it("an exit is named after its message, not after the stack that the logger adds
   const exit = ["failure", "exit", 1, ["exit status 1"]];
   const { cause } = failureOf([...lines.map((line) => ["log", 1, line]), exit]);
   expect(cause).toBe("a server exits: fatal: cannot read the log");
+});
+
+it("lost disk writes are mentioned only if they can explain the failure", () => {
+  const lost = ["lost", 2, "lost: 1 of 2 unsynced writes to stats"];
+  const notesOf = (...reports: unknown[][]) => failureOf([lost, ...reports]).notes;
+  expect(notesOf(["failure", "exit", 1, ["exit status 1"]])).toBeUndefined();
+  expect(notesOf(["failure", "behind", 1, ["it is behind"]])).toBeUndefined();
+  expect(notesOf(["failure", "behind", 2, ["it is behind"]])).toHaveLength(1);
+  const staleRead = [
+    ...[["write", 1, 0, "k", "v"]],
+    ...[["return", 1, "done", ""]],
+    ...[["read", 2, 2, "k"]],
+    ...[["return", 2, "done", ""]],
+  ];
+  expect(notesOf(...staleRead)).toBeUndefined();
+  expect(failureOf(staleRead.toSpliced(2, 0, lost)).notes).toHaveLength(1);
+});
+
+it("a panic through a logger points at the logger's caller, and keeps its cause", () => {
+  const output = `
+--- CRASH: process 2: server
+panic: out of range
+
+goroutine 5 [running]:
+log.(*Logger).Panicf(0x1)
+\t/go/src/log/log.go:300 +0x1
+go.etcd.io/raft/v3.(*DefaultLogger).Panicf(0x1)
+\t/go/pkg/mod/raft/logger.go:137 +0x1
+go.etcd.io/raft/v3.(*raftLog).commitTo(0x1)
+\t/go/pkg/mod/raft/log.go:324 +0x1
+main.run()
+\t/app/main.go:9 +0x1
+`;
+  const exit = ["failure", "exit", 1, ["exit status 2"]];
+  const { cause, headline, sites } = failureOf([exit], output);
+  expect(cause).toBe("panic: out of range in v3.(*DefaultLogger).Panicf (logger.go:137)");
+  expect(headline).toBe("panic: out of range in v3.(*raftLog).commitTo (log.go:324)");
+  expect(sites!.map(({ place }) => /\w+\.go:\d+/.exec(place)![0])).toEqual([
+    "log.go:324",
+    "main.go:9",
+  ]);
+});
+
+it("a stall says which steps came before its first sign", () => {
+  const step = (at: number, text: string) => ["plan", "step", at, text];
+  const error = ["log", 1, "error: no entry 7"];
+  const { plan, planLinesBefore } = failureOf(
+    [
+      ...[step(0, "cluster:3"), step(1, "kill:1"), error, step(2, "heal"), step(3, "")],
+      ...[["demand"], ...Array(6).fill(error), ["failure", "behind", 1, ["it is behind"]]],
+    ],
+    "",
+    "cluster:3 kill:1 heal",
+  );
+  expect([plan!.length, planLinesBefore]).toEqual([4, 2]);
+});
+
+it("the failures of a workload are grouped by their format, or else by their message", () => {
+  const causeOf = (message: string, format: string) =>
+    failureOf([["failure", "workload", 0, ["queue", message, format]]]).cause;
+  expect(causeOf('"apple" came 2 times', "%q came %d times")).toBe(
+    "the workload queue fails: # came # times",
+  );
+  const testify = "\n\tError Trace:\tq_test.go:9\n\tError:      \t4 is not less than 3\n";
+  expect(causeOf(testify, "\n%s")).toBe("the workload queue fails: # is not less than #");
 });

@@ -37,8 +37,8 @@ describe.runIf(has("go") && process.platform === "linux")("hashicorp/raft", () =
     const stores = "&faultyStore{logs}, &faultyStore{logs}";
     change(
       join(folder, "main.go"),
-      "NewRaft(config, s, logs, logs",
-      `NewRaft(config, s, ${stores}`,
+      "node, err := raft.NewRaft(config, s, logs, logs",
+      `startBefore(config, s, logs, id); node, err := raft.NewRaft(config, s, ${stores}`,
     );
   });
 
@@ -61,6 +61,25 @@ describe.runIf(has("go") && process.platform === "linux")("hashicorp/raft", () =
     expect(text).toMatch(/S\d restarted in term \d with no vote: it had voted for S\d/);
     expect(text).toMatch(/store: \S+stores\.go:15/);
     expect(text).not.toContain("also fails");
+    expect(text).toMatch(/restarted in term \d with no vote main\.go:\d+/);
+  });
+
+  it("ends a run soon after its violation, and at the same point each time", async () => {
+    const [logs, plan] = [newDirectory(), "kill:all start:all wait:20000 isolate:L"];
+    const { text } = await run(folder, plan, "no-vote", "-o", logs, "--check-determinism");
+    const log = readFileSync(join(logs, "TestClusterWeather_0.log"), "utf8");
+    expect(Number(/([\d.]+) an invariant is violated, which decides/.exec(log)![1])).toBeLessThan(
+      2,
+    );
+    expect(text).not.toContain("another run");
+  });
+
+  it("checks a node that a process starts again, but not two at once", async () => {
+    const again = await run(folder, "kill:F", "starts-twice");
+    expect(again.text).toMatch(/\d\d invariants checked at every event, none violated/);
+    expect(again.summary.covered.limits).toEqual([]);
+    const { text } = await run(folder, "kill:F", "two-groups");
+    expect(text).toMatch(/Not covered: .*a process starts more than one Raft node/);
   });
 
   it("names a store that changes entries, and keeps the old cause if skipped", async () => {

@@ -193,6 +193,19 @@ describe.runIf(has("go"))("a small server", () => {
     expect(stdout).toContain("an acknowledged write is missing after the faults");
   });
 
+  it("is read under each leader at the end", async () => {
+    const plan = [...withPlan("write:L:2 wait:100"), "-n", "1"];
+    const { stdout, stderr, exitCode } = await run(plan, "empty-replica");
+    expect(flat(stdout), stderr).toMatch(/write is missing .* with S2 as the new leader/);
+    expect(exitCode).toBe(1);
+  });
+
+  it("has a misspelt plan rejected before anything is compiled", async () => {
+    const { stderr, exitCode } = await run(withPlan("isolat:L", withFewMethods("// new")));
+    expect(stderr).toMatch(/^raft-stress: --plan: in step 2, 'isolat:L'/);
+    expect(exitCode).toBe(2);
+  });
+
   it("may have stale reads if its file says so", async () => {
     const folder = withFewest();
     const plan = "isolate:L successor write:FG:1 wait:50 read:L";

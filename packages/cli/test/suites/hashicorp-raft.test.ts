@@ -33,7 +33,8 @@ describe.runIf(has("go") && process.platform === "linux")("hashicorp/raft", () =
     const { stdout, stderr } = await start([...example, ...args]);
     expect(stdout, stderr).toMatch(/\n1 passed, 0 failed$/);
     const log = readFileSync(join(logs, "TestClusterWeather_0.log"), "utf8");
-    expect(verbsNotExecuted(everyStep, log)).toEqual([]);
+    // This example has no workloads; go-server-workloads.test.ts executes their steps.
+    expect(verbsNotExecuted(everyStep, log)).toEqual(["workload", "invoke"]);
     for (const request of ["snapshot", "transfer to S\\d", "add S3", "remove S\\d"])
       expect(log).toMatch(new RegExp(`S\\d < ${request}: done`));
     expect(log).toMatch(/S3 \| .*entering follower state/);

@@ -7,7 +7,6 @@ package raftStressCluster
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"time"
 )
@@ -36,11 +35,12 @@ func (c *cluster) demand(isDone func() bool) bool {
 	if c.within(hastyLimit-soon, isDone) {
 		return true
 	}
-	// While the host shrinks a plan, it only asks whether a known livelock begins.
+	if haste() == skipsFinalChecks {
+		c.fail("none", -1)
+	}
 	const livelockLines = 100
 	isBusy := with(c, func() bool { return linesPerPhase-c.linesLeft > livelockLines })
-	return !(isBusy && os.Getenv("RAFT_STRESS_HASTY") == "1") &&
-		c.within(c.recovery-hastyLimit, isDone)
+	return !(isBusy && haste() == stopsLivelocks) && c.within(c.recovery-hastyLimit, isDone)
 }
 
 // demandOfAny lets an operation succeed at one of the servers, and returns that. Otherwise the run
@@ -94,10 +94,20 @@ func (c *cluster) demandRead(kind, key string, servers []*server) {
 	})
 }
 
-func (c *cluster) demandReads(keys []string, servers []*server) {
+// demandKeys reads keys through the server that has just accepted a write of latestKey.
+func (c *cluster) demandKeys(keys []string, latestKey string, servers []*server) {
+	if c.hasStaleReads {
+		c.demandFresh(c.lastTaker, latestKey)
+		servers = []*server{c.lastTaker}
+	}
 	for some := range slices.Chunk(keys, readsAtOnce) {
 		c.readAll(c.lastTaker, some, func(key string) { c.demandRead("read", key, servers) })
 	}
+}
+
+// tryReads is for a server that need not answer reads.
+func (c *cluster) tryReads(s *server, keys []string) {
+	c.readAll(s, keys, func(key string) { c.read(s, key, c.patience()) })
 }
 
 // Most systems do less work for reads that arrive together.
@@ -121,7 +131,7 @@ func (c *cluster) readAll(s *server, keys []string, onError func(key string)) {
 // otherReaders returns the other servers that answer reads, once they show the latest write.
 // Without hashes of their states, only reads can show that they have lost data.
 func (c *cluster) otherReaders(taker *server, latestKey string) []*server {
-	if with(c, func() bool { return len(c.states) > 0 }) {
+	if c.hasHashes() {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(c.members()), func(s *server) bool {
@@ -139,10 +149,12 @@ func (c *cluster) otherReaders(taker *server, latestKey string) []*server {
 	})
 }
 
+func (c *cluster) hasHashes() bool { return with(c, func() bool { return len(c.states) > 0 }) }
+
 func (c *cluster) endFaults() {
 	c.tell("calm")
 	c.nextPhase()
-	c.setLoad(0)
+	c.stopClients()
 	c.latency = 0
 	c.heal()
 	for _, s := range c.members() {
@@ -166,17 +178,16 @@ func (c *cluster) demandRecovery() {
 	keys := with(c, func() []string { return slices.Clone(c.load.written) })
 	taker, key := c.demandWrite("write", members)
 	c.demandCatchUp()
-	readers, others := members, c.otherReaders(taker, key)
-	if c.hasStaleReads {
-		c.demandFresh(taker, key)
-		readers = []*server{taker}
+	if c.tell("recovered", c.hasHashes()); haste() == skipsFinalChecks {
+		c.fail("none", -1)
 	}
-	c.demandReads(keys, readers)
+	others := c.otherReaders(taker, key)
+	c.demandKeys(keys, key, members)
 	for _, s := range others {
-		c.readAll(s, keys, func(key string) { c.read(s, key, c.patience()) })
+		c.tryReads(s, keys)
 	}
 	if c.Transfer != nil {
-		c.demandLeaders(members)
+		c.demandLeaders(members, keys)
 	}
 	c.demandCatchUp()
 }
@@ -206,6 +217,7 @@ func (c *cluster) demandChange() {
 // demandFresh waits until a server with stale reads shows the latest write. It then has all earlier
 // ones, and the host may take its reads at their word.
 func (c *cluster) demandFresh(s *server, key string) {
+	c.tell("stale")
 	if !c.demand(func() bool { got, _ := c.read(s, key, c.patience()); return got != "" }) {
 		c.fail("behind", s.id, "it does not show the latest write")
 	}
@@ -214,9 +226,10 @@ func (c *cluster) demandFresh(s *server, key string) {
 	c.tell("fresh")
 }
 
-// demandLeaders lets each server lead: damage may show only then.
-func (c *cluster) demandLeaders(members []*server) {
+// demandLeaders lets each server lead and answer for all keys: damage may show only then.
+func (c *cluster) demandLeaders(members []*server, keys []string) {
 	first := slices.Index(members, c.lastTaker)
+	hasAnswered := c.leaderAmong([]*server{c.lastTaker})
 	for i := range members {
 		s, answer := members[(first+i+1)%len(members)], "no server leads"
 		leads := c.demand(func() bool {
@@ -236,7 +249,10 @@ func (c *cluster) demandLeaders(members []*server) {
 			c.fail("lead", s.id, answer)
 		}
 		c.lastTaker = s
-		c.demandWrite("write", members)
+		c.tell("promoted", s.id)
+		if _, key := c.demandWrite("write", members); s != hasAnswered {
+			c.demandKeys(keys, key, members)
+		}
 	}
 }
 
@@ -257,7 +273,12 @@ func (c *cluster) demandMajorities(kind string, members []*server) {
 		// A client may follow a redirect to one of the others.
 		c.isolate(turned[:spare])
 		cutClients(turned[:spare], true)
-		c.demandWrite(kind, turned[spare:])
+		taker, _ := c.demandWrite(kind, turned[spare:])
+		// Without Transfer, only this partition makes another server answer from its own data.
+		if kind == "majority" && c.Transfer == nil && !c.hasStaleReads && !c.hasHashes() {
+			c.tell("promoted", taker.id)
+			c.tryReads(taker, with(c, func() []string { return slices.Clone(c.load.written) }))
+		}
 		cutClients(turned[:spare], false)
 		c.heal()
 		c.report.report("check", "")

@@ -17,11 +17,18 @@ import (
 // history of a key is short, and a write that a fault loses is seldom hidden by a later one.
 const writesPerKey = 4
 
-type load struct {
+// pace says how often some clients call.
+type pace struct {
 	// gap is the mean time between two operations of a client; 0 for no operations.
 	gap time.Duration
 	// changed is closed when gap changes.
 	changed chan struct{}
+}
+
+func newPace() pace { return pace{changed: make(chan struct{})} }
+
+type load struct {
+	pace pace
 	// calls counts the operations, keys the keys, and writes those of the latest key.
 	calls, keys, writes int
 	// underWay counts the writes that have not returned.
@@ -31,11 +38,18 @@ type load struct {
 	latest  string
 }
 
-func (c *cluster) setLoad(gap time.Duration) {
+func (c *cluster) setPace(p *pace, gap time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	close(c.load.changed)
-	c.load.gap, c.load.changed = gap, make(chan struct{})
+	close(p.changed)
+	p.gap, p.changed = gap, make(chan struct{})
+}
+
+func (c *cluster) stopClients() {
+	c.setPace(&c.load.pace, 0)
+	for _, w := range c.active {
+		c.setPace(&w.pace, 0)
+	}
 }
 
 func (c *cluster) nextKey() { c.locked(func() { c.load.writes = writesPerKey }) }
@@ -77,9 +91,9 @@ func (c *cluster) do(limit time.Duration, method func(context.Context) error) er
 // patience is the time for a call that should succeed.
 func (c *cluster) patience() time.Duration { return time.Second + 4*c.election }
 
-func (c *cluster) runClient(s *server) {
+func (c *cluster) runClient(s *server, p *pace, operate func() error) {
 	for {
-		now := with(c, func() load { return c.load })
+		now := with(c, func() pace { return *p })
 		var due <-chan time.Time
 		if now.gap > 0 {
 			due = time.After(rand.N(2 * now.gap))
@@ -90,7 +104,7 @@ func (c *cluster) runClient(s *server) {
 		case <-due:
 		}
 		// A server that is paused gets its requests, and finds them when it goes on.
-		if !with(c, func() bool { return s.process != nil }) || c.operate(s) != nil {
+		if !with(c, func() bool { return s.process != nil }) || operate() != nil {
 			time.Sleep(rand.N(c.election))
 		}
 	}

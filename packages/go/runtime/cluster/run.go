@@ -28,7 +28,10 @@ const (
 type cluster struct {
 	system
 	settings
+	t      testing.TB
 	report reporter
+	// active has the workloads that the plan names.
+	active []*workload
 	// folder contains the folder of each server.
 	folder  string
 	failing sync.Once
@@ -62,40 +65,64 @@ type cluster struct {
 	marks map[mark]bool
 	// linesLeft is the number of lines of output that the host still gets in this step.
 	linesLeft int
+	// helpers has the functions of workloads that have called t.Helper.
+	helpers           map[string]bool
+	hasWorkloadFailed bool
+	// isOver is set when all checks are done.
+	isOver bool
 }
 
 // Run takes the plan of this run. The plan "trial" has no fault, and tries the user's file.
 func Run(t *testing.T, user any) {
 	c := &cluster{
 		report:  reporter{runtime.RaftStressReport, time.Now()},
-		load:    load{changed: make(chan struct{})},
+		t:       t,
+		load:    load{pace: newPace()},
+		helpers: map[string]bool{},
 		printed: make(chan struct{}, 1),
 		states:  map[uint64][]state{},
 		marks:   map[mark]bool{},
 	}
 	c.prepare(t, user)
-	plan := strings.Fields(os.Getenv("RAFT_STRESS_PLAN"))
+	plan := stepsOf(os.Getenv("RAFT_STRESS_PLAN"))
 	c.report.step(0, plan[0])
 	if !slices.ContainsFunc(plan, cutsPower) {
 		syscall.RaftStressKeepPower()
 	}
+	c.selectWorkloads(plan)
 	c.form()
-	if plan[0] == "trial" {
+	c.setUpWorkloads()
+	if strings.HasPrefix(plan[0], "trial") {
 		c.try()
 	}
+	go c.stopWhenDecided()
 	for position := 1; position < len(plan); position++ {
 		c.take(position, plan[position])
 	}
 	c.report.end(len(plan))
 	c.demandRecovery()
 	c.demandEachServer()
+	c.demandWorkloads()
 	// A server may fail only some time after its start.
 	time.Sleep(10*c.election - time.Since(with(c, func() time.Time { return c.startedAt })))
+	c.locked(func() { c.isOver = true })
 	c.killAll()
 	// Wait for a failure that is being reported right now, rather than pass.
-	if with(c, func() bool { return c.hasDiverged }) {
+	if with(c, func() bool { return c.hasDiverged || c.hasWorkloadFailed }) {
 		select {}
 	}
+}
+
+// stepsOf allocates the same for all plans of one padded length. Allocation takes virtual time, so
+// a seed would otherwise give another run from the start as soon as the last step is removed.
+func stepsOf(text string) []string {
+	steps := make([]string, 0, len(text)/4)
+	for text = strings.TrimSpace(text); text != ""; {
+		var step string
+		step, text, _ = strings.Cut(text, " ")
+		steps = append(steps, step)
+	}
+	return steps
 }
 
 func (c *cluster) prepare(t *testing.T, user any) {
@@ -114,7 +141,7 @@ func (c *cluster) prepare(t *testing.T, user any) {
 	c.tell("system", map[string]any{
 		"servers": c.size, "electionMs": c.election.Milliseconds(),
 		"recoveryMs": c.recovery.Milliseconds(), "hasStaleReads": c.hasStaleReads,
-		"methods": methods, "actions": c.actionNames(),
+		"methods": methods, "actions": c.actionNames(), "workloads": c.workloadNames(),
 	})
 	if c.folder, err = os.MkdirTemp("", "servers"); err != nil {
 		t.Fatal(err)
@@ -148,8 +175,10 @@ func (c *cluster) fail(kind string, server int, details ...string) {
 
 func (c *cluster) end(kind string, server int, details ...string) {
 	c.tell("failure", kind, server, append([]string{}, details...))
-	go panic("raft-stress ends the run here; the stacks of the servers follow")
+	go endWithStacks()
 }
+
+func endWithStacks() { panic("raft-stress ends the run here; the stacks of the servers follow") }
 
 // with returns a value that mu guards.
 func with[T any](c *cluster, read func() T) T {

@@ -36,7 +36,7 @@ type server struct {
 	agreed state
 }
 
-const clientMachine = 0
+const clientMachine, clientsPerServer = 0, 2
 
 // machineOf returns the engine's number for a server.
 func machineOf(id int) int { return id + 1 }
@@ -52,8 +52,12 @@ func (c *cluster) newServer() *server {
 	defer c.mu.Unlock()
 	s := &server{id: len(c.servers), isMember: true, isJoining: len(c.servers) >= c.size}
 	c.servers = append(c.servers, s)
-	go c.runClient(s)
-	go c.runClient(s)
+	for range clientsPerServer {
+		go c.runClient(s, &c.load.pace, func() error { return c.operate(s) })
+		for _, w := range c.active {
+			go c.runWorkloadClient(w, s)
+		}
+	}
 	if c.State != nil {
 		go c.watchState(s)
 	}

@@ -52,8 +52,8 @@ func (c *cluster) take(position int, text string) {
 	verb, rest, _ := strings.Cut(text, ":")
 	st := step{c, strings.Split(rest, ":")}
 	for at := range st.values {
-		// The name of an action may contain the letter of a role.
-		if verb != "do" || at > 0 {
+		// A name may contain the letter of a role.
+		if !takesName(verb) || at > 0 {
 			st.values[at] = strings.Map(c.digitOf, st.values[at])
 		}
 	}
@@ -61,6 +61,11 @@ func (c *cluster) take(position int, text string) {
 	c.nextPhase()
 	c.nextKey()
 	handlerOf(verb)(c, st)
+}
+
+// takesName reports whether the first value of a step names an action or a workload.
+func takesName(verb string) bool {
+	return slices.Contains([]string{"do", "workload", "invoke", "trial"}, verb)
 }
 
 type handler func(c *cluster, st step)
@@ -108,8 +113,18 @@ var commonSteps = handlers{
 			c.report.winner(s.id)
 		}
 	},
-	"load":  func(c *cluster, st step) { c.setLoad(st.ms(0)) },
-	"quiet": func(c *cluster, _ step) { c.setLoad(0) },
+	"load":  func(c *cluster, st step) { c.setPace(&c.load.pace, st.ms(0)) },
+	"quiet": func(c *cluster, _ step) { c.stopClients() },
+	"workload": func(c *cluster, st step) {
+		c.setPace(&c.workloads[st.values[0]].pace, st.ms(1))
+	},
+	"invoke": func(c *cluster, st step) {
+		for _, s := range st.set(1) {
+			for range st.number(2) {
+				go c.invoke(c.workloads[st.values[0]], s, c.patience())
+			}
+		}
+	},
 	"write": onServers(func(c *cluster, s *server, st step) {
 		for range st.number(1) {
 			go c.write(s, c.patience())

@@ -33,6 +33,7 @@ type system struct {
 	AddMember       func(ctx context.Context, via, server int) error
 	RemoveMember    func(ctx context.Context, via, server int) error
 	Actions         func() map[string]func(ctx context.Context, server int) error
+	Workloads       func() map[string]any
 	Servers         func() int
 	ElectionTimeout func() time.Duration
 	RecoveryTime    func() time.Duration
@@ -45,40 +46,46 @@ type settings struct {
 	election, recovery time.Duration
 	hasStaleReads      bool
 	actions            map[string]func(context.Context, int) error
+	workloads          map[string]*workload
 }
 
-// bind finds the methods of the user's type. Interfaces would not do: a method with a wrong name or
-// signature would be left out in silence, and its checks with it.
 func bind(user any) (s system, methods []string, err error) {
-	from, to := reflect.ValueOf(user), reflect.ValueOf(&s).Elem()
+	methods, err = bindMethods(user, &s, "Command", "Write", "Read")
+	if err == nil && s.Transfer != nil && s.Leads == nil {
+		err = fmt.Errorf("Transfer needs the method Leads, which shows its result")
+	}
+	return s, methods, err
+}
+
+// bindMethods stores the methods of a user's value in the fields of a struct. Interfaces would not
+// do: a method with a wrong name or signature would be left out in silence, and its checks with it.
+func bindMethods(user, fields any, required ...string) (methods []string, err error) {
+	from, to := reflect.ValueOf(user), reflect.ValueOf(fields).Elem()
 	for i := range from.NumMethod() {
 		name, method := from.Type().Method(i).Name, from.Method(i)
 		field := to.FieldByName(name)
 		if !field.IsValid() {
-			return s, nil, fmt.Errorf("it has a method %s, but its exported methods must be among %s. "+
+			return nil, fmt.Errorf("it has a method %s, but its exported methods must be among %s. "+
 				"Make helper methods unexported, and give embedded fields a name",
-				name, knownMethods())
+				name, knownMethods(to.Type()))
 		}
 		if method.Type() != field.Type() {
-			return s, nil, fmt.Errorf("%s must be a %v, not a %v", name, field.Type(), method.Type())
+			return nil, fmt.Errorf("%s must be a %v, not a %v", name, field.Type(), method.Type())
 		}
 		field.Set(method)
 		methods = append(methods, name)
 	}
-	for _, name := range []string{"Command", "Write", "Read"} {
+	for _, name := range required {
 		if field := to.FieldByName(name); field.IsNil() {
-			return s, nil, fmt.Errorf("it needs a method %s, a %v", name, field.Type())
+			return nil, fmt.Errorf("it needs a method %s, a %v", name, field.Type())
 		}
 	}
-	if s.Transfer != nil && s.Leads == nil {
-		return s, nil, fmt.Errorf("Transfer needs the method Leads, which shows its result")
-	}
-	return s, methods, nil
+	return methods, nil
 }
 
-func knownMethods() string {
+func knownMethods(fields reflect.Type) string {
 	var names []string
-	for _, field := range reflect.VisibleFields(reflect.TypeFor[system]()) {
+	for _, field := range reflect.VisibleFields(fields) {
 		names = append(names, field.Name)
 	}
 	return strings.Join(names, ", ")
@@ -111,11 +118,19 @@ func (s system) settings() (settings, error) {
 			"10 election timeouts, not %v", time.Second+10*election, set.recovery)
 	}
 	for _, name := range set.actionNames() {
-		if isWord, _ := regexp.MatchString(`^\w+$`, name); !isWord || set.actions[name] == nil {
+		if !isWord(name) || set.actions[name] == nil {
 			return set, fmt.Errorf("the action %q needs a function, and a name of letters and digits", name)
 		}
 	}
-	return set, nil
+	var err error
+	set.workloads, err = bindWorkloads(valueOr(s.Workloads, nil))
+	return set, err
+}
+
+var isWord = regexp.MustCompile(`^\w+$`).MatchString
+
+func (set settings) workloadNames() []string {
+	return append([]string{}, slices.Sorted(maps.Keys(set.workloads))...)
 }
 
 func (set settings) actionNames() []string {

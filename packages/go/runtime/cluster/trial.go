@@ -17,9 +17,13 @@ func (c *cluster) try() {
 	}
 	c.demandRead("read", with(c, func() string { return c.load.latest }), c.members())
 	c.demandRead("unwritten", "never-written", c.members())
-	c.setLoad(c.election / 10)
+	c.setPace(&c.load.pace, c.election/10)
+	for _, w := range c.active {
+		c.setPace(&w.pace, c.election/4)
+	}
 	time.Sleep(2 * c.election)
 	c.demandRecovery()
+	c.demandWorkloads()
 	c.tryState()
 	c.demandEachServer()
 	c.tryActions()

@@ -1,23 +1,18 @@
 // Judges a run of real servers.
 
-import {
-  causeOf,
-  foundBy,
-  idAt,
-  type NewFailure,
-  type RunFailure,
-} from "@raft-stress/harness/failure";
+import { idAt, type NewFailure, type RunFailure } from "@raft-stress/harness/failure";
 import type { TakenStep } from "../plans/taken.ts";
 import type { Checker } from "../verdict/checker.ts";
-import { goPanic } from "../verdict/failure.ts";
-import { callsIn, innermost, innermostText, positionOf } from "../verdict/frames.ts";
-import { processStacks } from "../verdict/processes.ts";
+import { callsIn, innermostText, positionOf } from "../verdict/frames.ts";
 import { siteOf, stackSites } from "../verdict/sites.ts";
 import { divergence } from "./divergence.ts";
+import { exitFailure, handlerPanic } from "./exits.ts";
+import type { ClusterFailure } from "./failure.ts";
 import { historyFailure } from "./history.ts";
 import { patternOf, repeatedLine, seconds, shownLine } from "./log-lines.ts";
-import type { ClusterRecord, LogLine } from "./record.ts";
+import type { ClusterRecord } from "./record.ts";
 import { waitsIn } from "./waits.ts";
+import { stalledWorkload, workloadFailure } from "./workload-failures.ts";
 
 export interface ClusterRun {
   readonly record: ClusterRecord;
@@ -31,7 +26,9 @@ export interface ClusterRun {
 export const clusterCheckers: readonly Checker<ClusterRun>[] = [
   failing((run) => run.record.end && certainFailure(run)),
   failing(({ record }) => historyFailure(record)),
-  ({ record }) => (record.end?.kind === "none" ? { outcome: "pass" } : undefined),
+  ({ record: { end } }) =>
+    end?.kind === "none" || end?.kind === "decided" ? { outcome: "pass" } : undefined,
+  failing(({ record }) => (record.end?.kind === "stalled" ? stalledWorkload(record) : undefined)),
   failing((run) => run.record.end && livenessFailure(run)),
 ];
 
@@ -39,9 +36,8 @@ function failing(find: (run: ClusterRun) => NewFailure | undefined): Checker<Clu
   return (run) => {
     const failure = find(run);
     if (failure === undefined) return undefined;
-    const notes = [...(failure.notes ?? []), ...lossNotes(run.record, failure)];
     const outcome = failure.kind === "panic" ? "crash" : "fail";
-    return { outcome, failure: { kind: "failed", ...failure, notes } };
+    return { outcome, failure: { kind: "failed", ...failure } };
   };
 }
 
@@ -61,90 +57,13 @@ function certainFailure(run: ClusterRun): NewFailure | undefined {
   if (kind === "internal") throw new Error(text);
   if (kind === "mistake") return mistake(text);
   if (kind === "states") return divergence(run.record);
-  if (kind === "exit") return exitFailure(run);
+  if (kind === "workload") return workloadFailure(run.record);
+  if (kind === "exit") return exitFailure(run.record, run.output);
   if (kind === "recovered") return handlerPanic(run.record, text);
   if (kind !== "panic") return undefined;
   const calls = callsIn(stack);
   const reason = `it panics in ${innermostText(calls)}: ${text}`;
   return { ...mistake(reason), sites: stackSites(calls) };
-}
-
-/** Package http has printed the stack below the message. */
-function handlerPanic({ lines, end }: ClusterRecord, message: string): NewFailure {
-  const own = lines.filter(({ server }) => server === end!.server).map(({ text }) => text);
-  const stack = own.slice(own.findLastIndex((line) => line.includes(": panic serving ")));
-  const calls = callsIn(stack.join("\n"));
-  const { id, cause, reason } = foundBy(
-    "handler-panic",
-    "panic in an HTTP handler",
-    causeOf(message, innermost(calls)),
-  );
-  return {
-    kind: "panic",
-    id,
-    cause,
-    reason: `${reason}, in S${end!.server}`,
-    sites: stackSites(calls),
-  };
-}
-
-const isFramePosition = (line: LogLine | undefined) =>
-  /^\s+\S+\.(?:go|s):\d+$/.test(line?.text ?? "");
-
-function exitFailure({ record, output }: ClusterRun): NewFailure {
-  const { server, details } = record.end!;
-  const [process] = [...record.processes].findLast(([, id]) => id === server)!;
-  const stacks = processStacks(output).find((each) => each.process === process);
-  // The driver's lines follow, which begin with their time.
-  const [ownText = ""] = stacks?.text.split(/^ *\d+\.\d{3} S\d |^=== PLAN /m, 1) ?? [];
-  const panic = stacks?.kind === "CRASH" ? goPanic(ownText) : undefined;
-  if (panic !== undefined)
-    return { ...panic, kind: "panic", reason: `${panic.reason}, in S${server}` };
-  const restart = record.faults.findLast(
-    (each) => each.server === server && each.fault === "down" && each.toMs !== undefined,
-  );
-  const all = record.lines.filter((line) => line.server === server);
-  const last = all
-    .filter(({ atMs }) => atMs > (restart?.fromMs ?? 0))
-    // Loggers such as zap print a stack below a fatal message, with two lines for each call.
-    .filter((line, at, lines) => !isFramePosition(line) && !isFramePosition(lines[at + 1]))
-    .slice(-4)
-    .map(({ text }) => text);
-  return {
-    id: { check: "server-exit", ...(last.length > 0 && { message: patternOf(last.at(-1)!) }) },
-    cause: `a server exits${last.length > 0 ? `: ${patternOf(last.at(-1)!)}` : " without a word"}`,
-    ...(last.length > 0 && { headline: `a server exits: ${shownLine(last.at(-1)!)}` }),
-    reason: `S${server} exited unexpectedly: ${details[0]}`,
-    excerpt: last.slice(0, -1).map(shownLine),
-    sites: stackSites(callsIn(ownText)),
-  };
-}
-
-const stricterThanExt4 =
-  "real disks lose unsynced writes too; the simulation is stricter than ext4 (auto_da_alloc) " +
-  "only if this file replaced another by rename or truncation";
-
-/** Returns a few things that power losses have undone, preferring those related to the failure. */
-export function lossNotes({ losses, end }: ClusterRecord, failure: RunFailure): readonly string[] {
-  const said = [failure.headline, failure.reason, ...(failure.excerpt ?? [])].join(" ");
-  const words = new Set(said.split(/[^\w.-]+/));
-  const rank = ({ server, text }: LogLine) =>
-    4 * Number(server === end?.server) +
-    2 * Number(words.has(text.split(/[ /]/).at(-1)!)) +
-    Number(text.includes("unsynced writes"));
-  const notes = losses
-    .toSorted((a, b) => rank(b) - rank(a) || b.atMs - a.atMs)
-    .map(
-      ({ server, atMs, text }) =>
-        `S${server} ${text.replace(/^lost:/, "lost")} (restart at ${seconds(atMs)})`,
-    );
-  const all = [...new Set(notes)];
-  const shown =
-    all.length > 3
-      ? [...all.slice(0, 2), `the log lists ${all.length - 2} more lost disk changes`]
-      : all;
-  const isAllLost = shown.some((text) => /lost (\d+) of \1 unsynced writes/.test(text));
-  return isAllLost ? [...shown, stricterThanExt4] : shown;
 }
 
 const symptoms: Readonly<Record<string, string>> = {
@@ -165,7 +84,7 @@ const symptoms: Readonly<Record<string, string>> = {
  * One symptom has several causes. So the cause also has the best clue: the leader's answer, else
  * the line that repeats, else the place of an unusual wait.
  */
-function livenessFailure(run: ClusterRun): NewFailure {
+function livenessFailure(run: ClusterRun): ClusterFailure {
   const { record } = run;
   const { kind, server, details, atMs } = record.end!;
   const hasAnswers = !["behind", "lead", "change", "hook"].includes(kind);
@@ -184,6 +103,11 @@ function livenessFailure(run: ClusterRun): NewFailure {
       : `S${id}${id === server ? ", which leads," : ""} answers "${shownLine(text)}"`,
   );
   const last = repeated?.lines.at(-1);
+  const firstLine =
+    last &&
+    record.lines.find(
+      ({ server, text }) => server === last.server && patternOf(text) === repeated!.pattern,
+    );
   const line = answer !== undefined && answer !== noAnswer ? answer : last?.text;
   const shownClue = line === undefined ? clue : shownLine(line);
   const shownSymptom = symptoms[kind]!.replace("change of members", "membership change").replace(
@@ -211,6 +135,7 @@ function livenessFailure(run: ClusterRun): NewFailure {
       ...waits.map(({ sentence }) => sentence),
     ].join("\n"),
     sites: waits.map(({ frame }) => siteOf("waits", frame)),
+    beganMs: waits.length > 0 ? Math.min(...waits.map(({ sinceMs }) => sinceMs)) : firstLine?.atMs,
   };
 }
 

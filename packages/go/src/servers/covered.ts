@@ -1,6 +1,6 @@
 // What a run of real servers has exercised, so that a pass can say what it is worth.
 import type { LibraryRun } from "./libraries/run-checks.ts";
-import type { ClusterRecord } from "./record.ts";
+import type { Call, ClusterRecord } from "./record.ts";
 
 export type CoveredEvent =
   | "acknowledgedWrites"
@@ -17,6 +17,32 @@ export interface Covered {
   readonly count: number;
   /** How to make it happen; may be empty. */
   readonly advice: string;
+}
+
+export interface WorkloadCounts {
+  readonly completed: number;
+  /** Those of the completed operations that have overlapped a fault. */
+  readonly duringFaults: number;
+  /** The operations that have returned an error. */
+  readonly incomplete: number;
+}
+
+export function workloadCounts(record: ClusterRecord): Readonly<Record<string, WorkloadCounts>> {
+  const { invocations, faults, calmMs = Infinity, processes } = record;
+  // The final checks have faults too, and the next server's links are cut before it exists.
+  const servers = new Set(processes.values());
+  const planned = faults.filter(({ server, fromMs }) => servers.has(server) && fromMs < calmMs);
+  const isDuringFault = ({ callMs, end }: Call) =>
+    planned.some(
+      ({ fromMs, toMs = calmMs }) => fromMs < end!.atMs && callMs < Math.min(toMs, calmMs),
+    );
+  const countsOf = (name: string): WorkloadCounts => {
+    const own = [...invocations.values()].filter(({ workload }) => workload === name);
+    const done = own.filter(({ end }) => end?.outcome === "done");
+    const [completed, duringFaults] = [done.length, done.filter(isDuringFault).length];
+    return { completed, duringFaults, incomplete: own.length - completed };
+  };
+  return Object.fromEntries(record.workloads.map((name) => [name, countsOf(name)]));
 }
 
 /** Leaves out the events that cannot be seen in this system. */

@@ -1,9 +1,9 @@
 // Describes replicas that have different states at the same applied index.
-import type { NewFailure } from "@raft-stress/harness/failure";
+import type { ClusterFailure } from "./failure.ts";
 import { seconds, shownLine } from "./log-lines.ts";
 import type { ClusterRecord, Replica } from "./record.ts";
 
-export function divergence(record: ClusterRecord): NewFailure {
+export function divergence(record: ClusterRecord): ClusterFailure {
   const replicas = record.replicas!.toSorted((a, b) => a.server - b.server);
   const sharing = ({ hash }: Replica) => replicas.filter((other) => other.hash === hash).length;
   const fewest = Math.min(...replicas.map(sharing));
@@ -14,6 +14,7 @@ export function divergence(record: ClusterRecord): NewFailure {
     id: { check: "replica-divergence" },
     cause: "two states differ at one position",
     headline,
+    suspectDisks: [...odd.values()].map(({ server, agreedMs }) => ({ server, sinceMs: agreedMs })),
     reason: [
       `the state hashes differ at index ${replicas[0]!.position}: ${hashes}`,
       ...[...odd.values()].slice(0, 2).flatMap((replica) => storyOf(replica, record)),

@@ -1,6 +1,4 @@
 // Checks what the clients of real servers have seen, with the checker of the harness.
-
-import type { NewFailure } from "@raft-stress/harness/failure";
 import {
   drawTimeline,
   explainViolation,
@@ -11,20 +9,18 @@ import {
   type StringStoreOutput,
   stringStore,
 } from "@raft-stress/harness/linearizability";
+import type { ClusterFailure } from "./failure.ts";
 import type { ClientCall, ClusterRecord } from "./record.ts";
 
 type KeyOperation = Operation<StringStoreInput, StringStoreOutput>;
 
 /** The client of an operation is named after its server. */
-function operationOf(
-  call: ClientCall,
-  { system, freshMs = Infinity }: ClusterRecord,
-): KeyOperation[] {
+function operationOf(call: ClientCall, { system }: ClusterRecord): KeyOperation[] {
   const { server: client, key, value, callMs, end } = call;
   const isDone = end?.outcome === "done";
   if (value === undefined) {
     // A stale read may show the key as it was at any earlier time.
-    const fromMs = system!.hasStaleReads && callMs < freshMs ? 0 : callMs;
+    const fromMs = system!.hasStaleReads && !call.isFresh ? 0 : callMs;
     const input = { type: "get", key } as const;
     return isDone ? [{ client, input, output: end.text, callMs: fromMs, returnMs: end.atMs }] : [];
   }
@@ -34,7 +30,7 @@ function operationOf(
 }
 
 /** Returns undefined if the history is linearizable. */
-export function historyFailure(record: ClusterRecord): NewFailure | undefined {
+export function historyFailure(record: ClusterRecord): ClusterFailure | undefined {
   const { calmMs = Infinity } = record;
   const calls = [...record.calls.values()];
   const operations = calls.flatMap((call) => operationOf(call, record));
@@ -46,35 +42,50 @@ export function historyFailure(record: ClusterRecord): NewFailure | undefined {
     .map((part) => part.filter(({ input, callMs }) => input.type === "put" || callMs > calmMs))
     .find((part) => !isLinearizable(stringStore, part));
   const example = explainViolation(stringStore, lost ?? first);
+  const atMs = Math.max(...example.operations.map((it) => it.returnMs).filter(Number.isFinite));
+  const promoted = record.promotions?.findLast((each) => each.atMs < atMs);
+  const writes = (lost ?? first).filter(({ input }) => input.type === "put");
   return {
     id: { check: lost ? "lost-write" : "linearizability" },
     cause: lost
       ? "an acknowledged write is missing after the faults"
       : "the history of the clients is not linearizable",
     reason: example.sentence,
-    atMs: Math.max(...example.operations.map(({ returnMs }) => returnMs).filter(Number.isFinite)),
+    atMs,
+    ...(promoted && {
+      notes: [`this was read in the final check, with S${promoted.server} as the new leader`],
+    }),
+    // A disk can only have lost a write that had been sent.
+    suspectDisks: [{ sinceMs: Math.min(...writes.map(({ callMs }) => callMs)) }],
     timeline: drawTimeline(example, 96).map((row) => row.replace(/^client (\d)/, "  via S$1")),
   };
 }
 
+/** Reports whether the history goes wrong only when the final checks change the leader. */
+export function failsUnderOtherLeader(record: ClusterRecord): boolean {
+  const [first] = record.promotions ?? [];
+  if (first === undefined || historyFailure(record) === undefined) return false;
+  const calls = new Map([...record.calls].filter(([, { callMs }]) => callMs < first.atMs));
+  return historyFailure({ ...record, calls }) === undefined;
+}
+
 /** Finds a read of a value that no write can have stored. */
-function foreignValue(calls: readonly ClientCall[]): NewFailure | undefined {
+function foreignValue(calls: readonly ClientCall[]): ClusterFailure | undefined {
   const writes = new Map(calls.map((call) => [call.value, call]));
   for (const { key, value, end, server } of calls) {
     if (value !== undefined || end?.outcome !== "done" || end.text === "") continue;
     const write = writes.get(end.text);
     const seen = `S${server} returned ${JSON.stringify(end.text.slice(0, 80))} for ${key}`;
+    const { atMs } = end;
+    const invented = "a read returns a value that nobody has written to its key";
     if (write?.key !== key)
-      return {
-        id: { check: "unwritten-value" },
-        cause: "a read returns a value that nobody has written to its key",
-        reason: seen,
-      };
+      return { id: { check: "unwritten-value" }, cause: invented, reason: seen, atMs };
     if (write.end?.outcome === "refused")
       return {
         id: { check: "refused-write" },
         cause: "a write takes effect although it was refused",
         reason: `${seen}, but S${write.server} had answered that write with: ${write.end.text}`,
+        atMs,
         notes: [
           "if the write may still take effect after this error, Refused must return false for it",
         ],

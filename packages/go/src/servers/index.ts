@@ -1,4 +1,5 @@
 export type { System } from "./record.ts";
 export { clusterPlanOf, clusterScenarios } from "./scenarios.ts";
 export { type ClusterFile, clusterFileIn, packageNameIn } from "./sources.ts";
-export { clusterLanguage, trialPlan } from "./steps.ts";
+export { clusterLanguage, trialPlan, trialPlanWith } from "./steps.ts";
+export { workloadsIn } from "./workload-plans.ts";

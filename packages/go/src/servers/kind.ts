@@ -10,7 +10,14 @@ import { clusterFileIn, withDriver } from "./sources.ts";
 const anySystem = {
   ...{ servers: 5, electionMs: 1000, recoveryMs: 0, hasStaleReads: false },
   ...{ methods: ["Transfer", "AddMember", "RemoveMember"], actions: ["snapshot"] },
+  workloads: ["watch"],
 };
+
+/** Plans that begin alike must give runs that begin alike; see stepsOf in runtime/cluster. */
+function padded(plan: string): string {
+  const [text, unit] = [plan.trim().replaceAll(/\s+/g, " "), 4096];
+  return text.padEnd(Math.ceil(text.length / unit) * unit);
+}
 
 /** The fault-injection tests of a package that declares RaftStressCluster. */
 export const serversKind: TestKind<ServerFacts> = {
@@ -24,7 +31,11 @@ export const serversKind: TestKind<ServerFacts> = {
   owns: (test, { clusterTests }) => clusterTests?.includes(test) ?? false,
   planOf: (test, seed, { system = anySystem }) => clusterPlanOf(test, seed, system),
   profile: () => plainProfile,
-  environment: ({ stopsLivelockEarly }) => ({ RAFT_STRESS_HASTY: stopsLivelockEarly ? "1" : "0" }),
+  environment: ({ plan, skipsFinalChecks, stopsLivelockEarly }) => ({
+    ...(plan !== undefined && { RAFT_STRESS_PLAN: padded(plan) }),
+    RAFT_STRESS_HASTY: skipsFinalChecks ? "2" : stopsLivelockEarly ? "1" : "0",
+  }),
+  judgesAssertions: true,
   reader: serversReader,
   // Each step and each check has its own limit.
   timeoutMs: () => dayMs,

@@ -1,6 +1,7 @@
 // Reads the reports of one run of real servers, and judges it.
 import type { TraceEntry } from "@raft-stress/harness/explain";
 import type { RunFailure, Verdict } from "@raft-stress/harness/failure";
+import { withAssertions } from "../assertions/reports.ts";
 import type { RunReader } from "../engine/run/reader.ts";
 import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
 import { withPlan } from "../plans/report.ts";
@@ -8,10 +9,12 @@ import { PlanCollector, type PlanRun } from "../plans/taken.ts";
 import { uncheckedFor } from "../raft/library-invariants.ts";
 import { type Checker, type Ended, judge } from "../verdict/checker.ts";
 import { checkRace, endCheckers, stopCheckers } from "../verdict/checkers.ts";
-import { type ClusterRun, clusterCheckers, isMistake, lossNotes } from "./checkers.ts";
+import { type ClusterRun, clusterCheckers, isMistake } from "./checkers.ts";
 import { type Covered, coveredBy } from "./covered.ts";
+import type { Leads } from "./failure.ts";
 import { isFrameReport, LibraryReports } from "./libraries/reports.ts";
-import { checkLibraryRun, type LibraryRun } from "./libraries/run-checks.ts";
+import { type LibraryRun, LibraryRunChecks } from "./libraries/run-checks.ts";
+import { withLossNotes } from "./losses.ts";
 import { type ClusterRecord, ClusterRecorder, type System } from "./record.ts";
 import { clusterLanguage, trialPlan } from "./steps.ts";
 import { Timeline } from "./timeline.ts";
@@ -40,6 +43,8 @@ export interface ServerFindings extends KindFindings {
     | undefined;
   /** The trace for report.html. Unlike `entries`, it is not for the explanations of labs. */
   readonly trace?: readonly TraceEntry[] | undefined;
+  /** The causes that a run with `skipsFinalChecks` would have found too. */
+  readonly earlyCauses?: readonly string[];
 }
 
 /** In order of precedence. The driver ends a run with a panic, so `endCheckers` come last. */
@@ -53,10 +58,10 @@ const blackBoxCheckers: readonly Checker<Ended & ClusterRun>[] = [
 const trialCheckers = blackBoxCheckers.filter((check) => check !== checkRace);
 
 interface Results {
-  readonly record: ClusterRecord;
   /** The verdict of `blackBoxCheckers`, which a violation mentions in a note. */
   readonly blackBox: Verdict;
   readonly hooked: LibraryRun | undefined;
+  readonly assertions: readonly RunFailure[];
 }
 
 /** In order of precedence. */
@@ -66,18 +71,23 @@ const checkers: readonly Checker<Results>[] = [
     blackBox.failure?.kind === "race" || isMistake(blackBox.failure) ? blackBox : undefined,
   // A violation is closer to the bug than what the clients saw.
   (results) => violated(results.hooked?.failure, results),
-  ({ blackBox }) => blackBox.failure && blackBox,
+  ({ blackBox, assertions }) => {
+    const verdict = withAssertions(blackBox, assertions);
+    return verdict.failure && verdict;
+  },
   (results) => violated(results.hooked?.tornVote, results),
   ({ blackBox }) => blackBox,
 ];
 
 export function serversReader(
-  { judged, plan, isRecorded, skippedInvariants }: ReadRequest,
+  { judged, plan, isRecorded, skippedInvariants, assertions }: ReadRequest,
   { usualWaits = new Set() }: ServerFacts,
 ): RunReader<ServerFindings> {
   const [steps, recorder] = [new PlanCollector(), new ClusterRecorder()];
   const reports = new LibraryReports();
+  const invariants = new LibraryRunChecks(reports, skippedInvariants);
   return {
+    isDecided: () => invariants.isViolated(),
     take(text, virtualMs) {
       if (reports.take(text, virtualMs) || typeof text !== "string") return false;
       const report = JSON.parse(text);
@@ -86,25 +96,31 @@ export function serversReader(
       return false;
     },
     // A server's line may contain addresses. It is hashed with the output, without them.
-    isVolatile: (report) => report.startsWith('["cluster","log"') || isFrameReport(report),
-    hasSourcePaths: isFrameReport,
+    isVolatile: (report) => withFreeText.test(report) || isFrameReport(report),
+    hasSourcePaths: (report) => isFrameReport(report) || report.startsWith(workloadFailure),
     finish(run, output) {
       const [{ record }, planRun] = [recorder, steps.result()];
       const evidence = { run, output, judged, record, steps: planRun.steps, usualWaits };
-      if (plan === undefined || plan === trialPlan)
+      if (plan === undefined || plan.startsWith(trialPlan))
         return { verdict: judge(trialCheckers, evidence), planRun, cluster: record };
       const blackBox = judge(blackBoxCheckers, evidence);
       // A run with a data race is never repeated to record it.
       const isRace = blackBox.failure?.kind === "race";
       const endMs = record.end?.atMs ?? run.virtualMs ?? 0;
       const timeline = new Timeline({ ...evidence, plan, endMs }, isRecorded || isRace);
-      const hooked = checkLibraryRun(reports, timeline, skippedInvariants);
-      const found = judge(checkers, { record, blackBox, hooked });
-      const failedMs = found.failure?.atMs;
-      const taken = failedMs === undefined ? planRun : takenUntil(failedMs, planRun);
+      const hooked = invariants.finish(timeline);
+      if (record.end?.kind === "decided" && hooked?.failure === undefined)
+        throw new Error(`a run was ended for a violation that is not found again ${hooked?.fault}`);
+      const failed = assertions?.failures((process) => record.processes.get(process)) ?? [];
+      const found = judge(checkers, { blackBox, hooked, assertions: failed });
+      const described = (failure: RunFailure) =>
+        withSteps(withLossNotes(failure, record, hooked), plan, planRun);
+      const { failure } = found;
+      const further = failure?.further && { further: failure.further.map(described) };
       return {
-        verdict: withPlan(clusterLanguage, found, plan, taken),
-        planRun: found.failure?.kind === "violation" ? taken : planRun,
+        verdict: failure ? { ...found, failure: { ...described(failure), ...further } } : found,
+        planRun: further ? planRun : takenUntil(failure?.atMs, planRun),
+        earlyCauses: earlyCausesOf(failure, record),
         cluster: record,
         covered: coveredBy(record, hooked),
         hooks: hooked && {
@@ -120,8 +136,36 @@ export function serversReader(
   };
 }
 
+const workloadFailure = '["cluster","failure","workload"';
+const withFreeText = /^\["cluster",(?:"log"|"remark"|"failure","workload")/;
+
+/** Adds the steps that have led to a failure, and removes what only this package needs. */
+function withSteps(found: RunFailure & Leads, plan: string, planRun: PlanRun): RunFailure {
+  const { suspectDisks: _, beganMs, ...failure } = found;
+  const until = (atMs: number | undefined) =>
+    withPlan(clusterLanguage, { outcome: "fail", failure }, plan, takenUntil(atMs, planRun))
+      .failure!;
+  const whole = until(failure.atMs);
+  if (beganMs === undefined) return whole;
+  // The last of these lines may be a wait, which the whole plan does not show.
+  const before = until(beganMs).plan!.filter((line) => whole.plan!.includes(line));
+  return { ...whole, planLinesBefore: before.length };
+}
+
+function earlyCausesOf(failure: RunFailure | undefined, record: ClusterRecord): string[] {
+  const { end, recoveredMs = Infinity } = record;
+  const isCertain = /^(?:exit|recovered|states)$/.test(`${end?.kind}`);
+  const all: RunFailure[] = failure ? [failure, ...(failure.further ?? [])] : [];
+  // The cause of a wrong history, which has a timeline, depends on the final reads.
+  const isEarly = ({ timeline, atMs = isCertain ? end!.atMs : Infinity }: RunFailure) =>
+    timeline === undefined && atMs < recoveredMs;
+  return all.filter(isEarly).map(({ cause }) => cause);
+}
+
 /** A run goes on after a violation or a wrong read, but its later steps have no part in that. */
-function takenUntil(atMs: number, { steps, check }: PlanRun): PlanRun {
+function takenUntil(atMs: number | undefined, planRun: PlanRun): PlanRun {
+  if (atMs === undefined) return planRun;
+  const { steps, check } = planRun;
   return {
     steps: steps.filter((step) => step.atMs <= atMs),
     notes: [],
@@ -131,17 +175,12 @@ function takenUntil(atMs: number, { steps, check }: PlanRun): PlanRun {
 
 function violated(violation: RunFailure | undefined, results: Results): Verdict | undefined {
   if (violation === undefined) return undefined;
-  const [{ record }, { failure }] = [results, results.blackBox];
-  const losses = record.losses.filter(
-    ({ server, atMs }) => server === violation.server && atMs <= violation.atMs!,
-  );
-  const notes = [
-    ...lossNotes({ ...record, losses }, violation),
-    ...(failure ? [`the run also failed another check: ${headlineOf(failure)}`] : []),
-  ];
-  return { outcome: "fail", failure: { ...violation, notes } };
+  const others = [...results.assertions, results.blackBox.failure].filter((it) => it !== undefined);
+  return { outcome: "fail", failure: { ...violation, notes: others.map(alsoFailed) } };
 }
 
-function headlineOf({ headline, kind, cause, reason }: RunFailure): string {
-  return headline ?? (kind === "panic" ? reason.split("\n")[0]! : cause);
+/** Returns the note on another failure of a run that has violated an invariant. */
+export function alsoFailed({ headline, kind, cause, reason }: RunFailure): string {
+  const text = headline ?? (kind === "panic" ? reason.split("\n")[0]! : cause);
+  return `the run also failed another check: ${text}`;
 }

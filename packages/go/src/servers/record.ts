@@ -8,13 +8,18 @@ export interface System {
   readonly hasStaleReads: boolean;
   readonly methods: readonly string[];
   readonly actions: readonly string[];
+  readonly workloads?: readonly string[];
 }
 
-/** Why the driver has ended a run. `none` ends the trial of the user's file, if all is well. */
+/**
+ * Why the driver has ended a run. `none` ends a trial in which all is well, and `decided` a run in
+ * which the host has found a violation.
+ */
 type EndKind =
   | ("none" | "internal" | "mistake" | "panic" | "recovered" | "exit" | "states")
   | ("start" | "write" | "majority" | "read" | "behind" | "lead" | "change")
-  | ("hook" | "form" | "unwritten" | "progress");
+  | ("hook" | "form" | "unwritten" | "progress")
+  | ("decided" | "workload" | "stalled");
 
 type Outcome = "done" | "refused" | "unknown";
 
@@ -22,23 +27,36 @@ export type ClusterReport =
   | readonly ["cluster", "system", System]
   | readonly ["cluster", "process", server: number, process: number]
   | readonly ["cluster", "fault", server: number, fault: string, isOn: boolean]
-  | readonly ["cluster", "log" | "lost", server: number, text: string]
+  | readonly ["cluster", "log" | "lost" | "remark", server: number, text: string]
   | readonly ["cluster", "write" | "read", id: number, server: number, key: string, value?: string]
+  | readonly ["cluster", "workload", name: string]
+  | readonly ["cluster", "invoke", id: number, server: number, workload: string]
   | readonly ["cluster", "return", id: number, outcome: Outcome, text: string]
-  | readonly ["cluster", "calm" | "demand" | "fresh" | "changed" | "unchecked"]
-  | readonly ["cluster", "leads", server: number]
+  | readonly ["cluster", "calm" | "demand" | "changed" | "unchecked"]
+  | readonly ["cluster", "recovered", hasHashes: boolean]
+  | readonly ["cluster", "fresh" | "stale"]
+  | readonly ["cluster", "leads" | "promoted", server: number]
   | readonly ["cluster", "silent", servers: string]
   | readonly ["cluster", "replica", Replica]
   | readonly ["cluster", "failure", kind: EndKind, server: number, details: readonly string[]];
 
-export interface ClientCall {
+export interface Call {
   readonly server: number;
-  readonly key: string;
-  /** Undefined for a read. */
-  readonly value: string | undefined;
   readonly callMs: number;
   /** `text` is the value that was read, or the error. */
   end?: { readonly atMs: number; readonly outcome: Outcome; readonly text: string };
+}
+
+export interface ClientCall extends Call {
+  readonly key: string;
+  /** Undefined for a read. */
+  readonly value: string | undefined;
+  /** Whether a read must show all writes even in a system with stale reads. */
+  readonly isFresh?: boolean | undefined;
+}
+
+interface Invocation extends Call {
+  readonly workload: string;
 }
 
 export interface LogLine {
@@ -76,9 +94,15 @@ export interface ClusterRecord {
   /** When processes have started, and when `Leads` has returned true. */
   starts?: Omit<LogLine, "text">[];
   leaders?: Omit<LogLine, "text">[];
+  /** When the final checks have made servers lead, to read all keys through them. */
+  promotions?: Omit<LogLine, "text">[];
   system?: System;
   /** By their ids, in the order of their calls. */
   readonly calls: Map<number, ClientCall>;
+  /** The workloads that the plan names, their operations by id, and what they have logged. */
+  readonly workloads: string[];
+  readonly invocations: Map<number, Invocation>;
+  readonly remarks: LogLine[];
   readonly lines: LogLine[];
   /** What power losses have undone. */
   readonly losses: LogLine[];
@@ -89,8 +113,12 @@ export interface ClusterRecord {
   calmMs?: number;
   /** When the latest demand began. */
   demandMs: number;
-  /** From when on reads that may be stale must show all writes. */
-  freshMs?: number;
+  /** When the cluster had accepted a write and caught up after the faults. */
+  recoveredMs?: number;
+  /** Whether State had returned any hash by then. */
+  hasHashes?: boolean;
+  /** Whether reads that may be stale must now show all writes. */
+  isFresh?: boolean;
   end?: {
     readonly kind: EndKind;
     /** The server at fault, or the leader of those that take no write; -1 for none. */
@@ -105,8 +133,8 @@ const instantMs = 2 ** -20;
 
 export class ClusterRecorder {
   readonly record: ClusterRecord = {
-    ...{ calls: new Map(), processes: new Map() },
-    ...{ lines: [], losses: [], faults: [], demandMs: 0 },
+    ...{ calls: new Map(), invocations: new Map(), processes: new Map() },
+    ...{ workloads: [], remarks: [], lines: [], losses: [], faults: [], demandMs: 0 },
   };
   #lastMs = 0;
 
@@ -115,6 +143,8 @@ export class ClusterRecorder {
     if (this.record.end === undefined) add(this.record, report, this.#lastMs);
   }
 }
+
+const listOf = { log: "lines", lost: "losses", remark: "remarks" } as const;
 
 function add(record: ClusterRecord, report: ClusterReport, atMs: number): void {
   switch (report[1]) {
@@ -140,6 +170,9 @@ function add(record: ClusterRecord, report: ClusterReport, atMs: number): void {
       record.leaders ??= [];
       record.leaders.push({ server: report[2], atMs });
       break;
+    case "promoted":
+      record.promotions = [...(record.promotions ?? []), { server: report[2], atMs }];
+      break;
     case "fault": {
       const [, , server, fault, isOn] = report;
       if (isOn) record.faults.push({ server, fault, fromMs: atMs });
@@ -150,24 +183,36 @@ function add(record: ClusterRecord, report: ClusterReport, atMs: number): void {
     }
     case "log":
     case "lost":
-      record[report[1] === "log" ? "lines" : "losses"].push({
-        server: report[2],
-        atMs,
-        text: report[3],
-      });
+    case "remark":
+      record[listOf[report[1]]].push({ server: report[2], atMs, text: report[3] });
+      break;
+    case "workload":
+      record.workloads.push(report[2]);
+      break;
+    case "invoke":
+      record.invocations.set(report[2], { server: report[3], workload: report[4], callMs: atMs });
       break;
     case "write":
     case "read": {
       const [, , id, server, key, value] = report;
-      record.calls.set(id, { server, key, value, callMs: atMs });
+      record.calls.set(id, { server, key, value, callMs: atMs, isFresh: record.isFresh });
       break;
     }
-    case "return":
-      record.calls.get(report[2])!.end = { atMs, outcome: report[3], text: report[4] };
+    case "return": {
+      const call = record.calls.get(report[2]) ?? record.invocations.get(report[2])!;
+      call.end = { atMs, outcome: report[3], text: report[4] };
+      break;
+    }
+    case "fresh":
+    case "stale":
+      record.isFresh = report[1] === "fresh";
+      break;
+    case "recovered":
+      record.recoveredMs = atMs;
+      record.hasHashes = report[2];
       break;
     case "calm":
     case "demand":
-    case "fresh":
       record[`${report[1]}Ms`] = atMs;
       break;
     case "failure":

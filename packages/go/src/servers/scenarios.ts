@@ -18,6 +18,7 @@ import {
 } from "./episodes.ts";
 import { faults, faultsOf, type Inject } from "./faults.ts";
 import type { System } from "./record.ts";
+import { withWorkloads } from "./workload-plans.ts";
 import { ClusterWriter } from "./writer.ts";
 
 interface ClusterScenario {
@@ -161,5 +162,5 @@ export function clusterPlanOf(test: string, seed: string, system: System): strin
     if (isHealed && count > 0) w.add("leader");
     isHealed = episode(w, swarm);
   }
-  return formatPlan(w.steps);
+  return formatPlan(withWorkloads(w.steps, seed, system));
 }

@@ -7,6 +7,11 @@ import { clusterRoles, ms, pair, some, someAndCount } from "./values.ts";
 /** The plan of the fault-free run that comes before the first test. */
 export const trialPlan = "trial";
 
+/** Returns that plan with only some of the workloads. */
+export function trialPlanWith(workloads: readonly string[]): string {
+  return `${trialPlan}:${workloads.join()}`;
+}
+
 interface ClusterMeaning extends Meaning {
   /** The method of RaftStressCluster that the step calls. */
   readonly method?: string;
@@ -36,6 +41,18 @@ const table = {
       `send ${count === "1" ? "one write" : `${count} writes at once`} to ${set}`,
   },
   read: { values: some, words: (set) => `send one read to ${set}` },
+  workload: {
+    values: ["name", ms],
+    words: (name, gap) => `from now on each client of ${name} calls about every ${gap} ms`,
+    method: "Workloads",
+  },
+  invoke: {
+    shrinksCount: true,
+    values: ["name", ...someAndCount],
+    words: (name, set, count) =>
+      `send ${count === "1" ? "one operation" : `${count} operations`} of ${name} to ${set}`,
+    method: "Workloads",
+  },
   latency: { values: [ms], words: (time) => `packets take ${time} ms between all servers` },
   heal: { values: [], words: () => "heal all partitions and slow links" },
   start: { values: some, words: (set) => `start ${set}, if down` },

@@ -7,7 +7,7 @@ import { planWords } from "../plans/words.ts";
 import type { RaftEvent } from "../raft/event.ts";
 import { Recording } from "../raft/recording.ts";
 import { shownLine } from "./log-lines.ts";
-import type { ClientCall, ClusterRecord } from "./record.ts";
+import type { Call, ClusterRecord } from "./record.ts";
 import { clusterLanguage } from "./steps.ts";
 
 type Entry = Omit<TraceEntry, "event">;
@@ -79,7 +79,13 @@ function entriesOf({ record, steps, plan, endMs }: DriverRun): Entry[] {
       (["start", "connect"] as const).map((kind) => change(kind, server, atMs)),
     ),
     ...faultEntries(record, endMs),
-    ...[...record.calls.values()].flatMap((call) => callEntries(call, endMs)),
+    ...[...record.calls.values()].flatMap(({ key, value, ...call }) =>
+      callEntries(value === undefined ? `read ${key}` : `write ${key} ${value}`, call, endMs),
+    ),
+    ...[...record.invocations.values()].flatMap((call) => callEntries(call.workload, call, endMs)),
+    ...record.remarks.map(({ server, atMs, text }) =>
+      server < 0 ? ofTest(atMs, text) : { server, atMs, text, topic: "WORK" },
+    ),
     ...(record.leaders ?? []).map(
       (seen): Entry => ({
         ...seen,
@@ -119,8 +125,7 @@ function faultEntries({ faults, processes }: ClusterRecord, endMs: number): Entr
   });
 }
 
-function callEntries({ server, key, value, callMs, end }: ClientCall, endMs: number): Entry[] {
-  const call = value === undefined ? `read ${key}` : `write ${key} ${value}`;
+function callEntries(call: string, { server, callMs, end }: Call, endMs: number): Entry[] {
   const { atMs = endMs, outcome = "unknown", text = "" } = end ?? {};
   const detail = { kind: "span", type: outcome, toMs: atMs } as const;
   return [

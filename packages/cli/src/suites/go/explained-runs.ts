@@ -1,4 +1,5 @@
 import { setMaxListeners } from "node:events";
+import { alsoFailed } from "@raft-stress/go/cluster-verdict";
 import { explainAside } from "@raft-stress/go/explain";
 import type { Job } from "@raft-stress/harness";
 import { invariants } from "@raft-stress/harness/results";
@@ -63,12 +64,12 @@ export class ExplainedRuns {
     const entries = judged.run.trace ?? judged.run.entries ?? [];
     const servers = 1 + entries.reduce((highest, { server }) => Math.max(highest, server), -1);
     const { failure } = result;
-    // Real servers go on after a violation, so their own verdict is already known.
-    const noted = failure?.kind === "violation" &&
-      !judged.run.cluster && {
-        ...failure,
-        notes: [...(failure.notes ?? []), ...(await this.#ownVerdict(job, how, failure.property))],
-      };
+    const noted = failure?.kind === "violation" && {
+      ...failure,
+      notes: judged.run.cluster
+        ? await this.#otherChecks(judged, how)
+        : [...(failure.notes ?? []), ...(await this.#ownVerdict(job, how, failure.property))],
+    };
     return { ...judged, result: { ...result, ...(noted && { failure: noted }), entries, servers } };
   }
 
@@ -133,6 +134,18 @@ export class ExplainedRuns {
     return this.passed.stacksOf(test, (job, timeoutMs) =>
       this.#runs.runAndDiscard(job, { timeoutMs }, outputOf),
     );
+  }
+
+  /** Real servers were stopped after their violation. Adds what the rest of the run shows. */
+  async #otherChecks({ run, result }: Judged, { variation, signal }: Omit<Recording, "isRace">) {
+    const { notes = [] } = result.failure!;
+    if (run.cluster!.end?.kind !== "decided") return notes;
+    const skippedInvariants = Object.values(invariants).map(({ name }) => name);
+    const how = { skippedInvariants, variation, signal, isTrial: true };
+    const rest = await this.#runs.runAndDiscard(result.job, how, (judged) => judged);
+    const { failure } = rest.result;
+    if (isVoid(rest) || failure === undefined) return notes;
+    return [...new Set([...notes, ...[failure, ...(failure.further ?? [])].map(alsoFailed)])];
   }
 
   /** Says how a run ends if its violation does not stop it: a grader sees only that. */

@@ -140,14 +140,23 @@ export class VirtualExecutor implements Executor {
     // Cancel the timer of --for: it would cut a trial short.
     this.#cancelStop?.();
     return this.runs.runAndDiscard(job, { variation, signal, isTrial: true }, (judged) => {
-      const { switches, schedule, virtualMs = 0, fingerprints } = judged.run;
+      const { switches, schedule, virtualMs = 0, fingerprints, earlyCauses } = judged.run;
       const { failure } = judged.result;
       const failures = failure ? [failure, ...(failure.further ?? [])] : [];
       const causes = failures.map(({ cause }) => cause);
       const lines = failures.map(({ id = {} }) => locationsOf(id)[0] ?? "");
       const { startOfDayMs } = schedule;
       const taken = judged.run.planRun?.steps;
-      const trial = { causes, lines, switches, virtualMs, startOfDayMs, taken, fingerprints };
+      const trial = {
+        causes,
+        lines,
+        switches,
+        virtualMs,
+        startOfDayMs,
+        taken,
+        fingerprints,
+        earlyCauses,
+      };
       return isVoid(judged) ? undefined : trial;
     });
   }

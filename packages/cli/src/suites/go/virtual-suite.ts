@@ -25,6 +25,7 @@ import type { OpenRequest, Session } from "../request.ts";
 import type { Backend, Suite } from "../suite.ts";
 import { lineNamer } from "./anchors.ts";
 import { ClusterRuns } from "./cluster/cluster-runs.ts";
+import { checkPlanText } from "./cluster/select-cluster.ts";
 import { builtAnew, showingProgress } from "./go-package.ts";
 import { namesPlans, selectWithPlans } from "./plans/select-plans.ts";
 import { RealTimeTests } from "./real-time-tests.ts";
@@ -63,6 +64,7 @@ export async function openVirtual(
 ): Promise<VirtualSuite | { readonly why: string; readonly hasFailedNatively?: boolean }> {
   const { options } = opened;
   const { directory, scratch, notify, announce } = tested;
+  if (options.plan !== undefined) checkPlanText(options.plan, directory);
   let realTime: RealTimeTests | undefined;
   const { tags, race, workers, coverage: cover } = options;
   const debug = opened.request.isDebugged;
@@ -80,7 +82,8 @@ export async function openVirtual(
     const engine = options.engine === "auto" ? undefined : options.engine;
     const hasSelfContainedTests = namesPlans(tested);
     const request = { directory, tags, race, engine, cover, debug, hasSelfContainedTests };
-    const compiling = compileTests({ ...request, onCompile: onCompileTests });
+    const observesAssertions = options.assertions === "on";
+    const compiling = compileTests({ ...request, observesAssertions, onCompile: onCompileTests });
     const tests = await showingProgress(compiling, directory, announce);
     for (const gap of gapsInHooks(tests.hooks, tests.network)) notify(gapLine(gap));
     for (const line of uselessSchedules(options, tests.isLab)) notify(line);
@@ -94,7 +97,11 @@ export async function openVirtual(
       selectsSubtests: selectsSubtests(options.testArgs),
       tags,
       args: tested.args,
-      onCompile,
+      onCompile: (name, built) => {
+        onCompile(name);
+        void showingProgress(built, name, announce);
+      },
+      assertions: options.assertions,
       onReplace,
       names: options.goNames,
       outputLimitBytes: options.logLimit,
@@ -107,7 +114,7 @@ export async function openVirtual(
     const file = tests.engine === "native" ? clusterFileIn(directory) : undefined;
     // Build tags may have left the file out.
     const isBuilt = file?.tests.some((test) => output.split("\n").includes(test));
-    const cluster = file && isBuilt ? new ClusterRuns(file, runner, scratch) : undefined;
+    const cluster = file && isBuilt ? new ClusterRuns(file, runner, scratch, options) : undefined;
     const names = [...declared, ...(cluster ? file!.tests : [])];
     if (names.length === 0) {
       await runner.close();
@@ -188,7 +195,11 @@ function backend(
   const engine = tests.engine === "wasm" ? "wasm" : "auto";
   const parts = { runner, realTime, scratch, options, pending, cluster };
   const executor = new VirtualExecutor(parts);
-  const given = { tags, testArgs, goNames, race, coverage, timeoutMs, ...variationOf(options) };
+  const assertions = options.assertions === "auto" ? undefined : options.assertions;
+  const given = {
+    ...{ tags, testArgs, goNames, assertions, race, coverage, timeoutMs },
+    ...variationOf(options),
+  };
   const experiments: Experiments = {
     capacity: executor.capacity,
     isLab: tests.isLab,
@@ -205,7 +216,8 @@ function backend(
       const all = { ...options, ...variation, go, engine } as const;
       // With --slow-lines, that is the default.
       const schedules = all.slowLines && all.schedules === "in-turn" ? undefined : all.schedules;
-      return externalReplayFor({ ...all, schedules }, runs)(test, seed);
+      const workloads = all.plan === undefined ? all.workloads : undefined;
+      return externalReplayFor({ ...all, schedules, workloads }, runs)(test, seed);
     },
   };
   return {

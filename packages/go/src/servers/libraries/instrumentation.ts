@@ -1,6 +1,7 @@
 // Adds the hooks to the Raft library of a server's binary.
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
+import { sdkModule } from "../../assertions/sdk.ts";
 import { CannotCompile } from "../../engine/build/go-tool.ts";
 import type { Build, Instrumentation, Instrumented } from "../../engine/build/instrumentation.ts";
 import type { GoPackage } from "../../engine/build/packages.ts";
@@ -22,7 +23,10 @@ export interface BinaryFacts {
 const commonFiles = ["common/reports.go", "common/race.go", "common/norace.go"];
 
 export function withLibraryHooks({ packages }: Build, inner: Instrumentation): Instrumentation {
-  const cgoPackages = packages.filter(({ hasCgo }) => hasCgo).map(({ importPath }) => importPath);
+  // The C code of the Antithesis SDK only looks for its native library.
+  const cgoPackages = packages
+    .filter(({ hasCgo, module }) => hasCgo && module?.path !== sdkModule)
+    .map(({ importPath }) => importPath);
   const find = (pathsOf: (library: Library) => readonly string[]) =>
     libraries.flatMap((library) =>
       packages

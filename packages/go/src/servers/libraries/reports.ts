@@ -1,5 +1,5 @@
-// Collects the reports of runtime/rafts. They are checked when the run has ended, because servers
-// mention each other's names before it is known which process has which name.
+// Collects the reports of runtime/rafts. All are kept, because servers mention each other's names
+// before it is known which process has which name.
 import type { Report } from "../../engine/run/reader.ts";
 import type { Frame } from "../../verdict/frames.ts";
 
@@ -29,6 +29,8 @@ export const reportKinds = {
   receive: 12,
   /** Reason. */
   unsupported: 13,
+  /** Whether the writes of the term overlap or go back, so that either value may persist. */
+  termRace: 14,
 } as const;
 
 export interface LibraryReport {
@@ -49,6 +51,8 @@ export function isFrameReport(report: string): boolean {
 
 export class LibraryReports {
   readonly all: LibraryReport[] = [];
+  /** Set when the reports so far have decided the verdict. */
+  isClosed = false;
   /** By server and site. A restarted server numbers its sites anew. */
   readonly #stacks: Frame[][][] = [];
 
@@ -61,7 +65,7 @@ export class LibraryReports {
     if (typeof report !== "string") {
       const [kind = 0, server = 0, site = 0, ...values] = report;
       const stack = this.#stacks[server]?.[site] ?? [];
-      if (!this.isFull) this.all.push({ kind, server, atMs, values, stack });
+      if (!this.isFull && !this.isClosed) this.all.push({ kind, server, atMs, values, stack });
       return true;
     }
     if (!isFrameReport(report)) return false;

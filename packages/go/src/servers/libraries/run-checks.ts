@@ -20,52 +20,119 @@ export interface LibraryRun {
   readonly tornVote?: RunFailure | undefined;
   readonly checkCounts?: readonly number[];
   readonly counts?: Translation["counts"];
+  /** The servers whose stores have lost confirmed data; undefined if that cannot be seen. */
+  readonly lostState?: readonly number[] | undefined;
+  /** By server, when its library has last read its storage. */
+  readonly startedMs: readonly number[];
   /** Why the invariants were not checked until the end of the run. */
   readonly whyIncomplete?: string | undefined;
   /** An internal error of the checks. */
   readonly fault?: string;
 }
 
-/** Returns undefined if no server has hooks. Advances `timeline` up to the first violation. */
-export function checkLibraryRun(
-  reports: LibraryReports,
-  timeline: Timeline,
-  skippedInvariants: readonly string[],
-): LibraryRun | undefined {
-  const boot = reports.all.find(({ kind }) => kind === reportKinds.boot);
-  if (boot === undefined) return undefined;
-  const library = libraries[boot.values[0]!]!;
-  try {
-    const translation = new Translation(reports.all);
-    const { breaches, counts, events } = translation;
-    const byNumber = new Map<number, ReportedEvent>();
-    let failure: RunFailure | undefined;
-    let tornVote: RunFailure | undefined;
-    const checks = new LibraryChecks(translation.servers, library.traits, (found) => {
+/** One pass over the events, up to the first violation. */
+class Pass {
+  readonly translation: Translation;
+  readonly #checks: LibraryChecks;
+  readonly #library: Library;
+  readonly #timeline: Timeline | undefined;
+  readonly #byNumber = new Map<number, ReportedEvent>();
+  failure: RunFailure | undefined;
+  tornVote: RunFailure | undefined;
+
+  constructor(
+    library: Library,
+    reports: LibraryReports,
+    skippedInvariants: readonly string[],
+    timeline?: Timeline,
+  ) {
+    this.#library = library;
+    this.#timeline = timeline;
+    this.translation = new Translation(reports.all);
+    const { servers, breaches } = this.translation;
+    this.#checks = new LibraryChecks(servers, library.traits, (found) => {
       if (skippedInvariants.includes(found.details.property)) return;
-      const context = { library, reports, breaches, byNumber, number: checks.events };
-      if (isTornVote(found)) tornVote ??= failureOf(found, context);
-      else failure ??= failureOf(found, context);
+      const number = this.#checks.events;
+      const context = { library, reports, breaches, byNumber: this.#byNumber, number };
+      if (isTornVote(found)) this.tornVote ??= failureOf(found, context);
+      else this.failure ??= failureOf(found, context);
     });
-    if (timeline.recording) checks.trace = timeline.recording.trace;
-    for (const reported of events) {
+    if (timeline?.recording) this.#checks.trace = timeline.recording.trace;
+  }
+
+  checkNewEvents(): void {
+    const checks = this.#checks;
+    for (const reported of this.translation.events.slice(this.#byNumber.size)) {
+      if (this.failure !== undefined) return;
       const { event, report } = reported;
-      checks.events = timeline.add(event, report.atMs);
+      checks.events = this.#timeline?.add(event, report.atMs) ?? checks.events + 1;
       checks.nowUs = report.atMs * 1000;
-      byNumber.set(checks.events, reported);
+      this.#byNumber.set(checks.events, reported);
       checks.take(event);
-      if (failure !== undefined) break;
     }
-    const tooLong = reports.isFull ? "a run has too many events" : undefined;
+  }
+
+  result(isFull: boolean): LibraryRun {
+    const { events, counts, whyIncomplete, breaches, startedMs } = this.translation;
+    const seesStores = this.#library.traits.doesIo && whyIncomplete === undefined && !isFull;
     return {
-      library,
-      failure,
-      tornVote,
-      ...(events.length > 0 && { checkCounts: checks.checkCounts(), counts }),
-      whyIncomplete: translation.whyIncomplete ?? tooLong,
+      library: this.#library,
+      failure: this.failure,
+      tornVote: this.tornVote,
+      lostState: seesStores ? breaches.map(({ report }) => report.server) : undefined,
+      startedMs,
+      ...(events.length > 0 && { checkCounts: this.#checks.checkCounts(), counts }),
+      whyIncomplete: whyIncomplete ?? (isFull ? "a run has too many events" : undefined),
     };
-  } catch (error) {
-    // An error of ours must not be blamed on the servers.
-    return { library, fault: error instanceof Error ? String(error.stack) : String(error) };
+  }
+}
+
+/** Checks the reports of one run while it goes on, and once more at its end. */
+export class LibraryRunChecks {
+  readonly #reports: LibraryReports;
+  readonly #skipped: readonly string[];
+  #pass: Pass | undefined;
+  #fault: string | undefined;
+
+  constructor(reports: LibraryReports, skippedInvariants: readonly string[]) {
+    this.#reports = reports;
+    this.#skipped = skippedInvariants;
+  }
+
+  /** Reports whether an invariant is violated so far. Later reports are then ignored. */
+  isViolated(): boolean {
+    this.#check();
+    this.#reports.isClosed ||= this.#pass?.failure !== undefined;
+    return this.#reports.isClosed;
+  }
+
+  /** Returns undefined if no server has hooks. Advances `timeline` up to the first violation. */
+  finish(timeline: Timeline): LibraryRun | undefined {
+    const library = this.#library();
+    if (library === undefined) return undefined;
+    if (!timeline.recording) this.#check();
+    // Events that are shown need the numbers of the timeline, which exists only now.
+    if (timeline.recording || this.#pass?.failure || this.#pass?.tornVote) this.#check(timeline);
+    const fault = this.#fault;
+    if (fault !== undefined) return { library, fault, startedMs: [] };
+    return this.#pass!.result(this.#reports.isFull);
+  }
+
+  #library(): Library | undefined {
+    const boot = this.#reports.all.find(({ kind }) => kind === reportKinds.boot);
+    return boot && libraries[boot.values[0]!];
+  }
+
+  #check(timeline?: Timeline): void {
+    const library = this.#library();
+    if (library === undefined || this.#fault !== undefined) return;
+    try {
+      if (timeline || !this.#pass?.translation.extend(this.#reports.all))
+        this.#pass = new Pass(library, this.#reports, this.#skipped, timeline);
+      this.#pass.checkNewEvents();
+    } catch (error) {
+      // An error of ours must not be blamed on the servers.
+      this.#fault = error instanceof Error ? String(error.stack) : String(error);
+    }
   }
 }

@@ -30,10 +30,15 @@ export function isVoteWrite({ kind, values }: LibraryReport): boolean {
   return kind === reportKinds.stable && stableKeys[values[0]!] !== "term";
 }
 
+export function isTermWrite({ kind, values }: LibraryReport): boolean {
+  return kind === reportKinds.stable && stableKeys[values[0]!] === "term";
+}
+
 export class Translation {
   readonly events: ReportedEvent[] = [];
   readonly breaches: ReportedBreach[] = [];
   readonly counts = { elections: 0, truncations: 0, snapshotsInstalled: 0 };
+  readonly startedMs: number[] = [];
   /** The number of servers, including members that never started. */
   servers: number;
   /** Why the events end before the run does. */
@@ -44,6 +49,8 @@ export class Translation {
   readonly #storages: Storage[] = [];
   readonly #calls = new Calls();
   readonly #snapshotCalls = new Set<number>();
+  /** The number of reports that have been translated. */
+  #done: number;
 
   constructor(reports: readonly LibraryReport[]) {
     const boots = reports.filter(({ kind }) => kind === reportKinds.boot);
@@ -54,10 +61,30 @@ export class Translation {
     }
     // The first nodes of two processes may belong to different groups, so no event can be trusted.
     const several = reports.find((it) => it.kind === reportKinds.unsupported && it.values[0] === 0);
-    for (const report of several ? [several] : reports) {
+    this.#translateAll(several ? [several] : reports);
+    this.#done = reports.length;
+  }
+
+  /** Continues with the reports that were added. Returns false if they revise earlier events. */
+  extend(reports: readonly LibraryReport[]): boolean {
+    const [added, servers] = [reports.slice(this.#done), this.servers];
+    const revises = ({ kind, server, values }: LibraryReport) =>
+      kind === reportKinds.unsupported ||
+      (kind === reportKinds.boot &&
+        (this.#names[server] === undefined ||
+          values.slice(1, 3).some((name) => this.#numbers.get(name) !== server)));
+    if (added.some(revises)) return false;
+    this.#translateAll(added);
+    this.#done = reports.length;
+    return this.servers === servers;
+  }
+
+  #translateAll(reports: readonly LibraryReport[]): void {
+    for (const report of reports) {
+      if (this.whyIncomplete !== undefined) return;
       const events = this.#translate(report);
-      if (this.whyIncomplete !== undefined) break;
-      for (const event of events) this.events.push({ event, report });
+      if (this.whyIncomplete === undefined)
+        for (const event of events) this.events.push({ event, report });
     }
   }
 
@@ -102,6 +129,7 @@ export class Translation {
     for (const breach of this.#storages[server]?.lostIn(storage) ?? [])
       this.breaches.push({ ...breach, report });
     this.#storages[server] = storage;
+    this.startedMs[server] = report.atMs;
     const state = { ...this.#hardStateOf(storage), snapshot, entries: storage.suffix().entries };
     return [{ type: "started", server, state }];
   }
@@ -133,6 +161,9 @@ export class Translation {
         if (key !== "term") storage.isVoteWhole = !storage.isVoteWhole;
         return [{ type: "saved", server, state: this.#hardStateOf(storage) }];
       }
+      case reportKinds.termRace:
+        storage.isTermRacing = first === 1;
+        return [];
       case reportKinds.misread: {
         const what = second > 0 ? `entry ${second}` : "a term or a vote";
         const text = `confirmed ${what}, but later returned something else`;

@@ -2,10 +2,16 @@ import type { GoRun, GoRunner, Variation } from "@raft-stress/go";
 import type { ClusterFile, System } from "@raft-stress/go/cluster";
 import { LogContrast } from "@raft-stress/go/cluster-verdict";
 import type { TestInfo } from "../../../jobs/select.ts";
+import type { Options } from "../../../options/table.ts";
 import type { RunResult } from "../../../results/run-result.ts";
 import type { Scratch } from "../../process/run-folder.ts";
 import { coveredFacts } from "./covered-facts.ts";
-import { checkClusterPlan, possibleTests } from "./select-cluster.ts";
+import {
+  checkClusterPlan,
+  checkWorkloads,
+  chosenWorkloads,
+  possibleTests,
+} from "./select-cluster.ts";
 import { refuseRealTime, type Tried, tryCluster } from "./trial.ts";
 
 /** What spans the runs of real servers: the fault-free trial, and the comparison of their logs. */
@@ -16,10 +22,17 @@ export class ClusterRuns {
   #tried: Tried | undefined;
   readonly #contrast = new LogContrast();
 
-  constructor(file: ClusterFile, runner: GoRunner, scratch: Scratch) {
+  constructor(file: ClusterFile, runner: GoRunner, scratch: Scratch, options: Options) {
     this.#file = file;
     this.#runner = runner;
-    this.#try = (test) => tryCluster(file, runner, scratch, test);
+    this.#try = async (test) => {
+      const chosen = chosenWorkloads(options);
+      const tried = await tryCluster(file, runner, scratch, { test, workloads: chosen });
+      if (options.workloads !== undefined) checkWorkloads(options.workloads, file, tried.system);
+      const workloads = tried.system.workloads?.filter((name) => chosen?.includes(name) ?? true);
+      runner.learn({ ...tried, system: { ...tried.system, workloads: workloads ?? [] } });
+      return tried;
+    };
   }
 
   has(test: string): boolean {
@@ -29,7 +42,6 @@ export class ClusterRuns {
   /** Must be called before a run. Throws UserError if the cluster does not work. */
   async prepare(test: string): Promise<System> {
     this.#tried ??= await this.#try(test);
-    this.#runner.learn(this.#tried);
     return this.#tried.system;
   }
 
@@ -49,13 +61,14 @@ export class ClusterRuns {
    * Adds what sets a failed run apart from those that passed. The verdict stays the same. Throws
    * UserError if the run needs real time.
    */
-  compared(result: RunResult, run: GoRun, { plan = "", stopsLivelockEarly }: Variation): RunResult {
+  compared(result: RunResult, run: GoRun, variation: Variation): RunResult {
+    const { plan = "", stopsLivelockEarly, skipsFinalChecks } = variation;
     const [record, { failure }] = [run.cluster, result];
     if (record === undefined) return result;
     refuseRealTime(this.#file, run);
     // No other run has the plan of a seed.
     const shared = plan === this.#runner.planOf(result.job) ? undefined : plan;
-    if (run.stopped === undefined && !(stopsLivelockEarly && failure))
+    if (run.stopped === undefined && !(failure ? stopsLivelockEarly : skipsFinalChecks))
       this.#contrast.add(record, shared, failure?.cause, result.job.seed);
     const kept = record.losses
       .filter(({ text }) => text.startsWith("kept"))

@@ -1,5 +1,5 @@
 import type { GoRun } from "@raft-stress/go";
-import type { BinaryFacts } from "@raft-stress/go/cluster-verdict";
+import { type BinaryFacts, workloadCounts } from "@raft-stress/go/cluster-verdict";
 import type { Fact } from "../../../results/facts.ts";
 
 const noLibrary = "the servers use neither hashicorp/raft nor etcd-io/raft";
@@ -21,6 +21,10 @@ export function coveredFacts(
   const lacks = (method: string) => cluster?.system?.methods.includes(method) === false;
   if (cluster?.system?.hasStaleReads) limits.push("linearizable reads, because of StaleReads");
   if (lacks("State")) limits.push("comparing replicas (define State)");
+  else if (cluster?.hasHashes === false)
+    limits.push("comparing the contents of replicas (return a hash from State)");
+  const unused = cluster?.system?.workloads?.filter((name) => !cluster.workloads.includes(name));
+  for (const name of unused ?? []) limits.push(`the workload ${name}, which no plan has used`);
   if (lacks("Leads") && (hooks === undefined || hooks.whyIncomplete !== undefined))
     limits.push("faults aimed at the leader, if followers forward writes (define Leads)");
   const cgo = [...new Set(binaries.flatMap(({ cgoPackages = [] }) => cgoPackages))];
@@ -36,6 +40,17 @@ export function coveredFacts(
         text: advice,
         runs: count,
       }),
+    ),
+    ...Object.entries(cluster?.workloads?.length ? workloadCounts(cluster) : {}).flatMap(
+      ([text, counts]) =>
+        Object.entries(counts).map(
+          ([outcome, runs]): Fact => ({
+            kind: "operations",
+            key: `${text} ${outcome}`,
+            text,
+            runs,
+          }),
+        ),
     ),
     ...limits.map((text): Fact => ({ kind: "notCovered", text })),
   ];

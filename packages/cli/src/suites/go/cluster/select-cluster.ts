@@ -5,10 +5,12 @@ import {
   clusterLanguage,
   clusterScenarios,
   type System,
+  workloadsIn,
 } from "@raft-stress/go/cluster";
 import { BadPlan, parsePlan } from "@raft-stress/go/plans";
 import { shownPath } from "@raft-stress/harness/results";
 import type { TestInfo } from "../../../jobs/select.ts";
+import type { Options } from "../../../options/table.ts";
 import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
 import { namedTest } from "../../process/target.ts";
 
@@ -71,9 +73,15 @@ export function possibleTests(
   return possible;
 }
 
+/** Rejects a misspelt --plan before the servers are compiled, which can take minutes. */
+export function checkPlanText(plan: string, directory: string): void {
+  if (clusterFileIn(directory) !== undefined) withPlanErrors(() => parsePlan(plan));
+}
+
 /** Throws UserError unless the system can take the steps of --plan. */
-export function checkClusterPlan(plan: string, { servers, methods, actions }: System): void {
-  try {
+export function checkClusterPlan(plan: string, system: System): void {
+  const { servers, methods, actions, workloads = [] } = system;
+  withPlanErrors(() => {
     const steps = parsePlan(plan);
     if (steps[0]!.join(":") !== `cluster:${servers}`)
       throw new BadPlan(`for these servers it must begin with cluster:${servers}`);
@@ -83,7 +91,30 @@ export function checkClusterPlan(plan: string, { servers, methods, actions }: Sy
         throw new BadPlan(`the step ${verb} needs the method ${method} of RaftStressCluster`);
       if (verb === "do" && !actions.includes(name))
         throw new BadPlan(`'${name}' must be one of the actions: ${actions.join(", ")}`);
+      if (method === "Workloads" && !workloads.includes(name))
+        throw new BadPlan(`'${name}' must be one of the workloads: ${workloads.join(", ")}`);
     }
+  });
+}
+
+/** Returns the workloads that the options name; undefined for all. */
+export function chosenWorkloads({ plan, workloads }: Pick<Options, "plan" | "workloads">) {
+  if (plan !== undefined) return workloadsIn(withPlanErrors(() => parsePlan(plan)));
+  return workloads === "none" ? [] : workloads?.split(",");
+}
+
+/** Throws UserError unless the test file has the workloads of --workloads. */
+export function checkWorkloads(given: string, file: ClusterFile, { workloads = [] }: System): void {
+  const unknown = given.split(",").find((name) => !workloads.includes(name));
+  if (given === "none" || unknown === undefined) return;
+  const known =
+    workloads.length > 0 ? `choose among ${workloads.join(", ")}` : "define a method Workloads";
+  throw new UserError(`--workloads: ${shownPath(file.path)} has no workload ${unknown}; ${known}`);
+}
+
+function withPlanErrors<T>(read: () => T): T {
+  try {
+    return read();
   } catch (error) {
     if (!(error instanceof BadPlan)) throw error;
     throw new UserError(`--plan: ${error.message}; docs/go-servers.md lists the steps`);

@@ -2,9 +2,10 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { type GoRun, type GoRunner, wholeOutput } from "@raft-stress/go";
-import { type ClusterFile, type System, trialPlan } from "@raft-stress/go/cluster";
+import { type ClusterFile, type System, trialPlan, trialPlanWith } from "@raft-stress/go/cluster";
 import {
   busyLoopIn,
+  failsUnderOtherLeader,
   isMistake,
   mistake,
   shownLine,
@@ -33,10 +34,13 @@ export async function tryCluster(
   file: ClusterFile,
   runner: GoRunner,
   scratch: Scratch,
-  test: string,
+  { test, workloads }: { test: string; workloads: readonly string[] | undefined },
 ): Promise<Tried> {
   const outputFile = join(scratch.path, "output-of-trial");
-  const variation = { plan: trialPlan, schedules: "in-turn" };
+  const variation = {
+    plan: workloads ? trialPlanWith(workloads) : trialPlan,
+    schedules: "in-turn",
+  };
   let complaint = "";
   const warnings: string[] = [];
   for (const seed of seeds) {
@@ -56,10 +60,12 @@ export async function tryCluster(
     const [{ failure }, record] = [run.verdict, run.cluster!];
     const waits = record.end === undefined ? [] : waitsIn(record, output);
     // The bare majorities begin without S0. If that one works, the servers do form a cluster. A
-    // later failure is a bug for the tests to report, and so is blocking under a lock.
+    // later failure is a bug for the tests to report, and so is blocking under a lock, or data that
+    // only a later leader lacks.
     const isFirst = run.planRun?.check?.text.includes("isolate S0");
     const isBug =
-      record.end?.kind === "majority" && (!isFirst || waits.some(({ heldLock }) => heldLock));
+      (record.end?.kind === "majority" && (!isFirst || waits.some(({ heldLock }) => heldLock))) ||
+      (record.end?.kind === "none" && failsUnderOtherLeader(record));
     if (isBug || (failure === undefined && record.end !== undefined)) {
       const usualWaits = new Set(waits.map(({ place }) => place));
       for (const { place, heldLock } of waits) if (heldLock) usualWaits.delete(place);
@@ -87,11 +93,20 @@ export function refuseRealTime({ path }: ClusterFile, { whyRealTime }: GoRun): v
 }
 
 function complaintOf({ path }: ClusterFile, failure: RunFailure, run: GoRun): string {
-  const { id, cause, reason, headline = cause } = failure;
+  const { id, cause, reason, headline = cause, sites = [] } = failure;
   if (isMistake(failure))
     return [
       `${shownPath(path)}: RaftStressCluster cannot be used: ${reason}`,
       ...lastLines(run),
+    ].join("\n");
+  if (run.cluster?.end?.kind === "workload" || run.cluster?.end?.kind === "stalled")
+    return [
+      `${shownPath(path)}: a workload fails even without any fault, so no test was run.`,
+      `  ${headline.replace(" after the faults", "")}`,
+      `  ${reason.split("\n").at(-1)}`,
+      ...sites.map(({ role, place, source = "" }) => `  ${role}: ${place}  ${source}`),
+      "Check the workload, or leave it out with --workloads.",
+      ...(run.cluster.end.kind === "stalled" ? lastLines(run) : []),
     ].join("\n");
   // The servers' last lines would be from long after the read.
   if (id?.check === "linearizability" || id?.check === "lost-write")

@@ -1,0 +1,36 @@
+//go:build go1.23
+
+// Ends a run as soon as the rest of it cannot change what the host wants to know.
+
+package raftStressCluster
+
+import (
+	"os"
+	"time"
+	_ "unsafe"
+)
+
+// The values of RAFT_STRESS_HASTY while the host shrinks a plan; see ../../src/servers/kind.ts.
+const (
+	// The host only asks whether a known livelock begins.
+	stopsLivelocks = "1"
+	// The host looks for a safety failure that has occurred before the cluster had recovered.
+	skipsFinalChecks = "2"
+)
+
+func haste() string { return os.Getenv("RAFT_STRESS_HASTY") }
+
+//go:linkname askHost runtime.raftStressAsk
+func askHost(question string) [2]int32
+
+// The question and its answer; see ../../src/engine/native/program.ts.
+const aboutVerdict, isDecided = "\x04", 1
+
+// stopWhenDecided asks at fixed virtual times, so that a seed always stops at the same point.
+func (c *cluster) stopWhenDecided() {
+	for askHost(aboutVerdict)[0] != isDecided {
+		time.Sleep(c.election)
+	}
+	c.say("an invariant is violated, which decides this run")
+	c.fail("decided", -1)
+}

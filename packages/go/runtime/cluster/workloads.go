@@ -1,0 +1,201 @@
+//go:build go1.23
+
+// The user's own workloads; docs/go-server-workloads.md describes them. An error that a method
+// returns means that it did not complete. It reports a failure through its testing.TB.
+
+package raftStressCluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// workloadMethods has a field for each method. Those that the user has left out are nil.
+type workloadMethods struct {
+	Setup  func(ctx context.Context, t testing.TB, server int) error
+	Invoke func(ctx context.Context, t testing.TB, server int) error
+	Check  func(ctx context.Context, t testing.TB, servers []int) error
+}
+
+type workload struct {
+	workloadMethods
+	name string
+	// The cluster's mu guards the rest.
+	pace pace
+	// pending has the servers of the operations that have not returned.
+	pending []int
+}
+
+func bindWorkloads(values map[string]any) (map[string]*workload, error) {
+	workloads := map[string]*workload{}
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		if !isWord(name) || name == "none" {
+			return nil, fmt.Errorf(`the workload %q needs a name of letters and digits, other than "none"`,
+				name)
+		}
+		value, w := values[name], &workload{name: name, pace: newPace()}
+		if value == nil {
+			return nil, fmt.Errorf("the workload %s is nil, but needs a method Invoke", name)
+		}
+		typ := reflect.TypeOf(value)
+		if reflect.PointerTo(typ).NumMethod() > typ.NumMethod() {
+			return nil, fmt.Errorf("the workload %s is a %v, but some of its methods need a pointer",
+				name, typ)
+		}
+		if _, err := bindMethods(value, &w.workloadMethods, "Invoke"); err != nil {
+			return nil, fmt.Errorf("in the workload %s, %w", name, err)
+		}
+		workloads[name] = w
+	}
+	return workloads, nil
+}
+
+// selectWorkloads activates the workloads that a plan names. `trial` alone names all of them.
+func (c *cluster) selectWorkloads(plan []string) {
+	for _, name := range c.workloadNames() {
+		if plan[0] == "trial" || slices.ContainsFunc(plan, func(step string) bool {
+			verb, rest, _ := strings.Cut(step, ":")
+			names, _, _ := strings.Cut(rest, ":")
+			if verb == "trial" {
+				return slices.Contains(strings.Split(names, ","), name)
+			}
+			return (verb == "workload" || verb == "invoke") && names == name
+		}) {
+			c.active = append(c.active, c.workloads[name])
+			c.tell("workload", name)
+		}
+	}
+}
+
+// setUpWorkloads comes before the first fault, wherever the plan first names a workload.
+func (c *cluster) setUpWorkloads() {
+	for _, w := range c.active {
+		if w.Setup == nil {
+			continue
+		}
+		turn := slices.Index(c.members(), c.lastTaker)
+		c.demandOfWorkload(w, "Setup", func(limit time.Duration) error {
+			members := c.members()
+			s := members[turn%len(members)]
+			turn++
+			return c.callWorkload(w, s.id, limit, func(ctx context.Context, t testing.TB) error {
+				return w.Setup(ctx, t, s.id)
+			})
+		})
+	}
+}
+
+var errNotReturned = errors.New("the call does not return, although its context has expired")
+
+// callWorkload waits for the method even after its deadline, so that Check sees no call under way.
+func (c *cluster) callWorkload(
+	w *workload, server int, limit time.Duration, method func(context.Context, testing.TB) error,
+) error {
+	defer c.blameFile()
+	ctx, cancel := context.WithTimeout(context.Background(), limit)
+	defer cancel()
+	err := method(ctx, &workloadT{TB: c.t, c: c, workload: w.name, server: server})
+	if deadline, _ := ctx.Deadline(); errors.Is(err, context.DeadlineExceeded) &&
+		!time.Now().Before(deadline) {
+		return errNoAnswer
+	}
+	return err
+}
+
+func (c *cluster) invoke(w *workload, s *server, limit time.Duration) error {
+	id := with(c, func() int {
+		w.pending = append(w.pending, s.id)
+		c.load.calls++
+		return c.load.calls
+	})
+	c.tell("invoke", id, s.id, w.name)
+	err := c.callWorkload(w, s.id, limit, func(ctx context.Context, t testing.TB) error {
+		return w.Invoke(ctx, t, s.id)
+	})
+	outcome, text := "done", ""
+	if err != nil {
+		outcome, text = "unknown", err.Error()
+	}
+	c.tell("return", id, outcome, text)
+	c.say("S%d < %s: %s %s", s.id, w.name, outcome, text)
+	c.locked(func() {
+		at := slices.Index(w.pending, s.id)
+		w.pending = slices.Delete(w.pending, at, at+1)
+	})
+	return err
+}
+
+func (c *cluster) runWorkloadClient(w *workload, s *server) {
+	c.runClient(s, &w.pace, func() error {
+		// Some clients give up before an election is over.
+		return c.invoke(w, s, []time.Duration{c.election, c.patience(), c.patience()}[rand.N(3)])
+	})
+}
+
+// demandWorkloads lets each workload complete an operation, and then calls its check.
+func (c *cluster) demandWorkloads() {
+	for _, w := range c.active {
+		var pending []int
+		if !c.demand(func() bool {
+			pending = with(c, func() []int { return slices.Clone(w.pending) })
+			return len(pending) == 0
+		}) {
+			c.fail("stalled", pending[0], w.name, "Invoke", errNotReturned.Error())
+		}
+		members := c.members()
+		turn := max(0, slices.Index(members, c.lastTaker)) - 1
+		c.demandOfWorkload(w, "Invoke", func(limit time.Duration) error {
+			turn++
+			return c.invoke(w, members[turn%len(members)], limit)
+		})
+	}
+	for _, w := range c.active {
+		if w.Check == nil {
+			continue
+		}
+		c.demandCatchUp()
+		c.report.report("check", "check the workload "+w.name)
+		c.demandOfWorkload(w, "Check", func(limit time.Duration) error {
+			var ids []int
+			for _, s := range c.members() {
+				ids = append(ids, s.id)
+			}
+			err := c.callWorkload(w, -1, limit, func(ctx context.Context, t testing.TB) error {
+				return w.Check(ctx, t, ids)
+			})
+			c.say("check of %s: %v", w.name, resultOf(err))
+			return err
+		})
+		c.report.report("check", "")
+	}
+}
+
+// demandOfWorkload repeats a method until it returns nil. After a timeout it gets twice the time.
+func (c *cluster) demandOfWorkload(w *workload, method string, try func(time.Duration) error) {
+	var err error
+	limit := c.patience()
+	if c.demand(func() bool {
+		began, done := time.Now(), make(chan error, 1)
+		go func() { done <- try(limit) }()
+		select {
+		case err = <-done:
+		case <-time.After(limit + c.recovery):
+			c.fail("stalled", -1, w.name, method, errNotReturned.Error())
+		}
+		if time.Since(began) >= limit {
+			limit = min(2*limit, c.recovery)
+		}
+		return err == nil
+	}) {
+		return
+	}
+	c.fail("stalled", -1, w.name, method, err.Error())
+}

@@ -1,0 +1,96 @@
+// Describes a server that has exited or panicked.
+import { causeOf, foundBy, type NewFailure, type Site } from "@raft-stress/harness/failure";
+import { goPanic } from "../verdict/failure.ts";
+import {
+  callsIn,
+  type Frame,
+  innermost,
+  innermostText,
+  isOfDependency,
+  isOfGo,
+} from "../verdict/frames.ts";
+import { parseGoroutines } from "../verdict/goroutines.ts";
+import { processStacks } from "../verdict/processes.ts";
+import { siteOf, stackSites } from "../verdict/sites.ts";
+import { patternOf, shownLine } from "./log-lines.ts";
+import type { ClusterRecord, LogLine } from "./record.ts";
+
+/** Package http has printed the stack below the message. */
+export function handlerPanic({ lines, end }: ClusterRecord, message: string): NewFailure {
+  const own = lines.filter(({ server }) => server === end!.server).map(({ text }) => text);
+  const stack = own.slice(own.findLastIndex((line) => line.includes(": panic serving ")));
+  const calls = callsIn(stack.join("\n"));
+  const found = causeOf(message, innermost(calls));
+  const { id, cause, reason } = foundBy("handler-panic", "panic in an HTTP handler", found);
+  return {
+    id,
+    kind: "panic",
+    cause,
+    reason: `${reason}, in S${end!.server}`,
+    sites: stackSites(calls),
+  };
+}
+
+const isFramePosition = (line: LogLine | undefined) =>
+  /^\s+\S+\.(?:go|s):\d+$/.test(line?.text ?? "");
+
+export function exitFailure(record: ClusterRecord, output: string): NewFailure {
+  const { server, details } = record.end!;
+  const [process] = [...record.processes].findLast(([, id]) => id === server)!;
+  const stacks = processStacks(output).find((each) => each.process === process);
+  // The driver's lines follow, which begin with their time.
+  const [ownText = ""] = stacks?.text.split(/^ *\d+\.\d{3} S\d |^=== PLAN /m, 1) ?? [];
+  const panic = stacks?.kind === "CRASH" ? goPanic(ownText) : undefined;
+  if (panic !== undefined) {
+    const [reason, sites] = [`${panic.reason}, in S${server}`, exitSites(ownText)];
+    const [logger, caller] = [callsIn(ownText), withoutLoggers(ownText)].map(innermostText);
+    // Accepted failures store the cause, which names the logger.
+    const headline = caller && logger !== caller && panic.reason.replace(` in ${logger}`, "");
+    return {
+      ...panic,
+      kind: "panic",
+      sites,
+      ...(headline
+        ? { headline: `${headline} in ${caller}`, reason: `S${server} panicked through a logger` }
+        : { reason }),
+    };
+  }
+  const restart = record.faults.findLast(
+    (each) => each.server === server && each.fault === "down" && each.toMs !== undefined,
+  );
+  const all = record.lines.filter((line) => line.server === server);
+  const last = all
+    .filter(({ atMs }) => atMs > (restart?.fromMs ?? 0))
+    // Loggers such as zap print a stack below a fatal message, with two lines for each call.
+    .filter((line, at, lines) => !isFramePosition(line) && !isFramePosition(lines[at + 1]))
+    .slice(-4)
+    .map(({ text }) => text);
+  return {
+    id: { check: "server-exit", ...(last.length > 0 && { message: patternOf(last.at(-1)!) }) },
+    cause: `a server exits${last.length > 0 ? `: ${patternOf(last.at(-1)!)}` : " without a word"}`,
+    ...(last.length > 0 && { headline: `a server exits: ${shownLine(last.at(-1)!)}` }),
+    reason: `S${server} exited unexpectedly: ${details[0]}`,
+    excerpt: last.slice(0, -1).map(shownLine),
+    sites: exitSites(ownText),
+  };
+}
+
+/** Logging packages, and methods such as `Panicf` that pass a message on to them. */
+const loggers = [
+  /(?:^|\/)(?:zap|zapcore|logrus|zerolog|glog|klog(?:\/v2)?|go-hclog)\./,
+  /\.(?:D?Panic|Fatal)(?:f|ln|w)?$/,
+];
+
+/** Returns the stack of the goroutine that has ended a process, from the caller of its logger. */
+function withoutLoggers(text: string): readonly Frame[] {
+  const frames = parseGoroutines(text)[0]?.frames ?? callsIn(text);
+  return frames.slice(1 + frames.findLastIndex(({ name }) => loggers.some((it) => it.test(name))));
+}
+
+/** A server may consist of dependencies only, so the innermost line is shown wherever it is. */
+function exitSites(text: string): readonly Site[] {
+  const frames = withoutLoggers(text);
+  const innermost = frames.find((frame) => !isOfGo(frame));
+  if (innermost === undefined || !isOfDependency(innermost)) return stackSites(frames);
+  return [siteOf("at", innermost), ...stackSites(frames, "from").slice(0, 2)];
+}

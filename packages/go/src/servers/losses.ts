@@ -1,0 +1,65 @@
+// Says what power losses have undone, but only where that can explain a failure. Such a note sends
+// the reader to the store, and most runs with a power loss lose something harmless.
+import type { RunFailure } from "@raft-stress/harness/failure";
+import type { Leads } from "./failure.ts";
+import type { LibraryRun } from "./libraries/run-checks.ts";
+import { seconds } from "./log-lines.ts";
+import type { ClusterRecord, LogLine } from "./record.ts";
+
+const stricterThanExt4 =
+  "real disks lose unsynced writes too; the simulation is stricter than ext4 (auto_da_alloc) " +
+  "only if this file replaced another by rename or truncation";
+
+export function withLossNotes(
+  failure: RunFailure & Leads,
+  record: ClusterRecord,
+  hooked: LibraryRun | undefined,
+): RunFailure & Leads {
+  const said = [failure.headline, failure.reason, ...(failure.excerpt ?? [])].join(" ");
+  const words = new Set(said.split(/[^\w.-]+/));
+  const isNamed = ({ text }: LogLine) => words.has(text.split(/[ /]/).at(-1)!);
+  const isSuspect = suspectsOf(failure, record, hooked);
+  const rank = (loss: LogLine) =>
+    4 * Number(loss.server === record.end?.server) +
+    2 * Number(isNamed(loss)) +
+    Number(loss.text.includes("unsynced writes"));
+  const notes = record.losses
+    .filter(({ atMs }) => atMs <= (failure.atMs ?? Infinity))
+    .filter((loss) => isSuspect(loss) || (failure.kind !== "violation" && isNamed(loss)))
+    .toSorted((a, b) => rank(b) - rank(a) || b.atMs - a.atMs)
+    .map(
+      ({ server, atMs, text }) =>
+        `S${server} ${text.replace(/^lost:/, "lost")} (restart at ${seconds(atMs)})`,
+    );
+  const all = [...new Set(notes)];
+  if (all.length === 0) return failure;
+  const shown =
+    all.length > 3
+      ? [...all.slice(0, 2), `the log lists ${all.length - 2} more lost disk changes`]
+      : all;
+  if (shown.some((text) => /lost (\d+) of \1 unsynced writes/.test(text)))
+    shown.push(stricterThanExt4);
+  return { ...failure, notes: [...shown, ...(failure.notes ?? [])] };
+}
+
+/** Returns whether a loss can have caused the failure, even if no message names its file. */
+function suspectsOf(
+  { suspectDisks }: Leads,
+  { end, starts = [] }: ClusterRecord,
+  hooked: LibraryRun | undefined,
+): (loss: LogLine) => boolean {
+  if (suspectDisks !== undefined)
+    return (loss) =>
+      suspectDisks.some(
+        ({ server = loss.server, sinceMs }) => server === loss.server && loss.atMs > sinceMs,
+      );
+  // The hooks may show that the stores have returned everything that they had confirmed.
+  const hasLostState = ({ server }: LogLine) => hooked?.lostState?.includes(server) ?? true;
+  if (end?.kind === "behind") return (loss) => loss.server === end.server && hasLostState(loss);
+  if (end?.kind !== "exit") return hasLostState;
+  const own = starts.filter(({ server }) => server === end.server).map(({ atMs }) => atMs);
+  const hasOpenedStores = (hooked?.startedMs[end.server] ?? 0) > (own.at(-1) ?? 0);
+  return (loss) =>
+    loss.server === end.server &&
+    (hasOpenedStores && hooked?.lostState ? hasLostState(loss) : loss.atMs > (own.at(-2) ?? 0));
+}

@@ -1,0 +1,31 @@
+// Adds the user's workloads to a generated plan, and finds those that a plan names.
+import type { Step } from "../plans/language.ts";
+import type { System } from "./record.ts";
+import { clusterLanguage } from "./steps.ts";
+import { ClusterWriter } from "./writer.ts";
+
+export function workloadsIn(steps: readonly Step[]): readonly string[] {
+  const own = steps.filter(([verb]) => clusterLanguage.meanings[verb]!.method === "Workloads");
+  return [...new Set(own.map(([, name]) => name!))];
+}
+
+/** Each workload has its own random stream, so selecting it changes nothing else in a plan. */
+export function withWorkloads(
+  steps: readonly Step[],
+  seed: string,
+  system: System,
+): readonly Step[] {
+  const additions = (system.workloads ?? []).map((name) => {
+    const w = new ClusterWriter(seed, `workload ${name}`, system);
+    const gapMs = w.ms(0.1, 1);
+    // Steady load can hide a bug, for example by causing a newer snapshot.
+    const isSteady = w.chance(60);
+    return steps.map(([verb, set = "", count], at) => {
+      if (at === 0 || verb === (isSteady ? "quiet" : "load")) w.add("workload", name, gapMs);
+      if (verb === "write" && w.chance(isSteady ? 25 : 75))
+        w.add("invoke", name, set, w.about(1, Math.min(Number(count), 8)));
+      return w.steps.splice(0);
+    });
+  });
+  return steps.flatMap((step, at) => [step, ...additions.flatMap((added) => added[at]!)]);
+}
