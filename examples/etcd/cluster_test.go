@@ -70,7 +70,9 @@ func (c *RaftStressCluster) Leads(ctx context.Context, server int) (bool, error)
 
 func (c *RaftStressCluster) State(ctx context.Context, server int) (uint64, string, error) {
 	state, err := c.maintenance(server).HashKV(ctx, &pb.HashKVRequest{})
-	return uint64(state.GetHashRevision()), fmt.Sprint(state.GetHash()), err
+	// A compaction changes the hash without a new revision. It starts at -1.
+	position := state.GetHashRevision() + state.GetCompactRevision() + 1
+	return uint64(position), fmt.Sprint(state.GetHash()), err
 }
 
 func (c *RaftStressCluster) Transfer(ctx context.Context, leader, to int) error {
@@ -87,6 +89,14 @@ func (c *RaftStressCluster) Actions() map[string]func(context.Context, int) erro
 			_, err := c.maintenance(server).Defragment(ctx, &pb.DefragmentRequest{})
 			return err
 		},
+	}
+}
+
+// Workloads adds clients and checks beyond Write and Read; see docs/go-server-workloads.md.
+func (c *RaftStressCluster) Workloads() map[string]any {
+	return map[string]any{
+		"watch": &watches{clients: &c.clients, changes: map[int64]string{}},
+		"bank":  bank{&c.clients},
 	}
 }
 
