@@ -21,6 +21,9 @@ import type { Session } from "../suites/request.ts";
 import type { Command } from "../suites/suite.ts";
 import { counted } from "../terminal/text.ts";
 
+/** A cause without a block is shrunk only if --for leaves at least this much time. */
+const minOtherShareMs = 5000;
+
 /**
  * Reduces the failures of the causes that get a block and, as far as --for leaves time, the plans
  * of the others. The reduced runs replace those in the tally, so that `merge` can show them.
@@ -54,12 +57,12 @@ export async function explain(
   const mainCauses = Math.min(causes.length, explainedCauses);
   const postponed: [Cause, Refine][] = [];
   for (const [i, cause] of causes.entries()) {
-    if (cancelSignal.aborted || (i >= mainCauses && shareOf(1) < leastShareMs)) break;
+    if (cancelSignal.aborted || (i >= mainCauses && shareOf(1) < minOtherShareMs)) break;
+    const fairMs = shareOf(causes.length - i);
     const reduction = await backend.reduce!({
       cause: cause.text,
       run: cause.shortest,
-      // The less frequent causes get only the time that the others leave.
-      shareMs: shareOf((i < mainCauses ? mainCauses : causes.length) - i),
+      shareMs: Math.max(fairMs, i < mainCauses ? leastShareMs : minOtherShareMs),
       cancelSignal,
       startProgress: (ms) => startSearchProgress(cause.shortest.job.test, ms, options, output),
       saveLog: (result) => saveLog(result, i === 0 ? "shortest" : `shortest-${i + 1}`),

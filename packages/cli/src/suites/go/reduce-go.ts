@@ -2,7 +2,7 @@ import { formatDuration } from "../../options/durations.ts";
 import { replayOfLog } from "../../options/invocation.ts";
 import type { Experiments } from "../../reduce/go/experiments.ts";
 import { prove } from "../../reduce/go/prove.ts";
-import { leastShareMs, type ReduceRequest, type Reduction } from "../../reduce/reduction.ts";
+import type { ReduceRequest, Reduction } from "../../reduce/reduction.ts";
 import type { Session } from "../request.ts";
 
 /** With --for, the time after the budget for the run that is shown. */
@@ -16,7 +16,7 @@ export function reduceGo(
 ): Promise<Reduction> {
   const { explainBudget, plan, slowLines } = options;
   const { job, log } = request.run;
-  const usualMs = Math.min(experiments.budgetMs(job.test), Math.max(request.shareMs, leastShareMs));
+  const usualMs = Math.min(experiments.budgetMs(job.test), request.shareMs);
   // A command with --plan or --slow-lines repeats what an earlier one has reduced.
   const budgetMs = slowLines ? 0 : (explainBudget ?? (plan ? 0 : usualMs));
   const again = log === undefined ? experiments.command(job, {}, 1) : replayOfLog(log);
