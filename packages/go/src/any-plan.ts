@@ -6,7 +6,12 @@ import { clusterLanguage } from "./servers/steps.ts";
 
 export { meanings } from "./lab/plans/steps.ts";
 export { type PlanSupport, planOf, planTestsIn, scenarioOf } from "./lab/plans/tests.ts";
-export { withFewerServers, withSimplerStep } from "./plans/smaller.ts";
+export {
+  fromLaterEpisodes,
+  withFewerServers,
+  withJoinedWaits,
+  withSimplerStep,
+} from "./plans/smaller.ts";
 export { asTaken, type TakenStep } from "./plans/taken.ts";
 export { formatPlan } from "./plans/text.ts";
 export { BadPlan, type Step };

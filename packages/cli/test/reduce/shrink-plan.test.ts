@@ -1,5 +1,7 @@
 // go-plans.test.ts shrinks the plans of real labs. Here the runs are made up, so that a failure is
 // as rare as the test needs it.
+import type { Variation } from "@raft-stress/go/variation";
+import { hashString32 } from "@raft-stress/harness/random";
 import { expect, it } from "vitest";
 import { shrinkPlan } from "../../src/reduce/go/shrink-plan.ts";
 import { noRuns, Trials } from "../../src/reduce/go/trials.ts";
@@ -54,4 +56,35 @@ it("gives up on a plan for real servers when nothing improves", async () => {
   expect(finding).toMatchObject({ type: "plan", size: { steps: 29 }, isUnfinished: false });
   // Trying every smaller plan would take more than 500 runs.
   expect(trials.runs).toBeLessThan(200);
+});
+
+it("shortens the plan of a race in real servers, beginning with its later steps", async () => {
+  const noise = "write:L:9 wait:7 kill:F wait:8 read:L start:F ".repeat(3);
+  const reached = `cluster:3 latency:9 ${noise}leader ${noise}leader pause:L ${noise}resume:L`;
+  const long = `${reached} wait:5 ${noise}heal`;
+  const tried: Variation[] = [];
+  const trials = new Trials({
+    job: { test: "TestClusterPauses", iteration: 0, seed },
+    cause: "race",
+    capacity: 1,
+    budgetMs: 3_600_000,
+    cancelSignal: new AbortController().signal,
+    onProgress() {},
+    async try(job, variation) {
+      const { plan = long } = variation;
+      tried.push(variation);
+      // Each change of the plan gives another run, of which a third fail with the right schedule.
+      const isLucky = long.startsWith(plan) || hashString32(plan + job.seed) % 3 === 0;
+      const fails = /latency.*pause.*resume/.test(plan) && job.seed.endsWith("01") && isLucky;
+      const causes = fails ? ["race"] : [];
+      const taken = reached.split(" ").map((_, position) => ({ position, atMs: 0, values: [] }));
+      const more = { virtualMs: 0, startOfDayMs: undefined, switches: undefined };
+      return { causes, earlyCauses: causes, taken, ...more };
+    },
+  });
+  await trials.begin();
+  const { finding } = await shrinkPlan(trials, long, () => expect.unreachable());
+  expect(tried[1]).toEqual({ plan: reached, skipsFinalChecks: true });
+  expect(finding.type === "plan" && finding.size.steps).toBeLessThanOrEqual(10);
+  expect(tried.at(-1)).not.toHaveProperty("skipsFinalChecks");
 });

@@ -19,6 +19,11 @@ export interface Meaning {
   readonly shrinksCount?: boolean;
   /** Whether two such steps in a row equal one step with the sum of their numbers. */
   readonly addsUp?: boolean;
+  /**
+   * For shrinking. A `setting` lasts until it is given again, an `episode` begins with a healthy
+   * cluster, and a `request` is the operation of a client.
+   */
+  readonly part?: "setting" | "episode" | "request";
   /** Whether it adds a server, which later steps can name. */
   readonly addsServer?: boolean;
   /** Returns what is wrong with values that have the right form, or undefined. */
@@ -31,6 +36,8 @@ export interface Language<Verb extends Meaning = Meaning> {
   readonly canDropServers: boolean;
   /** Shrinking gives up after this many runs without a smaller plan. By default it never does. */
   readonly shrinkPatience?: number;
+  /** Whether runs cost too much to measure the failure rate of a plan before it is short. */
+  readonly isCostly?: boolean;
   /** Remarks on the steps that a failed run has taken. */
   notes?(steps: readonly Step[]): readonly string[];
   /** The words for the letters that stand for servers. */

@@ -77,3 +77,33 @@ export function withSimplerStep(language: Language, steps: Plan, at: number): re
       .map((count) => replacing(1, [verb, ...step.slice(1).with(place - 1, String(count))])),
   ].filter((plan) => isValid(language, plan));
 }
+
+/** Joins waits that follow each other, which changes the time of no other step. */
+export function withJoinedWaits(language: Language, steps: Plan): Plan {
+  const joined: Step[] = [];
+  for (const step of steps) {
+    const [verb, number] = joined.at(-1) ?? [];
+    const sum: Step = [step[0], String(Number(number) + Number(step[1]))];
+    const { addsUp, values } = language.meanings[step[0]]!;
+    if (addsUp && verb === step[0] && Number(sum[1]) <= Number(values[0]![1]))
+      joined[joined.length - 1] = sum;
+    else joined.push(step);
+  }
+  return joined;
+}
+
+/** Returns the plans that begin at a later episode with its settings, the shortest first. */
+export function fromLaterEpisodes(language: Language, steps: Plan): readonly Plan[] {
+  const partOf = ([verb]: Step) => language.meanings[verb]!.part;
+  // A name, such as that of a workload, makes it another setting.
+  const keyOf = (step: Step) => String(step.slice(0, Math.max(1, step.length - 1)));
+  const plans = steps.flatMap((step, at) => {
+    if (partOf(step) !== "episode" || at === steps.length - 1) return [];
+    const settings = steps.slice(0, at).filter((each) => partOf(each) === "setting");
+    const latest = settings.filter(
+      (each, i) => !settings.slice(i + 1).some((later) => keyOf(later) === keyOf(each)),
+    );
+    return [[steps[0]!, ...latest, ...steps.slice(at + 1)]];
+  });
+  return plans.filter((plan) => isValid(language, plan)).reverse();
+}

@@ -25,39 +25,56 @@ const table = {
     words: (size) => `start ${size} server${size === "1" ? "" : "s"}; call the leader L`,
   },
   wait: { addsUp: true, values: [ms], words: (time) => `wait ${time} ms` },
-  leader: { values: [], words: () => "wait for a leader, and call it L" },
+  leader: { part: "episode", values: [], words: () => "wait for a leader, and call it L" },
   successor: { values: [], words: () => "wait until a server other than L is the leader" },
   load: {
+    part: "setting",
     values: [ms],
     words: (gap) => `from now on each client sends a request about every ${gap} ms`,
   },
   progress: { values: [], words: () => "a write must succeed while the faults last" },
-  overlap: { values: [], words: () => "from now on membership changes may overlap" },
-  quiet: { values: [], words: () => "stop the clients" },
+  overlap: {
+    part: "setting",
+    values: [],
+    words: () => "from now on membership changes may overlap",
+  },
+  quiet: { part: "setting", values: [], words: () => "stop the clients" },
   write: {
+    part: "request",
     shrinksCount: true,
     values: someAndCount,
     words: (set, count) =>
       `send ${count === "1" ? "one write" : `${count} writes at once`} to ${set}`,
   },
-  read: { values: some, words: (set) => `send one read to ${set}` },
+  read: { part: "request", values: some, words: (set) => `send one read to ${set}` },
   workload: {
+    part: "setting",
     values: ["name", ms],
     words: (name, gap) => `from now on each client of ${name} calls about every ${gap} ms`,
     method: "Workloads",
   },
   invoke: {
+    part: "request",
     shrinksCount: true,
     values: ["name", ...someAndCount],
     words: (name, set, count) =>
       `send ${count === "1" ? "one operation" : `${count} operations`} of ${name} to ${set}`,
     method: "Workloads",
   },
-  latency: { values: [ms], words: (time) => `packets take ${time} ms between all servers` },
+  latency: {
+    part: "setting",
+    values: [ms],
+    words: (time) => `packets take ${time} ms between all servers`,
+  },
   heal: { values: [], words: () => "heal all partitions and slow links" },
   start: { values: some, words: (set) => `start ${set}, if down` },
-  tornWrites: { values: [], words: () => "from now on a power loss may keep a part of a write" },
+  tornWrites: {
+    part: "setting",
+    values: [],
+    words: () => "from now on a power loss may keep a part of a write",
+  },
   looseFolders: {
+    part: "setting",
     values: [],
     words: () => "from now on a power loss may undo a rename until its folder is synced",
   },
@@ -81,6 +98,7 @@ export const clusterLanguage: Language<ClusterMeaning> = {
   // The user's file says how many servers there are.
   canDropServers: false,
   // A run of real servers costs at least ten times as much as one of a lab.
+  isCostly: true,
   shrinkPatience: 40,
   roles: Object.fromEntries([...clusterRoles].map((letter) => [letter, letter])),
   end: "heal all faults: each server must recover",

@@ -5,25 +5,15 @@ import {
   formatPlan,
   languageOf,
   parsePlan,
-  type Step,
   withFewerServers,
   withSimplerStep,
 } from "@raft-stress/go/plans";
-import type { ScheduleKind, Variation } from "@raft-stress/go/variation";
+import type { ScheduleKind } from "@raft-stress/go/variation";
 import { leaveOut } from "../leave-out.ts";
+import { type Candidate, hastily, readableSteps, type Steps, variationOf } from "./candidate.ts";
+import { cutPlan, untilFailure } from "./cut-plan.ts";
 import type { Finding } from "./finding.ts";
 import { type FailedRun, proofRuns, type Rate, type Trials } from "./trials.ts";
-
-type Steps = readonly Step[];
-
-/** A plan, and a seed with which it fails or has failed before the last change. */
-interface Candidate {
-  readonly steps: Steps;
-  readonly seed: string;
-  /** The kind of schedule of all its runs, if it needs one. */
-  readonly schedules?: ScheduleKind;
-  readonly slowLines?: string;
-}
 
 type Rated = Candidate & { readonly rate: Rate };
 
@@ -32,7 +22,6 @@ type Judge = (smaller: Candidate) => Promise<string | undefined>;
 
 /** The runs with which the rate of a plan is estimated. */
 const sampleRuns = 8;
-const readableSteps = 10;
 /** The schedules that let goroutines of one server overtake each other. */
 const racyKinds: readonly ScheduleKind[] = ["starts", "locks", "stalls"];
 
@@ -51,23 +40,10 @@ export async function shrinkPlan(
   findLines: FindLines,
 ): Promise<Searched> {
   const first = parsePlan(plan);
-  let best = await strengthened(trials, { steps: first, seed: trials.job.seed }, sampleRuns);
-  if (!mostlyFails(best.rate)) {
-    // The seed mostly fails again, so this takes one run for each try. What is left often fails
-    // with more seeds, because nothing disturbs it.
-    const lucky = await pass(trials, best, failsOnce(trials, 1));
-    const small = await strengthened(trials, lucky, 2 * sampleRuns);
-    // If both plans rarely fail, take the shorter one.
-    if (small.rate.failed > 1 || best.rate.failed < 2) best = small;
-  }
-  const { rate } = best;
-  const judge = rate.failed < 2 ? failsOnce(trials, sampleRuns) : failsAsOften(trials, rate);
-  let least = await pass(trials, best, judge);
-  // A few more runs to check a fix are a fair price for a plan that one can read.
-  if (mostlyFails(rate) && least.steps.length > readableSteps)
-    least = await pass(trials, least, failsAsOften(trials, { failed: 1, runs: 3 }));
+  const whole = { steps: first, seed: trials.job.seed };
+  const least = await (languageOf(first).isCostly ? shrinkCostly : shrinkCheap)(trials, whole);
   const isUnfinished = trials.isSearchOver;
-  const last = await rateOf(trials, least, proofRuns, variationOf);
+  const last = await rateOf(trials, least, proofRuns, variationOf(least));
   const sizeOf = ({ length }: Steps) => ({ steps: length, stepsBefore: first.length });
   const replay = { variation: variationOf(least), seeds: [least.seed, ...last.seeds] };
   const refine = async () => {
@@ -78,6 +54,42 @@ export async function shrinkPlan(
     finding: { type: "plan", replay, size: sizeOf(least.steps), rate: last, isUnfinished },
     refine: mostlyFails(last) || isUnfinished ? undefined : refine,
   };
+}
+
+async function shrinkCheap(trials: Trials, whole: Candidate): Promise<Candidate> {
+  let best = await strengthened(trials, whole, sampleRuns);
+  if (!mostlyFails(best.rate)) {
+    // The seed mostly fails again, so this takes one run for each try. What is left often fails
+    // with more seeds, because nothing disturbs it.
+    const lucky = await pass(trials, best, failsOnce(trials, 1));
+    const small = await strengthened(trials, lucky, 2 * sampleRuns);
+    // If both plans rarely fail, take the shorter one.
+    if (small.rate.failed > 1 || best.rate.failed < 2) best = small;
+  }
+  return keepingRate(trials, best);
+}
+
+/** Makes the plan short first, and spends the time that is left on its failure rate. */
+async function shrinkCostly(trials: Trials, whole: Candidate): Promise<Candidate> {
+  const reached = await untilFailure(trials, whole);
+  const cut = await cutPlan(trials, reached);
+  if (trials.isSearchOver) return cut;
+  const short = await strengthened(trials, cut, sampleRuns);
+  if (mostlyFails(short.rate) || cut === reached || trials.usedShare > 1 / 3)
+    return keepingRate(trials, short);
+  // A cut may have been accepted by luck, although the plan had mostly failed before.
+  const rate = await rateOf(trials, reached, sampleRuns);
+  const other = mostlyFails(rate) && (await keepingRate(trials, { ...reached, rate }));
+  const isShort = other && other.steps.length <= Math.max(readableSteps, cut.steps.length);
+  return isShort ? other : keepingRate(trials, short);
+}
+
+async function keepingRate(trials: Trials, { rate, ...from }: Rated): Promise<Candidate> {
+  const judge = rate.failed < 2 ? failsOnce(trials, sampleRuns) : failsAsOften(trials, rate);
+  const least = await pass(trials, from, judge);
+  // A few more runs to check a fix are a fair price for a plan that one can read.
+  if (!mostlyFails(rate) || least.steps.length <= readableSteps) return least;
+  return pass(trials, least, failsAsOften(trials, { failed: 1, runs: 3 }));
 }
 
 /** A plan that fails seldom may need a late goroutine. With that, it may need fewer steps. */
@@ -96,22 +108,14 @@ async function withSlowLines(trials: Trials, own: Candidate, findLines: FindLine
   return (smaller.steps.length < own.steps.length && (await proven(smaller))) || found;
 }
 
-function variationOf({ steps, schedules, slowLines }: Candidate): Variation {
-  return {
-    plan: formatPlan(steps),
-    ...(schedules && { schedules }),
-    ...(slowLines && { slowLines, schedules: "in-turn" }),
-  };
-}
-
-/** The search need not wait for the end of a livelock. The rate that is shown must. */
-function hastily(candidate: Candidate): Variation {
-  return { ...variationOf(candidate), stopsLivelockEarly: true };
-}
-
-function rateOf(trials: Trials, candidate: Candidate, runs: number, how = hastily): Promise<Rate> {
+function rateOf(
+  trials: Trials,
+  candidate: Candidate,
+  runs: number,
+  variation = hastily(trials, candidate),
+): Promise<Rate> {
   trials.stage = "trying the plan with new seeds";
-  return trials.count(how(candidate), trials.newSeeds(runs));
+  return trials.count(variation, trials.newSeeds(runs));
 }
 
 const mostlyFails = ({ failed, runs }: Rate) => failed > runs / 2;
@@ -142,7 +146,7 @@ async function strengthened(trials: Trials, own: Candidate, runs: number): Promi
 /** Takes a plan that fails with the last seed that failed, or with one of a few others. */
 function failsOnce(trials: Trials, tries: number): Judge {
   return (smaller) =>
-    trials.firstFailing(hastily(smaller), [smaller.seed, ...trials.newSeeds(tries - 1)]);
+    trials.firstFailing(hastily(trials, smaller), [smaller.seed, ...trials.newSeeds(tries - 1)]);
 }
 
 /**
@@ -156,7 +160,7 @@ function failsAsOften(trials: Trials, before: Pick<Rate, "failed" | "runs">): Ju
     // Two passes in a row are enough against a plan that should mostly fail.
     failed >= needed || failed + tries - runs < needed || (share > 0.5 && runs - failed * 3 >= 2);
   return async (smaller) => {
-    const rate = await trials.count(hastily(smaller), trials.newSeeds(tries), isDecided);
+    const rate = await trials.count(hastily(trials, smaller), trials.newSeeds(tries), isDecided);
     return rate.failed >= needed ? rate.seeds[0] : undefined;
   };
 }

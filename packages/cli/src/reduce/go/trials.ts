@@ -18,6 +18,8 @@ export interface Trial {
   readonly switches: Switches | undefined;
   /** The steps of its plan, with the servers that L and F stood for. */
   readonly taken?: readonly TakenStep[] | undefined;
+  /** The causes that a run with `skipsFinalChecks` would have too. */
+  readonly earlyCauses?: readonly string[] | undefined;
   /** Short hashes of the variables that it has read, by name. */
   readonly fingerprints?: Readonly<Record<string, string>> | undefined;
 }
@@ -136,6 +138,11 @@ export class Trials {
   hasCause(trial: Trial | undefined): trial is Trial {
     if (this.#countsPasses) return trial?.causes.length === 0;
     return trial?.causes.includes(this.#cause) ?? false;
+  }
+
+  /** Whether the failed run has had the cause before the final checks of real servers. */
+  get isEarly(): boolean {
+    return this.first.earlyCauses?.includes(this.#cause) ?? false;
   }
 
   /** Lets a search look for what makes runs pass: meanwhile, a pass counts as the cause. */
