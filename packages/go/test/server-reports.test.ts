@@ -141,12 +141,14 @@ it("a stall says which steps came before its first sign", () => {
   expect([plan!.length, planLinesBefore]).toEqual([4, 2]);
 });
 
-it("the failures of a workload are grouped by their format, or else by their message", () => {
-  const causeOf = (message: string, format: string) =>
-    failureOf([["failure", "workload", 0, ["queue", message, format]]]).cause;
-  expect(causeOf('"apple" came 2 times', "%q came %d times")).toBe(
-    "the workload queue fails: # came # times",
+it("the failures of a workload are grouped by their line and their masked message", () => {
+  const causeOf = (...texts: string[]) =>
+    failureOf([["failure", "workload", 0, ["queue", ...texts, "9\tq.f\t/q_test.go"]]]).cause;
+  expect(causeOf('"apple" came 2 times', "# came # times")).toBe(
+    "the workload queue fails: # came # times in q_test.go:9",
   );
   const testify = "\n\tError Trace:\tq_test.go:9\n\tError:      \t4 is not less than 3\n";
-  expect(causeOf(testify, "\n%s")).toBe("the workload queue fails: # is not less than #");
+  expect(causeOf(testify, "\n#")).toBe(
+    "the workload queue fails: # is not less than # in q_test.go:9",
+  );
 });

@@ -60,7 +60,8 @@ export function coveredLines(tally: Pick<Tally, "facts">): readonly string[] {
     ...workloads.map(
       ([name, { completed, duringFaults, incomplete }]) =>
         `The workload ${name} completed ${counted(completed, "operation")}, ` +
-        `${grouped(duringFaults)} of them during faults; ${grouped(incomplete)} more did not complete`,
+        `${grouped(duringFaults)} of them during faults; ` +
+        `${grouped(incomplete)} more did not complete`,
     ),
     ...(never.length > 0 ? [`Never happened in the passing runs: ${never.join("; ")}`] : []),
     ...(limits.length > 0 ? [`Not covered: ${limits.join("; ")}`] : []),

@@ -4,7 +4,9 @@ import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { sdkPackage } from "../../../go/src/assertions/sdk.ts";
 import { newDirectory, start } from "../support/command.ts";
+import { change } from "../support/plan-faults.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const fixture = fileOf("packages/go/test/fixtures/assertions");
@@ -15,7 +17,7 @@ async function expectAssertions(directory: string, ...more: string[]) {
   const { stdout, stderr } = await start([...args, ...more], { cwd });
   const text = stdout.replaceAll(/\s+/g, " ");
   expect(text, stderr).toMatch(/an assertion fails: never one .* details: i: 1, wait: 0x/);
-  expect(text).toMatch(/at: \S*all_test\.go:24 sdk\.AlwaysOrUnreachable/);
+  expect(text).toMatch(/at: \S*all_test\.go:24 /);
   expect(text).toContain("the test fails too");
   expect(text).toContain("1 passed, 1 failed");
   const summary = readFileSync(join(cwd, "lines.json"), "utf8").trim().split("\n").at(-1)!;
@@ -35,6 +37,18 @@ describe.runIf(has("go") && process.platform === "linux")("assertions in an ordi
     const { stdout } = await start(["--go", fixture, "-n", "1"], { cwd: newDirectory() });
     expect(stdout).toContain("the test fails too");
     expect(stdout).not.toMatch(/an assertion fails|Antithesis/);
+  });
+
+  it("are reported as a lost check if the hooks do not fit the SDK", async () => {
+    const cwd = newDirectory();
+    cpSync(fixture, cwd, { recursive: true });
+    await execa("go", ["mod", "vendor"], { cwd });
+    const file = join(cwd, "vendor", sdkPackage, "assert_noop.go");
+    change(file, "func Reachable(message string,", "func Reachable(message any,");
+    const args = ["--go", ".", "TestHolds", "-n", "1", "--assertions", "on", "--json", "-"];
+    const { stdout, stderr } = await start(args, { cwd });
+    expect(stderr).toMatch(/assertions are not checked, because the hooks do not fit/);
+    expect(stdout.trim().split("\n").at(-1)).toMatch(/"lostChecks":.*assertions/);
   });
 
   it.each([

@@ -118,6 +118,12 @@ describe.runIf(has("go") && process.platform === "linux")("etcd-io/raft", () => 
     expect(text).toMatch(/Not covered: .*Write-Ahead Rule, Member Changes, Log Members/);
   });
 
+  it("checks a node that a process stops and starts again", async () => {
+    const { text } = await run(folder, "kill:F", "starts-twice");
+    expect(text).toMatch(/\d\d invariants checked at every event, none violated/);
+    expect(text).not.toContain("more than one Raft node");
+  });
+
   it("finds a vote that the application does not persist", async () => {
     const { text } = await run(folder, "kill:all", "no-vote");
     expect(text).toContain("Stable Storage is violated by the state that the application restores");

@@ -65,13 +65,16 @@ describe.runIf(has("go") && process.platform === "linux")("a test file", () => {
 
     it("fails at the line of a check, and has its plan shrunk", async () => {
       const steps = "reset:L:F workload:idle:50 invoke:names:L:4 wait:100 kill:all";
-      const { text, exitCode } = await run("forgets-names", [
+      const { text, exitCode, cwd } = await run("forgets-names", [
         ...plan(steps),
         ...["--explain-budget", "1h"],
       ]);
       expect(text).toMatch(/the workload names fails: name\d has vanished/);
       expect(text).toMatch(/at: \S*workloads_test\.go:\d+ t\.Errorf\("%s has vanished"/);
       expect(text).toContain("--plan 'cluster:3 invoke:names:L:1 wait:100 kill:all'");
+      expect(readFileSync(join(cwd, "lines.json"), "utf8")).toMatch(
+        /"cause":"the workload names fails: # has vanished in workloads_test\.go:\d+"/,
+      );
       expect(exitCode).toBe(1);
     });
 
@@ -110,10 +113,14 @@ describe.runIf(has("go") && process.platform === "linux")("a test file", () => {
     });
 
     it("passes if that one is accepted, which hides no other failure", async () => {
-      const { cwd } = await run("asserts", restart);
-      await start(["accept", "logs", "--reason", "known"], { cwd });
-      expect((await run("asserts", [...restart, "-o", "again"], cwd)).exitCode).toBe(0);
-      const { text, exitCode } = await run("no-replay", [...restart, "-o", "other"], cwd);
+      // A command with --plan shows even accepted failures.
+      const kills = ["TestClusterKills"];
+      const { cwd } = await run("asserts", kills);
+      const accepted = await start(["accept", "logs", "--reason", "known"], { cwd });
+      expect(accepted.stdout, accepted.stderr).toContain("has 1 accepted failure");
+      const again = await run("asserts", [...kills, "-o", "again"], cwd);
+      expect(again.exitCode, again.text).toBe(0);
+      const { text, exitCode } = await run("no-replay", [...kills, "-o", "other"], cwd);
       expect([exitCode, text]).toEqual([1, expect.stringContaining("Replicas diverged")]);
     });
 

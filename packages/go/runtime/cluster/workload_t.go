@@ -27,13 +27,13 @@ func (t *workloadT) Logf(format string, values ...any) { t.log(fmt.Sprintf(forma
 func (t *workloadT) Fail()               { t.fail("", "") }
 func (t *workloadT) Error(values ...any) { t.fail(sprintln(values), "") }
 func (t *workloadT) Errorf(format string, values ...any) {
-	t.fail(fmt.Sprintf(format, values...), format)
+	t.fail(fmt.Sprintf(format, values...), patternOf(format, values))
 }
 
 func (t *workloadT) FailNow()            { t.fail("", ""); runtime.Goexit() }
 func (t *workloadT) Fatal(values ...any) { t.fail(sprintln(values), ""); runtime.Goexit() }
 func (t *workloadT) Fatalf(format string, values ...any) {
-	t.fail(fmt.Sprintf(format, values...), format)
+	t.fail(fmt.Sprintf(format, values...), patternOf(format, values))
 	runtime.Goexit()
 }
 
@@ -55,6 +55,22 @@ func (t *workloadT) Helper() {
 
 func sprintln(values []any) string { return strings.TrimSuffix(fmt.Sprintln(values...), "\n") }
 
+type mask struct{}
+
+func (mask) Format(to fmt.State, _ rune) { fmt.Fprint(to, "#") }
+
+// patternOf formats a message without its values, except for errors, which tell failures apart.
+func patternOf(format string, values []any) string {
+	masked := make([]any, len(values))
+	for i, value := range values {
+		masked[i] = mask{}
+		if err, ok := value.(error); ok {
+			masked[i] = err
+		}
+	}
+	return fmt.Sprintf(format, masked...)
+}
+
 func (t *workloadT) log(text string) {
 	if t.server < 0 {
 		t.c.say("check of %s: %s", t.workload, text)
@@ -67,14 +83,14 @@ func (t *workloadT) log(text string) {
 }
 
 // fail must be called directly by a method of testing.TB. The first failure decides the run.
-func (t *workloadT) fail(message, format string) {
+func (t *workloadT) fail(message, pattern string) {
 	c := t.c
 	// The servers are being killed at the end, which a watch may take for an error.
 	if with(c, func() bool { return c.isOver }) {
 		return
 	}
 	c.locked(func() { c.hasWorkloadFailed = true })
-	details := append([]string{t.workload, message, format}, t.callers()...)
+	details := append([]string{t.workload, message, pattern}, t.callers()...)
 	c.say("the workload %s fails: %s", t.workload, message)
 	c.failing.Do(func() {
 		c.tell("failure", "workload", t.server, details)

@@ -71,12 +71,10 @@ const checkers: readonly Checker<Results>[] = [
     blackBox.failure?.kind === "race" || isMistake(blackBox.failure) ? blackBox : undefined,
   // A violation is closer to the bug than what the clients saw.
   (results) => violated(results.hooked?.failure, results),
-  ({ blackBox, assertions }) => {
-    const verdict = withAssertions(blackBox, assertions);
-    return verdict.failure && verdict;
+  ({ blackBox, hooked, assertions }) => {
+    const failure = blackBox.failure ? undefined : hooked?.tornVote;
+    return withAssertions(failure ? { outcome: "fail", failure } : blackBox, assertions);
   },
-  (results) => violated(results.hooked?.tornVote, results),
-  ({ blackBox }) => blackBox,
 ];
 
 export function serversReader(

@@ -1,33 +1,35 @@
 // Describes how one of the user's workloads has failed a run.
 import { assertionLines } from "../verdict/assertions.ts";
-import { parseFrame } from "../verdict/frames.ts";
+import { lineOf, moduleFrames, parseFrame } from "../verdict/frames.ts";
 import { stackSites } from "../verdict/sites.ts";
 import type { ClusterFailure } from "./failure.ts";
 import { patternOf, seconds, shownLine } from "./log-lines.ts";
 import type { ClusterRecord } from "./record.ts";
 
 const maxExcerptLines = 8;
-const formatVerb = /%[-+# 0]*(?:\[\d+\])?[\d*]*(?:\.[\d*]*)?[a-zA-Z]/g;
 
 /** The workload has called t.Error or t.Fatal. */
 export function workloadFailure({ end }: ClusterRecord): ClusterFailure {
   const { server, details, atMs } = end!;
-  const [name, message = "", format = "", ...callers] = details;
+  const [name, message = "", masked = "", ...callers] = details;
   const [first, ...others] = assertionLines(message);
   const text = first || "it calls t.Fail without a message";
-  // The format groups runs better than any masking of values could. That of testify is just "%s".
-  const words = format.trim().split("\n", 1)[0]!.replace(formatVerb, "#");
+  // The driver has masked the arguments of a format. That of testify leaves no words then.
+  const words = masked.trim().split("\n", 1)[0]!;
+  const frames = callers.map(parseFrame);
+  const [own = frames[0]] = moduleFrames(frames);
+  const location = own && lineOf(own);
   const pattern = patternOf(/\p{L}{2}/u.test(words) ? words : text);
   const where = server < 0 ? "in its Check" : `in a call through S${server}`;
   return {
-    id: { check: "workload", component: name, message: pattern },
-    cause: `the workload ${name} fails: ${pattern}`,
+    id: { check: "workload", component: name, location, message: pattern },
+    cause: `the workload ${name} fails: ${pattern}${location ? ` in ${location}` : ""}`,
     headline: `the workload ${name} fails: ${text.length > 300 ? shownLine(text) : text}`,
     reason: `${text}\nit reported this at ${seconds(atMs)}, ${where}`,
     excerpt: others.slice(0, maxExcerptLines),
     atMs,
     suspectDisks: [{ sinceMs: 0 }],
-    sites: stackSites(callers.map(parseFrame)),
+    sites: stackSites(frames),
   };
 }
 

@@ -20,8 +20,13 @@ export function withWorkloads(
     const gapMs = w.ms(0.1, 1);
     // Steady load can hide a bug, for example by causing a newer snapshot.
     const isSteady = w.chance(60);
+    let isRunning = false;
     return steps.map(([verb, set = "", count], at) => {
-      if (at === 0 || verb === (isSteady ? "quiet" : "load")) w.add("workload", name, gapMs);
+      isRunning &&= verb !== "quiet";
+      if (!isRunning && (at === 0 || isSteady || verb === "load")) {
+        w.add("workload", name, gapMs);
+        isRunning = true;
+      }
       if (verb === "write" && w.chance(isSteady ? 25 : 75))
         w.add("invoke", name, set, w.about(1, Math.min(Number(count), 8)));
       return w.steps.splice(0);

@@ -24,3 +24,11 @@ export function assertionFacts(
     ),
   ];
 }
+
+/** Reports whether assertions should have counted in a run, but a binary has no hooks for them. */
+export function lacksAssertions(
+  { assertions }: Pick<GoRun, "assertions">,
+  binaries: readonly AssertionFacts[],
+): boolean {
+  return assertions !== undefined && binaries.some(({ whyNoAssertions }) => whyNoAssertions);
+}

@@ -13,7 +13,7 @@ import { awaitInterrupt } from "../../terminal/interrupt.ts";
 import { parseLabLine } from "../output/lab-line.ts";
 import { RunLog } from "../output/run-log.ts";
 import { filesOf, type Scratch } from "../process/run-folder.ts";
-import { assertionFacts } from "./assertion-facts.ts";
+import { assertionFacts, lacksAssertions } from "./assertion-facts.ts";
 import type { ClusterRuns } from "./cluster/cluster-runs.ts";
 import { factsOf } from "./run-facts.ts";
 
@@ -167,6 +167,7 @@ export class VirtualRuns {
     const lostChecks = [
       ...(lacksDetector ? ["the race detector"] : []),
       ...(run.fault === undefined ? [] : ["the invariant checks"]),
+      ...(lacksAssertions(run, this.#runner.binaries) ? ["assertions"] : []),
     ];
     // In a failed run, the tester's line is about an earlier part of the test.
     const { seconds = (run.virtualMs ?? 0) / 1000, ...lab } =

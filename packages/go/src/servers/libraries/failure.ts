@@ -2,7 +2,6 @@
 import { basename } from "node:path";
 import type { InvariantViolation } from "@raft-stress/harness/invariants";
 import type { RaftEvent } from "../../raft/event.ts";
-import { siteOf } from "../../verdict/sites.ts";
 import type { ClusterFailure } from "../failure.ts";
 import { blame, type Context, lossIn, separateClusters } from "./blame.ts";
 import { framesOf, functionOf, shownFrames } from "./sites.ts";
@@ -28,17 +27,13 @@ export function failureOf(violation: InvariantViolation, context: Context): Clus
   const id = { ...details.id, component: detail ? `${component} (${detail})` : component };
   const cause = `${details.cause} ${culprit}${detail ? ` (${detail})` : ""}`;
   const writes = storageOf === undefined ? racingWrites(violation, context) : [];
-  const shown = [...writes.map(({ step }) => step), ...details.evidence, ...(lead ? [lead] : [])]
+  const shown = [...writes, ...details.evidence, ...(lead ? [lead] : [])]
     .filter(
       (step, at, all) =>
         all.findIndex(({ event }) => event === step.event) === at ||
         (writes.length === 0 && step !== lead),
     )
     .sort((a, b) => a.event - b.event);
-  // The callers show that the writes come from different goroutines.
-  const writeSites = writes.flatMap(({ frames }) =>
-    frames.slice(0, 2).map((frame, i) => siteOf(i === 0 ? "write" : "from", frame)),
-  );
   const steps = shown.map((step) => {
     const [frame] = shownFrames(byNumber.get(step.event)?.report, context.library);
     // Only a Raft in TypeScript has that method.
@@ -55,7 +50,7 @@ export function failureOf(violation: InvariantViolation, context: Context): Clus
     event: number,
     atMs: report.atMs,
     explanation: { sentence: reason, facts, steps },
-    sites: writeSites.length > 0 ? writeSites : sites,
+    sites,
     suspectDisks: storageOf === undefined ? [] : [{ server: storageOf, sinceMs: 0 }],
   };
 }
@@ -98,9 +93,10 @@ function racingWrites(violation: InvariantViolation, { byNumber, number }: Conte
   const highest = Math.max(...writes.map(({ term }) => term));
   if (last === undefined || last.term === highest) return [];
   return [writes.find(({ term }) => term === highest)!, last].map(({ event, report, term }) => {
-    const [frame] = framesOf(report);
+    // The callers show that the writes come from different goroutines.
+    const calls = framesOf(report).slice(0, 2).map(functionOf).join(" from ");
     const verb = isOnDisk ? `persisted term ${term}` : `set its term to ${term}`;
-    const text = `S${server} ${verb}${frame ? ` in ${functionOf(frame)}` : ""}`;
-    return { step: { event, atMs: report.atMs, server, text }, frames: framesOf(report) };
+    const text = `S${server} ${verb}${calls && ` in ${calls}`}`;
+    return { event, atMs: report.atMs, server, text };
   });
 }

@@ -105,7 +105,7 @@ function complaintOf({ path }: ClusterFile, failure: RunFailure, run: GoRun): st
       `  ${headline.replace(" after the faults", "")}`,
       `  ${reason.split("\n").at(-1)}`,
       ...sites.map(({ role, place, source = "" }) => `  ${role}: ${place}  ${source}`),
-      "Check the workload, or leave it out with --workloads.",
+      "Either the workload or the system is wrong. --workloads can leave that workload out.",
       ...(run.cluster.end.kind === "stalled" ? lastLines(run) : []),
     ].join("\n");
   // The servers' last lines would be from long after the read.
