@@ -2,7 +2,7 @@
 import type { CoveredEvent, WorkloadCounts } from "@raft-stress/go/cluster-verdict";
 import { distinct, runsOf } from "../results/facts.ts";
 import type { Tally } from "../results/tally.ts";
-import { counted, grouped } from "../terminal/text.ts";
+import { grouped } from "../terminal/text.ts";
 
 const words: Readonly<Record<CoveredEvent, readonly [one: string, many: string]>> = {
   acknowledgedWrites: ["acknowledged write", "acknowledged writes"],
@@ -59,7 +59,8 @@ export function coveredLines(tally: Pick<Tally, "facts">): readonly string[] {
     ...(seen.length > 0 ? [`The passing runs covered ${seen.join(", ")}`] : []),
     ...workloads.map(
       ([name, { completed, duringFaults, incomplete }]) =>
-        `The workload ${name} completed ${counted(completed, "operation")}, ` +
+        `The workload ${name} completed ` +
+        `${grouped(completed)} operation${completed === 1 ? "" : "s"}, ` +
         `${grouped(duringFaults)} of them during faults; ` +
         `${grouped(incomplete)} more did not complete`,
     ),

@@ -83,7 +83,7 @@ describe.runIf(has("go") && process.platform === "linux")("hashicorp/raft", () =
   });
 
   it("names a store that changes entries, and keeps the old cause if skipped", async () => {
-    const plan = "write:L:40 wait:300 write:L:40 wait:300 write:L:5 wait:300";
+    const plan = "write:L:70 wait:300 write:L:70 wait:300 write:L:5 wait:300";
     const { text, cause } = await run(folder, plan, "wrong-data");
     expect(cause).toBe("Log Matching is violated by the LogStore *main.faultyStore");
     expect(text).toContain("the run also failed another check: Replicas diverged");

@@ -113,8 +113,8 @@ describe.runIf(has("go") && process.platform === "linux")("a test file", () => {
     });
 
     it("passes if that one is accepted, which hides no other failure", async () => {
-      // A command with --plan shows even accepted failures.
-      const kills = ["TestClusterKills"];
+      // A command that repeats one run or one plan shows even accepted failures.
+      const kills = ["TestClusterKills", "-n", "2"];
       const { cwd } = await run("asserts", kills);
       const accepted = await start(["accept", "logs", "--reason", "known"], { cwd });
       expect(accepted.stdout, accepted.stderr).toContain("has 1 accepted failure");
