@@ -32,6 +32,8 @@ export interface CommandOptions {
   goNames: List;
   engine: "auto" | "native" | "wasm";
   plan: string;
+  workloads: List;
+  assertions: "auto" | "on" | "off";
   schedules: List;
   slowLines: List;
   maxStall: Duration;
