@@ -27,7 +27,7 @@ interface LargestRun {
 }
 
 /** Runs in which a test passed only on a retry. For a command, those with any such test. */
-export interface FlakyRuns {
+interface FlakyRuns {
   readonly count: number;
   /** Why an attempt failed in one of them, and the log of that run. */
   readonly reason: string;

@@ -58,8 +58,3 @@ export function testPosition(own: Goroutine | undefined): CodePosition | undefin
 export function testSites(own: Goroutine | undefined): readonly Site[] {
   return own === undefined ? [] : stackSites(framesOfTest(own));
 }
-
-/** Returns `whereIs` for the stacks in the output of a run. */
-export function whereTestIs(output: string, test: string): string {
-  return whereIs(testGoroutine(lastGoroutines(output), test));
-}

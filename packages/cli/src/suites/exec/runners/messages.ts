@@ -103,7 +103,7 @@ const frame =
 export const isGeneralSummary = (summary: string) =>
   /^(?:(?:test )?(?:fail\w*|error))?\W*$/i.test(summary);
 
-export function errorWithStack(text: string, summary: string): Message {
+function errorWithStack(text: string, summary: string): Message {
   const stack = placesOf(text, frame);
   const message = (
     stack.length > 0 ? text.slice(0, text.search(/^[ \t]*(?:at|❯) /m)) : text
