@@ -1,4 +1,4 @@
-// fixtures/runners has small projects, and what Cargo 1.95 and pytest 9.2 printed for them.
+// fixtures/runners has small projects, and the output of Cargo 1.95, pytest 9.2 and gotestsum 1.13.
 import { cpSync, readFileSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { verdict } from "@raft-stress/harness/failure";
@@ -118,6 +118,19 @@ describe("pytest", () => {
     expect(failuresIn(text, ledger)[0]!.cause).toBe(`Empty in ${file}:7 from ${file}:11`);
   });
 
+  it("tells the lines of a test apart at which the tested code raises one error", () => {
+    const frames = [`${file}:11`, "log.py:4", "log.py:3", "log.py:2"];
+    const cwd = project({ [file]: "", "log.py": "" });
+    const text = `${frames.map((frame) => `${frame}: in f\n`).join("")}E   KeyError`;
+    expect(failuresIn(text, new Project(cwd))).toMatchObject([
+      {
+        cause: `KeyError in log.py:2 from ${file}:11`,
+        broadCause: "KeyError in log.py:2",
+        sites: [{}, {}, { place: expect.stringMatching(/test_raft.py:11$/) }],
+      },
+    ]);
+  });
+
   it("shows where a test hangs", () => {
     const output = [
       "Current thread 0x00007f (most recent call first):",
@@ -127,6 +140,37 @@ describe("pytest", () => {
     const whole = verdict("timeout", { id: { check: "timeout" }, cause: "still running" });
     const { failure } = judgeRun({ whole, output, exitCode: undefined, timedOut: true }, ledger);
     expect(failure!.cause).toBe(`still running in test_elects (${file}:11)`);
+  });
+});
+
+describe("a Go test", () => {
+  it("fails with its first error, or else with that of a subtest or its parent's panic", () => {
+    const [term, panic] = [
+      "table_test.go:16: wrong term",
+      "panic: no log in ledger.TestPanics.func1 (table_test.go:26)",
+    ];
+    expect(outcomes(judged("", 1, parsed(recorded("gotestsum.xml"))).reported!.cases)).toEqual({
+      "ledger > TestTearsDown": "table_test.go:8: entry lost",
+      "ledger > TestTable": term,
+      "ledger > TestTable/outer": term,
+      "ledger > TestTable/outer/fails": term,
+      "ledger > TestTable/passes": "passed",
+      "ledger > TestBoth": "table_test.go:22: not closed",
+      "ledger > TestBoth/fails": "table_test.go:21: wrong index",
+      "ledger > TestPanics": panic,
+      "ledger > TestPanics/inner": panic,
+    });
+  });
+
+  it("is not identified by a line of t.Log without a report either", { tags: "ci" }, async () => {
+    const lines = ["table_test.go:8: entry lost", "table_test.go:6: tearing down"];
+    const output = `--- FAIL: TestTearsDown (0.00s)\n${lines.map((it) => `    ${it}\n`).join("")}`;
+    const cwd = project({
+      "table_test.go": recorded("table_test.go"),
+      "go.cjs": `console.log(${JSON.stringify(output)}); process.exitCode = 1;`,
+    });
+    const { stdout } = await start(["--exec", "node go.cjs", "-n", "1", "--json", "-"], { cwd });
+    expect(JSON.parse(stdout.split("\n")[1]!).cause).toBe(lines[0]);
   });
 });
 

@@ -2,7 +2,7 @@
 
 export { anyCause } from "./any-cause.ts";
 export { ginkgoFailure, goPanic, goRace, labFatal } from "./failure.ts";
-export { logCallsIn } from "./log-calls.ts";
+export { logCallsAmong, logCallsIn } from "./log-calls.ts";
 export { goTestFailure, type IsLog } from "./messages.ts";
 export {
   goSeconds,

@@ -2,21 +2,24 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { IsLog } from "./messages.ts";
 
-/**
- * Returns a function that reports whether a position in a Go package, such as `lab_test.go:17`,
- * calls `t.Log` or `t.Logf`. Go prints these messages in the same way as failures.
- */
+/** Returns `logCallsAmong` for the files of one package. */
 export function logCallsIn(directory: string): IsLog {
-  const files = new Map<string, readonly string[]>();
-  const linesOf = (file: string): readonly string[] => {
-    const lines = files.get(file) ?? read(join(directory, file));
-    files.set(file, lines);
-    return lines;
-  };
+  return logCallsAmong((name) => [join(directory, name)]);
+}
+
+/**
+ * Returns a function that reports whether a position in Go code, such as `lab_test.go:17`, calls
+ * `t.Log` or `t.Logf`. Go prints these messages in the same way as failures. `pathsOf` returns the
+ * files that may be meant by a name.
+ */
+export function logCallsAmong(pathsOf: (name: string) => readonly string[]): IsLog {
+  const files = new Map<string, readonly (readonly string[])[]>();
   return (place) => {
-    const [file, line] = place.split(":") as [string, string];
-    const text = linesOf(file)[Number(line) - 1];
-    return text === undefined ? undefined : /\.Logf?\(/.test(text);
+    const [name, line] = place.split(":") as [string, string];
+    const sources = files.get(name) ?? pathsOf(name).map(read);
+    files.set(name, sources);
+    const texts = sources.flatMap((lines) => lines[Number(line) - 1] ?? []);
+    return texts.length === 0 ? undefined : texts.some((text) => /\.Logf?\(/.test(text));
   };
 }
 

@@ -18,7 +18,7 @@ import type { Ending } from "../output/outcome.ts";
 import type { Judgement } from "../process/target.ts";
 import { printedReport, writtenReport } from "./run-report.ts";
 import { joinFailures, locatedFailures, narrowed } from "./runners/failures.ts";
-import { goTestExit } from "./runners/go-output.ts";
+import { goFailure, goTestExit } from "./runners/go-output.ts";
 import type { TestCase } from "./runners/junit-xml.ts";
 import { withPythonStack } from "./runners/python-hang.ts";
 import { readRemarks } from "./runners/remarks.ts";
@@ -102,10 +102,13 @@ function withUnnamedRetries(judged: Judgement, { unnamedRetries = 0 }: RunnerRep
 /** Replaces a guess at the cause of a command without results per test, if its output says more. */
 function withBetterCause(run: EndedRun, whole: Judgement, project: Project): Judgement {
   const { failure } = whole;
-  if (failure?.exitStatus === undefined || failure.id?.location !== undefined) return whole;
+  if (failure?.exitStatus === undefined) return whole;
   const output = plainText(run.output);
-  const better = locatedFailures(output, project)[0] ?? goTestExit(output);
-  if (better === undefined) return whole;
+  const location = failure.id?.location;
+  const better = location
+    ? goFailure(output, project)
+    : (locatedFailures(output, project)[0] ?? goTestExit(output));
+  if (better === undefined || (location && better.id.location === location)) return whole;
   return { ...whole, failure: narrowed(failure, [withStatus(better, failure.exitStatus)])[0]! };
 }
 

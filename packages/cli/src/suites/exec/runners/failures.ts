@@ -10,7 +10,7 @@ import { shownPath } from "@raft-stress/harness/results";
 import { readLines } from "../../../fingerprint/anchor.ts";
 import type { Project } from "../../../fingerprint/project.ts";
 import { noMessage } from "../../../results/cause-count.ts";
-import { goExit, knownFailure } from "./go-output.ts";
+import { goExit, goFailure, knownFailure } from "./go-output.ts";
 import {
   exceptionGroup,
   innerErrors,
@@ -34,7 +34,8 @@ export const withoutMessage: NewFailure = {
 export function failuresIn(text: string, project: Project, summary = ""): readonly RunFailure[] {
   // Go's output needs its own reader. Tools such as gotestsum copy it into their reports.
   const found = knownFailure(text);
-  if (found && /^\s*--- FAIL: /m.test(text)) return [{ kind: "failed", ...found }];
+  const ofGo = goFailure(text, project);
+  if (ofGo) return narrowed(found!, [ofGo]);
   const messages = outerErrors(text, summary);
   const formerCause = found?.id.location === undefined ? undefined : found.cause;
   const outer = messages.map((message, i) => ({
@@ -53,7 +54,7 @@ export function narrowed(
   broad: RunFailure,
   failures: readonly RunFailure[],
 ): readonly RunFailure[] {
-  const { cause, formerCause } = broad;
+  const { broadCause: cause = broad.cause, formerCause } = broad;
   return failures.map((failure) => ({
     kind: "failed",
     ...failure,
@@ -117,23 +118,30 @@ function failureOf({ text, stack }: Message, project: Project): NewFailure {
   const [headline, ...rest] = text.split("\n").filter((line) => line.trim() !== "");
   const own = stack.filter(({ file }) => project.find(file) !== undefined);
   const excerpt = excerptOf(rest);
-  const sites = own.slice(0, 3).map((each, i) => siteOf(i === 0 ? "at" : "from", each, project)!);
+  const shown = own.length > 3 ? [...own.slice(0, 2), own.at(-1)!] : own;
+  const sites = shown.map((each, i) => siteOf(i === 0 ? "at" : "from", each, project)!);
   const locations = locationsIn(own.length > 0 ? own : stack.slice(0, 1), project);
-  const { id, cause, reason } = causeOf(headline ?? noMessage.cause, {
-    location: locations.join(" from ") || undefined,
-  });
+  const causeAt = (...places: readonly string[]) =>
+    causeOf(headline ?? noMessage.cause, { location: places.join(" from ") || undefined });
+  const { id, cause, reason } = causeAt(...locations);
+  // 1.3.0 has added the caller only to a line of the tests.
+  const [inner, caller] = locations;
+  const broadCause = caller && !isOfTests(inner!) ? causeAt(inner!).cause : undefined;
   const location = locations.join(", ") || undefined;
   return {
     kind: "failed",
     id: headline ? { ...id, location } : location ? { location } : { check: noMessage.check },
     cause,
     reason,
+    ...(broadCause && { broadCause }),
     ...(excerpt.length > 0 && { excerpt }),
     ...(sites.length > 0 && { sites }),
   };
 }
 
-/** A helper of the tests fails at one line for all its callers, so the outermost one is added. */
+const isOfTests = (location: string) => /test|spec/i.test(location);
+
+/** A helper or a library fails at one line for all its callers, so the test's line is added. */
 function locationsIn(stack: readonly Place[], project: Project): readonly string[] {
   const [inner, ...callers] = new Set(
     stack.map(
@@ -141,7 +149,8 @@ function locationsIn(stack: readonly Place[], project: Project): readonly string
     ),
   );
   if (inner === undefined) return [];
-  return callers.length > 0 && /test|spec/i.test(inner) ? [inner, callers.at(-1)!] : [inner];
+  const caller = isOfTests(inner) ? callers.at(-1) : callers.findLast(isOfTests);
+  return caller === undefined ? [inner] : [inner, caller];
 }
 
 function excerptOf(all: readonly string[]): readonly string[] {

@@ -1,7 +1,27 @@
 // Any command may run Go tests. This is the only reader of --exec that needs the Go package.
+import { anyCause, type IsLog, logCallsAmong } from "@raft-stress/go/diagnose";
 import { lastError, type NewFailure } from "@raft-stress/harness/failure";
+import { hasEnd } from "../../../fingerprint/anchor.ts";
+import type { Project } from "../../../fingerprint/project.ts";
 
-export { anyCause as knownFailure } from "@raft-stress/go/diagnose";
+export { anyCause as knownFailure };
+
+const logCalls = new WeakMap<Project, IsLog>();
+
+/** Go names only the file of a message, so all files with that name are considered. */
+export function isLogCall(place: string, project: Project): boolean | undefined {
+  const isLog =
+    logCalls.get(project) ??
+    logCallsAmong((name) => project.files.filter((path) => hasEnd(path, name)));
+  logCalls.set(project, isLog);
+  return isLog(place);
+}
+
+/** Returns the first failure of a Go test, which only the sources tell from a line of `t.Log`. */
+export function goFailure(output: string, project: Project): NewFailure | undefined {
+  if (!/^\s*--- FAIL: /m.test(output)) return undefined;
+  return anyCause(output, (place) => isLogCall(place, project));
+}
 
 const goTrailer = /^(?:=== [A-Z]+ |exit status \d+$|FAIL(?:\t|$))/;
 

@@ -11,6 +11,7 @@ import {
   narrowed,
   withoutMessage,
 } from "./failures.ts";
+import { withSubtestFailures } from "./go-subtests.ts";
 import { childrenOf, failuresOf, type TestCase } from "./junit-xml.ts";
 import { isGeneralSummary } from "./messages.ts";
 import type { Remarks } from "./remarks.ts";
@@ -30,12 +31,13 @@ export function junitCases(cases: readonly TestCase[], context: Context): readon
     byName.set(name, namesakes);
     namesakes.push(each);
   }
-  return [...byName].flatMap(([name, namesakes]) => {
+  const all = [...byName].flatMap(([name, namesakes]) => {
     const results = namesakes.map(({ element }) => resultOf(name, element, context));
     return results.length > 1 && areOneTest(namesakes, results, context)
       ? joined(results)
       : results;
   });
+  return withSubtestFailures(all, context.project);
 }
 
 /** Elements with one name are either different tests, or the attempts and phases of one test. */
