@@ -95,7 +95,10 @@ export function whoIsStuck(
     if (end === "ended") return `${start}; a goroutine ${taken}, and ended without Unlock`;
     if (end === "itself") return `${start}; the same goroutine ${taken}`;
     const blocked = other && blockedText(other);
-    if (blocked) return `${start}; a goroutine ${taken}, and ${blocked}`;
+    // Each server has its own lock. If their holders call each other, that is a deadlock.
+    const servers = new Set(same.flatMap((it) => it.links.at(-1)!.server?.join() ?? []));
+    const where = servers.size > 1 ? "on each server, " : "";
+    if (blocked) return `${start}; ${where}a goroutine ${taken}, and ${blocked}`;
     const now = other && frameOf(other)?.name.split(".").at(-1);
     return `${start}; a goroutine ${taken}${now ? `, and is now in ${now}` : ""}`;
   });
