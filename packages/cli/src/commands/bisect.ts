@@ -2,7 +2,7 @@ import { resolve } from "node:path";
 import { type CommitRule, commitConfidence, commitRule } from "../bisect/commit-rule.ts";
 import { Repository } from "../bisect/repository.ts";
 import { WorkTree } from "../bisect/work-tree.ts";
-import { quoted } from "../options/invocation.ts";
+import { quoted } from "../options/shell.ts";
 import type { Options } from "../options/table.ts";
 import type { Counts } from "../results/significance.ts";
 import { formatRate } from "../results/statistics.ts";

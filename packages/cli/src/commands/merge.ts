@@ -4,6 +4,7 @@ import { recordNight } from "../history/changes.ts";
 import { wordFor } from "../jobs/select.ts";
 import { withTest } from "../options/invocation.ts";
 import { rangesOf, showShard } from "../options/shard.ts";
+import { shellWord } from "../options/shell.ts";
 import type { Options } from "../options/table.ts";
 import { checkReportFiles, openReportFiles } from "../report/report-files.ts";
 import { printResults } from "../report/reporting.ts";
@@ -102,7 +103,7 @@ function replayCommand(plan: ShardedCommand, name: string, seed: string): string
   const { replay = plan.replay, test = wordFor(name, plan.tests) } =
     plan.replays?.[plan.tests.findIndex((each) => each.name === name)] ?? {};
   const [start, end] = replay.split(` ${replayTest} `);
-  return withTest(start!, test, end!.replace(replaySeed, seed));
+  return withTest(start!, test, end!.replace(replaySeed, shellWord(seed)));
 }
 
 function read(directory: string): FoundShard {
@@ -123,7 +124,7 @@ function checkSamePlan(one: FoundShard, other: FoundShard, all: readonly FoundSh
     shards: plan.shard.count,
     tests: plan.tests.map(({ name }) => name).join(" "),
     // The machines may have raft-stress in different places.
-    command: plan.replay.replace(/\S*raft-stress(?:\.mjs)? /, ""),
+    command: plan.replay.replace(/^node .*?launch\.mjs["']? |\S*raft-stress(?:\.mjs)? /, ""),
     commit: isSameCode ? plan.commit?.replace(/-dirty$/, "") : plan.commit,
   });
   const expected = facts(one);

@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { shellWord } from "../options/shell.ts";
 import { isExternal, type Options } from "../options/table.ts";
 import { Arrivals } from "../remote/arrivals.ts";
 import { connectOrStart, hidePassword, redisTimeMs } from "../remote/broker.ts";
@@ -82,7 +83,7 @@ function withWorkers(
       const backend = await suite.start(session, order, logs);
       const { receiver, words, ...work } = await describe(session, backend, logs);
       const broker = await connectOrStart(options.redis, notify);
-      const url = broker.isOwn ? "" : ` --redis ${broker.url}`;
+      const url = broker.isOwn ? "" : ` --redis ${shellWord(broker.url)}`;
       notify(`raft-stress: start workers with: raft-stress worker${words}${url} -p N`);
       const { Queue } = await import("bullmq");
       const { timeoutMs, maxFailures } = goalOf(options);

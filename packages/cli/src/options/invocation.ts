@@ -1,14 +1,14 @@
 import { existsSync, readFileSync, realpathSync } from "node:fs";
-import { basename, delimiter, dirname, join, relative, resolve } from "node:path";
+import { basename, delimiter, dirname, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
-import { plainText } from "@raft-stress/harness/results";
 import { packageRoot } from "../bundles.ts";
 import { formatDuration } from "./durations.ts";
+import { shellWord } from "./shell.ts";
 import type { OptionSpec } from "./spec.ts";
 import { longName, type OptionName, type Options, optionTable } from "./table.ts";
 
 /** Returns the shell command that starts this program from the current directory. */
-function startedAs(): string {
+export function startedAs(): string {
   if (process.env.npm_command === "exec") return "npx raft-stress";
   const script = process.argv[1] ?? "";
   const name = basename(script);
@@ -26,7 +26,9 @@ function checkoutLauncher(): string | undefined {
   if (!existsSync(join(root, "pnpm-workspace.yaml")) || !existsSync(join(root, "raft-stress")))
     return undefined;
   const path = relative(process.cwd(), root);
-  if (process.platform === "win32") return `node ${shellWord(join(path, "scripts", "launch.mjs"))}`;
+  // Every shell of Windows accepts slashes here.
+  if (process.platform === "win32")
+    return `node ${shellWord(join(path, "scripts", "launch.mjs").replaceAll(sep, "/"))}`;
   return onPath(join(root, "raft-stress")) ? "raft-stress" : runnable(join(path, "raft-stress"));
 }
 
@@ -49,31 +51,11 @@ function runnable(path: string): string {
   return shellWord(path.includes("/") ? path : `./${path}`);
 }
 
-const plainWord = /^[\w./:=@%+,-]+$/;
-
-/** Quotes a word that a POSIX shell would split or expand. */
-export function quoted(word: string): string {
-  return plainWord.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
-}
-
-/**
- * Quotes a word of a command that the user copies. What would not be printed as it is, such as a
- * line break, is written as bytes in `$'...'`.
- */
-export function shellWord(word: string): string {
-  // cmd.exe knows only double quotes. Programs take a backslash before one for an escape.
-  if (process.platform === "win32" && !plainWord.test(word))
-    return `"${word.replaceAll(/\\+(?="|$)/g, "$&$&").replaceAll('"', '\\"')}"`;
-  if (!/[\n\t]|##\[/.test(word) && plainText(word) === word) return quoted(word);
-  const escaped = (text: string) =>
-    text === "\n" ? "\\n" : Buffer.from(text).toString("hex").replaceAll(/../g, "\\x$&");
-  return `$'${word.replaceAll(/[^ -~]|['\\#]/gu, escaped)}'`;
-}
-
 /** Adds the name of a test to a command line, at the end if it looks like an option. */
 export function withTest(start: string, test: string, end: string): string {
   const name = shellWord(test);
-  return test.startsWith("-") ? `${start} ${end} -- ${name}` : `${start} ${name} ${end}`;
+  if (test.startsWith("-")) return `${start} ${end} ${shellWord("--")} ${name}`;
+  return `${start} ${name} ${end}`;
 }
 
 /** Returns command-line words for those of the named options that differ from their defaults. */
@@ -126,7 +108,7 @@ export function externalReplayFor(
   const limit = optionWords(options, "timeout");
   return (test, seed, log) => {
     if (log !== undefined && exec?.includes("{iter}")) return replayOfLog(log);
-    return withTest(`${start}${what}`, test, `--seed ${seed} -n ${runs}${limit}`);
+    return withTest(`${start}${what}`, test, `--seed ${shellWord(seed)} -n ${runs}${limit}`);
   };
 }
 
@@ -158,7 +140,7 @@ export function runCommand(
     "tests",
     "skipInvariants",
   );
-  return `${[startedAs(), ...patterns.map(shellWord)].join(" ")}${words}`;
+  return `${[startedAs(), ...patterns.map((word) => shellWord(word))].join(" ")}${words}`;
 }
 
 /** Returns a function that builds the command line to repeat one run of a built-in test. */
@@ -174,7 +156,7 @@ export function replayCommandFor(options: Options): (test: string, seed: string)
     "checkDeterminism",
     "skipInvariants",
   );
-  return (test, seed) => withTest(start, test, `--seed ${seed} -n 1${words}`);
+  return (test, seed) => withTest(start, test, `--seed ${shellWord(seed)} -n 1${words}`);
 }
 
 /** Returns the version of this package. */

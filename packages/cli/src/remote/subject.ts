@@ -2,7 +2,8 @@
 // A worker runs only what its own command line names. From `serve` it takes the names of Go tests,
 // seeds, and the options in `sharedOptions`, none of which names a program or a file.
 import type { TestInfo } from "../jobs/select.ts";
-import { optionWords, shellWord } from "../options/invocation.ts";
+import { optionWords } from "../options/invocation.ts";
+import { shellWord } from "../options/shell.ts";
 import { longName, type OptionName, type Options, optionTable } from "../options/table.ts";
 import { fileList, unequal } from "../results/tested-files.ts";
 import type { SessionRequest } from "../suites/request.ts";

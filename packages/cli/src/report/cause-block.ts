@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import type { ShownEvent } from "@raft-stress/harness";
+import { userShell } from "../options/shell.ts";
 import type { Investigation } from "../reduce/reduction.ts";
 import { sumOf } from "../results/cause-count.ts";
 import { linesElsewhere } from "../results/other-lines.ts";
@@ -51,7 +52,7 @@ export function causeBlock(cause: Cause, options: ClosingOptions): readonly stri
     ...(log === undefined ? [] : [`  log:    ${log}`, ...filesBeside(log)]),
     `  replay: ${proof?.command ?? options.replayCommand(job.test, job.seed, log)}`,
     ...(shown.resume ? [`  resume: ${shown.resume}`] : []),
-    ...(external ? [`  exact:  ${external.command}`] : []),
+    ...(external && userShell() === "posix" ? [`  exact:  ${external.command}`] : []),
     ...(fix === undefined ? [] : labelled("fixed", fix, width)),
   ];
   const others = otherRunTexts(cause, shown).flatMap(({ text, log }) => [

@@ -2,7 +2,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ReportData, RunData } from "@raft-stress/report";
 import type { TestRates } from "../history/rates.ts";
-import { ownVersion, shellWord } from "../options/invocation.ts";
+import { ownVersion } from "../options/invocation.ts";
+import { shellWord } from "../options/shell.ts";
 import type { Investigation, Investigations } from "../reduce/reduction.ts";
 import { endOfLog } from "../results/log-end.ts";
 import { orRemove } from "../results/log-store.ts";
@@ -41,7 +42,7 @@ export async function writeReportFile(parts: ReportParts): Promise<string | unde
 function reportData(parts: ReportParts): ReportData {
   const { session, tally } = parts;
   return {
-    command: ["raft-stress", ...process.argv.slice(2).map(shellWord)].join(" "),
+    command: ["raft-stress", ...process.argv.slice(2).map((word) => shellWord(word))].join(" "),
     version: `raft-stress ${ownVersion()}, Node ${process.versions.node}`,
     subject: session.subject,
     createdAtMs: Date.now(),

@@ -1,6 +1,7 @@
 import type { Simulation, Variation } from "@raft-stress/go";
 import type { ClockKind, RunSettings } from "@raft-stress/harness";
-import { ownVersion, shellWord } from "../options/invocation.ts";
+import { ownVersion } from "../options/invocation.ts";
+import { shellWord } from "../options/shell.ts";
 import type { RunResult } from "./run-result.ts";
 
 /** The options of an external command, for its replay. */
@@ -96,7 +97,10 @@ export function formatLogHeader(
       `raft-stress ${ownVersion()}, node ${process.versions.node}, v8 ` +
       `${process.versions.v8}, ${process.platform} ${process.arch}`,
     directory,
-    flags: process.argv.slice(2).map(shellWord).join(" "),
+    flags: process.argv
+      .slice(2)
+      .map((word) => shellWord(word))
+      .join(" "),
     outcome: result.outcome,
     excused: result.excused,
     cause: failure?.cause,

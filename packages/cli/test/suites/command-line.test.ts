@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { quoted } from "../../src/options/invocation.ts";
+import { quoted } from "../../src/options/shell.ts";
 import { fillIn, splitWords } from "../../src/suites/exec/command-line.ts";
 
 describe("the words of --exec", () => {

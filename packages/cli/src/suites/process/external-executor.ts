@@ -2,7 +2,7 @@ import { setImmediate } from "node:timers/promises";
 import { goSeconds } from "@raft-stress/go/diagnose";
 import type { Job } from "@raft-stress/harness";
 import type { RunOrder } from "../../jobs/order.ts";
-import { shellWord } from "../../options/invocation.ts";
+import { shellWord } from "../../options/shell.ts";
 import { environmentName, type Options } from "../../options/table.ts";
 import { flakyCases } from "../../results/cases.ts";
 import type { Fact } from "../../results/facts.ts";
@@ -217,14 +217,16 @@ function ownFolders({ temporary, artifacts }: RunFolder): Readonly<Record<string
   return { TMPDIR: temporary, TEMP: temporary, TMP: temporary, RAFT_STRESS_ARTIFACTS: artifacts };
 }
 
-/** Returns a shell command that starts the same process, without variables for removed folders. */
+/**
+ * Returns a POSIX shell command that starts the same process, without variables for removed
+ * directories. cmd and PowerShell cannot set variables for a single command.
+ */
 function commandText(
   { file, args, directory }: Launch,
   runVariables: Readonly<Record<string, string>>,
 ): string {
-  const variables = Object.entries(runVariables).map(
-    ([name, value]) => `${name}=${shellWord(value)}`,
-  );
-  const command = [...variables, shellWord(file), ...args.map(shellWord)].join(" ");
-  return directory === process.cwd() ? command : `(cd ${shellWord(directory)} && ${command})`;
+  const word = (text: string) => shellWord(text, "posix");
+  const variables = Object.entries(runVariables).map(([name, value]) => `${name}=${word(value)}`);
+  const command = [...variables, word(file), ...args.map(word)].join(" ");
+  return directory === process.cwd() ? command : `(cd ${word(directory)} && ${command})`;
 }

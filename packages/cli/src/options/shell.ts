@@ -1,0 +1,72 @@
+// Quotes the words of the commands that raft-stress prints, for the shell that they are pasted into.
+import { plainText } from "@raft-stress/harness/results";
+
+/** `powershell` is Windows PowerShell 5.1, and `pwsh` is PowerShell 7. */
+export type Shell = "posix" | "cmd" | "powershell" | "pwsh";
+
+/**
+ * Guesses the shell that started this process. Git Bash sets MSYSTEM, and each PowerShell adds the
+ * user's module directory to PSModulePath. A wrong guess rarely matters on Windows: words without
+ * `"`, `$`, `%` or a backtick are quoted alike for cmd and PowerShell.
+ */
+export function userShell(
+  platform = process.platform,
+  { MSYSTEM, PSModulePath = "" }: NodeJS.ProcessEnv = process.env,
+): Shell {
+  if (platform !== "win32" || MSYSTEM) return "posix";
+  if (/\\PowerShell\\Modules/i.test(PSModulePath)) return "pwsh";
+  const ofUser = /(?<!\\Program Files(?: \(x86\))?)\\WindowsPowerShell\\Modules/i;
+  return ofUser.test(PSModulePath) ? "powershell" : "cmd";
+}
+
+/** Quotes a word, unless the shell passes it to a program unchanged. */
+export function shellWord(word: string, shell = userShell()): string {
+  if (shell === "posix") return posixWord(word);
+  if (plainOnWindows.test(word)) return word;
+  return shell === "cmd" ? cmdWord(word) : powerShellWord(word, shell);
+}
+
+/** Quotes a word for /bin/sh, on every system. zsh expands a word that begins with `=`. */
+export function quoted(word: string): string {
+  return /^(?!=)[\w./:=@%+,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+}
+
+/** What would not be printed as it is, such as a line break, is written as bytes in `$'...'`. */
+function posixWord(word: string): string {
+  if (!/[\n\t]|##\[/.test(word) && plainText(word) === word) return quoted(word);
+  const escaped = (text: string) =>
+    text === "\n" ? "\\n" : Buffer.from(text).toString("hex").replaceAll(/../g, "\\x$&");
+  return `$'${word.replaceAll(/[^ -~]|['\\#]/gu, escaped)}'`;
+}
+
+/**
+ * An option, or a word without syntax. PowerShell reads `a,b` as an array and `@a` as a variable,
+ * splits `-a.b` and `-a:b`, and removes `--`.
+ */
+const plainOnWindows = /^(?:--?[a-z][\w-]*|[\w./][\w./:=@+-]*)$/i;
+
+/** Programs split their own command line, and take backslashes before a quote for escapes. */
+function escapeQuotes(word: string, quote: string, isWrapped: boolean): string {
+  const backslashes = isWrapped ? /\\+(?="|$)/g : /\\+(?=")/g;
+  return word.replaceAll(backslashes, "$&$&").replaceAll('"', quote);
+}
+
+/**
+ * With `\"`, cmd would see the rest of the word as unquoted, and interpret its operators. Variables
+ * are expanded even in quotes, so the `%` that would end one is escaped outside of them.
+ */
+function cmdWord(word: string): string {
+  const parts = word.split(/(?<=%[\w()]+(?::[^%]*)?)%/);
+  return parts.map((part) => `"${escapeQuotes(part, '""', true)}"`).join("^%");
+}
+
+function powerShellWord(word: string, shell: Shell): string {
+  // Version 5.1 puts quotes around a word with spaces, but escapes nothing in it.
+  const isWrapped = /\s/.test(word);
+  const passed =
+    shell === "pwsh" ? word : escapeQuotes(word, isWrapped ? '""' : '\\"', isWrapped) || '""';
+  const escaped = passed
+    .replaceAll(/["`$\u201c-\u201e]/g, "`$&")
+    .replaceAll(/\p{Cc}|#(?=#\[)/gu, (char) => `$([char]${char.charCodeAt(0)})`);
+  return `"${escaped}"`;
+}
