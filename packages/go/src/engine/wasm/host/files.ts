@@ -1,5 +1,5 @@
 import fs, { constants } from "node:fs";
-import { devNull } from "node:os";
+import { devNull, constants as systemConstants } from "node:os";
 import { join, posix } from "node:path";
 
 /** The folder of a run as its program sees it. It is the same for all runs. */
@@ -7,6 +7,9 @@ export const ownFolder = "/raft-stress-run";
 
 /** No process has this file descriptor. */
 const closed = 2 ** 31 - 1;
+
+/** Windows lacks this flag, without which Go cannot list a directory. The host implements it. */
+const directoryFlag = 2 ** 30;
 
 type Method = (...args: unknown[]) => unknown;
 
@@ -33,6 +36,7 @@ export class Files {
       if (typeof arg === "string") return this.#realPath(arg);
       return i === 0 ? (this.#open[arg as number] ?? closed) : arg;
     });
+    if (name === "open") real[1] = openFlags(real[0] as string, real[1] as number);
     const result = (fs as unknown as Record<string, Method>)[`${name}Sync`]!(...real);
     if (name === "open") return this.#open.push(result as number) - 1;
     if (name === "close") this.#open[args[0] as number] = closed;
@@ -41,7 +45,10 @@ export class Files {
   }
 
   #realPath(path: string): string {
+    // Go takes a path with a drive letter, such as that of a source file, for a relative one.
+    if (process.platform === "win32" && /^[a-z]:[\\/]/i.test(path)) return path;
     const resolved = this.resolve(path);
+    if (resolved === "/dev/null") return devNull;
     const isOwn = `${resolved}/`.startsWith(`${ownFolder}/`);
     return isOwn ? join(this.#folder, resolved.slice(ownFolder.length)) : resolved;
   }
@@ -50,6 +57,15 @@ export class Files {
   close(): void {
     for (const file of this.#open) if (file !== closed) fs.closeSync(file);
   }
+}
+
+/** Returns the flags for the system. Throws ENOTDIR if a directory is required and this is none. */
+function openFlags(path: string, flags: number): number {
+  if (flags & directoryFlag && !fs.statSync(path).isDirectory()) {
+    const error = new Error(`ENOTDIR: not a directory, open '${path}'`);
+    throw Object.assign(error, { code: "ENOTDIR", errno: -systemConstants.errno.ENOTDIR });
+  }
+  return flags & ~directoryFlag;
 }
 
 /**
@@ -75,7 +91,7 @@ export function makeFs(
     later(() => callback(failure, result));
   };
   return new Proxy(
-    { constants, writeSync: print },
+    { constants: { ...constants, O_DIRECTORY: directoryFlag }, writeSync: print },
     {
       get: (target, name) =>
         Reflect.get(target, name) ?? ((...args: unknown[]) => call(String(name), args)),
