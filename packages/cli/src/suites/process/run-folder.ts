@@ -1,6 +1,14 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statfsSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  statfsSync,
+  symlinkSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { basename, join, resolve } from "node:path";
 import type { RunResult } from "../../results/run-result.ts";
 import { exitCodes, UserError, whyNotWritten } from "../../terminal/exit-codes.ts";
 
@@ -18,6 +26,8 @@ export interface RunFolder {
 /** The command's temporary directory, with a folder for each current run. */
 export class Scratch {
   readonly path: string;
+  /** A short link to `path`, if it needs one. */
+  readonly #link: string | undefined;
   #lastNumber = 0;
   readonly #removeOnExit = () => this.remove();
 
@@ -32,15 +42,17 @@ export class Scratch {
         exitCodes.notLoaded,
       );
     }
+    this.#link = shortLinkTo(this.path);
     process.once("exit", this.#removeOnExit);
   }
 
   newFolder(): RunFolder {
-    const path = join(this.path, String(++this.#lastNumber));
+    const name = String(++this.#lastNumber);
+    const path = join(this.path, name);
     const folder = {
       path,
       output: join(path, "output"),
-      temporary: join(path, "tmp"),
+      temporary: join(this.#link ?? this.path, name, "tmp"),
       artifacts: join(path, "artifacts"),
     };
     mkdirSync(path);
@@ -55,7 +67,27 @@ export class Scratch {
 
   remove(): void {
     process.off("exit", this.#removeOnExit);
+    if (this.#link !== undefined) removeAll(this.#link);
     removeAll(this.path);
+  }
+}
+
+/** The length of the default TMPDIR on macOS, which tests that pass there can cope with. */
+const maxScratchBytes = 48;
+
+/**
+ * The path of a Unix socket has at most 103 bytes on macOS, and tests create sockets in TMPDIR. With
+ * a link in /tmp they get a short path, and their files still go to the disk that the user chose.
+ */
+function shortLinkTo(directory: string): string | undefined {
+  if (process.platform === "win32" || Buffer.byteLength(directory) <= maxScratchBytes) return;
+  const link = join("/tmp", basename(directory));
+  try {
+    symlinkSync(directory, link);
+    return link;
+  } catch {
+    // The long path suffices for all tests without sockets.
+    return undefined;
   }
 }
 
