@@ -3,7 +3,6 @@ import {
   constants,
   existsSync,
   fstatSync,
-  ftruncateSync,
   openSync,
   realpathSync,
   rmSync,
@@ -11,6 +10,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, resolve } from "node:path";
+import { truncateAppended } from "@raft-stress/go/log-limit";
 import type { Options } from "../options/table.ts";
 import type { Tally } from "../results/tally.ts";
 import type { OpenRequest } from "../suites/request.ts";
@@ -109,7 +109,7 @@ export function openReportFiles(
 function reportFile(name: string, descriptor: number): ReportFile {
   const isFile = fstatSync(descriptor, { bigint: true }).isFile();
   let sizeBefore = 0;
-  const undo = () => ftruncateSync(descriptor, sizeBefore);
+  const undo = () => truncateAppended(descriptor, name, sizeBefore);
   return {
     ...(isFile && { undo }),
     write(text) {

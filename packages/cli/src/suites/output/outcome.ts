@@ -64,7 +64,8 @@ export function judgeProcess(
     const endedBySignal = ending.killed
       ? `${timeoutSignal} did not end it within ${formatDuration(grace)}, it was killed`
       : `ended by ${timeoutSignal}`;
-    const how = keepHung ? "it was left alone (--keep-hung)" : endedBySignal;
+    const ended = process.platform === "win32" ? "it was killed" : endedBySignal;
+    const how = keepHung ? "it was left alone (--keep-hung)" : ended;
     return stillRunning(log.whole(), judged, how);
   }
   if (signal === undefined)

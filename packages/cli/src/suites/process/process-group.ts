@@ -1,4 +1,6 @@
+import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { processStat } from "../../terminal/process-lock.ts";
 import { printsStacksAtAbort } from "./python-stacks.ts";
 
@@ -29,9 +31,20 @@ const interruptGraceMs = 400;
 /** Whether the system has process groups and signals. */
 export const hasGroups = process.platform !== "win32";
 
-/** Sends a signal to all processes of a group. On Windows, ends only the first process. */
-function signalGroup(leader: number, signal: NodeJS.Signals): void {
-  sendSignal(hasGroups ? -leader : leader, signal);
+/** Sends a signal to all processes of some groups. On Windows, kills the leaders' process trees. */
+function signalGroups(leaders: readonly number[], signal: NodeJS.Signals): void {
+  if (hasGroups) for (const leader of leaders) sendSignal(-leader, signal);
+  else if (leaders.length > 0) killTrees(leaders);
+}
+
+/** Synchronous, because it also runs while this process exits. */
+function killTrees(roots: readonly number[]): void {
+  // Windows would look for a program without a path in the current directory first.
+  const taskkill = join(process.env.SystemRoot ?? "C:\\Windows", "System32", "taskkill.exe");
+  const args = ["/F", "/T", ...roots.flatMap((pid) => ["/PID", String(pid)])];
+  const { status } = spawnSync(taskkill, args, { stdio: "ignore", windowsHide: true });
+  // A run must end even if taskkill is forbidden.
+  if (status !== 0) for (const pid of roots) sendSignal(pid, "SIGKILL");
 }
 
 export function sendSignal(target: number, signal: NodeJS.Signals): void {
@@ -87,7 +100,7 @@ export class RunProcesses {
     const leader = this.#leaders.get(run);
     this.#leaders.delete(run);
     if (leader !== undefined && hasRunningProcess(leader)) {
-      signalGroup(leader, "SIGKILL");
+      signalGroups([leader], "SIGKILL");
       if (!wasKilled) this.#leaking.add(run);
     }
     // Searching all processes of the machine takes as long as a short run, so it is rarely done.
@@ -99,7 +112,7 @@ export class RunProcesses {
 
   signal(run: number, signal: NodeJS.Signals): void {
     const leader = this.#leaders.get(run);
-    if (leader !== undefined) signalGroup(leader, signal);
+    if (leader !== undefined) signalGroups([leader], signal);
   }
 
   /** Returns the Python processes of a run that can print their stacks, the newest first. */
@@ -119,7 +132,7 @@ export class RunProcesses {
 
   /** Sends SIGTERM to all runs, and kills those that do not end. */
   async close(): Promise<void> {
-    for (const leader of this.#leaders.values()) signalGroup(leader, "SIGTERM");
+    signalGroups([...this.#leaders.values()], "SIGTERM");
     const deadlineMs = performance.now() + interruptGraceMs;
     while (this.#leaders.size > 0 && performance.now() < deadlineMs)
       await new Promise((resolve) => setTimeout(resolve, 10));
@@ -137,7 +150,7 @@ export class RunProcesses {
   }
 
   #killAll(): void {
-    for (const leader of this.#leaders.values()) signalGroup(leader, "SIGKILL");
+    signalGroups([...this.#leaders.values()], "SIGKILL");
     this.#sweep(() => true);
   }
 

@@ -9,17 +9,11 @@ import { markUnwritten } from "../../terminal/output.ts";
 import type { OpenRequest } from "../request.ts";
 import type { Backend, Suite } from "../suite.ts";
 import { ExternalExecutor } from "./external-executor.ts";
-import { hasGroups } from "./process-group.ts";
 import type { Scratch } from "./run-folder.ts";
 import type { Target } from "./target.ts";
 
 /** Runs the command of --before. Throws UserError with its output if it fails. */
-export async function prepareProcesses({ options, output, request }: OpenRequest): Promise<void> {
-  if (!hasGroups)
-    output.notify(
-      "raft-stress: on Windows, -T and Ctrl-C stop only the first process of a run, and it " +
-        "prints no stacks",
-    );
+export async function prepareProcesses({ options, request }: OpenRequest): Promise<void> {
   const { before } = options;
   if (before === undefined) return;
   const cwd = request.directory;

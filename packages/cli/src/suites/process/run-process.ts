@@ -7,6 +7,7 @@ import { checkDescriptors } from "../../runner/machine-load.ts";
 import { after } from "../../runner/timer.ts";
 import type { Ending, TimeLimits } from "../output/outcome.ts";
 import type { RunLog } from "../output/run-log.ts";
+import { copyOutput, usesPipes } from "./piped-output.ts";
 import { hasGroups, type RunProcesses, sendSignal } from "./process-group.ts";
 import type { RunFolder } from "./run-folder.ts";
 import type { Launch } from "./target.ts";
@@ -37,29 +38,33 @@ export async function runProcess(
   const { file, args } = measure ? measuredCommand(launch.file, launch.args) : launch;
   const startedMs = performance.now();
   const killsBefore = memoryKills();
+  // With one descriptor for stdout and stderr, the lines keep their order.
+  const output = usesPipes ? "pipe" : descriptor(log.descriptor);
   const child = execa(file, args, {
     cwd: launch.directory,
     env: environment,
-    // stdout and stderr share a descriptor, so that the lines keep their order.
-    stdio: [
-      "ignore",
-      descriptor(log.descriptor),
-      descriptor(log.descriptor),
-      ...(times === undefined ? [] : [descriptor(times)]),
-    ],
+    stdio: ["ignore", output, output, ...(times === undefined ? [] : [descriptor(times)])],
     detached: hasGroups,
     cleanup: false,
     buffer: false,
     reject: false,
   });
+  if (usesPipes) copyOutput(child, log);
   if (times !== undefined) closeSync(times);
   if (child.pid !== undefined) processes.started(run, child.pid);
   const guard = new TimeGuard(request, options, processes, run);
-  child.once("exit", () => guard.stop());
+  let realMs: number | undefined;
+  // With pipes, `child` settles later than this, when the id may be that of another process.
+  const end = () => {
+    guard.stop();
+    processes.ended(run, guard.killed);
+  };
+  child.once("exit", () => {
+    realMs = performance.now() - startedMs;
+    end();
+  });
   const result = await child;
-  const realMs = performance.now() - startedMs;
-  guard.stop();
-  processes.ended(run, guard.killed);
+  end();
   const measured = measure ? readMeasured(timesFile) : undefined;
   const signal = result.signal ?? signalOfStatus(measured?.status);
   const ending: Ending = {
@@ -69,7 +74,7 @@ export async function runProcess(
     killed: guard.killed,
     notStarted: child.pid === undefined ? (result.originalMessage ?? "unknown reason") : undefined,
     machineOutOfMemory: signal === "SIGKILL" && memoryKills() > killsBefore,
-    realMs,
+    realMs: realMs ?? performance.now() - startedMs,
   };
   return { ending, time: measured?.time };
 }
@@ -96,7 +101,7 @@ const exitReportMs = 50;
 
 /**
  * Enforces the time limit of a run. It sends a signal on which many programs print their stacks,
- * and kills the run later.
+ * and kills the run later. Windows has no such signal, so there the run is killed at once.
  */
 class TimeGuard {
   timedOut = false;
@@ -113,6 +118,12 @@ class TimeGuard {
       this.timedOut = true;
       if (keepHung) {
         log.note(`still running after ${timeoutMs / 1000} s: left alone (--keep-hung)`);
+        return;
+      }
+      if (!hasGroups) {
+        this.killed = true;
+        log.note(`still running after ${timeoutMs / 1000} s: killed with all its processes`);
+        processes.kill(run);
         return;
       }
       const pythons = timeoutSignal === "SIGQUIT" ? processes.pythonsOf(run) : [];

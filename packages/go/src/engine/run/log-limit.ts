@@ -1,4 +1,12 @@
-import { closeSync, fstatSync, ftruncateSync, openSync, readSync, writeSync } from "node:fs";
+import {
+  closeSync,
+  fstatSync,
+  ftruncateSync,
+  openSync,
+  readSync,
+  truncateSync,
+  writeSync,
+} from "node:fs";
 
 /** How much longer than its limit the file may be during the run. */
 const reserveBytes = 64 * 1024 * 1024;
@@ -10,6 +18,15 @@ export const mostParsedBytes = 64 * 1024 * 1024;
 
 const markOf = (cut: number) => `\nraft-stress: ${cut} bytes are left out here (--log-limit)\n`;
 const anyMark = /^\nraft-stress: (\d+) bytes are left out here \(--log-limit\)\n/;
+
+/** Shortens a file that is open for appending. Windows refuses to do that through the descriptor. */
+export function truncateAppended(descriptor: number, path: string, size: number): void {
+  try {
+    ftruncateSync(descriptor, size);
+  } catch {
+    truncateSync(path, size);
+  }
+}
 
 /**
  * The file with a run's output. The run's processes write stdout and stderr directly to one file
@@ -56,7 +73,7 @@ export class LimitedLog {
     }
     const tail = Buffer.concat(parts);
     this.cutBytes = Number(earlierCut) + size - headBytes - earlierMark.length - tail.length;
-    ftruncateSync(this.descriptor, headBytes);
+    truncateAppended(this.descriptor, this.path, headBytes);
     this.append(Buffer.concat([Buffer.from(markOf(this.cutBytes)), tail]));
   }
 
@@ -72,7 +89,7 @@ export class LimitedLog {
     closeSync(this.descriptor);
   }
 
-  protected append(bytes: Buffer): void {
+  append(bytes: Buffer): void {
     try {
       writeSync(this.descriptor, bytes);
     } catch {
