@@ -3,12 +3,14 @@
 // others: see test-runner.mjs.
 import { accessSync, appendFileSync, constants } from "node:fs";
 import { delimiter, resolve } from "node:path";
+import { features } from "./features.mjs";
 
 /**
  * @typedef {object} Description
  * @property {readonly string[]} files The names of the program's file; one of them is enough.
  * @property {readonly string[]} [others] Other commands that come with it.
  * @property {boolean} [needsPath] Whether it starts helpers of its own, such as an assembler.
+ * @property {boolean} [isForUnix] Whether its tests also rely on Unix, so that a port is no use.
  * @property {string} name Its name in messages.
  * @property {string} packages The packages of Debian that contain it.
  */
@@ -33,6 +35,7 @@ const programs = {
       "bash basename cat chmod cp cut date dirname echo env false find grep head kill ln ls " +
       "mkdir mv nice printf rm rmdir sed seq setsid sort tail test touch tr true uname wc yes"
     ).split(" "),
+    isForUnix: true,
     name: "Unix commands such as sleep",
     packages: "coreutils",
   },
@@ -41,8 +44,8 @@ const programs = {
   git: { files: ["git"], needsPath: true, name: "Git", packages: "git" },
   go: { files: ["go"], name: "Go", packages: "golang-go" },
   openssl: { files: ["openssl"], name: "OpenSSL", packages: "openssl" },
-  ps: { files: ["ps"], others: ["pgrep"], name: "ps", packages: "procps" },
-  redis: { files: ["redis-server"], name: "Redis", packages: "redis-server" },
+  ps: { files: ["ps"], others: ["pgrep"], isForUnix: true, name: "ps", packages: "procps" },
+  redis: { files: ["redis-server"], isForUnix: true, name: "Redis", packages: "redis-server" },
   script: { files: ["script"], name: "script", packages: "bsdutils" },
   setpriv: { files: ["setpriv"], name: "setpriv", packages: "util-linux" },
   tar: { files: ["tar"], name: "tar", packages: "tar" },
@@ -50,11 +53,12 @@ const programs = {
 };
 
 /** @typedef {keyof typeof programs} Program */
+/** @typedef {Program | keyof typeof features} Need */
 
 /**
  * What the test runner shares with `has`. It is global, because the runner loads this file anew for
  * some test files.
- * @type {{ machinePath?: string, declare?(needed: readonly Program[]): void }}
+ * @type {{ machinePath?: string, declare?(needed: readonly Need[]): void }}
  */
 export const runner = Reflect.get(globalThis, Symbol.for("programs")) ?? {};
 Reflect.set(globalThis, Symbol.for("programs"), runner);
@@ -90,28 +94,63 @@ export function commandsOf(program) {
 }
 
 /**
- * Declares programs for the test or `describe` that is defined next, or for the test that runs.
- * Reports whether all of them are installed. A missing one is added to the file that
- * MISSING_PROGRAMS_FILE names, for the end of `npm test`. In CI it is an error.
- * @param {readonly Program[]} needed
+ * Declares programs and features of the system for the test or `describe` that is defined next, or
+ * for the test that runs. Reports whether all of them are available. In CI on Linux, where .ci/run
+ * installs every program, a missing one is an error.
+ * @param {readonly Need[]} needed
  */
 export function has(...needed) {
   runner.declare?.(needed);
-  const missing = needed.filter((program) => pathOf(program) === undefined);
+  const missing = needed.filter((need) => !isAvailable(need));
   if (missing.length === 0) return true;
-  if (process.env.CI) throw new Error(`CI is set, so no test may be left out: ${advice(missing)}`);
-  const file = process.env.MISSING_PROGRAMS_FILE;
-  if (file) appendFileSync(file, `${missing.join("\n")}\n`);
+  const advice = installAdvice(missing);
+  if (process.env.CI && advice !== undefined)
+    throw new Error(`CI is set, so no test may be left out: ${advice}`);
+  if (runner.declare === undefined) recordSkip("check", missing);
   return false;
 }
 
 /**
- * Names missing programs, and says how to get them.
- * @param {readonly Program[]} missing
+ * @param {Need} need
+ * @returns {need is Program}
  */
-export function advice(missing) {
-  const names = new Intl.ListFormat("en-GB").format(missing.map((key) => programs[key].name));
-  return `they need ${names}; on Debian or Ubuntu: apt-get install ${packagesOf(missing)}`;
+export function isProgram(need) {
+  return need in programs;
+}
+
+/** @param {Need} need */
+export function isAvailable(need) {
+  if (!isProgram(need)) return features[need].isPresent();
+  /** @type {Description} */
+  const { isForUnix = false } = programs[need];
+  return !(isForUnix && process.platform === "win32") && pathOf(need) !== undefined;
+}
+
+/** @param {Need} need */
+export function nameOf(need) {
+  return (isProgram(need) ? programs[need] : features[need]).name;
+}
+
+/**
+ * Adds the reason for a skipped test or check to the file that `npm test` reads at its end. A
+ * feature comes before a program, which it would be no use to install.
+ * @param {"test" | "check"} kind
+ * @param {readonly Need[]} missing
+ */
+export function recordSkip(kind, missing) {
+  const reason = missing.find((need) => !isProgram(need)) ?? missing[0];
+  const file = process.env.SKIPPED_TESTS_FILE;
+  if (file && reason !== undefined) appendFileSync(file, `${kind} ${reason}\n`);
+}
+
+/**
+ * Says how to install missing programs on Linux; undefined on other systems, or if there are none.
+ * @param {readonly Need[]} missing
+ */
+export function installAdvice(missing) {
+  const packages = packagesOf(missing.filter(isProgram));
+  if (process.platform !== "linux" || packages === "") return undefined;
+  return `to install the missing programs on Debian or Ubuntu: apt-get install ${packages}`;
 }
 
 /**

@@ -7,12 +7,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { takeCoverage } from "node:v8";
 import { TestRunner } from "vitest";
-import { commandsOf, find, runner } from "./programs.mjs";
-import { WithCpuTime } from "./test-cpu-time.mjs";
+import { commandsOf, find, isProgram, runner } from "./programs.mjs";
+import { WithDeclarations } from "./test-declarations.mjs";
 
 /** @typedef {import("./programs.mjs").Program} Program */
 /** @typedef {import("vitest").RunnerTask} Task */
-/** @typedef {ReturnType<typeof TestRunner.getCurrentSuite>["tasks"]} Siblings */
 
 /** npm cannot work without a shell. */
 const forAll = ["npm", "npx", "sh"];
@@ -41,32 +40,17 @@ function link(folder, { name, needsPath }) {
   else symlinkSync(path, join(folder, name));
 }
 
-class WithDeclaredPrograms extends WithCpuTime {
+class WithDeclaredPrograms extends WithDeclarations {
   #folder = ownPath();
   /** @type {Set<Program>} */
   #linked = new Set();
-  /**
-   * The calls of `has` while a file is loaded, each with the place of the next test.
-   * @type {{ siblings: Siblings, index: number, needed: readonly Program[] }[]}
-   */
-  #calls = [];
   /** @type {Map<Task, readonly Program[]>} */
   #running = new Map();
-
-  /** @override @param {import("vitest").RunnerTestFile} file */
-  onCollectStart(file) {
-    this.#calls = [];
-    runner.declare = (needed) => {
-      const siblings = TestRunner.getCurrentSuite().tasks;
-      this.#calls.push({ siblings, index: siblings.length, needed });
-    };
-    super.onCollectStart(file);
-  }
 
   /** @override @param {import("vitest").RunnerTestSuite} suite */
   async onBeforeRunSuite(suite) {
     runner.declare = (needed) => this.#enter(TestRunner.getCurrentTest() ?? suite, needed);
-    this.#enter(suite, this.#declaredFor(suite));
+    this.#enter(suite, this.declaredFor(suite));
     await super.onBeforeRunSuite(suite);
   }
 
@@ -81,7 +65,7 @@ class WithDeclaredPrograms extends WithCpuTime {
   /** @override @param {Task} test */
   async onBeforeRunTask(test) {
     await super.onBeforeRunTask(test);
-    if (test.mode === "run") this.#enter(test, this.#declaredFor(test));
+    if (test.mode === "run") this.#enter(test, this.declaredFor(test));
   }
 
   /** @override @param {Task} test */
@@ -90,24 +74,12 @@ class WithDeclaredPrograms extends WithCpuTime {
     this.#leave(test);
   }
 
-  /** @param {Task} task */
-  #declaredFor(task) {
-    return this.#calls.flatMap(({ siblings, index, needed }) => {
-      const later = siblings
-        .slice(index)
-        .map((each) => (each.type === "collector" ? each.suite : each));
-      // One call of `it.each` defines several tests, all in one line.
-      const isNext = later.includes(task) && later[0]?.location?.line === task.location?.line;
-      return isNext ? needed : [];
-    });
-  }
-
   /**
    * @param {Task} task
-   * @param {readonly Program[]} needed
+   * @param {readonly import("./programs.mjs").Need[]} needed
    */
   #enter(task, needed) {
-    this.#running.set(task, [...(this.#running.get(task) ?? []), ...needed]);
+    this.#running.set(task, [...(this.#running.get(task) ?? []), ...needed.filter(isProgram)]);
     this.#updateLinks();
   }
 
@@ -133,4 +105,4 @@ class WithDeclaredPrograms extends WithCpuTime {
 }
 
 // Links need special rights on Windows.
-export default process.platform === "win32" ? TestRunner : WithDeclaredPrograms;
+export default process.platform === "win32" ? WithDeclarations : WithDeclaredPrograms;

@@ -2,7 +2,7 @@
 // Runs once before all tests: builds the packages, whose output the tests use, and gives the tests
 // a temporary folder that is removed after them. With KEEP_TEST_FILES=1 it stays.
 import { execFileSync } from "node:child_process";
-import { chmodSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { chmodSync, mkdtempSync, readdirSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -22,7 +22,8 @@ export default function setUp() {
     process.env.NODE_OPTIONS += " --interpreted-frames-native-stack";
   }
   // The name is short, because the paths of sockets have a limit. A test changes its user.
-  const folder = mkdtempSync(join(tmpdir(), "t"));
+  // Commands print real paths, and the temporary directory of macOS is behind a link.
+  const folder = realpathSync.native(mkdtempSync(join(tmpdir(), "t")));
   chmodSync(folder, 0o1777);
   process.env[process.platform === "win32" ? "TEMP" : "TMPDIR"] = folder;
   return () => {

@@ -17,7 +17,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { warmUpGo } from "./go-warm-up.mjs";
 import { withLock } from "./lock.mjs";
-import { advice } from "./programs.mjs";
+import { skipLines } from "./test-skips.mjs";
 import { includesTier } from "./tiers.mjs";
 
 const given = process.argv.slice(2);
@@ -36,8 +36,8 @@ delete process.env.NODE_EXTRA_CA_CERTS;
 const root = fileURLToPath(new URL("..", import.meta.url));
 const scratch = mkdtempSync(join(tmpdir(), "raft-stress-test-"));
 const vitestReport = join(scratch, "vitest.json");
-const missingFile = join(scratch, "missing-programs.txt");
-writeFileSync(missingFile, "");
+const skipsFile = join(scratch, "skips.txt");
+writeFileSync(skipsFile, "");
 
 /** Runs a script of Node. Reports whether it succeeds. */
 function run(tool, args, env = {}) {
@@ -46,7 +46,7 @@ function run(tool, args, env = {}) {
     stdio: ["ignore", "inherit", "inherit"],
     env: {
       ...process.env,
-      MISSING_PROGRAMS_FILE: missingFile,
+      SKIPPED_TESTS_FILE: skipsFile,
       TURBO_TELEMETRY_DISABLED: "1",
       ...env,
     },
@@ -94,7 +94,7 @@ function vitestCounts() {
 }
 
 const tests = vitestCounts();
-const missing = [...new Set(readFileSync(missingFile, "utf8").match(/\w+/g))].sort();
+const skips = skipLines(readFileSync(skipsFile, "utf8"), tests.skipped);
 if (existsSync(vitestReport)) {
   mkdirSync(join(root, "test-results"), { recursive: true });
   copyFileSync(vitestReport, join(root, "test-results/vitest.json"));
@@ -106,10 +106,6 @@ const failed = Math.max(tests.failed, checksPass && testsPass && isReported ? 0 
 if (!includesTier("ci")) process.stdout.write("\nleft out the CI tier: npm test -- --all runs it");
 else if (!includesTier("nightly"))
   process.stdout.write("\nleft out the nightly tier: npm test -- --nightly runs it");
-if (tests.skipped > 0 || missing.length > 0) {
-  const checksToo = missing.includes("git") || missing.includes("go") ? " and some checks" : "";
-  const why = missing.length > 0 ? `: ${advice(missing)}` : "";
-  process.stdout.write(`\nleft out ${tests.skipped} tests${checksToo}${why}`);
-}
+for (const line of skips) process.stdout.write(`\n${line}`);
 process.stdout.write(`\n${tests.passed} passed, ${failed} failed\n`);
 process.exitCode = failed === 0 && tests.passed > 0 ? 0 : 1;

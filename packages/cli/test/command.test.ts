@@ -2,6 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
+import { has } from "../../../scripts/programs.mjs";
 import {
   bin,
   countRuns,
@@ -351,7 +352,7 @@ describe("other options and commands", () => {
     expect(existsSync(join(cwd, "prepared"))).toBe(false);
   });
 
-  it.runIf(process.platform === "linux")("reports a full disk once, and fails", async () => {
+  it.runIf(has("linux"))("reports a full disk once, and fails", async () => {
     const command = `"${process.execPath}" "${bin}" 2A -n 3 --json /dev/full > /dev/full`;
     const { stderr, exitCode } = await execa(command, {
       shell: true,

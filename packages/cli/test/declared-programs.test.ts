@@ -5,7 +5,7 @@ import { has } from "../../../scripts/programs.mjs";
 
 const found = () => ["git", "ls"].filter((name) => !spawnSync(name, ["--version"]).error);
 
-describe.skipIf(process.platform === "win32")("a test finds", () => {
+describe.runIf(has("sh"))("a test finds", () => {
   it.runIf(has("git")).each([1, 2])("the program that it declares, in case %i", () => {
     expect(found()).toEqual(["git"]);
   });

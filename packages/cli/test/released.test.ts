@@ -118,7 +118,7 @@ it.runIf(has("go"))("keeps a violation of 2983c356 whose seed now passes", async
   expect(stdout).toContain(" 1 violated");
 });
 
-describe.runIf(has("go") && process.platform === "linux")("2fae477f", () => {
+describe.runIf(has("linux", "go"))("2fae477f", () => {
   const options = { cwd: copyOf("2fae477f"), env };
 
   it("has runs, a proof and a history that go on", async () => {
@@ -144,7 +144,7 @@ describe.runIf(has("go") && process.platform === "linux")("2fae477f", () => {
   });
 });
 
-describe.runIf(has("go") && process.platform === "linux")("2fe021a2", () => {
+describe.runIf(has("linux", "go"))("2fe021a2", () => {
   const options = { cwd: copyOf("2fe021a2"), env };
   const accepted = ["--accepted", "accepted.json"];
 

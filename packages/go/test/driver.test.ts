@@ -10,19 +10,16 @@ import { go, goSettings } from "../src/engine/build/go-tool.ts";
 import { writeOverlay } from "../src/engine/build/overlay.ts";
 import { nativeTarget } from "../src/engine/native/target.ts";
 
-it.runIf(has("go") && process.platform === "linux")(
-  "the driver passes go vet",
-  async ({ skip }) => {
-    const folder = mkdtempSync(join(tmpdir(), "go-driver-"));
-    const runtime = fileURLToPath(new URL("../runtime", import.meta.url));
-    cpSync(join(runtime, "cluster"), folder, { recursive: true });
-    const shared = readFileSync(join(runtime, "plan/report.go"), "utf8");
-    writeFileSync(join(folder, "report.go"), shared.replace("raftStressPlan", "raftStressCluster"));
-    const settings = await goSettings(folder);
-    skip(settings.minorVersion <= 23, "this vet does not find the files that an overlay adds");
-    const target = nativeTarget(settings, new Map());
-    const overlay = writeOverlay(await target.library(), join(folder, "_overlay"));
-    const args = ["vet", "-overlay", overlay, ...target.flags, "."];
-    expect(await go(folder, args, target.environment)).toMatchObject({ all: "", exitCode: 0 });
-  },
-);
+it.runIf(has("linux", "go"))("the driver passes go vet", async ({ skip }) => {
+  const folder = mkdtempSync(join(tmpdir(), "go-driver-"));
+  const runtime = fileURLToPath(new URL("../runtime", import.meta.url));
+  cpSync(join(runtime, "cluster"), folder, { recursive: true });
+  const shared = readFileSync(join(runtime, "plan/report.go"), "utf8");
+  writeFileSync(join(folder, "report.go"), shared.replace("raftStressPlan", "raftStressCluster"));
+  const settings = await goSettings(folder);
+  skip(settings.minorVersion <= 23, "this vet does not find the files that an overlay adds");
+  const target = nativeTarget(settings, new Map());
+  const overlay = writeOverlay(await target.library(), join(folder, "_overlay"));
+  const args = ["vet", "-overlay", overlay, ...target.flags, "."];
+  expect(await go(folder, args, target.environment)).toMatchObject({ all: "", exitCode: 0 });
+});

@@ -27,7 +27,7 @@ func init() {
 }
 `;
 
-describe.runIf(has("go") && process.platform === "linux")("go-lab.md", () => {
+describe.runIf(has("linux", "go"))("go-lab.md", () => {
   const cwd = newDirectory();
   const text = readFileSync(page, "utf8");
   const [, command, shown] = /^\$ raft-stress (.*)\n\.\.\.\n([\s\S]*?)^```$/m.exec(text)!;

@@ -24,7 +24,7 @@ async function debug(args: readonly string[], commands: readonly string[], env =
   return { ...(await replay), client: client.all };
 }
 
-const canDebug = process.platform === "linux" && has("go", "delve");
+const canDebug = has("linux", "go", "delve");
 
 describe.runIf(canDebug)("replay --break-at for Go", () => {
   it("stops in the handler that votes twice, in the same run, with its variables", async () => {

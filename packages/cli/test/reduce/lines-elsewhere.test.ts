@@ -11,7 +11,7 @@ import { fileOf } from "../support/rafts.ts";
 const uses = atWill(`the goroutine at ${placeOf("uses")} is overtaken`);
 const firstFailure = ["-n", "100", "-x"];
 
-describe.runIf(has("go") && process.platform === "linux")("a proof", () => {
+describe.runIf(has("linux", "go"))("a proof", () => {
   it("is found as WebAssembly", async () => {
     // It cannot run a package that starts programs.
     const cwd = newDirectory();

@@ -13,7 +13,7 @@ const failures = async (...args: string[]) => {
   return runLines(stdout).filter(({ outcome }) => outcome !== "pass").length;
 };
 
-describe.runIf(has("go") && process.platform === "linux")("a proof", () => {
+describe.runIf(has("linux", "go"))("a proof", () => {
   const cwd = newDirectory();
   let tickets: Awaited<ReturnType<typeof runFlaky>>;
   const uses = atWill(`the goroutine at ${placeOf("uses")} is overtaken`);

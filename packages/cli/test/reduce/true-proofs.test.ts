@@ -18,7 +18,7 @@ async function run(name: string, args: readonly string[], options: CommandOption
   return { ...result, text: result.stdout.replaceAll(/\s+/g, " ") };
 }
 
-const isNative = () => has("go") && process.platform === "linux";
+const isNative = () => has("linux", "go");
 
 describe.runIf(isNative())("a proof", () => {
   const first = ["-n", "400", "-x"];

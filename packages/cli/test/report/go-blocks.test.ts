@@ -29,7 +29,7 @@ async function blocksOf(...args: readonly string[]): Promise<ReadonlyMap<string,
 const textOf = (blocks: ReadonlyMap<string, string>, isShown: (test: string) => boolean) =>
   [...blocks].flatMap(([test, block]) => (isShown(test) ? `${test}\n${block}` : [])).join("\n");
 
-it.runIf(has("go") && process.platform === "linux")(
+it.runIf(has("linux", "go"))(
   "each failure has its own headline and lines, with -test.v, too",
   async () => {
     const blocks = await blocksOf();

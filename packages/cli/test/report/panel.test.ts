@@ -113,19 +113,16 @@ describe.runIf(has("tmux", "coreutils"))("the panel", () => {
   });
 });
 
-it.runIf(process.platform === "linux" && has("script", "coreutils"))(
-  "is not shown on a terminal without a size",
-  () => {
-    // Without a terminal of its own, `script` creates one with 0 columns.
-    const args = ["-qec", `${command} --exec 'sleep 1' --progress panel -n 1`, "/dev/null"];
-    const { stdout, status } = spawnSync("script", args, {
-      cwd: newDirectory(),
-      stdio: ["ignore", "pipe", "pipe"],
-      encoding: "utf8",
-      timeout: waitLimitMs,
-      killSignal: "SIGKILL",
-    });
-    expect(stdout).toContain("the panel needs a terminal, so progress is printed line by line");
-    expect(status).toBe(0);
-  },
-);
+it.runIf(has("linux", "script", "coreutils"))("is not shown on a terminal without a size", () => {
+  // Without a terminal of its own, `script` creates one with 0 columns.
+  const args = ["-qec", `${command} --exec 'sleep 1' --progress panel -n 1`, "/dev/null"];
+  const { stdout, status } = spawnSync("script", args, {
+    cwd: newDirectory(),
+    stdio: ["ignore", "pipe", "pipe"],
+    encoding: "utf8",
+    timeout: waitLimitMs,
+    killSignal: "SIGKILL",
+  });
+  expect(stdout).toContain("the panel needs a terminal, so progress is printed line by line");
+  expect(status).toBe(0);
+});

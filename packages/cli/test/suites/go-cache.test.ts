@@ -21,7 +21,7 @@ const source = 'package p\n\nimport "testing"\n\nfunc TestPasses(t *testing.T) {
 const newModule = (text = source) =>
   project({ "go.mod": "module p\n\ngo 1.20\n", "p_test.go": text });
 
-describe.runIf(has("go") && process.platform === "linux")("--go", () => {
+describe.runIf(has("linux", "go"))("--go", () => {
   const cwd = newModule();
   const XDG_CACHE_HOME = newDirectory();
   const cache = join(XDG_CACHE_HOME, "raft-stress", "go");

@@ -74,7 +74,7 @@ async function failures(BUG: string, command: string) {
 const isRecordedHere = () =>
   / go1\.26\S* linux\/amd64/.test(execFileSync("go", ["version"], { encoding: "utf8" }));
 
-describe.runIf(has("go") && process.platform === "linux")("explanations for Go", () => {
+describe.runIf(has("linux", "go"))("explanations for Go", () => {
   it.each([
     ["printed-fatal", "kv TestPrintedFatal -n 1"],
     ["buffered-fatal", "kv TestBufferedFatal -n 1"],

@@ -45,7 +45,7 @@ async function goWith(file: string, change: (text: string) => string) {
   return { GOROOT };
 }
 
-const canRun = process.platform === "linux" && has("go");
+const canRun = has("linux", "go");
 
 describe.runIf(canRun)("--go without the native engine", () => {
   it("uses WebAssembly if a place is missing, unless --engine native is given", async () => {

@@ -159,7 +159,7 @@ func TestReads(t *testing.T) {
   });
 
   const isRoot = process.getuid?.() === 0;
-  const canBeUser = process.platform === "linux" && (!isRoot || has("setpriv"));
+  const canBeUser = has("linux") && (!isRoot || has("setpriv"));
 
   it.runIf(canBeUser)("works without the rights of root, and with a read-only cache", async () => {
     const cwd = project({

@@ -93,7 +93,7 @@ func TestChildren(t *testing.T) {
 }
 `;
 
-describe.runIf(has("go") && process.platform === "linux")("--go", () => {
+describe.runIf(has("linux", "go"))("--go", () => {
   const folder = project({ "go.mod": "module limits\n\ngo 1.20\n", "limits_test.go": source });
 
   async function run(args: readonly string[], env = {}) {

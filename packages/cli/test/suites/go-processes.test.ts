@@ -31,7 +31,7 @@ function processesIn(folder: string): readonly string[] {
   });
 }
 
-describe.runIf(process.platform === "linux" && has("go"))("processes", () => {
+describe.runIf(has("linux", "go"))("processes", () => {
   it("behave as on a real machine, and repeat from their seed", async () => {
     const virtual = await run(["TestOk", "-n", "4", "--check-determinism", "--json", "-"]);
     const runs = runLines(virtual.stdout);

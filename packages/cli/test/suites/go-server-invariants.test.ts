@@ -25,7 +25,7 @@ async function run(folder: string, plan: string, FAULT = "", ...more: string[]) 
   return { text: stdout.replaceAll(/\s+/g, " "), cause, summary: all.at(-1) };
 }
 
-describe.runIf(has("go") && process.platform === "linux")("hashicorp/raft", () => {
+describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
   let folder: string;
   beforeAll(() => {
     folder = newDirectory();
@@ -103,7 +103,7 @@ describe.runIf(has("go") && process.platform === "linux")("hashicorp/raft", () =
   });
 });
 
-describe.runIf(has("go") && process.platform === "linux")("etcd-io/raft", () => {
+describe.runIf(has("linux", "go"))("etcd-io/raft", () => {
   let folder: string;
   // This also covers a library that is not in the module cache.
   beforeAll(async () => {

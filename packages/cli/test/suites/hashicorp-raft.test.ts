@@ -26,7 +26,7 @@ const everyStep = [
   "leader add wait:1000 remove:F wait:1000 quiet",
 ].join(" ");
 
-describe.runIf(has("go") && process.platform === "linux")("hashicorp/raft", () => {
+describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
   it("passes a plan that executes every step for real servers", async () => {
     const logs = newDirectory();
     const args = ["TestClusterWeather", "--plan", everyStep, "-n", "1", "--archive", "-o", logs];

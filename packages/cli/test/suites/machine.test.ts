@@ -68,7 +68,7 @@ it.runIf(has("coreutils"))(
   },
 );
 
-it.runIf(process.platform !== "win32" && has("coreutils")).each([
+it.runIf(has("coreutils")).each([
   [60, ["--exec", "sleep 60", "-n", "99", "-p", "99"], "a run could not be made: ", 3],
   [26, ["2A", "-p", "2"], "", 74],
 ])("%i open files are too few, which a sentence says", async (limit, args, what, status) => {
@@ -82,7 +82,7 @@ it.runIf(process.platform !== "win32" && has("coreutils")).each([
   expect(exitCode).toBe(status);
 });
 
-it.skipIf(process.platform !== "linux")("a report on a full disk fails the command", async () => {
+it.runIf(has("linux"))("a report on a full disk fails the command", async () => {
   const { stdout, exitCode } = await start(["TestCount2B", "-n", "1", "--json", "/dev/full"], {
     // It is for `serve`, and may be set for all commands.
     env: { RAFT_STRESS_REDIS: "redis://localhost" },
@@ -99,7 +99,7 @@ it("a log that is too long is reported in a sentence", async () => {
   expect(stderr).toMatch(/^raft-stress: 'long\.log' cannot be read: it is larger than 512 MB.*$/);
 });
 
-it.skipIf(process.platform !== "linux")("a stopped process of a Raft is replaced", async () => {
+it.runIf(has("linux"))("a stopped process of a Raft is replaced", async () => {
   const cwd = newDirectory();
   const args = ["TestInitialElection2A", "-n", "150", "--raft", fixtures.prints];
   const { stdout } = await start(args, { cwd, env: stopOnce });
@@ -107,7 +107,7 @@ it.skipIf(process.platform !== "linux")("a stopped process of a Raft is replaced
   expect(lastLine(stdout)).toBe("150 passed, 0 failed");
 });
 
-it.runIf(process.platform === "linux" && has("coreutils"))(
+it.runIf(has("linux", "coreutils"))(
   "a run that ends while the command is stopped passes",
   async () => {
     const stop = `sleep 0.05; kill -STOP $PPID; ${afterEnd("sleep 0.3; kill -CONT $PPID")}`;
@@ -117,7 +117,7 @@ it.runIf(process.platform === "linux" && has("coreutils"))(
   },
 );
 
-it.runIf(process.platform === "linux" && has("coreutils"))(
+it.runIf(has("linux", "coreutils"))(
   "a run that obeys --timeout-signal while the command stands still is not called killed",
   async () => {
     const script =

@@ -33,8 +33,6 @@ const allEnded = (tag: number) => until(async () => (await processesOf(tag)).len
 const sleepInSession = (tag: number) =>
   `setsid sleep ${oddSeconds(tag)} & until grep -q ^sleep /proc/$!/cmdline; do sleep 0.02; done`;
 
-const hasSetsid = process.platform === "linux";
-
 describe.runIf(has("coreutils", "ps"))("-T", () => {
   it("sends the signal that prints a test's stacks, waits, then kills the group", async () => {
     const cwd = newDirectory();
@@ -107,7 +105,7 @@ describe.runIf(has("coreutils", "ps"))("-T", () => {
     expect(stderr).toBe("");
   });
 
-  it.runIf(hasSetsid)("kills processes that have started their own session", async () => {
+  it.runIf(has("linux"))("kills processes that have started their own session", async () => {
     const script = `sh -c '${sleepInSession(2)}; : > ready; sleep ${oddSeconds(2)}'`;
     const args = ["--exec", script, "-n", "1", "-T", "400ms", "--grace", "200ms"];
     const { stdout } = await start(args, { env: waitForRun });
@@ -144,7 +142,7 @@ describe.runIf(has("coreutils", "ps"))("a run that ends", () => {
     await allEnded(3);
   });
 
-  it.runIf(hasSetsid)("leaves no process in another session behind", async () => {
+  it.runIf(has("linux"))("leaves no process in another session behind", async () => {
     const { stderr } = await start(["--exec", `sh -c '${sleepInSession(4)}'`, "-n", "2"]);
     expect(stderr).toBe("raft-stress: 2 runs have left processes running, which were killed");
     await allEnded(4);
@@ -160,7 +158,7 @@ describe.runIf(has("coreutils", "ps"))(
      */
     const script = (tag: number) => {
       const child =
-        `${hasSetsid ? "setsid " : ""}sh -c "trap \\"\\" HUP INT QUIT TERM; sleep ` +
+        `${has("linux") ? "setsid " : ""}sh -c "trap \\"\\" HUP INT QUIT TERM; sleep ` +
         `${oddSeconds(tag)}; sleep ${oddSeconds(tag)}"`;
       return (
         `sh -c 'test {iter} -eq 0 && exit 1; trap "" HUP INT QUIT TERM; ${child} & sleep ` +

@@ -109,7 +109,7 @@ describe.skipIf(!hasGo)("--go on the virtual clock", () => {
     expect(replayed.stdout).toMatch(/\n0 passed, 1 failed$/);
   });
 
-  it.runIf(process.platform === "linux")("passes what passes on a real machine", async () => {
+  it.runIf(has("linux"))("passes what passes on a real machine", async () => {
     const args = ["--go", join(outcomes, "../machine"), "-p", "4", "--json", "-"];
     const options = { env: { MACHINE_MODE: "given", MACHINE_SIZE: "small" } };
     const real = await start([...args, "-n", "1", "--clock", "real"], options);
@@ -124,7 +124,7 @@ describe.skipIf(!hasGo)("--go on the virtual clock", () => {
     expect(virtual.stderr).toMatch(/a real socket \(network_test\.go:\d+\): TestRealSocketAsFile/);
   });
 
-  it.runIf(process.platform === "linux")("reports too few descriptors in a sentence", async () => {
+  it.runIf(has("linux"))("reports too few descriptors in a sentence", async () => {
     const args = ["--go", outcomes, "TestSleepsAnHour", "-n", "99", "-p", "99", "-q"];
     const limited = ["-c", 'ulimit -n 50; exec "$@"', "sh", process.execPath, bin, ...args];
     const options = { cwd: newDirectory(), env: environment, reject: false };

@@ -1,5 +1,6 @@
 import { progressCells } from "@raft-stress/harness/progress";
 import { expect, test } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
 import { RunWatch, takeCells } from "../../src/workers/run-watch.ts";
 
 test("the time of a run does not include waits for a processor", () => {
@@ -22,16 +23,13 @@ test("the time of a run does not include waits for a processor", () => {
   expect(watch.runMs).toBe(0);
 });
 
-test.runIf(process.platform === "linux")(
-  "the time of a run includes the processor time of a busy thread",
-  () => {
-    const watch = new RunWatch();
-    takeCells(watch.cells, 1)[progressCells.job] = 1;
-    watch.advance(0);
-    const startMs = performance.now();
-    const startCpu = process.cpuUsage();
-    while (process.cpuUsage(startCpu).user < 50_000);
-    watch.advance(performance.now() - startMs);
-    expect(watch.runMs).toBeGreaterThan(10);
-  },
-);
+test.runIf(has("linux"))("the time of a run includes the processor time of a busy thread", () => {
+  const watch = new RunWatch();
+  takeCells(watch.cells, 1)[progressCells.job] = 1;
+  watch.advance(0);
+  const startMs = performance.now();
+  const startCpu = process.cpuUsage();
+  while (process.cpuUsage(startCpu).user < 50_000);
+  watch.advance(performance.now() - startMs);
+  expect(watch.runMs).toBeGreaterThan(10);
+});

@@ -1,0 +1,37 @@
+// @ts-check
+// The features of the operating system that some tests need. A test declares them with `has`, like
+// the programs in programs.mjs, and is skipped on a system that lacks one.
+import { lstatSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+const isUnix = () => process.platform !== "win32";
+
+/** `name` completes the sentence "12 tests need ...". */
+export const features = {
+  linux: {
+    name: "Linux, for the native Go engine or /proc",
+    isPresent: () => process.platform === "linux",
+  },
+  signals: { name: "Unix signals", isPresent: isUnix },
+  sh: { name: "/bin/sh or executable scripts", isPresent: isUnix },
+  "unix-files": { name: "Unix file permissions, devices or file names", isPresent: isUnix },
+  symlinks: { name: "symbolic links", isPresent: () => isUnix() || canLink() },
+};
+
+/** @type {boolean | undefined} */
+let linksWork;
+
+/** Windows allows links only to some users. Wine 8 reports success, and creates nothing. */
+function canLink() {
+  if (linksWork !== undefined) return linksWork;
+  const directory = mkdtempSync(join(tmpdir(), "link-"));
+  try {
+    symlinkSync(process.execPath, join(directory, "link"));
+    linksWork = lstatSync(join(directory, "link")).isSymbolicLink();
+  } catch {
+    linksWork = false;
+  }
+  rmSync(directory, { recursive: true, force: true });
+  return linksWork;
+}
