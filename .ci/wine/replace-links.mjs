@@ -1,0 +1,51 @@
+// @ts-check
+// Replaces the links that pnpm makes on Linux, because Windows programs under Wine 8 cannot tell a
+// link from a directory. Runs in the copy of the checkout.
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, join, relative } from "node:path";
+
+/** @param {string} directory */
+const manifestOf = (directory) => JSON.parse(readFileSync(join(directory, "package.json"), "utf8"));
+
+/** @param {string} directory */
+const entriesOf = (directory) =>
+  existsSync(directory) ? readdirSync(directory).map((name) => join(directory, name)) : [];
+
+/**
+ * Replaces the link to a workspace package with modules that re-export those of the package.
+ * Through the link, Node would load a second instance of each module.
+ * @param {string} link
+ */
+function forwardPackage(link) {
+  const target = realpathSync(link);
+  /** @type {{ name: string, exports: Record<string, Record<string, string>> }} */
+  const { name, exports } = manifestOf(target);
+  rmSync(link);
+  for (const file of Object.values(exports).flatMap(Object.values)) {
+    const path = join(link, file);
+    const original = relative(dirname(path), join(target, file)).replace(/\.d\.ts$/, ".js");
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, `export * from "${original}";\n`);
+  }
+  writeFileSync(join(link, "package.json"), JSON.stringify({ name, type: "module", exports }));
+}
+
+for (const workspace of ["examples", ...entriesOf("packages")])
+  for (const path of entriesOf(join(workspace, "node_modules/@raft-stress")))
+    if (lstatSync(path).isSymbolicLink()) forwardPackage(path);
+
+// On Windows, pnpm writes a batch file for each command.
+for (const name of ["@biomejs/biome", "knip", "pnpm", "typescript"])
+  for (const [command, script] of Object.entries(manifestOf(join("node_modules", name)).bin)) {
+    const batch = `@node "%~dp0..\\${join(name, script).replaceAll("/", "\\")}" %*\r\n`;
+    writeFileSync(`node_modules/.bin/${command}.cmd`, batch);
+  }

@@ -1,0 +1,3 @@
+module taskkill
+
+go 1.20
