@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { verdict } from "@raft-stress/harness/failure";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
 import { Project } from "../../src/fingerprint/project.ts";
 import { caseName } from "../../src/results/cases.ts";
 import type { CaseResult } from "../../src/results/run-result.ts";
@@ -374,7 +375,7 @@ test.skip("snapshots", () => {});`;
   });
 });
 
-it("skips a file on the PATH that is not executable", async () => {
+it.runIf(has("sh"))("skips a file on the PATH that is not executable", async () => {
   const env = { PATH: `${project({ sh: "" })}:${process.env.PATH}` };
   expect((await start(["--exec", "sh -c :", "-n", "1"], { env })).exitCode).toBe(0);
 });

@@ -12,12 +12,13 @@ export function pytestVariables(command: string): Readonly<Record<string, string
   return { PYTEST_ADDOPTS: `-o verbosity_test_cases=1 ${own}`.trim() };
 }
 
-const launcher = /^(?:(?:.*\/)?(?:node|npx|pnpm|yarn|bunx|env)|exec|--yes|-y|\w+=.*)$/;
+const launcher =
+  /^(?:(?:.*[\\/])?(?:node|npx|pnpm|yarn|bunx|env)(?:\.cmd|\.exe)?|exec|--yes|-y|\w+=.*)$/;
 
 /** Returns arguments for a command that starts vitest itself, unless the user chose reporters. */
 export function vitestArguments(words: readonly string[], directory: string): readonly string[] {
   const program = words.find((word) => !launcher.test(word)) ?? "";
-  if (!/(?:^|\/)vitest(?:\.mjs|@[\w.]+)?$/.test(program)) return [];
+  if (!/(?:^|[\\/])vitest(?:\.mjs|\.cmd|@[\w.]+)?$/.test(program)) return [];
   const configurations = foldersUpToRoot(directory).flatMap((folder) =>
     ["vitest", "vite"].flatMap((name) =>
       ["ts", "mts", "cts", "js", "mjs", "cjs"].map((end) => join(folder, `${name}.config.${end}`)),
