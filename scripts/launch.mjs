@@ -100,9 +100,10 @@ function build() {
 
 function requireNode() {
   const [major, minor] = process.versions.node.split(".").map(Number);
-  if (major > 20 || (major === 20 && minor >= 19)) return;
+  // Node 21 to 22.2 lack process.getBuiltinModule.
+  if (major > 22 || (major === 22 && minor >= 3) || (major === 20 && minor >= 19)) return;
   process.stderr.write(
-    `raft-stress needs Node 20.19 or newer, this is Node ${process.versions.node}\n`,
+    `raft-stress needs Node 20.19, or 22.3 or newer; this is Node ${process.versions.node}\n`,
   );
   process.exit(3);
 }

@@ -2,7 +2,13 @@
 import { existsSync } from "node:fs";
 
 const code = new URL("../dist/bundles.js", import.meta.url);
-if (existsSync(code)) {
+// npm only warns about `engines`.
+if (process.getBuiltinModule === undefined) {
+  console.error(
+    `raft-stress needs Node 20.19, or 22.3 or newer; this is Node ${process.versions.node}`,
+  );
+  process.exitCode = 3;
+} else if (existsSync(code)) {
   const { startCommand } = await import(code.href);
   startCommand();
 } else {
