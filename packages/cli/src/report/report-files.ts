@@ -68,6 +68,8 @@ export function checkReportFiles(options: ReportOptions): boolean {
         const found = statSync(name, { throwIfNoEntry: false, bigint: true });
         // The reader of a named pipe would see its end.
         if (found?.isFIFO()) return;
+        // Windows would open it.
+        if (found?.isDirectory()) throw new Error("illegal operation on a directory");
         closeSync(openSync(name, "a"));
         // The name may be a link to a file that does not exist yet.
         if (!found) rmSync(realpathSync(name));
