@@ -88,14 +88,18 @@ describe.runIf(canRun)("--go without the native engine", () => {
   });
 
   it("tells the user of a Mac what is lost, and how to get it", async () => {
-    const advice = "use Linux in Docker, a VM or WSL \\(see docs/go-lab.md\\)$";
+    const advice = "use Linux in Docker, a VM or WSL \\(see docs/platforms.md\\)$";
     const wasm = await run(small, asOnMac);
     expect(wasm.stderr).toMatch(new RegExp(`as WebAssembly, .* no race detector.*${advice}`, "m"));
     expect(wasm.exitCode).toBe(0);
-    expect((await run(small, asOnMac, "--engine", "native")).exitCode).toBe(3);
+    const docker = /in Docker:\n {2}docker compose -f \S+ run .* linux raft-stress .*--go /;
+    expect(wasm.stderr).not.toMatch(docker);
+    const native = await run(small, asOnMac, "--engine", "native");
+    expect(native).toMatchObject({ exitCode: 3, stderr: expect.stringMatching(docker) });
     const real = await run(withProgram, asOnMac, "-coverprofile", "cover.out");
     expect(real.stderr).toMatch(new RegExp(`real time, so no invariant is .*${advice}`, "m"));
     expect(real.stderr).toContain("needs the virtual clock; missing or incomplete: cover.out");
+    expect(real.stderr).toMatch(docker);
     expect(real.exitCode).toBe(74);
   });
 

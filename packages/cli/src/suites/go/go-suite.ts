@@ -18,6 +18,7 @@ import type { OpenRequest } from "../request.ts";
 import type { Suite } from "../suite.ts";
 import { codeAtLocation, followAnchors } from "./anchors.ts";
 import { clusterTests, leaveOutCluster } from "./cluster/select-cluster.ts";
+import { offeringContainer } from "./container.ts";
 import { engineLines, oldProgramsLine, realTimeLine } from "./engine-lines.ts";
 import { withCoverage } from "./go-coverage.ts";
 import {
@@ -75,7 +76,8 @@ async function openPackages(request: OpenRequest, given: string): Promise<Suite>
     for (const warning of warnings) opened.warn(warning);
     return tests;
   };
-  const suite = await (packages.length > 1 ? openSeveral : openOnly)(opened, packages, select);
+  const opening = (packages.length > 1 ? openSeveral : openOnly)(opened, packages, select);
+  const suite = await offeringContainer(opened, directories, opening);
   const directoryOf = ({ prefix = "" }: TestInfo) =>
     packages.find((each) => each.prefix === prefix)!.directory;
   return {

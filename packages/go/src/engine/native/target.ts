@@ -45,7 +45,7 @@ function checkSupport({ version, minorVersion, system, architecture }: GoSetting
   if (process.platform !== "linux")
     throw expected(
       "only Linux has a virtual clock for native programs",
-      "use Linux in Docker, a VM or WSL (see docs/go-lab.md)",
+      "use Linux in Docker, a VM or WSL (see docs/platforms.md)",
     );
   if (own === undefined) throw expected("native programs need an x86-64 or arm64 processor");
   if (system !== "linux" || architecture !== own)

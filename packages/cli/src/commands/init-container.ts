@@ -1,0 +1,46 @@
+import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { join, relative, sep } from "node:path";
+import { fileURLToPath } from "node:url";
+import { packageRoot } from "../bundles.ts";
+import { shellWord } from "../options/shell.ts";
+import type { Options } from "../options/table.ts";
+import { exitCodes, UserError, whyNotWritten } from "../terminal/exit-codes.ts";
+import { createOutput } from "../terminal/output.ts";
+
+const templates = new URL("packages/cli/templates/container/", packageRoot);
+
+/**
+ * Writes a dev container definition into a directory. Never overwrites a file. Returns the exit
+ * status. Throws UserError.
+ */
+export function writeContainer([project = "."]: readonly string[], options: Options): number {
+  if (!existsSync(project) || !statSync(project).isDirectory())
+    throw new UserError(`init --container: '${project}' is not a directory: pass that of your lab`);
+  const directory = join(project, ".devcontainer");
+  const template = (name: string) => readFileSync(new URL(name, templates), "utf8");
+  const definition = JSON.parse(template("devcontainer.json"));
+  // Relative, so that it also works for others if raft-stress is a dependency or a submodule.
+  definition.build.context = relative(directory, fileURLToPath(packageRoot)).replaceAll(sep, "/");
+  const files = [
+    {
+      path: join(directory, "devcontainer.json"),
+      text: `${JSON.stringify(definition, null, 2)}\n`,
+    },
+    { path: join(directory, "Dockerfile"), text: template("Dockerfile") },
+  ];
+  const existing = files.find(({ path }) => existsSync(path));
+  if (existing !== undefined)
+    throw new UserError(`'${existing.path}' already exists: move it away, and try again`);
+  try {
+    mkdirSync(directory, { recursive: true });
+    for (const { path, text } of files) writeFileSync(path, text, { flag: "wx" });
+  } catch (error) {
+    throw new UserError(`'${directory}' cannot be written: ${whyNotWritten(error)}`);
+  }
+  const { print } = createOutput(options);
+  print(`Wrote ${files.map(({ path }) => path).join(" and ")}.`);
+  print(
+    `Open the directory in VS Code (code ${shellWord(project)}) and choose "Reopen in Container".`,
+  );
+  return exitCodes.passed;
+}

@@ -1,0 +1,73 @@
+// Tells users of macOS and Windows how to run their command on Linux, in Docker.
+import { existsSync } from "node:fs";
+import { basename, isAbsolute, posix, relative, resolve, sep } from "node:path";
+import { fileURLToPath } from "node:url";
+import { packageRoot } from "../../bundles.ts";
+import { foldersUpToRoot } from "../../fingerprint/project.ts";
+import { shellWord, userShell } from "../../options/shell.ts";
+import { UserError } from "../../terminal/exit-codes.ts";
+import type { OpenRequest } from "../request.ts";
+import type { Suite } from "../suite.ts";
+import { clusterTests } from "./cluster/select-cluster.ts";
+
+/**
+ * Awaits the suite of some packages, and prints the command for Docker if they lose more than speed
+ * on this system: the virtual clock, the race detector or the tests of real servers.
+ */
+export async function offeringContainer(
+  { options, output }: OpenRequest,
+  directories: readonly string[],
+  opening: Promise<Suite>,
+): Promise<Suite> {
+  const { clock, engine, race } = options;
+  if (process.platform === "linux" || clock === "real" || engine === "wasm") return opening;
+  const offer = () =>
+    "to run this command with the native engine, on Linux in Docker:\n  " +
+    containerCommand(process.argv.slice(2), directories[0]!, process.cwd());
+  const needsNative = () =>
+    engine === "native" || directories.some((directory) => clusterTests(directory).length > 0);
+  const suite = await opening.catch((error) => {
+    if (error instanceof UserError && needsNative()) error.message += `\n${offer()}`;
+    throw error;
+  });
+  const tests = suite.goRuns?.tests;
+  if (tests === undefined || tests.startsPrograms || race || needsNative())
+    output.notify(`raft-stress: ${offer()}`);
+  return suite;
+}
+
+/**
+ * Returns a command that builds the image and runs raft-stress with `args` in it. The project that
+ * contains `directory` is mounted, and paths in the arguments are translated.
+ */
+export function containerCommand(args: readonly string[], directory: string, cwd: string): string {
+  const root = foldersUpToRoot(directory).at(-1)!;
+  // The labs look for the directory `src` in their path, so the root keeps its name.
+  const mounted = posix.join("/lab", basename(root));
+  const start = isInside(root, cwd) ? cwd : root;
+  const translated = (word: string) => {
+    const [, option = "", value = ""] = /^(--[\w-]+=)?(.*)$/s.exec(word)!;
+    const [, given = "", wildcard = ""] = /^(.*?)([\\/]\.\.\.)?$/s.exec(value)!;
+    const path = resolve(cwd, given);
+    const isPath = given !== "" && existsSync(path) && isInside(root, path);
+    // A test pattern can be the name of a file, too, and `./` marks a package.
+    if (!isPath || (start === cwd && !isAbsolute(given) && !value.includes("\\"))) return word;
+    return option + slashed(`./${relative(start, path)}${wildcard}`).replace("//", "/");
+  };
+  const compose = new URL("packages/cli/templates/container/compose.yaml", packageRoot);
+  const words = [
+    ...["docker", "compose", "-f", fileURLToPath(compose), "run", "--build", "--rm"],
+    ...["-v", `${root}:${mounted}`, "-w", posix.join(mounted, slashed(relative(root, start)))],
+    ...["linux", "raft-stress", ...args.map(translated)],
+  ];
+  // Git Bash would turn the paths of the container into those of Windows.
+  const isGitBash = process.platform === "win32" && userShell() === "posix";
+  return (isGitBash ? "MSYS_NO_PATHCONV=1 " : "") + words.map((word) => shellWord(word)).join(" ");
+}
+
+const slashed = (path: string) => path.replaceAll(sep, "/");
+
+function isInside(outer: string, path: string): boolean {
+  const way = relative(outer, path);
+  return way.split(sep)[0] !== ".." && !isAbsolute(way);
+}

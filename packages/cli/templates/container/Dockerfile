@@ -1,0 +1,31 @@
+# Linux with Go, a C compiler for the race detector, Delve and raft-stress.
+# The build context is the directory of raft-stress: a clone that has run once, or the npm package.
+FROM node:24-trixie-slim AS raft-stress
+WORKDIR /opt/raft-stress
+# The compiled JavaScript runs on every system, but some dependencies do not.
+COPY package.json ./
+RUN npm install --omit=dev --ignore-scripts --workspaces=false --no-audit --no-fund
+COPY packages/cli/bin packages/cli/bin
+COPY packages/cli/dist packages/cli/dist
+COPY packages/cli/modules.d.ts packages/cli/
+COPY packages/cli/templates packages/cli/templates
+COPY packages/go/dist packages/go/dist
+COPY packages/go/hooks packages/go/hooks
+COPY packages/go/launcher packages/go/launcher
+COPY packages/go/matcher packages/go/matcher
+COPY packages/go/patcher packages/go/patcher
+COPY packages/go/runtime packages/go/runtime
+COPY packages/kv/dist packages/kv/dist
+COPY packages/raft/dist packages/raft/dist
+COPY packages/report/dist packages/report/dist
+RUN chmod +x packages/cli/bin/raft-stress.mjs
+
+FROM golang:1.26-trixie
+RUN go install github.com/go-delve/delve/cmd/dlv@v1.27.2
+# The mounted files belong to another user, so Git would refuse them, and with it `go build`.
+RUN git config --system safe.directory '*'
+COPY --from=raft-stress /usr/local/bin/node /usr/local/bin/node
+COPY --from=raft-stress /opt/raft-stress /opt/raft-stress
+RUN ln -s /opt/raft-stress/packages/cli/bin/raft-stress.mjs /usr/local/bin/raft-stress
+WORKDIR /lab
+CMD ["bash"]
