@@ -6,6 +6,7 @@ import { testCommandFor } from "../options/invocation.ts";
 import type { Options } from "../options/table.ts";
 import { exitCodes, UserError, whyNotWritten } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
+import { writeContainer } from "./init-container.ts";
 
 const templates = new URL("../../templates/", import.meta.url);
 
@@ -16,8 +17,9 @@ const templates = new URL("../../templates/", import.meta.url);
 export async function run(
   words: readonly string[],
   options: Options,
-  given: { readonly tests?: unknown } = {},
+  given: { readonly tests?: unknown; readonly container?: unknown } = {},
 ): Promise<number> {
+  if (given.container) return writeContainer(words, options);
   // A configuration file may name test files that exist already.
   if (given.tests !== undefined) return writeTests(words, options);
   if (options.go !== undefined || words[0]?.endsWith(".go")) return writeCluster(words, options);

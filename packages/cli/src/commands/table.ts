@@ -143,6 +143,9 @@ export const commands: readonly CommandSpec[] = [
   {
     syntax: "init [FILE]",
     sentence: "Write a Raft skeleton with hints to FILE (default: my-raft.ts).",
+    flags: {
+      "--container": "Write a dev container with Linux and Go into the directory FILE instead.",
+    },
     options: {
       kv: "Write a key/value service skeleton instead (default: my-kv.ts).",
       tests: "Write a skeleton of your own tests to this file instead.",
