@@ -13,6 +13,11 @@ export const features = {
     name: "Linux, for the native Go engine or /proc",
     isPresent: () => process.platform === "linux",
   },
+  // Not a program of programs.mjs, because Debian has no package of it for .ci/run to install.
+  powershell: {
+    name: "PowerShell 7",
+    isPresent: (/** @type {(name: string) => unknown} */ find) => find("pwsh") !== undefined,
+  },
   signals: { name: "Unix signals", isPresent: isUnix },
   sh: { name: "/bin/sh or executable scripts", isPresent: isUnix },
   "unix-files": { name: "Unix file permissions, devices or file names", isPresent: isUnix },

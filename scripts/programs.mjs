@@ -120,7 +120,7 @@ export function isProgram(need) {
 
 /** @param {Need} need */
 export function isAvailable(need) {
-  if (!isProgram(need)) return features[need].isPresent();
+  if (!isProgram(need)) return features[need].isPresent(find);
   /** @type {Description} */
   const { isForUnix = false } = programs[need];
   return !(isForUnix && process.platform === "win32") && pathOf(need) !== undefined;

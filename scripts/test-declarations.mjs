@@ -51,7 +51,10 @@ export class WithDeclarations extends WithCpuTime {
   #recordSkips(task, inherited) {
     const needed = [...inherited, ...this.declaredFor(task)];
     if (task.type === "suite") for (const each of task.tasks) this.#recordSkips(each, needed);
-    else if (tiers.every((tier) => includesTier(tier) || !task.tags?.includes(tier)))
+    else if (
+      task.mode === "skip" &&
+      tiers.every((tier) => includesTier(tier) || !task.tags?.includes(tier))
+    )
       recordSkip(
         "test",
         needed.filter((need) => !isAvailable(need)),

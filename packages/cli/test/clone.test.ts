@@ -27,12 +27,12 @@ it("leaves out the tests of a missing program, except in CI", async () => {
   const run = (CI: string | undefined) =>
     execa(process.execPath, vitest, {
       cwd: fileOf("."),
-      env: { CI, PATH: newDirectory(), MISSING_PROGRAMS_FILE: missing },
+      env: { CI, PATH: newDirectory(), SKIPPED_TESTS_FILE: missing },
       reject: false,
     });
   expect((await run(undefined)).exitCode).toBe(0);
-  expect(readFileSync(missing, "utf8")).toContain("redis");
+  expect(readFileSync(missing, "utf8")).toContain("test redis");
   const { stderr, exitCode } = await run("true");
-  expect(stderr).toContain("CI is set, so no test may be left out: they need Redis");
+  expect(stderr).toMatch(/CI is set, so no test may be left out: .* redis-server/);
   expect(exitCode).toBe(1);
 });

@@ -16,6 +16,7 @@ import {
   start,
   withDeadlineWhen,
 } from "./support/command.ts";
+import { commandStart } from "./support/portable.ts";
 
 describe("a command that passes", () => {
   it("saves every log with --archive, numbered by the runs finished before", async () => {
@@ -89,7 +90,7 @@ describe("adversarial scheduling", () => {
       const text = readFileSync(join(cwd, log!), "utf8");
       expect(text).toContain(`\nmode: adversarial\nschedule: ${schedule}\n`);
       expect(text).toMatch(
-        new RegExp(`\nreplay: \\S*raft-stress TestBasicAgree2B --seed ${seed} -n 1 -r\n`),
+        new RegExp(`\nreplay: ${commandStart} TestBasicAgree2B --seed ${seed} -n 1 -r\n`),
       );
     }
     const replayed = await start(["replay", runs[0]!.log!], { cwd });
@@ -148,7 +149,7 @@ describe("a command that finds failures", () => {
   it("prints each cause once, saves every log, and exits with status 1", () => {
     const { stdout, exitCode } = found;
     expect(exitCode).toBe(1);
-    const named = [...stdout.matchAll(/^Failed test (\w+) - (logs\/\w+\.log)$/gm)];
+    const named = [...stdout.matchAll(/^Failed test (\w+) - (logs[\\/]\w+\.log)$/gm)];
     const failures = Number(/(\d+) failed$/.exec(stdout)?.[1]);
     expect(failures).toBeGreaterThan(named.length);
     expect(logsIn(join(cwd, "logs"))).toHaveLength(failures);
@@ -157,8 +158,8 @@ describe("a command that finds failures", () => {
     expect(stdout).toMatch(/\n\nexpected one leader.*\n {2}\d+ (of 20 )?runs of /);
     expect(stdout).toMatch(
       new RegExp(
-        /\n {2}replay: \S*raft-stress TestReElection2A --seed [0-9a-f@.]+ -n 1 /.source +
-          /--raft \S+sometimes-deaf\.mjs\n/.source,
+        `\n {2}replay: ${commandStart} TestReElection2A --seed [0-9a-f@.]+ -n 1 ` +
+          /--raft .+sometimes-deaf\.mjs["']?\n/.source,
       ),
     );
   });
@@ -263,7 +264,7 @@ describe("other options and commands", () => {
   it("the help of a command shows only its own options", async () => {
     const flagsOf = async (...args: string[]) =>
       (await start(args)).stdout.match(/(?<=^ {2}(-\w, )?)--[\w-]+/gm);
-    expect(await flagsOf("init", "--help")).toEqual(["--kv", "--tests", "--go"]);
+    expect(await flagsOf("init", "--help")).toEqual(["--container", "--kv", "--go"]);
     expect(await flagsOf("worker", "-h")).toEqual([
       "--redis",
       "--workers",

@@ -5,11 +5,14 @@ import { asOnWindows, runLines, start } from "./support/command.ts";
 it("--exec keeps the backslashes of paths, and replay commands have double quotes", async () => {
   const command = String.raw`.\bin\test.exe "\\host\my files" a\"b`;
   const args = ["--exec", command, "my test", "-n", "1", "--json", "-"];
-  const { stdout, stderr } = await start(args, { env: asOnWindows });
+  const { stdout, stderr } = await start(args, {
+    env: { ...asOnWindows, MSYSTEM: "", PSModulePath: "" },
+  });
   expect(runLines(stdout)).toMatchObject([
-    { command: expect.stringContaining(String.raw` ".\bin\test.exe" "\\host\my files" "a\"b"`) },
+    { command: expect.stringContaining(String.raw` '.\bin\test.exe' '\\host\my files' 'a"b'`) },
   ]);
   expect(stderr).toContain(
-    String.raw` --exec ".\bin\test.exe \"\\host\my files\" a\\\"b" "my test" --seed `,
+    String.raw` --exec ".\bin\test.exe ""\\host\my files"" a\\""b" "my test" --seed `,
   );
+  expect(stderr).not.toContain("exact:");
 });

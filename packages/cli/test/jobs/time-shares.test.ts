@@ -1,10 +1,10 @@
 import { expect, it, vi } from "vitest";
-import { has } from "../../../../scripts/programs.mjs";
 import { type OrderedRun, RunOrder } from "../../src/jobs/order.ts";
 import { TimeShares } from "../../src/jobs/time-shares.ts";
 import { limitOf, longRunLines } from "../../src/report/long-runs.ts";
 import { count, emptyTally } from "../../src/results/tally.ts";
 import { runLines, skipAhead, start } from "../support/command.ts";
+import { nodeScript } from "../support/portable.ts";
 import { finished, someTests } from "../support/tests.ts";
 
 /** Returns the iterations that each test has finished after 1000 ms on a made-up clock. */
@@ -59,12 +59,23 @@ it("with one worker, a long first run is put off, and made later", () => {
   ]);
 });
 
-it.runIf(has("coreutils"))("a slow test of a command holds only one of its workers", async () => {
+it("a slow test of a command holds only one of its workers", async () => {
   // The slow test lasts until the fifth run of the quick one, which then ends the hour of --for.
-  const script =
-    "case {test}{iter} in quick4) kill -USR2 $PPID;; quick*) exit;; esac; " +
-    "until test -e skipped; do sleep 0.05; done";
-  const args = ["--exec", script, "--shell", "slow", "quick", "-p", "2", "-l", "--json", "-"];
+  const script = nodeScript(`
+    if (args[0] === "quick4") fs.writeFileSync("skip", "");
+    else if (args[0].startsWith("quick")) process.exit();
+    setInterval(() => fs.existsSync("skipped") && process.exit(), 20);`);
+  const args = [
+    "--exec",
+    `${script} {test}{iter}`,
+    "slow",
+    "quick",
+    "-p",
+    "2",
+    "-l",
+    "--json",
+    "-",
+  ];
   const runs = runLines((await start([...args, "--for", "1h"], { env: skipAhead })).stdout);
   expect(runs.filter(({ test }) => test === "quick")).toHaveLength(5);
   expect(runs.filter(({ test }) => test === "slow")).toHaveLength(1);

@@ -6,12 +6,15 @@ import { has } from "../../../../scripts/programs.mjs";
 import { count, emptyTally } from "../../src/results/tally.ts";
 import { shortfallsOf } from "../../src/runner/conclusion.ts";
 import { newDirectory, runLines, skipAhead, start, withDeadlineWhen } from "../support/command.ts";
+import { nodeScript } from "../support/portable.ts";
 import { project } from "../support/project.ts";
 import { finished, someTests } from "../support/tests.ts";
 
-it.runIf(has("coreutils"))("a test that --for leaves no time for is named", async () => {
-  const script = "kill -USR2 $PPID; until test -e skipped; do sleep 0.05; done";
-  const args = ["--exec", script, "--shell", "A", "B", "C", "--for", "1h", "--summary", "-"];
+it("a test that --for leaves no time for is named", async () => {
+  const script = nodeScript(`
+    fs.writeFileSync("skip", "");
+    setInterval(() => fs.existsSync("skipped") && process.exit(), 20);`);
+  const args = ["--exec", script, "A", "B", "C", "--for", "1h", "--summary", "-"];
   const { stdout, stderr, exitCode } = await start(args, { env: skipAhead });
   for (const text of [stdout, stderr])
     expect(text).toMatch(/No finished run when the command ended: B, C\b/);

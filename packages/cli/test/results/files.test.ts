@@ -11,7 +11,6 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { completeOptions } from "../../src/options/complete.ts";
 import { runSettings } from "../../src/options/settings.ts";
-import { shellWord } from "../../src/options/shell.ts";
 import { formatLogHeader, parseLogHeader } from "../../src/results/log-file.ts";
 import { checkWritable, directoryNameFor, LogStore } from "../../src/results/log-store.ts";
 import type { RunResult } from "../../src/results/run-result.ts";
@@ -53,8 +52,8 @@ describe("the directory of the logs", () => {
     const readOnly = join(scratch, "read-only");
     mkdirSync(readOnly);
     chmodSync(readOnly, 0o555);
-    // The superuser may write anywhere.
-    if (process.getuid?.() !== 0)
+    // The superuser may write anywhere, and Windows ignores the mode of a directory.
+    if (process.getuid !== undefined && process.getuid() !== 0)
       expect(() => checkWritable(readOnly)).toThrow("permission denied");
   });
 });
@@ -116,19 +115,5 @@ describe("a log", () => {
 
   it.each(["", "hello\n", "raft-stress log, format 1\n"])("is not %j", (text) => {
     expect(parseLogHeader(text)).toBeUndefined();
-  });
-});
-
-describe("a word for the shell", () => {
-  it.each([
-    ["./a-b/c.mjs", "./a-b/c.mjs"],
-    ["my raft.mjs", "'my raft.mjs'"],
-    ["it's", "'it'\\''s'"],
-    ["", "''"],
-    ["$HOME", "'$HOME'"],
-    ["a\n'b\u2028", "$'a\\n\\x27b\\xe2\\x80\\xa8'"],
-    ["##[a]", "$'\\x23\\x23[a]'"],
-  ])("quotes %s as %s", (word, text) => {
-    expect(shellWord(word)).toBe(text);
   });
 });

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { followAnchors, lineNamer } from "../../src/suites/go/anchors.ts";
 import { newDirectory } from "../support/command.ts";
+import { slashed } from "../support/portable.ts";
 
 it.each([
   ["count() read() unlock() write() unlock()", "has moved to line 4"],
@@ -13,7 +14,7 @@ it.each([
     writeFileSync(file, `func f() {\n${body.replaceAll(" ", "\n")}\n}`);
   const sources = () => [file];
   write("read() unlock() write() unlock()");
-  const { anchor } = lineNamer(sources)({ file, line: 3, phase: "before" });
+  const { anchor } = lineNamer(sources)({ file: slashed(file), line: 3, phase: "before" });
   write(edited);
   const warnings: string[] = [];
   followAnchors(`a.go:3=0+${anchor}`, sources, (text) => warnings.push(text));

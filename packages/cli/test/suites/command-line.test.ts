@@ -9,7 +9,9 @@ describe("the words of --exec", () => {
     ["a  b\tc", ["a", "b", "c"]],
     ["a 'b c' \"d e\"f", ["a", "b c", "d ef"]],
     ["go test -run '^{test}$'", ["go", "test", "-run", "^{test}$"]],
-    [String.raw`a\ b "c\"d" 'e\f'`, ["a b", 'c"d', "e\\f"]],
+    [String.raw`"c\"d" 'e\f'`, ['c"d', "e\\f"]],
+    // On Windows, a backslash separates directories.
+    ["a\\ b", process.platform === "win32" ? ["a\\", "b"] : ["a b"]],
     ["a '' b", ["a", "", "b"]],
     ["sh -c 'echo $HOME | cat'", ["sh", "-c", "echo $HOME | cat"]],
     ["grep a$", ["grep", "a$"]],

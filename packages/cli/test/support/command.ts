@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync } from "node:fs";
+import { mkdtempSync, readdirSync, renameSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -69,7 +69,7 @@ export const waitForRun = preload(new URL("wait-for-run.mjs", import.meta.url));
 export const secondSignal = preload(new URL("second-signal.mjs", import.meta.url));
 /** With these, the file `reads` gets a line whenever the command has read a Makefile. */
 export const countReads = preload(new URL("count-reads.mjs", import.meta.url));
-/** With these, SIGUSR2 ends `--for 1h`. The command then creates the file `skipped`. */
+/** With these, SIGUSR2 or a file `skip` ends `--for 1h`. The command then creates `skipped`. */
 export const skipAhead = preload(new URL("skip-ahead.mjs", import.meta.url));
 /** With these, the first process of a Raft is stopped in the middle of its runs. */
 export const stopOnce = preload(new URL("stop-once.mjs", import.meta.url));
@@ -94,13 +94,33 @@ export function start(
   args: readonly string[],
   { cwd = newDirectory(), env = {}, timeoutMs = waitLimitMs }: CommandOptions = {},
 ) {
-  return execa(process.execPath, [bin, ...args], {
+  const signals = process.platform === "win32" ? signalsByFile(env.NODE_OPTIONS) : undefined;
+  const command = execa(process.execPath, [bin, ...args], {
     cwd,
-    env: { ...environment, ...env },
+    env: { ...environment, ...env, ...signals?.env },
     reject: false,
     timeout: timeoutMs,
     stdin: "ignore",
   });
+  const { kill } = command;
+  if (signals !== undefined)
+    command.kill = (signal?: unknown) =>
+      signal === "SIGINT" || signal === "SIGUSR2" ? signals.send(signal) : kill("SIGKILL");
+  return command;
+}
+
+/** A program cannot send Ctrl-C to a single process on Windows: see windows-signals.mjs. */
+function signalsByFile(nodeOptions = process.env.NODE_OPTIONS ?? "") {
+  const file = join(newDirectory(), "signal");
+  const receiver = new URL("windows-signals.mjs", import.meta.url);
+  return {
+    env: { TEST_SIGNAL_FILE: file, NODE_OPTIONS: `--import ${receiver} ${nodeOptions}` },
+    send(signal: string) {
+      writeFileSync(`${file}.new`, signal);
+      renameSync(`${file}.new`, file);
+      return true;
+    },
+  };
 }
 
 /** Waits until the stderr of a command matches. Throws if the command ends before. */

@@ -1,6 +1,7 @@
 import { readdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
 import { bundleRaft } from "../../src/user-raft/bundle.ts";
 import { raftFile } from "../../src/user-raft/raft-file.ts";
 import { project } from "../support/project.ts";
@@ -15,15 +16,18 @@ describe("the file of --raft", () => {
     "two/lib/index.mjs": "",
     "three/package.json": '{ "main": "gone.js" }',
   });
-  symlinkSync(join(cwd, "one/index.ts"), join(cwd, "link.ts"));
 
   it.each([
     ["my-raft.ts", "my-raft.ts"],
     ["one", "one/index.ts"],
     ["two", "two/lib/index.mjs"],
-    ["link.ts", "one/index.ts"],
   ])("%s is %s", (given, file) => {
-    expect(raftFile(given, cwd)).toMatch(new RegExp(`/${file}$`));
+    expect(raftFile(given, cwd)).toBe(join(cwd, file));
+  });
+
+  it.runIf(has("symlinks"))("is the target of a link", () => {
+    symlinkSync(join(cwd, "one/index.ts"), join(cwd, "link.ts"));
+    expect(raftFile("link.ts", cwd)).toBe(join(cwd, "one/index.ts"));
   });
 
   it.each([

@@ -30,6 +30,7 @@ const importBuiltIn = 'import { makeRaft as builtIn } from "@raft-stress/raft";'
 
 describe("a Raft is loaded", () => {
   const asModule = `${importBuiltIn} export const makeRaft = (env) => builtIn(env);`;
+  const oddDirectory = process.platform === "win32" ? "a # directory%" : "a * directory?";
   const asCommonJs = 'const { makeRaft } = require("@raft-stress/raft");';
 
   it.each([
@@ -41,7 +42,7 @@ describe("a Raft is loaded", () => {
     ],
     ["raft.cjs", `#!/usr/bin/env node\n${asCommonJs} exports.makeRaft = makeRaft;`],
     ["raft.cjs", `${asCommonJs} module.exports = makeRaft;`],
-    ["a * directory?/raft with spaces (and more).tsx", asModule.replace("(env)", "(env: any)")],
+    [`${oddDirectory}/raft with spaces (and more).tsx`, asModule.replace("(env)", "(env: any)")],
   ])("from %s", async (name, text) => {
     expect(await loadEndOf({ [name]: text })).toMatchObject({ type: "done" });
   });
@@ -74,7 +75,7 @@ describe("a Raft is loaded", () => {
         }
         export const makeRaft: MakeRaft = (env) => {
           new Greeting(env).log();
-          void import("node:os").then(({ EOL }) => env.log("INFO", "late " + EOL.length));
+          void import("node:os").then(({ EOL }) => env.log("INFO", "late " + typeof EOL));
           return builtIn(env)!;
         };`,
       "src/config.json": '{ "name": "configured" }',
@@ -94,7 +95,7 @@ describe("a Raft is loaded", () => {
     expect(log).toMatch(
       /INFO S2 #\d+ 0 Follower lead 8 esm cjstrue configured plain 7 raft\.ts src\n/,
     );
-    expect(log).toMatch(/INFO S0 #\d+ late 1\n/);
+    expect(log).toMatch(/INFO S0 #\d+ late string\n/);
   });
 });
 
@@ -175,7 +176,7 @@ describe("a Raft that cannot be used is reported before the first run", () => {
 describe("module-level state is new for each server at each boot, in every run of a thread", () => {
   /** The lab-style Raft has no module-level state, so only `declarations` are tested. */
   const counting = (declarations: string, number: string) => `
-    import { LabRaft } from "${fileOf("examples/lab-style/raft.ts")}";
+    import { LabRaft } from ${JSON.stringify(fileOf("examples/lab-style/raft.ts"))};
     ${declarations}
     export const makeRaft = (env) => {
       env.log("INFO", "number " + ${number});
@@ -223,7 +224,7 @@ export class Vote { static make() { return new Vote(); } fail(): never { throw n
     };
     const [log] = await logsOf(files);
     const stack = /\n {6}Error: no\n((?: {10}at .*\n)+)/.exec(log!)?.[1];
-    expect(stack?.replaceAll(/\(.*\//g, "(")).toBe(
+    expect(stack?.replaceAll(/\(.*[\\/]/g, "(")).toBe(
       "          at Vote.fail (vote.ts:2:80)\n          at makeRaft (raft.ts:5:22)\n",
     );
   });
@@ -256,6 +257,8 @@ export class Vote { static make() { return new Vote(); } fail(): never { throw n
         };`,
       "node_modules/dep/index.js": "",
     });
-    expect(log).toMatch(/ INFO S0 #\d+ Vote \/.*\/raft\.mjs file:.*\/dep\/index\.js\n/);
+    expect(log).toMatch(
+      / INFO S0 #\d+ Vote (?:\w:)?[\\/].*[\\/]raft\.mjs file:.*\/dep\/index\.js\n/,
+    );
   });
 });
