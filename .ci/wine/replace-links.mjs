@@ -44,7 +44,7 @@ for (const workspace of ["examples", ...entriesOf("packages")])
     if (lstatSync(path).isSymbolicLink()) forwardPackage(path);
 
 // On Windows, pnpm writes a batch file for each command.
-for (const name of ["@biomejs/biome", "knip", "pnpm", "typescript"])
+for (const name of ["@biomejs/biome", "knip", "pnpm", "typescript", "vitest"])
   for (const [command, script] of Object.entries(manifestOf(join("node_modules", name)).bin)) {
     const batch = `@node "%~dp0..\\${join(name, script).replaceAll("/", "\\")}" %*\r\n`;
     writeFileSync(`node_modules/.bin/${command}.cmd`, batch);

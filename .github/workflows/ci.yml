@@ -38,21 +38,41 @@ jobs:
           name: test-results
           path: test-results
 
-  first-command:
+  platforms:
     strategy:
       fail-fast: false
       matrix:
-        os: [macos-latest, windows-latest]
+        include:
+          - { os: macos-latest, shell: bash, start: ./raft-stress, npm: npm }
+          - { os: windows-latest, shell: powershell, start: .\raft-stress, npm: npm.cmd }
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 20
+    timeout-minutes: 60
+    defaults:
+      run:
+        shell: ${{ matrix.shell }}
     steps:
       - uses: actions/checkout@v7
-      - uses: actions/setup-node@v7
-        with:
-          node-version: 20
-          package-manager-cache: false
+      - uses: ./.github/actions/set-up
       - name: Run the first command of the README
-        run: ./raft-stress TestBackup2B -n 50 -p 4
+        run: ${{ matrix.start }} TestBackup2B -n 50 -p 4
+      - name: Run a Go lab as WebAssembly
+        run: ${{ matrix.start }} --go examples/go-lab/raft 2A TestPersist12C -n 2 --engine wasm
+      - name: Run the second command of the README
+        run: ${{ matrix.npm }} test
+
+  container:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/set-up
+      - run: ./raft-stress --version
+      - name: Run a lab with processes and the race detector in Docker
+        run: >-
+          docker compose -f packages/cli/templates/container/compose.yaml run --build --rm
+          -v "$PWD/examples/go-lab:/lab/go-lab" -w /lab/go-lab
+          linux raft-stress --go processes --engine native -r -n 2
 
   coverage:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
@@ -73,11 +93,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        row: [oldest, newest, next, wasm, arm64, libraries, servers]
+        row: [oldest, newest, next, wasm, arm64, libraries, servers, windows]
     runs-on: ${{ matrix.row == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/set-up
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: .ci/versions ${{ matrix.row }}
