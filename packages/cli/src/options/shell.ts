@@ -53,11 +53,11 @@ function escapeQuotes(word: string, quote: string, isWrapped: boolean): string {
 
 /**
  * With `\"`, cmd would see the rest of the word as unquoted, and interpret its operators. Variables
- * are expanded even in quotes, so the `%` that would end one is escaped outside of them.
+ * are expanded even in quotes, so `%PATH%` becomes `"%"P"ATH%"`, which names none.
  */
 function cmdWord(word: string): string {
-  const parts = word.split(/(?<=%[\w()]+(?::[^%]*)?)%/);
-  return parts.map((part) => `"${escapeQuotes(part, '""', true)}"`).join("^%");
+  const parts = word.split(/(?<=%)(\w)(?=.*%)/);
+  return parts.map((part, i) => (i % 2 ? part : `"${escapeQuotes(part, '""', true)}"`)).join("");
 }
 
 function powerShellWord(word: string, shell: Shell): string {
