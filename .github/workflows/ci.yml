@@ -93,11 +93,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        row: [oldest, newest, next, wasm, arm64, libraries, servers, windows]
+        row: [oldest, newest, next, wasm, arm64, libraries, servers, runners, windows]
     runs-on: ${{ matrix.row == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/set-up
       - uses: mamba-org/setup-micromamba@v3
+      - if: matrix.row == 'runners'
+        run: sudo apt-get update && sudo apt-get install -y libgtest-dev
       - run: .ci/versions ${{ matrix.row }}
