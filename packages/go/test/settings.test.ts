@@ -34,14 +34,17 @@ describe.runIf(has("go"))("the settings of the go tool", () => {
     expect(new Set(keys).size).toBe(keys.length);
   });
 
-  it("lead WebAssembly through a link to a Go in the cache of modules", async () => {
-    const settings = await goSettings(folder);
-    // Go refuses overlays of files in that cache.
-    const target = wasmTarget({ ...settings, moduleCache: dirname(settings.goRoot) }, new Map());
-    const link = target.environment.GOROOT!;
-    expect(link).not.toBe(settings.goRoot);
-    expect(realpathSync(link)).toBe(realpathSync(settings.goRoot));
-    const paths = [...(await target.library()).keys()];
-    expect(paths.filter((path) => !path.startsWith(link))).toEqual([]);
-  });
+  it.runIf(has("symlinks"))(
+    "lead WebAssembly through a link to a Go in the cache of modules",
+    async () => {
+      const settings = await goSettings(folder);
+      // Go refuses overlays of files in that cache.
+      const target = wasmTarget({ ...settings, moduleCache: dirname(settings.goRoot) }, new Map());
+      const link = target.environment.GOROOT!;
+      expect(link).not.toBe(settings.goRoot);
+      expect(realpathSync(link)).toBe(realpathSync(settings.goRoot));
+      const paths = [...(await target.library()).keys()];
+      expect(paths.filter((path) => !path.startsWith(link))).toEqual([]);
+    },
+  );
 });

@@ -23,7 +23,7 @@ describe("replay --break-at", () => {
     const { stderr, exitCode } = await command;
     client?.kill();
     expect(stderr).toMatch(/^The run waits before event 20, at \d+\.\d{3} s, for a debugger on /m);
-    expect(stderr).toMatch(/^Stopped in event 2\d( \(.*\))? at \S+ \(\S*raft\.ts:\d+:\d+\)\n/m);
+    expect(stderr).toMatch(/^Stopped in event 2\d( \(.*\))? at \S+ \(.*raft\.ts:\d+:\d+\)\n/m);
     expect(stderr).toMatch(/^> +\d+ {2}.*\w/m);
     expect(stderr).toMatch(/^The run passed after \d+ events\.$/m);
     expect(exitCode).toBe(0);

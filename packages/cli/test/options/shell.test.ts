@@ -43,32 +43,35 @@ describe("a program receives the words unchanged", () => {
   const words = [
     ...["1f@3.1:0-1.2-4,c0.1", "0000000000000001", "1234567890123e45", "123456789012345d"],
     ...["--", "-test.run=A", "-a:b", "@a", "", "two words", "it's", "a;b", "(a|b)&<c>^", "{seed}"],
-    ...["^Test$", "$HOME", "a`b", "0.1%@95%", "*.go", "#1", "~", "a!", 'a"b', 'say "a & b" now'],
-    ...["C:\\a\\", "C:\\my files\\", "\\\\host\\a", 'a\\"b c'],
+    ...["^Test$", "$HOME", "a`b", "0.1%@95%", "*.go", "#1", "a!", 'a"b', 'say "a & b" now'],
+    ...["C:\\a\\", "\\\\host\\a"],
   ];
+  /** Version 7 of PowerShell does not imitate what 5.1 does with these. */
+  const backslashes = ["C:\\my files\\", 'a\\"b c'];
   const cwd = newDirectory();
   writeFileSync(join(cwd, "echo.cjs"), "console.log(JSON.stringify(process.argv.slice(2)))");
-  const line = (shell: Shell, all = words) => all.map((word) => shellWord(word, shell)).join(" ");
+  const line = (shell: Shell, all: string[]) => all.map((word) => shellWord(word, shell)).join(" ");
 
   it("through sh, or cmd on Windows", async () => {
     const shell = process.platform === "win32" ? "cmd" : "posix";
-    const all = [...words, "%PATH%"];
+    const all = [...words, ...backslashes, "~", "%PATH%"];
     const { stdout } = await execa(`node echo.cjs ${line(shell, all)}`, { cwd, shell: true });
     expect(JSON.parse(stdout)).toEqual(all);
   });
 
   it.runIf(has("powershell"))("through PowerShell, also by way of npm's script", async () => {
-    const all = [...words, "a\nb", "\u201cc\u201d"];
+    const old = [...words, "a\nb", "\u201cc\u201d"];
+    const all = [...old, ...backslashes];
     writeFileSync(join(cwd, "shim.ps1"), "& node echo.cjs $args");
-    const lines = (shell: Shell) =>
-      ["node echo.cjs", "./shim.ps1"].map((start) => `${start} ${line(shell, all)}`);
+    const lines = (shell: Shell, given: string[]) =>
+      ["node echo.cjs", "./shim.ps1"].map((start) => `${start} ${line(shell, given)}`);
     // This setting makes version 7 pass arguments in the old way.
     const legacy = "$PSNativeCommandArgumentPassing = 'Legacy'";
-    const script = [...lines("pwsh"), legacy, ...lines("powershell")].join("\n");
+    const script = [...lines("pwsh", all), legacy, ...lines("powershell", old)].join("\n");
     writeFileSync(join(cwd, "test.ps1"), script);
     const PATH = runner.machinePath ?? process.env.PATH!;
     const env = { PATH, POWERSHELL_TELEMETRY_OPTOUT: "1", POWERSHELL_UPDATECHECK: "Off" };
     const { stdout } = await execa(find("pwsh")!, ["-NoProfile", "test.ps1"], { cwd, env });
-    expect(stdout.split("\n").map((each) => JSON.parse(each))).toEqual([all, all, all, all]);
+    expect(stdout.split("\n").map((each) => JSON.parse(each))).toEqual([all, all, old, old]);
   });
 });

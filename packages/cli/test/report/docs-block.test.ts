@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { newDirectory, start } from "../support/command.ts";
+import { slashed } from "../support/portable.ts";
 import { fileOf } from "../support/rafts.ts";
 
 /** Returns the block of the buggy example on a page. */
@@ -14,5 +15,5 @@ it("the block in the README is what its replay command prints", async () => {
   const command = [...args!.split(" "), raft, "-o", newDirectory()];
   const { stdout } = await start(command, { cwd: fileOf(".") });
   // The other lines are about the runs that found it.
-  expect(stdout).toContain(/^ {2}S1 leads .*?(?=^ {2}size: )/ms.exec(block)![0]);
+  expect(slashed(stdout)).toContain(/^ {2}S1 leads .*?(?=^ {2}size: )/ms.exec(block)![0]);
 });

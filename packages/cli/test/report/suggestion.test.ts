@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { catalogue } from "../../src/jobs/catalogue.ts";
 import { completeOptions, type RawOptions } from "../../src/options/complete.ts";
+import { shellWord } from "../../src/options/shell.ts";
 import { suggestion } from "../../src/report/suggestion.ts";
+import { commandStart } from "../support/portable.ts";
 import { testInfo } from "../support/tests.ts";
 
 describe("the next command after clean runs", () => {
@@ -10,17 +12,17 @@ describe("the next command after clean runs", () => {
   const next = (values: RawOptions, tests = [lab], patterns: readonly string[] = []) => {
     const { options } = completeOptions([{ values, label: (name) => name }]);
     const session = { options, tests, request: { patterns, options, directory: "." } };
-    return suggestion(session)?.command.replace(/^.*raft-stress /, "");
+    return suggestion(session)?.command.replace(new RegExp(`^${commandStart} `), "");
   };
 
   it("is the next part of the lab for a user's Raft, and then 2X", () => {
     const raft = "my raft.ts";
     const ofPart = (...parts: readonly string[]) =>
       catalogue.filter(({ part }) => parts.includes(part));
-    expect(next({ raft, iter: "50" }, ofPart("2A"))).toBe("2B -n 50 --raft 'my raft.ts'");
-    expect(next({ raft }, ofPart("2A").slice(0, 1))).toBe("2A --raft 'my raft.ts'");
-    expect(next({ raft }, ofPart("2A", "2B", "2C"))).toBe("2D --raft 'my raft.ts'");
-    expect(next({ raft }, ofPart("2D"))).toBe("2X --raft 'my raft.ts'");
+    expect(next({ raft, iter: "50" }, ofPart("2A"))).toBe(`2B -n 50 --raft ${shellWord(raft)}`);
+    expect(next({ raft }, ofPart("2A").slice(0, 1))).toBe(`2A --raft ${shellWord(raft)}`);
+    expect(next({ raft }, ofPart("2A", "2B", "2C"))).toBe(`2D --raft ${shellWord(raft)}`);
+    expect(next({ raft }, ofPart("2D"))).toBe(`2X --raft ${shellWord(raft)}`);
   });
 
   it("adds the tests beyond the lab, then adversarial scheduling, then more runs", () => {

@@ -13,6 +13,7 @@ import { failuresIn, failuresOfProcess } from "../../src/suites/exec/runners/fai
 import { junitReader } from "../../src/suites/exec/runners/junit-xml.ts";
 import { vitestArguments } from "../../src/suites/exec/runners/name-tests.ts";
 import { newDirectory, start } from "../support/command.ts";
+import { exitWith } from "../support/portable.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 import { recordingsOf } from "./recordings.ts";
@@ -221,7 +222,7 @@ describe("a JUnit report", () => {
   });
 
   it("fails a command that does not write it", async () => {
-    const { stdout, exitCode } = await start(["--exec", "sh -c : {junit}", "-n", "1"]);
+    const { stdout, exitCode } = await start(["--exec", `${exitWith(0)} {junit}`, "-n", "1"]);
     expect([exitCode, stdout]).toEqual([1, expect.stringContaining("wrote nothing to {junit}")]);
   });
 
