@@ -1,4 +1,5 @@
 import { builtinModules, createRequire } from "node:module";
+import { EOL } from "node:os";
 import { describe, expect, test } from "vitest";
 import { runServer, type Server, withAmbient } from "../support/ambient.ts";
 
@@ -324,7 +325,7 @@ describe("modules", () => {
       "in scope",
       "function",
       "b",
-      "\n",
+      EOL,
     ]);
   });
 

@@ -1,0 +1,35 @@
+// Tests the file operations that Windows does differently.
+import { closeSync, mkdtempSync, openSync, readFileSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { truncateAppended } from "../src/engine/run/log-limit.ts";
+import { Files, makeFs, ownFolder } from "../src/engine/wasm/host/files.ts";
+
+const directory = mkdtempSync(join(tmpdir(), "files-"));
+
+it("Go on WebAssembly opens only directories with O_DIRECTORY", () => {
+  writeFileSync(join(directory, "file"), "");
+  const files = new Files(directory, ownFolder);
+  const fs = makeFs(
+    files,
+    (callback) => callback(),
+    () => {},
+  ) as { constants: { O_DIRECTORY: number }; open(...args: unknown[]): void };
+  const errors: unknown[] = [];
+  for (const path of [".", "file", "missing"])
+    fs.open(path, fs.constants.O_DIRECTORY, 0, (error: NodeJS.ErrnoException | null) =>
+      errors.push(error?.code),
+    );
+  files.close();
+  expect(errors).toEqual([undefined, "ENOTDIR", "ENOENT"]);
+});
+
+it("a log is truncated even if its descriptor lacks the right to do so", () => {
+  const path = join(directory, "log");
+  writeFileSync(path, "kept, removed");
+  const descriptor = openSync(path, "r");
+  truncateAppended(descriptor, path, 4);
+  closeSync(descriptor);
+  expect(readFileSync(path, "utf8")).toBe("kept");
+});
