@@ -118,6 +118,6 @@ async function vet({ target, directory }: Binary, overlayFile: string): Promise<
     go(directory, vetArguments([...more, ...flags]), target.environment);
   let vetted = await run(["-overlay", overlayFile]);
   // The vet of Go 1.23 does not find the files that an overlay adds.
-  if (/^vet: open .*\/zz_/m.test(vetted.all)) vetted = await run([]);
+  if (/^vet(?:\.exe)?: open .*[\\/]zz_/m.test(vetted.all)) vetted = await run([]);
   return vetted.exitCode === 0 ? "" : vetted.all;
 }
