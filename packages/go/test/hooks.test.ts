@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../scripts/programs.mjs";
 import { type GoSettings, goSettings } from "../src/engine/build/go-tool.ts";
@@ -5,8 +6,8 @@ import { type Folder, placeHooks } from "../src/engine/build/hooks.ts";
 import type { Site } from "../src/lab/notes/code.ts";
 
 function folder(name: string, text: string, helpers: readonly string[]): Folder {
-  const directory = `/src/${name}`;
-  const sources = [{ path: `${directory}/any.go`, text: `package ${name}; ${text}` }];
+  const directory = join("/src", name);
+  const sources = [{ path: join(directory, "any.go"), text: `package ${name}; ${text}` }];
   return { name, importPath: `lab/${name}`, directory, sources, helpers };
 }
 

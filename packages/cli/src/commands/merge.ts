@@ -124,7 +124,10 @@ function checkSamePlan(one: FoundShard, other: FoundShard, all: readonly FoundSh
     shards: plan.shard.count,
     tests: plan.tests.map(({ name }) => name).join(" "),
     // The machines may have raft-stress in different places.
-    command: plan.replay.replace(/^node .*?launch\.mjs["']? |\S*raft-stress(?:\.mjs)? /, ""),
+    command: plan.replay.replace(
+      /^node .*?(?:launch|raft-stress)\.mjs["']? |\S*raft-stress(?:\.mjs)? /,
+      "",
+    ),
     commit: isSameCode ? plan.commit?.replace(/-dirty$/, "") : plan.commit,
   });
   const expected = facts(one);

@@ -3,21 +3,32 @@ import { basename, delimiter, dirname, join, relative, resolve, sep } from "node
 import { fileURLToPath } from "node:url";
 import { packageRoot } from "../bundles.ts";
 import { formatDuration } from "./durations.ts";
-import { shellWord } from "./shell.ts";
+import { shellWord, userShell } from "./shell.ts";
 import type { OptionSpec } from "./spec.ts";
 import { longName, type OptionName, type Options, optionTable } from "./table.ts";
 
 /** Returns the shell command that starts this program from the current directory. */
-export function startedAs(): string {
-  if (process.env.npm_command === "exec") return "npx raft-stress";
+function startedAs(): string {
+  // By default, Windows PowerShell refuses the scripts that npm installs for commands.
+  const runsScripts = userShell() !== "powershell";
+  if (process.env.npm_command === "exec" && runsScripts) return "npx raft-stress";
   const script = process.argv[1] ?? "";
   const name = basename(script);
   // The script can be another program that imports this file, such as a test runner.
   const isOurs = name.startsWith("raft-stress");
   const launcher = checkoutLauncher();
   if (launcher !== undefined && (!isOurs || name === "raft-stress.mjs")) return launcher;
-  if (!isOurs || process.platform === "win32" || onPath(script)) return "raft-stress";
-  return runnable(relative(process.cwd(), script));
+  if (!isOurs) return "raft-stress";
+  const path = relative(process.cwd(), script);
+  if (process.platform !== "win32") return onPath(script) ? "raft-stress" : runnable(path);
+  // A command that npm has installed globally is beside the directory node_modules.
+  const shim = fileURLToPath(new URL("../../raft-stress.cmd", packageRoot));
+  return runsScripts && existsSync(shim) ? "raft-stress" : withNode(path);
+}
+
+/** Returns a command for all shells of Windows, which accept slashes in the path of a script. */
+function withNode(script: string): string {
+  return `node ${shellWord(script.replaceAll(sep, "/"))}`;
 }
 
 /** Returns the launcher at the root of the repository; undefined for an installed package. */
@@ -26,9 +37,8 @@ function checkoutLauncher(): string | undefined {
   if (!existsSync(join(root, "pnpm-workspace.yaml")) || !existsSync(join(root, "raft-stress")))
     return undefined;
   const path = relative(process.cwd(), root);
-  // Every shell of Windows accepts slashes here.
-  if (process.platform === "win32")
-    return `node ${shellWord(join(path, "scripts", "launch.mjs").replaceAll(sep, "/"))}`;
+  // A batch file such as raft-stress.cmd would have its arguments parsed a second time.
+  if (process.platform === "win32") return withNode(join(path, "scripts", "launch.mjs"));
   return onPath(join(root, "raft-stress")) ? "raft-stress" : runnable(join(path, "raft-stress"));
 }
 
