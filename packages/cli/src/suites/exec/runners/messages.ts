@@ -119,7 +119,7 @@ function errorWithStack(text: string, summary: string): Message {
 
 /** `a.cc:7: Failure` of GoogleTest, `a.cc:7: FAILED:` of Catch2, `a: a.c:7: f: Assertion ...` */
 const failedCheck = new RegExp(
-  /^(?:\S+: )?(\S[^:\n]*\.(?:c|cc|cpp|cxx|h|hpp))[:(](\d+)\)?: /.source +
+  /^(?:\S+: )?((?:[A-Za-z]:)?\S[^:\n]*\.(?:c|cc|cpp|cxx|h|hpp))[:(](\d+)\)?: /.source +
     /(?:Failure$|FAILED:|(?:FATAL |fatal )?(?:ERROR|error):|.*: (?=Assertion ))/.source,
   "gm",
 );
