@@ -182,7 +182,7 @@ describe.runIf(has("linux", "go"))("2fe021a2", () => {
   });
 });
 
-describe.runIf(has("go") && process.platform === "linux")("e033e0a0", () => {
+describe.runIf(has("linux", "go"))("e033e0a0", () => {
   const options = { cwd: copyOf("e033e0a0"), env };
   const config = ["--config", "config.json"];
   const accepted = ["--accepted", "accepted.json"];

@@ -9,7 +9,7 @@ import { newDirectory, start } from "../support/command.ts";
 const directory = join(import.meta.dirname, "../fixtures/go-reports");
 const tags = "simulated";
 
-describe.runIf(has("go") && process.platform === "linux")("a native Go program", () => {
+describe.runIf(has("linux", "go"))("a native Go program", () => {
   let runner: GoRunner;
   const run = (test: string) =>
     runner.run({

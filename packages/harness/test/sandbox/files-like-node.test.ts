@@ -2,6 +2,7 @@ import realFs from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
 import { repetition } from "../../../../scripts/tiers.mjs";
 import { FileCalls } from "../support/file-calls.ts";
 import { withServers } from "../support/files.ts";
@@ -10,7 +11,7 @@ const sequences = repetition({ usual: 30, nightly: 500 });
 const calls = 80;
 
 // The simulated files are those of Linux. Other systems allow other calls, and have other errors.
-it.runIf(process.platform === "linux")(
+it.runIf(has("linux"))(
   "gives random sequences of calls the same results and error codes as Node",
   async () => {
     const directory = realFs.realpathSync(realFs.mkdtempSync(join(tmpdir(), "files-")));
