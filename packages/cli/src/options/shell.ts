@@ -1,4 +1,4 @@
-// Quotes the words of the commands that raft-stress prints, for the shell that they are pasted into.
+// Quotes the words of printed commands for the shell that they are pasted into.
 import { plainText } from "@raft-stress/harness/results";
 
 /** `powershell` is Windows PowerShell 5.1, and `pwsh` is PowerShell 7. */

@@ -4,7 +4,7 @@ import type { RunLog } from "../output/run-log.ts";
 
 /**
  * Whether a run writes to pipes instead of directly to its log. On Windows, a file that is open for
- * appending looks read-only to the programs of Git Bash. A run with pipes also gets its own console,
+ * appending looks read-only to the programs of Git Bash. With pipes, a run gets its own console,
  * so Ctrl-C cannot end its first process before raft-stress has found the others through it.
  */
 export const usesPipes = process.platform === "win32";

@@ -76,7 +76,7 @@ export class Scratch {
 const maxScratchBytes = 48;
 
 /**
- * The path of a Unix socket has at most 103 bytes on macOS, and tests create sockets in TMPDIR. With
+ * A Unix socket's path has at most 103 bytes on macOS, and tests create sockets in TMPDIR. With
  * a link in /tmp they get a short path, and their files still go to the disk that the user chose.
  */
 function shortLinkTo(directory: string): string | undefined {

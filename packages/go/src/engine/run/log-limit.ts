@@ -19,7 +19,7 @@ export const mostParsedBytes = 64 * 1024 * 1024;
 const markOf = (cut: number) => `\nraft-stress: ${cut} bytes are left out here (--log-limit)\n`;
 const anyMark = /^\nraft-stress: (\d+) bytes are left out here \(--log-limit\)\n/;
 
-/** Shortens a file that is open for appending. Windows refuses to do that through the descriptor. */
+/** Shortens a file that is open for appending. Windows cannot do that through the descriptor. */
 export function truncateAppended(descriptor: number, path: string, size: number): void {
   try {
     ftruncateSync(descriptor, size);
