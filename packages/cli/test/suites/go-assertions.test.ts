@@ -30,7 +30,7 @@ async function expectAssertions(directory: string, ...more: string[]) {
   });
 }
 
-describe.runIf(has("go") && process.platform === "linux")("assertions in an ordinary test", () => {
+describe.runIf(has("linux", "go"))("assertions in an ordinary test", () => {
   it("count if they are turned on", () => expectAssertions(fixture));
 
   it("do not count by default", async () => {

@@ -9,7 +9,7 @@ import { fileOf } from "../support/rafts.ts";
 
 const fixture = (path: string) => fileOf(`packages/go/test/fixtures/${path}`);
 
-describe.runIf(has("go") && process.platform === "linux")("a test file", () => {
+describe.runIf(has("linux", "go"))("a test file", () => {
   let directory: string;
   beforeAll(() => {
     directory = newDirectory();
