@@ -264,7 +264,7 @@ describe("other options and commands", () => {
   it("the help of a command shows only its own options", async () => {
     const flagsOf = async (...args: string[]) =>
       (await start(args)).stdout.match(/(?<=^ {2}(-\w, )?)--[\w-]+/gm);
-    expect(await flagsOf("init", "--help")).toEqual(["--container", "--kv", "--go"]);
+    expect(await flagsOf("init", "--help")).toEqual(["--container", "--kv", "--tests", "--go"]);
     expect(await flagsOf("worker", "-h")).toEqual([
       "--redis",
       "--workers",
