@@ -104,6 +104,13 @@ export function firstPlace(stack: string): string | undefined {
   return own.find((found) => !accessor.test(found)) ?? own[0] ?? places[0];
 }
 
+/** Returns the outermost frame of a stack in the user's own code, in the same form. */
+export function lastPlace(stack: string): string | undefined {
+  const ofUser = stack.split("\n").filter((line) => line.includes("raft-stress:/"));
+  const places = withSourcePositions(ofUser.join("\n")).split("\n").map(placeOfFrame);
+  return places.findLast((found) => found !== undefined && !isLibrary(found));
+}
+
 /** Returns the line of code at a result of `firstPlace`; none if the file is on another machine. */
 export function sourceAt(place: string): readonly string[] {
   const [, file = "", line] = /^(.+?):(\d+):\d+/.exec(place) ?? [];

@@ -3,7 +3,7 @@ import type { StressFailure, StressResult } from "./types.ts";
 
 /** The fields of the JSON lines that are used here; see report/json-lines.ts. */
 type Line =
-  | { readonly type: "start"; readonly seed: string }
+  | { readonly type: "start"; readonly seed: string; readonly raft: string }
   | ({ readonly type: "run"; readonly outcome: "pass" } | FailedRunLine)
   | { readonly type: "run"; readonly outcome: "skip" }
   | SummaryLine;
@@ -35,7 +35,7 @@ interface TestFields {
 export class ResultReader {
   readonly #directory: string;
   readonly #failures = new Map<string, StressFailure>();
-  #seed = "";
+  #start: { readonly seed: string; readonly raft: string } | undefined;
   #summary: SummaryLine | undefined;
 
   constructor(directory: string) {
@@ -44,10 +44,15 @@ export class ResultReader {
 
   add(text: string): void {
     const line = parsed(text);
-    if (line?.type === "start") this.#seed = line.seed;
+    if (line?.type === "start") this.#start = line;
     else if (line?.type === "summary") this.#summary = line;
     else if (line?.type === "run" && line.outcome !== "pass" && line.outcome !== "skip")
       this.#addFailure(line);
+  }
+
+  /** Whether the command has tested nothing of the user's. */
+  get isBuiltIn(): boolean {
+    return this.#start?.raft === "built-in";
   }
 
   #addFailure(line: FailedRunLine): void {
@@ -68,7 +73,7 @@ export class ResultReader {
     const skipped = rows.filter(({ total, skipped = 0 }) => total === 0 && skipped > 0);
     return {
       status,
-      seed: this.#seed,
+      seed: this.#start?.seed ?? "",
       passed,
       failed,
       tests: tests.map(({ test, total, failed }) => ({ name: test, runs: total, failed })),

@@ -36,7 +36,7 @@ const [noEvidence, killed] = [5, 137];
  * whose message is the report with the replay commands.
  */
 export async function stress(options: StressOptions = {}): Promise<StressResult> {
-  const { status, report, result } = await runCommand(options);
+  const { status, report, result, isBuiltIn } = await runCommand(options);
   if (status !== 0)
     throw new StressError(`${headline(status, result)}\n\n${report}`, status, result);
   // A shard may have no runs. Otherwise this happens with --dry-run in a configuration file.
@@ -44,6 +44,7 @@ export async function stress(options: StressOptions = {}): Promise<StressResult>
     throw new StressError(`no test has run\n\n${report}`, noEvidence, result);
   // Nobody reads the report of a test that passes.
   const warn = (text: string) => process.emitWarning(text, "RaftStressWarning");
+  if (isBuiltIn) warn("the tests ran on the built-in Raft: set the option raft to test yours");
   if (result.skipped.length > 0) warn(`skipped: ${result.skipped.join(", ")}`);
   if (result.flaky.length > 0) warn(`passed only when retried: ${result.flaky.join(", ")}`);
   for (const { test, text } of result.unreached) warn(`not reached in any run of ${test}: ${text}`);
@@ -98,7 +99,7 @@ async function runCommand(options: StressOptions) {
     const status = (await ended) ?? killed;
     if (signal?.aborted) throw signal.reason;
     report = report.trimEnd();
-    return { status, report, result: reader.result(status, report) };
+    return { status, report, result: reader.result(status, report), isBuiltIn: reader.isBuiltIn };
   } finally {
     clearTimeout(killer);
     signal?.removeEventListener("abort", stop);

@@ -69,7 +69,10 @@ describe("stress()", () => {
     const warnings = warn.mock.calls.map(([text]) => text);
     warn.mockRestore();
     expect(result).toMatchObject({ status: 0, passed: 3, failed: 0, failures: [] });
-    expect(warnings).toEqual(['not reached in any run of t: "x" at t.ts:1 was never true']);
+    expect(warnings).toEqual([
+      expect.stringContaining("ran on the built-in Raft"),
+      'not reached in any run of t: "x" at t.ts:1 was never true',
+    ]);
   });
 
   it("never passes without a run", { tags: "ci" }, async () => {

@@ -115,7 +115,7 @@ describe("a failed assertion", () => {
     );
     const { run } = withTests(`${imports} import { expect } from ${JSON.stringify(chai)};
       test("chai", async (c) => {
-        c.always("terms", () => expect(c.state(0).term).to.be.below(9));
+        c.always("terms", () => Boolean(expect(c.state(0).term).to.be.below(9)));
         expect(await c.commit("x")).to.equal(2);
       });`);
     const { stdout } = await run("--tests", "t.ts", "-n", "1", "--json", "-");

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
-import { runBodies } from "../support/user-tests.ts";
+import { imports, runBodies, runFile } from "../support/user-tests.ts";
 
 type Cases = Readonly<Record<string, readonly [body: string, reason: string]>>;
 
@@ -68,6 +68,10 @@ const mistakes: Cases = {
   "an async property": [
     "c.always('p', async () => false);",
     "cluster.always() needs a function that is not async",
+  ],
+  "a property without return": [
+    "c.always('p', () => { c.now() < 0; });",
+    "cluster.always() needs a function that returns true or false: got undefined",
   ],
   "a property that is a value": ["c.always('p', true);", "cluster.always() needs a function"],
   "a filter that throws": [
@@ -139,16 +143,21 @@ const failures: Cases = {
     "c.drop(() => true); await c.leader({ timeoutMs: 2000 });",
     "no leader was elected within 2 s",
   ],
+  "a rule that keeps a command from one server": [
+    "await c.elect(0); c.drop((m) => m.to === 2 || m.from === 2); " +
+      "await c.commit(1, { timeoutMs: 900 });",
+    "a command was committed, but not all servers applied it within 0.9 s (see its option `on`)",
+  ],
   "a server that cannot win": [
     "c.partition([2]); await c.commit(1); c.heal(); await c.elect(2, { timeoutMs: 2000 });",
     "S2 cannot be elected, because its log is not up to date: it is behind S0 and S1",
   ],
   "a property that fails for one event": [
     "c.always('p', () => !(c.state(0).term === 1 && !c.state(0).isLeader)); await c.elect(0);",
-    'the property "p" is violated',
+    'the property "p" is violated: after an event of S0',
   ],
   "a property that asserts": [
-    "c.always('p', () => assert.ok(c.now() < 5, 'too late')); await c.sleep(9);",
+    "c.always('p', () => { assert.ok(c.now() < 5, 'too late'); return true; }); await c.sleep(9);",
     'the property "p" is violated: HERE: too late',
   ],
 };
@@ -156,7 +165,8 @@ const failures: Cases = {
 const others = {
   goals: `c.sometimes("led", () => c.state(0).isLeader); c.sometimes("never", () => false);
     c.sometimes("once", true); c.sometimes("once", false); c.drop((m) => m.term === 99);
-    await c.elect(0); await c.crash(1); c.crashAtNextWrite(1);`.replaceAll("\n", ""),
+    await c.elect(0); await c.crash(1); c.crashAtNextWrite(1);
+    assert.equal(await c.tryElect(1), false);`.replaceAll("\n", ""),
   "an unknown command":
     "await c.elect(0); c.step('go'); await c.call(0, (n) => n.start('x')); await c.sleep(500);",
   "a declared command":
@@ -209,6 +219,7 @@ describe("on the built-in Raft", () => {
       ['"once" at HERE was never true', true],
       ["cluster.drop() at HERE matched no message", false],
       ["cluster.crashAtNextWrite() at HERE crashed no server", false],
+      ["cluster.tryElect() at HERE never had a server that reaches a majority", false],
     ]);
   });
 
@@ -224,6 +235,23 @@ describe("on the built-in Raft", () => {
     expect(results["an early property"]!.failure!.aspect).toBe("safety");
     expect(results["a late property"]!.failure!.aspect).toBe("assertion");
   });
+});
+
+it("tells the callers of a helper apart, and the ways in which one call can fail", async () => {
+  const lines = [
+    imports,
+    "async function never(c) { await c.sleep(1); await c.until(() => false, { timeoutMs: 9 }); }",
+    "const elect = (c) => c.elect(2, { timeoutMs: 2000 });",
+    "test('a', async (c) => { await never(c); });",
+    "test('b', async (c) => { c.drop(() => true); await elect(c); });",
+    "test('c', async (c) => { c.partition([2]); await c.commit(1); c.heal(); await elect(c); });",
+  ];
+  const results = await runFile(join(project({ "t.ts": lines.join("\n") }), "t.ts"));
+  expect(results.map(({ failure }) => failure?.id)).toEqual([
+    { check: "scenario/until", location: "t.ts:2, t.ts:4" },
+    { check: "scenario/elect", location: "t.ts:3, t.ts:5" },
+    { check: "scenario/outdated-log", location: "t.ts:3, t.ts:6" },
+  ]);
 });
 
 describe("on other Rafts", { tags: "ci" }, () => {

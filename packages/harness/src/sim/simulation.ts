@@ -97,7 +97,7 @@ export class Simulation {
   onScheduled: (() => void) | undefined = undefined;
   eventEndObserver: EventEndObserver | undefined = undefined;
   /** Set by a user's test. Called after every event, including those of the test. */
-  afterEvent: (() => void) | undefined = undefined;
+  afterEvent: ((owner: number) => void) | undefined = undefined;
   /** Set by a user's test, whose code can throw anything: returns the error that ends the run. */
   classifyError: ((thrown: unknown) => unknown) | undefined = undefined;
   readonly waits = new Waits();
@@ -376,7 +376,7 @@ export class Simulation {
     while (this.deferred.length > 0) this.deferred.shift()!();
     this.observer?.end?.();
     this.currentServer = TESTER;
-    this.afterEvent?.();
+    this.afterEvent?.(currentServer);
     this.inEvent = false;
   }
 

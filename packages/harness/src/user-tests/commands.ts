@@ -35,16 +35,17 @@ export function commandMethods(
       if (proposal !== undefined) return proposal;
       const seen = `${situation(context)}; use tryPropose() if that may happen`;
       if (!wasRunning) throw call.site.mistake(`${call.name} needs a running server`, seen);
-      const what = cluster.isAlive(server) ? "refused the command" : "crashed in propose()";
-      throw call.site.failure("scenario", `S${server} ${what}`, seen);
+      throw cluster.isAlive(server)
+        ? call.site.scenario("refused", `S${server} refused the command`, seen)
+        : call.site.scenario("crashed", `S${server} crashed in propose()`, seen);
     },
     async commit(call, given, options = {}) {
       const timeoutMs = timeoutOf(options, "on");
       const on = options.on === undefined ? undefined : checkServers(options.on, cluster.size);
       need(on?.length !== 0, "at least one server in `on`", options.on);
       const command = checkCommand(given);
-      const index = await commit(context, command, on, timeoutMs);
-      if (index !== undefined) return index;
+      const { index, isApplied } = await commit(context, command, on, timeoutMs);
+      if (isApplied) return index!;
       const leader = view.leader();
       const missed = on?.find(
         (each) => leader !== undefined && !view.reachedBy(leader).includes(each),
@@ -53,7 +54,14 @@ export function commandMethods(
         const summary = `${call.name} waits for S${missed}, which the leader does not reach`;
         throw call.site.mistake(summary, situation(context));
       }
-      throw noProgress(context, call, `a command was not committed ${within(timeoutMs)}`);
+      const time = within(timeoutMs);
+      if (index === undefined)
+        throw noProgress(context, call, "commit", `a command was not committed ${time}`);
+      // Rules do not count as faults when `commit` decides which servers it waits for.
+      const hint =
+        on === undefined && context.messages.rules.length > 0 ? " (see its option `on`)" : "";
+      const what = `a command was committed, but not all servers applied it ${time}${hint}`;
+      throw noProgress(context, call, "apply", what);
     },
   };
 }
@@ -65,16 +73,16 @@ export async function awaitLeader(context: Context, call: ApiCall, timeoutMs: nu
     return leader !== undefined;
   };
   if (await context.script.expect(hasLeader, timeoutMs)) return leader!;
-  throw noProgress(context, call, `no leader was elected ${within(timeoutMs)}`);
+  throw noProgress(context, call, "leader", `no leader was elected ${within(timeoutMs)}`);
 }
 
-/** Returns the index of the command; undefined if it is not applied in time. */
+/** Returns the command's index if it is committed, and whether the servers applied it in time. */
 async function commit(
   { cluster, view, script }: Context,
   command: unknown,
   on: Servers | undefined,
   timeoutMs: number,
-): Promise<number | undefined> {
+): Promise<{ index: number | undefined; isApplied: boolean }> {
   const { logs, simulation } = cluster;
   /** The lowest index that the command can still have. An equal one may be before it. */
   let index = Infinity;
@@ -104,5 +112,6 @@ async function commit(
     if (latest?.term !== view.role(leader)!.term || mayBeDropped) void propose(leader);
     return false;
   };
-  return (await script.expect(isDone, timeoutMs)) ? index : undefined;
+  const isInTime = await script.expect(isDone, timeoutMs);
+  return { index: isApplied() ? index : undefined, isApplied: isInTime };
 }

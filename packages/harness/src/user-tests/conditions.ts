@@ -1,8 +1,9 @@
 // The parts of the API that are about the test itself: time, tasks and properties.
 import { isOfClass, TestFailure } from "../failure.ts";
+import { TESTER } from "../sim/sim-event.ts";
 import { checkDuration, checkFunction, checkText, need, timeoutOf } from "./arguments.ts";
 import { type Context, type Methods, situation, within } from "./context.ts";
-import { masked, show } from "./errors.ts";
+import { masked } from "./errors.ts";
 
 export function conditionMethods(
   context: Context,
@@ -16,7 +17,7 @@ export function conditionMethods(
       const timeoutMs = timeoutOf(options);
       if (await script.expect(() => script.holds(condition, call), timeoutMs)) return;
       const summary = `the condition of ${call.name} did not become true ${within(timeoutMs)}`;
-      throw call.site.failure("scenario", summary, situation(context));
+      throw call.site.scenario("until", summary, situation(context));
     },
     background({ site }, task) {
       checkFunction(task);
@@ -24,6 +25,7 @@ export function conditionMethods(
     },
     step(_, description) {
       checkText(description);
+      script.step = description;
       lab.step(description);
     },
     always(call, name, check) {
@@ -31,25 +33,24 @@ export function conditionMethods(
       checkFunction(check);
       // Shrinking removes messages and crashes. A property that is declared later may rely on them.
       const aspect = script.hasWaited ? "assertion" : "safety";
-      const violated = (detail?: string) => {
+      const violated = (assertion?: string) => {
         const id = { check: "property", message: masked(name) };
-        return call.site.failure(aspect, `the property "${name}" is violated`, detail, { id });
+        const owner = script.eventOwner === TESTER ? "the test" : `S${script.eventOwner}`;
+        const detail = [assertion, `after an event of ${owner}`].filter(Boolean).join(", ");
+        return call.site.failure(aspect, id, `the property "${name}" is violated`, detail);
       };
       const watch = () => {
-        let result: unknown;
+        let holds: boolean;
         try {
-          result = script.evaluate(check, call);
+          // Not even a check that asserts may return nothing: that also means a forgotten `return`.
+          holds = script.holds(check, call);
         } catch (thrown) {
           const failure = thrown as TestFailure;
           if (!isOfClass(thrown, TestFailure) || failure.details.aspect !== "assertion")
             throw thrown;
           throw violated(failure.message);
         }
-        if (result === false) throw violated();
-        // An assertion of chai returns an object. A number or a text is a forgotten comparison.
-        if (result === true || result === undefined || isAssertion(result)) return;
-        const summary = `${call.name} needs a function that asserts, or returns true or false`;
-        throw call.site.mistake(summary, `got ${show(result)}`);
+        if (!holds) throw violated();
       };
       watch();
       script.watchers.add(watch);
@@ -72,8 +73,4 @@ export function conditionMethods(
       watch();
     },
   };
-}
-
-function isAssertion(result: unknown): boolean {
-  return typeof result === "object" && result !== null && "assert" in result;
 }

@@ -32,12 +32,18 @@ export function situation({ view, messages }: Context): string {
 }
 
 /** The failure of a wait that needs a leader. It blames the Raft only if it had a chance. */
-export function noProgress(context: Context, { name, site }: ApiCall, what: string): TestFailure {
+export function noProgress(
+  context: Context,
+  { name, site }: ApiCall,
+  kind: string,
+  what: string,
+): TestFailure {
   const { cluster, view, messages } = context;
   const seen = situation(context);
   if (!cluster.servers.some((server) => view.isMajority(server)))
     return site.mistake(`${name} waits while no majority can communicate`, seen);
-  return site.failure(messages.rules.length > 0 ? "scenario" : "progress", what, seen);
+  const aspect = messages.rules.length > 0 ? "scenario" : "progress";
+  return site.failure(aspect, { check: `scenario/${kind}` }, what, seen);
 }
 
 export function within(timeoutMs: number): string {

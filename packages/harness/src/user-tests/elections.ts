@@ -79,10 +79,14 @@ export function electionMethods(context: Context): Methods<"elect" | "tryElect" 
         view.read(server, (raft) => raft.inspect?.().role) !== "follower";
       if (await favour(server, isCandidate, timeoutMs)) return;
       const summary = `S${server} started no election ${within(timeoutMs)}`;
-      throw site.failure("scenario", summary, situation(context));
+      throw site.scenario("campaign", summary, situation(context));
     },
-    tryElect: async (_, server, options = {}) =>
-      tryElect(checkServer(server, cluster.size), timeoutOf(options)),
+    async tryElect({ name, site }, server, options = {}) {
+      // Otherwise a test that expects false would pass because it forgot restart() or heal().
+      const hasChance = view.isMajority(checkServer(server, cluster.size));
+      script.goal(`${name} at ${site.line} never had a server that reaches a majority`, hasChance);
+      return tryElect(server, timeoutOf(options));
+    },
     async elect({ site }, server, options = {}) {
       const timeoutMs = timeoutOf(options);
       if (await tryElect(checkServer(server, cluster.size), timeoutMs)) return;
@@ -91,10 +95,10 @@ export function electionMethods(context: Context): Methods<"elect" | "tryElect" 
         throw site.mistake(`S${server} cannot be elected, because it reaches no majority`, seen);
       const supporters = view.supporters(server);
       if (view.isMajority(server, supporters))
-        throw site.failure("scenario", `S${server} was not elected ${within(timeoutMs)}`, seen);
+        throw site.scenario("elect", `S${server} was not elected ${within(timeoutMs)}`, seen);
       const ahead = view.reachedBy(server).filter((other) => !supporters.includes(other));
-      throw site.failure(
-        "scenario",
+      throw site.scenario(
+        "outdated-log",
         `S${server} cannot be elected, because its log is not up to date`,
         `it is behind ${serverNames(ahead)}; use tryElect() if that may happen`,
       );

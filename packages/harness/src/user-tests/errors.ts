@@ -1,6 +1,6 @@
 // Decides whose fault an error in a user's test is, and at which line of the test it occurred.
 import { inspect } from "node:util";
-import { testMistakeCheck } from "../failure/id.ts";
+import { type FailureId, testMistakeCheck } from "../failure/id.ts";
 import {
   type Aspect,
   type Details,
@@ -8,7 +8,7 @@ import {
   type RunError,
   TestFailure,
 } from "../failure.ts";
-import { firstPlace, withSourcePositions } from "../source-positions.ts";
+import { firstPlace, lastPlace, withSourcePositions } from "../source-positions.ts";
 
 // Code under test may replace it.
 const { captureStackTrace } = Error;
@@ -36,19 +36,22 @@ export class Site {
 
   /** `figure8.ts:12`. Without the directory, so that it is the same on all machines. */
   get line(): string | undefined {
-    const place = firstPlace(withSourcePositions(this.frames));
-    return /([^\\/]+:\d+):\d+(?: \(.*\))?$/.exec(place ?? "")?.[1];
+    return lineOf(firstPlace(withSourcePositions(this.frames)));
   }
 
   /** `summary`, a sentence of our own, is the same in all runs, and `detail` has what varies. */
-  failure(aspect: Aspect, summary: string, detail = "", more: Partial<Details> = {}): TestFailure {
-    const { line: location, frames } = this;
-    const start = location === undefined ? "" : `${location}: `;
-    const { id = { check: aspect === "mistake" ? testMistakeCheck : "scenario" } } = more;
-    const failure = new TestFailure(`${start}${summary}${detail && `: ${detail}`}`, {
+  failure(aspect: Aspect, id: FailureId, summary: string, detail = "", more = {}): TestFailure {
+    const { line, frames } = this;
+    // A helper fails at one line for all its callers.
+    const outermost = lineOf(lastPlace(frames));
+    const caller = outermost === line ? undefined : outermost;
+    const start = line === undefined ? "" : `${line}: `;
+    const from = caller === undefined ? "" : ` (called at ${caller})`;
+    const location = [line, caller].filter(Boolean).join(", ");
+    const failure = new TestFailure(`${start}${summary}${from}${detail && `: ${detail}`}`, {
       ...more,
       id: { ...id, ...(location && { location }) },
-      cause: `${start}${masked(summary)}`,
+      cause: `${start}${masked(summary)}${from}`,
       aspect,
     });
     if (frames !== "") failure.stack = frames;
@@ -57,15 +60,22 @@ export class Site {
 
   /** A failed assertion. `message` is the test's. */
   assertion(message: string, detail?: string, more: Partial<Details> = {}): TestFailure {
-    return this.failure("assertion", message, detail, {
-      ...more,
-      id: { message: masked(message) },
-    });
+    return this.failure("assertion", { message: masked(message) }, message, detail, more);
+  }
+
+  /** A step of the scenario has not happened. `kind` tells it from others at the same line. */
+  scenario(kind: string, summary: string, detail?: string): TestFailure {
+    return this.failure("scenario", { check: `scenario/${kind}` }, summary, detail);
   }
 
   mistake(summary: string, detail?: string): TestFailure {
-    return this.failure("mistake", `mistake in the test: ${summary}`, detail);
+    const id = { check: testMistakeCheck };
+    return this.failure("mistake", id, `mistake in the test: ${summary}`, detail);
   }
+}
+
+function lineOf(place = ""): string | undefined {
+  return /([^\\/]+:\d+):\d+(?: \(.*\))?$/.exec(place)?.[1];
 }
 
 /** Digits within a name, as in v8, stay. The numbers of servers vary between runs. */

@@ -78,7 +78,12 @@ export function featureMethods(
         );
       checkFeature("membership", await awaitLeader(context, call, timeoutMs));
       if (await script.expect(changer(context, voters, learners), timeoutMs)) return;
-      throw noProgress(context, call, `the membership did not change ${within(timeoutMs)}`);
+      throw noProgress(
+        context,
+        call,
+        "members",
+        `the membership did not change ${within(timeoutMs)}`,
+      );
     },
 
     async read(call, server, options = {}) {

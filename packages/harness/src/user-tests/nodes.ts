@@ -44,7 +44,7 @@ export function nodeMethods(
       const answer = await ask(context, call, server, () => action(own));
       if (!(await context.script.expect(answer.isOver, timeoutMs))) {
         const summary = `the function of ${call.name} did not return ${within(timeoutMs)}`;
-        throw call.site.failure("scenario", summary, situation(context));
+        throw call.site.scenario("call", summary, situation(context));
       }
       await deliveries(context, server);
       const outcome = answer.outcome();

@@ -4,7 +4,7 @@ import type { Lab } from "../scenarios/lab/lab.ts";
 /** Returns what the report of a failure says about the user's test that was running. */
 export function notesOnUserTest({ details: { id, symptom } }: RunError, lab: Lab): string[] {
   const line = id?.location === undefined ? lab.userScript?.position() : undefined;
-  const step = lab.currentStep === "start of the test" ? undefined : lab.currentStep;
+  const step = lab.userScript?.step;
   const where = [line && `at ${line}`, step && `in the step "${step}"`].filter(Boolean).join(", ");
   return [
     ...(where === "" ? [] : [`the test was ${where}`]),

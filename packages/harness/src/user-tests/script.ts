@@ -62,6 +62,10 @@ export class Script {
   faultsEndMs = 0;
   /** Whether the test has waited for anything. */
   hasWaited = false;
+  /** The latest argument of `cluster.step()`. */
+  step: string | undefined;
+  /** The server of the event after which the watchers are called, or else the test. */
+  eventOwner: number = TESTER;
   readonly #simulation: Simulation;
   readonly #scriptName: string;
   readonly #goals = new Map<string, Goal>();
@@ -250,12 +254,14 @@ export class Script {
     });
   }
 
-  #afterEvent(): void {
+  #afterEvent(owner: number): void {
     const simulation = this.#simulation;
     if (simulation.stopped) return;
     try {
       this.#checkAwaited();
+      this.eventOwner = owner;
       for (const watch of this.watchers) watch();
+      this.eventOwner = TESTER;
     } catch (thrown) {
       simulation.fail(isRunError(thrown) ? thrown : HarnessFault.of(thrown));
     }

@@ -59,7 +59,10 @@ export interface Cluster<Node = unknown> {
 
   /** Waits for a leader that reaches a majority, and returns it. */
   leader(options?: WaitOptions): Promise<number>;
-  /** Makes a server win an election. Returns before anything it sends as leader has arrived. */
+  /**
+   * Makes a server win an election, unless it leads already. Returns before anything that it sends
+   * as leader has arrived.
+   */
   elect(server: number, options?: WaitOptions): Promise<void>;
   /** Like `elect`, but returns false if the server does not win. */
   tryElect(server: number, options?: WaitOptions): Promise<boolean>;
@@ -156,7 +159,7 @@ export interface Cluster<Node = unknown> {
   // ---- Properties ----
 
   /** Checked now and after every event. The run fails if `check` returns false or throws. */
-  always(name: string, check: () => unknown): void;
+  always(name: string, check: () => boolean): void;
   /**
    * The summary reports it if this is true in no run of the test. A function is checked after every
    * event.

@@ -90,7 +90,7 @@ export async function randomFaults(phase: FaultPhase, hasClient = true): Promise
   const count = kinds.length === 0 ? 0 : random.below(7);
   lab.step(
     `permanent faults: ${permanent.join(", ") || "none"}; ` +
-      `temporary faults: ${count} of ${kinds.length} kinds`,
+      `temporary faults: ${count}, drawn from ${kinds.length} kinds`,
   );
   if (hasClient && random.chance(90)) phase.startClient(random.logUniform(5, 500), 200);
   for (let i = 0; i < count; i++) {

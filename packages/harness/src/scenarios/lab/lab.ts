@@ -57,7 +57,13 @@ export class Lab {
   /** The random stream of the test's main task. */
   readonly random: RandomStream;
   /** Set by a user's test. `position`: the line that it has reached. */
-  userScript: { goals(): readonly Goal[]; position(): string | undefined } | undefined = undefined;
+  userScript:
+    | {
+        readonly step: string | undefined;
+        goals(): readonly Goal[];
+        position(): string | undefined;
+      }
+    | undefined = undefined;
   readonly #test: LabTest;
   #step = "set up the cluster";
   /** The totals at the first `begin` and at the latest one. */

@@ -74,7 +74,9 @@ describe("a run", () => {
     const { log } = await run("TestRandomWeather2X", makeRaft, { seed: seeds[0]!, archive: true });
     expect(log).toMatch(/^Test \(2X\): a random mix of faults \.\.\.\n/);
     expect(log).toMatch(/^.*\n {2}\.\.\. Passed -- +[\d.]+ +\d +\d+ +\d+ +\d+\n/);
-    expect(log).toMatch(/ TEST #\d+ permanent faults: .*; temporary faults: \d of \d kinds\n/);
+    expect(log).toMatch(
+      / TEST #\d+ permanent faults: .*; temporary faults: \d, drawn from \d kinds\n/,
+    );
     expect(log).toMatch(/ TEST #\d+ S\d.* are healed: they must elect a leader and agree\n/);
   });
 });
