@@ -51,8 +51,8 @@ it("each failed assertion, and the run's own failure, is a cause of its own", ()
   const { outcome, failure } = withAssertions({ outcome: "crash", failure: own }, failed);
   expect([outcome, failure!.cause, ...failure!.further!.map(({ cause }) => cause)]).toEqual([
     "crash",
-    "an assertion fails: a",
-    "an assertion fails: b",
+    "an assertion fails: a in p.go:3",
+    "an assertion fails: b in p.go:3",
     "panic",
   ]);
 });

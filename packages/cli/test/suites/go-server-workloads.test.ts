@@ -83,7 +83,14 @@ describe.runIf(has("linux", "go"))("a test file", () => {
       expect(text).toContain("the workload idle completes no operation after the faults: error 17");
     });
 
+    it("fails at the line of a call that never returns", async () => {
+      const { text } = await run("hangs", plan("wait:10000 invoke:idle:L:1"));
+      expect(text).toContain("Invoke of the workload idle does not return");
+      expect(text).toMatch(/waits: \S*workloads_test\.go:\d+ <-make\(chan bool\)/);
+    });
+
     it.each([
+      ["fails-in-cleanup", /even without any fault.*a name is left over/s],
       ["always-wrong", /even without any fault.*cannot accept name\d.*go:\d+ +refuse\(t, key\)/s],
       ["misspelt", /in the workload other, it has a method Verify, .* Setup, Invoke, Check/],
       ["no-pointer", /the workload other is a main\.names, but some of its methods need a pointer/],

@@ -6,6 +6,7 @@
 package raftStressCluster
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -32,6 +33,9 @@ type cluster struct {
 	report reporter
 	// active has the workloads that the plan names.
 	active []*workload
+	// life is the t.Context of workloads, which endLife cancels before their cleanups.
+	life    context.Context
+	endLife context.CancelFunc
 	// folder contains the folder of each server.
 	folder  string
 	failing sync.Once
@@ -68,6 +72,8 @@ type cluster struct {
 	// helpers has the functions of workloads that have called t.Helper.
 	helpers           map[string]bool
 	hasWorkloadFailed bool
+	// cleanups has the functions that workloads have passed to t.Cleanup.
+	cleanups []func()
 	// isOver is set when all checks are done.
 	isOver bool
 }
@@ -83,6 +89,7 @@ func Run(t *testing.T, user any) {
 		states:  map[uint64][]state{},
 		marks:   map[mark]bool{},
 	}
+	c.life, c.endLife = context.WithCancel(context.Background())
 	c.prepare(t, user)
 	plan := stepsOf(os.Getenv("RAFT_STRESS_PLAN"))
 	c.report.step(0, plan[0])

@@ -5,6 +5,7 @@
 package raftStressCluster
 
 import (
+	"context"
 	"fmt"
 	"runtime"
 	"strings"
@@ -13,7 +14,7 @@ import (
 )
 
 type workloadT struct {
-	// The test of the run provides Cleanup, TempDir and so on.
+	// The test of the run provides TempDir and so on.
 	testing.TB
 	c        *cluster
 	workload string
@@ -44,6 +45,37 @@ func (t *workloadT) Skipf(string, ...any) { t.SkipNow() }
 func (t *workloadT) SkipNow() {
 	t.c.fail("mistake", -1, "the workload "+t.workload+" calls t.Skip; return an error if an "+
 		"operation cannot complete, or leave the workload out of Workloads")
+}
+
+func (t *workloadT) Context() context.Context { return t.c.life }
+
+// Cleanup functions run while the servers are still up, so that their failures count.
+func (t *workloadT) Cleanup(cleanup func()) {
+	c := t.c
+	run := func() {
+		c.awaitWorkload(t.workload, "Cleanup", c.recovery, func() error {
+			return c.callWorkload(c.workloads[t.workload], t.server, c.recovery,
+				func(context.Context, testing.TB) error { cleanup(); return nil })
+		})
+	}
+	c.locked(func() { c.cleanups = append(c.cleanups, run) })
+}
+
+// cleanUpWorkloads calls the latest function first. Each may add more.
+func (c *cluster) cleanUpWorkloads() {
+	c.endLife()
+	for {
+		var cleanup func()
+		c.locked(func() {
+			if last := len(c.cleanups) - 1; last >= 0 {
+				cleanup, c.cleanups = c.cleanups[last], c.cleanups[:last]
+			}
+		})
+		if cleanup == nil {
+			return
+		}
+		cleanup()
+	}
 }
 
 func (t *workloadT) Helper() {

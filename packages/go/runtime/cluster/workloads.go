@@ -12,6 +12,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"reflect"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -30,8 +31,8 @@ type workload struct {
 	name string
 	// The cluster's mu guards the rest.
 	pace pace
-	// pending has the servers of the operations that have not returned.
-	pending []int
+	// pending counts the operations that have not returned.
+	pending int
 }
 
 func bindWorkloads(values map[string]any) (map[string]*workload, error) {
@@ -93,8 +94,6 @@ func (c *cluster) setUpWorkloads() {
 	}
 }
 
-var errNotReturned = errors.New("the call does not return, although its context has expired")
-
 // callWorkload waits for the method even after its deadline, so that Check sees no call under way.
 func (c *cluster) callWorkload(
 	w *workload, server int, limit time.Duration, method func(context.Context, testing.TB) error,
@@ -112,7 +111,7 @@ func (c *cluster) callWorkload(
 
 func (c *cluster) invoke(w *workload, s *server, limit time.Duration) error {
 	id := with(c, func() int {
-		w.pending = append(w.pending, s.id)
+		w.pending++
 		c.load.calls++
 		return c.load.calls
 	})
@@ -126,10 +125,7 @@ func (c *cluster) invoke(w *workload, s *server, limit time.Duration) error {
 	}
 	c.tell("return", id, outcome, text)
 	c.say("S%d < %s: %s %s", s.id, w.name, outcome, text)
-	c.locked(func() {
-		at := slices.Index(w.pending, s.id)
-		w.pending = slices.Delete(w.pending, at, at+1)
-	})
+	c.locked(func() { w.pending-- })
 	return err
 }
 
@@ -140,15 +136,11 @@ func (c *cluster) runWorkloadClient(w *workload, s *server) {
 	})
 }
 
-// demandWorkloads lets each workload complete an operation, and then calls its check.
+// demandWorkloads lets each workload complete an operation, and then calls its check and cleanups.
 func (c *cluster) demandWorkloads() {
 	for _, w := range c.active {
-		var pending []int
-		if !c.demand(func() bool {
-			pending = with(c, func() []int { return slices.Clone(w.pending) })
-			return len(pending) == 0
-		}) {
-			c.fail("stalled", pending[0], w.name, "Invoke", errNotReturned.Error())
+		if !c.demand(func() bool { return with(c, func() int { return w.pending }) == 0 }) {
+			c.failHung(w.name, "Invoke")
 		}
 		members := c.members()
 		turn := max(0, slices.Index(members, c.lastTaker)) - 1
@@ -176,6 +168,7 @@ func (c *cluster) demandWorkloads() {
 		})
 		c.report.report("check", "")
 	}
+	c.cleanUpWorkloads()
 }
 
 // demandOfWorkload repeats a method until it returns nil. After a timeout it gets twice the time.
@@ -183,13 +176,8 @@ func (c *cluster) demandOfWorkload(w *workload, method string, try func(time.Dur
 	var err error
 	limit := c.patience()
 	if c.demand(func() bool {
-		began, done := time.Now(), make(chan error, 1)
-		go func() { done <- try(limit) }()
-		select {
-		case err = <-done:
-		case <-time.After(limit + c.recovery):
-			c.fail("stalled", -1, w.name, method, errNotReturned.Error())
-		}
+		began := time.Now()
+		err = c.awaitWorkload(w.name, method, limit+c.recovery, func() error { return try(limit) })
 		if time.Since(began) >= limit {
 			limit = min(2*limit, c.recovery)
 		}
@@ -198,4 +186,29 @@ func (c *cluster) demandOfWorkload(w *workload, method string, try func(time.Dur
 		return
 	}
 	c.fail("stalled", -1, w.name, method, err.Error())
+}
+
+// awaitWorkload fails the run if a call has not returned after the limit.
+func (c *cluster) awaitWorkload(name, method string, limit time.Duration, call func() error) error {
+	done := make(chan error, 1)
+	go func() { done <- call() }()
+	select {
+	case err := <-done:
+		return err
+	case <-time.After(limit):
+		c.failHung(name, method)
+		return nil
+	}
+}
+
+// failHung reports the stack of the oldest call of a workload that has not returned.
+func (c *cluster) failHung(name, method string) {
+	all := make([]byte, 1<<20)
+	stacks := strings.Split(string(all[:runtime.Stack(all, true)]), "\n\n")
+	isCall := func(stack string) bool { return strings.Contains(stack, ").callWorkload(") }
+	stack := ""
+	if at := slices.IndexFunc(stacks, isCall); at >= 0 {
+		stack = stacks[at]
+	}
+	c.fail("hung", -1, name, method, stack)
 }

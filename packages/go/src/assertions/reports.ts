@@ -2,7 +2,7 @@
 
 import { causeOf, foundBy, type RunFailure, type Verdict } from "@raft-stress/harness/failure";
 import type { Report } from "../engine/run/reader.ts";
-import { type Frame, isOfGo, parseFrame } from "../verdict/frames.ts";
+import { type Frame, isOfGo, lineOf, parseFrame } from "../verdict/frames.ts";
 import { siteOf } from "../verdict/sites.ts";
 import type { Assertion, AssertionType } from "./sdk.ts";
 
@@ -64,14 +64,17 @@ export class AssertionReports {
 function failureOf(failed: FailedAssertion, server: number | undefined): RunFailure {
   const { type, message, details, frames, atMs } = failed;
   const { id, cause, reason } = foundBy("assertion", "an assertion fails", causeOf(message));
+  // Numbers are masked, so only its line tells "invariant 1" from "invariant 2".
+  const location = lineOf(frames[0]!);
   const event = type === "Unreachable" ? "was reached" : "was false";
   const where = server === undefined ? "" : ` in S${server}`;
   const lines = Object.entries(details).map(([name, value]) => `${name}: ${value}`);
   const omitted = lines.length - maxDetails;
   return {
     kind: "failed",
-    id,
-    cause,
+    id: { ...id, location },
+    cause: `${cause} in ${location}`,
+    headline: reason,
     reason: [
       reason,
       `assert.${type} ${event}${where} at ${(atMs / 1000).toFixed(3)} s`,

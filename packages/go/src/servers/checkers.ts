@@ -12,7 +12,7 @@ import { historyFailure } from "./history.ts";
 import { patternOf, repeatedLine, seconds, shownLine } from "./log-lines.ts";
 import type { ClusterRecord } from "./record.ts";
 import { waitsIn } from "./waits.ts";
-import { stalledWorkload, workloadFailure } from "./workload-failures.ts";
+import { hungWorkload, stalledWorkload, workloadFailure } from "./workload-failures.ts";
 
 export interface ClusterRun {
   readonly record: ClusterRecord;
@@ -29,6 +29,7 @@ export const clusterCheckers: readonly Checker<ClusterRun>[] = [
   ({ record: { end } }) =>
     end?.kind === "none" || end?.kind === "decided" ? { outcome: "pass" } : undefined,
   failing(({ record }) => (record.end?.kind === "stalled" ? stalledWorkload(record) : undefined)),
+  failing(({ record }) => (record.end?.kind === "hung" ? hungWorkload(record) : undefined)),
   failing((run) => run.record.end && livenessFailure(run)),
 ];
 

@@ -19,7 +19,7 @@ type EndKind =
   | ("none" | "internal" | "mistake" | "panic" | "recovered" | "exit" | "states")
   | ("start" | "write" | "majority" | "read" | "behind" | "lead" | "change")
   | ("hook" | "form" | "unwritten" | "progress")
-  | ("decided" | "workload" | "stalled");
+  | ("decided" | "workload" | "stalled" | "hung");
 
 type Outcome = "done" | "refused" | "unknown";
 

@@ -1,6 +1,6 @@
 // Describes how one of the user's workloads has failed a run.
 import { assertionLines } from "../verdict/assertions.ts";
-import { lineOf, moduleFrames, parseFrame } from "../verdict/frames.ts";
+import { callsIn, lineOf, moduleFrames, parseFrame } from "../verdict/frames.ts";
 import { stackSites } from "../verdict/sites.ts";
 import type { ClusterFailure } from "./failure.ts";
 import { patternOf, seconds, shownLine } from "./log-lines.ts";
@@ -47,6 +47,21 @@ export function stalledWorkload({ end, system }: ClusterRecord): ClusterFailure 
     id: { check: `liveness/workload${method}`, component: name, message: patternOf(error) },
     cause: `${symptom}: ${patternOf(error)}`,
     headline: `${symptom}: ${shownLine(error)}`,
-    reason: `its method ${method} has not returned nil within ${system!.recoveryMs / 1000} s`,
+    reason: `no call of ${method} returned nil within RecoveryTime, ${system!.recoveryMs / 1000} s`,
+  };
+}
+
+/** A call of the workload has not returned, long after its context has expired. */
+export function hungWorkload({ end }: ClusterRecord): ClusterFailure {
+  const [name, method = "", stack = ""] = end!.details;
+  const sites = stackSites(callsIn(stack));
+  const [frame] = moduleFrames(callsIn(stack));
+  const location = frame && lineOf(frame);
+  const symptom = `${method} of the workload ${name} does not return`;
+  return {
+    id: { check: `liveness/workload${method}/hung`, component: name, location },
+    cause: `${symptom}${location ? `: it waits at ${location}` : ""}`,
+    reason: "a call has outlived its context by more than RecoveryTime; does it ignore ctx?",
+    sites: sites.map((site, i) => (i === 0 ? { ...site, role: "waits" } : site)),
   };
 }

@@ -99,14 +99,15 @@ function complaintOf({ path }: ClusterFile, failure: RunFailure, run: GoRun): st
       `${shownPath(path)}: RaftStressCluster cannot be used: ${reason}`,
       ...lastLines(run),
     ].join("\n");
-  if (run.cluster?.end?.kind === "workload" || run.cluster?.end?.kind === "stalled")
+  const end = run.cluster?.end?.kind;
+  if (end === "workload" || end === "stalled" || end === "hung")
     return [
       `${shownPath(path)}: a workload fails even without any fault, so no test was run.`,
       `  ${headline.replace(" after the faults", "")}`,
       `  ${reason.split("\n").at(-1)}`,
       ...sites.map(({ role, place, source = "" }) => `  ${role}: ${place}  ${source}`),
       "Either the workload or the system is wrong. --workloads can leave that workload out.",
-      ...(run.cluster.end.kind === "stalled" ? lastLines(run) : []),
+      ...(end === "stalled" ? lastLines(run) : []),
     ].join("\n");
   // The servers' last lines would be from long after the read.
   if (id?.check === "linearizability" || id?.check === "lost-write")
