@@ -73,7 +73,7 @@ const frameworkFrame = String.raw`.*\tat (?:org|java|jdk|worker)\..*\)(?:\u001b\
 function scrubbed(text, work) {
   return text
     .replaceAll(join(work, "ledger"), "/PROJECT")
-    .replaceAll(work.slice(1), "work")
+    .replaceAll(work.slice(1), "scratch")
     .replaceAll(/[^\s"]+\/bin\/pytest/g, "/usr/bin/pytest")
     .replaceAll(/(?:\.\.\/)*(?:\.\.)?\/[^\s("']*\/(node_modules|lib\/python3\.\d+)\//g, "/usr/$1/")
     .replaceAll(homedir(), "/home/user")
