@@ -77,7 +77,7 @@ export function withSourcePositions(stack: string): string {
           original(file, Number(row), Number(column)) ?? whole,
       ),
     )
-    .filter((line) => !eventLoop.test(line))
+    .filter((line) => !eventLoop.test(line.replaceAll(sep, "/")))
     .join("\n");
 }
 

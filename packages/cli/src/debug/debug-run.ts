@@ -84,7 +84,7 @@ function stoppedText(
   const skipped = event === wanted ? "" : ` (event ${wanted} runs none of your code)`;
   const place = withScriptPositions(frame.trim().replace(/^at (Object\.)?/, "at "));
   // Node's debugger shows only compiled code.
-  const [, file = "", line] = /([^\s()]+):(\d+):\d+/.exec(place) ?? [];
+  const [, file = "", line] = /^at (?:.*? \()?(.+):(\d+):\d+/.exec(place) ?? [];
   const lines = sourceLines(file, Number(line));
   return [`Stopped in event ${event}${skipped} ${place}`, ...lines].join("\n");
 }
