@@ -10,6 +10,7 @@ import {
 } from "../src/source-positions.ts";
 
 const here = (name: string) => join(process.cwd(), name);
+const own = join("src", "my raft.ts");
 // Maps 1:1 to 12:1 in the first source, and 3:5 to 1:3 in the second.
 const map = {
   version: 3,
@@ -47,7 +48,7 @@ describe("positions in a script that was compiled from memory", () => {
       withScriptPositions(
         "x (raft-stress:/a.ts:1:1), raft-stress:/a.ts:3:5 | at raft-stress:/a.ts:1:1",
       ),
-    ).toBe("x (src/my raft.ts:12:1), /elsewhere/dep.ts:1:3 | at src/my raft.ts:12:1");
+    ).toBe(`x (${own}:12:1), /elsewhere/dep.ts:1:3 | at ${own}:12:1`);
   });
 
   it("are not changed if they are incomplete or not in the map", () => {
@@ -86,10 +87,10 @@ describe("positions in a script that was compiled from memory", () => {
     ];
     expect(withSourcePositions(stack.join("\n")).split("\n")).toEqual([
       "Error: at node:internal/x",
-      "    at fail (src/my raft.ts:12:1)",
+      `    at fail (${own}:12:1)`,
       "    at new Raft (/elsewhere/dep.ts:1:3)",
       "    at Array.map (<anonymous>)",
-      "    at async src/my raft.ts:12:1",
+      `    at async ${own}:12:1`,
       "    at EventEmitter.emit (node:events:519:28)",
     ]);
   });
@@ -97,8 +98,8 @@ describe("positions in a script that was compiled from memory", () => {
 
 describe("shownPath", () => {
   it("returns a relative path below the current directory, and an absolute one elsewhere", () => {
-    expect(shownPath(here("a/b.ts"))).toBe("a/b.ts");
-    expect(shownPath(here("..a/b.ts"))).toBe("..a/b.ts");
+    expect(shownPath(here("a/b.ts"))).toBe(join("a", "b.ts"));
+    expect(shownPath(here("..a/b.ts"))).toBe(join("..a", "b.ts"));
     expect(shownPath("/elsewhere/b.ts")).toBe("/elsewhere/b.ts");
     expect(shownPath(join(process.cwd(), "..", "b.ts"))).toBe(join(process.cwd(), "..", "b.ts"));
   });
