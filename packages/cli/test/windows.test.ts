@@ -16,3 +16,8 @@ it("--exec keeps the backslashes of paths, and replay commands have double quote
   );
   expect(stderr).not.toContain("exact:");
 });
+
+it("a program that does not exist is refused before any run", async () => {
+  const { stderr, exitCode } = await start(["--exec", "pytset -q"], { env: asOnWindows });
+  expect([exitCode, stderr]).toEqual([3, expect.stringContaining("no program 'pytset'")]);
+});

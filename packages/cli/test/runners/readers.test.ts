@@ -1,6 +1,7 @@
 // fixtures/runners has small projects, and the output of Cargo 1.95, pytest 9.2 and gotestsum 1.13.
 import { cpSync, readFileSync, truncateSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { verdict } from "@raft-stress/harness/failure";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
@@ -271,6 +272,24 @@ describe("an error that wraps others", () => {
       `${error}: entry lost in T.java:4`,
     ]);
   });
+});
+
+it("finds the source of a JavaScript frame whose path has spaces, or is a URL", () => {
+  const directory = join(
+    project({ "my tests (2)/a b.test.js": "", "x y/c.js": "" }),
+    "my tests (2)",
+  );
+  const file = join(directory, "a b.test.js");
+  const frames = [file, `async ${file}`, `f (${file}`, `${pathToFileURL(file)}`];
+  for (const frame of frames) {
+    const text = `Error: lost\n    at ${frame}:1:5${frame.startsWith("f (") ? ")" : ""}`;
+    expect(failuresIn(text, new Project(directory))[0]!.sites, frame).toHaveLength(1);
+  }
+  const relative = failuresIn(
+    "Error: lost\n    at f (x y/c.js:1:5)",
+    new Project(dirname(directory)),
+  );
+  expect(relative[0]!.id).toEqual({ message: "Error: lost", location: "x y/c.js:1" });
 });
 
 it("finds the assertion that aborts a C program, and ignores progress before a timeout", () => {

@@ -49,16 +49,20 @@ export function splitWords(text: string): readonly string[] {
     }
     isInWord = space === undefined;
   }
-  if (end < text.length)
-    throw new UserError(`--exec: the quote ${text[end]} is not closed in: ${text}`);
+  if (end < text.length) {
+    const hint = isWindows && text[end] === "'" ? "; in cmd, put a command in double quotes" : "";
+    throw new UserError(`--exec: the quote ${text[end]} is not closed in: ${text}${hint}`);
+  }
   if (words.length === 0) throw new UserError("--exec must be a command line, got an empty one");
   return words;
 }
 
 function needsShell(char: string): UserError {
-  return new UserError(
-    `--exec runs without a shell, and '${char}' needs one: add --shell, or put it in single quotes`,
-  );
+  const advice =
+    process.platform === "win32"
+      ? `write --exec "cmd /c 'COMMANDS'"`
+      : "add --shell, or put it in single quotes";
+  return new UserError(`--exec runs without a shell, and '${char}' needs one: ${advice}`);
 }
 
 /** Replaces the placeholders, such as `{test}`. In a shell command, the values must be quoted. */

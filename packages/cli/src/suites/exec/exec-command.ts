@@ -1,5 +1,5 @@
-import { accessSync, constants, statSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { accessSync, constants, lstatSync, statSync } from "node:fs";
+import { basename, delimiter, join, resolve } from "node:path";
 import { setCheckouts } from "@raft-stress/harness/failure";
 import { failingCode } from "../../fingerprint/anchor.ts";
 import { Project } from "../../fingerprint/project.ts";
@@ -28,11 +28,12 @@ export async function openExec(opened: OpenRequest, command: string): Promise<Su
   const { options, request } = opened;
   const { shell } = options;
   if (shell && process.platform === "win32")
-    throw new UserError("--shell needs /bin/sh, which Windows does not have");
+    throw new UserError(
+      `--shell needs /bin/sh, which Windows does not have: write --exec "cmd /c 'COMMANDS'"`,
+    );
   const words = shell ? [] : splitWords(command);
-  // Windows has its own rules to find a program.
-  if (!shell && process.platform !== "win32" && !/\{\w/.test(words[0]!))
-    checkProgram(words[0]!, request.directory);
+  const check = process.platform === "win32" ? checkWindowsProgram : checkProgram;
+  if (!shell && !/\{\w/.test(words[0]!)) check(words[0]!, request.directory);
   const project = new Project(request.directory);
   setCheckouts([project.root]);
   const target = await execTarget(command, words, project, options);
@@ -112,6 +113,25 @@ function checkProgram(program: string, directory: string): void {
         ? `'${program}' is not executable`
         : `the program '${program}' does not exist`,
     );
+  }
+}
+
+/** Windows would leave an unknown name to cmd, whose error looks like that of a failed test. */
+function checkWindowsProgram(program: string, directory: string): void {
+  if (/[\\/]/.test(program)) return;
+  const { PATH = "", PATHEXT = ".COM;.EXE;.BAT;.CMD" } = process.env;
+  const names = ["", ...PATHEXT.split(";")].map((extension) => program + extension);
+  const directories = [directory, ...PATH.replaceAll('"', "").split(delimiter)];
+  if (!directories.some((each) => names.some((name) => hasEntry(join(each, name)))))
+    throw unusable(`there is no program '${program}' on the PATH; a command of cmd needs cmd /c`);
+}
+
+/** The aliases of programs from the Microsoft Store are links that Node cannot follow. */
+function hasEntry(path: string): boolean {
+  try {
+    return !lstatSync(path).isDirectory();
+  } catch {
+    return false;
   }
 }
 

@@ -151,7 +151,9 @@ function withoutReport({ outcome, failure }: Judgement, why: string): Judgement 
   const found = foundBy(unusableReport.check, unusableReport.cause, causeOf(why));
   if (failure === undefined) return verdict("failed", found);
   const cause = `${found.cause}; ${failure.cause}`;
-  const reason = `${found.reason}; ${failure.reason}`;
+  // A runner that is killed cannot finish its report, so that is only a consequence.
+  const reasons = [found.reason, failure.reason];
+  const reason = (outcome === "timeout" ? reasons.toReversed() : reasons).join("; ");
   return { outcome, failure: { ...failure, id: found.id, cause, reason } };
 }
 

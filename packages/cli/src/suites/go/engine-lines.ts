@@ -17,7 +17,8 @@ export function engineLines(
     lines.push(
       engine === "native"
         ? "data races are not detected: that needs a C compiler, and CGO_ENABLED=1"
-        : "data races are not detected: that needs the native engine, or --clock real",
+        : "data races are not detected: that needs the native engine, or --clock real and a C " +
+            "compiler",
     );
   return lines;
 }

@@ -1,4 +1,5 @@
 // Finds the messages and stacks in the text that a runner has for one failed test.
+import { fileURLToPath } from "node:url";
 import { placesIn } from "../../../fingerprint/message.ts";
 import { sections } from "./report.ts";
 
@@ -96,15 +97,33 @@ function rootCause(text: string, outer: Message): readonly Message[] | undefined
 }
 
 /** A frame of Node, vitest or Java: `at f (a.js:1:2)`, `❯ f a.ts:1:2`, `at A.f(A.java:1)`. */
-const frame =
-  /^[ \t]*(?:at|❯) (?:.*\(|.*? )??(?:file:\/\/)?([^\s(]+\.\w+):(\d+)(?::\d+)?\)?(?: \{)?$/gm;
+const frame = /^[ \t]*(?:at|❯) (.+\.\w+):(\d+)(?::\d+)?(\))?(?: \{)?$/gm;
+
+function framesIn(text: string): readonly Place[] {
+  return [...text.matchAll(frame)].map(([, start, line, parenthesis]) => {
+    // A path may contain spaces, and an absolute one parentheses, too.
+    const absolute = /(?<=^|[ (])(?:file:\/\/|\/|[A-Za-z]:[\\/]).*/.exec(start!)?.[0];
+    const file = absolute ?? start!.replace(parenthesis ? /.*\(/ : /.* /, "");
+    return { file: pathOf(file), line: Number(line) };
+  });
+}
+
+/** Node names an ES module by its URL. */
+function pathOf(file: string): string {
+  try {
+    return file.startsWith("file://") ? fileURLToPath(file) : file;
+  } catch {
+    // It is a URL of another system.
+    return file.slice("file://".length);
+  }
+}
 
 /** Some runners give every failure the same summary. */
 export const isGeneralSummary = (summary: string) =>
   /^(?:(?:test )?(?:fail\w*|error))?\W*$/i.test(summary);
 
 function errorWithStack(text: string, summary: string): Message {
-  const stack = placesOf(text, frame);
+  const stack = framesIn(text);
   const message = (
     stack.length > 0 ? text.slice(0, text.search(/^[ \t]*(?:at|❯) /m)) : text
   ).trim();
