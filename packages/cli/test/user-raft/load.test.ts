@@ -169,7 +169,7 @@ describe("a Raft that cannot be used is reported before the first run", () => {
 
   it("but if makeRaft throws, the runs fail", async () => {
     const text = "export const makeRaft = () => { throw new Error('today'); };";
-    expect(await loadEndOf({ "raft.ts": text })).toEqual({ type: "done" });
+    expect(await loadEndOf({ "raft.ts": text })).toEqual({ type: "done", userTests: [] });
   });
 });
 

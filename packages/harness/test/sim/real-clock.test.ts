@@ -169,7 +169,10 @@ describe("the real clock", () => {
       { limits: { maxVirtualMs: 60 } },
     );
     await expect(run).rejects.toEqual(
-      new StuckError("the test had not ended after 0.06 s", { aspect: "progress" }),
+      new StuckError("the test had not ended after 0.06 s", {
+        aspect: "progress",
+        id: { check: "limit/run", message: "0.06 s" },
+      }),
     );
   });
 

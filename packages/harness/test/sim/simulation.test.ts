@@ -152,7 +152,10 @@ describe("a run that cannot end", () => {
       }),
     );
     expect(error).toEqual(
-      new StuckError("the test had not ended after 500 events", { aspect: "progress" }),
+      new StuckError("the test had not ended after 500 events", {
+        aspect: "progress",
+        id: { check: "limit/run", message: "500 events" },
+      }),
     );
     expect(simulation.nowMs).toBeGreaterThan(490);
     expect(simulation.nowMs).toBeLessThanOrEqual(501);
@@ -262,6 +265,7 @@ describe("an error thrown by a server", () => {
     expect(error.message).toBe(`S1 threw in ${doing}: Error: boom`);
     expect((error as ImplementationError).details).toEqual({
       cause: `threw in ${doing}: Error: boom`,
+      id: { check: "thrown", component: doing, message: "Error: boom" },
       server: 1,
     });
     expect(error.stack).toContain("simulation.test.ts");
