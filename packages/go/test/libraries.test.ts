@@ -254,6 +254,15 @@ it.each<[string, Run]>([
   });
 });
 
+it("does not take a reply with a lower index as a promise of the request's entries", () => {
+  const run = new Run(etcd).replicate().tell("commit", 0, 2).tell("commit", 1, 2).store(0, 3, 2);
+  run.ask(0, 1, [append, 2, 1, 1], [2, 2]).accept(1, 0, [append, 2, 2], false);
+  // While that reply is on its way, S1 gets entry 3, and crashes before it has persisted it.
+  run.ask(0, 1, [append, 2, 2, 2], [2]).store(1, 3, 2);
+  run.tell("receive", 0, nameOf(1), 0, append + reply, 2, 2, 0, 0, 1);
+  expect(run.boot(1, { term: 2, votedFor: 0, log: [1, 2] }).check().failure).toBeUndefined();
+});
+
 it("finds a torn vote, and does not let it hide a later violation", () => {
   const run = new Run()
     .grant(1, 0, 2)

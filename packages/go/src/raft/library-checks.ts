@@ -285,6 +285,8 @@ export class LibraryChecks implements CheckedRun {
     this.#checkState(record);
     // A follower's members agree with its log again once it has handled the whole request.
     if (paper.count > 0) this.#checkMembers(record);
+    // etcd-io/raft answers an outdated request with its commit index, and ignores the entries.
+    if (paper.count > 0 && (reply.matchIndex ?? Infinity) < paper.index + paper.count) return;
     call.accepted = { by: record, boots: record.boots, at: this.#checks.now };
     if (this.#traits.doesIo) this.#replyHasLeft(call);
   }
