@@ -38,8 +38,9 @@ describe("the words of --exec", () => {
     'echo "$(date)"',
     "(a)",
   ])("%s is refused, because it needs a shell", (text) => {
+    const advice = process.platform === "win32" ? 'write --exec "cmd /c' : "add --shell";
     expect(() => splitWords(text)).toThrow(
-      /--exec runs without a shell, and '.' needs one: add --shell/,
+      new RegExp(`--exec runs without a shell, and '.' needs one: ${advice}`),
     );
   });
 
