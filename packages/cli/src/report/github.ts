@@ -3,6 +3,7 @@ import { appendFileSync, existsSync, statSync } from "node:fs";
 import { relative, resolve, sep } from "node:path";
 import { locationsOf } from "@raft-stress/harness/failure";
 import { plainText } from "@raft-stress/harness/results";
+import { placesIn } from "../fingerprint/message.ts";
 import { type Cause, causesOf, type Tally } from "../results/tally.ts";
 import { causeBlock } from "./cause-block.ts";
 import type { ClosingOptions } from "./closing.ts";
@@ -47,7 +48,10 @@ function placeOf(
   const places = [
     ...[...lines, ...meanwhile, ...steps.filter(({ isCause }) => isCause)],
     ...[failure, ...(failure.sites ?? [])],
-    ...locationsOf(failure.id ?? {}).map((place) => ({ place })),
+    // Results of 1.3.0 have no id, so only their cause has the place.
+    ...(failure.id
+      ? locationsOf(failure.id).map((place) => ({ place }))
+      : placesIn(cause.text).map(({ file, line }) => ({ place: `${file}:${line}` }))),
     ...steps.toReversed(),
   ];
   const found = places.flatMap(({ place = "" }) => fromRoot(place, root, options) ?? []);
