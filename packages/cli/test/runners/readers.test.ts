@@ -1,4 +1,4 @@
-// fixtures/runners has small projects, and the output of Cargo 1.95, pytest 9.2 and gotestsum 1.13.
+// The fixtures are small projects, and the output of Cargo 1.95, pytest 9.2 and gotestsum 1.13.
 import { cpSync, readFileSync, truncateSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -20,7 +20,8 @@ import { fileOf } from "../support/rafts.ts";
 import { recordingsOf } from "./recordings.ts";
 
 const root = newDirectory();
-cpSync(new URL("../fixtures/runners", import.meta.url), root, { recursive: true });
+for (const name of ["runners", "gotestsum"])
+  cpSync(new URL(`../fixtures/${name}`, import.meta.url), root, { recursive: true });
 const ledger = new Project(root);
 const readJunit = await junitReader();
 const recorded = (name: string) => readFileSync(join(root, name), "utf8");
