@@ -61,8 +61,13 @@ export async function cachedBinary(binary: Binary): Promise<string> {
     );
     if (isFirst) await markLibrary(target, binary.directory, writeOverlay(library, folder));
     renameSync(join(folder, output), file);
-    writeFileSync(hooksFile(file), JSON.stringify(placed));
-    writeFileSync(findingsFile(file), findings);
+    // Another command may have built the same binary, and be reading these files right now.
+    const replace = (path: string, text: string) => {
+      writeFileSync(join(folder, "text"), text);
+      renameSync(join(folder, "text"), path);
+    };
+    replace(hooksFile(file), JSON.stringify(placed));
+    replace(findingsFile(file), findings);
   });
   return file;
 }
