@@ -95,7 +95,9 @@ const because = /^this happened because /;
 function failureOf({ failure, outcome }: FailedRun, cause: string): RunFailure {
   if (failure === undefined) return { cause: outcome, reason: outcome };
   const other = failure.further?.find((each) => each.cause === cause);
-  return other === undefined ? failure : { ...failure, excerpt: [], sites: [], ...other };
+  if (other === undefined) return failure;
+  const { headline: _, ...ofRun } = failure;
+  return { ...ofRun, excerpt: [], sites: [], ...other };
 }
 
 /** If the reason is the cause with its numbers, it is the headline. */
