@@ -1,0 +1,129 @@
+// Turns a log into the request that repeats its run.
+import { existsSync, statSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
+import { patternFor } from "../jobs/select.ts";
+import { type Options, variationOf } from "../options/table.ts";
+import { type LogHeader, parseLogHeader } from "../results/log-file.ts";
+import type { SessionRequest } from "../suites/request.ts";
+import { UserError } from "../terminal/exit-codes.ts";
+import { readText } from "../terminal/text-file.ts";
+import { compareWithLog } from "./comparison.ts";
+
+export const usage =
+  "give the log of a run (replay FILE), or a run seed and a test (replay SEED TEST)";
+
+/**
+ * Options given on the command line. They override the options in the log, which override those
+ * from the environment and the configuration file.
+ */
+export type GivenOptions = Partial<Readonly<Record<OverridingOption, unknown>>>;
+type OverridingOption =
+  | "raft"
+  | "kv"
+  | "tests"
+  | "engine"
+  | "timeout"
+  | "skipInvariants"
+  | "assertions";
+
+/** Large enough for any header, without reading a huge log in full. */
+const headerBytes = 1024 ** 2;
+
+export function readHeader(file: string): LogHeader {
+  if (!statSync(file).isFile()) throw new UserError(`replay: '${file}' is not a file; ${usage}`);
+  const text = readText(file, headerBytes);
+  let header: LogHeader | undefined;
+  try {
+    header = parseLogHeader(text);
+  } catch {
+    throw new UserError(
+      `replay: the 'external:' line in '${file}' was edited: use the original log`,
+    );
+  }
+  if (!header) throw new UserError(`replay: '${file}' is not the log of a run: it has no header`);
+  return header;
+}
+
+/**
+ * Returns a path from a log, relative to the current directory. `directory` is where the logged
+ * command was started. If the path does not exist, as on another machine, it is searched below the
+ * current directory: first in full, then with its leading directories removed one by one.
+ */
+function localPath(path: string, directory: string): string {
+  const given = resolve(directory, path);
+  const parts = given.split(/[\\/]/);
+  const candidates = parts.map((_, start) => join(process.cwd(), ...parts.slice(start)));
+  const found =
+    [given, resolve(path), ...candidates].find((candidate) => existsSync(candidate)) ?? given;
+  return relative(process.cwd(), found) || ".";
+}
+
+export async function logRequest(
+  header: LogHeader,
+  options: Options,
+  given: GivenOptions,
+): Promise<SessionRequest> {
+  const { external, directory, clock, seed } = header;
+  const cwd = process.cwd();
+  const skipInvariants =
+    given.skipInvariants === undefined ? header.skippedInvariants : options.skipInvariants;
+  const repeated = { ...options, clock, seed, skipInvariants, iter: 1, loop: false };
+  if (external) {
+    const {
+      exec,
+      shell = false,
+      go,
+      tags,
+      testArgs,
+      race = false,
+      coverage = false,
+      timeoutMs,
+    } = external;
+    return {
+      patterns: [header.test],
+      directory: go === undefined && existsSync(directory) ? directory : cwd,
+      iteration: header.iteration,
+      options: {
+        ...repeated,
+        tests: undefined,
+        exec,
+        shell,
+        failOnFlaky: external.failOnFlaky ?? false,
+        go: go === undefined ? undefined : localPath(go, directory),
+        tags,
+        testArgs,
+        goNames: options.goNames ?? external.goNames,
+        assertions: given.assertions ? options.assertions : (external.assertions ?? "auto"),
+        ...variationOf(external),
+        coverage: coverage || options.coverage,
+        race,
+        // "native" is not forced, so that a log from Linux can also be replayed on macOS.
+        engine:
+          given.engine === undefined && header.simulation?.engine === "wasm"
+            ? "wasm"
+            : options.engine,
+        timeout: given.timeout === undefined ? timeoutMs : options.timeout,
+      },
+      comment: (run, simulation) => compareWithLog(header, run.result, simulation).sentence,
+    };
+  }
+  const { catalogue } = await import("../jobs/catalogue.ts");
+  const raft = header.raft === "built-in" ? undefined : localPath(header.raft, directory);
+  const kv = header.kv === undefined ? undefined : localPath(header.kv, directory);
+  return {
+    patterns: [patternFor(header.test, catalogue)],
+    directory: cwd,
+    options: {
+      ...repeated,
+      raft: given.raft === undefined ? raft : options.raft,
+      kv: given.kv === undefined ? kv : options.kv,
+      tests:
+        given.tests === undefined
+          ? header.tests?.map((file) => localPath(file, directory))
+          : options.tests,
+      race: header.adversarial,
+      checkDeterminism: header.outcome === "nondeterministic" && clock === "virtual",
+    },
+    comment: (run) => compareWithLog(header, run.result).sentence,
+  };
+}
