@@ -12,6 +12,8 @@ export interface ReportData {
   readonly createdAtMs: number;
   readonly tests: readonly TestRow[];
   readonly causes: readonly CauseReport[];
+  /** What the runs did not check or did differently. A text may have several lines. */
+  readonly qualifications: readonly { readonly title: string; readonly text: string }[];
   /** The tests that failed in this or an earlier nightly run. */
   readonly history?: readonly TestHistory[];
 }

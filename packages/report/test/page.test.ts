@@ -45,6 +45,7 @@ beforeAll(async () => {
     version: "raft-stress 0.0.0, Node 20",
     subject: "my-raft.ts",
     createdAtMs: 0,
+    qualifications: [{ title: "checks that were off", text: "Log Matching was off" }],
     tests,
     causes: [
       {
@@ -126,7 +127,14 @@ describe.runIf(has("chromium"))("the report", () => {
     }));
     const runs = [{ label: "run", test: "T", seed: "1", servers: 2, entries, failureRates: [] }];
     const causes = [{ sentence: "", facts: [], tests: [], keyEvents: [], commands: [], runs }];
-    const head = { command: "", version: "", subject: "", createdAtMs: 0, tests: [] };
+    const head = {
+      command: "",
+      version: "",
+      subject: "",
+      qualifications: [],
+      createdAtMs: 0,
+      tests: [],
+    };
     const own = join(directory, "servers.html");
     writeFileSync(own, renderReport({ ...head, causes }));
     const page = await open();

@@ -17,6 +17,7 @@ interface SummaryLine extends Partial<Pick<StressResult, "unreached" | "shortfal
   readonly type: "summary";
   readonly passed: number;
   readonly failed: number;
+  readonly qualifications: StressResult["qualifications"];
   readonly unsupported?: readonly string[];
   readonly tests: readonly TestFields[];
 }
@@ -67,7 +68,7 @@ export class ResultReader {
   /** Returns undefined if the command ended without a summary. */
   result(status: number, report: string): StressResult | undefined {
     if (this.#summary === undefined) return undefined;
-    const { passed, failed, tests } = this.#summary;
+    const { passed, failed, tests, qualifications } = this.#summary;
     const { unsupported = [], unreached = [], shortfalls = [] } = this.#summary;
     const rows = tests.flatMap((test) => test.cases ?? test);
     const skipped = rows.filter(({ total, skipped = 0 }) => total === 0 && skipped > 0);
@@ -81,6 +82,7 @@ export class ResultReader {
       skipped: [...unsupported, ...skipped.map(({ test }) => test)],
       flaky: rows.filter(({ flaky = 0 }) => flaky > 0).map(({ test }) => test),
       unreached,
+      qualifications,
       shortfalls,
       report,
     };

@@ -49,9 +49,7 @@ export async function stress(options: StressOptions = {}): Promise<StressResult>
   // Emit warnings, because nobody reads the report of a passing test.
   const warn = (text: string) => process.emitWarning(text, "RaftStressWarning");
   if (isBuiltIn) warn("the tests ran on the built-in Raft: set the option raft to test yours");
-  if (result.skipped.length > 0) warn(`skipped: ${result.skipped.join(", ")}`);
-  if (result.flaky.length > 0) warn(`passed only when retried: ${result.flaky.join(", ")}`);
-  for (const { test, text } of result.unreached) warn(`not reached in any run of ${test}: ${text}`);
+  for (const { text } of result.qualifications) warn(text);
   return result;
 }
 

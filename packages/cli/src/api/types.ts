@@ -57,6 +57,7 @@ export interface CommandOptions {
   maxFailures: number;
   for: Duration;
   until: `${number}%@${number}%`;
+  strict: boolean;
   require: `${number}%@${number}%`;
 
   output: string;
@@ -122,6 +123,15 @@ export interface StressResult {
   readonly flaky: readonly string[];
   /** The goals that no run of a test reached, such as a `sometimes` or a message rule. */
   readonly unreached: readonly { readonly test: string; readonly text: string }[];
+  /** Why the result means less than its counts suggest, such as checks that were off. */
+  readonly qualifications: readonly {
+    readonly kind: string;
+    readonly text: string;
+    /** Absent if it applies to the whole command. */
+    readonly tests?: readonly string[];
+    /** Whether it fails the command with the option `strict`. */
+    readonly strict: boolean;
+  }[];
   /** Requested work that was not done. Each item makes the command fail. */
   readonly shortfalls: readonly string[];
   /** The text that the command has printed. */

@@ -8,7 +8,7 @@ import { shellWord } from "../options/shell.ts";
 import type { Options } from "../options/table.ts";
 import { checkReportFiles, openReportFiles } from "../report/report-files.ts";
 import { printResults } from "../report/reporting.ts";
-import { warningsBeforeRuns, warningsOfRuns } from "../report/warnings.ts";
+import { warningLines } from "../report/warnings.ts";
 import {
   readShard,
   replaySeed,
@@ -59,7 +59,12 @@ export async function run(directories: readonly string[], options: Options): Pro
     // --require.
     facts.add({ kind: evidence ? "missing" : "warning", text, runs: 0 });
   }
-  const unmet = unmetRequirements(tally, { ...demands, evidence });
+  const unmet = unmetRequirements(tally, {
+    ...demands,
+    evidence,
+    strict: options.strict || distinct.some((shard) => shard.plan.demands?.strict),
+    skipInvariants: plan.skippedInvariants,
+  });
   const historyReport =
     options.history === undefined
       ? undefined
@@ -70,7 +75,7 @@ export async function run(directories: readonly string[], options: Options): Pro
           isIncomplete(unmet),
         );
   const status = exitStatus(tally, unmet, historyReport);
-  for (const line of [...warningsBeforeRuns(facts), ...warningsOfRuns(facts)])
+  for (const line of [...warningLines(tally, "atOnce"), ...warningLines(tally, "afterRuns")])
     output.notify(`raft-stress: ${line}`);
   const ending = {
     reason: distinct.some((shard) => shard.plan.isEndedByFor) ? "deadline" : "done",

@@ -36,7 +36,10 @@ export const exitStatuses = [
   ["2", "usage error"],
   ["3", "the implementation or command cannot be loaded, compiled or started"],
   ["4", "no test matched"],
-  ["5", "a test has no finished run, all tests were skipped, or --until or --require was not met"],
+  [
+    "5",
+    "a test has no finished run, all were skipped, or --until, --require or --strict is not met",
+  ],
   ["6", "--history or compare: a new cause, or a higher failure rate"],
   ["70", "a bug in raft-stress"],
   ["74", "a package did not compile, a check or slow line was not applied, or a write failed"],

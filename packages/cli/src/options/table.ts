@@ -280,6 +280,11 @@ const stop = {
     "Exit with status 5 unless the runs show a failure rate below P with confidence C for every " +
       "test that does not skip itself.",
   ),
+  strict: toggle(
+    "Exit with status 5 if the runs pass but checked less than was asked for: a check was off, " +
+      "a test was skipped or flaky, its fault had no effect, a goal was not reached, a fallback " +
+      "was used, a process leaked, or an accepted failure may hide another.",
+  ),
 } as const;
 
 const output = {

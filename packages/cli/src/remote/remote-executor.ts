@@ -281,12 +281,13 @@ export class RemoteExecutor implements Executor {
         continue;
       }
       const builds = `it is ${status.refused}, and this command is ${this.#command.build}`;
-      if (status.isBroken) this.#options.warn(`worker ${name} was dropped: ${status.why}`);
+      if (status.isBroken)
+        this.#options.warn(`worker ${name} was dropped: ${status.why}`, "lostWorkers");
       else this.#warn(`raft-stress: worker ${name} is refused: ${status.why ?? builds}`);
       this.#workers.remove(name);
     }
     for (const name of this.#workers.takeLost()) {
-      this.#options.warn(`worker ${name} is lost; its runs wait for another worker`);
+      this.#options.warn(`worker ${name} is lost; its runs wait for another worker`, "lostWorkers");
       this.#options.broker.redis.hdel(workersKey(this.#command.id), name).catch(() => {});
     }
     if (this.capacity > capacity) this.#onMoreCapacity();

@@ -74,7 +74,8 @@ export class ResultReceiver implements Receiver {
 
   #add(fact: CommandFact): void {
     const { kind, text, runs } = fact;
-    if (runs === 0 && (kind === "warning" || kind === "omission")) this.#session.warn(text, kind);
+    if (runs === 0 && (kind === "warning" || kind === "omission"))
+      this.#session.warn(text, fact.qualifies ?? kind);
     else this.#session.facts.add(fact);
   }
 

@@ -41,25 +41,3 @@ export function caseLines({ tests }: Tally): readonly string[] {
       );
     });
 }
-
-const maxFlakyLines = 20;
-
-/** Lists the tests that passed only on a retry, the most frequent first. */
-export function flakyLines({ tests }: Tally): readonly string[] {
-  const rows = tests
-    .flatMap(casesOf)
-    .filter(({ flaky }) => flaky !== undefined)
-    .toSorted((a, b) => b.flaky!.count - a.flaky!.count);
-  if (rows.length === 0) return [];
-  const hidden = rows.length - maxFlakyLines;
-  return [
-    `${pluralise(rows.length, "flaky test")} passed only on a retry, which --fail-on-flaky ` +
-      "counts as a failure:",
-    ...rows.slice(0, maxFlakyLines).map(({ test, total, flaky }) => {
-      const { count, reason, log } = flaky!;
-      const runs = `${count} of ${pluralise(total, "run")}`;
-      return `  ${test.name}, ${runs}: ${reason}${log === undefined ? "" : ` (log: ${log})`}`;
-    }),
-    ...(hidden > 0 ? [`  and ${hidden} more, which --json and --junit list`] : []),
-  ];
-}

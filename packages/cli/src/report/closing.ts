@@ -3,26 +3,30 @@ import { shownPath } from "@raft-stress/harness/results";
 import type { UnreachedCode } from "../code-coverage/coverage.ts";
 import { type HistoryReport, historyLines } from "../history/changes.ts";
 import type { RateClaim } from "../options/spec.ts";
+import { invariantUsage } from "../qualifications/invariants.ts";
+import { qualificationsOf } from "../qualifications/list.ts";
 import type { Investigations } from "../reduce/reduction.ts";
+import { unreachedEvents } from "../results/goals.ts";
 import type { EndReason } from "../results/run-result.ts";
 import { confidence, formatPercent, rateBoundAfterCleanRuns } from "../results/statistics.ts";
 import { causesOf, explainedCauses, hasFailed, type Tally } from "../results/tally.ts";
+import type { UnmetRequirement } from "../runner/conclusion.ts";
 import { type CommandGoal, isClaimShown, isSkipped, runsOnCurrentCode } from "../runner/goal.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import type { Paints } from "../terminal/output.ts";
 import { formatNumber, pluralise, wrap } from "../terminal/text.ts";
 import { type AcceptedReport, acceptedLists } from "./accepted-lines.ts";
-import { assertionLines } from "./assertions.ts";
 import { blockWidth, causeBlock } from "./cause-block.ts";
-import { caveats, type Gaps, summarySentence } from "./caveats.ts";
-import { coveredLines } from "./covered.ts";
+import { remarks, summarySentence } from "./remarks.ts";
 import { hardWrap } from "./rows.ts";
 import { shownCause } from "./shown-cause.ts";
-import { invariantUsage, statsLines, unreachedEvents } from "./stats-lines.ts";
-import { uncheckedLines } from "./unchecked-lines.ts";
+import { statsLines } from "./stats-lines.ts";
 
 /** Describes how a command ended. All report formats use it. */
-export interface ClosingOptions extends Gaps {
+export interface ClosingOptions {
+  /** The names in --skip-invariants. */
+  readonly skippedInvariants?: readonly string[] | undefined;
+  readonly unmet?: readonly UnmetRequirement[] | undefined;
   /** Number of columns. Commands and paths are not wrapped, so that they can be copied. */
   readonly width: number;
   /** Returns the command line that repeats one run. `log`: the path of its log, if it was saved. */
@@ -93,11 +97,11 @@ export function closingLines(
     ...(unreached.length > 0 ? ["", ...unreached] : []),
     ...(blocks.length + statistics.length + unreached.length > 0 ? [""] : []),
     ...proof.flatMap(wrapped),
-    ...skippedLine(tally).flatMap(wrapped),
     ...invariantsLine(tally, skippedInvariants).flatMap(wrapped),
-    ...coveredLines(tally).flatMap(wrapped),
-    ...assertionLines(tally).flatMap(wrapped),
-    ...caveats(tally, { skippedInvariants }).flatMap(wrapped),
+    ...remarks(tally).flatMap(wrapped),
+    ...qualificationsOf(tally, skippedInvariants).flatMap(({ text, warned }) =>
+      warned ? [] : text.split("\n").flatMap(wrapped),
+    ),
     ...(unmet ?? []).flatMap((each) =>
       wrap(summarySentence(each), each.isLong ? blockWidth(options) : width),
     ),
@@ -162,12 +166,6 @@ function rateBoundLine(tally: Tally, scope: string): readonly string[] {
   return [`${subject} passed ${runs}${clean.length === 1 ? "" : " each"}: ${claim}`];
 }
 
-/** Lists the tests that were skipped in every run, and so were not tested at all. */
-function skippedLine({ tests }: Tally): readonly string[] {
-  const names = tests.filter(isSkipped).map(({ test }) => test.name);
-  return names.length === 0 ? [] : [`Skipped in every run: ${names.join(", ")}`];
-}
-
 /**
  * Returns a line stating that the claim of --until or --require holds. Otherwise the claim is
  * reported as an unmet requirement.
@@ -185,7 +183,6 @@ function invariantsLine(tally: Tally, skipped?: readonly string[]): readonly str
   const usage = invariantUsage(tally, skipped);
   if (!usage || usage.checked.length === 0) return [];
   const { checked, notVisible, missing } = usage;
-  const excused = tally.tests.reduce((sum, test) => sum + test.excused, 0);
   const causes = tally.tests.flatMap(({ causes }) => [...causes.values()]);
   const violated = new Set(causes.flatMap(({ shortest }) => shortest.failure?.property ?? []));
   const unchecked = new Set(tally.facts.of("unchecked").map(({ text }) => text));
@@ -199,11 +196,7 @@ function invariantsLine(tally: Tally, skipped?: readonly string[]): readonly str
       ...(notVisible.length > 0
         ? [`${notVisible.length} not checked, because they need ${missing.join(" and ")}`]
         : []),
-      ...(excused > 0
-        ? [`${pluralise(excused, "liveness failure")} excused, because messages were lost or late`]
-        : []),
     ].join("; "),
-    ...uncheckedLines(tally, notVisible),
   ];
 }
 
@@ -226,21 +219,12 @@ function speedLine(tally: Tally, { clock, wallSeconds, reason, shards }: Closing
   return `${pluralise(runs, "run")} in ${wallSeconds.toFixed(2)} s${earlier}${ended}${speedText}`;
 }
 
-/**
- * After clean runs, reports tests that did not trigger their intended events, or suggests the next
- * command.
- */
+/** After clean runs, suggests the next command. */
 function adviceLines(tally: Tally, options: ClosingOptions): readonly string[] {
   const { next, width, stats, unmet = [] } = options;
   if (tally.failed > 0 || tally.passed === 0 || unmet.length > 0) return [];
-  const ineffective = tally.tests.filter((test) => unreachedEvents(test).length > 0).length;
-  if (ineffective > 0 && !stats) {
-    const subjectText = ineffective === 1 ? "it is" : "they are";
-    const line =
-      `${pluralise(ineffective, "test")} did not trigger the events that ${subjectText} meant ` +
-      "to trigger: --stats lists them";
-    return wrap(line, width);
-  }
+  // A qualification already suggests --stats.
+  if (!stats && tally.tests.some((test) => unreachedEvents(test).length > 0)) return [];
   if (!next) return [];
   const line = `Try ${next.why}: ${next.command}`;
   return line.length <= width ? [line] : [...wrap(`Try ${next.why}:`, width), `  ${next.command}`];

@@ -4,11 +4,13 @@ import { relative, resolve, sep } from "node:path";
 import { locationsOf } from "@raft-stress/harness/failure";
 import { plainText } from "@raft-stress/harness/results";
 import { sourceLocationsIn } from "../fingerprint/message.ts";
+import { qualificationsOf } from "../qualifications/list.ts";
+import { qualificationKinds } from "../results/qualification.ts";
 import { type Cause, causesOf, type Tally } from "../results/tally.ts";
 import { causeBlock } from "./cause-block.ts";
-import { summarySentence } from "./caveats.ts";
 import type { ClosingOptions } from "./closing.ts";
 import { markdownSummary } from "./markdown.ts";
+import { summarySentence } from "./remarks.ts";
 import { shownCause } from "./shown-cause.ts";
 
 /** GitHub shows at most this number of errors for one step. */
@@ -93,6 +95,18 @@ function escapeProperty(text: string): string {
   return escapeMessage(text).replaceAll(":", "%3A").replaceAll(",", "%2C");
 }
 
+/** Returns one annotation for each kind, because GitHub shows only ten of each level. */
+function qualificationAnnotations(tally: Tally, options: ClosingOptions): readonly string[] {
+  const all = qualificationsOf(tally, options.skippedInvariants);
+  return Object.entries(qualificationKinds).flatMap(([kind, { title, strict }]) => {
+    const texts = all.filter((each) => each.kind === kind).map(({ text }) => text);
+    if (texts.length === 0) return [];
+    const level = strict === "never" ? "notice" : "warning";
+    const heading = escapeProperty(`raft-stress: ${title}`);
+    return `::${level} title=${heading}::${escapeMessage(texts.join("\n"))}`;
+  });
+}
+
 /** Prints the annotations, and adds the results to the job summary. */
 export function reportToGithub(
   tally: Tally,
@@ -105,6 +119,7 @@ export function reportToGithub(
     print(annotation(cause, root, options));
   for (const requirement of options.unmet ?? [])
     print(`::error title=raft-stress::${escapeMessage(summarySentence(requirement))}`);
+  for (const line of qualificationAnnotations(tally, options)) print(line);
   if (!file) return;
   try {
     const usedBytes = statSync(file, { throwIfNoEntry: false })?.size ?? 0;

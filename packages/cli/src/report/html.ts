@@ -4,9 +4,11 @@ import type { ReportData, RunData } from "@raft-stress/report";
 import type { TestRates } from "../history/rates.ts";
 import { ownVersion } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
+import { qualificationsOf } from "../qualifications/list.ts";
 import type { Investigation, Investigations } from "../reduce/reduction.ts";
 import { endOfLog } from "../results/log-end.ts";
 import { writeOrRemove } from "../results/log-store.ts";
+import { qualificationKinds } from "../results/qualification.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { type Cause, causesOf, rowsOf, type Tally } from "../results/tally.ts";
 import type { Session } from "../suites/request.ts";
@@ -39,7 +41,7 @@ export async function writeReportFile(parts: ReportParts): Promise<string | unde
   return path;
 }
 
-function reportData(parts: ReportParts): ReportData {
+export function reportData(parts: ReportParts): ReportData {
   const { session, tally } = parts;
   return {
     command: ["raft-stress", ...process.argv.slice(2).map((word) => shellWord(word))].join(" "),
@@ -48,6 +50,9 @@ function reportData(parts: ReportParts): ReportData {
     createdAtMs: Date.now(),
     tests: rowsOf(tally).map(({ test, failed, total }) => ({ test: test.name, failed, total })),
     causes: causesOf(tally).map((cause) => causeData(cause, parts)),
+    qualifications: qualificationsOf(tally, session.options.skipInvariants).map(
+      ({ kind, text }) => ({ title: qualificationKinds[kind].title, text }),
+    ),
     ...(parts.history && { history: parts.history }),
   };
 }

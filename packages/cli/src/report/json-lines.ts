@@ -1,8 +1,13 @@
 import type { RunFailure } from "@raft-stress/harness/failure";
 import { coverageKeys, invariantKeys, invariants, jsonLine } from "@raft-stress/harness/results";
 import { ownVersion } from "../options/invocation.ts";
+import { assertionSummary } from "../qualifications/assertions.ts";
+import { coveredSummary } from "../qualifications/covered.ts";
+import { qualificationsOf } from "../qualifications/list.ts";
+import { lostCheckCounts } from "../qualifications/lost-checks.ts";
 import { caseName, flakyCases } from "../results/cases.ts";
 import { unreachedGoals, unsupportedTests } from "../results/goals.ts";
+import { qualificationKinds } from "../results/qualification.ts";
 import type { RunFinished, RunResult } from "../results/run-result.ts";
 import {
   acceptedCauses,
@@ -16,10 +21,7 @@ import {
 } from "../results/tally.ts";
 import type { CommandGoal } from "../runner/goal.ts";
 import type { Session } from "../suites/request.ts";
-import { assertionSummary } from "./assertions.ts";
 import type { ClosingOptions } from "./closing.ts";
-import { coveredSummary } from "./covered.ts";
-import { lostCheckCounts } from "./lost-checks.ts";
 
 /** The version of the format. Within a version, fields can be added but not renamed. */
 const v = 1;
@@ -143,6 +145,13 @@ export function summaryLine(tally: Tally, ending: ClosingOptions): string {
     interrupted: reason === "interrupted",
     status,
     ...(unmet.length > 0 && { shortfalls: unmet.map(({ text }) => text) }),
+    qualifications: qualificationsOf(tally, skippedInvariants).map(({ kind, text, tests }) => ({
+      kind,
+      text,
+      tests,
+      strict: qualificationKinds[kind].strict !== "never",
+    })),
+    causes: nonEmpty(causeFields(tally, ending)),
     ...(tally.before > 0 && { before: tally.before }),
     wallSeconds: round(wallSeconds, 3),
     virtualSeconds: round(
@@ -186,11 +195,31 @@ function caseFields({ test, failed, total, skipped, flaky, seconds }: TestTally)
   };
 }
 
+/** `merge` writes no lines for runs, so the summary must say why they failed. */
+function causeFields(tally: Tally, { replayCommand }: ClosingOptions): readonly object[] {
+  return causesOf(tally).map(({ text, count, tests, shortest: { job, failure, log } }) => ({
+    cause: text,
+    id: failure?.id,
+    reason: failure?.reason,
+    failed: count,
+    tests: tests.map(({ tally: { test }, found }) => ({
+      ...testFields(test),
+      failed: found.count,
+    })),
+    seed: job.seed,
+    log,
+    replay: replayCommand(job.test, job.seed, log),
+  }));
+}
+
+function testFields({ name, command }: TestTally["test"]): object {
+  return command === undefined ? { test: name } : { test: command, case: name };
+}
+
 function acceptedFailures(totals: Tally): readonly object[] {
   return rowsOf(totals).flatMap((tally) =>
     acceptedCauses(tally).map(({ cause, count, acceptedFor: reason }) => ({
-      test: tally.test.command ?? tally.test.name,
-      ...(tally.test.command !== undefined && { case: tally.test.name }),
+      ...testFields(tally.test),
       cause,
       failed: count,
       reason,

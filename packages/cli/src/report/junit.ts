@@ -1,5 +1,7 @@
 import { plainText } from "@raft-stress/harness/results";
-import { unreachedGoals, unsupportedTests } from "../results/goals.ts";
+import { qualificationsOf } from "../qualifications/list.ts";
+import { lostCheckCounts } from "../qualifications/lost-checks.ts";
+import { unsupportedTests } from "../results/goals.ts";
 import {
   acceptedCauses,
   causesOf,
@@ -12,9 +14,8 @@ import {
 import type { UnmetRequirement } from "../runner/conclusion.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import { causeBlock } from "./cause-block.ts";
-import { summarySentence } from "./caveats.ts";
 import type { ClosingOptions } from "./closing.ts";
-import { lostCheckCounts } from "./lost-checks.ts";
+import { summarySentence } from "./remarks.ts";
 import { headlineOf } from "./shown-cause.ts";
 
 /**
@@ -25,12 +26,13 @@ import { headlineOf } from "./shown-cause.ts";
 export function junitReport(tally: Tally, options: ClosingOptions): string {
   const errors = errorsOf(tally, options);
   const errorOf = ({ test }: TestTally) => errors.find(({ tests }) => tests?.includes(test.name));
-  const partlySkipped = new Set(tally.facts.of("skippedSubtest").map(({ test }) => test));
+  const qualifications = qualificationsOf(tally, options.skippedInvariants);
+  // GitLab shows only the output of test cases, so each one repeats what applies to it. The many
+  // tests of an --exec command leave the general qualifications to the command's test case.
   const notesFor = ({ test, total }: TestTally) => [
-    ...(partlySkipped.has(test.name) ? ["some subtests were skipped"] : []),
-    ...unreachedGoals(tally).flatMap((goal) =>
-      goal.test === test.name ? `not reached in any run: ${goal.text}` : [],
-    ),
+    ...qualifications
+      .filter(({ tests }) => tests?.includes(test.name) ?? test.command === undefined)
+      .map(({ text }) => text),
     ...Object.entries(lostCheckCounts(tally, test.name) ?? {}).map(
       ([check, runs]) => `${runs} of ${total} runs lacked ${check}`,
     ),
@@ -43,6 +45,7 @@ export function junitReport(tally: Tally, options: ClosingOptions): string {
       .map((error) => errorCase(caseStart("raft-stress", summarySentence(error), 0), error)),
   ];
   const count = (kind: TestCase["kind"]) => cases.filter((each) => each.kind === kind).length;
+  const output = qualifications.map(({ text }) => text).join("\n");
   const totals =
     `tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}" ` +
     `time="${options.wallSeconds.toFixed(3)}"`;
@@ -51,6 +54,7 @@ export function junitReport(tally: Tally, options: ClosingOptions): string {
     `<testsuites name="raft-stress" ${totals}>`,
     `  <testsuite name="raft-stress" ${totals} skipped="${count("skipped")}">`,
     ...cases.map(({ xml }) => xml),
+    ...(output === "" ? [] : [`    <system-out>${escapeText(output)}</system-out>`]),
     "  </testsuite>",
     "</testsuites>",
   ].join("\n");

@@ -1,14 +1,16 @@
 import { plainText } from "@raft-stress/harness/results";
 import { historyLines } from "../history/changes.ts";
+import { qualificationsOf } from "../qualifications/list.ts";
 import { fullName } from "../results/cases.ts";
+import { type Qualification, qualificationKinds } from "../results/qualification.ts";
 import { formatRate } from "../results/statistics.ts";
 import { type Cause, causesOf, hasFailed, type Tally, type TestTally } from "../results/tally.ts";
 import { pluralise } from "../terminal/text.ts";
 import { acceptedLists } from "./accepted-lines.ts";
 import { shownRows } from "./case-lines.ts";
 import { causeBlock } from "./cause-block.ts";
-import { caveats } from "./caveats.ts";
 import type { ClosingOptions } from "./closing.ts";
+import { remarks, summarySentence } from "./remarks.ts";
 
 /** Bytes reserved for the sentence about omitted parts. */
 const noteBytes = 200;
@@ -31,7 +33,12 @@ export function markdownSummary(
   const isIncomplete = options.reason === "interrupted" || !!options.unmet?.length;
   const accepted = failed > 0 && !hasFailed(tally) ? ", all accepted" : "";
   const caveat = !hasFailed(tally) && isIncomplete ? ", but incomplete" : "";
-  const title = `## raft-stress: ${result}${accepted}${caveat}`;
+  const qualifications = qualificationsOf(tally, options.skippedInvariants);
+  const qualified =
+    qualifications.length > 0 && !hasFailed(tally) && !isIncomplete
+      ? `, with ${pluralise(qualifications.length, "qualification")}`
+      : "";
+  const title = `## raft-stress: ${result}${accepted}${caveat}${qualified}`;
   const head = ["| Test | Failed | Total | Rate (95%) |", "| :- | -: | -: | -: |"];
   let freeBytes = maxBytes - Buffer.byteLength([title, ...head].join("")) - noteBytes;
   const omitted: string[] = [];
@@ -45,7 +52,14 @@ export function markdownSummary(
     if (kept.length < parts.length) omitted.push(pluralise(parts.length - kept.length, noun));
     return kept;
   };
-  const notes = takeFitting(caveats(tally, options).map(escapeMarkdown), "note");
+  const notes = takeFitting(
+    [
+      ...(options.unmet ?? []).map(summarySentence).map(escapeMarkdown),
+      ...qualifications.map(qualificationItem),
+      ...remarks(tally).map(escapeMarkdown),
+    ],
+    "note",
+  );
   const rows = takeFitting(shownRows(tally).map(row), "test");
   const changes = options.historyReport ? historyLines(options.historyReport) : [];
   const history = takeFitting(
@@ -79,6 +93,11 @@ export function markdownSummary(
     [...head, ...rows].join("\n"),
     "",
   ].join("\n\n");
+}
+
+function qualificationItem({ kind, text }: Qualification): string {
+  const lines = text.split("\n").map((line) => escapeMarkdown(line.trim()));
+  return `- **${qualificationKinds[kind].title}:** ${lines.join("\\\n  ")}`;
 }
 
 function causeSection(cause: Cause, options: ClosingOptions): string {

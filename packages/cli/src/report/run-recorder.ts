@@ -133,7 +133,7 @@ function shardedCommand(command: Command, shard: Shard, reason?: EndReason): Sha
     part === undefined ? [] : { test: part.test, replay: replayOf(part.backend) },
   );
   const { iterations, evidence } = goal;
-  const { slowLines, testArgs } = session.options;
+  const { slowLines, testArgs, strict } = session.options;
   const { skippedInvariants } = session.settings;
   const tested = { subject, testedAs, commit, tests, skippedInvariants };
   return {
@@ -141,7 +141,7 @@ function shardedCommand(command: Command, shard: Shard, reason?: EndReason): Sha
     version: ownVersion(),
     ...tested,
     iterations,
-    demands: { evidence, slowLines, testArgs },
+    demands: { evidence, slowLines, testArgs, ...(strict && { strict }) },
     ...(reason === "deadline" && { isEndedByFor: true }),
     replay,
     ...(replays.length > 0 && { replays }),

@@ -1,23 +1,13 @@
+import { coverageCounters, coverageKeys, type Invariant } from "@raft-stress/harness/results";
+import { gapTexts, invariantUsage } from "../qualifications/invariants.ts";
+import { unreachedEvents } from "../results/goals.ts";
 import {
-  coverageCounters,
-  coverageKeys,
-  extentInGo,
-  type Invariant,
-  invariantKeys,
-  invariants,
-} from "@raft-stress/harness/results";
-import {
-  checkCountsOf,
   type OutlierMetric,
   outlierMetrics,
   type Tally,
   type TestTally,
 } from "../results/tally.ts";
 import { formatNumber } from "../terminal/text.ts";
-import { gapTexts } from "./unchecked-lines.ts";
-
-/** The number of passing runs after which a test should have triggered all its intended events. */
-const minRuns = 100;
 
 /** Returns the lines of --stats: outliers, checks of each invariant, and counts of events. */
 export function statsLines(tally: Tally, skipped?: readonly string[]): readonly string[] {
@@ -27,63 +17,6 @@ export function statsLines(tally: Tally, skipped?: readonly string[]): readonly 
     ...coverageLines(tally),
     ...tally.tests.flatMap((test) => unreached(test) ?? []),
   ];
-}
-
-/**
- * The inputs of invariants. `checkedBy` is an invariant that is checked in every run if the Raft
- * exposes the input: every run has an election, and inspect() is called after every event.
- */
-const sources = [
-  { name: "messages", text: "the RPC names of Figure 2", checkedBy: "oneVote" },
-  { name: "inspect", text: "inspect()", checkedBy: "monotoneCommit" },
-] as const;
-
-/**
- * Groups the invariants, except the `skipped` ones, by whether the runs checked them. Returns
- * undefined if no invariants were checked.
- */
-export function invariantUsage(tally: Tally, skipped: readonly string[] = []) {
-  const checks = checkCountsOf(tally);
-  if (checks.length === 0) return undefined;
-  const all = invariantKeys
-    .map((key, i) => ({
-      invariant: invariants[key] as Invariant,
-      checks: checks[i]!,
-    }))
-    .filter(({ invariant }) => !skipped.includes(invariant.name));
-  const unchecked = all.filter((each) => each.checks === 0).map(({ invariant }) => invariant);
-  const checked = all.filter((each) => each.checks > 0);
-  if (tally.tests.every(({ test }) => test.suite === "go")) {
-    // The suite's own warnings say which inputs a lab does not expose.
-    const never = invariantKeys.filter((key, i) => extentInGo(key) === "none" && checks[i] === 0);
-    const notInGo: readonly Invariant[] = never.map((key) => invariants[key]);
-    const notExercised = unchecked.filter((invariant) => !notInGo.includes(invariant));
-    return { checked, notExercised, notVisible: [], missing: [], notInGo };
-  }
-  // If no message was sent, it is unknown what the Raft exposes.
-  const hasSent = tally.tests.some(({ rpcs }) => rpcs.max > 0);
-  const visible = sources.filter(
-    ({ checkedBy }) => checks[invariantKeys.indexOf(checkedBy)]! > 0 || !hasSent,
-  );
-  return {
-    checked,
-    /** Invariants on events that did not occur. */
-    notExercised: unchecked.filter(({ needs }) => isMet(needs, visible)),
-    /** Invariants on messages or state that this Raft does not expose. */
-    notVisible: unchecked.filter(({ needs }) => !isMet(needs, visible) && isMet(needs, sources)),
-    /** What this Raft does not expose. */
-    missing: sources.filter((source) => !visible.includes(source)).map(({ text }) => text),
-    /** With Go tests: the invariants that no run can check. */
-    notInGo: undefined,
-  };
-}
-
-function isMet(needs: Invariant["needs"], visible: readonly { readonly name: string }[]): boolean {
-  const isVisible = (what: string) => visible.some(({ name }) => name === what);
-  return (
-    needs === "nothing" ||
-    needs.split(" or ").some((inputs) => inputs.split(" and ").every(isVisible))
-  );
 }
 
 function invariantLines(tally: Tally, skipped?: readonly string[]): readonly string[] {
@@ -125,15 +58,6 @@ function coverageLines({ tests }: Tally): readonly string[] {
       ? [`Events that did not occur: ${never.map(({ name }) => name).join(", ")}`]
       : []),
   ];
-}
-
-/** Returns the events that a test is meant to trigger, but that occurred in none of its runs. */
-export function unreachedEvents({ test, total, failed, coverage }: TestTally) {
-  // Failed runs end early.
-  if (total - failed < minRuns || coverage.length === 0) return [];
-  return (test.reaches ?? []).filter(
-    (counter) => (coverage[coverageKeys.indexOf(counter)] ?? 0) === 0,
-  );
 }
 
 function unreached(tally: TestTally): string | undefined {

@@ -1,11 +1,13 @@
 // Facts are what a command observes besides the outcomes of its runs. They are stored in the tally
 // and in runs.json, so that --resume, `merge` and `serve` have the same information as a local
 // command.
+import type { QualificationKind } from "./qualification.ts";
 
 /**
  * The kinds of facts, with the meaning of `text`:
  *
  * - `warning`: a sentence about something that the command does differently than usual.
+ * - `note`: like `warning`, but the terminal shows it below the table instead of on stderr.
  * - `omission`: a sentence about something that was requested but not done. The command fails.
  * - `missing`: a sentence about runs that `merge` did not find. The command fails.
  * - `realTime`: what the test does that is not simulated, such as `opens a plugin`.
@@ -34,6 +36,7 @@
  */
 export type FactKind =
   | "warning"
+  | "note"
   | "omission"
   | "missing"
   | "realTime"
@@ -62,6 +65,8 @@ export type FactKind =
 export interface CommandFact {
   readonly kind: FactKind;
   readonly text: string;
+  /** For a warning or note, the kind of qualification that it is. The default is `warnings`. */
+  readonly qualifies?: QualificationKind;
   /** Facts with the same kind, test and key are merged. The default is `text`. */
   readonly key?: string;
   /** When facts are merged, the text with the lowest rank is kept. The default is 0. */

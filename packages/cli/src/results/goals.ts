@@ -1,5 +1,6 @@
 // Goals that no run reached, and tests that could not run. Neither makes a run fail.
-import type { Tally } from "./tally.ts";
+import { coverageKeys } from "@raft-stress/harness/results";
+import type { Tally, TestTally } from "./tally.ts";
 
 export interface UnreachedGoal {
   readonly test: string;
@@ -16,6 +17,18 @@ export function unreachedGoals({ tests, facts }: Tally): readonly UnreachedGoal[
     .of("goal")
     .filter(({ runs, test }) => runs === 0 && passing.includes(test!))
     .map(({ test, text }) => ({ test: test!, text }));
+}
+
+/** The number of passing runs after which a test should have triggered all its intended events. */
+const minRuns = 100;
+
+/** Returns the events that a test is meant to trigger, but that occurred in none of its runs. */
+export function unreachedEvents({ test, total, failed, coverage }: TestTally) {
+  // Failed runs end early.
+  if (total - failed < minRuns || coverage.length === 0) return [];
+  return (test.reaches ?? []).filter(
+    (counter) => (coverage[coverageKeys.indexOf(counter)] ?? 0) === 0,
+  );
 }
 
 /** Returns the selected tests that were skipped, because the Raft lacks a feature. */

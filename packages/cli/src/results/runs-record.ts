@@ -49,6 +49,7 @@ interface RecordOfVersion1 extends Pick<RunsRecordFile, "subject" | "seed"> {
 export interface Requirements {
   /** The claim of --until or --require. */
   readonly evidence?: RateClaim | undefined;
+  readonly strict?: boolean | undefined;
   readonly slowLines?: string | undefined;
   readonly testArgs?: string | undefined;
 }
@@ -141,8 +142,9 @@ export function readEarlierRuns(
   if (plan && runs(plan.tests, plan.iterations) !== runs(tests, iterations))
     throw mismatchError(runs(plan.tests, plan.iterations), runs(tests, iterations));
   // Drop the facts that were known before the earlier runs. They are found again if they still
-  // hold.
-  return restoreRuns({ ...record, facts: record.facts?.filter(({ runs }) => runs !== 0) }, tests);
+  // hold. A test's fact with a count of 0 comes from its runs, such as a goal that none reached.
+  const facts = record.facts?.filter(({ runs, test }) => runs !== 0 || test !== undefined);
+  return restoreRuns({ ...record, facts }, tests);
 }
 
 function readRecord(directory: string): RunsRecordFile | undefined {

@@ -6,12 +6,15 @@ import { formatSlowLines, parseSlowLines } from "@raft-stress/go/variation";
 import type { HistoryReport } from "../history/changes.ts";
 import { userSuite } from "../jobs/select.ts";
 import type { Range } from "../options/shard.ts";
+import { qualificationsOf } from "../qualifications/list.ts";
 import { distinct } from "../results/facts.ts";
+import { qualificationKinds } from "../results/qualification.ts";
 import type { Requirements as Recorded } from "../results/runs-record.ts";
 import { runsNeeded } from "../results/statistics.ts";
 import { hasFailed, type Tally } from "../results/tally.ts";
 import { fileList } from "../results/tested-files.ts";
 import { type ExitCode, exitCodes } from "../terminal/exit-codes.ts";
+import { listLine } from "../terminal/text.ts";
 import { isClaimShown, testsLackingEvidence } from "./goal.ts";
 
 interface ShardRequirements extends Recorded {
@@ -20,6 +23,7 @@ interface ShardRequirements extends Recorded {
    * lacks.
    */
   readonly ranges?: readonly Range[] | undefined;
+  readonly skipInvariants?: readonly string[] | undefined;
 }
 
 /** Something that was requested but not done. */
@@ -53,7 +57,7 @@ export function isIncomplete(unmet: readonly UnmetRequirement[]): boolean {
   return unmet.some(({ status }) => status === exitCodes.incomplete);
 }
 
-/** Returns the unmet requirements, lowest exit status first. */
+/** Returns the unmet requirements, lowest exit status first. --strict hides no other status. */
 export function unmetRequirements(
   tally: Tally,
   requirements: ShardRequirements,
@@ -70,7 +74,24 @@ export function unmetRequirements(
     ...tally.facts.of("missing").map(({ text }) => ({ status: noEvidence, text })),
     ...distinct(tally.facts.of("omission")).map(({ text }) => ({ status: incomplete, text })),
     ...unreachedSlowLines(tally, requirements),
-  ].toSorted((a, b) => a.status - b.status);
+  ]
+    .toSorted((a, b) => a.status - b.status)
+    .concat(strictness(tally, requirements));
+}
+
+function strictness(
+  tally: Tally,
+  { strict, skipInvariants, ranges }: ShardRequirements,
+): readonly UnmetRequirement[] {
+  if (!strict) return [];
+  const titles = qualificationsOf(tally, skipInvariants)
+    .map(({ kind }) => qualificationKinds[kind])
+    .filter((kind) => kind.strict === "always" || (kind.strict === "afterMerge" && !ranges))
+    .map(({ title }) => title);
+  return listLine("--strict does not allow", [...new Set(titles)]).map((text) => ({
+    status: exitCodes.noEvidence,
+    text,
+  }));
 }
 
 /**

@@ -28,7 +28,11 @@ export async function openRequest(request: SessionRequest): Promise<OpenRequest>
   if (options.verbose > 0) process.env.VERBOSE = String(options.verbose);
   const facts = new Facts();
   const warn: OpenRequest["warn"] = (text, kind = "warning") => {
-    if (facts.add({ kind, text, runs: 0 })) output.notify(`raft-stress: ${text}`);
+    const fact =
+      kind === "warning" || kind === "omission"
+        ? { kind }
+        : { kind: "warning" as const, qualifies: kind };
+    if (facts.add({ ...fact, text, runs: 0 })) output.notify(`raft-stress: ${text}`);
   };
   const acceptance = FailureAcceptance.of(options);
   const { plan, slowLines, startTime } = options;

@@ -9,7 +9,7 @@ import { longRunLimit } from "../report/long-runs.ts";
 import { openReportFiles } from "../report/report-files.ts";
 import { type Reporting, startReporting } from "../report/reporting.ts";
 import { RunRecorder } from "../report/run-recorder.ts";
-import { warningsOfRuns } from "../report/warnings.ts";
+import { warningLines } from "../report/warnings.ts";
 import { directoryNameFor, LogStore } from "../results/log-store.ts";
 import type { EndReason } from "../results/run-result.ts";
 import { hasFailed } from "../results/tally.ts";
@@ -150,7 +150,7 @@ async function executeRuns(
   const printed = new Set<string>();
   const printWarnings = () => {
     for (const fact of backend.executor.takeFacts?.() ?? []) tally.facts.add(fact);
-    for (const warning of warningsOfRuns(tally.facts)) {
+    for (const warning of warningLines(tally, "afterRuns")) {
       if (!printed.has(warning)) output.notify(`raft-stress: ${warning}`);
       printed.add(warning);
     }

@@ -6,6 +6,7 @@ import type { Range } from "../options/shard.ts";
 import type { Options } from "../options/table.ts";
 import type { EarlierRuns } from "../results/earlier-record.ts";
 import type { Facts } from "../results/facts.ts";
+import type { QualificationKind } from "../results/qualification.ts";
 import type { RunFinished } from "../results/run-result.ts";
 import type { Output } from "../terminal/output.ts";
 
@@ -64,9 +65,9 @@ export interface OpenRequest {
   readonly facts: Facts;
   /**
    * Prints a warning once, and records it. A warning of kind `omission` prevents the command from
-   * passing.
+   * passing. Any other qualifies the result.
    */
-  warn(sentence: string, kind?: "warning" | "omission"): void;
+  warn(sentence: string, kind?: "warning" | "omission" | QualificationKind): void;
 }
 
 /** A valid request with its tests and seed. */

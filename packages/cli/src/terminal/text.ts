@@ -59,3 +59,8 @@ export function shortCommit(commit: string): string {
 export function namesOf(tests: readonly { readonly name: string }[]): string {
   return tests.length === 1 ? tests[0]!.name : `${tests.length} tests`;
 }
+
+/** Returns the line `heading: a, b`, or no line if there are no items. */
+export function listLine(heading: string, items: readonly string[], separator = ", "): string[] {
+  return items.length === 0 ? [] : [`${heading}: ${items.join(separator)}`];
+}

@@ -71,7 +71,7 @@ describe("stress()", () => {
     expect(result).toMatchObject({ status: 0, passed: 3, failed: 0, failures: [] });
     expect(warnings).toEqual([
       expect.stringContaining("ran on the built-in Raft"),
-      'not reached in any run of t: "x" at t.ts:1 was never true',
+      'Not reached in any run of t: "x" at t.ts:1 was never true',
     ]);
   });
 

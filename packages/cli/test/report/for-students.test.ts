@@ -3,10 +3,10 @@ import type { GoRun } from "@raft-stress/go";
 import type { Proof, RunFailure } from "@raft-stress/harness/failure";
 import { describe, expect, it } from "vitest";
 import { causeBlock } from "../../src/report/cause-block.ts";
-import { caveats } from "../../src/report/caveats.ts";
 import type { ClosingOptions } from "../../src/report/closing.ts";
 import { longRunLimit, longRunLines } from "../../src/report/long-runs.ts";
-import { warningsOfRuns } from "../../src/report/warnings.ts";
+import { remarks } from "../../src/report/remarks.ts";
+import { warningLines } from "../../src/report/warnings.ts";
 import { Facts } from "../../src/results/facts.ts";
 import { causesOf, count, emptyTally, mergeTallies, type Tally } from "../../src/results/tally.ts";
 import { reportSlowRuns } from "../../src/runner/slow-runs.ts";
@@ -78,7 +78,7 @@ describe("slow runs", () => {
   it("are blamed on a busy loop", () => {
     const tally = emptyTally(someTests.slice(0, 1));
     for (const fact of busyLoopFacts("TestX", busy)) tally.facts.add(fact);
-    expect(caveats(tally, {})[0]).toBe(
+    expect(remarks(tally)[0]).toBe(
       "A busy loop at raft.go:197 makes runs slow: 6.8 s of CPU time for 0.3 s of virtual time",
     );
   });
@@ -93,7 +93,10 @@ describe("slow runs", () => {
 
   it("that --for has stopped are described in lines of normal width", () => {
     const text = "after 3.0 s, the test waits in raft.(*cluster).one (cluster_test.go:169) ";
-    const [warning] = warningsOfRuns(new Facts([{ kind: "stopped", text: text.repeat(3) }]));
+    const [warning] = warningLines(
+      { ...emptyTally([]), facts: new Facts([{ kind: "stopped", text: text.repeat(3) }]) },
+      "afterRuns",
+    );
     const widths = `raft-stress: ${warning}`.split("\n").map(({ length }) => length);
     expect(Math.max(...widths)).toBeLessThanOrEqual(100);
   });

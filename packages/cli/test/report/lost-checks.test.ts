@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { caveats } from "../../src/report/caveats.ts";
+import { lostCheckLines } from "../../src/qualifications/lost-checks.ts";
 import { runLine, summaryLine } from "../../src/report/json-lines.ts";
 import { junitReport } from "../../src/report/junit.ts";
 import { readEarlierRuns, testRecord, writeRecord } from "../../src/results/runs-record.ts";
@@ -18,7 +18,7 @@ it("counts runs that lost a check in every report, also after resuming and mergi
   writeRecord(directory, { subject: "s", seed: "1", tests: records, facts: [...first.facts] });
   const tally = mergeTallies([first, readEarlierRuns(directory, "s", tests).tally]);
 
-  expect(caveats(tally, {})).toEqual([
+  expect(lostCheckLines(tally)).toEqual([
     expect.stringContaining("2 runs lacked the race detector: TestInitialElection2A 2/6. It is"),
   ]);
   const lostChecks = { "the race detector": 2 };

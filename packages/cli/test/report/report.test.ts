@@ -217,6 +217,18 @@ describe("JSON lines", () => {
         passed: 1,
         failed: 1,
         interrupted: false,
+        qualifications: [],
+        causes: [
+          {
+            cause: "the cause",
+            reason: "the reason of 1",
+            failed: 1,
+            tests: [{ test: "TestInitialElection2A", failed: 1 }],
+            seed: "0000000000000001",
+            log: "out/x.log",
+            replay: "raft-stress TestInitialElection2A --seed 0000000000000001 -n 1",
+          },
+        ],
         wallSeconds: 1.42,
         virtualSeconds: 24.14,
         tests: [{ test: "TestInitialElection2A", failed: 1, total: 2, mean: 12.07, sd: 0 }],

@@ -15,21 +15,30 @@ import type { ServerRecord } from "./facts/server-record.ts";
  */
 export class DurableQuorum extends Check {
   readonly invariant = invariants.durableQuorum;
+  /** Whether a minority had a committed entry even in memory, which no Raft may allow. */
+  lacksReplicas = false;
 
   /** Called for the first server that commits the entry. */
   committed({ server, role, currentTerm }: ServerRecord, index: number, term: number): void {
-    const holders = this.holdersIfMinority(index, term);
-    if (holders === undefined) return;
+    const onDisk = this.holdersIfMinority(index, term);
+    if (onDisk === undefined) return;
+    const { records } = this.facts;
+    const inMemory = records.filter((record) => record.holds(index, term));
+    this.lacksReplicas =
+      2 * inMemory.length <= records.length &&
+      records.every(({ saves, boots }) => saves === 0 && boots <= 1);
+    const holders = this.lacksReplicas ? inMemory.map((record) => record.server) : onDisk;
+    const stored = this.lacksReplicas ? "in memory" : "persisted";
     const roleText = role === "leader" ? "leader" : `a ${role}`;
     this.violated(
       server,
       `S${server}, ${roleText} of term ${currentTerm}, committed entry ${index} of term ${term}, ` +
-        `which is persisted on ${holders.length} of ${this.facts.records.length} servers` +
+        `which is ${stored} on ${holders.length} of ${records.length} servers` +
         (holders.includes(server) ? "" : `, and not on S${server} itself`),
       [
         this.now(
           server,
-          `S${server} raised commitIndex to ${index}; the entry is persisted on ` +
+          `S${server} raised commitIndex to ${index}; the entry is ${stored} on ` +
             serverNames(holders),
           sets("commitIndex"),
         ),

@@ -47,7 +47,8 @@ function App() {
   );
 }
 
-function Header({ data: { command, version, subject, createdAtMs, tests } }: { data: PageData }) {
+function Header({ data }: { data: PageData }) {
+  const { command, version, subject, createdAtMs, tests, qualifications } = data;
   const failed = tests.reduce((sum, row) => sum + row.failed, 0);
   const total = tests.reduce((sum, row) => sum + row.total, 0);
   return (
@@ -61,6 +62,20 @@ function Header({ data: { command, version, subject, createdAtMs, tests } }: { d
       <p class="faint">
         {subject} · {version} · {new Date(createdAtMs).toLocaleString()}
       </p>
+      {qualifications.length > 0 && (
+        <details>
+          <summary>
+            Qualifications: {[...new Set(qualifications.map(({ title }) => title))].join(", ")}
+          </summary>
+          <ul>
+            {qualifications.map(({ text }) => (
+              <li key={text} style="white-space: pre-line">
+                {text}
+              </li>
+            ))}
+          </ul>
+        </details>
+      )}
     </header>
   );
 }

@@ -36,7 +36,7 @@ export async function openBuiltIn(opened: OpenRequest): Promise<BuiltInSuite> {
       if (pool === undefined || isBuiltIn) return selected;
       const { tests, skipReasons } = await supportedTests(pool.executor, options, selected);
       if (tests.length === 0) throw new UserError(skipReasons.join("; "), exitCodes.noTest);
-      for (const sentence of skipReasons) opened.warn(sentence);
+      for (const sentence of skipReasons) opened.warn(sentence, "unsupportedTests");
       for (const { name } of selected.filter((test) => !tests.includes(test)))
         opened.facts.add({ kind: "unsupported", text: name, runs: 0 });
       return tests;

@@ -20,7 +20,15 @@ export function assertionFacts(
       }),
     ),
     ...binaries.flatMap(({ whyNoAssertions: why }): CommandFact[] =>
-      why ? [{ kind: "warning", text: `assertions are not checked, because ${why}` }] : [],
+      why
+        ? [
+            {
+              kind: "warning",
+              qualifies: "checksOff",
+              text: `assertions are not checked, because ${why}`,
+            },
+          ]
+        : [],
     ),
   ];
 }

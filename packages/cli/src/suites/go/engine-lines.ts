@@ -4,10 +4,10 @@ import type { Options } from "../../options/table.ts";
 
 /** Returns the lines for tests that run on the virtual clock. */
 export function engineLines(
-  { engine, whyNotNative, hasRaceDetector, ignoredFlags }: CompiledTests,
+  { engine, whyNotNative, hasRaceDetector }: CompiledTests,
   { race }: Pick<Options, "race">,
 ): readonly string[] {
-  const lines = [...ignoredFlags];
+  const lines: string[] = [];
   if (whyNotNative !== undefined)
     lines.push(
       "the tests run as WebAssembly, which is slower, has no race detector and no debugger, " +

@@ -168,7 +168,7 @@ async function openPackage(
   const { options, output, args } = opened;
   const { race, tags, testArgs, quiet } = options;
   const label = prefix.replace(/\.$/, ": ");
-  const notify = (line: string) => opened.warn(`${label}${line}`);
+  const notify: OpenRequest["warn"] = (line, kind) => opened.warn(`${label}${line}`, kind);
   const announce = (line: string) => {
     if (!quiet) output.notify(`raft-stress: ${label}${line}`);
   };
@@ -227,7 +227,8 @@ async function openPackage(
   const onVirtualClock = (suite: Suite & { findings: string }, whyNotNative?: string) => {
     const { tests } = suite.goRuns!;
     const shown = { ...tests, whyNotNative: whyNotNative ?? tests.whyNotNative };
-    for (const line of engineLines(shown, options)) notify(line);
+    for (const line of tests.ignoredFlags) notify(line);
+    for (const line of engineLines(shown, options)) notify(line, "fallbacks");
     printFindings(suite.findings);
     return { ...suite, ...packageInfo };
   };
@@ -247,7 +248,7 @@ async function openPackage(
     if (!("why" in wasm)) return onVirtualClock(wasm, virtual.why);
   }
   printFindings(findings);
-  notify(realTimeLine(virtual.why));
+  notify(realTimeLine(virtual.why), "fallbacks");
   return { ...real, ...packageInfo };
 }
 

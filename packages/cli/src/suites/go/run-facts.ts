@@ -13,6 +13,7 @@ export function factsOf(run: GoRun, slowLines = ""): readonly CommandFact[] {
   const { gaps = [], fault, switches } = run;
   const facts: CommandFact[] = gaps.map((gap) => ({
     kind: "warning",
+    qualifies: gap.inputs.length > 0 ? "checksOff" : "limits",
     text: gapLine(gap),
     key: gap.reason,
     // Prefer the warning with the fewest missing inputs, because a run that ends early lacks more

@@ -43,7 +43,7 @@ interface VirtualPackage {
   sources(): readonly string[];
   select(names: readonly string[]): readonly TestInfo[];
   /** Prints and records a warning. */
-  notify(line: string): void;
+  readonly notify: OpenRequest["warn"];
   /** Prints a status message. */
   announce(line: string): void;
   /** Compiles the tests again, to run them in real time. */
@@ -85,7 +85,7 @@ export async function openVirtual(
     const observesAssertions = options.assertions === "on";
     const compiling = compileTests({ ...request, observesAssertions, onCompile: onCompileTests });
     const tests = await withProgress(compiling, directory, announce);
-    for (const gap of gapsInHooks(tests.hooks, tests.network)) notify(gapLine(gap));
+    for (const gap of gapsInHooks(tests.hooks, tests.network)) notify(gapLine(gap), "checksOff");
     for (const line of scheduleWarnings(options, tests.isLab)) notify(line);
     for (const line of unknownNames(options.goNames, tests.root)) notify(line);
     const runner = new GoRunner({

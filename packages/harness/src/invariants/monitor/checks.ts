@@ -107,7 +107,8 @@ export class Checks extends RunFacts implements Record<InvariantKey, Check> {
       return;
     }
     const isAboutPersistence =
-      invariant === invariants.writeAhead || invariant === invariants.durableQuorum;
+      invariant === invariants.writeAhead ||
+      (invariant === invariants.durableQuorum && !this.durableQuorum.lacksReplicas);
     if (isAboutPersistence && !this.hasSaved) {
       this.deferred ??= violation;
       return;
@@ -138,6 +139,7 @@ export class Checks extends RunFacts implements Record<InvariantKey, Check> {
   /** Returns how often each invariant was checked, in the order of `invariantKeys`. */
   checkCounts(): readonly number[] {
     return invariantKeys.map((key) => {
+      if (key === "writeAhead" && !this.hasSaved) return 0;
       const { checked } = this[key];
       return key === "monotoneTerm" || key === "monotoneCommit"
         ? checked + this.unchanged

@@ -49,12 +49,14 @@ export class ClusterRuns {
   async runnableTests(
     selected: readonly TestInfo[],
     plan: string | undefined,
-    notify: (line: string) => void,
+    notify: (line: string, kind?: "unsupportedTests") => void,
   ) {
     const system = await this.prepare(selected.find(({ name }) => this.has(name))!.name);
     for (const line of this.#trial!.warnings) notify(line);
     if (plan !== undefined) checkClusterPlan(plan, system);
-    return runnableClusterTests(this.#file, system, selected, notify);
+    return runnableClusterTests(this.#file, system, selected, (line) =>
+      notify(line, "unsupportedTests"),
+    );
   }
 
   /**
@@ -74,6 +76,7 @@ export class ClusterRuns {
       .filter(({ text }) => text.startsWith("kept"))
       .map(({ text }) => ({
         kind: "warning" as const,
+        qualifies: "limits" as const,
         key: "kept",
         text: `the simulated power loss kept unsynced data that a real one could lose: ${text}`,
       }));
@@ -89,6 +92,7 @@ export class ClusterRuns {
     if (record.uncheckedProgress && sharedPlan !== undefined)
       facts.push({
         kind: "warning",
+        qualifies: "noEffect",
         text: "a progress step checked nothing, because no majority was healthy",
       });
     if (failure === undefined)

@@ -17,7 +17,7 @@ import { testsIn } from "../go-select.ts";
 interface Package {
   readonly directory: string;
   select(names: readonly string[]): readonly TestInfo[];
-  notify(line: string): void;
+  notify(line: string, kind?: "unsupportedTests"): void;
 }
 
 /** Reports whether the command names a test of part X of a package. */
@@ -59,7 +59,7 @@ export async function selectWithPlans(
     selected.filter((test) => !isPossible(test)),
   );
   if (possible.length === 0) throw new UserError(line!, exitCodes.noTest);
-  if (line !== undefined && plan === undefined) notify(line);
+  if (line !== undefined && plan === undefined) notify(line, "unsupportedTests");
   return possible;
 }
 

@@ -1,8 +1,9 @@
 // Reports which situations the passing runs of real servers exercised, and which they did not.
 import type { CoveredEvent, WorkloadCounts } from "@raft-stress/go/cluster-verdict";
 import { distinct, runsOf } from "../results/facts.ts";
+import type { QualificationText } from "../results/qualification.ts";
 import type { Tally } from "../results/tally.ts";
-import { formatNumber } from "../terminal/text.ts";
+import { formatNumber, listLine } from "../terminal/text.ts";
 
 const eventNames: Readonly<Record<CoveredEvent, readonly [one: string, many: string]>> = {
   acknowledgedWrites: ["acknowledged write", "acknowledged writes"],
@@ -62,23 +63,11 @@ function ineffectiveTests({ facts }: Pick<Tally, "facts">): ReadonlyMap<string, 
   return tests;
 }
 
-function faultLines(tally: Pick<Tally, "facts">): readonly string[] {
-  const counts = Object.entries(faultCounts(tally));
-  const tests = [...ineffectiveTests(tally)];
-  const fired = counts
-    .filter(([, count]) => count > 0)
-    .map(([verb, n]) => `${verb} ${formatNumber(n)}`);
-  const unfired = counts
-    .filter(([verb, count]) => count === 0 && !tests.some(([, verbs]) => verbs.includes(verb)))
-    .map(([verb]) => verb);
-  return [
-    ...(fired.length > 0 ? [`Steps that took effect: ${fired.join(", ")}`] : []),
-    ...(unfired.length > 0 ? [`Steps that had no effect: ${unfired.join(", ")}`] : []),
-    ...tests.map(
-      ([test, verbs]) =>
-        `${test} passed without testing its fault: ${verbs.join(" and ")} had no effect`,
-    ),
-  ];
+export function testsWithoutFault(tally: Pick<Tally, "facts">): readonly QualificationText[] {
+  return [...ineffectiveTests(tally)].map(([test, verbs]) => ({
+    text: `${test} passed without testing its fault: ${verbs.join(" and ")} had no effect`,
+    tests: [test],
+  }));
 }
 
 function workloadsOf({ facts }: Pick<Tally, "facts">): Readonly<Record<string, WorkloadCounts>> {
@@ -94,28 +83,40 @@ function workloadsOf({ facts }: Pick<Tally, "facts">): Readonly<Record<string, W
 }
 
 export function coveredLines(tally: Pick<Tally, "facts">): readonly string[] {
-  const { counts = {}, advice, limits = [] } = coveredSummary(tally) ?? {};
+  const { counts = {} } = coveredSummary(tally) ?? {};
   const all = Object.entries(counts) as [CoveredEvent, number][];
   const seen = all
     .filter(([, count]) => count > 0)
     .map(([event, count]) => `${formatNumber(count)} ${eventNames[event][count === 1 ? 0 : 1]}`);
-  const never = all
-    .filter(([, count]) => count === 0)
-    .map(([event]) => eventNames[event][1] + (advice?.[event] ? ` (${advice[event]})` : ""));
-  const workloads = Object.entries(workloadsOf(tally));
-  for (const [name, { duringFaults }] of workloads)
-    if (duringFaults === 0) never.push(`a completed operation of ${name} during a fault`);
+  const fired = Object.entries(faultCounts(tally))
+    .filter(([, count]) => count > 0)
+    .map(([verb, n]) => `${verb} ${formatNumber(n)}`);
   return [
     ...(seen.length > 0 ? [`The passing runs covered ${seen.join(", ")}`] : []),
-    ...faultLines(tally),
-    ...workloads.map(
+    ...listLine("Steps that took effect", fired),
+    ...Object.entries(workloadsOf(tally)).map(
       ([name, { completed, duringFaults, incomplete }]) =>
         `The workload ${name} completed ` +
         `${formatNumber(completed)} operation${completed === 1 ? "" : "s"}, ` +
         `${formatNumber(duringFaults)} of them during faults; ` +
         `${formatNumber(incomplete)} more did not complete`,
     ),
-    ...(never.length > 0 ? [`Never happened in the passing runs: ${never.join("; ")}`] : []),
-    ...(limits.length > 0 ? [`Not covered: ${limits.join("; ")}`] : []),
+  ];
+}
+
+export function neverHappenedLines(tally: Pick<Tally, "facts">): readonly string[] {
+  const { counts = {}, advice } = coveredSummary(tally) ?? {};
+  const never = (Object.entries(counts) as [CoveredEvent, number][])
+    .filter(([, count]) => count === 0)
+    .map(([event]) => eventNames[event][1] + (advice?.[event] ? ` (${advice[event]})` : ""));
+  for (const [name, { duringFaults }] of Object.entries(workloadsOf(tally)))
+    if (duringFaults === 0) never.push(`a completed operation of ${name} during a fault`);
+  const named = [...ineffectiveTests(tally).values()].flat();
+  const unfired = Object.entries(faultCounts(tally))
+    .filter(([verb, count]) => count === 0 && !named.includes(verb))
+    .map(([verb]) => verb);
+  return [
+    ...listLine("Steps that had no effect", unfired),
+    ...listLine("Never happened in the passing runs", never, "; "),
   ];
 }

@@ -26,13 +26,19 @@ export function assertionSummary({ facts }: Pick<Tally, "facts">) {
 
 export function assertionLines(tally: Pick<Tally, "facts">): readonly string[] {
   const summary = assertionSummary(tally);
-  if (summary === undefined) return [];
-  const { total, unsatisfied } = summary;
-  const checked = `${pluralise(total, "assertion")} of the Antithesis SDK checked`;
-  if (unsatisfied.length === 0) return [checked];
+  // Otherwise `unsatisfiedAssertions` gives the total.
+  return summary?.unsatisfied.length === 0 ? [checkedText(summary.total)] : [];
+}
+
+const checkedText = (total: number) =>
+  `${pluralise(total, "assertion")} of the Antithesis SDK checked`;
+
+export function unsatisfiedAssertions(tally: Pick<Tally, "facts">): readonly string[] {
+  const { total = 0, unsatisfied = [] } = assertionSummary(tally) ?? {};
+  if (unsatisfied.length === 0) return [];
   const hidden = unsatisfied.length - maxShown;
-  return [
-    `${checked}; no run satisfied ${unsatisfied.length} of them:`,
+  const lines = [
+    `${checkedText(total)}; no run satisfied ${unsatisfied.length} of them:`,
     ...unsatisfied
       .slice(0, maxShown)
       .map(({ type, message, place }) =>
@@ -42,4 +48,5 @@ export function assertionLines(tally: Pick<Tally, "facts">): readonly string[] {
       ),
     ...(hidden > 0 ? [`- and ${hidden} more, which --json lists`] : []),
   ];
+  return [lines.join("\n")];
 }

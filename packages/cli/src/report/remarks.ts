@@ -1,0 +1,40 @@
+import { assertionLines } from "../qualifications/assertions.ts";
+import { coveredLines } from "../qualifications/covered.ts";
+import { distinct } from "../results/facts.ts";
+import type { Tally } from "../results/tally.ts";
+import type { UnmetRequirement } from "../runner/conclusion.ts";
+import { pluralise } from "../terminal/text.ts";
+import { caseLines } from "./case-lines.ts";
+import { longRunLines } from "./long-runs.ts";
+
+/** Describes what the runs did and what made them slow. None of it qualifies the result. */
+export function remarks(tally: Tally): readonly string[] {
+  return [
+    ...coveredLines(tally),
+    ...assertionLines(tally),
+    ...caseLines(tally),
+    ...busyLines(tally),
+    ...longRunLines(tally),
+    ...distinct(tally.facts.of("slowed")).map(({ key, text }) => `Slow line ${key}: ${text}`),
+  ];
+}
+
+export function summarySentence({ text }: UnmetRequirement): string {
+  return text.replace(/:?\n.*/s, "");
+}
+
+function busyLines({ facts }: Tally): readonly string[] {
+  const loops = distinct(facts.of("busyLoop"));
+  if (loops.length > 0)
+    return [
+      ...loops.slice(0, 3).map(({ key, text }) => `A busy loop at ${key} makes runs slow: ${text}`),
+      "Let a loop that waits block on a sync.Cond or a channel, or call time.Sleep in each round",
+    ];
+  const [slowest, ...others] = facts.of("busy");
+  if (slowest === undefined) return [];
+  const suffix = others.length > 0 ? `, and so do ${pluralise(others.length, "more test")}` : "";
+  return [
+    `${slowest.test} takes ${slowest.text}${suffix}: busy goroutines hardly advance the clock. ` +
+      "If a test computes until a timer fires, shorten the timer or use --clock real",
+  ];
+}
