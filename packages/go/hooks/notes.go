@@ -39,6 +39,7 @@ func placeNotes(p *Package) {
 			notePath(f, node)
 			noteStatements(f, node)
 			noteElements(f, node, tables)
+			noteForTimeline(f, node, raft)
 			return true
 		})
 	})
@@ -125,6 +126,7 @@ func labelConstructor(f *File, function *ast.FuncDecl, signature *types.Signatur
 		"defer raftStressLeave(raftStressConstruct(%q, int(%s), int(%s), %s, %s))",
 		f.pkg.name, nameOr(group, "0"), names[me], nameOr(persister, "nil"),
 		nameOr(applied, "nil"))
+	watchServer(f, function)
 }
 
 // noteMethod notes the calls of Raft's interface, which the tester's goroutines make, too.

@@ -61,3 +61,4 @@ func raftStressConstruct(kind string, group, me int, persister, applied interfac
 func raftStressEnter(object interface{}) int32 { return runtime.RaftStressEnter(object) }
 func raftStressLeave(before int32)             { runtime.RaftStressLeave(before) }
 func raftStressKilled(object interface{})      { runtime.RaftStressKill(object) }
+func raftStressWatch(object interface{})       { runtime.RaftStressWatch(object) }

@@ -5,7 +5,7 @@ import { parseRecords } from "../src/lab/records/records.ts";
 it("drops the early details of a long run, but no place and nothing about Raft", () => {
   const collector = new RecordCollector(1000);
   const add = (kind: string, places: string, values: string) =>
-    collector.add(Buffer.from(`["${kind}",0,1,["kv",0,1,false],[${places}],${values}]\n`), 1);
+    collector.add(Buffer.from(`["${kind}",0,1,["kv",0,1,false],[${places}],${values}]\n`), 1, 0);
   add("true", '[7,["f","a.go",3]]', '"first",4');
   add("set", "7", '"set","raft","rf.n",1');
   add("set", "7", '"set","local","m[]",1');
@@ -24,7 +24,7 @@ it("drops the early details of a long run, but no place and nothing about Raft",
 it("keeps the assignments of a service and the end of a run that hangs", () => {
   const collector = new RecordCollector(1000);
   const add = (kind: string, values: string) =>
-    collector.add(Buffer.from(`["${kind}",0,1,null,[7],${values}]\n`), 1);
+    collector.add(Buffer.from(`["${kind}",0,1,null,[7],${values}]\n`), 1, 0);
   for (let i = 0; i < 500; i++) {
     add("call", `${i},"KV.Get",null`);
     if (i === 250) add("set", '"set","object","kv.n",1');

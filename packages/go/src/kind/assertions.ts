@@ -17,8 +17,8 @@ export function readerWithAssertions<Known>(
   const inner = kind.reader({ ...request, assertions }, known);
   return {
     ...inner,
-    take(report, virtualMs) {
-      if (!isAssertionReport(report)) return inner.take(report, virtualMs);
+    take(report, virtualMs, event) {
+      if (!isAssertionReport(report)) return inner.take(report, virtualMs, event);
       assertions?.take(report, virtualMs);
       return false;
     },

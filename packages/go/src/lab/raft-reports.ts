@@ -131,8 +131,8 @@ export class RaftReports {
   }
 
   /** Handles a report. Each is a separate event, because goroutines can switch between reports. */
-  take(report: string | Int32Array, nowMs: number): void {
-    this.#groups.events++;
+  take(report: string | Int32Array, nowMs: number, event = this.events + 1): void {
+    this.#groups.events = event;
     this.#groups.nowMs = nowMs;
     try {
       if (typeof report === "string") this.#takeText(JSON.parse(report) as TextReport);

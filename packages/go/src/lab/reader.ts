@@ -55,12 +55,12 @@ export function labReader(request: ReadRequest): RunReader<LabFindings> {
       violation ??= foundViolation(found, reports.events);
   }, isRecorded);
   return {
-    take(report, virtualMs) {
+    take(report, virtualMs, event) {
       records.onReport(report, violation !== undefined);
-      reports.take(report, virtualMs);
+      reports.take(report, virtualMs, event);
       return violation !== undefined;
     },
-    note: (part, virtualMs) => records.add(part, virtualMs),
+    note: (part, virtualMs, event = reports.events) => records.add(part, virtualMs, event),
     handlerOf(report) {
       const [stage, id = 0] = typeof report === "string" ? [] : report;
       const begins = stage === stages.arrived;

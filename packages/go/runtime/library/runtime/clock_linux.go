@@ -69,6 +69,9 @@ func raftStressSwitch(gp *g) {
 		raftStressShared.switches++
 	}
 	raftStressShare()
+	if !raftStressGarbage.isCollected {
+		raftStressShared.turns = min(raftStressShared.turns+1, raftStressMaxTurns)
+	}
 	clock.switched = faketime
 	raftStressSignal()
 	// Its type depends on the version of Go.

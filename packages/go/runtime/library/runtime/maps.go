@@ -8,25 +8,38 @@ import (
 	"unsafe"
 )
 
-// raftStressPutMap writes a map as {"#map": [[key, value]...]}, in a random order.
-func raftStressPutMap(t *abi.Type, content unsafe.Pointer, depth int) {
+const raftStressReadsMaps = true
+
+// raftStressEachPair visits a map in a random order. It reports whether the map can be read.
+func raftStressEachPair(t *abi.Type, content unsafe.Pointer, visit func(_, _ unsafe.Pointer)) bool {
+	if (*maps.Map)(content).RaftStressIsWritten() {
+		return false
+	}
 	var room maps.Iter
 	each := (*maps.Iter)(noescape(unsafe.Pointer(&room)))
 	// In WebAssembly, the thread draws from the same random numbers as the goroutines.
 	random := getg().m.chacha8
 	each.Init(raftStressMapType((*maps.Iter).Init, t), (*maps.Map)(content))
 	getg().m.chacha8 = random
-	raftStressPut(`{"#map":[`)
-	each.Next()
-	for count := 0; each.Key() != nil; count++ {
-		raftStressPutComma(count)
-		raftStressPut("[")
-		raftStressPutValue(t.Key(), each.Key(), true, depth)
-		raftStressPut(",")
-		raftStressPutValue(t.Elem(), each.Elem(), true, depth)
-		raftStressPut("]")
-		each.Next()
+	for each.Next(); each.Key() != nil; each.Next() {
+		visit(each.Key(), each.Elem())
 	}
+	return true
+}
+
+// raftStressPutMap writes a map as {"#map": [[key, value]...]}.
+func raftStressPutMap(t *abi.Type, content unsafe.Pointer, depth int) {
+	raftStressPut(`{"#map":[`)
+	count := 0
+	raftStressEachPair(t, content, func(key, element unsafe.Pointer) {
+		raftStressPutComma(count)
+		count++
+		raftStressPut("[")
+		raftStressPutValue(t.Key(), key, true, depth)
+		raftStressPut(",")
+		raftStressPutValue(t.Elem(), element, true, depth)
+		raftStressPut("]")
+	})
 	raftStressPut("]}")
 }
 

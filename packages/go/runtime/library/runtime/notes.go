@@ -9,21 +9,26 @@ package runtime
 import "unsafe"
 
 // RaftStressNote sends a line of JSON: [kind, process, goroutine, server, [callers], values...].
-// Unless isWhole, it has the beginnings of texts, and the lengths of lists and maps.
+// Unless isWhole, it has the beginnings of texts, and the lengths of lists and maps. Kinds that
+// begin with "+" are only for the timeline.
 //
 //go:nosplit
 //go:noinline
 func RaftStressNote(kind string, isWhole bool, values []any) {
-	if !RaftStressHasNotes() {
+	if !RaftStressHasNotes() || kind[0] == '+' && !raftStressHasTimeline() {
 		return
 	}
 	note := raftStressNote{kind, isWhole, values, getfp()}
 	hidden := (*raftStressNote)(noescape(unsafe.Pointer(&note)))
 	systemstack(func() {
-		if !hidden.isRepeated() {
+		if hidden.isRepeated() {
+			return
+		}
+		if raftStressHasTimeline() && hidden.observe() || hidden.kind != "+wrote" {
 			hidden.write()
 		}
 	})
+	raftStressBreakAtNote()
 }
 
 // RaftStressNextGoroutine returns the number that the next go statement gives to its goroutine.
@@ -75,6 +80,24 @@ func (note *raftStressNote) isRepeated() bool {
 
 func (note *raftStressNote) write() {
 	mp := acquirem()
+	note.writeHead(8)
+	for i := range note.values {
+		raftStressPut(",")
+		raftStressPutAny(efaceOf(&note.values[i]), note.isWhole, 0)
+	}
+	raftStressEndNote()
+	// releasem would renew a request for preemption, but there is none on this stack.
+	mp.locks--
+}
+
+func raftStressEndNote() {
+	raftStressPut("]\n")
+	raftStressSendOut()
+	raftStressCountNote()
+}
+
+func (note *raftStressNote) writeHead(callers int) {
+	mp := getg().m
 	raftStressPut("[")
 	raftStressPutQuoted(note.kind)
 	for _, number := range [...]int64{int64(raftStressOwnNumber()), int64(mp.curg.goid)} {
@@ -84,20 +107,12 @@ func (note *raftStressNote) write() {
 	raftStressPut(",")
 	raftStressWriteServer(mp.curg)
 	raftStressPut(",[")
-	var pcs [8]uintptr
-	for i, pc := range pcs[:raftStressCallersOfNote(note, pcs[:])] {
+	var pcs [20]uintptr
+	for i, pc := range pcs[:raftStressCallersOfNote(note, pcs[:callers])] {
 		raftStressPutComma(i)
 		raftStressWritePlace(pc)
 	}
 	raftStressPut("]")
-	for i := range note.values {
-		raftStressPut(",")
-		raftStressPutAny(efaceOf(&note.values[i]), note.isWhole, 0)
-	}
-	raftStressPut("]\n")
-	raftStressSendOut()
-	// releasem would renew a request for preemption, but there is none on this stack.
-	mp.locks--
 }
 
 // The return addresses that have been described lately.

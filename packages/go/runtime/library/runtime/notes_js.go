@@ -32,3 +32,10 @@ func raftStressSendNote(text unsafe.Pointer, length int) {
 
 // RaftStressSendStacks does nothing: the stacks would not say who waits for whom.
 func RaftStressSendStacks() {}
+
+// Fields and output are recorded only for native programs, and only those can be debugged.
+func RaftStressWatch(any)             {}
+func raftStressHasTimeline() bool     { return false }
+func (*raftStressNote) observe() bool { return false }
+func raftStressCountNote()            {}
+func raftStressBreakAtNote()          {}

@@ -29,3 +29,37 @@ func raftStressNotePeriod() uint64 { return uint64(faketime / 5e8) }
 func raftStressSendNote(text unsafe.Pointer, length int) {
 	raftStressSend(raftStressNoteText, text, uintptr(length))
 }
+
+//go:nosplit
+func raftStressHasTimeline() bool { return raftStressShared.hasTimeline }
+
+func raftStressCountNote() { raftStressShared.notes++ }
+
+//go:nosplit
+func raftStressBreakAtNote() {
+	if raftStress.breakAtNote != 0 && raftStress.breakAtNote == raftStressShared.notes {
+		raftStress.breakAtNote = 0
+		raftStressBreak()
+	}
+}
+
+// raftStressNoteOutput notes what a goroutine writes to stdout or stderr.
+//
+//go:linkname raftStressNoteOutput
+//go:nosplit
+//go:noinline
+func raftStressNoteOutput(text *byte, length int) {
+	if !raftStressHasTimeline() || getg() != getg().m.curg || panicking.Load() != 0 {
+		return
+	}
+	note := raftStressNote{kind: "+output", frame: getfp()}
+	hidden := (*raftStressNote)(noescape(unsafe.Pointer(&note)))
+	systemstack(func() {
+		// The frames of packages log, fmt and os come first.
+		hidden.writeHead(20)
+		raftStressPut(",")
+		raftStressPutQuoted(slicebytetostringtmp(text, length))
+		raftStressEndNote()
+	})
+	raftStressBreakAtNote()
+}

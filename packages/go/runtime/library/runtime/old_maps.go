@@ -9,3 +9,7 @@ import (
 
 // raftStressPutMap leaves a map out, because Go 1.23 may allocate when it iterates over one.
 func raftStressPutMap(*abi.Type, unsafe.Pointer, int) { raftStressPut("null") }
+
+const raftStressReadsMaps = false
+
+func raftStressEachPair(*abi.Type, unsafe.Pointer, func(_, _ unsafe.Pointer)) bool { return false }

@@ -18,6 +18,10 @@ const (
 	raftStressLoopSample
 )
 
+// The turns of goroutines since the previous report are sent in the upper 24 bits of the kind.
+// The mark tells them from the bytes of a damaged stream.
+const raftStressMaxTurns, raftStressTurnsMark = 1<<23 - 1, 0xa0
+
 // raftStressReportBuffer keeps the reports of all processes until there are enough for a write.
 type raftStressReportBuffer struct {
 	used  uintptr
@@ -40,7 +44,10 @@ func raftStressSend(kind int32, content unsafe.Pointer, length uintptr) {
 		raftStressFlush()
 	}
 	head := unsafe.Pointer(&b.bytes[b.used])
-	*(*[2]int32)(head) = [2]int32{kind, int32(length)}
+	*(*[2]int32)(head) = [2]int32{kind | raftStressTurnsMark | raftStressShared.turns<<8, int32(length)}
+	if kind <= raftStressNumbers {
+		raftStressShared.turns = 0
+	}
 	*(*int64)(add(head, 8)) = faketime - raftStress.start
 	b.used += headBytes
 	if b.used+padded > uintptr(len(b.bytes)) {
@@ -163,5 +170,6 @@ func raftStressPrint(p unsafe.Pointer, n int32) bool {
 	}
 	raftStressTurn.hasCalled = true
 	raftStressCopyCrash(p, n)
+	raftStressNoteOutput((*byte)(p), int(n))
 	return false
 }

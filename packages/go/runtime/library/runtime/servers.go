@@ -93,7 +93,13 @@ func RaftStressEnter(object any) int32 {
 func RaftStressLeave(before int32) { getg().raftStress.server = before }
 
 // RaftStressKill marks the owner of an object. Its goroutines may wait for ever, and do no harm.
-func RaftStressKill(object any) { raftStressServers[raftStressOwnerOf(object)].isKilled = true }
+func RaftStressKill(object any) {
+	label, own := raftStressOwnerOf(object), &getg().raftStress
+	label, own.server = own.server, label
+	RaftStressNote("+kill", false, nil)
+	raftStressServers[own.server].isKilled = true
+	own.server = label
+}
 
 func raftStressIsKilled(gp *g) bool {
 	return gp.raftStress.server != 0 && raftStressServers[gp.raftStress.server].isKilled
@@ -108,8 +114,9 @@ func raftStressLabelOf(gp *g) int32 {
 }
 
 // raftStressWriteServer writes the server of a goroutine as JSON: [kind, group, me, isKilled].
-func raftStressWriteServer(gp *g) {
-	label := raftStressLabelOf(gp)
+func raftStressWriteServer(gp *g) { raftStressWriteLabel(raftStressLabelOf(gp)) }
+
+func raftStressWriteLabel(label int32) {
 	if label == 0 {
 		raftStressPut("null")
 		return

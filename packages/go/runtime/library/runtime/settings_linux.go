@@ -16,6 +16,8 @@ var raftStress struct {
 	panicAt uint64
 	// Whether it stops for a debugger instead: 1 or 0.
 	isDebugged uint64
+	// After which note it stops for a debugger.
+	breakAtNote uint64
 	// Virtual nanoseconds that encoding a byte takes.
 	byteNs uint64
 	// The time that all work takes, in per cent of the usual.
@@ -50,6 +52,7 @@ func raftStressStart(seed []byte) {
 		each = each[len(prefix):]
 		raftStressSet(each, "PANIC_AT=", &s.panicAt)
 		raftStressSet(each, "DEBUG=", &s.isDebugged)
+		raftStressSet(each, "BREAK_AT=", &s.breakAtNote)
 		raftStressSet(each, "BYTE_NS=", &s.byteNs)
 		raftStressSet(each, "COST=", &s.costPercent)
 		raftStressSet(each, "TICK=", &s.tick)
@@ -72,7 +75,7 @@ func raftStressStart(seed []byte) {
 	s.start = faketime
 	raftStressJoin(uint32(slot))
 	if notes != 0 {
-		raftStressShared.hasNotes = true
+		raftStressShared.hasNotes, raftStressShared.hasTimeline = true, notes == 2
 	}
 	if endsAtOnce != 0 {
 		raftStressLeave()

@@ -50,6 +50,11 @@ type raftStressSharedMemory struct {
 	isViolated bool
 	// Whether notes are written, and whether stacks go to the host instead of the log.
 	hasNotes, sendsStacks bool
+	// Whether the notes of the timeline are written too, and the number of all notes.
+	hasTimeline bool
+	notes       uint64
+	// How often a goroutine has got the processor since the latest report. Each time is an event.
+	turns int32
 	// Whether a process has used a socket.
 	hasSockets bool
 	// The numbers of programs that were started on the virtual clock, and of others.

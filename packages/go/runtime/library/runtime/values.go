@@ -45,18 +45,19 @@ func raftStressPutBool(value bool) {
 	}
 }
 
-// raftStressPutInt writes a number that JavaScript would round as {"#int": digits}.
-func raftStressPutInt(value int64) {
-	isLarge := value >= 1<<53 || value <= -1<<53
+func raftStressPutInt(value int64) { raftStressPutDigits(value < 0, uint64(max(value, -value))) }
+
+// raftStressPutDigits writes a number that JavaScript would round as {"#int": digits}.
+func raftStressPutDigits(isNegative bool, value uint64) {
+	isLarge := value >= 1<<53
 	if isLarge {
 		raftStressPut(`{"#int":"`)
 	}
-	if value < 0 {
+	if isNegative {
 		raftStressPut("-")
-		value = -value
 	}
 	var room [20]byte
-	digits := itoa(room[:], uint64(value))
+	digits := itoa(room[:], value)
 	raftStressPut(slicebytetostringtmp(&digits[0], len(digits)))
 	if isLarge {
 		raftStressPut(`"}`)
@@ -116,6 +117,8 @@ func raftStressPutValue(t *abi.Type, at unsafe.Pointer, isWhole bool, depth int)
 	switch {
 	case kind == abi.Bool:
 		raftStressPutBool(*(*bool)(at))
+	case (kind == abi.Uint || kind == abi.Uint64) && *(*int64)(at) < 0:
+		raftStressPutDigits(false, *(*uint64)(at))
 	case kind >= abi.Int && kind <= abi.Uint64:
 		var bits uint64
 		memmove(unsafe.Pointer(&bits), at, t.Size_)

@@ -98,6 +98,9 @@ func write(fd int, p []byte) (int, error) {
 	if raftStressAwaitPipe(fd, raftStressWritable) {
 		p = p[:min(len(p), pipeBytes)]
 	}
+	if fd == 1 || fd == 2 {
+		raftStressNoteOutput(unsafe.SliceData(p), len(p))
+	}
 	defer raftStressTouch(fd)
 	return raftStressWrite(fd, p)
 }

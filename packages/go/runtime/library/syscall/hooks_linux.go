@@ -13,6 +13,10 @@ func raftStressNumberOf(name string) int32
 //go:linkname raftStressSetName runtime.raftStressSetName
 func raftStressSetName(name string)
 
+//go:linkname raftStressNoteOutput runtime.raftStressNoteOutput
+//go:noescape
+func raftStressNoteOutput(text *byte, length int)
+
 // RaftStressProcess returns the number of this process; 0 for the one that runs the test.
 func RaftStressProcess() int { return raftStressOwnNumber() }
 

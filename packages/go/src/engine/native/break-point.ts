@@ -1,5 +1,7 @@
-import type { RunReader } from "../run/reader.ts";
+import type { Report, RunReader } from "../run/reader.ts";
 import type { EngineJob } from "../run/runner.ts";
+
+type Position = Readonly<Record<"number" | "event" | "virtualMs", number>>;
 
 /**
  * Finds the report at which a run should wait for a debugger, from an earlier run with the same
@@ -19,12 +21,22 @@ export class BreakFinder {
     this.#wanted = wanted;
   }
 
-  take(report: string | Int32Array, number: number, isViolation: boolean): void {
-    if (this.#wanted === undefined || this.report !== 0) return;
+  /** The record to stop at instead of a report; 0 if there is none. */
+  get record(): number {
+    return typeof this.#wanted === "object" && "record" in this.#wanted ? this.#wanted.record : 0;
+  }
+
+  take(report: Report, { number, event, virtualMs }: Position, isViolation: boolean): void {
+    const wanted = this.#wanted;
+    if (wanted === undefined) return;
+    if (typeof wanted === "number" ? event > wanted : this.report !== 0) return;
     const handler = this.#reader.handlerOf?.(report);
     if (handler?.begins) this.#arrivals.set(handler.id, number);
-    const hasFailed = isViolation || report === '["failed"]';
-    if (this.#wanted === "failure" ? !hasFailed : this.#wanted !== number) return;
+    const isWanted =
+      typeof wanted === "object"
+        ? "atMs" in wanted && virtualMs >= wanted.atMs
+        : wanted !== "end" && (wanted !== "failure" || isViolation || report === '["failed"]');
+    if (!isWanted) return;
     // When a reply is reported, its handler has returned, and its variables are gone.
     const arrival = handler && this.#arrivals.get(handler.id);
     this.report = arrival ?? number;

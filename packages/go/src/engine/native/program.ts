@@ -31,6 +31,7 @@ export interface NativeTask {
   readonly launcher: string;
   /** Whether to return the trace of the servers. */
   readonly isRecorded: boolean;
+  readonly hasTimeline: boolean;
   readonly isTrial: boolean;
   readonly reading: unknown;
   /** Whether the binary was built with the race detector. */
@@ -127,13 +128,13 @@ class Program {
     this.#panicAt = panicAt;
     this.#reader = reader;
     this.#stream = new ReportStream(
-      (report, virtualMs) => this.#take(report, virtualMs),
+      (report, virtualMs, event) => this.#take(report, virtualMs, event),
       (query, virtualMs) => this.#handleQuery(query, virtualMs),
       reader,
     );
   }
 
-  #take(report: Report, virtualMs: number): void {
+  #take(report: Report, virtualMs: number, event: number): void {
     this.#reports++;
     if (this.#violationAt !== 0) return;
     collectReached(report, this.#reached);
@@ -141,8 +142,9 @@ class Program {
       typeof report === "string" && this.#reader.hasSourcePaths?.(report)
         ? withRealPaths(Buffer.from(report), this.#task.layout).toString()
         : report;
-    const isViolation = this.#reader.take(read, virtualMs);
-    this.finder.take(report, this.#reports, isViolation);
+    const isViolation = this.#reader.take(read, virtualMs, event);
+    if (this.#task.breakAt !== undefined)
+      this.finder.take(report, { number: this.#reports, event, virtualMs }, isViolation);
     if (isViolation) this.#firstViolationAt ||= this.#reports;
     // A debugger may continue after a violation.
     if (!isViolation || this.#panicAt !== 0 || this.#debugged) return;
@@ -186,7 +188,8 @@ class Program {
     this.#port.postMessage({
       pid,
       isServer: pid !== this.#firstPid,
-      event: this.#panicAt || this.#reports,
+      // The report at which the run waits has not been sent yet.
+      event: this.#stream.event + Math.sign(this.#panicAt),
       virtualMs,
       isBeforeHandler: this.#debugged!.isBeforeHandler,
     } satisfies BreakPoint);
@@ -324,7 +327,8 @@ class Program {
       PWD: `${virtualRunDirectory}/${layout.directory}`,
       RAFT_STRESS_HOST: "1",
       RAFT_STRESS_DEBUG: this.#debugged ? "1" : "0",
-      RAFT_STRESS_NOTES: this.#task.isRecorded ? "1" : "0",
+      RAFT_STRESS_NOTES: this.#task.hasTimeline ? "2" : this.#task.isRecorded ? "1" : "0",
+      RAFT_STRESS_BREAK_AT: String(this.#debugged?.record ?? 0).padStart(12, "0"),
       RAFT_STRESS_PANIC_AT: String(this.#panicAt).padStart(12, "0"),
     };
     return {

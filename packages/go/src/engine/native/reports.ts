@@ -18,6 +18,8 @@ const kinds = {
   loop: 10,
 } as const;
 const headBytes = 16;
+/** Marks a kind whose upper 24 bits count the turns of goroutines since the previous report. */
+const turnsMark = 0xa0;
 /** See loops_linux.go and runtime/schedule.go. */
 const iterationsPerSample = 16 * 20_000;
 /** A report never has more bytes than a string can hold. */
@@ -47,13 +49,16 @@ export interface ProgramReport {
 
 /** Reads the stream of reports of one program, and computes a hash of it. */
 export class ReportStream {
-  readonly #take: (report: string | Int32Array, virtualMs: number) => void;
+  readonly #take: (report: string | Int32Array, virtualMs: number, event: number) => void;
   readonly #ask: (query: string, virtualMs: number) => void;
   readonly #reader: Pick<RunReader, "note" | "isVolatile">;
   readonly #hash = createHash("sha256");
   /** Bytes that have not been read yet. */
   #bytes = new Uint8Array(0);
   #length = 0;
+  /** The latest event. One begins with each report, and when a goroutine gets the processor. */
+  event = 0;
+  #eventOfReport = 0;
   readonly switches = new SwitchCollector();
   readonly stacks: Buffer[] = [];
   /** The estimated iteration count of each loop, by source line. */
@@ -69,7 +74,7 @@ export class ReportStream {
 
   /** `ask` is called when a process waits for the host to answer a query. */
   constructor(
-    take: (report: string | Int32Array, virtualMs: number) => void,
+    take: (report: string | Int32Array, virtualMs: number, event: number) => void,
     ask: (query: string, virtualMs: number) => void,
     reader: Pick<RunReader, "note" | "isVolatile">,
   ) {
@@ -118,28 +123,33 @@ export class ReportStream {
     };
     while (offset + headBytes <= this.#length) {
       const head = offset >> 2;
-      const kind = words[head]!;
+      const kind = (words[head]! & 0xf0) === turnsMark ? words[head]! & 0xf : words[head]!;
       const length = words[head + 1]!;
       if (!isHeader(kind, length))
         throw new Error(`a report has the kind ${kind} and the length ${length}`);
       const start = offset + headBytes;
       const end = start + ((length + 3) & ~3);
       if (end > this.#length) break;
+      this.event = this.#eventOfReport + (words[head]! >> 8);
+      if (kind <= kinds.numbers) this.#eventOfReport = ++this.event;
+      // The trace hash does not depend on the numbers of events.
+      words[head] = kind;
       const virtualMs = nanoseconds(words[head + 2]!, words[head + 3]!) / 1e6;
       const bytes = () => Buffer.from(this.#bytes.buffer, start, length);
       const text = () => bytes().toString();
-      if (kind === kinds.numbers) this.#take(words.slice(start >> 2, end >> 2), virtualMs);
+      if (kind === kinds.numbers)
+        this.#take(words.slice(start >> 2, end >> 2), virtualMs, this.event);
       else if (kind === kinds.text) {
         const report = text();
         if (this.#reader.isVolatile?.(report)) excludeFromHash(end);
-        this.#take(report, virtualMs);
+        this.#take(report, virtualMs, this.event);
       } else {
         // The other kinds contain CPU times, paths and execution records, which can differ between
         // otherwise identical runs.
         excludeFromHash(end);
         if (kind === kinds.end) this.#end(words.slice(start >> 2, end >> 2), virtualMs);
         else if (kind === kinds.question) this.#ask(text(), virtualMs);
-        else if (kind === kinds.note) this.#reader.note?.(bytes(), virtualMs);
+        else if (kind === kinds.note) this.#reader.note?.(bytes(), virtualMs, this.event);
         else if (kind === kinds.stacks) this.stacks.push(Buffer.from(bytes()));
         else if (kind === kinds.switch) this.switches.add(text());
         else if (kind === kinds.refusal) this.limitErrno = words[start >> 2];

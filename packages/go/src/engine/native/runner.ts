@@ -58,6 +58,7 @@ export class NativeRunner extends BaseRunner {
       outputLimitBytes: this.outputLimitBytes,
       launcher: tests.launcher!,
       isRecorded: job.isRecorded ?? false,
+      hasTimeline: job.hasTimeline ?? false,
       reading,
       isTrial: job.isTrial ?? false,
       violationAt: job.violationAt,

@@ -39,6 +39,8 @@ export interface EngineJob {
   readonly outputFile: string;
   /** Whether to return the trace of the servers. */
   readonly isRecorded?: boolean;
+  /** With `isRecorded`, whether the records include the fields and the output of servers. */
+  readonly hasTimeline?: boolean;
   /** Overrides the runner's `timeoutMs`. */
   readonly timeoutMs?: number;
   readonly variation?: Variation;
@@ -59,10 +61,11 @@ export interface EngineJob {
    */
   readonly machine?: "fast" | "slow" | undefined;
   /**
-   * Where a native run waits for a debugger: at an event, at the first violation or test failure,
-   * or at a panic or fatal error (`end`). The run then has no real-time limits.
+   * Where a native run waits for a debugger: at the last report up to an event, after a record of
+   * its timeline, at the first report from a time on, at the first violation or test failure, or at
+   * a panic or fatal error (`end`). The run then has no real-time limits.
    */
-  readonly breakAt?: number | "failure" | "end";
+  readonly breakAt?: number | { record: number } | { atMs: number } | "failure" | "end";
   /**
    * Called when the run waits at `breakAt`. The process hits a breakpoint once the promise
    * resolves.

@@ -27,7 +27,6 @@ export class RecordCollector {
   #early = "";
   /** Whether `#early` grew so long that only essential records were added to it. */
   #isTruncated = false;
-  #events = 0;
   #hasFailed = false;
   #isAtLineStart = true;
   readonly #maxBytes: number;
@@ -38,16 +37,15 @@ export class RecordCollector {
 
   /** Called before each report is checked. */
   onReport(report: string | Int32Array, isViolated: boolean): void {
-    this.#events++;
     this.#hasFailed ||= isViolated || report === '["failed"]';
   }
 
   /**
    * Adds all or part of a record. Each line is prefixed with the latest event number and the time.
    */
-  add(part: Buffer, virtualMs: number): void {
+  add(part: Buffer, virtualMs: number, event: number): void {
     if (this.#hasFailed || this.#early.length > 2 * this.#maxBytes) return;
-    if (this.#isAtLineStart) this.#records += `${this.#events} ${virtualMs} `;
+    if (this.#isAtLineStart) this.#records += `${event} ${virtualMs} `;
     this.#records += part.toString("latin1");
     this.#isAtLineStart = part.at(-1) === newline;
     if (this.#isAtLineStart && this.#records.length > this.#maxBytes) this.#dropDetails();

@@ -1,0 +1,123 @@
+// The hooks that only the timeline of a run needs. Their kinds begin with "+".
+
+package main
+
+import (
+	"go/ast"
+	"go/types"
+	"regexp"
+	"strconv"
+)
+
+// The runtime compares the server's fields here, and so learns which line has changed them.
+const wrote = `raftStressNote("+wrote")`
+
+// watchServer passes the struct that a constructor returns to the runtime, as early as possible.
+func watchServer(f *File, function *ast.FuncDecl) {
+	info, returned := f.pkg.info, map[types.Object]bool{}
+	if f.IsTester || function.Type.Results.NumFields() == 0 || len(function.Body.List) == 0 {
+		return
+	}
+	f.begin("watch", function.Body, "defer func() { raftStressWatch(%s); %s }()",
+		f.names(function.Type.Results)[0], wrote)
+	inspectOwn(function.Body.List[len(function.Body.List)-1], func(node ast.Node) {
+		if name, ok := node.(*ast.Ident); ok {
+			returned[info.Uses[name]] = true
+		}
+	})
+	for _, statement := range function.Body.List {
+		assignment, ok := statement.(*ast.AssignStmt)
+		if !ok || !is[*ast.Ident](assignment.Lhs[0]) {
+			continue
+		}
+		variable := info.ObjectOf(assignment.Lhs[0].(*ast.Ident))
+		if variable != nil && returned[variable] && structName(variable.Type()) != "" {
+			address := "&"
+			if is[*types.Pointer](variable.Type()) {
+				address = ""
+			}
+			f.insert(statement.End(), "; raftStressWatch(%s%s); %s", address, variable.Name(), wrote)
+		}
+	}
+}
+
+// The functions of Go and its library that write through an argument or their receiver.
+var writer = regexp.MustCompile(`^(copy|clear|Copy|Decode|Unmarshal|Ints|Strings|Reverse|Shuffle|` +
+	`Stable|Add|(Sort|Slice|Delete|Swap|CompareAndSwap)\w*)$`)
+
+// noteForTimeline notes sends, encoded values, and the writes that noteAssignments leaves out.
+func noteForTimeline(f *File, node ast.Node, raft typeSet) {
+	var header ast.Stmt
+	switch n := node.(type) {
+	case *ast.ForStmt:
+		header = n.Post
+	case *ast.IfStmt:
+		header = n.Init
+	case *ast.CommClause:
+		if send, ok := n.Comm.(*ast.SendStmt); ok && !isApplied(f, send) {
+			f.begin("noteSend", &ast.BlockStmt{Lbrace: n.Colon}, `raftStressNote("+send", %q)`,
+				types.ExprString(send.Chan))
+		}
+	}
+	if targets := targetsOf(header); len(targets) > 0 && ownerOf(f, targets[0], raft) != "" {
+		f.placed("noteWrite", header)
+		f.insertFirst(header.Pos(), "func() { ")
+		f.insert(header.End(), "; %s }()", wrote)
+	}
+	for _, statement := range statementsIn(node) {
+		call := callIn(statement)
+		if call != nil && writer.MatchString(lastName(call.Fun)) || writesThroughCall(statement) {
+			f.placed("noteWrite", statement)
+			f.insert(statement.End(), "; %s", wrote)
+		}
+		if !canPrecede(node, statement) {
+			continue
+		}
+		// The value is evaluated twice, so it is left out unless that has no effect.
+		note := func(kind string, subject, value ast.Expr) {
+			text := "raftStressNote(" + kind + ", " + strconv.Quote(types.ExprString(subject))
+			if isPure(f, value) && f.pkg.info.Types[value].Value == nil {
+				text += ", " + types.ExprString(value)
+			}
+			f.placed("noteValue", statement)
+			f.insertFirst(statement.Pos(), text+"); ")
+		}
+		if send, ok := statement.(*ast.SendStmt); ok && !isApplied(f, send) {
+			note(`"+send"`, send.Chan, send.Value)
+		}
+		inspectOwn(statement, func(part ast.Node) {
+			call, ok := part.(*ast.CallExpr)
+			if ok && lastName(call.Fun) == "Encode" && len(call.Args) == 1 {
+				root, _ := rootOf(withoutAddress(call.Args[0]))
+				if variable := f.pkg.info.Uses[root]; variable != nil && variable.Pos() < statement.Pos() &&
+					isShallow(withoutAddress(call.Args[0])) {
+					note(`"+encode"`, call.Args[0], withoutAddress(call.Args[0]))
+				} else {
+					note(`"+encode"`, call.Args[0], call)
+				}
+			}
+		})
+	}
+}
+
+// isShallow accepts a and a.b, which can be read before the conditions that guard them.
+func isShallow(expression ast.Expr) bool {
+	field, isField := expression.(*ast.SelectorExpr)
+	return is[*ast.Ident](expression) || isField && is[*ast.Ident](field.X)
+}
+
+// isApplied reports whether a statement sends an ApplyMsg, which has a note of its own.
+func isApplied(f *File, send *ast.SendStmt) bool {
+	t := f.pkg.info.TypeOf(send.Chan)
+	return t != nil && messageOf(t) != nil
+}
+
+// writesThroughCall reports whether a statement assigns to a target such as rf.entry(i).Term.
+func writesThroughCall(statement ast.Stmt) bool {
+	for _, target := range targetsOf(statement) {
+		if root, _ := rootOf(target); root == nil {
+			return true
+		}
+	}
+	return false
+}

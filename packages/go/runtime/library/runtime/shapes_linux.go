@@ -1,0 +1,181 @@
+// Walks and hashes any value without an allocation, for fields_linux.go.
+
+package runtime
+
+import (
+	"internal/abi"
+	"unsafe"
+)
+
+type raftStressValue struct {
+	t     *abi.Type
+	at    unsafe.Pointer
+	depth int
+}
+
+// raftStressShape says how the values of a type are read.
+type raftStressShape uint8
+
+const (
+	raftStressNil raftStressShape = iota
+	raftStressOpaque
+	raftStressBytes
+	// A pointer, an interface, or a type of sync/atomic, which stands for another value.
+	raftStressIndirect
+	// The shapes from here to raftStressFlat cannot change unless their own memory does.
+	raftStressScalar
+	raftStressFlag
+	raftStressTime
+	raftStressFlat
+	raftStressNested
+)
+
+var raftStressShapes [1 << 12]struct {
+	t     uintptr
+	shape raftStressShape
+}
+
+func raftStressShapeOf(t *abi.Type) raftStressShape {
+	address := uintptr(unsafe.Pointer(t))
+	known := &raftStressShapes[address>>5%uintptr(len(raftStressShapes))]
+	if known.t != address {
+		known.shape = raftStressFindShape(t)
+		known.t = address
+	}
+	return known.shape
+}
+
+func raftStressIsFlat(t *abi.Type) bool {
+	shape := raftStressShapeOf(t)
+	return shape >= raftStressScalar && shape <= raftStressFlat
+}
+
+// The structs of these packages are no state of a server, or lead to the whole test.
+var raftStressOpaquePackages = [...]string{
+	"sync.", "time.", "log.", "slog.", "os.", "rand.", "context.", "testing.", "bufio.", "bytes.",
+	"net.", "reflect.", "gob.", "list.", "labrpc.", "labgob.", "rpc.", "tester.", "deadlock.", "zap.",
+	"logrus.", "zerolog.",
+}
+
+func raftStressFindShape(t *abi.Type) raftStressShape {
+	switch kind, name := t.Kind(), toRType(t).string(); {
+	case kind >= abi.Bool && kind <= abi.Uint64 || kind == abi.String:
+		return raftStressScalar
+	case name == "time.Time":
+		return raftStressTime
+	case name == "atomic.Bool":
+		return raftStressFlag
+	case kind == abi.Pointer || kind == abi.Interface ||
+		kind == abi.Struct && toRType(t).pkgpath() == "sync/atomic":
+		return raftStressIndirect
+	case kind == abi.Slice && t.Elem().Kind() == abi.Uint8:
+		return raftStressBytes
+	case kind == abi.Slice || kind == abi.Array || kind == abi.Map && raftStressReadsMaps:
+		return raftStressNested
+	case kind != abi.Struct || toRType(t).name() == "Persister":
+		return raftStressOpaque
+	}
+	for _, prefix := range &raftStressOpaquePackages {
+		if raftStressHasPrefix(toRType(t).string(), prefix) {
+			return raftStressOpaque
+		}
+	}
+	for _, field := range t.StructType().Fields {
+		if !raftStressIsFlat(field.Typ) {
+			return raftStressNested
+		}
+	}
+	return raftStressFlat
+}
+
+// resolve follows pointers and interfaces, but not in a circle and not into another root.
+func (v raftStressValue) resolve() (raftStressValue, raftStressShape) {
+	for path := &raftStressFields.path; ; v.depth++ {
+		shape := raftStressShapeOf(v.t)
+		if v.depth >= raftStressFieldDepth {
+			return v, raftStressOpaque
+		}
+		if path[v.depth] = 0; shape != raftStressIndirect {
+			return v, shape
+		}
+		if v.t.Kind() == abi.Struct {
+			fields := v.t.StructType().Fields
+			v.t, v.at = fields[len(fields)-1].Typ, add(v.at, fields[len(fields)-1].Offset)
+			continue
+		}
+		word := *(*unsafe.Pointer)(v.at)
+		if word == nil {
+			return v, raftStressNil
+		}
+		if v.t.Kind() == abi.Interface {
+			if len(v.t.InterfaceType().Methods) > 0 {
+				word = unsafe.Pointer((*itab)(word).Type)
+			}
+			if v.t, v.at = (*abi.Type)(word), add(v.at, 8); !v.t.IsDirectIface() {
+				v.at = *(*unsafe.Pointer)(v.at)
+			}
+			continue
+		}
+		isSeen := raftStressIsRoot(v.t, word)
+		for _, outer := range path[:v.depth] {
+			isSeen = isSeen || outer == uintptr(word)
+		}
+		if isSeen {
+			return v, raftStressOpaque
+		}
+		path[v.depth], v.t, v.at = uintptr(word), v.t.Elem(), word
+	}
+}
+
+func (v raftStressValue) length() int {
+	switch v.t.Kind() {
+	case abi.Slice:
+		return (*slice)(v.at).len
+	case abi.Map:
+		return len(*(*map[int]int)(v.at))
+	}
+	return v.t.Len()
+}
+
+// each visits the fields or elements. An id is a position, or the hash of a map's key.
+func (v raftStressValue) each(visit func(id uint64, key unsafe.Pointer, part raftStressValue)) {
+	at, depth := v.at, v.depth+1
+	switch v.t.Kind() {
+	case abi.Struct:
+		for i, field := range v.t.StructType().Fields {
+			visit(uint64(i), nil, raftStressValue{field.Typ, add(at, field.Offset), depth})
+		}
+	case abi.Map:
+		if !raftStressEachPair(v.t, *(*unsafe.Pointer)(at), func(key, element unsafe.Pointer) {
+			visit(uint64(typehash(v.t.Key(), key, 0)), key, raftStressValue{v.t.Elem(), element, depth})
+		}) {
+			raftStressFields.isTorn = true
+		}
+	case abi.Slice:
+		at = (*slice)(at).array
+		fallthrough
+	default:
+		for i, t, length := 0, v.t.Elem(), v.length(); i < length; i++ {
+			visit(uint64(i), nil, raftStressValue{t, add(at, uintptr(i)*t.Size_), depth})
+		}
+	}
+}
+
+// hash changes whenever the value does. Strings are immutable, so their addresses are enough.
+func (v raftStressValue) hash() uint64 {
+	v, shape := v.resolve()
+	sum := uint64(uintptr(unsafe.Pointer(v.t))) + uint64(shape)
+	switch shape {
+	case raftStressNil, raftStressOpaque:
+	case raftStressBytes:
+		sum += uint64(v.length()) << 32
+	case raftStressNested:
+		// A sum, because the order of a map is random.
+		v.each(func(id uint64, _ unsafe.Pointer, part raftStressValue) {
+			sum += raftStressMix(part.hash() + id*0x9e3779b97f4a7c15)
+		})
+	default:
+		sum = uint64(memhash(v.at, uintptr(sum), v.t.Size_))
+	}
+	return sum
+}
