@@ -13,6 +13,7 @@ import { layerNotes } from "./scenarios/kv/layers.ts";
 import type { Goal } from "./scenarios/lab/lab.ts";
 import { Lab, type LabCounts } from "./scenarios/lab/lab.ts";
 import { clusterSize, type LabTest } from "./scenarios/lab/lab-test.ts";
+import { slowTimerNotes } from "./scenarios/lab/slow-timers.ts";
 import {
   HarnessFault,
   InvariantViolation,
@@ -119,7 +120,11 @@ export async function runPass(
   let notes: readonly string[] = [];
   const shutDown = () => {
     const { error } = simulation;
-    if (error !== undefined && isAboutProgress(error)) notes = unansweredCalls(simulation);
+    if (error !== undefined && isAboutProgress(error)) {
+      // The other parts, and adversarial schedules, delay timers themselves.
+      const hasExactTimers = /^2[A-D]$/.test(test.part) && schedule === undefined;
+      notes = [...unansweredCalls(simulation), ...(hasExactTimers ? slowTimerNotes(cluster) : [])];
+    }
     if (test.service !== undefined && isRunError(error))
       notes = [...layerNotes(error, cluster), ...notes];
     if (lab.userScript !== undefined && isRunError(error))

@@ -20,9 +20,9 @@ export function describeTests({
   ];
 }
 
-export function describeUserTest({ name, title, servers, methods }: UserTest): TestInfo {
-  const needs = methods.length > 0 && { needsAll: methods };
-  return { suite: userSuite, name, alias: name, part: "", aliasPart: "", title, servers, ...needs };
+export function describeUserTest({ name, title, servers, methods, isSkipped }: UserTest): TestInfo {
+  const flags = { isSkipped, ...(methods.length > 0 && { needsAll: methods }) };
+  return { suite: userSuite, name, alias: name, part: "", aliasPart: "", title, servers, ...flags };
 }
 
 function describeFaultTest(suite: string, test: LabTest): TestInfo {

@@ -33,6 +33,8 @@ export interface TestInfo {
   readonly needs?: OptionalMethod;
   /** Like `needs`, for a user's test, which may need several methods. */
   readonly needsAll?: readonly OptionalMethod[];
+  /** Whether the test is declared with `test.skip`. */
+  readonly isSkipped?: boolean;
   /** Whether the test is excluded from the default tests, which are those of the Raft lab. */
   readonly onlyWhenNamed?: boolean;
   /**
@@ -104,9 +106,14 @@ export function patternFor(name: string, tests: readonly TestInfo[]): string {
   return edition === undefined ? name : `${edition}:${name}`;
 }
 
+const scriptFile = /\.[cm]?[jt]s$/;
+
 function expand(word: string, catalogue: readonly TestInfo[]): readonly TestInfo[] {
   const userTest = userTestNamed(word, catalogue);
   if (userTest !== undefined) return [userTest];
+  // As a regular expression, the file name `u.ts` would match a test named "puts".
+  if (scriptFile.test(word) && catalogue.some(({ suite }) => suite === userSuite))
+    throw noTestError(word, catalogue);
   const wholeSuite = catalogue.filter((test) => isInSuite(word, test));
   if (wholeSuite.length > 0) {
     const courseTests = wholeSuite.filter((test) => !test.isBeyond);
@@ -239,7 +246,7 @@ function noTestError(word: string, tests: readonly TestInfo[]): UserError {
         "with Make(peers, me, persister, applyCh) and labrpc",
       exitCodes.noTest,
     );
-  if (/\.[cm]?[jt]s$/.test(word))
+  if (scriptFile.test(word))
     return new UserError(
       `no test matches '${word}': write --tests before each test file, and --raft before a Raft`,
       exitCodes.noTest,

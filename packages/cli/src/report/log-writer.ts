@@ -15,10 +15,15 @@ export function logWriter(session: Session, backend: Backend, logs: LogStore): S
     const localResult = { ...result, job: { ...job, test: part.test } };
     const header = formatLogHeader(localResult, command, part.backend.origin, replay);
     const text = `${header}${log ?? ""}`;
-    // The name of an external test can have any characters, and any length.
-    return logs.save(`${job.test.replace(/[^\w.-]/g, "_").slice(0, 200)}_${name}`, {
+    return logs.save(`${fileNameOf(job.test)}_${name}`, {
       text: text.endsWith("\n") ? text : `${text}\n`,
       ...files,
     });
   };
+}
+
+/** A test's name can have any characters and any length, but a file's at most 255 bytes. */
+export function fileNameOf(test: string): string {
+  const name = test.replace(/[^\p{L}\p{M}\p{N}_.-]/gu, "_");
+  return name.slice(0, new TextEncoder().encodeInto(name, new Uint8Array(200)).read);
 }

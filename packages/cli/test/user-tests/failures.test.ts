@@ -96,6 +96,29 @@ const mistakes: Cases = {
     "cluster.changeMembers() needs the first voters",
   ],
   "a test in a test": ["test('inner', async () => {});", "TypeError: test() must be called while"],
+  "a second server": [
+    "await c.crash(0, 1);",
+    "cluster.crash() takes only (servers), got (0, 1): put several servers in an array",
+  ],
+  "options that do not exist": ["await c.restart(1, { wipe: true });", "cluster.restart() takes"],
+  "a step with a body": ["await c.step('a', async () => {});", "cluster.step() takes only"],
+  "healing one server": ["c.heal(0);", "cluster.heal() takes no arguments, got (0)"],
+  "an index of applied": ["c.applied(0, 1);", "cluster.applied() takes only (server)"],
+  "a filter of release": ["await c.hold(() => true).release(() => true);", "release() takes no"],
+  "a range of next": ["c.random.next(5);", "random.next() takes no arguments"],
+  "a signal as options": ["await c.leader(AbortSignal.abort());", "cluster.leader() needs options"],
+  "a generator": ["c.background(async function* () {});", "cluster.background() needs a function"],
+  "a skip in a test": ["test.skip();", "TypeError: test.skip() must be called while"],
+  "a stopped clock": ["c.setClockRate(0, 0);", "cluster.setClockRate() needs a rate from 0.001"],
+  "a changed message": [
+    "c.drop((m) => m.payload.term++ < 0); await c.leader();",
+    "TypeError: Cannot assign to read",
+  ],
+  "a getter that throws": ["await c.leader({ get timeoutMs() { return c.a.b; } });", "TypeError"],
+  "a timer that never fires": [
+    "await c.crash(c.servers); setTimeout(() => assert.fail(), 1e6);",
+    "the test has not ended after 590 s: this timer is still set",
+  ],
   "real I/O": [
     "require('node:child_process').execSync('exit');",
     "the test called child_process.execSync()",
@@ -125,6 +148,17 @@ const failures: Cases = {
   ],
   "a timer that throws": ["setTimeout(() => assert.fail('timer'), 5); await c.sleep(9);", "timer"],
   "a timer after the test": ["setTimeout(() => assert.fail('timer'), 5000);", "timer"],
+  "a chain of timers": ["setTimeout(() => setTimeout(() => assert.fail('late'), 9), 9);", "late"],
+  "a third tick": ["let n = 0; setInterval(() => assert.ok(++n < 3, 'late'), 100);", "late"],
+  "a rejection without a line": ["assert.rejects(async () => {});", "Missing expected rejection"],
+  "a rejection by a simulated function": [
+    "require('node:timers/promises').setTimeout(9, 0, { signal: AbortSignal.timeout(1) });",
+    "The operation was aborted",
+  ],
+  "a listener of the signal": [
+    "c.background(async (signal) => signal.addEventListener('abort', () => assert.fail('end')));",
+    "end",
+  ],
   "an assertion on a server": ["await c.call(0, () => assert.fail('on S0'));", "on S0"],
   "an assertion in a timer of a server": [
     "await c.call(0, () => { setTimeout(() => assert.fail('on S0'), 5); }); await c.sleep(9);",
@@ -162,7 +196,47 @@ const failures: Cases = {
   ],
 };
 
+const heldVotes =
+  "const r = c.hold((m) => m.to === 0); await c.campaign(0); await c.sleep(5); r.stop();";
+
+/** Each passes, with one goal that is not reached. */
+const withoutEffect: Cases = {
+  crash: ["await c.crash([]);", "cluster.crash() at HERE crashed no server"],
+  pause: ["await c.crash(0); c.pause(0);", "cluster.pause() at HERE paused no server"],
+  resume: ["await c.crash(0); c.resume(0);", "cluster.resume() at HERE resumed no server"],
+  heal: ["c.heal();", "cluster.heal() at HERE changed no link"],
+  cut: ["c.partition([0]); c.cut(0, 1);", "cluster.cut() at HERE changed no link"],
+  rate: ["c.setClockRate(0, 1);", "cluster.setClockRate() at HERE changed no clock"],
+  read: ["await c.crash(0); await c.read(0);", "cluster.read() at HERE never had a running server"],
+  transfer: ["await c.transferLeadership(await c.leader());", "always named the leader itself"],
+  release: [`${heldVotes} c.partition([0]); await r.release();`, "release() at HERE delivered no"],
+  deliver: [
+    `${heldVotes} await c.restart(0); await r.deliver(() => true);`,
+    "delivered no message",
+  ],
+  duplicate: ["c.duplicate(() => true, 9000); await c.leader();", "delivered no message"],
+  interval: ["setInterval(() => {}, 500);", "the timer at HERE was still set when the test ended"],
+};
+
+const passing = {
+  "functions as callbacks":
+    "c.servers.forEach(c.pause); new Set(c.servers).forEach(c.resume); " +
+    "Array.from(c.servers, c.state); c.partition([0]); await c.leader().then(c.heal); " +
+    "await Promise.all(c.servers.map(c.crash)); assert.deepEqual(c.running(), []);",
+  "a wait for a server that is down":
+    "await c.crash(0); await Promise.all([c.until(() => c.state(0)?.isLeader), " +
+    "c.restart(0).then(() => c.elect(0))]);",
+  "a task that its signal interrupts":
+    "const wait = (signal) => require('node:timers/promises').setTimeout(1e6, 0, { signal }); " +
+    "c.background(wait); await c.randomFaults(wait, { durationMs: 100 });",
+  "globals of the test":
+    "const key = Symbol.for('k'); globalThis.mine = globalThis[key] = 1; await c.commit(1); " +
+    "const seen = await c.call(0, () => [globalThis.mine, globalThis[key], globalThis.its = 2]); " +
+    "assert.deepEqual([mine, globalThis.its, seen], [1, undefined, [undefined, 1, 2]]);",
+};
+
 const others = {
+  ...passing,
   goals: `c.sometimes("led", () => c.state(0).isLeader); c.sometimes("never", () => false);
     c.sometimes("once", true); c.sometimes("once", false); c.drop((m) => m.term === 99);
     await c.elect(0); await c.crash(1); c.crashAtNextWrite(1);
@@ -184,7 +258,12 @@ const startOf = (text = "", expected: string) => text.slice(0, expected.length);
 describe("on the built-in Raft", () => {
   let results: Awaited<ReturnType<typeof runBodies>>;
   beforeAll(async () => {
-    const bodies = { ...bodiesOf(mistakes), ...bodiesOf(failures), ...others };
+    const bodies = {
+      ...bodiesOf(mistakes),
+      ...bodiesOf(failures),
+      ...bodiesOf(withoutEffect),
+      ...others,
+    };
     results = await runBodies(bodies, { settings: { confirmFailures: false } });
   });
 
@@ -204,6 +283,20 @@ describe("on the built-in Raft", () => {
     expect(failure!.aspect).not.toBe("progress");
   });
 
+  const missedGoals = (name: string) => {
+    const { failure, goals = [] } = results[name]!;
+    expect(failure?.reason).toBeUndefined();
+    return goals.filter(({ isReached }) => !isReached).map(({ text }) => text);
+  };
+
+  it.for(Object.entries(withoutEffect))("a %s without effect is reported", ([name, [, text]]) => {
+    expect(missedGoals(name)).toEqual([expect.stringContaining(text)]);
+  });
+
+  it.for(Object.keys(passing))("a test passes with %s", (name) => {
+    expect(missedGoals(name)).toEqual([]);
+  });
+
   it("identifies an assertion by its line and its message without numbers", () => {
     const { id, cause } = results["an assertion with a message"]!.failure!;
     expect([id, cause]).toEqual([
@@ -218,6 +311,7 @@ describe("on the built-in Raft", () => {
       ['"never" at HERE was never true', false],
       ['"once" at HERE was never true', true],
       ["cluster.drop() at HERE matched no message", false],
+      ["cluster.crash() at HERE crashed no server", true],
       ["cluster.crashAtNextWrite() at HERE crashed no server", false],
       ["cluster.tryElect() at HERE never had a server that reaches a majority", false],
     ]);

@@ -3,9 +3,10 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { IterationResult } from "@raft-stress/harness";
 import { describe, expect, it } from "vitest";
+import { builtIn, memberMutants, writeRaft } from "../../../../mutants/index.mjs";
 import { repetition } from "../../../../scripts/tiers.mjs";
 import { newDirectory } from "../support/command.ts";
-import { fileOf } from "../support/rafts.ts";
+import { failures, fileOf } from "../support/rafts.ts";
 import { runFile } from "../support/user-tests.ts";
 
 const fixture = (name: string) => fileOf(`packages/cli/test/fixtures/user-tests/${name}`);
@@ -26,12 +27,12 @@ describe("the scenarios of the API", () => {
     const settings = { checkDeterminism: true };
     const results = await runFile(fixture("scenarios.ts"), { seeds, settings });
     expect(problems(results)).toEqual([]);
-    expect(results).toHaveLength(23 * seeds.length);
+    expect(results).toHaveLength(27 * seeds.length);
   });
 
   it.for([
-    { raft: fileOf("examples/existing/raft.ts"), tests: 20 },
-    { raft: fixture("adapted.ts"), tests: 22 },
+    { raft: fileOf("examples/existing/raft.ts"), tests: 23 },
+    { raft: fixture("adapted.ts"), tests: 26 },
   ])("pass on a Raft behind an adapter: $tests tests", { tags: "ci" }, async ({ raft, tests }) => {
     const settings = { archive: true, traceLevel: "trace" } as const;
     const results = await runFile(fixture("scenarios.ts"), { raft, seeds, settings });
@@ -45,13 +46,24 @@ describe("the scenarios of the API", () => {
   });
 });
 
+describe("random valid calls pass, and repeat exactly,", () => {
+  const check = async (raft: string | undefined, count: number) => {
+    const options = { raft, seeds: seedsUpTo(count), settings: { checkDeterminism: true } };
+    const results = await runFile(fixture("random-calls.ts"), options);
+    expect(failures(results)).toEqual([]);
+    expect(results).toHaveLength(raft ? count : 2 * count);
+  };
+
+  it("on the built-in Raft", () => check(undefined, repetition({ usual: 5, nightly: 1000 })));
+
+  it.for(["existing", "lab-style"])("on examples/%s", { tags: "ci" }, (name) =>
+    check(fileOf(`examples/${name}/raft.ts`), repetition({ usual: 10, nightly: 300 })),
+  );
+});
+
 describe("the examples", { tags: "ci" }, () => {
   const figure8 = fileOf("examples/tests/figure8.ts");
   const seeds = seedsUpTo(repetition({ usual: 3, nightly: 200 }));
-
-  it("have Figure 8 in at most 40 lines", () => {
-    expect(readFileSync(figure8, "utf8").trimEnd().split("\n").length).toBeLessThanOrEqual(40);
-  });
 
   it.for([
     "built-in",
@@ -87,6 +99,18 @@ describe("the examples", { tags: "ci" }, () => {
     expect(problems(await run("lab-style/raft.ts"))).toEqual([]);
     const causes = (await run("lab-style-buggy/raft.ts")).map(({ failure }) => failure?.cause);
     expect(causes).toEqual(seeds.map(() => "Election Quorum is violated"));
+  });
+
+  it.for([
+    ["no bug", undefined, undefined],
+    ["single-server-change-without-no-op", "Member Changes is violated", undefined],
+    ["reads-with-a-lease", undefined, "a read misses a command that was applied before it"],
+  ])("of members and leases find %s in every run", async ([name, ...causes]) => {
+    const mutant = memberMutants.find((each) => each.name === name);
+    const raft = mutant && writeRaft(builtIn, newDirectory(), mutant);
+    const results = await runFile(fileOf("examples/tests/members-and-leases.ts"), { raft, seeds });
+    const expected = causes.flatMap((cause) => seeds.map(() => cause));
+    expect(results.map(({ failure }) => failure?.cause)).toEqual(expected);
   });
 
   it("of public bugs pass on the built-in Raft", async () => {

@@ -61,6 +61,8 @@ export class Network {
   interceptor: Interceptor | undefined = undefined;
   /** The number of the latest call. */
   lastCall = 0;
+  /** When the first message of the run was sent. */
+  firstCallMs: number | undefined = undefined;
   /**
    * The number of calls, including those on disabled endpoints but excluding stand-alone replies.
    */
@@ -153,7 +155,7 @@ export class Network {
       onReply?.(undefined);
       return;
     }
-    this.lastCall++;
+    if (this.lastCall++ === 0) this.firstCallMs = this.simulation.nowMs;
     this.totalBytes += copiedBytes;
     // A call's delays and losses depend only on the seed, the link, and the call's sequence number
     // on that link.

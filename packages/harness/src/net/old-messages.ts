@@ -164,8 +164,9 @@ export class OldMessages {
   }
 
   /** Delivers a copy of a request after a delay. Its reply is lost. */
-  deliverAgain(sent: SentRequest, delayUs: number): void {
-    this.#network.simulation.schedule(new OldRequest(this.#network, copyOf(sent)).event, delayUs);
+  deliverAgain(sent: SentRequest, delayUs: number, onArrival?: () => void): void {
+    const { event } = new OldRequest(this.#network, copyOf(sent), onArrival);
+    this.#network.simulation.schedule(event, delayUs);
   }
 }
 
@@ -196,8 +197,10 @@ class OldRequest implements EventAction {
   readonly event: SimEvent;
   readonly #network: Network;
   readonly #request: SentRequest;
+  readonly #onArrival: (() => void) | undefined;
 
-  constructor(network: Network, request: SentRequest) {
+  constructor(network: Network, request: SentRequest, onArrival?: () => void) {
+    this.#onArrival = onArrival;
     this.event = new SimEvent(eventKinds.oldRequest, request.end.to, undefined, this);
     this.event.digest = request.event.digest;
     this.event.detail = request.event.detail;
@@ -211,6 +214,7 @@ class OldRequest implements EventAction {
     const { from, to } = end;
     const server = network.server(to);
     if (!server?.isConnected || !network.isOpen(from, to)) return;
+    this.#onArrival?.();
     network.observer?.oldRequestArrives();
     const result = network.deliver(server, this.#request);
     // A handler error fails the run even though the reply is discarded.

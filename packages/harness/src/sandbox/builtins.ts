@@ -154,6 +154,6 @@ export function simulatedWebCrypto(real: object): object {
 /** Globals that have effects outside of the run, or whose results are not repeatable. */
 export const forbiddenGlobals = [
   "fetch", "WebSocket", "EventSource", "MessageChannel", "BroadcastChannel", "Worker",
-  "CompressionStream", "DecompressionStream", "Request", "Response", "File",
+  "CompressionStream", "DecompressionStream", "File",
   "PerformanceMark", "localStorage", "sessionStorage", "gc",
 ]; // biome-ignore format: a list

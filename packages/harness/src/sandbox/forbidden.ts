@@ -22,13 +22,25 @@ export function allowingProbes<T>(load: () => T): T {
   }
 }
 
+/**
+ * Reports whether a late `import()` or `require()` is loading a module of a bundle. esbuild does so
+ * in helper functions, which only the stack reveals.
+ */
+function isImporting(): boolean {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = Infinity;
+  const { stack } = new Error();
+  Error.stackTraceLimit = stackTraceLimit;
+  return /\b__(init|require)\d* \(raft-stress:/.test(String(stack));
+}
+
 /** Fails the run because of a forbidden call. `caller` is the replacement that was called. */
 function refuseCall(name: string, caller: (...args: never[]) => unknown): never {
   const [action, reason] = [
     `called ${name}()`,
     /^(new )?fs\./.test(name) ? unsupportedFileReason : notRepeatableReason,
   ];
-  if (!isLoading) return refuse(action, reason, caller);
+  if (!isLoading && !isImporting()) return refuse(action, reason, caller);
   const error = new Error(`${action}: ${reason}`);
   Error.captureStackTrace(error, caller);
   throw error;

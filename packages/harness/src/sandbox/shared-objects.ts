@@ -1,4 +1,6 @@
+import { currentSimulation } from "../sim/current-run.ts";
 import type { Host } from "../sim/sandbox.ts";
+import { TESTER } from "../sim/sim-event.ts";
 
 /** The replacement of a property of a built-in object. */
 export type Replacement = readonly [owner: object, name: string, value: unknown];
@@ -70,9 +72,20 @@ export class SharedObjects {
     const saved = host && this.#saved.get(host);
     for (let i = 0; i < slots.length; i++) {
       const { owner, key, original } = slots[i]!;
-      setProperty(owner, key, saved !== undefined && i < saved.length ? saved[i] : original);
+      const own = saved !== undefined && i < saved.length ? saved[i] : original;
+      const mayBorrow = saved !== undefined && typeof key === "symbol";
+      setProperty(owner, key, own ?? (mayBorrow ? this.#savedByTest(i) : undefined));
     }
     this.#current = host;
+  }
+
+  /**
+   * Functions of a user's test also run on servers, and assertion libraries keep their state under
+   * global symbols. So a server that has started without such a symbol gets the test's.
+   */
+  #savedByTest(slot: number): Descriptor {
+    const test = currentSimulation()?.hosts[TESTER];
+    return test && this.#saved.get(test)?.[slot];
   }
 
   /**

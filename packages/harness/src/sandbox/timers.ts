@@ -2,7 +2,7 @@ import nodeTimers from "node:timers";
 import { bindAsyncContext } from "../sim/async-context.ts";
 import { callbackEvent } from "../sim/callback.ts";
 import { currentHost, currentSimulation, perServer } from "../sim/current-run.ts";
-import { eventKinds, type SimEvent } from "../sim/sim-event.ts";
+import { eventKinds, type SimEvent, TESTER } from "../sim/sim-event.ts";
 
 /** Node 20 has the symbol, but its types do not. */
 const dispose: unique symbol = (Symbol.dispose ?? Symbol("Symbol.dispose")) as never;
@@ -23,6 +23,16 @@ function checkCallback(callback: unknown): asserts callback is Callback {
   if (typeof callback !== "function") nodeTimers.setTimeout(callback as () => void);
 }
 
+/** What the end of a user's test needs to know about one of the test's timers. */
+export interface TestTimer {
+  /** Its stack shows where the timer was set. */
+  readonly origin: Error;
+  /** Whether it may outlive the test: an interval, or a timer after `unref()`. */
+  isBackground(): boolean;
+}
+
+export const testTimers = new WeakMap<SimEvent, TestTimer>();
+
 /**
  * A server's timer or immediate. It uses a single event, which is rescheduled for intervals. It
  * never fires after the server crashes.
@@ -36,12 +46,17 @@ abstract class ScheduledCallback {
   #isRefed = true;
 
   /** A timer that is set between runs never fires. */
-  constructor(label: string, delayUs: number, fire: () => void) {
+  constructor(label: string, delayUs: number, fire: () => void, repeats = false) {
     this.#delayUs = delayUs;
     const incarnation = currentHost()?.incarnation;
     if (!incarnation?.alive) return;
     this.#event = callbackEvent(eventKinds.serverTimer, incarnation, label, bindAsyncContext(fire));
+    if (incarnation.server === TESTER) this.#register(this.#event, repeats);
     this.refresh();
+  }
+
+  #register(event: SimEvent, repeats: boolean): void {
+    testTimers.set(event, { origin: new Error(), isBackground: () => repeats || !this.#isRefed });
   }
 
   protected get isPending(): boolean {
@@ -68,7 +83,7 @@ abstract class ScheduledCallback {
     this.close();
   }
 
-  /** `ref` and `unref` only change `hasRef`: a run ends with its test, not with the last timer. */
+  /** On a server, `ref` and `unref` only change `hasRef`: a run ends with its test. */
   ref(): this {
     this.#isRefed = true;
     return this;
@@ -90,10 +105,11 @@ const numbered = perServer((): Timeout[] => []);
 /** The result of setTimeout and setInterval. */
 class Timeout extends ScheduledCallback {
   constructor(label: string, callback: Callback, delay: unknown, args: unknown[], repeat: boolean) {
-    super(label, delayUsFrom(delay), () => {
+    const fire = () => {
       callback.apply(this, args);
       if (repeat && !this.isPending) this.refresh();
-    });
+    };
+    super(label, delayUsFrom(delay), fire, repeat);
   }
 
   #number = 0;

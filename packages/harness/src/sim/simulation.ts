@@ -317,7 +317,9 @@ export class Simulation {
   /** Attributes all code that executes from now on to this server, or to the tester. */
   runAs(server: number): void {
     this.currentServer = server;
-    if (server !== TESTER) sandbox.enterServer?.(this.hosts[server]);
+    // Only a user's test has globals of its own.
+    if (server !== TESTER || this.afterEvent !== undefined)
+      sandbox.enterServer?.(this.hosts[server]);
   }
 
   /**

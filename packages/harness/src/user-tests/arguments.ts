@@ -1,11 +1,31 @@
 // Test files are not type-checked when they are loaded, so all arguments are checked here.
 import { isDeepStrictEqual } from "node:util";
+import { isGeneratorFunction } from "node:util/types";
 import type { WaitOptions } from "@raft-stress/raft/test";
 import { livenessBoundMs } from "../scenarios/beyond/liveness.ts";
-import { show, UsageError } from "./errors.ts";
+import { type CallSite, show, UsageError } from "./errors.ts";
 
 export function checkArgument(holds: boolean, expected: string, value: unknown): asserts holds {
   if (!holds) throw new UsageError(`needs ${expected}, got ${show(value)}`);
+}
+
+/**
+ * Rejects arguments that a function would ignore, unless it is the callback of something like
+ * `forEach`, which passes more than the test has written.
+ */
+export function checkArgumentCount(
+  args: readonly unknown[],
+  parameters: readonly string[],
+  call: { readonly site: CallSite },
+): void {
+  if (args.findLastIndex((value) => value !== undefined) < parameters.length) return;
+  const [item, index, items] = args;
+  const isIteration = Array.isArray(items) && items[index as number] === item;
+  if (isIteration || !call.site.isInUserCode) return;
+  const expected = parameters.length === 0 ? "no arguments" : `only (${parameters.join(", ")})`;
+  const isList = parameters[0] === "servers" && args.every(Number.isInteger);
+  const hint = isList ? ": put several servers in an array" : "";
+  throw new UsageError(`takes ${expected}, got (${args.map(show).join(", ")})${hint}`);
 }
 
 export function checkServer(value: unknown, size: number): number {
@@ -25,6 +45,8 @@ export function checkDuration(value: unknown): number {
 
 export function checkFunction(value: unknown): void {
   checkArgument(typeof value === "function", "a function", value);
+  // Calling a generator runs none of its code.
+  checkArgument(!isGeneratorFunction(value), "a function that is not a generator", value);
 }
 
 export function checkText(value: unknown): void {
@@ -40,8 +62,8 @@ export function checkText(value: unknown): void {
  * seems to.
  */
 export function checkOptions(value: unknown, ...names: readonly string[]): void {
-  const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
-  const isKnown = isObject && Object.keys(value).every((name) => names.includes(name));
+  const isObject = Object.prototype.toString.call(value) === "[object Object]";
+  const isKnown = isObject && Object.keys(value as object).every((name) => names.includes(name));
   checkArgument(isKnown, `options among ${names.join(", ")}`, value);
 }
 

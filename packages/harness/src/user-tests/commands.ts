@@ -4,6 +4,7 @@ import type { ServerList } from "../sim/sim-event.ts";
 import { checkArgument, checkCommand, checkServer, checkServers, timeoutOf } from "./arguments.ts";
 import {
   type ApiMethods,
+  checkRecipient,
   describeCluster,
   noProgress,
   type TestContext,
@@ -22,7 +23,8 @@ export function commandMethods(
 ): ApiMethods<"leader" | "propose" | "tryPropose" | "commit"> {
   const { cluster, view } = context;
   const tryPropose = async (call: ApiCall, server: number, command: unknown) => {
-    const started = cluster.startCommand(checkServer(server, cluster.size), checkCommand(command));
+    checkRecipient(context, call, server);
+    const started = cluster.startCommand(server, checkCommand(command));
     const { index, term, isLeader } = await unlessPaused(context, call, started);
     return isLeader ? { index, term } : undefined;
   };

@@ -4,18 +4,28 @@ import { TESTER } from "../sim/sim-event.ts";
 import { checkArgument, checkDuration, checkFunction, checkText, timeoutOf } from "./arguments.ts";
 import { type ApiMethods, describeCluster, type TestContext, withinText } from "./context.ts";
 import { masked } from "./errors.ts";
+import { notBoolean } from "./script.ts";
 
 export function conditionMethods(
   context: TestContext,
 ): ApiMethods<"now" | "sleep" | "until" | "background" | "step" | "always" | "sometimes"> {
-  const { lab, script } = context;
+  const { lab, cluster, script } = context;
+  const isRunning = (server: number) => cluster.isAlive(server);
   return {
     now: () => lab.simulation.nowMs,
     sleep: async (_, ms) => lab.sleep(checkDuration(ms)),
     async until(call, condition, options = {}) {
       checkFunction(condition);
       const timeoutMs = timeoutOf(options);
-      if (await script.expect(() => script.holds(condition, call), timeoutMs)) return;
+      // `state(0)?.isLeader` is undefined while S0 is down, but a function without `return` always.
+      let hasAnswered = false;
+      const answer = () => {
+        const result = condition();
+        hasAnswered ||= result !== undefined || !cluster.servers.every(isRunning);
+        return result ?? false;
+      };
+      if (await script.expect(() => script.holds(answer, call), timeoutMs)) return;
+      if (!hasAnswered) throw notBoolean(call, undefined);
       const summary = `the condition of ${call.name} did not become true ${withinText(timeoutMs)}`;
       throw call.site.scenario("until", summary, describeCluster(context));
     },
@@ -67,7 +77,7 @@ export function conditionMethods(
         return;
       }
       const watch = () => {
-        const isReached = script.holds(condition, call);
+        const isReached = script.holds(() => condition() ?? false, call);
         record(isReached);
         if (isReached) script.watchers.delete(watch);
       };

@@ -4,6 +4,7 @@ import { livenessBoundMs } from "../scenarios/beyond/liveness.ts";
 import type { Lab } from "../scenarios/lab/lab.ts";
 import type { TestFailure } from "../sim/errors.ts";
 import { eventKinds, type ServerList, type SimEvent } from "../sim/sim-event.ts";
+import { checkServer } from "./arguments.ts";
 import type { MessageRules } from "./message-rules.ts";
 import type { ApiCall, Script } from "./script.ts";
 import type { ClusterView } from "./view.ts";
@@ -15,6 +16,10 @@ export interface TestContext {
   readonly script: Script;
   readonly view: ClusterView;
   readonly messages: MessageRules;
+  /** The rate that the test has set for each server's clock. */
+  readonly clockRates: number[];
+  /** The servers whose clocks are slow for the moment, so that another one wins an election. */
+  readonly slowed: Set<number>;
   /** The test's `voters` option. */
   readonly initialVoters: ServerList | undefined;
 }
@@ -27,8 +32,18 @@ export type ApiMethods<Names extends keyof TestCluster> = {
 };
 
 /** Describes the cluster and the rules in effect. */
-export function describeCluster({ view, messages }: TestContext): string {
-  return [view.describe(), ...messages.rules.map(({ name }) => `${name} is in effect`)].join("; ");
+export function describeCluster(context: TestContext): string {
+  return [context.view.describe(), ...obstacles(context)].join("; ");
+}
+
+/** Describes what the test has set up that may keep a correct Raft from making progress. */
+function obstacles({ messages, clockRates }: TestContext): string[] {
+  return [
+    ...messages.rules.map(({ name }) => `${name} is in effect`),
+    ...clockRates.flatMap((rate, server) =>
+      rate === 1 ? [] : `S${server} has clock rate ${rate}`,
+    ),
+  ];
 }
 
 /**
@@ -41,12 +56,18 @@ export function noProgress(
   kind: string,
   summary: string,
 ): TestFailure {
-  const { cluster, view, messages } = context;
+  const { cluster, view } = context;
   const seen = describeCluster(context);
   if (!cluster.servers.some((server) => view.isMajority(server)))
     return site.mistake(`${name} waits while no majority can communicate`, seen);
-  const aspect = messages.rules.length > 0 ? "scenario" : "progress";
+  const aspect = obstacles(context).length > 0 ? "scenario" : "progress";
   return site.failure(aspect, { check: `scenario/${kind}` }, summary, seen);
+}
+
+/** Checks the server of a request that may be refused. One that is down cannot even refuse. */
+export function checkRecipient({ cluster, script }: TestContext, call: ApiCall, server: number) {
+  const isRunning = cluster.isAlive(checkServer(server, cluster.size));
+  script.effect(call, isRunning, "never had a running server");
 }
 
 export function withinText(timeoutMs: number): string {

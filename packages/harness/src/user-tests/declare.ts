@@ -1,7 +1,13 @@
-import type { Test, TestFunction, TestOptions } from "@raft-stress/raft/test";
+import type { TestApi, TestFunction, TestOptions } from "@raft-stress/raft/test";
 import type { Lab } from "../scenarios/lab/lab.ts";
 import type { LabTest, OptionalMethod } from "../scenarios/lab/lab-test.ts";
-import { checkArgument, checkFunction, checkOptions, checkServers } from "./arguments.ts";
+import {
+  checkArgument,
+  checkArgumentCount,
+  checkFunction,
+  checkOptions,
+  checkServers,
+} from "./arguments.ts";
 import { CallSite, UsageError } from "./errors.ts";
 import { facadeOf } from "./facade.ts";
 import { resetCluster } from "./faults.ts";
@@ -18,7 +24,7 @@ export interface TestFile {
    * Evaluates the file with fresh module-level state. `test` is what it imports from
    * raft-stress/test.
    */
-  evaluate(test: Test): void;
+  evaluate(test: TestApi): void;
 }
 
 export interface UserTest extends LabTest {
@@ -26,6 +32,7 @@ export interface UserTest extends LabTest {
   readonly line: string;
   /** The optional Raft methods that the test needs. It is skipped if one is missing. */
   readonly methods: readonly OptionalMethod[];
+  readonly isSkipped: boolean;
 }
 
 interface Declaration {
@@ -33,6 +40,7 @@ interface Declaration {
   readonly options: TestOptions;
   readonly run: TestFunction;
   readonly site: CallSite;
+  readonly isSkipped: boolean;
 }
 
 const maxServers = 25;
@@ -41,7 +49,7 @@ const maxNameLength = 100;
 /** Returns the tests of a file. Throws what its evaluation throws. */
 export function declaredTests(file: TestFile): readonly UserTest[] {
   return declarationsOf(file).map((declared) => {
-    const { name, options, site } = declared;
+    const { name, options, site, isSkipped } = declared;
     const { servers = 3, voters, needs = [] } = options;
     const line = site.line ?? file.scriptName;
     return {
@@ -50,6 +58,7 @@ export function declaredTests(file: TestFile): readonly UserTest[] {
       part: "",
       title: line,
       line,
+      isSkipped,
       servers: typeof servers === "number" ? servers : servers.toSorted((a, b) => a - b),
       initialVoters: voters && [...voters],
       methods: needs.map((feature) => methodOfFeature[feature]),
@@ -60,25 +69,29 @@ export function declaredTests(file: TestFile): readonly UserTest[] {
   });
 }
 
-function declarationsOf(file: TestFile): readonly Declaration[] {
+/** With `only`, returns just the test of that name, which saves a stack for each of the others. */
+function declarationsOf(file: TestFile, only?: string): readonly Declaration[] {
   const declarations: Declaration[] = [];
   let isLoading = true;
-  const test = (name: string, ...rest: [TestFunction] | [TestOptions, TestFunction]) => {
-    const [options, run] = rest.length === 1 ? [{}, rest[0]] : rest;
-    const declaration = { name, options, run, site: CallSite.of(test) };
-    try {
-      if (!isLoading)
-        throw new UsageError("must be called while its file is loaded, not in a test");
-      checkDeclaration(declaration);
-    } catch (error) {
-      if (!(error instanceof UsageError)) throw error;
-      const typeError = new TypeError(`test() ${error.message}`);
-      typeError.stack = `${typeError}\n${declaration.site.frames}`;
-      throw typeError;
-    }
-    declarations.push(declaration);
-  };
-  file.evaluate(test as Test);
+  const declarer = (isSkipped: boolean) =>
+    function test(name: string, ...rest: [TestFunction] | [TestOptions, TestFunction]) {
+      if (isLoading && only !== undefined && name !== only) return;
+      const [options, run] = rest.length === 1 ? [{}, rest[0]] : rest;
+      const declaration = { name, options, run, isSkipped, site: CallSite.of(test) };
+      try {
+        if (!isLoading)
+          throw new UsageError("must be called while its file is loaded, not in a test");
+        checkDeclaration(declaration);
+        checkArgumentCount([name, ...rest], ["name", "options", "run"], declaration);
+      } catch (error) {
+        if (!(error instanceof UsageError)) throw error;
+        const typeError = new TypeError(`${isSkipped ? "test.skip" : "test"}() ${error.message}`);
+        typeError.stack = `${typeError}\n${declaration.site.frames}`;
+        throw typeError;
+      }
+      declarations.push(declaration);
+    };
+  file.evaluate(Object.assign(declarer(false), { skip: declarer(true) }) as TestApi);
   isLoading = false;
   return declarations;
 }
@@ -110,13 +123,28 @@ async function run(lab: Lab, file: TestFile, { name, options, site }: Declaratio
   const script = new Script(simulation, file.scriptName, site);
   const view = new ClusterView(cluster, options.voters);
   const messages = new MessageRules(cluster);
-  const context = { lab, cluster, script, view, messages, initialVoters: options.voters };
+  const clocks = { clockRates: cluster.servers.map(() => 1), slowed: new Set<number>() };
+  const context = {
+    lab,
+    cluster,
+    script,
+    view,
+    messages,
+    ...clocks,
+    initialVoters: options.voters,
+  };
   lab.userScript = script;
   resetCluster(context);
   lab.begin(`Test: ${name} ...`);
   await script.run(() => {
+    const { voters = cluster.servers } = options;
+    if (voters.length < cluster.size && view.state(voters[0]!)?.members === undefined)
+      throw site.mistake(
+        "the option voters needs a Raft with members in its state",
+        'to skip the test on others, add needs: ["membership"]',
+      );
     // Evaluate the file again, so that module-level variables do not carry over from earlier runs.
-    const declared = declarationsOf(file).find((each) => each.name === name);
+    const [declared] = declarationsOf(file, name);
     if (declared !== undefined) return declared.run(facadeOf(context));
     throw site.mistake("the name of the test differs each time that its file is loaded");
   });

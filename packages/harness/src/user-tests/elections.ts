@@ -21,9 +21,8 @@ const afterWinMs = 20;
 export function electionMethods(
   context: TestContext,
 ): ApiMethods<"elect" | "tryElect" | "campaign"> {
-  const { cluster, view, script, messages } = context;
+  const { cluster, view, script, messages, slowed } = context;
   const { simulation } = cluster;
-  const slowed = new Set<number>();
   let elections = 0;
   let isElecting = false;
 
@@ -31,7 +30,7 @@ export function electionMethods(
     for (const server of cluster.servers) {
       const wanted = isSlow(server);
       if (wanted === slowed.has(server)) continue;
-      cluster.setClockRate(server, wanted ? slowRate : 1);
+      cluster.setClockRate(server, wanted ? slowRate : context.clockRates[server]!);
       if (wanted) slowed.add(server);
       else slowed.delete(server);
     }
@@ -88,10 +87,10 @@ export function electionMethods(
       const summary = `S${server} started no election ${withinText(timeoutMs)}`;
       throw site.scenario("campaign", summary, describeCluster(context));
     },
-    async tryElect({ name, site }, server, options = {}) {
+    async tryElect(call, server, options = {}) {
       // Otherwise a test that expects false would pass because it forgot restart() or heal().
       const hasChance = view.isMajority(checkServer(server, cluster.size));
-      script.goal(`${name} at ${site.line} never had a server that reaches a majority`, hasChance);
+      script.effect(call, hasChance, "never had a server that reaches a majority");
       return tryElect(server, timeoutOf(options));
     },
     async elect({ site }, server, options = {}) {

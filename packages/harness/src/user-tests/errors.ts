@@ -39,6 +39,11 @@ export class CallSite {
     return lines.filter((line) => /^ {4}at /.test(line)).join("\n");
   }
 
+  /** Whether the user's code has made the call, and not JavaScript or a simulated timer. */
+  get isInUserCode(): boolean {
+    return /^ {4}at (?!async ).*raft-stress:\//.test(this.frames);
+  }
+
   /**
    * The location, e.g. `figure8.ts:12`. The directory is omitted, so that it is the same on all
    * machines.
@@ -131,6 +136,16 @@ function innermostScript(thrown: unknown): string | undefined {
 const programmingErrors = [TypeError, ReferenceError, SyntaxError, RangeError];
 
 /**
+ * Reports whether an uncaught error in an event of the test is a bug of the harness. The stack of
+ * the test's error may lack the test too, if Node or a simulated function has rejected a promise.
+ */
+export function isHarnessBug(thrown: unknown): boolean {
+  if (!(thrown instanceof Error) || "code" in thrown || innermostScript(thrown)) return false;
+  const innermost = /^.*:\d+:\d+\)?$/m.exec(new CallSite(thrown).frames)?.[0];
+  return innermost !== undefined && !/[ (]node:/.test(innermost);
+}
+
+/**
  * Converts a value that a test's code has thrown. `scriptName` is the test's script, and `fallback`
  * is the call site to report if the value has no stack.
  */
@@ -144,7 +159,7 @@ export function classifyTestError(
   if (script !== undefined && script !== scriptName)
     return new ImplementationError(undefined, "a call by the test", thrown);
   const site = script === undefined ? fallback : new CallSite(thrown);
-  const [first = "", ...rest] = thrown.message.trim().split("\n");
+  const [first = "", ...rest] = String(thrown.message).trim().split("\n");
   const summary = first.replace(/:$/, "").slice(0, 300) || thrown.name;
   if (programmingErrors.some((type) => thrown instanceof type))
     return site.mistake(`${thrown.name}: ${summary}`);

@@ -5,20 +5,13 @@ import { commandMethods } from "./commands.ts";
 import { conditionMethods } from "./conditions.ts";
 import type { ApiMethods, TestContext } from "./context.ts";
 import { electionMethods } from "./elections.ts";
-import { CallSite } from "./errors.ts";
+import { exposeMethods } from "./expose.ts";
 import { faultMethods } from "./faults.ts";
 import { featureMethods } from "./features.ts";
+import { membershipMethods } from "./membership.ts";
 import { messageMethods } from "./messages.ts";
 import { nodeMethods } from "./nodes.ts";
-import type { ApiCall, Script } from "./script.ts";
-
-type Method = (call: ApiCall, ...args: never[]) => unknown;
-
-/**
- * Conditions call these methods after every event. Their call site is needed only for an error, and
- * capturing it each time would take most of a run's time.
- */
-const readOnlyMethods = new Set(["now", "running", "state", "applied", "node"]);
+import type { ApiCall } from "./script.ts";
 
 /**
  * Builds the `cluster` object for a user's test. It exposes only plain functions, never harness
@@ -34,9 +27,10 @@ export function facadeOf(context: TestContext): TestCluster {
     ...faultMethods(context),
     ...messageMethods(context),
     ...featureMethods(context),
+    ...membershipMethods(context),
   };
   return {
-    ...exposeMethods<Omit<TestCluster, "servers" | "random">>(script, "cluster", methods),
+    ...exposeMethods<Omit<TestCluster, "servers" | "random">>(script, "cluster.", methods),
     servers: Object.freeze([...cluster.servers]),
     random: randomOf(context),
   };
@@ -46,7 +40,7 @@ function randomOf({ cluster, script }: TestContext): Random {
   // Separate from the faults' random stream, so that an extra draw in the test does not change the
   // faults.
   const stream = cluster.simulation.random.stream(randomKeys.userTest);
-  return exposeMethods<Random>(script, "random", {
+  return exposeMethods<Random>(script, "random.", {
     next: () => stream.next(),
     int(_: ApiCall, min: number, max: number) {
       const areValid = Number.isSafeInteger(min) && Number.isSafeInteger(max) && min < max;
@@ -62,34 +56,4 @@ function randomOf({ cluster, script }: TestContext): Random {
       return stream.shuffled(items);
     },
   });
-}
-
-/**
- * Returns functions that record where the test calls them. The promise of a method that is declared
- * `async` must be awaited.
- */
-function exposeMethods<Api>(
-  script: Script,
-  owner: string,
-  methods: Record<keyof Api, Method>,
-): Api {
-  const entries = Object.entries<Method>(methods).map(([key, method]) => {
-    const name = `${owner}.${key}()`;
-    const isAsync = method.constructor.name === "AsyncFunction";
-    const lazyCall: ApiCall = {
-      name,
-      get site() {
-        return CallSite.of(exposedMethod);
-      },
-    };
-    const exposedMethod = (...args: never[]): unknown => {
-      const call = readOnlyMethods.has(key) ? lazyCall : { name, site: CallSite.of(exposedMethod) };
-      const action = () => method(call, ...args);
-      return isAsync
-        ? script.callAsync(call, action as () => Promise<unknown>)
-        : script.callSync(call, action);
-    };
-    return [key, exposedMethod];
-  });
-  return Object.fromEntries(entries) as Api;
 }

@@ -4,6 +4,7 @@ import type { SimCluster } from "../cluster/cluster.ts";
 import type { Call, Interceptor } from "../net/call.ts";
 import type { Network } from "../net/network.ts";
 import { isRequest } from "../net/raft-message.ts";
+import { copyOverWire } from "../net/wire.ts";
 
 export type RuleAction =
   | { readonly type: "drop" | "hold" }
@@ -21,6 +22,8 @@ export interface MessageRule {
   matches(message: Message): boolean;
   /** Called with each message that the rule acts on. */
   onMatch?(held: HeldMessage): void;
+  /** Called when a delayed message or a duplicate arrives. */
+  readonly onArrival?: () => void;
 }
 
 /** Drops, delays, duplicates and holds the messages that are about to arrive. */
@@ -29,7 +32,7 @@ export class MessageRules implements Interceptor {
   readonly rules: MessageRule[] = [];
   readonly #network: Network;
   /** The calls whose message has been rescheduled. No rule acts on a message twice. */
-  readonly #resent = new Set<Call>();
+  readonly #resent = new Map<Call, (() => void) | undefined>();
 
   constructor({ network }: SimCluster) {
     this.#network = network;
@@ -40,9 +43,9 @@ export class MessageRules implements Interceptor {
     if (this.rules.includes(rule)) this.rules.splice(this.rules.indexOf(rule), 1);
   }
 
-  /** Reschedules the delivery of a message. */
-  resend(call: Call, delayUs: number): void {
-    this.#resent.add(call);
+  /** Reschedules the delivery of a message. A partition or a crash can still lose it. */
+  resend(call: Call, delayUs: number, onArrival?: () => void): void {
+    this.#resent.set(call, onArrival);
     this.#network.simulation.schedule(call.event, delayUs);
   }
 
@@ -51,7 +54,7 @@ export class MessageRules implements Interceptor {
   }
 
   intercepts(call: Call): boolean {
-    if (this.#resent.delete(call)) return this.#redirects(call);
+    if (this.#resent.has(call)) return this.#redirects(call);
     if (this.rules.length === 0) return false;
     const network = this.#network;
     const { from, to, isReply, isRecipientUp } = call.inTransit();
@@ -68,8 +71,9 @@ export class MessageRules implements Interceptor {
       trace.test(`${action.type} ${message.type}(${call.number}) S${from} -> S${to}: ${rule.name}`);
     rule.onMatch?.({ message, call });
     if (action.type === "drop") call.failAfterTimeout();
-    if (action.type === "delay") this.resend(call, action.delayUs);
-    if (action.type === "duplicate") network.oldMessages.deliverAgain(call, action.delayUs);
+    if (action.type === "delay") this.resend(call, action.delayUs, rule.onArrival);
+    if (action.type === "duplicate")
+      network.oldMessages.deliverAgain(call, action.delayUs, rule.onArrival);
     return action.type !== "duplicate";
   }
 
@@ -78,9 +82,12 @@ export class MessageRules implements Interceptor {
    * did.
    */
   #redirects(call: Call): boolean {
-    const { isReply, isRecipientUp } = call.inTransit();
+    const onArrival = this.#resent.get(call);
+    this.#resent.delete(call);
+    const { from, to, isReply, isRecipientUp } = call.inTransit();
+    if (isRecipientUp && this.#network.isOpen(from, to)) onArrival?.();
     if (isReply || isRecipientUp) return false;
-    this.#network.oldMessages.deliverAgain(call, 0);
+    this.#network.oldMessages.deliverAgain(call, 0, onArrival);
     call.failAfterTimeout();
     return true;
   }
@@ -90,7 +97,8 @@ export class MessageRules implements Interceptor {
     // Unwrap the envelope that `adapter.call()` adds.
     const isWrapped = call.method.name === "Call" && "message" in Object(value);
     const payload = isWrapped ? (value as { readonly message: unknown }).message : value;
-    return { ...(this.#meaningOf(call) ?? { type: "Unknown" }), from, to, payload };
+    const meaning = this.#meaningOf(call) ?? { type: "Unknown" };
+    return readOnlyCopy({ ...meaning, from, to, payload }) as Message;
   }
 
   #meaningOf(call: Call): RaftMessage | undefined {
@@ -104,4 +112,15 @@ export class MessageRules implements Interceptor {
     if (!isRequest(request) || value === undefined) return { type: "Other" };
     return translation ? translation.result : reader.read(end.to, value, method.name, request);
   }
+}
+
+/** Keeps a test from changing a message, for which the invariants would blame the Raft. */
+function readOnlyCopy(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return Object.freeze(value.map(readOnlyCopy));
+  // Buffers, maps and the like cannot be frozen.
+  if (Object.prototype.toString.call(value) !== "[object Object]") return copyOverWire(value);
+  const copy: Record<string, unknown> = { ...value };
+  for (const key in copy) copy[key] = readOnlyCopy(copy[key]);
+  return Object.freeze(copy);
 }

@@ -1,9 +1,11 @@
-import type { Hold, Message, MessageFilter } from "@raft-stress/raft/test";
+import type { Hold, Message, MessageFilter, Rule } from "@raft-stress/raft/test";
 import { checkDuration, checkFunction } from "./arguments.ts";
 import type { ApiMethods, TestContext } from "./context.ts";
-import { CallSite } from "./errors.ts";
+import { exposeMethods } from "./expose.ts";
 import type { HeldMessage, MessageRule, RuleAction } from "./message-rules.ts";
 import type { ApiCall } from "./script.ts";
+
+const nothingArrived = "delivered no message: each needs an open link and a running recipient";
 
 export function messageMethods(
   context: TestContext,
@@ -20,7 +22,7 @@ export function messageMethods(
 }
 
 function addRule(
-  { script, messages }: TestContext,
+  { script, messages, view }: TestContext,
   call: ApiCall,
   action: RuleAction,
   filter: MessageFilter,
@@ -29,55 +31,58 @@ function addRule(
   checkFunction(filter);
   const name = `${call.name} at ${call.site.line}`;
   const matched: Message[] = [];
-  const recordGoal = () => script.goal(`${name} matched no message`, matched.length > 0);
+  const isBlocking = action.type === "drop" || action.type === "hold";
   const rule: MessageRule = {
     name,
     action,
     matches: (message) => script.holds(() => filter(message), call),
     onMatch(held) {
       matched.push(held.message);
-      recordGoal();
+      script.goal(`${name} matched no message`, true);
+      if (isBlocking) view.messageBlocked(rule, held.message.from, held.message.to);
+      else script.goal(`${name} ${nothingArrived}`, false);
       onMatch?.(held);
     },
+    onArrival: () => script.goal(`${name} ${nothingArrived}`, true),
   };
-  recordGoal();
+  script.goal(`${name} matched no message`, false);
   messages.rules.unshift(rule);
-  return { matched, stop: () => messages.remove(rule) };
+  const stop = () => {
+    messages.remove(rule);
+    view.ruleStopped(rule);
+  };
+  return { matched, ...exposeMethods<Pick<Rule, "stop">>(script, "", { stop }) };
 }
 
 function addHold(context: TestContext, call: ApiCall, filter: MessageFilter): Hold {
   const { cluster, script, messages } = context;
   const held = new Set<HeldMessage>();
   const rule = addRule(context, call, { type: "hold" }, filter, (each) => held.add(each));
-  const send = async (chosen: readonly HeldMessage[]) => {
+  const send = async (delivery: ApiCall, chosen: readonly HeldMessage[]) => {
+    script.effect(delivery, chosen.length > 0, "matched no message");
+    if (chosen.length > 0) script.effect(delivery, false, nothingArrived);
     for (const each of chosen) held.delete(each);
     for (const { call: packet, message } of chosen) {
       const { type, from, to } = message;
       cluster.simulation.trace.test(`release ${type}(${packet.number}) S${from} -> S${to}`);
-      messages.resend(packet, 0);
+      messages.resend(packet, 0, () => script.effect(delivery, true, nothingArrived));
       // One at a time, because simultaneous events happen in any order.
       const hasArrived = () => !messages.isResent(packet) || cluster.isPaused(to);
       await script.waitFor(hasArrived, maxTransitMs);
     }
   };
-  const deliver: Hold["deliver"] = (matches) => {
-    const delivery = { name: "deliver()", site: CallSite.of(deliver) };
-    return script.callAsync(delivery, async () => {
+  const methods = exposeMethods<Omit<Hold, keyof Rule>>(script, "", {
+    async deliver(delivery, matches: MessageFilter) {
       checkFunction(matches);
-      const chosen = [...held].filter(({ message }) =>
-        script.holds(() => matches(message), delivery),
-      );
-      script.goal(`deliver() at ${delivery.site.line} matched no message`, chosen.length > 0);
-      await send(chosen);
-    });
-  };
-  const release: Hold["release"] = () => {
-    rule.stop();
-    return script.callAsync({ name: "release()", site: CallSite.of(release) }, () =>
-      send([...held]),
-    );
-  };
-  return { ...rule, deliver, release };
+      const isChosen = ({ message }: HeldMessage) => script.holds(() => matches(message), delivery);
+      await send(delivery, [...held].filter(isChosen));
+    },
+    async release(delivery) {
+      rule.stop();
+      await send(delivery, [...held]);
+    },
+  });
+  return { ...rule, ...methods };
 }
 
 /** An upper bound on how long adversarial scheduling can delay a message. */

@@ -1,4 +1,3 @@
-import type { TaskSignal } from "@raft-stress/raft/test";
 import type { Goal } from "../scenarios/lab/lab.ts";
 import { callbackEvent } from "../sim/callback.ts";
 import {
@@ -14,7 +13,15 @@ import { randomKeys } from "../sim/random.ts";
 import { Host } from "../sim/sandbox.ts";
 import { eventKinds, TESTER } from "../sim/sim-event.ts";
 import type { Simulation } from "../sim/simulation.ts";
-import { CallSite, classifyTestError, isThrownIn, show, UsageError } from "./errors.ts";
+import {
+  CallSite,
+  classifyTestError,
+  isHarnessBug,
+  isThrownIn,
+  show,
+  UsageError,
+} from "./errors.ts";
+import { pendingTimers, TaskGroup } from "./tasks.ts";
 
 /** One call of the API by the test. */
 export interface ApiCall {
@@ -58,6 +65,8 @@ const maxCallsPerInstant = defaultLimits.maxEventsPerInstant / 8;
  * task fails first.
  */
 const taskEndMs = 60_000;
+/** How long intervals go on after the test, since they may be about to clear themselves. */
+const intervalEndMs = 10_000;
 
 /**
  * Executes the code of a user's test in a run: its calls, waits and tasks. That code always runs in
@@ -79,9 +88,9 @@ export class Script {
   readonly #simulation: Simulation;
   readonly #scriptName: string;
   readonly #goals = new Map<string, Goal>();
-  readonly #signal = { aborted: false };
   readonly #pending = new Set<ApiCall>();
-  readonly #tasks = new Set<CallSite>();
+  readonly #tasks = new TaskGroup();
+  #hasReturned = false;
   #newCalls: (readonly [ApiCall, WatchedPromise<unknown>])[] = [];
   /** The call site of the latest call, or else of the test's declaration. */
   #lastSite: CallSite;
@@ -105,16 +114,30 @@ export class Script {
     const overdue = () => simulation.fail(this.#timeoutError());
     simulation.wakeTester("reaches its time limit", overdue, maxTestMs * 1000);
     await simulation.sleep(0);
-    await this.task(test, declaredAt);
+    await this.#task(test, declaredAt);
     // The last calls of the test are checked for a missing await at the end of this event.
     await simulation.sleep(0);
-    this.#signal.aborted = true;
-    await this.join(this.#tasks);
-    await this.#flushTimers();
+    this.#hasReturned = true;
+    await this.stopTasks(this.#tasks);
+    await this.#awaitLeftovers();
+  }
+
+  /** Lets the test's timers fire, and those that they set, as Node would before exiting. */
+  async #awaitLeftovers(): Promise<void> {
+    const simulation = this.#simulation;
+    const timers = () => pendingTimers(simulation);
+    const delaysMs = timers().map(({ delayMs }) => delayMs);
+    if (delaysMs.length > 0) await simulation.sleep(Math.min(Math.max(...delaysMs) + 1, taskEndMs));
+    const endMs = simulation.nowMs + intervalEndMs;
+    const isIdle = () =>
+      this.#pending.size + this.#tasks.running.size === 0 &&
+      timers().every(({ isBackground }) => isBackground && simulation.nowMs >= endMs);
     // A sleep may still be pending because it lost a Promise.race(). This detects a function that
     // resumes after such a sleep and makes another call.
     const unfinished = () => [...this.#pending].find(({ name }) => name !== "cluster.sleep()");
-    await this.waitFor(() => this.#pending.size === 0 || unfinished() !== undefined, maxTestMs);
+    await this.waitFor(() => isIdle() || unfinished() !== undefined, maxTestMs);
+    for (const { site } of timers())
+      this.goal(`the timer at ${site.line} was still set when the test ended`, false);
     const call = unfinished();
     if (call !== undefined)
       throw call.site.mistake(
@@ -123,24 +146,12 @@ export class Script {
       );
   }
 
-  /**
-   * Lets the test's pending timers fire, as Node would before exiting, because they may contain
-   * assertions.
-   */
-  async #flushTimers(): Promise<void> {
-    const simulation = this.#simulation;
-    const delaysMs = simulation.queue
-      .values()
-      .filter(({ kind, owner }) => kind === eventKinds.serverTimer && owner === TESTER)
-      .map(({ timeUs }) => (timeUs - simulation.nowUs) / 1000);
-    if (delaysMs.length > 0) await simulation.sleep(Math.min(Math.max(...delaysMs) + 1, taskEndMs));
-  }
-
   /** Runs an asynchronous function of the test. If it throws, the run ends. */
-  task<T>(task: () => T | Promise<T>, site: CallSite): Promise<T> {
+  #task<T>(task: () => T | Promise<T>, site: CallSite, group?: TaskGroup): Promise<T> {
     return new Promise((resolve) => {
       const simulation = this.#simulation;
       const fail = (thrown: unknown) => {
+        if (group?.isAbort(thrown)) return resolve(undefined as T);
         const error = this.#errorOf(thrown, site);
         // An assertion may have failed only because the call before it was not awaited.
         simulation.atEventEnd(() => simulation.fail(this.#missingAwait() ?? error));
@@ -149,15 +160,17 @@ export class Script {
     });
   }
 
-  background<T>(task: (signal: TaskSignal) => Promise<T>, site: CallSite): Promise<T> {
-    this.#tasks.add(site);
-    return this.task(() => task(this.#signal), site).finally(() => this.#tasks.delete(site));
+  background<T>(task: (signal: AbortSignal) => Promise<T>, site: CallSite, group = this.#tasks) {
+    const { running, signal } = group;
+    running.add(site);
+    return this.#task(() => task(signal), site, group).finally(() => running.delete(site));
   }
 
-  /** Waits until all tasks in the set have returned. Their signal must already be aborted. */
-  async join(tasks: ReadonlySet<CallSite>): Promise<void> {
-    if (await this.waitFor(() => tasks.size === 0, taskEndMs)) return;
-    throw [...tasks][0]!.mistake(
+  /** Aborts the signal of some tasks, and waits until they have returned. */
+  async stopTasks(group: TaskGroup): Promise<void> {
+    await group.abort(this.#simulation);
+    if (await this.waitFor(() => group.running.size === 0, taskEndMs)) return;
+    throw [...group.running][0]!.mistake(
       `this task has not returned ${taskEndMs / 1000} s after its signal was aborted`,
       "write its loop as while (!signal.aborted)",
     );
@@ -187,13 +200,17 @@ export class Script {
   holds(condition: () => unknown, call: ApiCall): boolean {
     const result = this.evaluate(condition, call);
     if (typeof result === "boolean") return result;
-    const summary = `${call.name} needs a function that returns true or false`;
-    throw call.site.mistake(summary, `got ${show(result)}`);
+    throw notBoolean(call, result);
   }
 
   /** Records a goal. Once reached, it stays reached. */
   goal(text: string, isReached: boolean, key = text): void {
     if (!this.#goals.get(key)?.isReached) this.#goals.set(key, { key, text, isReached });
+  }
+
+  /** Records whether a call has had an effect. If it has none in any run, `otherwise` is shown. */
+  effect({ name, site }: ApiCall, hasEffect: boolean, otherwise: string): void {
+    this.goal(`${name} at ${site.line ?? this.position()} ${otherwise}`, hasEffect);
   }
 
   goals(): readonly Goal[] {
@@ -210,7 +227,7 @@ export class Script {
     try {
       return action();
     } catch (thrown) {
-      const error = errorOfCall(thrown, call);
+      const error = this.#errorOfCall(thrown, call);
       this.#simulation.fail(error);
       throw error;
     }
@@ -230,7 +247,7 @@ export class Script {
     const promise = new WatchedPromise<T>((resolve, reject) => {
       const failed = (thrown: unknown) => {
         if (thrown instanceof Rejection) resumeTest(() => reject(thrown.reason));
-        else simulation.fail(errorOfCall(thrown, call));
+        else simulation.fail(this.#errorOfCall(thrown, call));
       };
       action().then((result) => resumeTest(() => resolve(result)), failed);
     });
@@ -304,6 +321,14 @@ export class Script {
     );
   }
 
+  #errorOfCall(thrown: unknown, { name, site }: ApiCall): RunError | HarnessFault {
+    if (thrown instanceof UsageError) return site.mistake(`${name} ${thrown.message}`);
+    // An argument can run the test's code, in a getter.
+    if (thrown instanceof Error && new CallSite(thrown).isInUserCode)
+      return this.#errorOf(thrown, site);
+    return isRunError(thrown) || isHarnessFault(thrown) ? thrown : HarnessFault.of(thrown);
+  }
+
   #errorOf(thrown: unknown, site: CallSite): RunError | HarnessFault {
     if (isRunError(thrown) || isHarnessFault(thrown)) return thrown;
     return classifyTestError(thrown, this.#scriptName, site);
@@ -320,13 +345,15 @@ export class Script {
       // The Raft has called a function of the test, such as a listener.
       return isThrownIn(cause, this.#scriptName) ? this.#errorOf(cause, this.#lastSite) : thrown;
     }
-    // A timer or an unhandled rejection. Harness errors have no stack frame in the test.
-    const isHarnessError = thrown instanceof Error && !/raft-stress:\//.test(String(thrown.stack));
-    return isHarnessError ? thrown : this.#errorOf(thrown, this.#lastSite);
+    // A timer or an unhandled rejection.
+    return isHarnessBug(thrown) ? thrown : this.#errorOf(thrown, this.#lastSite);
   }
 
   #timeoutError(): RunError {
     const summary = `the test has not ended after ${maxTestMs / 1000} s`;
+    const timer = pendingTimers(this.#simulation).find(({ isBackground }) => !isBackground);
+    if (this.#hasReturned && timer !== undefined)
+      return timer.site.mistake(summary, "this timer is still set; clear it, or call its unref()");
     const [call] = this.#pending;
     return call === undefined
       ? this.#lastSite.mistake(summary, "after this line, it awaits a promise that never settles")
@@ -334,7 +361,6 @@ export class Script {
   }
 }
 
-function errorOfCall(thrown: unknown, { name, site }: ApiCall): RunError | HarnessFault {
-  if (thrown instanceof UsageError) return site.mistake(`${name} ${thrown.message}`);
-  return isRunError(thrown) || isHarnessFault(thrown) ? thrown : HarnessFault.of(thrown);
+export function notBoolean({ name, site }: ApiCall, result: unknown): RunError {
+  return site.mistake(`${name} needs a function that returns true or false`, `got ${show(result)}`);
 }

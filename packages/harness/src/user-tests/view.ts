@@ -2,14 +2,20 @@ import type { Raft } from "@raft-stress/raft/api";
 import type { LogState, ServerState } from "@raft-stress/raft/test";
 import type { SimCluster } from "../cluster/cluster.ts";
 import { checkServerState } from "../cluster/shape.ts";
+import { copyOverWire } from "../net/wire.ts";
 import { ImplementationError } from "../sim/errors.ts";
 import { type ServerList, serverNames } from "../sim/sim-event.ts";
 import { copyOfMembers } from "../sim/trace.ts";
+
+/** Within this time, a leader would learn of a later term from the reply to a heartbeat. */
+const learnsTermMs = 500;
 
 /** Reads the state of a cluster between two events, without an event of its own. */
 export class ClusterView {
   readonly #cluster: SimCluster;
   readonly #initialVoters: ServerList;
+  /** For each rule in effect, since when it keeps a leader from a server with a later term. */
+  readonly #hiddenSinceMs = new Map<object, Map<string, number>>();
 
   constructor(cluster: SimCluster, initialVoters: ServerList | undefined) {
     this.#cluster = cluster;
@@ -49,7 +55,9 @@ export class ClusterView {
         lastTerm: view.termAt(view.lastIndex),
         commitIndex: view.commitIndex,
       };
-      return { term, isLeader, log, members: view?.members && copyOfMembers(view.members) };
+      const role = view?.role ?? (isLeader ? "leader" : undefined);
+      const members = view?.members && copyOfMembers(view.members);
+      return { term, isLeader, role, votedFor: view?.votedFor, log, members };
     });
   }
 
@@ -58,8 +66,34 @@ export class ClusterView {
     return this.#cluster.applier(server)?.lastApplied ?? 0;
   }
 
+  /** Returns copies, because the checks and the Raft's log hold the same objects. */
   applied(server: number): unknown[] {
-    return this.#cluster.logs.upTo(server, this.lastApplied(server)).slice(1);
+    const commands = this.#cluster.logs.upTo(server, this.lastApplied(server)).slice(1);
+    return commands.map((each) => (typeof each === "object" ? copyOverWire(each) : each));
+  }
+
+  /** Records that a rule has kept a message between two servers from arriving. */
+  messageBlocked(rule: object, from: number, to: number): void {
+    const [sender, recipient] = [this.role(from), this.role(to)];
+    if (!sender || !recipient || sender.term === recipient.term) return;
+    const [behind, ahead] = sender.term < recipient.term ? [sender, to] : [recipient, from];
+    if (!behind.isLeader) return;
+    const times = this.#hiddenSinceMs.get(rule) ?? new Map<string, number>();
+    const key = `${behind.term} ${ahead}`;
+    if (!times.has(key)) times.set(key, this.#cluster.simulation.nowMs);
+    this.#hiddenSinceMs.set(rule, times);
+  }
+
+  ruleStopped(rule: object): void {
+    this.#hiddenSinceMs.delete(rule);
+  }
+
+  /** Whether a rule keeps the leader of a term from learning of a server's later term. */
+  #isHidden(term: number, server: number): boolean {
+    const latestMs = this.#cluster.simulation.nowMs - learnsTermMs;
+    return [...this.#hiddenSinceMs.values()].some(
+      (times) => (times.get(`${term} ${server}`) ?? Infinity) <= latestMs,
+    );
   }
 
   /** The members that a server can exchange messages with, including itself. */
@@ -89,7 +123,7 @@ export class ClusterView {
   leads(server: number): boolean {
     const role = this.role(server);
     if (!role?.isLeader) return false;
-    const reached = this.reachedBy(server);
+    const reached = this.reachedBy(server).filter((other) => !this.#isHidden(role.term, other));
     const isBehind = (other: number) => this.role(other)!.term <= role.term;
     return this.isMajority(server, reached) && reached.every(isBehind);
   }

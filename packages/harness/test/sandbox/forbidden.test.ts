@@ -17,7 +17,6 @@ const globalCalls: Record<string, () => unknown> = {
   "new WebSocket()": () => new WebSocket("ws://127.0.0.1"),
   "new MessageChannel()": () => new MessageChannel(),
   "new BroadcastChannel()": () => new BroadcastChannel("x"),
-  "new Response()": () => new Response("x"),
   "new File()": () => new File([], "x"),
   "new PerformanceMark()": () => Reflect.construct(PerformanceMark, ["x"]),
   "Atomics.wait()": () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1),
@@ -133,28 +132,28 @@ describe("while a module is loaded, a forbidden call", () => {
     const { value, error } = await runServer(({ ambient }) =>
       ambient.evaluate(() => {
         try {
-          return new Response("");
+          return new MessageChannel();
         } catch (thrown) {
           return String(thrown);
         }
       }),
     );
     expect(error).toBeUndefined();
-    expect(value).toContain("called new Response(): ");
+    expect(value).toContain("called new MessageChannel(): ");
   });
 
   test("ends the loading if nothing catches it", async () => {
     await withAmbient(({ evaluate }) => {
-      expect(() => evaluate(() => new Response(""))).toThrow("called new Response(): ");
+      expect(() => evaluate(() => new MessageChannel())).toThrow("called new MessageChannel(): ");
     });
   });
 
   test("fails the run again afterwards, even if it is caught", async () => {
     const failure = await failureOf(({ ambient }) => {
       ambient.evaluate(() => {});
-      expect(() => new Response("")).toThrow();
+      expect(() => new MessageChannel()).toThrow();
     });
-    expect(failure?.message).toContain("S0 called new Response(): ");
+    expect(failure?.message).toContain("S0 called new MessageChannel(): ");
   });
 });
 

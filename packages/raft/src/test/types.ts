@@ -1,5 +1,5 @@
 /** The types of `raft-stress/test`. docs/writing-tests.md is the guide. */
-import type { Members, RaftReply, RaftRequest } from "../api.ts";
+import type { Members, RaftReply, RaftRequest, RaftView } from "../api.ts";
 
 /** What only some Rafts support. */
 export type Feature = "snapshots" | "membership" | "reads" | "transfers";
@@ -19,6 +19,11 @@ export type TestFunction<Node = unknown> = (cluster: Cluster<Node>) => Promise<v
 export interface Test {
   <Node = unknown>(name: string, run: TestFunction<Node>): void;
   <Node = unknown>(name: string, options: TestOptions, run: TestFunction<Node>): void;
+}
+
+export interface TestApi extends Test {
+  /** Declares a test that does not run. Every report names it. */
+  readonly skip: Test;
 }
 
 /** One server, or several. Servers are numbered from 0, as S0, S1 and so on in the reports. */
@@ -45,13 +50,13 @@ export interface Cluster<Node = unknown> {
   /** Virtual milliseconds since the start of the run. */
   now(): number;
   sleep(ms: number): Promise<void>;
-  /** Waits for a condition, which is checked after every event. */
-  until(condition: () => boolean, options?: WaitOptions): Promise<void>;
+  /** Waits for a condition, which is checked after every event. Undefined counts as false. */
+  until(condition: () => boolean | undefined, options?: WaitOptions): Promise<void>;
   /**
    * Starts a concurrent task. If it throws, the run fails. When the test function returns, `signal`
    * is aborted, and the run waits for the task to return.
    */
-  background<T>(task: (signal: TaskSignal) => Promise<T>): Promise<T>;
+  background<T>(task: (signal: Signal) => Promise<T>): Promise<T>;
   /** Names the part of the test that begins now, for the log and the report of a failure. */
   step(description: string): void;
 
@@ -85,7 +90,7 @@ export interface Cluster<Node = unknown> {
   running(): number[];
   /** The state of a server; undefined while it is down. */
   state(server: number): ServerState | undefined;
-  /** The commands in a server's state machine. The one with index 1 is first. */
+  /** A copy of the commands in a server's state machine. The one with index 1 is first. */
   applied(server: number): unknown[];
   /**
    * The `node` that a running server has passed to `adapter.raft()`, or else the result of its
@@ -105,8 +110,8 @@ export interface Cluster<Node = unknown> {
   // ---- Faults ----
 
   /**
-   * Replaces the partition: servers reach only their own group. Those in no group form another one.
-   * Messages in flight between groups are lost.
+   * Replaces the partition and all cuts: servers reach only their own group. Those in no group form
+   * another one. Messages in flight between groups are lost.
    */
   partition(...groups: Servers[]): void;
   /** Also cuts the links from some servers to others, in that direction only. */
@@ -122,12 +127,14 @@ export interface Cluster<Node = unknown> {
   /** Stops servers from running, as SIGSTOP does. Their clocks go on, and messages queue up. */
   pause(servers: Servers): void;
   resume(servers: Servers): void;
+  /** Sets the speed of clocks and timers, from 0.001 to 10; 1 is normal. A restart keeps it. */
+  setClockRate(servers: Servers, rate: number): void;
   /**
    * Runs a workload under a random mix of the faults of part X, by default for 10 s. Then it ends
    * all faults, aborts `signal` and waits for the workload to return.
    */
   randomFaults(
-    workload: (signal: TaskSignal) => Promise<void>,
+    workload: (signal: Signal) => Promise<void>,
     options?: { readonly durationMs?: number },
   ): Promise<void>;
 
@@ -143,11 +150,23 @@ export interface Cluster<Node = unknown> {
 
   /** Makes a server take a snapshot of all that it has applied. */
   snapshot(server: number): Promise<void>;
-  /** Changes the membership, in as many steps as the Raft needs, until the leader uses it. */
+  /**
+   * Changes the membership, in as many steps as the Raft needs. Returns when the leader uses it, or
+   * with `committed` when it is also committed.
+   */
   changeMembers(
     voters: readonly number[],
-    options?: WaitOptions & { readonly learners?: readonly number[] },
+    options?: WaitOptions & { readonly learners?: readonly number[]; readonly committed?: boolean },
   ): Promise<void>;
+  /**
+   * Asks one server, once, to change the membership, without waiting for agreement. Returns false
+   * if it refuses or is down.
+   */
+  tryChangeMembers(
+    server: number,
+    voters: readonly number[],
+    options?: { readonly learners?: readonly number[] },
+  ): Promise<boolean>;
   /**
    * Makes a linearizable read of a server's state machine; a stale one fails the run. Returns
    * undefined if the server refuses, crashes or does not answer in time.
@@ -164,13 +183,16 @@ export interface Cluster<Node = unknown> {
    * The summary reports it if this is true in no run of the test. A function is checked after every
    * event.
    */
-  sometimes(name: string, condition: boolean | (() => boolean)): void;
+  sometimes(name: string, condition: boolean | (() => boolean | undefined)): void;
 }
 
 /** Tells a task when to return: `while (!signal.aborted) { ... }`. */
 export interface TaskSignal {
   readonly aborted: boolean;
 }
+
+/** An `AbortSignal`, whose type exists only in a project with the types of Node or the DOM. */
+type Signal = typeof globalThis extends { AbortSignal: { prototype: infer S } } ? S : TaskSignal;
 
 export interface Random {
   /** In [0, 1). */
@@ -191,6 +213,10 @@ export interface Proposal {
 export interface ServerState {
   readonly term: number;
   readonly isLeader: boolean;
+  /** Without `inspect()` or an adapter, only a leader's role is known. */
+  readonly role?: RaftView["role"] | undefined;
+  /** The vote in this term. Undefined if there is none, or without `inspect()` or an adapter. */
+  readonly votedFor?: number | undefined;
   /** The Raft's log. Undefined if it has no `inspect()`; with an adapter it always has. */
   readonly log: LogState | undefined;
   /** The membership that the server uses, if the Raft reports it. */
@@ -213,7 +239,7 @@ export interface LogState {
 export type Message = {
   readonly from: number;
   readonly to: number;
-  /** The message as the Raft sent it. Do not change it. */
+  /** A frozen copy of the message as the Raft sent it. */
   readonly payload: unknown;
 } & (RaftRequest | RaftReply | { readonly type: "Other" | "Unknown"; readonly term?: undefined });
 
