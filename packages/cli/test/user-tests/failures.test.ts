@@ -219,6 +219,9 @@ const withoutEffect: Cases = {
 };
 
 const passing = {
+  "random faults that start at any microsecond":
+    "for (let i = 0; i < 60; i++) { await c.sleep(0.189); " +
+    "await c.randomFaults(async () => {}, { durationMs: 100 }); }",
   "functions as callbacks":
     "c.servers.forEach(c.pause); new Set(c.servers).forEach(c.resume); " +
     "Array.from(c.servers, c.state); c.partition([0]); await c.leader().then(c.heal); " +

@@ -58,7 +58,8 @@ export class FaultPhase {
   /** Sleeps for `delayMs`, or until the end of the phase if that comes first. */
   async sleep(delayMs: number): Promise<void> {
     const remainingMs = this.endMs - this.lab.simulation.nowMs;
-    if (remainingMs > 0) await this.lab.sleep(Math.min(delayMs, remainingMs));
+    // A rounding error can leave less than a microsecond, and a sleep for that would take no time.
+    if (remainingMs > 0) await this.lab.sleep(Math.min(delayMs, Math.max(remainingMs, 0.001)));
   }
 
   /** Starts a background task. It must return soon after the end of the phase. */
