@@ -1,6 +1,6 @@
 // Bundles each program into one file, and keeps V8's compiled code of the larger ones beside: see
 // src/bundles.ts. Part of the build, after tsc.
-import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { setFlagsFromString } from "node:v8";
@@ -118,6 +118,19 @@ writeFileSync(
   `${dist}stress.d.cts`,
   `/// <reference path="../modules.d.ts" />\n${types}${functions}export {};\n`,
 );
+
+// For the same reason, CommonJS projects get a copy of the other types.
+for (const owner of ["raft", "kv"]) {
+  const names = readdirSync(`${packages}${owner}/dist`, { recursive: true });
+  for (const name of names.filter((each) => each.endsWith(".d.ts"))) {
+    const copy = `${dist}commonjs/${owner}/${name.replace(/ts$/, "cts")}`;
+    const text = readFileSync(`${packages}${owner}/dist/${name}`, "utf8")
+      .replace(/"(\.[^"]*)\.[jt]s"/g, '"$1.cjs"')
+      .replaceAll('"@raft-stress/', '"raft-stress/');
+    mkdirSync(dirname(copy), { recursive: true });
+    writeFileSync(copy, text);
+  }
+}
 
 // Source of ASCII characters alone loads several times as fast. esbuild leaves others in comments
 // and regular expressions.

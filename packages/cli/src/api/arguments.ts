@@ -1,3 +1,11 @@
+import { nearestNames } from "../options/nearest.ts";
+import {
+  environmentName,
+  longName,
+  type OptionName,
+  optionNames,
+  optionTable,
+} from "../options/table.ts";
 import type { StressOptions } from "./types.ts";
 
 /**
@@ -22,17 +30,38 @@ export function commandLineOf(options: StressOptions) {
   const variables: Record<string, string> = { RAFT_STRESS_WATCH: "false" };
   // An empty list, as from a glob that matches nothing, would select the default tests.
   for (const [name, value] of Object.entries({ select, ...others }))
-    if (Array.isArray(value) && value.length === 0 && ["select", "tests"].includes(name))
+    if (
+      Array.isArray(value) &&
+      value.length === 0 &&
+      ["select", "tests", "schedules"].includes(name)
+    )
       throw new TypeError(`stress() got an empty list for ${name}: it would run other tests`);
   for (const [name, value] of Object.entries({ quiet, ...others })) {
-    if (value === undefined) continue;
-    if (reservedOptions.some((reserved) => reserved === name))
-      throw new TypeError(`stress() has no option ${name}: it needs the results of one command`);
-    const flagName = name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+    checkOption(name, value);
+    const isEmpty = Array.isArray(value) && value.length === 0;
+    if (isEmpty && name === "workloads") args.push("--workloads=none");
+    if (value === undefined || isEmpty) continue;
     // Disabling a boolean option or setting a count requires an environment variable.
-    if (value === false || name === "verbose")
-      variables[`RAFT_STRESS_${flagName.replaceAll("-", "_").toUpperCase()}`] = String(value);
-    else args.push(value === true ? `--${flagName}` : `--${flagName}=${value}`);
+    if (value === false || name === "verbose") variables[environmentName(name)] = String(value);
+    else args.push(`--${longName(name)}${value === true ? "" : `=${value}`}`);
   }
   return { args: patterns.length === 0 ? args : [...args, "--", ...patterns], variables };
+}
+
+/** Checks what the command cannot, because it gets every value as text. */
+function checkOption(name: string, value: unknown): asserts name is OptionName {
+  const known = optionNames.find((each) => each === name);
+  if (known === undefined) {
+    const nearest = nearestNames(name, [...optionNames, "select", "cwd", "env", "signal"]);
+    throw new TypeError(`stress() has no option ${name}; nearest: ${nearest.join(", ")}`);
+  }
+  if (value === undefined) return;
+  if (reservedOptions.some((reserved) => reserved === name))
+    throw new TypeError(`stress() has no option ${name}: it needs the results of one command`);
+  const { argument, bare, expected } = optionTable[known];
+  const isValid =
+    typeof value === "boolean"
+      ? argument === undefined || (value && bare !== undefined)
+      : [value].flat().every((each) => typeof each === "string" || typeof each === "number");
+  if (!isValid) throw new TypeError(`stress() needs ${expected} as ${name}, got ${String(value)}`);
 }

@@ -10,14 +10,28 @@ type Line =
 
 type FailedRunLine = Omit<StressFailure, "count" | "accepted"> & {
   readonly type: "run";
-  readonly accepted?: true;
+  readonly failedCases?: readonly (FailureFields & { readonly test: string })[];
+  /** The other causes of the same run. */
+  readonly further?: readonly FailureFields[];
 };
+
+type FailureFields = Pick<StressFailure, "cause" | "id" | "reason">;
+type FailureKey = Pick<StressFailure, "test" | "case" | "cause">;
+
+interface CauseFields extends FailureFields, Pick<StressFailure, "seed" | "log" | "replay"> {
+  readonly tests: readonly (Omit<FailureKey, "cause"> & { readonly failed: number })[];
+}
+
+const keyOf = (failure: FailureKey) => JSON.stringify([failure.test, failure.case, failure.cause]);
 
 interface SummaryLine extends Partial<Pick<StressResult, "unreached" | "shortfalls">> {
   readonly type: "summary";
   readonly passed: number;
   readonly failed: number;
   readonly qualifications: StressResult["qualifications"];
+  readonly causes?: readonly CauseFields[];
+  readonly accepted?: readonly FailureKey[];
+  readonly skippedTests?: readonly string[];
   readonly unsupported?: readonly string[];
   readonly tests: readonly TestFields[];
 }
@@ -48,7 +62,7 @@ export class ResultReader {
     if (line?.type === "start") this.#start = line;
     else if (line?.type === "summary") this.#summary = line;
     else if (line?.type === "run" && line.outcome !== "pass" && line.outcome !== "skip")
-      this.#addFailure(line);
+      this.#addRun(line);
   }
 
   /** Whether the command ran without any code from the user. */
@@ -56,20 +70,51 @@ export class ResultReader {
     return this.#start?.raft === "built-in";
   }
 
-  #addFailure(line: FailedRunLine): void {
-    const { test, cause, outcome, reason, seed, replay, accepted = false } = line;
-    const log = line.log && resolve(this.#directory, line.log);
-    const key = JSON.stringify([test, cause]);
-    const first = { test, cause, count: 0, outcome, reason, seed, accepted, log, replay };
-    const known = this.#failures.get(key) ?? first;
-    this.#failures.set(key, { ...known, count: known.count + 1 });
+  #addRun(line: FailedRunLine): void {
+    const { test, further = [], failedCases = [] } = line;
+    const cases = failedCases.map((each) => ({ ...each, test, case: each.test }));
+    for (const failure of [{}, ...further, ...cases]) {
+      const first = this.#failureOf({ ...line, ...failure }, 0);
+      const known = this.#failures.get(keyOf(first)) ?? first;
+      this.#failures.set(keyOf(first), { ...known, count: known.count + 1 });
+    }
+  }
+
+  #failureOf(run: Omit<StressFailure, "count" | "accepted">, count: number): StressFailure {
+    const { test, cause, id, outcome, reason, seed, replay } = run;
+    const log = run.log && resolve(this.#directory, run.log);
+    const details = { outcome, reason, seed, accepted: false, log, replay };
+    return { test, case: run.case, cause, id, count, ...details };
+  }
+
+  #allFailures({ causes = [], accepted = [] }: SummaryLine): StressFailure[] {
+    const counted = causes.flatMap((cause) =>
+      cause.tests.map((test) =>
+        this.#failureOf({ ...cause, ...test, outcome: "fail" }, test.failed),
+      ),
+    );
+    const acceptedKeys = new Set(accepted.map(keyOf));
+    const countedKeys = new Set([...counted.map(keyOf), ...acceptedKeys]);
+    const all = [...this.#failures.values()];
+    // A command's own failure is not counted if the tests of its runner explain it.
+    const runners = new Set(all.flatMap((each) => (each.case === undefined ? [] : each.test)));
+    const seen = all
+      .filter((each) => each.case || !runners.has(each.test) || countedKeys.has(keyOf(each)))
+      .map((each) => ({ ...each, accepted: acceptedKeys.has(keyOf(each)) }));
+    // Runs before `resume` have no lines. For a lab, the summary omits the line of a cause.
+    const isSeen = (one: FailureKey) =>
+      seen.some(
+        (each) =>
+          each.test === one.test && each.case === one.case && each.cause.endsWith(one.cause),
+      );
+    return [...seen, ...counted.filter((each) => !isSeen(each))];
   }
 
   /** Returns undefined if the command ended without a summary. */
   result(status: number, report: string): StressResult | undefined {
     if (this.#summary === undefined) return undefined;
     const { passed, failed, tests, qualifications } = this.#summary;
-    const { unsupported = [], unreached = [], shortfalls = [] } = this.#summary;
+    const { unsupported = [], skippedTests = [], unreached = [], shortfalls = [] } = this.#summary;
     const rows = tests.flatMap((test) => test.cases ?? test);
     const skipped = rows.filter(({ total, skipped = 0 }) => total === 0 && skipped > 0);
     return {
@@ -78,8 +123,8 @@ export class ResultReader {
       passed,
       failed,
       tests: tests.map(({ test, total, failed }) => ({ name: test, runs: total, failed })),
-      failures: [...this.#failures.values()],
-      skipped: [...unsupported, ...skipped.map(({ test }) => test)],
+      failures: this.#allFailures(this.#summary),
+      skipped: [...unsupported, ...skippedTests, ...skipped.map(({ test }) => test)],
       flaky: rows.filter(({ flaky = 0 }) => flaky > 0).map(({ test }) => test),
       unreached,
       qualifications,

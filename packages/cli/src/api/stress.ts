@@ -57,7 +57,8 @@ function headline(status: number, result: StressResult | undefined): string {
   const failure = result?.failures.find(({ accepted }) => !accepted);
   if (failure !== undefined) {
     const { passed, failed } = result!;
-    return `${failed} of ${passed + failed} runs failed; ${failure.test}: ${failure.cause}`;
+    const name = failure.case ?? failure.test;
+    return `${failed} of ${passed + failed} runs failed; ${name}: ${failure.cause}`;
   }
   return result?.shortfalls[0]?.split("\n")[0] ?? `raft-stress ended with status ${status}`;
 }
@@ -74,7 +75,9 @@ async function runCommand(options: StressOptions) {
   // any tests.
   const env = { ...process.env, NODE_TEST_CONTEXT: undefined, ...options.env, ...variables };
   const program = fileURLToPath(new URL("child.js", import.meta.url));
-  const child = spawn(process.execPath, [program, ...args], {
+  // The simulator needs Node, whichever runtime runs the caller.
+  const node = process.versions.bun || process.versions.deno ? "node" : process.execPath;
+  const child = spawn(node, [program, ...args], {
     cwd,
     env,
     stdio: ["ignore", "pipe", "pipe", "ipc"],

@@ -115,7 +115,7 @@ export interface StressResult {
   readonly passed: number;
   readonly failed: number;
   readonly tests: readonly StressTest[];
-  /** One entry for each combination of test and cause. */
+  /** One entry for each combination of test, case and cause. */
   readonly failures: readonly StressFailure[];
   /** The selected tests that did not run: they skipped themselves, or the Raft lacks a feature. */
   readonly skipped: readonly string[];
@@ -147,6 +147,12 @@ export interface StressTest {
 
 export interface StressFailure {
   readonly test: string;
+  /** With `exec`, the test that its runner has reported. `test` then names the command. */
+  readonly case?: string | undefined;
+  /** What accepted failures and the history compare; see docs/accepted-failures.md. */
+  readonly id?:
+    | Readonly<Partial<Record<"check" | "component" | "location" | "message", string>>>
+    | undefined;
   /** The normalised failure message, which is identical for all runs that fail in this way. */
   readonly cause: string;
   /** The number of runs that failed in this way. The other fields describe the first such run. */

@@ -3,16 +3,9 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { beforeAll, expect, it } from "vitest";
-import { environment } from "../support/command.ts";
+import { npmEnvironment as env } from "../support/npm.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
-
-/** npm reads settings from the environment, and `npm test` writes its own there. */
-const withoutNpm = Object.fromEntries(
-  Object.keys(process.env).flatMap((name) => (/^npm_/i.test(name) ? [[name, undefined]] : [])),
-);
-const { NODE_EXTRA_CA_CERTS } = process.env;
-const env = { ...environment, ...withoutNpm, NODE_EXTRA_CA_CERTS, NO_COLOR: "1" };
 
 const cases = `
   test("good", () => stress({ tests: "raft.ts", select: "good", iter: 2 }));
@@ -38,7 +31,21 @@ const files = {
   "types.mts": `import { test } from "raft-stress/test"; import { stress } from "raft-stress";
     test<{ term: number }>("t", async (cluster) => void cluster.node(0).trem);
     const passed: number = (await stress({ iter: "many" })).passed;`,
-  "types.cts": 'import { type StressResult, StressError } from "raft-stress"; StressError.name;',
+  "types.cts": `import { type StressResult, StressError } from "raft-stress"; StressError.name;
+    import { test } from "raft-stress/test"; import { makeRaft } from "raft-stress/raft";
+    import { createAdapter } from "raft-stress/raft/adapter"; import * as kv from "raft-stress/kv";
+    import type { Raft } from "raft-stress/raft/api";
+    import type { KvModule } from "raft-stress/kv/api";
+    test.skip("t", (cluster) => cluster.until(() => cluster.state(0)?.isLeader));
+    // @ts-expect-error
+    test("t", (cluster) => cluster.crash(0, 1));`,
+  "signal.ts": `import { test } from "raft-stress/test";
+    test("t", (cluster) => cluster.background(async (signal) => signal.throwIfAborted()));`,
+  "expect.ts": `import { test } from "raft-stress/test"; import { expect } from "expect";
+    test("t", async (cluster) => {
+      expect(await cluster.commit("a")).toBe(1);
+      await cluster.call(0, (raft) => expect(raft.getState().term).toBeGreaterThan(0));
+    });`,
 };
 const cwd = join(
   project(Object.fromEntries(Object.entries(files).map(([name, text]) => [`a b/${name}`, text]))),
@@ -49,10 +56,14 @@ beforeAll(async () => {
   const packages = project({});
   await execa("npm", ["pack", "--pack-destination", packages], { cwd: fileOf("."), env });
   const packed = join(packages, readdirSync(packages)[0]!);
-  await execa("npm", ["install", "--prefer-offline", "--no-audit", packed, "jest@30"], {
-    cwd,
-    env,
-  });
+  await execa(
+    "npm",
+    ["install", "--prefer-offline", "--no-audit", packed, "jest@30", "typescript@5"],
+    {
+      cwd,
+      env,
+    },
+  );
 });
 
 const node = (...args: string[]) =>
@@ -87,4 +98,25 @@ it("has types, which need no other package", async () => {
     expect.stringMatching(/^types\.mts\(2,.*Property 'trem' does not exist/),
     expect.stringMatching(/^types\.mts\(3,.*'string' is not assignable to type 'number/),
   ]);
+});
+
+it.for(["commonjs", "nodenext", "preserve"])(
+  "has types for TypeScript 5 and %s",
+  async (module) => {
+    const flags = `--noEmit --strict --target es2022 --types raft-stress --module ${module}`;
+    const tsc = "node_modules/typescript/bin/tsc";
+    const { all } = await node(
+      tsc,
+      ...flags.split(" "),
+      "--skipDefaultLibCheck",
+      "types.cts",
+      "signal.ts",
+    );
+    expect(all).toBe("");
+  },
+);
+
+it("a test can use Jest's expect", async () => {
+  const command = "node_modules/raft-stress/packages/cli/bin/raft-stress.mjs";
+  expect((await node(command, "--tests", "expect.ts", "-n", "20")).all).toContain("20 passed, 0 f");
 });

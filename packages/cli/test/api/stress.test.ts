@@ -4,7 +4,7 @@ import { commandLineOf, type reservedOptions } from "../../src/api/arguments.ts"
 import { ResultReader } from "../../src/api/results.ts";
 import type { CommandOptions } from "../../src/api/types.ts";
 import type { OptionName } from "../../src/options/table.ts";
-import { fixtures } from "../support/command.ts";
+import { fixtures, start } from "../support/command.ts";
 import { project } from "../support/project.ts";
 import { StressError, stress } from "../support/stress.ts";
 import { imports } from "../support/user-tests.ts";
@@ -25,10 +25,18 @@ describe("the options of stress()", () => {
     });
   });
 
+  it("can be empty lists", () => {
+    const { args } = commandLineOf({ skipInvariants: [], tags: [], workloads: [] });
+    expect(args.slice(2)).toEqual(["--quiet", "--workloads=none"]);
+  });
+
   it.for([
     ["2A", "needs an object of options"],
     [{ select: [] }, "an empty list for select"],
     [{ tests: [] }, "an empty list for tests"],
+    [{ reprot: false }, "has no option reprot; nearest: report"],
+    [{ output: false }, "needs the path of a directory as output, got false"],
+    [{ raft: null }, "as raft, got null"],
     [{ watch: true }, "has no option watch"],
   ])("cannot be %j", ([options, message]) => {
     expect(() => commandLineOf(options as object)).toThrow(message as string);
@@ -45,6 +53,15 @@ it("the result names the skipped and the flaky tests of a runner", () => {
   reader.add("a line of the configuration file");
   reader.add(JSON.stringify({ type: "summary", passed: 2, failed: 0, tests }));
   expect(reader.result(0, "")).toMatchObject({ flaky: ["a"], skipped: ["b"] });
+});
+
+it("the result has all causes of a run, and those of the runs before a resume", () => {
+  const reader = new ResultReader(".");
+  const run = { type: "run", test: "t", outcome: "fail", cause: "t_test.go:1: a" };
+  const causes = ["a", "b", "c"].map((cause) => ({ cause, tests: [{ test: "t", failed: 1 }] }));
+  reader.add(JSON.stringify({ ...run, further: [{ cause: "b" }] }));
+  reader.add(JSON.stringify({ type: "summary", causes, tests: [] }));
+  expect(reader.result(1, "")!.failures.map(({ cause }) => cause)).toEqual([run.cause, "b", "c"]);
 });
 
 describe("stress()", () => {
@@ -75,12 +92,36 @@ describe("stress()", () => {
     ]);
   });
 
+  it("returns each failed test of a runner, accepted or not", { tags: "ci" }, async () => {
+    const failed = (name: string) =>
+      `<testcase name="${name}"><failure message="no ${name}"/></testcase>`;
+    const cwd = project({
+      "a.xml": `<testsuite>${failed("a")}</testsuite>`,
+      "ab.xml": `<testsuite>${failed("a")}${failed("b")}</testsuite>`,
+      "run.cjs": 'require("fs").copyFileSync(process.env.XML, process.argv[2]); process.exit(1);',
+    });
+    const run = (XML: string) =>
+      stress({
+        cwd,
+        exec: "node run.cjs {junit}",
+        env: { XML },
+        iter: 2,
+        output: `out-${XML}`,
+      }).catch(({ result }) => result);
+    await run("a.xml");
+    await start(["accept", "out-a.xml", "--reason", "known"], { cwd });
+    expect((await run("ab.xml")).failures).toMatchObject([
+      { case: "a", id: { message: "no a" }, count: 2, accepted: true },
+      { case: "b", id: { message: "no b" }, count: 2, accepted: false },
+    ]);
+  });
+
   it("never passes without a run", { tags: "ci" }, async () => {
     const cwd = project({ "raft-stress.config.json": '{ "dryRun": true }' });
     await expect(stress({ cwd })).rejects.toThrow(/^no test has run/);
     await expect(stress({ iter: 0 })).rejects.toThrow("--iter must be a whole number");
     await expect(stress({ select: "TestNone" })).rejects.toMatchObject({ status: 4 });
-    await expect(stress({ itr: 5 } as object)).rejects.toThrow("unknown option '--itr=5'");
+    await expect(stress({ itr: 5 } as object)).rejects.toThrow("no option itr; nearest: iter");
     await expect(stress({ cwd: "no such directory" })).rejects.toThrow("needs a directory");
   });
 });
