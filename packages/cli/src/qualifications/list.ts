@@ -1,7 +1,12 @@
 // The only code that decides what qualifies a result. Every output shows the whole list and treats
 // all kinds alike, so a new kind cannot be missing from one of them.
 import { distinct } from "../results/facts.ts";
-import { unreachedEvents, unreachedGoals, unsupportedTests } from "../results/goals.ts";
+import {
+  declaredSkips,
+  unreachedEvents,
+  unreachedGoals,
+  unsupportedTests,
+} from "../results/goals.ts";
 import {
   type Qualification,
   type QualificationKind,
@@ -57,7 +62,10 @@ const finders: Readonly<Record<QualificationKind, Finder>> = {
       "; ",
     ),
   ],
-  skippedTests,
+  skippedTests: (tally) => [
+    ...skippedTests(tally),
+    ...testList("Skipped by test.skip", declaredSkips(tally)),
+  ],
   unsupportedTests: (tally) =>
     testList("Skipped, because the Raft lacks a feature", unsupportedTests(tally)),
   flakyTests,

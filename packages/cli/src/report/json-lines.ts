@@ -6,7 +6,7 @@ import { coveredSummary } from "../qualifications/covered.ts";
 import { qualificationsOf } from "../qualifications/list.ts";
 import { lostCheckCounts } from "../qualifications/lost-checks.ts";
 import { caseName, flakyCases } from "../results/cases.ts";
-import { unreachedGoals, unsupportedTests } from "../results/goals.ts";
+import { declaredSkips, unreachedGoals, unsupportedTests } from "../results/goals.ts";
 import { qualificationKinds } from "../results/qualification.ts";
 import type { RunFinished, RunResult } from "../results/run-result.ts";
 import {
@@ -163,6 +163,7 @@ export function summaryLine(tally: Tally, ending: ClosingOptions): string {
     lostChecks: lostCheckCounts(tally),
     covered: coveredSummary(tally),
     unreached: nonEmpty(unreachedGoals(tally)),
+    skippedTests: nonEmpty(declaredSkips(tally)),
     unsupported: nonEmpty(unsupportedTests(tally)),
     assertions: assertionSummary(tally),
     ...proofsOf(tally),

@@ -1,7 +1,7 @@
 import { plainText } from "@raft-stress/harness/results";
 import { qualificationsOf } from "../qualifications/list.ts";
 import { lostCheckCounts } from "../qualifications/lost-checks.ts";
-import { unsupportedTests } from "../results/goals.ts";
+import { declaredSkips, unsupportedTests } from "../results/goals.ts";
 import {
   acceptedCauses,
   causesOf,
@@ -39,6 +39,7 @@ export function junitReport(tally: Tally, options: ClosingOptions): string {
   ];
   const cases = [
     ...rowsOf(tally).map((each) => testCase(each, errorOf(each), notesFor(each), options)),
+    ...declaredSkips(tally).map((name) => skippedCase(caseStart("user", name, 0))),
     ...unsupportedTests(tally).map((name) => skippedCase(caseStart("unsupported", name, 0))),
     ...errors
       .filter(({ tests }) => tests === undefined)

@@ -22,6 +22,7 @@ import type { QualificationKind } from "./qualification.ts";
  * - `ownFault`: like `fault`, for a fault that the test specifically targets.
  * - `goal`: the message shown if no run of a test reaches the goal `key`, such as a `sometimes`.
  *   `runs` counts those that did.
+ * - `skipped`: the name of a selected test that is declared with `test.skip`.
  * - `unsupported`: the name of a selected test that was skipped, because the Raft lacks a feature.
  * - `operations`: the name of a workload. `runs` counts its operations with the outcome in `key`.
  * - `assertion`: the location of the assertion `key`. `runs` counts the runs that satisfied it.
@@ -53,6 +54,7 @@ export type FactKind =
   | "fault"
   | "ownFault"
   | "goal"
+  | "skipped"
   | "unsupported"
   | "operations"
   | "assertion"

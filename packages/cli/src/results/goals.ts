@@ -32,8 +32,13 @@ export function unreachedEvents({ test, total, failed, coverage }: TestTally) {
 }
 
 /** Returns the selected tests that were skipped, because the Raft lacks a feature. */
-export function unsupportedTests({ tests, facts }: Tally): readonly string[] {
-  // After --resume, the Raft may have gained the feature.
-  const names = facts.of("unsupported").map(({ text }) => text);
+export const unsupportedTests = (tally: Tally) => leftOut(tally, "unsupported");
+
+/** Returns the selected tests that are declared with `test.skip`. */
+export const declaredSkips = (tally: Tally) => leftOut(tally, "skipped");
+
+function leftOut({ tests, facts }: Tally, kind: "unsupported" | "skipped"): readonly string[] {
+  // After --resume, the test may have run after all.
+  const names = facts.of(kind).map(({ text }) => text);
   return names.filter((name) => !tests.some(({ test }) => test.name === name));
 }

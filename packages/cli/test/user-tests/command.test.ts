@@ -61,6 +61,12 @@ describe("selection", () => {
   it("refuses a file in the place of a name, as after a shell has expanded a glob", async () => {
     const { stderr } = await run("--tests", "t.ts", "more/t.ts");
     expect(stderr).toContain("no test matches 'more/t.ts': write --tests before each test file");
+    const matching = await withTests(other.replace("other", "puts outs")).run(
+      "--tests",
+      "t.ts",
+      "o.ts",
+    );
+    expect(matching.stderr).toContain("no test matches 'o.ts'");
   });
 
   it("is shown by list and --dry-run", async () => {
@@ -107,6 +113,12 @@ describe("a failed assertion", () => {
     expect((await run("replay", log)).stdout).toContain("The same run as in the log");
     expect((await run("logs", log)).stdout).toContain("Test: two commands");
     expect((await run("replay", log, "--step")).stdout).toContain("t.ts:4");
+  });
+
+  it("has a log with the name of its test, in any script and of any length", async () => {
+    const { cwd, run } = withTests(failing.replace("two commands", `я/${"选".repeat(90)}`));
+    await run("--tests", "t.ts", "-n", "1", "-o", "out");
+    expect(logsIn(join(cwd, "out"))).toEqual([`я_${"选".repeat(65)}_0.log`]);
   });
 
   it("of chai is shown at the user's line, too", async () => {
@@ -181,8 +193,20 @@ test("reads", { needs: ["reads"] }, async () => {});`;
     expect(stderr).toContain("\nSkipped, because the Raft lacks a feature: reads\n");
     expect(summaryOf(stdout).unsupported).toEqual(["reads"]);
     expect(summaryOf(stdout).unreached).toHaveLength(2);
-    expect(read("j.xml")).toMatch(/not reached in any run: .*name="reads" .*<skipped\/>/s);
+    expect(read("j.xml")).toMatch(/Not reached in any run of goals: .*name="reads" .*<skipped\/>/s);
     expect(exitCode).toBe(0);
+  });
+
+  it("includes the tests of test.skip", async () => {
+    const { run, read } = withTests(
+      `${failing.replace("test(", "test.skip(")} test("t", () => {});`,
+    );
+    const args = ["--tests", "t.ts", "--json", "-", "--junit", "j.xml", "--strict"];
+    const { stdout, stderr, exitCode } = await run(...args);
+    expect(stderr).toContain("Skipped by test.skip: two commands");
+    expect(summaryOf(stdout)).toMatchObject({ failed: 0, skippedTests: ["two commands"] });
+    expect(read("j.xml")).toMatch(/name="two commands" .*<skipped\/>/s);
+    expect([exitCode, (await run("--tests", "t.ts", "two")).exitCode]).toEqual([5, 4]);
   });
 
   it("fails the command if it is everything", async () => {

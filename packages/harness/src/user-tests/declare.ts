@@ -56,7 +56,7 @@ export function declaredTests(file: TestFile): readonly UserTest[] {
       name,
       alias: name,
       part: "",
-      title: line,
+      title: isSkipped ? `${line} (skipped)` : line,
       line,
       isSkipped,
       servers: typeof servers === "number" ? servers : servers.toSorted((a, b) => a - b),

@@ -32,7 +32,12 @@ export async function openBuiltIn(opened: OpenRequest): Promise<BuiltInSuite> {
     subject: subjectOf(opened),
     setup: pool?.setup,
     async select() {
-      const selected = await selectBuiltIn(opened, await userTestsOf(options, pool?.executor));
+      const named = await selectBuiltIn(opened, await userTestsOf(options, pool?.executor));
+      const selected = named.filter(({ isSkipped }) => !isSkipped);
+      if (selected.length === 0)
+        throw new UserError("all selected tests are declared with test.skip", exitCodes.noTest);
+      for (const { name } of named.filter(({ isSkipped }) => isSkipped))
+        opened.facts.add({ kind: "skipped", text: name, runs: 0 });
       if (pool === undefined || isBuiltIn) return selected;
       const { tests, skipReasons } = await supportedTests(pool.executor, options, selected);
       if (tests.length === 0) throw new UserError(skipReasons.join("; "), exitCodes.noTest);
