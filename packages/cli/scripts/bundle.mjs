@@ -55,7 +55,7 @@ await Promise.all([
       contents: `
         export {
           beyondTests, formatSeed, kvTests, labTests, paperTests, parseSeed, runIteration, runSeed,
-          runTest
+          runTest, TimelineRecorder
         } from "@raft-stress/harness";
         export { makeRaft, makeServiceRaft } from "@raft-stress/raft";
         export * as kv from "@raft-stress/kv";
@@ -82,7 +82,7 @@ await Promise.all([
     entryPoints: {
       "cli/dist/checkout": `${dist}remote/checkout-child.js`,
       "cli/dist/child": `${dist}workers/child.js`,
-      "cli/dist/debugged": `${dist}debug/debugged.js`,
+      "cli/dist/debugged": `${dist}workers/debugged.js`,
       "cli/dist/session": `${dist}session/child.js`,
       "cli/dist/worker": `${dist}workers/worker.js`,
       "go/dist/explain-worker": `${packages}go/dist/lab/explain/worker.js`,

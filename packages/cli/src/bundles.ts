@@ -15,6 +15,7 @@ export type Engine = Pick<
   | "runIteration"
   | "runSeed"
   | "runTest"
+  | "TimelineRecorder"
 > &
   Pick<typeof import("@raft-stress/raft"), "makeRaft" | "makeServiceRaft"> & {
     /** The built-in key/value service. */

@@ -149,6 +149,7 @@ export class GoRunner {
       directory,
       plan,
       isRecorded,
+      query: job.query,
       assertionMode: this.#options.assertions ?? "auto",
       skippedInvariants: job.skippedInvariants ?? this.#options.skippedInvariants ?? [],
       context: {

@@ -17,6 +17,7 @@ export {
   invariants as properties,
 } from "./failure/invariant-catalogue.ts";
 export {
+  isLibrary,
   registerSourceMap,
   shownPath,
   withScriptPositions,

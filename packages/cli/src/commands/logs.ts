@@ -1,26 +1,18 @@
-import { existsSync } from "node:fs";
+import { existsSync, statSync, writeFileSync } from "node:fs";
+import { eventsAround, isChosen, type ServerChoice } from "@raft-stress/harness/timeline";
 import { execa } from "execa";
 import type { Options } from "../options/table.ts";
 import { findLog, parseTrace, type TraceLine } from "../results/log-file.ts";
 import { UserError } from "../terminal/exit-codes.ts";
+import { untilInterrupted } from "../terminal/interrupt.ts";
 import { createOutput, createPaints, type Paints, sanitise } from "../terminal/output.ts";
 import { readText } from "../terminal/text-file.ts";
+import type { Question } from "../timeline/answer.ts";
 
-/** Selects the lines of a log to show. */
-interface LogFilter {
-  /** An event number. Only lines near this event are shown. */
-  readonly around?: string;
-  /** A list such as `0,2`. Only lines from these servers and from the test are shown. */
-  readonly servers?: string;
-  /** A list such as `VOTE,LEAD`. Only lines with these topics are shown. */
-  readonly topics?: string;
-}
+type GivenFlags = Partial<Readonly<Record<keyof Question | "json", string>>>;
 
 /** Width of the output to a file or a pipe. */
 const pipeColumns = 200;
-
-/** Number of events shown before and after `--around`. */
-const eventsAround = 20;
 
 /** Minimum width of a server's column. On a narrower terminal all servers share one column. */
 const minColumnWidth = 24;
@@ -28,42 +20,91 @@ const minColumnWidth = 24;
 /** Maximum number of rows for one line of the log; the rest is cut off. */
 const maxRows = 3;
 
-/** Shows the trace of a log with a column for each server. Returns the exit status. */
-export async function run(
+/** Answers a question about the run in a log. Returns the exit status. */
+export function run(
   [file]: readonly string[],
   options: Options,
-  filter: LogFilter,
+  given: GivenFlags,
 ): Promise<number> {
-  if (!existsSync(file!)) throw new UserError(`logs: there is no file '${file}'`);
-  const text = findLog(readText(file!));
+  return untilInterrupted((signal) => show(file!, options, given, signal));
+}
+
+async function show(file: string, options: Options, given: GivenFlags, signal: AbortSignal) {
+  if (!existsSync(file)) throw new UserError(`logs: there is no file '${file}'`);
+  const text = findLog(readText(file));
   if (text === undefined)
     throw new UserError(`logs: '${file}' is not the log of a run: it has no header`);
-  const lines = parseTrace(text).filter(filterOf(filter));
-  if (lines.length === 0) throw new UserError(`logs: no line of '${file}' matches`);
+  const [question, { json }] = [questionOf(given), given];
+  if (json !== undefined && existsSync(json) && statSync(json).ino === statSync(file).ino)
+    throw new UserError(`logs: --json would overwrite the log '${file}'; for stdout, use --json -`);
   const output = createOutput(options);
-  const shown = formatColumns(
-    lines,
-    output.columns ?? pipeColumns,
-    createPaints(output.colour.print),
-  ).join("\n");
-  if (process.stdout.isTTY && lines.length > (process.stdout.rows ?? 24))
+  const [width, paint] = [output.columns ?? pipeColumns, createPaints(output.colour.print)];
+  let lines = json === undefined ? formatColumns(linesInLog(text, question), width, paint) : [];
+  if (lines.length === 0) {
+    const { answer, caveats } = await import("../timeline/answer.ts");
+    const timeline = await loadTimeline(file, { ...options, json }, question, signal);
+    for (const caveat of caveats(timeline, question)) output.notify(`raft-stress: ${caveat}`);
+    lines = answer(timeline, question, { isJson: json !== undefined, width, paint });
+  }
+  const shown = lines.join("\n");
+  if (json === "-") output.printReport(shown);
+  else if (json !== undefined) writeFileSync(json, `${shown}\n`);
+  else if (process.stdout.isTTY && lines.length > (process.stdout.rows ?? 24))
     await showInPager(sanitise(shown, output.colour.print));
   else output.print(shown);
+  // The command would not wait long for a slow reader, such as a pager.
+  await new Promise((resolve) => process.stdout.write("", resolve));
   return 0;
 }
 
-function filterOf({ around, servers, topics }: LogFilter): (line: TraceLine) => boolean {
-  const event = around === undefined ? undefined : wholeNumber("--around", around, "an event");
-  const wantedServers = servers
-    ?.split(",")
-    .map((name) => wholeNumber("--servers", name.replace(/^S/i, ""), "server numbers (0,2)"));
-  const wantedTopics = topics?.toUpperCase().split(",");
-  return (line) =>
-    (event === undefined || Math.abs((line.event ?? Infinity) - event) <= eventsAround) &&
-    (wantedServers === undefined ||
-      line.server === undefined ||
-      wantedServers.includes(line.server)) &&
-    (wantedTopics === undefined || wantedTopics.includes(line.topic));
+async function loadTimeline(
+  file: string,
+  options: Options,
+  { state: _, ...query }: Question,
+  signal: AbortSignal,
+) {
+  const { logRequest, readHeader } = await import("../replay/log-request.ts");
+  const { openRequest } = await import("../session/open-session.ts");
+  const { timelineOfLog } = await import("../timeline/of-log.ts");
+  const header = readHeader(file);
+  const opened = await openRequest(await logRequest(header, options, {}));
+  return timelineOfLog(header, opened, query, signal);
+}
+
+/** Returns none if the log does not hold the answer. */
+function linesInLog(log: string, question: Question): readonly TraceLine[] {
+  const { field, state, grep, around, servers, topics } = question;
+  if ((field ?? state ?? grep) !== undefined) return [];
+  return parseTrace(log).filter(
+    (line) =>
+      (around === undefined || Math.abs((line.event ?? Infinity) - around) <= eventsAround) &&
+      (line.server === undefined || isChosen(servers, line)) &&
+      (topics?.includes(line.topic) ?? true),
+  );
+}
+
+function questionOf({ field, state, grep, around, servers, topics }: GivenFlags): Question {
+  if (field?.trim() === "" || grep === "")
+    throw new UserError(
+      `logs: ${grep === "" ? "--grep needs a text" : "--field needs a name"}, got none`,
+    );
+  const eventOf = (option: string, text: string | undefined) =>
+    text === undefined ? undefined : wholeNumber(option, text.replace(/^#/, ""), "an event");
+  return {
+    field,
+    grep,
+    state: eventOf("--state", state),
+    around: eventOf("--around", around),
+    servers: servers?.split(",").map(serverChoice),
+    topics: topics?.toUpperCase().split(","),
+  };
+}
+
+/** Parses `2`, `S2`, `100/S2` for a server of one group, or `100/` for all of them. */
+function serverChoice(text: string): ServerChoice {
+  const [, group, name] = /^(?:(\w+)\/)?S?(.*)$/is.exec(text)!;
+  if (group !== undefined && name === "") return { group };
+  return { group, server: wholeNumber("--servers", name!, "server numbers (0,2)") };
 }
 
 function wholeNumber(option: string, text: string, expected: string): number {

@@ -5,16 +5,16 @@ import { basename, join } from "node:path";
 import { type BreakPoint, type CompiledTests, type GoJob, isTesterFile } from "@raft-stress/go";
 import type { RunFailure } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
+import { placesOf } from "@raft-stress/harness/timeline";
 import { execa } from "execa";
-import { variationOf } from "../options/table.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { openRequest } from "../session/open-session.ts";
 import { openGo } from "../suites/go/go-suite.ts";
-import { timeoutOf } from "../suites/go/virtual-runs.ts";
 import type { SessionRequest } from "../suites/request.ts";
 import type { Suite } from "../suites/suite.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { untilInterrupted } from "../terminal/interrupt.ts";
+import { type Repeat, recording, repeater, timelineOf } from "../timeline/record-go.ts";
 import { type DebugOptions, parseBreakAt, sourceLines } from "./break-at.ts";
 import { Delve, type DelveFrame } from "./delve.ts";
 
@@ -44,6 +44,8 @@ export async function debugGo(
   const results: RunResult[] = [];
   const status = await replay({
     ...request,
+    // A search would find another run than the one to debug.
+    options: { ...request.options, explainBudget: 0, report: false },
     comment(run, ...rest) {
       results.push(run.result);
       return request.comment?.(run, ...rest);
@@ -71,28 +73,15 @@ export async function debugGo(
 
 async function stopInDelve(
   { goRuns, opened }: Suite,
-  { job, failure, onFastMachine = false, traceHash }: RunResult,
+  result: RunResult,
   event: number | undefined,
   cancelSignal: AbortSignal,
 ): Promise<void> {
   if (goRuns?.tests.engine !== "native") throw new UserError(needsNative);
   const { runner, tests, scratch } = goRuns;
-  const plan = opened.options.plan ?? (await goRuns.planOf(job));
+  const { job, failure, traceHash } = result;
   const { notify } = opened.output;
-  const run = (overrides: Partial<GoJob>) => {
-    const outputFile = scratch.newDirectory().output;
-    const { options } = opened;
-    const variation = { ...variationOf(options), plan };
-    return runner.run({
-      ...job,
-      isHarsh: options.race,
-      variation,
-      machine: onFastMachine ? ("fast" as const) : undefined,
-      outputFile,
-      timeoutMs: timeoutOf(runner, job.test, options),
-      ...overrides,
-    });
-  };
+  const run = await repeater(goRuns, opened.options, result);
   if (traceHash === undefined || (await run({})).traceHash !== traceHash)
     notify("raft-stress: this run is not deterministic, so Delve may see a different run");
   let delve: Delve | undefined;
@@ -103,7 +92,8 @@ async function stopInDelve(
   const isReported = ["violation", "failed", "race"].includes(failure?.kind ?? "");
   const delivery = event === undefined ? failure?.delivery : undefined;
   const ended = run({
-    breakAt: event ?? delivery?.event ?? (isReported ? runner.kindOf(job.test).breakAt : "end"),
+    breakAt: delivery?.event ?? (isReported ? runner.kindOf(job.test).breakAt : "end"),
+    ...(event !== undefined && (await stopIn(event, run, failure))),
     async onBreak(point) {
       delve = await Delve.attach(point.pid);
       onAttached(point);
@@ -120,7 +110,7 @@ async function stopInDelve(
           : `replay: the run ended before event ${event}`,
       );
     const stop = await findUserFrame(delve!, point, tests, delivery);
-    notify(stoppedText(point, stop));
+    notify(stoppedText({ ...point, event: event ?? (tests.isLab ? point.event : 0) }, stop));
     const hasClient = process.stdin.isTTY && process.stdout.isTTY;
     notify(attachText(delve!.address, stop.frameIndex, hasClient));
     if (hasClient) await runClient(delve!.address, stop.frameIndex, scratch.path);
@@ -128,6 +118,39 @@ async function stopInDelve(
   } finally {
     await delve?.close();
   }
+}
+
+/**
+ * Chooses where in an event to stop: at the statement that the report shows, or else at the first
+ * that changes a field, or else at the first that was recorded.
+ */
+async function stopIn(
+  event: number,
+  run: Repeat,
+  failure: RunFailure | undefined,
+): Promise<Partial<GoJob>> {
+  const recorded = await run(recording({ around: event }));
+  const timeline = timelineOf(recorded);
+  if (timeline === undefined) return { breakAt: event };
+  const next = timeline.entries.find((entry) => entry.event >= event);
+  if (next === undefined) throw new UserError(`replay: the run ended before event ${event}`);
+  if (recorded.cluster) return { breakAt: { atMs: next.atMs } };
+  const entries = timeline.entries.filter((entry) => entry.event === event);
+  if (entries.length === 0)
+    throw new UserError(`replay: nothing is recorded in event ${event}; the next is ${next.event}`);
+  const places = failure?.explanation?.steps.flatMap((it) => (it.event === event ? it.place : []));
+  const statements = entries.filter(({ record, stack }) => record && stack !== undefined);
+  const cited = statements.find((entry) => places?.includes(placesOf(timeline, entry)[0]));
+  const { record } = cited ?? statements.find(({ changes }) => changes) ?? statements[0] ?? {};
+  // A handler has returned when it answers, so the debugger stops at its beginning. The engine does
+  // that for the RPCs of the paper, which have a `detail`.
+  const handled = timeline.entries.find(
+    ({ goroutine, stack }) => goroutine === next.goroutine && stack !== undefined,
+  );
+  const chosen = record ?? (next.detail ? undefined : handled?.record);
+  return chosen
+    ? { ...recording({ around: event }), breakAt: { record: chosen } }
+    : { breakAt: event };
 }
 
 interface Stop {

@@ -8,9 +8,9 @@ import { findUserTests } from "../suites/built-in/user-tests.ts";
 import type { OpenRequest } from "../suites/request.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import type { Output } from "../terminal/output.ts";
+import type { DebugMessage } from "../workers/debugged.ts";
+import { type DebuggedRun, runDebugged } from "../workers/debugged-run.ts";
 import { type DebugOptions, parseBreakAt, sourceLines } from "./break-at.ts";
-import type { DebugMessage } from "./debugged.ts";
-import { type DebuggedRun, runDebugged } from "./debugged-run.ts";
 import { printSteps } from "./step.ts";
 
 /** Repeats a run in a debugger, or prints it event by event. Returns the exit status. */
@@ -59,7 +59,7 @@ async function stopAt(run: DebuggedRun, event: number, output: Output): Promise<
     }
   });
   output.notify(endText(end, event));
-  return end.failure === undefined ? exitCodes.passed : exitCodes.failed;
+  return end.result.failure === undefined ? exitCodes.passed : exitCodes.failed;
 }
 
 function waitingText(
@@ -90,7 +90,7 @@ function stoppedText(
 }
 
 function endText(
-  { events, failure }: Extract<DebugMessage, { readonly type: "ended" }>,
+  { result: { events, failure } }: Extract<DebugMessage, { readonly type: "ended" }>,
   event: number,
 ): string {
   const early = events < event ? `, before event ${event}` : "";

@@ -3,7 +3,7 @@ import type { StateDetail, TraceEntry } from "@raft-stress/harness";
 import { machineName } from "@raft-stress/harness/results";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import { createPaints, type Output } from "../terminal/output.ts";
-import { type DebuggedRun, runDebugged } from "./debugged-run.ts";
+import { type DebuggedRun, runDebugged } from "../workers/debugged-run.ts";
 
 /**
  * Prints a run event by event, starting at `first`: the messages that arrived, the changes of the
@@ -11,7 +11,7 @@ import { type DebuggedRun, runDebugged } from "./debugged-run.ts";
  * each event. Returns the exit status.
  */
 export async function printSteps(run: DebuggedRun, first: number, output: Output): Promise<number> {
-  const { entries, failure, events } = await runDebugged(run, undefined);
+  const { entries = [], failure, events } = (await runDebugged(run, undefined)).result;
   const paint = createPaints(output.colour.print);
   const causes = new Set(
     failure?.explanation?.steps.filter(({ isCause }) => isCause).map(({ event }) => event),

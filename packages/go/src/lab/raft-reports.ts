@@ -93,6 +93,10 @@ export class RaftReports {
     return this.#groups.events;
   }
 
+  get groups(): RaftGroups {
+    return this.#groups;
+  }
+
   get unreadable(): ReadonlySet<string> {
     return this.#groups.unreadable;
   }

@@ -1,8 +1,10 @@
 // Reads the reports of one run of a lab, and judges it.
 
 import type { Verdict } from "@raft-stress/harness/failure";
+import type { Timeline } from "@raft-stress/harness/timeline";
 import type { RunReader } from "../engine/run/reader.ts";
 import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
+import { describePlan } from "../plans/describe.ts";
 import type { PlanRun } from "../plans/executed.ts";
 import { withPlan } from "../plans/report.ts";
 import { checkViolation, type FoundViolation, foundViolation } from "../raft/violation.ts";
@@ -11,6 +13,7 @@ import { endCheckers, stopCheckers } from "../verdict/checkers.ts";
 import { labLanguage } from "./plans/steps.ts";
 import { RaftReports, stages } from "./raft-reports.ts";
 import { RecordCollector } from "./records/collector.ts";
+import { LabTimeline } from "./timeline/lab-timeline.ts";
 
 export interface LabFindings extends KindFindings {
   /** Methods that are not checked, because their names or fields are not those of the paper. */
@@ -20,6 +23,8 @@ export interface LabFindings extends KindFindings {
    * if they were too large.
    */
   readonly notes?: string;
+  /** Only if the job has a query. */
+  readonly timeline?: Timeline | undefined;
 }
 
 interface LabEvidence extends FinishedRun {
@@ -54,13 +59,16 @@ export function labReader(request: ReadRequest): RunReader<LabFindings> {
     if (!skippedInvariants.includes(found.details.property))
       violation ??= foundViolation(found, reports.events);
   }, isRecorded);
+  const timeline = request.query && new LabTimeline(reports.groups, request.query);
   return {
     take(report, virtualMs, event) {
       records.onReport(report, violation !== undefined);
       reports.take(report, virtualMs, event);
+      timeline?.afterReport(report, violation !== undefined);
       return violation !== undefined;
     },
-    note: (part, virtualMs, event = reports.events) => records.add(part, virtualMs, event),
+    note: (part, virtualMs, event = reports.events) =>
+      (timeline ?? records).add(part, virtualMs, event),
     handlerOf(report) {
       const [stage, id = 0] = typeof report === "string" ? [] : report;
       const begins = stage === stages.arrived;
@@ -77,6 +85,11 @@ export function labReader(request: ReadRequest): RunReader<LabFindings> {
         unreadable: [...reports.unreadable],
         gaps: reports.gaps(),
         fault: reports.fault,
+        timeline: timeline?.finish(
+          run.virtualMs ?? 0,
+          verdict.failure?.reason,
+          plan === undefined ? [] : describePlan(labLanguage, plan, planRun.steps),
+        ),
         entries: reports.entries(run.virtualMs ?? 0),
         ...records.result(violation),
       };

@@ -170,7 +170,7 @@ function placeOf(script: string, line: number, column: number): string | undefin
 
 const unformatted = (_: Error, sites: NodeJS.CallSite[]) => sites;
 
-function callSites(): readonly NodeJS.CallSite[] {
+export function callSites(): readonly NodeJS.CallSite[] {
   const { stackTraceLimit } = Error;
   const prepare = Reflect.getOwnPropertyDescriptor(Error, "prepareStackTrace");
   try {

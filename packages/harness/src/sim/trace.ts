@@ -176,6 +176,7 @@ export class Trace {
   #entries: TraceEntry[] = [];
   #characters = 0;
   #dropped = 0;
+  #listener: ((entry: TraceEntry) => void) | undefined;
 
   constructor(level: TraceLevel, current: CurrentEvent) {
     this.debugOn = level !== "none";
@@ -185,6 +186,17 @@ export class Trace {
 
   get entries(): readonly TraceEntry[] {
     return this.#entries;
+  }
+
+  /** Passes each further entry to a function, while the code that causes it is still running. */
+  listen(listener: (entry: TraceEntry) => void): void {
+    this.#listener = listener;
+  }
+
+  /** Adds an entry that only the timeline has, and not the log. */
+  aside(topic: string, server: number, text: string): void {
+    const current = this.#current;
+    this.#listener?.({ event: current.events, atMs: current.nowMs, server, topic, text });
   }
 
   /** Adds an entry about a server. */
@@ -251,6 +263,7 @@ export class Trace {
       text,
       ...(detail && { detail }),
     });
+    this.#listener?.(this.#entries.at(-1)!);
     this.#characters += text.length + entryCharacters;
     // Trim only at twice the limit, so that adding an entry takes amortized constant time.
     if (this.#characters >= 2 * maxCharacters) this.#dropOldest();

@@ -49,10 +49,12 @@ export class Code {
   readonly #byFrame = new Map<GoFrame, readonly CodeSite[]>();
 
   constructor(records: readonly ExecutionRecord<"code">[]) {
-    for (const { callers, sites } of records) {
-      const { file } = callers.find(({ name }) => !name.includes(".raftStress")) ?? {};
-      if (file && !this.#byFile.has(file)) this.#byFile.set(file, JSON.parse(sites));
-    }
+    for (const record of records) this.add(record);
+  }
+
+  add({ callers, sites }: ExecutionRecord<"code">): void {
+    const { file } = callers.find(({ name }) => !name.includes(".raftStress")) ?? {};
+    if (file && !this.#byFile.has(file)) this.#byFile.set(file, JSON.parse(sites));
   }
 
   /** Returns the sites of the statements in the line of a frame. */

@@ -15,6 +15,18 @@ export interface Struct {
   readonly [field: string]: Value;
 }
 
+/**
+ * The changes of a struct, list or map; see fields_linux.go. Unless it `isKnown`, all its parts are
+ * listed. `keys` are all keys of a map that may have lost some.
+ */
+export type Patch = readonly [
+  kind: "struct" | "slice" | "array" | "map",
+  isKnown: boolean,
+  length: number,
+  changed: readonly (readonly [key: Value, part: Patch | Value])[],
+  keys?: readonly Value[],
+];
+
 /** The fields of each kind of record. */
 interface Fields {
   /** What the statements of a file read and write, as JSON; see code.ts. */
@@ -82,6 +94,15 @@ interface Fields {
   gap: { isTruncated: boolean };
   /** The tester checks these operations for linearizability. */
   history: { operations: Value };
+  // The others are written only for a timeline; see hooks/timeline.go.
+  /** An object of a server has changed. The record of the statement that was reached follows. */
+  "+fields": { name: string; patch: Patch };
+  "+wrote": unknown;
+  "+kill": unknown;
+  "+output": { text: string };
+  /** The next statement sends to the channel `text`, or encodes that expression. */
+  "+send": { text: string; value?: Value };
+  "+encode": { text: string; value?: Value };
 }
 
 export type Kind = keyof Fields;
@@ -113,6 +134,12 @@ const fieldNames: { readonly [Each in Kind]: readonly string[] } = {
   go: ["child"],
   gap: ["isTruncated"],
   history: ["operations"],
+  "+fields": ["name", "patch"],
+  "+wrote": [],
+  "+kill": [],
+  "+output": ["text"],
+  "+send": ["text", "value"],
+  "+encode": ["text", "value"],
 };
 
 export type ExecutionRecord<Kinds extends Kind = Kind> = {
@@ -139,6 +166,20 @@ type StackEntry =
 type Line = [string, number, number, ServerLabel | null, StackEntry[], ...Value[]];
 
 export function parseRecords(text: string): readonly ExecutionRecord[] {
+  const parse = recordParser();
+  // A process that is killed may leave half a line.
+  const lines = text.split("\n").slice(0, -1);
+  return lines.map((line, position) => {
+    const jsonStart = line.indexOf("[");
+    const [event = 0, atMs = 0] = line.slice(0, jsonStart).split(" ").map(Number);
+    return parse(line.slice(jsonStart), { position, event, atMs });
+  });
+}
+
+type Moment = Pick<ExecutionRecord, "position" | "event" | "atMs">;
+
+/** Returns a function that parses the records of one run, in their order. */
+export function recordParser(): (json: string, moment: Moment) => ExecutionRecord {
   const framesByAddress = new Map<string, readonly GoFrame[]>();
   const callersOf = (process: number, places: readonly StackEntry[]): readonly GoFrame[] => {
     for (const place of places) {
@@ -156,14 +197,8 @@ export function parseRecords(text: string): readonly ExecutionRecord[] {
       );
     return framesByAddress.get(key)!;
   };
-  // A process that is killed may leave half a line.
-  const lines = text.split("\n").slice(0, -1);
-  return lines.map((line, position) => {
-    const jsonStart = line.indexOf("[");
-    const [event, atMs] = line.slice(0, jsonStart).split(" ").map(Number);
-    const [tag, process, goroutine, server, places, ...values] = JSON.parse(
-      line.slice(jsonStart),
-    ) as Line;
+  return (json, { position, event, atMs }) => {
+    const [tag, process, goroutine, server, places, ...values] = JSON.parse(json) as Line;
     const kind = (tag === "true" || tag === "false" ? "test" : tag) as Kind;
     const callers = callersOf(process, places);
     const common = { kind, position, event, atMs, process, goroutine, server, callers };
@@ -173,5 +208,5 @@ export function parseRecords(text: string): readonly ExecutionRecord[] {
       if (name.startsWith("...")) record[name.slice(3)] = values.slice(i);
       else record[name] = values[i];
     return record as ExecutionRecord;
-  });
+  };
 }

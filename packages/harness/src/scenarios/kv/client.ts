@@ -77,12 +77,17 @@ export abstract class Client<Clerk, Input extends StoreInput, Output> {
   ): Promise<T> {
     this.#kv.operations++;
     let returned: ((output: Output) => void) | undefined;
+    const { trace } = this.#cluster.simulation;
     const begin = (clerk: Clerk) => {
+      if (trace.traceOn) trace.aside("CALL", firstClient + this.number, JSON.stringify(input));
       returned = this.#history.call(this.number, input);
       return operate(clerk);
     };
     const result = await this.#call(`${input.type}(${input.key})`, begin, this.#pauseMs());
-    returned!(outputOf(result));
+    const output = outputOf(result);
+    returned!(output);
+    if (trace.traceOn)
+      trace.aside("RETN", firstClient + this.number, JSON.stringify({ ...input, output }));
     return result;
   }
 

@@ -28,6 +28,7 @@ import {
   formatList,
   formatValue,
   indexOf,
+  lastIndexOf,
   lengthOf,
   snapshotIndexOf,
   structsIn,
@@ -44,7 +45,13 @@ export function stepOf(
   keys: readonly Key[],
   text?: string,
 ): ShownEvent {
-  const { event, atMs, server } = record;
+  const { atMs, server } = record;
+  // These records are written just before the report of their message, which begins an event.
+  const isReported =
+    record.kind === "apply"
+      ? lastIndexOf(record) !== undefined
+      : (record.kind === "call" || record.kind === "answer") && record.call > 0;
+  const event = record.event + Number(isReported);
   const [frame, caller] = linesOf(run, record, keys);
   return {
     event,

@@ -1,15 +1,19 @@
-// The main module of a process in which one run waits for a debugger. The run is in the main
-// thread, because `node inspect` cannot debug worker threads.
+// The main module of a process in which one run waits for a debugger or is recorded. The run is in
+// the main thread, because `node inspect` cannot debug worker threads.
 import { type Debugger, open, Session, url, waitForDebugger } from "node:inspector";
-import type { Failure, Job, RunSettings, TraceEntry } from "@raft-stress/harness";
-import { checkService, isNotLoaded, loadSubject } from "../workers/subject.ts";
-import { bundlesOf, type WorkerSetup } from "../workers/task.ts";
+import type { IterationResult, Job, RecorderSetup, RunSettings } from "@raft-stress/harness";
+import type { Timeline } from "@raft-stress/harness/timeline";
+import { loadEngine } from "../bundles.ts";
+import { checkService, isNotLoaded, loadSubject } from "./subject.ts";
+import { bundlesOf, type WorkerSetup } from "./task.ts";
 
 export interface DebugRequest {
   readonly setup: WorkerSetup;
   readonly job: Job;
   /** The event before which the run waits for a debugger. If undefined, the run is recorded. */
   readonly event: number | undefined;
+  /** Records a timeline. The instrumented code finds the recorder in the global `name`. */
+  readonly recorder?: (RecorderSetup & { readonly name: string }) | undefined;
 }
 
 export type DebugMessage =
@@ -18,12 +22,7 @@ export type DebugMessage =
   | { readonly type: "waits"; readonly address: string; readonly atMs: number }
   /** The debugger has paused at a breakpoint. */
   | { readonly type: "stopped"; readonly event: number; readonly frame: string }
-  | {
-      readonly type: "ended";
-      readonly events: number;
-      readonly failure: Failure | undefined;
-      readonly entries: readonly TraceEntry[];
-    };
+  | { readonly type: "ended"; readonly result: IterationResult; readonly timeline?: Timeline };
 
 /** The port to which debuggers connect by default. */
 const defaultPort = 9229;
@@ -37,8 +36,8 @@ function send(message: DebugMessage): void {
 
 // The parent kills this process after the last message, because on a normal exit Node would wait
 // for the debugger to disconnect.
-process.once("message", ({ setup, job, event }: DebugRequest) => {
-  debug(setup, job, event).catch((error: unknown) => {
+process.once("message", ({ setup, job, event, recorder }: DebugRequest) => {
+  (recorder ? record(setup, job, recorder) : debug(setup, job, event)).catch((error: unknown) => {
     if (!isNotLoaded(error)) throw error;
     send({ type: "notLoaded", why: error.message });
   });
@@ -47,11 +46,26 @@ process.once("message", ({ setup, job, event }: DebugRequest) => {
 async function debug(setup: WorkerSetup, job: Job, event: number | undefined): Promise<void> {
   const subject = await loadSubject(setup);
   checkService([job.test], subject);
-  const { events, failure, entries } = await subject.run(job, {
+  const result = await subject.run(job, {
     ...setup.settings,
     ...(event === undefined ? { record: true } : stopBefore(event, setup)),
   });
-  send({ type: "ended", events, failure, entries: entries ?? [] });
+  send({ type: "ended", result });
+}
+
+async function record(setup: WorkerSetup, job: Job, given: NonNullable<DebugRequest["recorder"]>) {
+  const recorder = new (loadEngine().TimelineRecorder)(given);
+  Reflect.defineProperty(globalThis, given.name, { value: recorder });
+  const subject = await loadSubject(setup);
+  checkService([job.test], subject);
+  const { entries: _, ...result } = await subject.run(job, {
+    ...setup.settings,
+    record: true,
+    confirmFailures: false,
+    checkDeterminism: false,
+    beforeEvent: (...event) => recorder.beforeEvent(...event),
+  });
+  send({ type: "ended", result, timeline: recorder.finish(result.failure?.reason) });
 }
 
 function stopBefore(wanted: number, setup: WorkerSetup): Partial<RunSettings> {

@@ -4,15 +4,17 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import type { Job } from "@raft-stress/harness";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import type { BundledRaft } from "../user-raft/load.ts";
-import { fixedEnvironment } from "../workers/child-pool.ts";
-import type { WorkerSetup } from "../workers/task.ts";
+import { fixedEnvironment } from "./child-pool.ts";
 import type { DebugMessage, DebugRequest } from "./debugged.ts";
+import type { WorkerSetup } from "./task.ts";
 
 const debuggedFile = fileURLToPath(new URL("../debugged.mjs", import.meta.url));
 
 export interface DebuggedRun {
   readonly setup: WorkerSetup;
   readonly job: Job;
+  readonly recorder?: DebugRequest["recorder"];
+  readonly signal?: AbortSignal | undefined;
 }
 
 type Ended = Extract<DebugMessage, { readonly type: "ended" }>;
@@ -24,7 +26,7 @@ type ProgressMessage = Extract<DebugMessage, { readonly type: "waits" | "stopped
  * or if it ends the process.
  */
 export async function runDebugged(
-  { setup, job }: DebuggedRun,
+  { setup, job, recorder, signal }: DebuggedRun,
   event: number | undefined,
   onMessage: (message: ProgressMessage) => void = () => {},
 ): Promise<Ended> {
@@ -35,6 +37,7 @@ export async function runDebugged(
     serialization: "advanced",
     stdio: ["ignore", process.stderr, process.stderr, "ipc"],
   });
+  signal?.addEventListener("abort", () => debugged.kill("SIGKILL"));
   let end: Ended | undefined;
   let notLoaded: string | undefined;
   debugged.on("message", (message: DebugMessage) => {
@@ -52,10 +55,12 @@ export async function runDebugged(
     },
     job,
     event,
+    recorder,
   };
   debugged.send(request);
   await new Promise((resolve) => debugged.on("close", resolve));
   if (end !== undefined) return end;
+  signal?.throwIfAborted();
   throw new UserError(
     notLoaded === undefined
       ? "replay: the run ended its process"

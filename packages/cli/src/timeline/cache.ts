@@ -1,0 +1,72 @@
+// Keeps the latest timelines on disk, so that only the first question about a run replays it.
+import {
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
+import { homedir } from "node:os";
+import { join } from "node:path";
+import { gunzipSync, gzipSync } from "node:zlib";
+import { variableHashesOf } from "@raft-stress/go/variables";
+import { splitPlace, type Timeline } from "@raft-stress/harness/timeline";
+import { hashesOf, shortHash } from "../tested-code/sources.ts";
+
+const maxCacheBytes = 200 * 1024 ** 2;
+
+interface Cached {
+  readonly timeline: Timeline;
+  /** The environment variables that the run has read. One may turn on its output. */
+  readonly variables: readonly string[];
+  readonly inputs: string;
+}
+
+const directory = () =>
+  join(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "raft-stress", "timelines");
+const fileOf = (key: unknown) => join(directory(), `${shortHash(JSON.stringify(key))}.json.gz`);
+
+/** Hashes what is known only after the run, and so cannot be a part of its key. */
+function inputsOf({ stacks }: Timeline, variables: readonly string[]): string {
+  const files = stacks.flat().map((place) => splitPlace(place).file);
+  return shortHash(JSON.stringify([hashesOf(".", files), variableHashesOf(variables)]));
+}
+
+export function readCached(key: unknown): Timeline | undefined {
+  try {
+    const text = gunzipSync(readFileSync(fileOf(key)), { chunkSize: 1 << 22 }).toString();
+    const { timeline, variables, inputs }: Cached = JSON.parse(text);
+    utimesSync(fileOf(key), new Date(), new Date());
+    return inputs === inputsOf(timeline, variables) ? timeline : undefined;
+  } catch {
+    // It is missing or damaged, and a replay replaces it.
+    return undefined;
+  }
+}
+
+/** Also removes the timelines that were used longest ago. Throws the errors of the file system. */
+export function writeCached(
+  key: unknown,
+  timeline: Timeline,
+  variables: readonly string[],
+  maxBytes = maxCacheBytes,
+): void {
+  const cached: Cached = { timeline, variables, inputs: inputsOf(timeline, variables) };
+  const draft = `${fileOf(key)}.${process.pid}`;
+  mkdirSync(directory(), { recursive: true, mode: 0o700 });
+  writeFileSync(draft, gzipSync(JSON.stringify(cached), { level: 1 }));
+  renameSync(draft, fileOf(key));
+  const files = readdirSync(directory()).map((name) => {
+    const path = join(directory(), name);
+    const { size = 0, mtimeMs = 0 } = statSync(path, { throwIfNoEntry: false }) ?? {};
+    return { path, size, mtimeMs };
+  });
+  let bytes = 0;
+  for (const { path, size } of files.sort((a, b) => b.mtimeMs - a.mtimeMs)) {
+    bytes += size;
+    if (bytes > maxBytes) rmSync(path, { force: true });
+  }
+}

@@ -1,0 +1,133 @@
+// Gets the timeline of the run in a log, from the cache or from a replay.
+import { existsSync, statSync } from "node:fs";
+import { resolve } from "node:path";
+import type { Query, Timeline } from "@raft-stress/harness/timeline";
+import { builtFile } from "../bundles.ts";
+import { compareWithLog } from "../replay/comparison.ts";
+import type { LogHeader } from "../results/log-file.ts";
+import { bundle, implementationFiles } from "../suites/built-in/implementation.ts";
+import { openGo, sourcesOfModule } from "../suites/go/go-suite.ts";
+import type { OpenRequest } from "../suites/request.ts";
+import { errorReason, UserError } from "../terminal/exit-codes.ts";
+import { hashesOf } from "../tested-code/sources.ts";
+import { readCached, writeCached } from "./cache.ts";
+import { recording, repeater, timelineOf } from "./record-go.ts";
+
+interface Subject {
+  /** Changes whenever the code does. */
+  readonly code: unknown;
+  record(
+    query: Query,
+    signal: AbortSignal,
+  ): Promise<{ timeline: Timeline; variables: readonly string[] }>;
+}
+
+/** Throws UserError unless a replay is the same run as that in the log. */
+export async function timelineOfLog(
+  header: LogHeader,
+  opened: OpenRequest,
+  query: Query,
+  signal: AbortSignal,
+): Promise<Timeline> {
+  if (header.clock === "real" || header.traceHash === undefined)
+    throw new UserError(
+      "logs: this question needs an exact replay, but the run was in real time or did not end by " +
+        "itself; the log itself has its output",
+    );
+  const subject = header.external ? goSubject(header, opened) : await scriptSubject(header, opened);
+  const build = statSync(builtFile("cli", "command.cjs")).mtimeMs;
+  const key = [header, subject.code, process.cwd(), build];
+  const cached = readCached(key) ?? readCached([key, query]);
+  if (cached !== undefined) return cached;
+  if (process.stderr.isTTY) opened.output.notify("raft-stress: replaying the run to record it ...");
+  const { timeline, variables } = await subject.record(query, signal);
+  try {
+    writeCached(timeline.isThinned ? [key, query] : key, timeline, variables);
+  } catch (error) {
+    opened.output.notify(`raft-stress: the recording cannot be cached: ${errorReason(error)}`);
+  }
+  return timeline;
+}
+
+function otherRun(...compared: Parameters<typeof compareWithLog>): UserError {
+  return new UserError(
+    "logs: no answer, because the replay differs from the run in the log. " +
+      `${compareWithLog(...compared).sentence}\nRestore the code that wrote the log, or run the ` +
+      "test again and ask its new log.",
+  );
+}
+
+async function scriptSubject(header: LogHeader, opened: OpenRequest): Promise<Subject> {
+  const setup = {
+    ...(await bundle(implementationFiles(opened), opened)),
+    settings: opened.settings,
+  };
+  const { test, iteration, seed } = header;
+  return {
+    code: setup,
+    async record(query, signal) {
+      const { recordScript } = await import("./record-script.ts");
+      const { result, timeline } = await recordScript(
+        setup,
+        { test, iteration, seed },
+        query,
+        signal,
+      );
+      if (result.traceHash !== header.traceHash) throw otherRun(header, result);
+      const code = `${setup.raft?.code}${setup.kv?.code}`;
+      return { timeline, variables: code.match(/(?<=\benv(?:\??\.|\["))[A-Z_]\w*/g) ?? [] };
+    },
+  };
+}
+
+function goSubject(header: LogHeader, opened: OpenRequest): Subject {
+  const { options } = opened;
+  const go = options.go!;
+  const job = { test: header.test, iteration: header.iteration, seed: header.seed };
+  return {
+    code: existsSync(go) && hashesOf(".", sourcesOfModule(resolve(go))),
+    async record(query, signal) {
+      const suite = await openGo(opened, go);
+      try {
+        if (suite.goRuns === undefined)
+          throw new UserError(
+            `logs: '${go}' does not run on the virtual clock here, so no replay is exact`,
+          );
+        await suite.select();
+        const repeat = await repeater(suite.goRuns, options, { job });
+        // A log does not say whether its run needed the fast machine.
+        const usual = await repeat({ signal });
+        const machine = usual.traceHash === header.traceHash ? undefined : "fast";
+        const { traceHash, violationAt } = machine ? await repeat({ signal, machine }) : usual;
+        const run =
+          traceHash === header.traceHash
+            ? await repeat({ signal, machine, violationAt, ...recording(query) })
+            : usual;
+        signal.throwIfAborted();
+        if (run.corruption !== undefined) throw new Error(run.corruption);
+        if (run.traceHash !== header.traceHash) {
+          const { verdict, variableHashes, traceHash = "none", wakeUps: events = 0 } = run;
+          const result = {
+            job,
+            ...verdict,
+            variableHashes,
+            traceHash,
+            events,
+            seconds: 0,
+            realMs: 0,
+          };
+          throw otherRun(header, result, suite.goRuns.tests.simulation);
+        }
+        const timeline = timelineOf(run);
+        if (timeline === undefined)
+          throw new UserError(
+            `logs: ${header.test} has no servers to show, which only labs and RaftStressCluster ` +
+              "have; the log itself has its output",
+          );
+        return { timeline, variables: run.readVariables ?? [] };
+      } finally {
+        await suite.close();
+      }
+    },
+  };
+}

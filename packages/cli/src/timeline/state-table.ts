@@ -1,0 +1,93 @@
+// Formats the fields of servers side by side.
+import {
+  bareKey,
+  containsKeys,
+  formatPath,
+  formatValue,
+  hasParts,
+  isUnreadRow,
+  nameResolver,
+  type Path,
+  type Query,
+  rowsBelow,
+  type ServerState,
+  type StateRow,
+  type Timeline,
+  type Value,
+} from "@raft-stress/harness/timeline";
+import { shorten } from "./entry-lines.ts";
+
+const minCellWidth = 16;
+const labelWidth = 32;
+/** Unless a query asks for them, the elements of a list or map are shown up to this number. */
+const maxElements = 10;
+
+/** Returns the outermost fields and elements that match the query; all fields if it has none. */
+export function matchingRows(
+  timeline: Timeline,
+  states: readonly ServerState[],
+  { field, grep }: Query,
+): readonly StateRow[] {
+  const wanted = field === undefined ? [] : nameResolver(timeline)(field);
+  const has = (text: string) => text.toLowerCase().includes(grep?.toLowerCase() ?? "");
+  const search = (row: StateRow): readonly StateRow[] => {
+    const { path, values } = row;
+    if (path.length === 1 || !containsKeys(path.map(bareKey), wanted))
+      return rowsBelow(states, path).flatMap(search);
+    if (has(formatPath(path))) return [row];
+    if (!values.some((value) => value !== undefined && has(formatValue(value)))) return [];
+    const inner = isElement(path) ? [] : rowsBelow(states, path).flatMap(search);
+    return inner.length > 0 ? inner : [row];
+  };
+  return rowsBelow(states, []).flatMap(search);
+}
+
+const isElement = (path: Path) => path.at(-1)!.startsWith("[");
+const textOf = (value: Value | undefined) => (value === undefined ? "-" : formatValue(value));
+
+/** `isWhole`: whether to show all elements, and values in full. */
+export function stateTable(
+  states: readonly ServerState[],
+  rows: readonly StateRow[],
+  width: number,
+  isWhole: boolean,
+): readonly string[] {
+  const cellWidth = Math.max(minCellWidth, Math.floor((width - labelWidth) / states.length) - 2);
+  /** A string is a line outside of the columns. */
+  const expand = ({ path, values }: StateRow): (string | string[])[] => {
+    const [label, texts] = [formatPath(path), values.map(textOf)];
+    if (texts.every(({ length }) => length <= cellWidth)) return [[label, ...texts]];
+    if (isElement(path) || !values.some(hasParts)) {
+      if (!isWhole) return [[label, ...texts.map((text) => shorten(text, cellWidth))]];
+      const owners = (text: string) =>
+        states.flatMap(({ name }, i) => (texts[i] === text ? name : []));
+      return [...new Set(texts)].map((text) => `${label}  ${owners(text).join(" ")}: ${text}`);
+    }
+    const parts = rowsBelow(states, path);
+    if (!parts.some((part) => isElement(part.path))) return parts.flatMap(expand);
+    const sizes = values.map((it) =>
+      hasParts(it) ? `<length ${Object.keys(it).length}>` : textOf(it),
+    );
+    if (isWhole || parts.length <= maxElements)
+      return [[label, ...sizes], ...parts.flatMap(expand)];
+    const differs = (part: StateRow) =>
+      new Set(part.values.filter((it) => it !== undefined).map(textOf)).size > 1;
+    const shown = new Set([parts.find(differs) ?? parts[0]!, ...parts.slice(-3)]);
+    const rest = `  (${parts.length - shown.size} more: add --field ${bareKey(path.at(-1)!)})`;
+    return [[label, ...sizes], ...parts.filter((part) => shown.has(part)).flatMap(expand), rest];
+  };
+  const head = ["", ...states.map(({ name, isDown }) => (isDown ? `${name} (down)` : name))];
+  const table = [head, ...rows.filter((row) => !isUnreadRow(row)).flatMap(expand)];
+  const cells = table.filter((line) => typeof line !== "string");
+  const widths = head.map((_, i) => cells.reduce((max, line) => Math.max(max, line[i]!.length), 0));
+  const aligned = (line: string[]) =>
+    line
+      .map((cell, i) => cell.padEnd(widths[i]!))
+      .join("  ")
+      .trimEnd();
+  const unread = rows.filter(isUnreadRow).map(({ path }) => formatPath(path));
+  return [
+    ...table.map((line) => (typeof line === "string" ? line : aligned(line))),
+    ...(unread.length > 0 ? [`not read: ${unread.join(", ")}`] : []),
+  ];
+}

@@ -1,0 +1,61 @@
+// Converts the values in execution records to those of a timeline.
+import {
+  described,
+  formatValue,
+  type Parts,
+  unread,
+  type Value,
+} from "@raft-stress/harness/timeline";
+import type { Value as GoValue, Patch, Struct } from "../records/records.ts";
+
+/** A record that is not written whole has only so many bytes of a string; see values.go. */
+const shortText = 100;
+
+function convert(value: GoValue, isWhole: boolean): Value {
+  if (typeof value === "string") {
+    if (!isWhole && Buffer.byteLength(value) >= shortText)
+      return described(`${JSON.stringify(value)}...`);
+    // Byte slices are recorded as strings. Those of gob are never valid UTF-8.
+    return value.includes("\ufffd") ? described("<binary data>") : value;
+  }
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return value.map((element) => convert(element, isWhole));
+  const { "#type": type, ...parts } = value as Struct;
+  if (type === "Time" && "wall" in parts) return described("<a time>");
+  if (type !== undefined)
+    return Object.fromEntries(
+      Object.entries(parts).map(([key, it]) => [key, convert(it, isWhole)]),
+    );
+  const { "#int": digits, "#length": length, "#bytes": bytes, "#end": end, "#ms": ms } = parts;
+  if (digits !== undefined) return described(String(digits));
+  if (length !== undefined) return described(`<length ${length}>`);
+  if (bytes !== undefined)
+    return described(`<${bytes} bytes${end ? `, ending in ${JSON.stringify(end)}` : ""}>`);
+  // The zero value of time.Time is in the year 1.
+  if (typeof ms === "number") return described(ms < -6e13 ? "<zero time>" : `<at ${ms / 1000} s>`);
+  if ("#unread" in parts) return unread(String(parts["#unread"]));
+  const pairs = parts["#map"] as readonly [GoValue, GoValue][];
+  return Object.fromEntries(pairs.map(([key, it]) => [keyOf(key), convert(it, isWhole)]));
+}
+
+const keyOf = (key: GoValue) => `[${typeof key === "string" ? JSON.stringify(key) : show(key)}]`;
+
+export const show = (value: GoValue, isWhole = true): string =>
+  formatValue(convert(value, isWhole));
+
+/** Returns a new value, which shares its unchanged parts with the old one. */
+export function patched(old: Value | undefined, patch: Patch | GoValue): Value {
+  if (!Array.isArray(patch)) return convert(patch as GoValue, true);
+  const [kind, isKnown, length, changed, keys] = patch as unknown as Patch;
+  if (kind === "slice" || kind === "array") {
+    const list = isKnown ? (old as readonly Value[]).slice(0, length) : [];
+    for (const [i, part] of changed) list[i as number] = patched(list[i as number], part);
+    return list;
+  }
+  const parts: Record<string, Value> = isKnown ? { ...(old as Parts) } : {};
+  for (const [key, part] of changed) {
+    const name = kind === "map" ? keyOf(key) : String(key);
+    parts[name] = patched(parts[name], part);
+  }
+  return keys ? Object.fromEntries(keys.map(keyOf).map((key) => [key, parts[key]!])) : parts;
+}

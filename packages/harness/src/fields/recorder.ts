@@ -1,0 +1,206 @@
+// Records the timeline of a TypeScript run. The user's code has been instrumented to call
+// `declare`, `created`, `scope`, `on`, `at` and `wrote`; see cli/src/timeline/instrument.ts.
+import { callSites } from "../explain/statements.ts";
+import { currentHost, currentSimulation } from "../sim/current-run.ts";
+import type { Host } from "../sim/sandbox.ts";
+import type { Simulation } from "../sim/simulation.ts";
+import {
+  type Origin,
+  type Reading,
+  TimelineBuilder,
+  withReportedState,
+} from "../timeline/builder.ts";
+import type { Query } from "../timeline/queries.ts";
+import type { Timeline } from "../timeline/timeline.ts";
+import { formatValue } from "../timeline/values.ts";
+import { type Accessors, ObjectReader, type Snapshot } from "./object-reader.ts";
+
+/** An expression that writes. */
+export interface WriteSite {
+  /** What it writes. A last key that is computed is left out, and passed to `at`. */
+  readonly target?: string;
+  /** Whether its result is the value that it has written. */
+  readonly isAssignment: boolean;
+}
+
+export interface RecorderSetup {
+  readonly query: Query;
+  readonly sites: readonly WriteSite[];
+  /** For each line of each script, its line in the user's sources. */
+  readonly places: Readonly<Record<string, readonly (string | undefined)[]>>;
+}
+
+/** An instance of a class or a closure, which a server has created when it started. */
+interface Root {
+  readonly name: string;
+  readonly object: object;
+  snapshot?: Snapshot;
+}
+
+interface Incarnation {
+  readonly server: number;
+  readonly instances: Root[];
+  readonly closures: Root[];
+  /** Undefined until the end of the event in which it has created its first object. */
+  roots?: Root[];
+}
+
+/** A server may have an object of a class for each peer. More are its data, not its parts. */
+const maxTwins = 9;
+
+export class TimelineRecorder {
+  readonly #setup: RecorderSetup;
+  readonly #reader = new ObjectReader();
+  readonly #incarnations = new WeakMap<Host, Incarnation>();
+  /** Those whose code has run in the current event. */
+  readonly #active = new Set<Incarnation>();
+  /** The names of the roots that have changed. The others are mostly temporary objects. */
+  readonly #changed = new Set<string>();
+  /** By site, the object and the key that it is about to write. */
+  readonly #owners: unknown[] = [];
+  readonly #keys: unknown[] = [];
+  #builder: TimelineBuilder;
+  #simulation: Simulation | undefined;
+  #now = { event: 0, atMs: 0 };
+
+  constructor(setup: RecorderSetup) {
+    this.#setup = setup;
+    this.#builder = new TimelineBuilder(setup.query);
+  }
+
+  beforeEvent(event: number, timeUs: number, owner: number): void {
+    this.#endEvent();
+    const simulation = currentSimulation()!;
+    if (simulation !== this.#simulation) this.#beginRun(simulation);
+    this.#now = { event, atMs: timeUs / 1000 };
+    const incarnation = this.#incarnations.get(simulation.hosts[owner]!);
+    if (incarnation !== undefined) this.#active.add(incarnation);
+  }
+
+  #beginRun(simulation: Simulation): void {
+    this.#simulation = simulation;
+    this.#builder = new TimelineBuilder(this.#setup.query);
+    for (const entry of simulation.trace.entries) this.#builder.add(entry);
+    simulation.trace.listen((entry) => this.#builder.add({ ...entry, stack: this.#stack() }));
+  }
+
+  declare({ prototype }: { prototype: object }, accessors: Accessors): void {
+    this.#reader.accessors.set(prototype, accessors);
+  }
+
+  created(object: object): void {
+    this.#starting()?.instances.push({ name: object.constructor.name || "object", object });
+  }
+
+  scope(name: string, accessors: () => Accessors): void {
+    const [incarnation, prototype] = [this.#starting(), {}];
+    if (incarnation === undefined) return;
+    this.declare({ prototype }, accessors());
+    incarnation.closures.push({ name, object: Object.create(prototype) });
+  }
+
+  on<T>(site: number, owner: T): T {
+    this.#owners[site] = owner;
+    return owner;
+  }
+
+  at<T>(site: number, key: T): T {
+    this.#keys[site] = key;
+    return key;
+  }
+
+  wrote<T>(site: number, result: T): T {
+    const incarnation = this.#current();
+    if (incarnation === undefined) return result;
+    const [owner, key] = [this.#owners[site] as object | undefined, this.#keys[site]];
+    const isState = incarnation.roots
+      ? owner === undefined || this.#reader.seen.has(owner)
+      : owner === incarnation.instances[0]?.object;
+    if (!isState) return result;
+    const { target: written, isAssignment } = this.#setup.sites[site]!;
+    const readings = this.#read(incarnation);
+    const isSimple = isAssignment && Object(result) !== result;
+    if (readings.length === 0 && !isSimple) return result;
+    const show = (value: unknown) => formatValue(this.#reader.read(value).value ?? null);
+    const target = key === undefined ? written : `${written}[${show(key)}]`;
+    const text = isSimple ? `${target} = ${show(result)}` : undefined;
+    const origin = { ...this.#originOf(incarnation), stack: this.#stack() };
+    this.#builder.addWrites(origin, readings, { target, text });
+    return result;
+  }
+
+  #current(): Incarnation | undefined {
+    const host = currentHost();
+    // To check a disk, the invariants start a second Raft on it.
+    if (!host?.incarnation.alive || this.#simulation?.isReadingDisk !== false) return undefined;
+    let incarnation = this.#incarnations.get(host);
+    if (incarnation === undefined) {
+      incarnation = { server: host.incarnation.server, instances: [], closures: [] };
+      this.#incarnations.set(host, incarnation);
+      const changes = [{ path: [], value: {} }];
+      this.#builder.add({ ...this.#originOf(incarnation), topic: "BOOT", text: "starts", changes });
+    }
+    this.#active.add(incarnation);
+    return incarnation;
+  }
+
+  #starting(): Incarnation | undefined {
+    const incarnation = this.#current();
+    return incarnation?.roots ? undefined : incarnation;
+  }
+
+  /** Finds the changes that no hook has seen, such as those by libraries. */
+  #endEvent(): void {
+    for (const incarnation of this.#active) {
+      if (incarnation.roots === undefined) this.#chooseRoots(incarnation);
+      this.#builder.addWrites(this.#originOf(incarnation), this.#read(incarnation));
+    }
+    this.#active.clear();
+  }
+
+  #chooseRoots(incarnation: Incarnation): void {
+    for (const root of [...incarnation.instances, ...incarnation.closures]) {
+      if (this.#reader.seen.has(root.object)) continue;
+      incarnation.roots ??= [];
+      const twins = incarnation.roots.filter(({ name }) => name.split("~")[0] === root.name).length;
+      if (twins >= maxTwins) continue;
+      incarnation.roots.push(twins === 0 ? root : { ...root, name: `${root.name}~${twins + 1}` });
+      this.#reader.roots.add(root.object);
+      this.#reader.read(root.object);
+    }
+  }
+
+  #read({ roots = [] }: Incarnation): readonly Reading[] {
+    return roots.flatMap((root) => {
+      const old = root.snapshot;
+      root.snapshot = this.#reader.read(root.object, old);
+      if (root.snapshot === old) return [];
+      if (old !== undefined) this.#changed.add(root.name);
+      return { name: root.name, old: old?.value, value: root.snapshot.value! };
+    });
+  }
+
+  #originOf({ server }: Incarnation): Origin {
+    return { ...this.#now, server };
+  }
+
+  #stack(): number | undefined {
+    const { places } = this.#setup;
+    const placeOf = (site: NodeJS.CallSite) =>
+      places[site.getFileName() ?? ""]?.[site.getLineNumber()! - 1] ?? [];
+    return this.#builder.stackOf(callSites().flatMap(placeOf));
+  }
+
+  finish(failure: string | undefined): Timeline {
+    this.#endEvent();
+    this.#builder.addEnd(this.#now, failure);
+    const timeline = this.#builder.result();
+    const entries = timeline.entries.filter(({ changes }) => {
+      const name = changes?.[0]?.path[0];
+      return name === undefined || this.#changed.has(name) || this.#changed.size === 0;
+    });
+    if (entries.some(({ changes }) => changes?.[0]?.path.length)) return { ...timeline, entries };
+    const fieldsNote = "no class or closure of yours holds the state, so it is that of inspect()";
+    return { ...timeline, entries: withReportedState(entries), fieldsNote };
+  }
+}

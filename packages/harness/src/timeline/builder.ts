@@ -1,0 +1,174 @@
+// Collects the entries of a timeline within a bounded amount of memory.
+import { TESTER } from "../sim/sim-event.ts";
+import type { TraceEntry } from "../sim/trace.ts";
+import { keysOf, type Query, select } from "./queries.ts";
+import type { Timeline, TimelineEntry } from "./timeline.ts";
+import {
+  bareKey,
+  type Change,
+  changesOf,
+  formatPath,
+  formatValue,
+  type Parts,
+  type Value,
+  valueAt,
+} from "./values.ts";
+
+/** When and where something happened. */
+export type Origin = Omit<TimelineEntry, "topic" | "text">;
+
+/** The statement after which the fields of a server were read. */
+export interface Statement {
+  readonly target?: string | undefined;
+  /** Describes it, such as `rf.log = <3 elements>`. */
+  readonly text?: string | undefined;
+  /** The name of the constant that it assigns. */
+  readonly constant?: string | undefined;
+}
+
+/** Two successive readings of one of a server's objects. */
+export interface Reading {
+  readonly name: string;
+  readonly old: Value | undefined;
+  readonly value: Value;
+}
+
+/** In characters of JSON. It takes about three times as many bytes of memory. */
+const defaultMaxSize = 150e6;
+const sizeOf = ({ text, changes }: TimelineEntry) => 150 + text.length * (changes ? 3 : 1);
+const maxCallers = 2;
+
+export class TimelineBuilder {
+  entries: TimelineEntry[] = [];
+  hasGroups = false;
+  readonly #stacks = new Map<string, number>();
+  readonly #query: Query;
+  readonly #maxSize: number;
+  #size = 0;
+  #isThinned = false;
+  #cutAt: number | undefined;
+
+  /** If the run is too long, only its end, its state and what `query` selects are kept. */
+  constructor(query: Query, maxSize = defaultMaxSize) {
+    this.#query = query;
+    this.#maxSize = maxSize;
+  }
+
+  stackOf(places: readonly string[]): number | undefined {
+    if (places.length === 0) return undefined;
+    const key = [...new Set(places)].slice(0, 1 + maxCallers).join("\n");
+    if (!this.#stacks.has(key)) this.#stacks.set(key, this.#stacks.size);
+    return this.#stacks.get(key);
+  }
+
+  add(entry: TimelineEntry): void {
+    if (this.#cutAt !== undefined) return;
+    this.entries.push(entry);
+    this.#size += sizeOf(entry);
+    if (this.#size > this.#maxSize) this.#thin();
+  }
+
+  /**
+   * Adds an entry for each field that has changed. A change that `statement` cannot have made gets
+   * no line. A statement without a change gets an entry too.
+   */
+  addWrites(origin: Origin, readings: readonly Reading[], statement?: Statement): void {
+    const { target, text, constant } = statement ?? {};
+    const [receiver, ...keys] = keysOf(target?.replace(/\[.*\]/, "") ?? "");
+    let isDescribed = text === undefined;
+    for (const { name, old, value } of readings)
+      for (const field of Object.keys({ ...(old as Parts), ...(value as Parts) })) {
+        const changes = changesOf(valueAt(old, [field]), valueAt(value, [field]), [name, field]);
+        if (changes.length === 0) continue;
+        const shownName = keys[0] === bareKey(field) ? receiver! : name;
+        const all = changes.map((change) => changeText(change, shownName, old)).join("; ");
+        const isNamed = ({ path }: Change) => path.some((key) => keys.includes(bareKey(key)));
+        if (statement === undefined || (keys.length > 0 && !changes.some(isNamed))) {
+          const { event, atMs, server, group } = origin;
+          const remark = old === undefined ? "after its start" : "by a line that is not recorded";
+          this.add({
+            event,
+            atMs,
+            server,
+            group,
+            topic: "SETS",
+            text: `${all}, ${remark}`,
+            changes,
+          });
+          continue;
+        }
+        const isPlain = isDescribed || all.includes(`${target} = `) || all.startsWith(text!);
+        const whole = `${isPlain ? "" : `${text}: `}${all}${constant ? ` // ${constant}` : ""}`;
+        this.add({ ...origin, topic: "SETS", text: whole, target, changes });
+        isDescribed = true;
+      }
+    if (isDescribed) return;
+    this.add({
+      ...origin,
+      topic: "SETS",
+      text: constant ? `${text} // ${constant}` : text!,
+      target,
+    });
+  }
+
+  /** `failure` is the reason why the run has failed. */
+  addEnd(moment: Pick<Origin, "event" | "atMs">, failure: string | undefined): void {
+    const [topic, text] = failure ? ["FAIL", failure.split("\n")[0]!] : ["TEST", "the test passes"];
+    this.add({ ...moment, server: TESTER, topic, text });
+  }
+
+  #thin(): void {
+    const { entries } = this;
+    const isSelective = Object.values(this.#query).some((condition) => condition !== undefined);
+    const wanted = new Set(isSelective ? select(this.result(), this.#query) : []);
+    this.entries = entries.filter(
+      (entry, i) =>
+        i >= 0.9 * entries.length || entry.changes || entry.topic === "TEST" || wanted.has(entry),
+    );
+    this.#isThinned = true;
+    this.#size = this.entries.reduce((sum, entry) => sum + sizeOf(entry), 0);
+    if (this.#size > 0.9 * this.#maxSize) this.#cutAt = entries.at(-1)!.event - 1;
+  }
+
+  result(): Timeline {
+    const { entries, hasGroups } = this;
+    const stacks = Array.from(this.#stacks.keys(), (key) => key.split("\n"));
+    return { entries, stacks, hasGroups, isThinned: this.#isThinned, cutAt: this.#cutAt };
+  }
+}
+
+/** An old value is only a reminder. Its own entry has all of it. */
+const maxOldLength = 40;
+
+function changeText({ path, value, length }: Change, root: string, old: Value | undefined): string {
+  const [name, before] = [formatPath([root, ...path.slice(1)]), valueAt(old, path.slice(1))];
+  if (length !== undefined)
+    return `${name} cut from ${(before as readonly Value[]).length} to ${length} elements`;
+  const text = value === undefined ? `delete ${name}` : `${name} = ${formatValue(value)}`;
+  if (before === undefined) return text;
+  const was = formatValue(before);
+  return `${text} (was ${was.length > maxOldLength ? `...${was.slice(-maxOldLength)}` : was})`;
+}
+
+/** Makes fields of the states in a trace, for servers whose own fields are not observed. */
+export function withReportedState(
+  entries: readonly TraceEntry[],
+  hidden: readonly string[] = [],
+): TimelineEntry[] {
+  const latest = new Map<number, Parts>();
+  return entries.flatMap((entry): TimelineEntry | TimelineEntry[] => {
+    const { detail, server, event, atMs } = entry;
+    if (detail?.kind === "crash") {
+      const lost = { event, atMs, topic: "KILL", text: "loses its state", changes: [{ path: [] }] };
+      const known = detail.servers.filter((each) => latest.delete(each));
+      return [entry, ...known.map((each) => ({ ...lost, server: each }))];
+    }
+    if (detail?.kind !== "state") return entry;
+    const omitted = ["kind", "terms", "commands", ...hidden];
+    const fields = Object.entries({ ...detail, votedFor: detail.votedFor ?? null });
+    const state = Object.fromEntries(fields.filter(([name]) => !omitted.includes(name))) as Parts;
+    const changes = changesOf(latest.get(server) ?? {}, state, ["raft"]);
+    latest.set(server, state);
+    return { ...entry, changes };
+  });
+}

@@ -1,0 +1,5 @@
+export * from "./builder.ts";
+export * from "./queries.ts";
+export * from "./state.ts";
+export * from "./timeline.ts";
+export * from "./values.ts";

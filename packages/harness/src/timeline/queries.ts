@@ -1,0 +1,126 @@
+// Selects entries of a timeline.
+import { nameOf, splitPlace, type Timeline, type TimelineEntry } from "./timeline.ts";
+import { bareKey, type Change, formatPath, type Path, partsOf, valueAt } from "./values.ts";
+
+/** An entry must meet every condition that is given. */
+export interface Query {
+  /** A field such as `votedFor`, `rf.log` or `nextIndex[2]`. */
+  readonly field?: string | undefined;
+  /** A text in any case, or source lines: `raft.go:12` or `raft.go:12-40`. */
+  readonly grep?: string | undefined;
+  readonly servers?: readonly ServerChoice[] | undefined;
+  readonly topics?: readonly string[] | undefined;
+  /** Keeps this event, and the nearest others that meet the conditions. */
+  readonly around?: number | undefined;
+}
+
+/** What is undefined matches all. */
+export interface ServerChoice {
+  readonly group?: string | undefined;
+  readonly server?: number | undefined;
+}
+
+/** Number of events shown before and after `around`. */
+export const eventsAround = 20;
+
+type Test = (entry: TimelineEntry) => boolean;
+
+export function select(timeline: Timeline, query: Query): readonly TimelineEntry[] {
+  const { field, grep, servers, topics, around } = query;
+  const isWrite = field === undefined ? undefined : writesField(timeline, field);
+  const isMention = grep === undefined ? undefined : mentions(timeline, grep);
+  const found = timeline.entries.filter(
+    (entry) =>
+      // What the test does explains what the servers do.
+      (isChosen(servers, entry) || entry.topic === "TEST" || entry.topic === "FAIL") &&
+      (topics?.includes(entry.topic) ?? true) &&
+      (isWrite?.(entry) ?? true) &&
+      (isMention?.(entry) ?? true),
+  );
+  if (around === undefined) return found;
+  const events = [...new Set(found.map(({ event }) => event))];
+  const first = events.filter((event) => event < around).at(-eventsAround) ?? 0;
+  const last = events.filter((event) => event > around)[eventsAround - 1] ?? Infinity;
+  return found.filter(({ event }) => first <= event && event <= last);
+}
+
+export function isChosen(choices: Query["servers"], { group, server }: ServerChoice): boolean {
+  const matches = (it: ServerChoice) =>
+    (it.group ?? group) === group && (it.server ?? server) === server;
+  return choices?.some(matches) ?? true;
+}
+
+function mentions(timeline: Timeline, text: string): Test {
+  const wanted = text.toLowerCase();
+  const slashed = (path: string) => `/${path.toLowerCase().replaceAll("\\", "/")}`;
+  const [, name, from, to = from] =
+    /^(.+\.(?:go|[cm]?[jt]sx?))(?::(\d+)(?:-(\d+))?)?$/.exec(wanted) ?? [];
+  const isAtLines = timeline.stacks.map((places) =>
+    places.map(splitPlace).some(({ file, line }) => {
+      const isInRange = from === undefined || (Number(from) <= line && line <= Number(to));
+      return name !== undefined && isInRange && slashed(file).endsWith(slashed(name));
+    }),
+  );
+  const goroutine = Number(/^g(\d+)$/.exec(wanted)?.[1]);
+  return (entry) =>
+    (entry.stack !== undefined && isAtLines[entry.stack]) ||
+    entry.goroutine === goroutine ||
+    `${nameOf(timeline, entry)} ${entry.topic} ${entry.text}`.toLowerCase().includes(wanted);
+}
+
+/** Splits `rf.log[3].Term` into bare keys. */
+export function keysOf(name: string): Path {
+  return (name.match(/\["(?:[^"\\]|\\.)*"\]|\[[^\]]*\]|[^.[]+/g) ?? []).map(bareKey);
+}
+
+/** Returns a function that splits a name, and replaces a receiver such as `rf` with its type. */
+export function nameResolver({ entries }: Timeline): (name: string) => Path {
+  const types = new Map<string, string>();
+  for (const { target, changes } of entries) {
+    const [type, field] = changes?.[0]?.path ?? [];
+    const dot = target?.indexOf(".") ?? -1;
+    if (dot > 0 && field && target!.startsWith(field, dot + 1))
+      types.set(target!.slice(0, dot), type!);
+  }
+  return (name) => {
+    const [first = "", ...rest] = keysOf(name);
+    if (rest.length === 0) return [first];
+    return first === "this" ? rest : [types.get(first) ?? first, ...rest];
+  };
+}
+
+export const containsKeys = (keys: Path, wanted: Path): boolean =>
+  keys.some((_, start) => wanted.every((key, i) => keys[start + i] === key));
+
+function writesField(timeline: Timeline, name: string): Test {
+  const resolve = nameResolver(timeline);
+  const wanted = resolve(name);
+  const affects = ({ path, value, length }: Change) => {
+    const keys = path.map(bareKey);
+    if (containsKeys(keys, wanted) || valueAt(value, wanted.slice(0, 1)) !== undefined) return true;
+    // To replace or cut a list is to write its elements.
+    return wanted.some(
+      (key, i) =>
+        containsKeys(keys.slice(-i), i === 0 ? wanted : wanted.slice(0, i)) &&
+        (length === undefined || Number(key) >= length),
+    );
+  };
+  return ({ target, changes }) =>
+    changes?.some(affects) ||
+    (target?.includes(wanted.at(-1)!) === true && containsKeys(resolve(target), wanted));
+}
+
+/** Returns the names of all fields, such as `Raft.votedFor` and `reply.Term`. */
+export function fieldNames(timeline: Timeline): readonly string[] {
+  const names = new Set<string>();
+  const targets = new Set<string>();
+  for (const { target, changes = [] } of timeline.entries) {
+    if (target !== undefined) targets.add(target.split("[")[0]!);
+    for (const { path, value } of changes.filter((change) => change.path.length === 2))
+      for (const [key] of [[""], ...partsOf(value)])
+        if (!key.startsWith("[")) names.add(formatPath(key ? [...path, key] : path));
+  }
+  const resolve = nameResolver(timeline);
+  for (const keys of [...targets].map(resolve)) if (keys.length > 1) names.add(keys.join("."));
+  return [...names];
+}

@@ -1,0 +1,111 @@
+// The values of a server's fields, in the same form for every language.
+
+/**
+ * The keys of a struct are names, and those of a map are in brackets, such as `["x"]`. What JSON
+ * cannot hold is `{"#": text}`: a large integer, or a description such as `<12 bytes>`.
+ */
+export type Value = null | boolean | number | string | readonly Value[] | Parts;
+export interface Parts {
+  readonly [key: string]: Value;
+}
+
+/** The name of a server's object, followed by keys: `["Raft", "log", "[3]"]`. */
+export type Path = readonly string[];
+
+/** Sets a value, or cuts a list to `length`. With neither, it removes the value. */
+export interface Change {
+  readonly path: Path;
+  readonly value?: Value;
+  readonly length?: number;
+}
+
+export const described = (text: string): Value => ({ "#": text });
+
+/** Stands for a value that is not observed, such as a channel or a timer. */
+export const unread = (type: string): Value => described(`<${type}, not read>`);
+
+export function isUnread(value: Value | undefined): boolean {
+  if (Array.isArray(value)) return value.length > 0 && value.every(isUnread);
+  return !!value && !hasParts(value) && formatValue(value).endsWith(", not read>");
+}
+
+export function hasParts(value: Value | undefined): value is Parts | readonly Value[] {
+  return typeof value === "object" && value !== null && !("#" in value);
+}
+
+const { compare } = new Intl.Collator("en", { numeric: true });
+
+/** Returns the fields or elements of a value. Those of a map are sorted. */
+export function partsOf(value: Value | undefined): readonly (readonly [string, Value])[] {
+  if (!hasParts(value)) return [];
+  if (Array.isArray(value)) return value.map((element, i) => [`[${i}]`, element]);
+  const parts = Object.entries(value);
+  return parts[0]?.[0].startsWith("[") ? parts.sort(([a], [b]) => compare(a, b)) : parts;
+}
+
+const propertyOf = (owner: Value, key: string) => (Array.isArray(owner) ? key.slice(1, -1) : key);
+
+export function valueAt(root: Value | undefined, path: Path): Value | undefined {
+  let value = root;
+  for (const key of path) {
+    if (!hasParts(value) || !Object.hasOwn(value, propertyOf(value, key))) return undefined;
+    value = (value as Parts)[propertyOf(value, key)];
+  }
+  return value;
+}
+
+export function formatPath(path: Path): string {
+  return path.map((key, i) => (i === 0 || key.startsWith("[") ? key : `.${key}`)).join("");
+}
+
+const withoutBrackets = (key: string) => (key.startsWith("[") ? key.slice(1, -1) : key);
+
+/** Returns a key as a user may type it: `x` for `["x"]` and for `#x`. */
+export const bareKey = (key: string): string => withoutBrackets(key).replace(/^["'#]|["']$/g, "");
+
+export function formatValue(value: Value): string {
+  if (typeof value !== "object" || value === null) return JSON.stringify(value);
+  if (Array.isArray(value)) return `[${value.map(formatValue).join(" ")}]`;
+  if ("#" in value) return String(value["#"]);
+  const parts = partsOf(value).map(([key, it]) => `${withoutBrackets(key)}:${formatValue(it)}`);
+  return `{${parts.join(" ")}}`;
+}
+
+/** Returns ordinary JSON, in which descriptions are strings and the keys of maps are bare. */
+export function plainValue(value: Value): unknown {
+  if (Array.isArray(value)) return value.map(plainValue);
+  if (!hasParts(value)) return typeof value === "object" && value ? formatValue(value) : value;
+  const keyOf = (key: string) => (key.startsWith('["') ? JSON.parse(key)[0] : withoutBrackets(key));
+  return Object.fromEntries(partsOf(value).map(([key, part]) => [keyOf(key), plainValue(part)]));
+}
+
+/** Returns the changes from one value to another. It is fast if they share their equal parts. */
+export function changesOf(old: Value | undefined, value: Value | undefined, path: Path): Change[] {
+  if (old === value) return [];
+  if (value === undefined) return [{ path }];
+  if (!hasParts(old) || !hasParts(value) || Array.isArray(old) !== Array.isArray(value))
+    return old !== undefined && formatValue(old) === formatValue(value) ? [] : [{ path, value }];
+  if (!Array.isArray(old) || !Array.isArray(value))
+    return Object.keys({ ...old, ...value }).flatMap((key) =>
+      changesOf(valueAt(old, [key]), valueAt(value, [key]), [...path, key]),
+    );
+  const changes: Change[] = value.length < old.length ? [{ path, length: value.length }] : [];
+  for (let i = 0; i < value.length; i++) {
+    if (old[i] === value[i]) continue;
+    const inner = changesOf(old[i], value[i], [...path, `[${i}]`]);
+    // A list that has lost its head, as a log does in a snapshot, differs everywhere.
+    if (i === 0 && inner.length > 0 && value.length < old.length) return [{ path, value }];
+    changes.push(...(inner.length > 1 ? [{ path: [...path, `[${i}]`], value: value[i] }] : inner));
+  }
+  return changes;
+}
+
+/** Modifies `root`, which shares nothing with the change afterwards. */
+export function applyChange(root: Parts, { path, value, length }: Change): void {
+  (root as Record<string, Value>)[path[0]!] ??= {};
+  const owner = valueAt(root, path.slice(0, -1)) as Record<string, Value>;
+  const key = propertyOf(owner, path.at(-1)!);
+  if (length !== undefined) (owner[key] as Value[]).length = length;
+  else if (value === undefined) delete owner[key];
+  else owner[key] = hasParts(value) ? JSON.parse(JSON.stringify(value)) : value;
+}
