@@ -58,6 +58,11 @@ func (f *File) insertFirst(at token.Pos, text string) {
 	f.edits = append(f.edits, edit{f.pkg.positions.File(at).Offset(at), 0, text, len(f.edits)})
 }
 
+// insertLast inserts a statement after all that is inserted at this place.
+func (f *File) insertLast(at token.Pos, text string) {
+	f.edits = append(f.edits, edit{f.pkg.positions.File(at).Offset(at), 0, text, -1})
+}
+
 // begin places a hook that is the first statement of a block.
 func (f *File) begin(name string, block *ast.BlockStmt, format string, values ...any) {
 	f.placed(name, block)

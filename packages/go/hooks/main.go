@@ -23,7 +23,7 @@ var placers = map[string]placer{
 	"codec":    {place: placeCodec},
 	"network":  {place: placeNetwork},
 	"notes":    {place: placeNotes, needsTypes: true},
-	"schedule": {place: placeSchedule},
+	"schedule": {place: placeSchedule, needsTypes: true},
 	"server":   {place: placeServer, needsTypes: true},
 }
 

@@ -41,13 +41,16 @@ type Package struct {
 	// Both are nil before check.
 	types *types.Package
 	info  *types.Info
+	// The functions of this package and of the others that have been checked.
+	declared map[types.Object]*declaredFunction
 }
 
 func parse(folders []Folder) (packages []*Package) {
-	positions := token.NewFileSet()
+	positions, declared := token.NewFileSet(), map[types.Object]*declaredFunction{}
 	for _, folder := range folders {
 		own := &Package{Folder: folder, name: folder.Name, positions: positions}
 		external := &Package{Folder: folder, name: folder.Name + "_test", positions: positions}
+		own.declared, external.declared = declared, declared
 		packages = append(packages, own, external)
 		for _, source := range folder.Sources {
 			tree, err := parser.ParseFile(positions, source.Path, source.Text, 0)
@@ -82,6 +85,11 @@ func (p *Package) check(all []*Package) {
 	}
 	config := types.Config{Importer: importer{p, all}, Error: func(error) {}}
 	p.types, _ = config.Check(p.ImportPath, p.positions, trees, p.info)
+	p.functions(func(_ *File, function *ast.FuncDecl) {
+		if object := p.info.Defs[function.Name]; object != nil {
+			p.declared[object] = &declaredFunction{pkg: p, syntax: function}
+		}
+	})
 }
 
 type importer struct {

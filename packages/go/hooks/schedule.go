@@ -11,6 +11,7 @@ import (
 func placeSchedule(p *Package) {
 	p.nodes(placeLoop)
 	p.nodes(placeAtomic)
+	placeLogging(p)
 }
 
 // placeLoop makes loops yield from time to time, because a run has one processor and no preemption.

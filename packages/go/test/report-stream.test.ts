@@ -15,7 +15,7 @@ function hashOf(...reports: readonly unknown[][]): string {
     bytes.write(text, 16);
     stream.push(bytes);
   }
-  return stream.hashWith(new Uint8Array());
+  return stream.hashWith(0);
 }
 
 it("the trace hash depends on calls, and not on addresses in the stack of a server", () => {
@@ -68,7 +68,7 @@ describe("a stream with seeded random reports", () => {
       rest = rest.subarray(size);
     }
     stream.checkComplete();
-    return { taken, statuses, damage: stream.corruption, hash: stream.hashWith(new Uint8Array()) };
+    return { taken, statuses, damage: stream.corruption, hash: stream.hashWith(0) };
   }
 
   it("gives the same reports and hash however it is split", () => {

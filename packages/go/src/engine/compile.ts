@@ -82,6 +82,8 @@ async function compileFor(plain: BuildTarget, request: BinaryRequest): Promise<T
   const goMod = moduleFile(directory);
   // Tests may read files outside the directory of their package.
   const root = dirname(goMod ?? directory);
+  // Which programs the tests start is only known when they run.
+  const programs = startsPrograms && sourcesBelow(root).map(readTextOrEmpty);
   return {
     engine,
     simulation: simulationOf(target),
@@ -90,11 +92,8 @@ async function compileFor(plain: BuildTarget, request: BinaryRequest): Promise<T
     whyNotNative: undefined,
     ignoredFlags: unsuitableIn(plain.settings.flags),
     file,
-    // Which programs the tests start is only known when they run.
-    codeHash: hashOf([file, startsPrograms && sourcesBelow(root).map(readTextOrEmpty)]).slice(
-      0,
-      16,
-    ),
+    codeHash: hashOf([file, programs]).slice(0, 16),
+    sourceHash: hashOf([ownSources, programs]).slice(0, 16),
     root,
     top: topDirectory(root, directory, packages),
     startMs: startDateMs(ownSources, goMod === undefined ? directory : dirname(goMod)),

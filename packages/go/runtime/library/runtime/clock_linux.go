@@ -28,10 +28,15 @@ var raftStressClock struct {
 	running *g
 	// Reads of the clock since the latest wait.
 	reads uint64
+	// What raftStressBytesLeft was before free work; see logging.go.
+	bytesLeft int64
 }
 
 // raftStressReadClock is called when the program looks at the clock.
 func raftStressReadClock() {
+	if raftStressTakeFreeSteps(1) {
+		return
+	}
 	clock := &raftStressClock
 	if clock.reads++; clock.reads <= raftStressQuickReads {
 		faketime += raftStressQuickReadNs
@@ -57,36 +62,62 @@ func raftStressNano() int64 {
 // raftStressSpend lets the time pass that some work takes at the usual speed.
 //
 //go:linkname raftStressSpend
-func raftStressSpend(ns int64) { faketime += ns * int64(raftStress.costPercent) / 100 }
+func raftStressSpend(ns int64) {
+	if !raftStressFreeWork.isActive {
+		faketime += ns * int64(raftStress.costPercent) / 100
+	}
+}
 
 // raftStressSwitch is called when a goroutine continues.
 func raftStressSwitch(gp *g) {
-	clock := &raftStressClock
-	// With time for a yield, short timeouts would expire only because of the schedule. With time for
-	// the collector, timers would end, and the program would run beside it.
-	if !gp.raftStress.hasYielded && !raftStressGarbage.isCollected {
+	if raftStressGarbage.isCollected {
+		return
+	}
+	clock, own := &raftStressClock, &gp.raftStress
+	raftStressSetFree(false)
+	raftStressShared.hash = raftStressMix(raftStressShared.hash ^ own.random)
+	// With time for a yield, short timeouts would expire only because of the schedule.
+	if !own.hasYielded {
 		raftStressSpend(raftStressSwitchNs)
 		raftStressShared.switches++
 	}
 	raftStressShare()
-	if !raftStressGarbage.isCollected {
-		raftStressShared.turns = min(raftStressShared.turns+1, raftStressMaxTurns)
-	}
+	raftStressShared.turns = min(raftStressShared.turns+1, raftStressMaxTurns)
 	clock.switched = faketime
 	raftStressSignal()
-	// Its type depends on the version of Go.
-	left := (*int64)(unsafe.Pointer(&getg().m.p.ptr().mcache.nextSample))
+	left := raftStressBytesLeft()
 	if clock.running != nil {
 		clock.running.raftStress.workBytes = raftStressWorkBytes - *left
 	}
 	clock.running = gp
-	*left = raftStressWorkBytes - gp.raftStress.workBytes
+	// Logging moves variables to the heap, so small allocations must not add up over a whole run. The
+	// clients of a lab may never all wait, but encoding their messages lets time pass.
+	if own.workWaits != raftStressShared.waits || raftStressTesterFiles != "" {
+		own.workBytes, own.workWaits = 0, raftStressShared.waits
+	}
+	*left = raftStressWorkBytes - own.workBytes
+	raftStressSetFree(own.isLogging())
+}
+
+// raftStressBytesLeft returns what can be allocated until raftStressCompute is called. The type of
+// the field depends on the version of Go.
+func raftStressBytesLeft() *int64 {
+	return (*int64)(unsafe.Pointer(&allp[0].mcache.nextSample))
+}
+
+// raftStressPauseCosts is called when free work begins and ends.
+func raftStressPauseCosts(isPaused bool) {
+	if isPaused {
+		raftStressClock.bytesLeft = *raftStressBytesLeft()
+	} else {
+		*raftStressBytesLeft() = raftStressClock.bytesLeft
+	}
 }
 
 // raftStressCompute lets time pass when a goroutine has allocated raftStressWorkBytes. Others run
 // when it next calls a function.
 func raftStressCompute(mp *m) {
-	if gp := mp.curg; gp == getg() && !raftStressGarbage.isCollected {
+	if gp := mp.curg; gp == getg() && !raftStressFreeWork.isActive {
 		raftStressSpend(raftStressWorkNs)
 		gp.preempt = true
 		gp.stackguard0 = stackPreempt

@@ -168,6 +168,9 @@ func raftStressSleep(gp *g, ns int64) {
 // RaftStressLoop is called once in 20,000 rounds of the user's loops. A yield would not be enough,
 // because the clock may advance only when all goroutines wait.
 func RaftStressLoop() {
+	if raftStressTakeFreeSteps(20_000) {
+		return
+	}
 	raftStressSampleLoop()
 	raftStressSleep(getg(), int64(raftStressSchedule.loopUnits*raftStressSchedule.unitNs))
 }

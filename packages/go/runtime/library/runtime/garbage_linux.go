@@ -1,17 +1,10 @@
-// Collects garbage when all goroutines wait. At other times this would change their order, and the
-// moments would depend on the size of the environment. It takes no virtual time.
+// Collects garbage when all goroutines wait, so that finalizers do not interrupt them; see
+// garbage.go.
 
 package runtime
 
 // The bytes that the program allocates between two collections.
 const raftStressGarbageBytes = 16 << 20
-
-var raftStressGarbage struct {
-	collector *g
-	// Whether the collector is at work, and the size of the heap at which it is again.
-	isCollected bool
-	dueAtBytes  uint64
-}
 
 // raftStressFullHeap returns the size of the heap at which garbage is collected even if goroutines
 // can run.
@@ -23,6 +16,7 @@ func raftStressCollectIfDue() bool {
 	if garbage.isCollected {
 		osyield()
 	} else if gcController.heapLive.Load() > garbage.dueAtBytes && garbage.collector != nil {
+		raftStressSetFree(true)
 		garbage.isCollected = true
 		ready(garbage.collector, 0, false)
 	}
@@ -37,14 +31,10 @@ func raftStressCollect() {
 	debug.gcstoptheworld = 2
 	for {
 		gopark(nil, nil, waitReasonForceGCIdle, traceBlockSystemGoroutine, 1)
-		tick := getg().m.p.ptr().schedtick
-		gcStart(gcTrigger{kind: gcTriggerCycle, n: work.cycles.Load() + 1})
-		for gcphase != _GCoff {
-			Gosched()
-		}
+		// The switch to this goroutine does not count.
+		getg().m.p.ptr().schedtick--
+		raftStressCollectAlone()
 		garbage.dueAtBytes = 2*gcController.heapMarked + raftStressGarbageBytes
-		getg().m.p.ptr().schedtick = tick
-		garbage.isCollected = false
 	}
 }
 

@@ -9,17 +9,24 @@ const (
 	raftStressTextFile = 1<<20 + iota
 	raftStressNumbersFile
 	raftStressEncodedFile
-	raftStressViolatedFile
+	raftStressStateFile
 	raftStressNoteFile
 	raftStressSwitchFile
 )
 
-// The host sets this when a report shows that an invariant is violated.
-var raftStressViolated bool
+// The host knows the address and the layout of this variable.
+var raftStressState struct {
+	// The host sets this when a report shows that an invariant is violated.
+	isViolated bool
+	// Whether reading the clock takes no time.
+	isFree bool
+	// A hash of the order in which goroutines have run.
+	hash uint64
+}
 
-func init() { wasmWrite(raftStressViolatedFile, unsafe.Pointer(&raftStressViolated), 1) }
+func init() { wasmWrite(raftStressStateFile, unsafe.Pointer(&raftStressState), 1) }
 
-func RaftStressIsViolated() bool { return raftStressViolated }
+func RaftStressIsViolated() bool { return raftStressState.isViolated }
 
 func RaftStressReport(text string) {
 	wasmWrite(raftStressTextFile, unsafe.Pointer(unsafe.StringData(text)), int32(len(text)))

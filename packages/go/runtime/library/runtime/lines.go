@@ -148,6 +148,9 @@ func raftStressVisit(line uint16) raftStressPosition {
 // raftStressParking is called before a goroutine waits. When it can run again and others go first,
 // it is late after this line. One that waits for a lock is still late before that.
 func raftStressParking() {
+	if own := &getg().raftStress; !own.isLate {
+		own.freeSteps = 0
+	}
 	if gp := getg(); raftStressSchedule.isWatched != 0 && raftStressWaitsAtLine(gp) {
 		_, pc := raftStressCaller(raftStressTesterCode)
 		line := raftStressLineOf(pc, raftStressAfter)

@@ -17,10 +17,7 @@ func raftStressEachPair(t *abi.Type, content unsafe.Pointer, visit func(_, _ uns
 	}
 	var room maps.Iter
 	each := (*maps.Iter)(noescape(unsafe.Pointer(&room)))
-	// In WebAssembly, the thread draws from the same random numbers as the goroutines.
-	random := getg().m.chacha8
 	each.Init(raftStressMapType((*maps.Iter).Init, t), (*maps.Map)(content))
-	getg().m.chacha8 = random
 	for each.Next(); each.Key() != nil; each.Next() {
 		visit(each.Key(), each.Elem())
 	}

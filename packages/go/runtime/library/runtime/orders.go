@@ -64,6 +64,12 @@ type raftStressGoroutine struct {
 	lock uintptr
 	// The bytes that it has allocated since time last passed for that.
 	workBytes int64
+	// How often all goroutines had waited when that count began.
+	workWaits uint64
+	// Its nested logging statements, their steps since it last blocked, and the address of the read
+	// lock that it holds; see logging.go.
+	logDepth, freeSteps int64
+	readLock            uintptr
 	// The labels of the server that it works for and of the last one that it has made; see
 	// servers.go.
 	server, made int32
@@ -192,7 +198,8 @@ func raftStressYield(gp *g, turns int) {
 func raftStressMaySwitch(gp *g) bool {
 	mp := gp.m
 	return gp == mp.curg && gp.lockedm == 0 && mp.locks == 0 && mp.mallocing == 0 &&
-		mp.preemptoff == "" && mp.p != 0 && !raftStressIsHidden(gp) && raftStressMeasurements == 0
+		mp.preemptoff == "" && mp.p != 0 && !raftStressIsHidden(gp) && raftStressMeasurements == 0 &&
+		!raftStressFreeWork.isActive
 }
 
 // The calls of testing.AllocsPerRun that are under way. They would count the timer of a delay, and
@@ -266,7 +273,8 @@ func raftStressCreated(gp *g, fn *funcval) {
 //
 //go:nowritebarrierrec
 func raftStressReady(gp *g) {
-	if raftStressSchedule.order == raftStressByPriority && !gp.raftStress.hasYielded {
+	if raftStressSchedule.order == raftStressByPriority && !gp.raftStress.hasYielded &&
+		!raftStressGarbage.isCollected {
 		gp.raftStress.readySince = raftStressNow()
 	}
 }

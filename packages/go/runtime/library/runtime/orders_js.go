@@ -5,7 +5,7 @@ package runtime
 import "unsafe"
 
 func raftStressOwnNumber() int     { return 0 }
-func raftStressIsCollecting() bool { return gcphase != _GCoff }
+func raftStressIsCollecting() bool { return gcphase != _GCoff || raftStressGarbage.isCollected }
 func raftStressUse(*hchan, bool)   {}
 
 // Until package syscall/js has set eventHandler, the end of a sleep would crash the program.
@@ -61,10 +61,18 @@ var raftStressStartNs = nanotime()
 var raftStressTurns int64
 
 func raftStressSwitch(gp *g) {
+	if raftStressGarbage.isCollected {
+		return
+	}
 	if !gp.raftStress.hasYielded {
 		raftStressTurns++
 	}
+	raftStressState.hash = raftStressMix(raftStressState.hash ^ gp.raftStress.random)
+	raftStressSetFree(gp.raftStress.isLogging())
 }
+
+// raftStressPauseCosts is called when free work begins and ends; see logging.go.
+func raftStressPauseCosts(isPaused bool) { raftStressState.isFree = isPaused }
 
 // raftStressNow counts 5 µs for each turn, as native programs do. Here the clock stands still while
 // goroutines run, and reading it would advance it.

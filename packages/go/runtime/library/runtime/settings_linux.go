@@ -10,8 +10,6 @@ import (
 
 // raftStress contains the settings from the environment; see src/engine/native/runner.ts.
 var raftStress struct {
-	// One source of random numbers for all threads.
-	random m
 	// At which report the program panics.
 	panicAt uint64
 	// Whether it stops for a debugger instead: 1 or 0.
@@ -84,8 +82,8 @@ func raftStressStart(seed []byte) {
 	// Each process has random numbers of its own.
 	words := (*[2]uint64)(unsafe.Pointer(&seed[0]))
 	words[0] ^= uint64(raftStressSelf.number) * 0x9e3779b97f4a7c15
-	raftStressAssign(&s.random.cheaprand, words[0])
-	s.random.chacha8.Init64([4]uint64{words[0], words[1]})
+	raftStressAssign(&raftStressRandom.cheaprand, words[0])
+	raftStressRandom.chacha8.Init64([4]uint64{words[0], words[1]})
 	s.processors = raftStressProcessors
 	if memory != 0 && !raceenabled {
 		const prlimit, data = goarch.IsAmd64*302 + goarch.IsArm64*261, 2
@@ -123,18 +121,6 @@ func raftStressNumber(p unsafe.Pointer, n int32) (value uint64) {
 		value = value*10 + uint64(*(*byte)(add(p, uintptr(i)))-'0')
 	}
 	return
-}
-
-// raftStressSource returns the thread whose random numbers to use. The program gets the same
-// numbers in each thread. The scheduler, and the runtime when it holds a lock, get those of the
-// thread: how many they take depends on how threads compete and on what they have cached.
-//
-//go:nosplit
-func raftStressSource() *m {
-	if mp := getg().m; mp.locks != 0 || getg() == mp.g0 || raftStressGarbage.isCollected {
-		return mp
-	}
-	return &raftStress.random
 }
 
 // raftStressSetProcessors is GOMAXPROCS without an effect on the scheduler.

@@ -23,6 +23,10 @@ func raftStressLocked(lock unsafe.Pointer, pc uintptr)
 //go:noescape
 func raftStressUnlocked(lock unsafe.Pointer)
 
+//go:linkname raftStressReadLocking runtime.raftStressReadLocking
+//go:noescape
+func raftStressReadLocking(lock unsafe.Pointer)
+
 //go:noinline
 func (m *Mutex) Lock() {
 	pc := raftStressLocking(unsafe.Pointer(m))
@@ -40,6 +44,7 @@ func (m *Mutex) Unlock() {
 //
 //go:noinline
 func (rw *RWMutex) RLock() {
+	raftStressReadLocking(unsafe.Pointer(rw))
 	pc := raftStressLocking(unsafe.Pointer(&rw.w))
 	rw.raftStressRLock()
 	raftStressLocked(unsafe.Pointer(&rw.w), pc)
@@ -47,6 +52,7 @@ func (rw *RWMutex) RLock() {
 
 //go:noinline
 func (rw *RWMutex) RUnlock() {
+	raftStressReadLocking(nil)
 	rw.raftStressRUnlock()
 	raftStressUnlocked(unsafe.Pointer(&rw.w))
 }

@@ -1,5 +1,5 @@
-// The system calls that are simulated: those on the sockets of package net, statfs, and on a
-// server's machine those on files. Syscall and Syscall6 hand them over, so it does not matter
+// The system calls that are simulated: those on the sockets of package net, statfs, clocks, and on
+// a server's machine those on files. Syscall and Syscall6 hand them over, so it does not matter
 // whether package os makes them or golang.org/x/sys/unix.
 
 package syscall
@@ -19,7 +19,7 @@ const (
 )
 
 // What a call can act on.
-const raftStressOnSocket, raftStressOnFile, raftStressOnDisk = 1, 2, 4
+const raftStressOnSocket, raftStressOnFile, raftStressOnDisk, raftStressOnClock = 1, 2, 4, 8
 
 // raftStressCalls says by its number what a call can act on, and has a bit for each argument that
 // is an address, the lowest for the first.
@@ -41,6 +41,10 @@ var raftStressCalls = [...]struct{ on, addresses uint8 }{
 	SYS_WRITEV:   {raftStressOnSocket | raftStressOnFile, 0b10},
 	SYS_SENDFILE: {raftStressOnSocket | raftStressOnFile, 0b100},
 	SYS_SPLICE:   {raftStressOnSocket | raftStressOnFile, 0b1010},
+
+	SYS_CLOCK_GETTIME: {raftStressOnClock, 0b10},
+	SYS_GETTIMEOFDAY:  {raftStressOnClock, 0b11},
+	SYS_NANOSLEEP:     {raftStressOnClock, 0b11},
 
 	SYS_STATFS:  {raftStressOnDisk, 0b11},
 	SYS_FSTATFS: {raftStressOnDisk, 0b10},
@@ -91,7 +95,7 @@ func raftStressIsSimulated(trap, a1 uintptr) bool {
 		a1 = uintptr(**(**int32)(unsafe.Pointer(&a1)))
 	}
 	on := raftStressCalls[trap].on
-	return on == raftStressOnDisk || on&raftStressOnSocket != 0 && raftStressSocketAt(a1) != nil ||
+	return on >= raftStressOnDisk || on&raftStressOnSocket != 0 && raftStressSocketAt(a1) != nil ||
 		on&raftStressOnFile != 0 && raftStressOwnMachine != 0 && !raftStressJournal.isBusy
 }
 
@@ -119,6 +123,8 @@ func (c *raftStressCall) findAddresses() {
 
 func (c *raftStressCall) simulate() (r1, r2 uintptr, err Errno) {
 	switch on := raftStressCalls[c.trap].on; {
+	case on == raftStressOnClock:
+		r1, err = c.onClock()
 	case on == raftStressOnDisk:
 		r1, err = c.statfs()
 	case on == raftStressOnSocket, on != raftStressOnFile && raftStressSocketAt(c.numbers[0]) != nil:

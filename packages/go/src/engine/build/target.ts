@@ -78,6 +78,8 @@ export interface TestBinary extends Pick<BuildTarget, "engine" | "wasmExec"> {
   readonly file: string;
   /** Hash of all sources and settings of the compilation. */
   readonly codeHash: string;
+  /** Hash of the user's sources alone, which is the same in every checkout. */
+  readonly sourceHash: string;
   /** The directory of the module or, without a module, of the package. */
   readonly root: string;
   /** The topmost directory that the tests access through relative paths: `root` or an ancestor. */

@@ -13,12 +13,11 @@ import {
   returning,
 } from "../build/changes.ts";
 import { type GoSettings, replaceableRoot } from "../build/go-tool.ts";
+import { loggingChanges, raceLoggingChanges } from "../build/logging.ts";
 import { orderChanges } from "../build/orders.ts";
 import type { Overlay } from "../build/overlay.ts";
 
 const channelOf = (value: string) => `func raftStressChannelOf(gp *g) *hchan { return ${value} }`;
-
-const useSeededSource: Edit = { from: "getg().m", to: "raftStressSource()" };
 
 const closedChannelEdit = (message: string, count: number): Edit => ({
   ...before(`panic(plainError("${message}"))`, "raftStressFoundClosed(c)"),
@@ -111,9 +110,6 @@ export const libraryChanges: Changes = {
 
     // All random numbers come from the seed.
     randinit: before("seed := &globalRand.seed", "raftStressStart(startupRand)"),
-    rand: useSeededSource,
-    cheaprand: useSeededSource,
-    cheaprandu64: { ...useSeededSource, since: 27 },
     "(*timer) maybeAdd": { from: ".rand = cheaprand()", to: ".rand = uint32(rand())", since: 25 },
     // Makes object addresses independent of the lengths of environment variables.
     goenvs_unix: { from: "gostring(", to: "gostringnocopy(" },
@@ -131,6 +127,8 @@ export const libraryChanges: Changes = {
     "RawSyscall(trap, a1, a2, a3)": {
       begin:
         "if trap == SYS_INOTIFY_INIT1 { raftStressWatches = true }; " +
+        "if trap == SYS_CLOCK_GETTIME || trap == SYS_GETTIMEOFDAY " +
+        "{ return raftStressIntercept(trap, a1, a2, a3, 0, 0, 0) }; " +
         "if trap == SYS_FSYNC || trap == SYS_FDATASYNC { return raftStressRawSync(trap, a1) }",
     },
     // Child processes.
@@ -189,7 +187,8 @@ export async function changedLibrary(settings: GoSettings, isRace: boolean): Pro
   const { architecture, minorVersion } = settings;
   const goRoot = replaceableRoot(settings);
   const platform = { system: "linux", architecture, tags: ["faketime"] };
-  const tables = [orderChanges, commonChanges, libraryChanges];
+  const tables = [orderChanges, commonChanges, loggingChanges, libraryChanges];
+  if (isRace) tables.push(raceLoggingChanges);
   const overlay = await changedSources(settings, platform, ...tables);
 
   /** Searches a package's files that end in `suffix` for text that Go's parser does not read. */
@@ -214,6 +213,11 @@ export async function changedLibrary(settings: GoSettings, isRace: boolean): Pro
     const start = /^TEXT\s+racecalladdr<>.*\n(?:(?!TEXT).*\n)*?(?=.*\bg_racectx\b)/m;
     const { found, replace } = search("runtime", `_${architecture}.s`, start, "racecalladdr");
     replace(found + raceDetectorBypass[architecture]);
+  }
+  if (architecture === "amd64") {
+    const head = /^TEXT ·gettimeofday\(SB\).*\n/m;
+    const { found, replace } = search("syscall", "_linux_amd64.s", head, "gettimeofday");
+    replace(`${found}\tJMP\t·raftStressTimeOfDay(SB)\n${found.replace(/·\w+/, "unused<>")}`);
   }
   if (minorVersion <= 23)
     search("time", ".go", /linkname runtimeNano runtime.nanotime/, "link to nanotime").replace(

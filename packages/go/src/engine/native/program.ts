@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { constants } from "node:os";
 import type { MessagePort } from "node:worker_threads";
-import { deterministicPart, takeOutput, wholeOutput } from "../run/output.ts";
+import { hashOfOutput, takeOutput, wholeOutput } from "../run/output.ts";
 import { type CreateReader, collectReached, type Report, type RunReader } from "../run/reader.ts";
 import { filesLeftIn, type RunLayout, removeRunDirectory } from "../run/run-layout.ts";
 import type { BreakPoint, EngineJob, RunEnd, StopReason } from "../run/runner.ts";
@@ -307,9 +307,8 @@ class Program {
         wakeUps: end.wakeUps,
         // External programs run in real time, so such a run is not exactly reproducible.
         ...(!end.hasExternalPrograms && {
-          traceHash: this.#stream.hashWith(
-            deterministicPart(output, exitCode !== 0, existsSync(outputFile)),
-          ),
+          traceHash: this.#stream.hashWith(exitCode),
+          outputHash: hashOfOutput(output, exitCode !== 0, existsSync(outputFile)),
         }),
       }),
       ...this.#stream.switches.result(),

@@ -189,9 +189,9 @@ export class ReportStream {
     return line === undefined ? undefined : { line, rounds: rounds! };
   }
 
-  /** Returns the hash of all reports and of the output. */
-  hashWith(output: Uint8Array): string {
-    return this.#hash.copy().update(output).digest("hex").slice(0, 16);
+  /** Returns the hash of all reports and of the exit status. */
+  hashWith(exitCode: number | undefined): string {
+    return this.#hash.copy().update(`${exitCode}`).digest("hex").slice(0, 16);
   }
 }
 

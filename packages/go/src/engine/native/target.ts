@@ -2,6 +2,7 @@ import { addedFiles } from "../build/added-files.ts";
 import { commonChanges } from "../build/changes.ts";
 import { buildArguments, type Flags, withoutUnsuitable } from "../build/flags.ts";
 import { type GoSettings, NotSupported, replaceableRoot } from "../build/go-tool.ts";
+import { loggingChanges, raceLoggingChanges } from "../build/logging.ts";
 import { orderChanges } from "../build/orders.ts";
 import { programSources } from "../build/own-programs.ts";
 import type { BuildTarget } from "../build/target.ts";
@@ -24,7 +25,15 @@ export function nativeTarget(settings: GoSettings, given: Flags): BuildTarget {
   const environment = { ...settings.variables, GOROOT: goRoot, GOTOOLCHAIN: "local" };
   const isRace = (given.get("race") ?? settings.flags.get("race")) === "true" && settings.hasCgo;
   const flags = withoutUnsuitable(given, settings.flags).set("race", String(isRace));
-  const changes = [orderChanges, commonChanges, libraryChanges, raceDetectorBypass, networkChanges];
+  const changes = [
+    orderChanges,
+    commonChanges,
+    libraryChanges,
+    raceDetectorBypass,
+    networkChanges,
+    loggingChanges,
+    raceLoggingChanges,
+  ];
   return {
     engine: "native",
     settings,

@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import {
   closeSync,
   existsSync,
@@ -42,6 +43,11 @@ export function wholeOutput(file: string, rest: Buffer): string {
   } finally {
     log.close();
   }
+}
+
+export function hashOfOutput(output: Uint8Array, hasFailed: boolean, isTail: boolean): string {
+  const part = deterministicPart(output, hasFailed, isTail);
+  return createHash("sha256").update(part).digest("hex").slice(0, 16);
 }
 
 /**

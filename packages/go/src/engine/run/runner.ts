@@ -153,6 +153,8 @@ export interface EngineRun {
   /** The loop with the most iterations. Only native programs report it. */
   readonly hottestLoop?: HotLoop | undefined;
   readonly traceHash?: string;
+  /** The output has its own hash, because a run with more logging is still the same run. */
+  readonly outputHash?: string;
   /** The names of the user's environment variables that the run read; `*` means all of them. */
   readonly readVariables?: readonly string[];
   readonly variableHashes?: VariableHashes;

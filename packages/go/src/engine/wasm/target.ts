@@ -4,12 +4,21 @@ import { addedFiles } from "../build/added-files.ts";
 import { type Changes, changedSources, commonChanges } from "../build/changes.ts";
 import { buildArguments, type Flags, withoutUnsuitable } from "../build/flags.ts";
 import { type GoSettings, NotSupported, replaceableRoot } from "../build/go-tool.ts";
+import { loggingChanges } from "../build/logging.ts";
 import { orderChanges } from "../build/orders.ts";
 import { programSources } from "../build/own-programs.ts";
 import type { BuildTarget } from "../build/target.ts";
 
 /** The standard library patches that only this engine needs. */
 export const wasmChanges: Changes = {
+  runtime: {
+    "mrandinit(mp)": {
+      end: "raftStressRandom.chacha8, raftStressRandom.cheaprand = mp.chacha8, mp.cheaprand",
+      since: 23,
+    },
+    // Go's scheduler metrics read the clock at moments that depend on the growth of stacks.
+    casgstatus: { from: "if !gp.tracking {", to: "if true {", since: 23 },
+  },
   syscall: {
     // Output goes to the host immediately. Without this, a goroutine that prints waits for an event
     // while others run, so a line of debug output would change the run.
@@ -22,7 +31,7 @@ export const wasmChanges: Changes = {
 /** Returns how to compile tests to WebAssembly, for JavaScript. Throws NotSupported. */
 export function wasmTarget(settings: GoSettings, given: Flags): BuildTarget {
   const goRoot = replaceableRoot(settings);
-  const changes = [orderChanges, commonChanges, wasmChanges];
+  const changes = [orderChanges, commonChanges, loggingChanges, wasmChanges];
   const added = addedFiles("library", goRoot);
   const platform = { system: "js", architecture: "wasm" };
   // The file is in misc/ before Go 1.24.

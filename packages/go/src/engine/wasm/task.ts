@@ -1,7 +1,6 @@
-import { createHash } from "node:crypto";
 import { appendFileSync, closeSync, existsSync, openSync } from "node:fs";
 import { workerData } from "node:worker_threads";
-import { deterministicPart, takeOutput, wholeOutput } from "../run/output.ts";
+import { hashOfOutput, takeOutput, wholeOutput } from "../run/output.ts";
 import { collectReached, type RunReader } from "../run/reader.ts";
 import type { RunEnd } from "../run/runner.ts";
 import { GoProgram, type ProgramRequest } from "./host/program.ts";
@@ -18,10 +17,8 @@ export interface WasmTask extends Omit<ProgramRequest, "write" | "report" | "not
 export async function runProgram(task: WasmTask, reader: RunReader): Promise<RunEnd> {
   const result = await execute(task, reader);
   const output = takeOutput(task.outputFile, false);
-  // The hash includes the output, without the paths that differ from machine to machine.
-  const stable = deterministicPart(output, result.exitCode !== 0, existsSync(task.outputFile));
-  const hash = createHash("sha256").update(result.traceHash).update(stable).digest("hex");
-  const end = { ...result, output, traceHash: hash.slice(0, 16), stopped: undefined };
+  const outputHash = hashOfOutput(output, result.exitCode !== 0, existsSync(task.outputFile));
+  const end = { ...result, output, outputHash, stopped: undefined };
   return { ...end, findings: reader.finish(end, wholeOutput(task.outputFile, output)) };
 }
 

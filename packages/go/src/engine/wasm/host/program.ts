@@ -43,10 +43,12 @@ export interface ProgramEnd {
 }
 
 /** The file descriptors of the messages for the host, as host_js.go numbers them. */
-const [textFile, numbersFile, encodedFile, violatedFile, noteFile, switchFile] = Array.from(
+const [textFile, numbersFile, encodedFile, stateFile, noteFile, switchFile] = Array.from(
   { length: 6 },
   (_, i) => 2 ** 20 + i,
 );
+/** The offsets of the fields of `raftStressState` in host_js.go. */
+const stateFields = { isViolated: 0, isFree: 1, hash: 8 };
 /** Virtual nanoseconds that a read of the clock takes, unless it is free. */
 const perClockReadNs = 5000;
 
@@ -90,8 +92,9 @@ export class GoProgram implements WasmMachine {
   readonly #files: WasmFiles;
   readonly #callbacks: (() => void)[] = [];
   #exitCode: number | undefined;
-  /** Address of the Go variable that makes the program panic when it is set. */
-  #violatedAt = 0;
+  /** The address of `raftStressState`. */
+  #stateAt = 0;
+  #memory = new Uint8Array();
   /** Reads of the clock since the last wake-up. */
   #clockReads = 0;
   #wakeUps = 0;
@@ -133,6 +136,7 @@ export class GoProgram implements WasmMachine {
       this.#files.close();
     }
     this.#hash.update(`${this.clock.nowNs} ${this.#exitCode}`);
+    this.#hash.update(this.#state().subarray(stateFields.hash));
     return {
       exitCode: this.#exitCode!,
       virtualMs: this.clock.elapsedMs,
@@ -172,6 +176,7 @@ export class GoProgram implements WasmMachine {
   }
 
   chargeClockRead(isCalendar: boolean): void {
+    if (this.#state()[stateFields.isFree]) return;
     this.#clockReads++;
     const isBusy = this.#clockReads > freeClockReads;
     if (isBusy && this.clock.elapsedMs > this.#request.limitMs + 1000) throw new TimedOut();
@@ -188,7 +193,7 @@ export class GoProgram implements WasmMachine {
       this.#report(new Int32Array(bytes.slice().buffer));
     } else if (file === encodedFile)
       this.clock.nowNs += buffer.readInt32LE() * this.#request.perEncodedByteNs;
-    else if (file === violatedFile) this.#violatedAt = bytes.byteOffset;
+    else if (file === stateFile) this.#stateAt = bytes.byteOffset;
     else if (file === noteFile) this.#request.note?.(Buffer.from(bytes), this.clock.elapsedMs);
     else if (file === switchFile) this.switches.add(buffer.toString());
     else this.#request.write(bytes);
@@ -196,7 +201,14 @@ export class GoProgram implements WasmMachine {
 
   #report(report: string | Int32Array): void {
     if (this.#request.report(report, this.clock.elapsedMs))
-      new Uint8Array(this.#instance.exports.mem.buffer)[this.#violatedAt] = 1;
+      this.#state()[stateFields.isViolated] = 1;
+  }
+
+  #state(): Uint8Array {
+    // A view becomes empty when the memory grows.
+    if (this.#memory.length === 0 && this.#stateAt > 0)
+      this.#memory = new Uint8Array(this.#instance.exports.mem.buffer, this.#stateAt, 16);
+    return this.#memory;
   }
 }
 
