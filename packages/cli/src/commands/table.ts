@@ -35,8 +35,9 @@ export const commands: readonly CommandSpec[] = [
   },
   {
     syntax: "replay [WORD...]",
-    usage: "LOG | SEED TEST",
-    description: "Replay a run from its log or its seed.",
+    usage: "LOG | SEED TEST | DIR | LOG LOG...",
+    description:
+      "Replay a run from its log or its seed, or run several logs as a regression suite.",
     flags: {
       "--break-at [EVENT]":
         "Stop in a debugger before this event. For Go, the default is to stop at the failure.",
@@ -47,7 +48,10 @@ export const commands: readonly CommandSpec[] = [
       kv: "Use this service instead of the one in the log.",
       tests: "Use this test file instead of those in the log.",
       engine: "Use this Go engine instead of the one in the log.",
-      skipInvariants: "Do not check these invariants.",
+      skipInvariants: "Do not check these invariants; `all` skips every one.",
+      explainBudget:
+        "Time for shrinking the failure. With 0 and --no-report, only the run is repeated.",
+      iter: "With several logs, the runs of each (default: 100, or 10 in real time).",
     },
     runsTests: true,
     load: () => import("./replay.ts"),

@@ -13,6 +13,7 @@ const find = (word: string) => names.find((name) => normalise(name) === normalis
  * undefined if any name is unknown.
  */
 export function parseInvariants(text: string): readonly string[] | undefined {
+  if (text === "all") return names;
   const found = text.split(",").map(find);
   return found.includes(undefined) ? undefined : names.filter((name) => found.includes(name));
 }

@@ -3,6 +3,7 @@ import { basename, delimiter, dirname, join, relative, resolve, sep } from "node
 import { fileURLToPath } from "node:url";
 import { packageRoot } from "../bundles.ts";
 import { formatDuration } from "./durations.ts";
+import { parseInvariants } from "./invariant-names.ts";
 import { shellWord, userShell } from "./shell.ts";
 import type { OptionSpec } from "./spec.ts";
 import { longName, type OptionName, type Options, optionTable } from "./table.ts";
@@ -48,7 +49,8 @@ function checkoutLauncher(): string | undefined {
 function isOnPath(script: string): boolean {
   const directories = (process.env.PATH ?? "")
     .split(delimiter)
-    .filter((directory) => directory !== "");
+    // Package managers add these only while they run a script.
+    .filter((directory) => directory !== "" && !/node_modules[\\/]\.bin[\\/]?$/.test(directory));
   return directories.some(
     (directory) =>
       resolve(directory) === dirname(script) || sameFile(join(directory, "raft-stress"), script),
@@ -83,7 +85,8 @@ export function formatOptions(options: Partial<Options>, ...names: readonly Opti
       if (spec.argument === undefined) return ` ${flag}`;
       const value = options[name];
       const text = name === "timeout" ? formatDuration(value as number) : String(value);
-      return ` ${flag} ${shellWord(text)}`;
+      const isAll = name === "skipInvariants" && text === String(parseInvariants("all"));
+      return ` ${flag} ${shellWord(isAll ? "all" : text)}`;
     })
     .join("");
 }

@@ -36,3 +36,8 @@ export function runTimeoutMs({
 }: Pick<Options, "timeout" | "clock" | "go">): number {
   return timeout ?? (clock === "virtual" && go === undefined ? 60_000 : 600_000);
 }
+
+/** Reports whether a command repeats one run only for its verdict and its output. */
+export function isBareReplay({ iter, loop, seed, explainBudget, report }: Options): boolean {
+  return iter === 1 && !loop && seed !== undefined && explainBudget === 0 && !report;
+}

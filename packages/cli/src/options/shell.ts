@@ -14,7 +14,9 @@ export function userShell(
   { MSYSTEM, PSModulePath = "" }: NodeJS.ProcessEnv = process.env,
 ): Shell {
   if (platform !== "win32" || MSYSTEM) return "posix";
-  if (/\\PowerShell\\Modules/i.test(PSModulePath)) return "pwsh";
+  // Other products have such directories too, such as SQL Server's Tools\PowerShell\Modules.
+  const pwshModules = /\\(?:Documents|Program Files)\\PowerShell\\(?:\d[^\\;]*\\)?Modules/i;
+  if (pwshModules.test(PSModulePath)) return "pwsh";
   const userModules = /(?<!\\Program Files(?: \(x86\))?)\\WindowsPowerShell\\Modules/i;
   return userModules.test(PSModulePath) ? "powershell" : "cmd";
 }

@@ -105,8 +105,8 @@ const implementation = {
     parse: parseInvariants,
     hint: invariantsHint,
     description:
-      "Do not check these invariants, such as election-quorum,commit-rule. A run then " +
-      "continues past a violation, which shows whether the test itself also fails.",
+      "Do not check these invariants, such as election-quorum,commit-rule, or `all`. A run " +
+      "then continues past a violation, which shows whether the test itself also fails.",
   }),
   timeout: duration(
     "Time limit for one run. A run that exceeds it is stopped and counts as failed. The limit " +

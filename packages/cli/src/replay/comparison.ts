@@ -1,9 +1,10 @@
 // Compares a run with the one in a log.
 import type { SimulationIdentity } from "@raft-stress/go";
 import { variableHashesOf } from "@raft-stress/go/variables";
-import { isSameMessage, linesIn } from "../fingerprint/message.ts";
-import type { LogHeader } from "../results/log-file.ts";
-import type { RunResult } from "../results/run-result.ts";
+import { isSameMessage } from "../fingerprint/message.ts";
+import { ownVersion } from "../options/invocation.ts";
+import { type LogHeader, type LogOrigin, outputHashOf } from "../results/log-file.ts";
+import type { RunFinished, RunResult } from "../results/run-result.ts";
 
 export interface Comparison {
   /** Whether the same events happened at the same times. The output may differ. */
@@ -11,18 +12,86 @@ export interface Comparison {
   readonly sentence: string;
 }
 
+/** `origin` describes the code and the simulation of the new run. */
 export function compareWithLog(
   header: LogHeader,
   result: RunResult,
-  simulation?: SimulationIdentity,
+  origin: LogOrigin,
 ): Comparison {
-  const isSameRun =
-    header.clock !== "real" && !!result.traceHash && header.traceHash === result.traceHash;
-  const sentence =
-    header.external && header.clock === "real"
-      ? "An external command may behave differently each time; the log contains its command line"
-      : compare(header, result, simulationDifferences(header, result, simulation));
-  return { isSameRun, sentence };
+  const different = (sentence: string) => ({ isSameRun: false, sentence });
+  const summary = `trace hash ${result.traceHash}, ${result.events} events`;
+  if (header.external && header.clock === "real")
+    return different(
+      "An external command may behave differently each time; the log contains its command line",
+    );
+  if (header.clock === "real" || result.external !== undefined)
+    return different(
+      "A new run with the same seed: runs on the real clock cannot be repeated exactly",
+    );
+  if (!header.traceHash || !result.traceHash)
+    return different(
+      "A new run with the same seed: runs that are stopped or start other programs cannot be " +
+        "compared",
+    );
+  if (header.outcome === "nondeterministic" && result.outcome === "nondeterministic")
+    return different(`Nondeterministic, as in the log: ${summary}`);
+
+  const isSameFailure = hasSameFailure(header, result);
+  const hasSameVerdict = (header.cause === undefined) === (result.failure === undefined);
+  const outputHash = outputHashOf(result);
+  const hasOtherOutput = !!header.outputHash && !!outputHash && header.outputHash !== outputHash;
+  // A test without goroutines or timers has the same trace, whichever of its assertions fails.
+  const hasOtherFailure = hasOtherOutput && header.cause !== undefined && !isSameFailure;
+  if (header.traceHash === result.traceHash && hasSameVerdict && !hasOtherFailure) {
+    const output = hasOtherOutput ? ", with other output" : "";
+    return { isSameRun: true, sentence: `The same run as in the log${output}: ${summary}` };
+  }
+  const reasons = reasonsToDiffer(header, result, origin).join("; ");
+  if (isSameFailure)
+    return different(
+      `Not the same run as in the log, but the same failure${reasons && `: ${reasons}`}`,
+    );
+  const start = `Not the same run as in the log: ${reasons || summary}`;
+  if (header.cause === undefined) return different(start);
+  return different(
+    `${start}. The failure in the log did not occur in this run: ${header.cause}. This does not ` +
+      "show that it is fixed: run the test many times",
+  );
+}
+
+/** Returns what `replay LOG` prints above the table. */
+export function replayComment(
+  header: LogHeader,
+  { result, log }: RunFinished,
+  origin: LogOrigin,
+): string {
+  const { sentence } = compareWithLog(header, result, origin);
+  return log === undefined ? sentence : `${sentence}\nThe output of this run is in ${log}`;
+}
+
+/** Line numbers are ignored, and an earlier version may have masked the message differently. */
+export function hasSameFailure({ cause }: LogHeader, { failure }: RunResult): boolean {
+  if (cause === undefined || failure === undefined) return false;
+  return [failure, ...(failure.further ?? [])].some(
+    (each) => isSameMessage(cause, each.cause) || cause.startsWith(each.cause),
+  );
+}
+
+/** Returns what is known to have changed since the log was written. */
+export function reasonsToDiffer(
+  header: LogHeader,
+  result: RunResult,
+  origin: LogOrigin,
+): readonly string[] {
+  const { sourceHash, external, version = ownVersion() } = header;
+  const hasNewVersion = external === undefined && version !== ownVersion();
+  // Another version may bundle the same TypeScript differently.
+  const change = hasNewVersion ? "the code may have changed" : "the code has changed";
+  return [
+    ...(sourceHash && sourceHash !== (origin.sourceHash ?? origin.codeHash) ? [change] : []),
+    ...(hasNewVersion ? [`the log is from raft-stress ${version}`] : []),
+    ...simulationDifferences(header, result, origin.simulation),
+  ];
 }
 
 /**
@@ -60,40 +129,4 @@ function changedVariables({ variableHashes: logged, seed }: LogHeader, result: R
   const isSame = (name: string) =>
     name in logged && [now[name], salted[name]].includes(logged[name]);
   return Object.keys({ ...logged, ...now }).filter((name) => !isSame(name));
-}
-
-/** Returns a sentence that compares this run with the one in the log. */
-function compare(header: LogHeader, result: RunResult, differing: readonly string[] = []): string {
-  const summary = `trace hash ${result.traceHash}, ${result.events} events`;
-  // Go tests that spawn subprocesses have no trace hash.
-  if (header.clock === "real" || result.traceHash === undefined)
-    return "A new run with the same seed: runs on the real clock cannot be repeated exactly";
-  if (header.outcome === "nondeterministic" && result.outcome === "nondeterministic")
-    return `Nondeterministic, as in the log: ${summary}`;
-  if (header.traceHash === result.traceHash) return `The same run as in the log: ${summary}`;
-  const isSameFailure =
-    header.cause !== undefined && isSameCause(header.cause, result.failure?.cause);
-  if (differing.length > 0) {
-    if (isSameFailure)
-      return `Not the same run as in the log, but the same failure: ${differing.join("; ")}`;
-    const caution =
-      header.cause === undefined
-        ? ""
-        : ". This does not show that its failure is fixed: run the test many times";
-    return `Not the same run as in the log: ${differing.join("; ")}${caution}`;
-  }
-  if (header.cause === undefined) return `Not the same run as in the log: ${summary}`;
-  if (result.outcome === "pass")
-    return (
-      `The failure in the log did not occur in this run: ${header.cause}. Other runs may still ` +
-      "fail"
-    );
-  return isSameFailure
-    ? "Not the same run as in the log, but the same failure"
-    : `Not the same run as in the log, which failed with: ${header.cause}`;
-}
-
-/** An earlier version may have masked the message differently. */
-function isSameCause(logged: string, cause: string | undefined): boolean {
-  return cause !== undefined && isSameMessage(logged, cause) && linesIn(logged) === linesIn(cause);
 }

@@ -1,16 +1,17 @@
 // Turns a log into the request that repeats its run.
-import { existsSync, statSync } from "node:fs";
-import { join, relative, resolve } from "node:path";
+import { statSync } from "node:fs";
 import { patternFor } from "../jobs/select.ts";
 import { type Options, variationOf } from "../options/table.ts";
 import { type LogHeader, parseLogHeader } from "../results/log-file.ts";
 import type { SessionRequest } from "../suites/request.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { readText } from "../terminal/text-file.ts";
-import { compareWithLog } from "./comparison.ts";
+import { replayComment } from "./comparison.ts";
+import { logPaths } from "./paths.ts";
 
 export const usage =
-  "give the log of a run (replay FILE), or a run seed and a test (replay SEED TEST)";
+  "give the log of a run (replay FILE), a directory of logs (replay DIR), " +
+  "or a run seed and a test (replay SEED TEST)";
 
 /**
  * Options given on the command line. They override the options in the log, which override those
@@ -44,26 +45,13 @@ export function readHeader(file: string): LogHeader {
   return header;
 }
 
-/**
- * Returns a path from a log, relative to the current directory. `directory` is where the logged
- * command was started. If the path does not exist, as on another machine, it is searched below the
- * current directory: first in full, then with its leading directories removed one by one.
- */
-function localPath(path: string, directory: string): string {
-  const given = resolve(directory, path);
-  const parts = given.split(/[\\/]/);
-  const candidates = parts.map((_, start) => join(process.cwd(), ...parts.slice(start)));
-  const found =
-    [given, resolve(path), ...candidates].find((candidate) => existsSync(candidate)) ?? given;
-  return relative(process.cwd(), found) || ".";
-}
-
 export async function logRequest(
   header: LogHeader,
   options: Options,
   given: GivenOptions,
+  paths = logPaths(header, undefined),
 ): Promise<SessionRequest> {
-  const { external, directory, clock, seed } = header;
+  const { external, clock, seed } = header;
   const cwd = process.cwd();
   const skipInvariants =
     given.skipInvariants === undefined ? header.skippedInvariants : options.skipInvariants;
@@ -81,15 +69,18 @@ export async function logRequest(
     } = external;
     return {
       patterns: [header.test],
-      directory: go === undefined && existsSync(directory) ? directory : cwd,
+      directory: go === undefined ? paths.workingDirectory : cwd,
       iteration: header.iteration,
+      loggedHash: header.traceHash,
       options: {
         ...repeated,
+        raft: undefined,
+        kv: undefined,
         tests: undefined,
         exec,
         shell,
         failOnFlaky: external.failOnFlaky ?? false,
-        go: go === undefined ? undefined : localPath(go, directory),
+        go: go === undefined ? undefined : paths.goPackage(go),
         tags,
         testArgs,
         goNames: options.goNames ?? external.goNames,
@@ -104,26 +95,25 @@ export async function logRequest(
             : options.engine,
         timeout: given.timeout === undefined ? timeoutMs : options.timeout,
       },
-      comment: (run, simulation) => compareWithLog(header, run.result, simulation).sentence,
+      comment: (run, origin) => replayComment(header, run, origin),
     };
   }
   const { catalogue } = await import("../jobs/catalogue.ts");
-  const raft = header.raft === "built-in" ? undefined : localPath(header.raft, directory);
-  const kv = header.kv === undefined ? undefined : localPath(header.kv, directory);
+  const raft = header.raft === "built-in" ? undefined : paths.file(header.raft);
+  const kv = header.kv === undefined ? undefined : paths.file(header.kv);
   return {
     patterns: [patternFor(header.test, catalogue)],
     directory: cwd,
     options: {
       ...repeated,
+      go: undefined,
+      exec: undefined,
       raft: given.raft === undefined ? raft : options.raft,
       kv: given.kv === undefined ? kv : options.kv,
-      tests:
-        given.tests === undefined
-          ? header.tests?.map((file) => localPath(file, directory))
-          : options.tests,
+      tests: given.tests === undefined ? header.tests?.map(paths.file) : options.tests,
       race: header.adversarial,
       checkDeterminism: header.outcome === "nondeterministic" && clock === "virtual",
     },
-    comment: (run) => compareWithLog(header, run.result).sentence,
+    comment: (run, origin) => replayComment(header, run, origin),
   };
 }

@@ -6,12 +6,13 @@ import type { Backend } from "../suites/suite.ts";
 
 /** Returns a function that saves logs in the format that `replay` reads. */
 export function logWriter(session: Session, backend: Backend, logs: LogStore): SaveLog {
-  const command = { settings: session.settings, directory: session.request.directory };
   return (result, name) => {
     const { job, log, files } = result;
     if (log === undefined && files === undefined) return undefined;
     const replay = result.failure?.proof?.command ?? backend.replayCommand(job.test, job.seed);
     const part = backend.partOf?.(job.test) ?? { backend, test: job.test };
+    const { settings, request } = part.session ?? session;
+    const command = { settings, directory: request.directory };
     const localResult = { ...result, job: { ...job, test: part.test } };
     const header = formatLogHeader(localResult, command, part.backend.origin, replay);
     const text = `${header}${log ?? ""}`;

@@ -16,6 +16,7 @@ import { failureLine, startProgress } from "./progress.ts";
 import { type ReportFiles, writeDrafts, writeReports } from "./report-files.ts";
 import type { RunRecorder } from "./run-recorder.ts";
 import { suggestNextCommand } from "./suggestion.ts";
+import { withRunInWarnings } from "./warnings.ts";
 
 /** Prints and stores the results of the runs, except their logs. */
 export type Reporting = ReturnType<typeof startReporting>;
@@ -72,17 +73,17 @@ export function startReporting(
       // The failure may have occurred in another shard.
       unused: options.shard ? [] : acceptance.unused(tally, deletedTestEntries),
     },
-    isReplay: comment !== undefined,
+    isReplay: request.comment !== undefined,
     next: reason === "done" ? suggestNextCommand(session) : undefined,
     replayCommand: backend.replayCommand,
   });
   return {
     onRun(run: RunFinished) {
       const result = known.groupByPattern(run.test, run.result);
-      count(tally, { ...run, result });
+      count(tally, { ...run, result: withRunInWarnings(result, run.log, backend) });
       const isAccepted = run.result.outcome !== "pass" && known.isAccepted(run.test, run.result);
       if (run.result.outcome !== "pass") known.addCode(run.test, result, tally.tests[run.test]!);
-      comment = request.comment?.(run, backend.origin.simulation) ?? comment;
+      comment = request.comment?.(run, backend.origin) ?? comment;
       record.add(run);
       const { job, outcome } = run.result;
       const replay =
@@ -126,13 +127,19 @@ export async function printResults(
   const width = textWidth(output.columns);
   const ending = { ...results, clock, stats, width };
   await writeReports(tally, ending, { options, output }, files, async () => {
-    if (firstLine !== undefined) output.print(wrap(firstLine, width).join("\n"));
+    if (firstLine !== undefined) output.print(wrapFirstLine(firstLine, width));
     for (const { status, text } of ending.unmet ?? [])
       if (status === exitCodes.noTest) output.notify(`raft-stress: ${text}`);
     output.print(await tableText(tally, ending.goal, { options, output }));
     const { closingLines } = await import("./closing.ts");
     output.print(closingLines(tally, ending, createPaints(output.colour.print)).join("\n"));
   });
+}
+
+/** Further lines have paths and commands, which must stay whole. */
+function wrapFirstLine(text: string, width: number): string {
+  const [first, ...rest] = text.split("\n");
+  return [...wrap(first!, width), ...rest].join("\n");
 }
 
 async function tableText(

@@ -1,7 +1,9 @@
 import { qualificationsOf } from "../qualifications/list.ts";
 import { distinct } from "../results/facts.ts";
 import type { Qualification } from "../results/qualification.ts";
+import type { RunResult } from "../results/run-result.ts";
 import type { Tally } from "../results/tally.ts";
+import type { Backend } from "../suites/suite.ts";
 
 /** Returns the qualifications and omissions that the terminal shows on stderr at one point. */
 export function warningLines(
@@ -13,4 +15,21 @@ export function warningLines(
     .filter(({ runs }) => (runs === 0) === (when === "atOnce"));
   const warnings = qualificationsOf(tally).filter(({ warned }) => warned === when);
   return [...warnings, ...distinct(omissions)].map(({ text }) => text);
+}
+
+/** Adds a run's log and replay command to the warnings that other runs may not repeat. */
+export function withRunInWarnings(
+  result: RunResult,
+  log: string | undefined,
+  backend: Pick<Backend, "replayCommand">,
+): RunResult {
+  if (!result.facts?.some(({ needsReplay }) => needsReplay)) return result;
+  const { test, seed, iteration } = result.job;
+  const where = `${log ? `\n  log: ${log}` : ""}\n  replay: ${backend.replayCommand(test, seed, log)}`;
+  // Prefers the first run that has a log.
+  const rank = log ? iteration : 2 ** 32 + iteration;
+  const facts = result.facts.map(({ needsReplay, ...fact }) =>
+    needsReplay ? { key: fact.text, ...fact, text: fact.text + where, rank } : fact,
+  );
+  return { ...result, facts };
 }

@@ -73,6 +73,8 @@ export interface CommandFact {
   readonly key?: string;
   /** When facts are merged, the text with the lowest rank is kept. The default is 0. */
   readonly rank?: number;
+  /** Whether a warning depends on the seed, and so gets the log and replay command of a run. */
+  readonly needsReplay?: boolean;
   /** The test whose runs produced the fact. */
   readonly test?: string;
   /** The number of runs that produced it; 0 if it was known before the runs. The default is 1. */

@@ -1,7 +1,9 @@
+import { createHash } from "node:crypto";
 import type { SimulationIdentity, Variation } from "@raft-stress/go";
 import type { ClockKind, RunSettings } from "@raft-stress/harness";
 import { ownVersion } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
+import { pathInCheckout } from "../terminal/checkout.ts";
 import type { RunResult } from "./run-result.ts";
 
 /** The options needed to replay an external command. */
@@ -30,6 +32,8 @@ export interface LogOrigin {
   readonly tests?: readonly string[] | undefined;
   /** Hash of the user's code and everything it imports; undefined for the built-in code. */
   readonly codeHash?: string | undefined;
+  /** For Go, a hash that does not depend on the directory or on raft-stress. */
+  readonly sourceHash?: string | undefined;
   readonly external?: ExternalOrigin;
   /** Only for Go tests on the virtual clock. */
   readonly simulation?: SimulationIdentity | undefined;
@@ -57,6 +61,15 @@ export interface LogHeader {
   readonly adversarial: boolean;
   readonly skippedInvariants: readonly string[] | undefined;
   readonly directory: string;
+  /** `directory` relative to the root of its Git checkout. */
+  readonly directoryInCheckout?: string | undefined;
+  /** The `sourceHash` of the origin or, for TypeScript, its `codeHash`. */
+  readonly sourceHash?: string | undefined;
+  /** The version of raft-stress. */
+  readonly version?: string | undefined;
+  /** The fault plan that the seed has generated. */
+  readonly plan?: string | undefined;
+  readonly outputHash?: string | undefined;
   readonly outcome: string;
   /** Undefined for a run that passed. */
   readonly cause: string | undefined;
@@ -83,6 +96,7 @@ export function formatLogHeader(
     service: origin.kv,
     "test files": origin.tests?.join(","),
     "code hash": origin.codeHash,
+    "source hash": origin.sourceHash,
     external: origin.external && JSON.stringify({ ...origin.external, ...result.variation }),
     clock: settings.clock,
     engine: origin.simulation?.engine,
@@ -95,11 +109,13 @@ export function formatLogHeader(
     mode: settings.checks === "race" ? "adversarial" : undefined,
     "skipped invariants": settings.skippedInvariants?.join(", "),
     schedule: result.schedule,
+    "generated plan": (result.variation?.plan ?? origin.external?.plan) ? undefined : result.plan,
     "trace level": origin.external ? undefined : settings.traceLevel,
     versions:
       `raft-stress ${ownVersion()}, node ${process.versions.node}, v8 ` +
       `${process.versions.v8}, ${process.platform} ${process.arch}`,
     directory,
+    "directory in checkout": pathInCheckout(directory),
     flags: process.argv
       .slice(2)
       .map((word) => shellWord(word))
@@ -112,6 +128,7 @@ export function formatLogHeader(
     seconds: Number(result.seconds.toFixed(6)),
     "real milliseconds": result.realMs.toFixed(3),
     "trace hash": result.traceHash || absent,
+    "output hash": outputHashOf(result),
     events: result.events,
     load:
       external &&
@@ -124,6 +141,13 @@ export function formatLogHeader(
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `${name}: ${String(value).replaceAll("\n", " ")}`);
   return [firstLine, ...lines, "", ""].join("\n");
+}
+
+/** Returns a hash of what a simulated run has printed; undefined if it has no log. */
+export function outputHashOf({ outputHash, log }: RunResult): string | undefined {
+  if (log === undefined) return outputHash;
+  const trace = log.match(/^\d{6,} .*/gm) ?? [];
+  return createHash("sha256").update(trace.join()).digest("hex").slice(0, 16);
 }
 
 /** Parses the header of a log. Returns undefined if the text is not a log of this program. */
@@ -155,6 +179,11 @@ export function parseLogHeader(text: string): LogHeader | undefined {
     tests: fields.get("test files")?.split(","),
     ...(external !== undefined && { external: parseExternal(external) }),
     directory: fields.get("directory") ?? ".",
+    directoryInCheckout: fields.get("directory in checkout"),
+    sourceHash: fields.get(external === undefined ? "code hash" : "source hash"),
+    version: /^raft-stress ([^,]+)/.exec(fields.get("versions") ?? "")?.[1],
+    plan: fields.get("generated plan"),
+    outputHash: fields.get("output hash"),
     outcome: fields.get("outcome") ?? "unknown",
     cause: fields.get("cause"),
     traceHash: traceHash === absent ? undefined : traceHash,

@@ -76,6 +76,10 @@ export interface RunResult
   readonly lostChecks?: readonly string[];
   /** See `GoRun`. */
   readonly violationAt?: number;
+  /** A hash of the output of a Go run, which is not part of its trace hash. */
+  readonly outputHash?: string | undefined;
+  /** The fault plan of a Go run, as --plan takes it. */
+  readonly plan?: string | undefined;
   /** What an experiment has changed in this run of a Go test. */
   readonly variation?: Variation;
   /** Short hashes of the user's variables that a Go test has read, by name. */

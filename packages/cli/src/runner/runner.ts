@@ -27,6 +27,8 @@ interface RunnerOptions {
   isAccepted?(test: number, result: RunResult): boolean;
   /** Saves the log of a run, if it has one, and returns its path. */
   save?(result: RunResult, test: number): string | undefined;
+  /** See `Backend`. */
+  readonly seedOf?: ((job: Job) => string) | undefined;
   onRun(run: RunFinished): void;
   /** Called between two rounds (--loop). */
   onRound?(): void;
@@ -198,7 +200,9 @@ export class Runner {
 
   #job({ test, iteration }: OrderedRun): Job {
     const { name } = this.#options.tests[test]!;
-    return { test: name, iteration, seed: formatSeed(runSeed(this.#seed, name, iteration)) };
+    const job = { test: name, iteration, seed: formatSeed(runSeed(this.#seed, name, iteration)) };
+    const { seedOf } = this.#options;
+    return seedOf ? { ...job, seed: seedOf(job) } : job;
   }
 
   #batch(jobs: readonly Job[], runs: readonly OrderedRun[], alone: boolean): Batch {

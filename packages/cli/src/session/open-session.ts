@@ -39,7 +39,8 @@ export async function openRequest(request: SessionRequest): Promise<OpenRequest>
   const [test = ".", ...others] = request.patterns;
   const isOneRun = options.iter === 1 && !!options.seed && !test.startsWith(".") && !others[0];
   // These options indicate that the user is checking whether a failure is fixed.
-  const isFixCheck = isOneRun || (plan ?? slowLines ?? startTime) !== undefined;
+  const isFixCheck =
+    isOneRun || request.comment !== undefined || (plan ?? slowLines ?? startTime) !== undefined;
   if (acceptance && isFixCheck)
     output.notify(
       `raft-stress: ${acceptance.file} is ignored, as always when you replay a run or choose ` +

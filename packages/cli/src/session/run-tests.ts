@@ -2,6 +2,7 @@ import { KnownCauses } from "../accepted/known-causes.ts";
 import type { HistoryReport } from "../history/changes.ts";
 import { RunOrder } from "../jobs/order.ts";
 import { TimeShares } from "../jobs/time-shares.ts";
+import { isBareReplay } from "../options/settings.ts";
 import { isExternal } from "../options/table.ts";
 import type { Investigations } from "../reduce/reduction.ts";
 import { logWriter } from "../report/log-writer.ts";
@@ -65,7 +66,7 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     const unmet = unmetAfterRuns(command);
     const { packageDirectory } = suite;
     let explained: Investigations = new Map();
-    if (hasFailed(tally) && backend.reduce && !isInterrupted) {
+    if (hasFailed(tally) && backend.reduce && !isInterrupted && !isBareReplay(options)) {
       // The experiments may take minutes, during which the command may be killed.
       record.write();
       await reporting.writeDrafts(reason, { unmet, packageDirectory });
@@ -164,6 +165,7 @@ async function executeRuns(
     ...session,
     ...goal,
     executor: backend.executor,
+    seedOf: backend.seedOf,
     order: sharesTime
       ? new TimeShares(order, options.for!, options.loop ? onRound : undefined)
       : order,

@@ -1,4 +1,3 @@
-import type { SimulationIdentity } from "@raft-stress/go";
 import type { RunSettings } from "@raft-stress/harness";
 import type { FailureAcceptance } from "../accepted/acceptance.ts";
 import type { TestInfo } from "../jobs/select.ts";
@@ -6,6 +5,7 @@ import type { Range } from "../options/shard.ts";
 import type { Options } from "../options/table.ts";
 import type { EarlierRuns } from "../results/earlier-record.ts";
 import type { Facts } from "../results/facts.ts";
+import type { LogOrigin } from "../results/log-file.ts";
 import type { QualificationKind } from "../results/qualification.ts";
 import type { RunFinished } from "../results/run-result.ts";
 import type { Output } from "../terminal/output.ts";
@@ -28,6 +28,8 @@ export interface SessionRequest {
   readonly iteration?: number;
   /** The path of the log that `replay` repeats. */
   readonly replayedLog?: string;
+  /** The trace hash of the run in that log. */
+  readonly loggedHash?: string | undefined;
   /** Whether Go tests are built with debug information. */
   readonly isDebugged?: boolean;
   /**
@@ -40,7 +42,7 @@ export interface SessionRequest {
   /** Called when all results are reported. */
   finished?(end: FinishedSession): void;
   /** Returns the sentence that `replay` prints about its run. Undefined for other commands. */
-  comment?(run: RunFinished, simulation?: SimulationIdentity): string | undefined;
+  comment?(run: RunFinished, origin: LogOrigin): string | undefined;
 }
 
 export interface PackageNames {

@@ -32,8 +32,11 @@ export interface Suite {
   };
   /** With --coverage, all Go code blocks that a run on the virtual clock could execute. */
   readonly codeBlocks?: readonly CodeBlock[] | undefined;
-  /** Returns the tests that the request names. Throws UserError. */
-  select(): Promise<readonly TestInfo[]>;
+  /**
+   * Returns the tests that the request names. The built-in suite also accepts other patterns. Throws
+   * UserError.
+   */
+  select(patterns?: readonly string[]): Promise<readonly TestInfo[]>;
   /** Prepares the runs. Throws UserError if the tested code cannot be used. */
   start(session: Session, order: Pick<RunOrder, "throughRound">, logs: string): Promise<Backend>;
   /** Returns the source code at a failure's location; undefined if it is unknown. */
@@ -52,10 +55,16 @@ export interface Backend {
   /** The lines in the header of a log that identify the tested code. */
   readonly origin: LogOrigin;
   /**
-   * With several Go packages, returns the backend for a test's package and the test's name within
-   * that package.
+   * With several Go packages or logs, returns a test's backend and its name in that backend, and
+   * the session if it has its own.
    */
-  partOf?(test: string): { readonly backend: Backend; readonly test: string };
+  partOf?(test: string): {
+    readonly backend: Backend;
+    readonly test: string;
+    readonly session?: Session;
+  };
+  /** Returns the seed to use instead of the one that a job has from the command's seed. */
+  seedOf?(job: Job): string;
   /** Returns the command line that repeats a run. */
   replayCommand(test: string, seed: string, log?: string): string;
   /** Called for each result. */

@@ -31,8 +31,12 @@ export async function openBuiltIn(opened: OpenRequest): Promise<BuiltInSuite> {
     opened,
     subject: subjectOf(opened),
     setup: pool?.setup,
-    async select() {
-      const named = await selectBuiltIn(opened, await userTestsOf(options, pool?.executor));
+    async select(patterns = opened.request.patterns) {
+      const request = { ...opened.request, patterns };
+      const named = await selectBuiltIn(
+        { ...opened, request },
+        await userTestsOf(options, pool?.executor),
+      );
       const selected = named.filter(({ isSkipped }) => !isSkipped);
       if (selected.length === 0)
         throw new UserError("all selected tests are declared with test.skip", exitCodes.noTest);

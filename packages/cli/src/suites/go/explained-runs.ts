@@ -3,6 +3,7 @@ import { otherFailureNote } from "@raft-stress/go/cluster-verdict";
 import { explainInThread } from "@raft-stress/go/explain";
 import type { Job } from "@raft-stress/harness";
 import { invariants } from "@raft-stress/harness/results";
+import { isBareReplay } from "../../options/settings.ts";
 import type { Options } from "../../options/table.ts";
 import type { RecordOptions } from "../../reduce/go/experiments.ts";
 import type { RunResult } from "../../results/run-result.ts";
@@ -17,6 +18,8 @@ import {
 
 /** Failed runs that took more CPU time than this are only repeated selectively. */
 const longRunMs = 5000;
+/** With more CPU time than this, a replay without a report is not explained. */
+const briefRunMs = 100;
 /** Runs that took more CPU time than this are never repeated. */
 const maxRepeatedRunMs = 120_000;
 
@@ -33,12 +36,15 @@ export class ExplainedRuns {
   readonly passed = new PassedRuns();
   readonly #runs: VirtualRuns;
   readonly #checksDeterminism: boolean;
+  readonly #isBare: boolean;
   readonly #skipped: readonly string[];
   /** For each cause, the event count of the shortest long run that has been repeated. */
   readonly #repeatedEvents = new Map<string, number>();
   readonly #closing = new AbortController();
 
-  constructor(runs: VirtualRuns, { checkDeterminism, skipInvariants = [] }: Options) {
+  constructor(runs: VirtualRuns, options: Options) {
+    const { checkDeterminism, skipInvariants = [] } = options;
+    this.#isBare = isBareReplay(options) && !checkDeterminism;
     this.#runs = runs;
     this.#checksDeterminism = checkDeterminism;
     this.#skipped = skipInvariants;
@@ -52,6 +58,11 @@ export class ExplainedRuns {
 
   /** Returns the result of a run after its repetition; undefined if the command is ending. */
   async check(first: JudgedRun): Promise<RunResult | undefined> {
+    const { failure } = first.result;
+    if (this.#isBare && failure && first.run.cpuMs > briefRunMs) {
+      const notes = [...(failure.notes ?? []), "without --no-report, this run is also explained"];
+      return { ...first.result, failure: { ...failure, notes } };
+    }
     const isRace = first.result.failure?.kind === "race";
     const shouldRepeat = this.#checksDeterminism || (!isRace && this.#isWorthRepeating(first));
     const result = await (shouldRepeat ? this.#repeat(first) : this.#explain(first, first));
@@ -104,7 +115,8 @@ export class ExplainedRuns {
     const repetition = { machine, violationAt, isRecorded: kind !== "race" } as const;
     const again = await this.#runs.runAndDiscard(result.job, repetition, (judged) => judged);
     if (again.run.stopped === "closed") return undefined;
-    if (again.run.traceHash === run.traceHash) return explainWith(again);
+    const isSameTrace = again.run.traceHash === run.traceHash;
+    if (isSameTrace && again.run.outputHash === run.outputHash) return explainWith(again);
     // The --for deadline, a limit, a signal or a data race may have cut the repetition short but
     // not the first run.
     const hasNewRace = kind !== "race" && again.result.failure?.kind === "race";
@@ -117,9 +129,10 @@ export class ExplainedRuns {
     if (again.run.stopped !== undefined || again.run.signal !== undefined || hasNewRace)
       return explainWith(first);
     const cause = "the same seed gave another run";
-    const reason =
-      `${cause}: trace hash ${run.traceHash} after ${run.wakeUps} events, then ` +
-      `${again.run.traceHash} after ${again.run.wakeUps}`;
+    const reason = isSameTrace
+      ? `${cause}: the same ${run.wakeUps} events, but other output`
+      : `${cause}: trace hash ${run.traceHash} after ${run.wakeUps} events, then ` +
+        `${again.run.traceHash} after ${again.run.wakeUps}`;
     const original = (await explainWith(first)).failure;
     const failure =
       original === undefined

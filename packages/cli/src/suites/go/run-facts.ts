@@ -25,7 +25,7 @@ export function factsOf(run: GoRun, slowLines = ""): readonly CommandFact[] {
     // The error, and the line that threw it.
     const [error, place = ""] = fault.split(/\n\s*/);
     const key = "a bug in raft-stress prevented invariant checks in some runs";
-    facts.push({ kind: "omission", key, text: `${key}: ${error} ${place}` });
+    facts.push({ kind: "omission", key, needsReplay: true, text: `${key}: ${error} ${place}` });
   }
   if (isBusy(run)) {
     const [cpu, virtual] = [run.cpuMs, run.virtualMs!].map((ms) => (ms / 1000).toFixed(1));

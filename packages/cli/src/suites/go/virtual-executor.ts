@@ -60,6 +60,8 @@ export class VirtualExecutor implements Executor {
   readonly #failed = new Set<Job>();
   /** The runs stopped by an interrupt, each with the callback that receives its source location. */
   readonly #locating = new Map<Job, (where: string) => void>();
+  /** The keys of the warnings for which a log has been saved. */
+  readonly #logged = new Set<string>();
   readonly #cancelStop: (() => void) | undefined;
 
   constructor(dependencies: VirtualExecutorDependencies) {
@@ -133,7 +135,10 @@ export class VirtualExecutor implements Executor {
     const isRepeated = checkDeterminism || result.outcome !== "pass";
     const checked = isRepeated ? await this.#explained.check(judged) : result;
     if (checked === undefined) return;
-    if (checked.outcome === "pass" && !archive) onResult(checked);
+    const warnings = this.#logged.size;
+    for (const { needsReplay, text, key = text } of checked.facts ?? [])
+      if (needsReplay) this.#logged.add(key);
+    if (checked.outcome === "pass" && !archive && this.#logged.size === warnings) onResult(checked);
     else this.runs.withFiles(judged, checked, onResult);
   }
 

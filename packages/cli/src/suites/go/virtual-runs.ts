@@ -33,6 +33,8 @@ export interface VirtualRunsDependencies {
   readonly scratch: Scratch;
   readonly options: Options;
   readonly cluster: ClusterRuns | undefined;
+  /** See `SessionRequest`. */
+  readonly loggedHash?: string | undefined;
   /** The facts that `takeFacts` will return. The runner adds to them too. */
   readonly pending: CommandFact[];
 }
@@ -63,9 +65,11 @@ export class VirtualRuns {
   readonly #cluster: ClusterRuns | undefined;
   readonly #pending: CommandFact[];
   readonly #dueToSpeed = new Map<string, boolean>();
+  readonly #loggedHash: string | undefined;
   #lastNumber = 0;
 
-  constructor({ runner, scratch, options, cluster, pending }: VirtualRunsDependencies) {
+  constructor({ runner, scratch, options, cluster, pending, loggedHash }: VirtualRunsDependencies) {
+    this.#loggedHash = loggedHash;
     this.#pending = pending;
     this.#cluster = cluster;
     this.#runner = runner;
@@ -102,7 +106,10 @@ export class VirtualRuns {
     });
     await awaitInterrupt(run.signal);
     if (run.stopped === "unreadable") this.#pending.push(unreadableFact(job, run));
-    const plainResult = this.#resultOf(job, run, performance.now() - startMs);
+    const plainResult = {
+      ...this.#resultOf(job, run, performance.now() - startMs),
+      plan: variation.plan,
+    };
     const result = this.#cluster?.withFindings(plainResult, run, variation) ?? plainResult;
     const isFast = options.machine === "fast";
     return { run, outputFile, result: isFast ? { ...result, onFastMachine: true } : result };
@@ -136,6 +143,8 @@ export class VirtualRuns {
     onFirstRun?.(first);
     const { run, result } = first;
     const { failure } = result;
+    // The command that wrote the log has already ruled out the speed of the machine.
+    if (run.traceHash !== undefined && run.traceHash === this.#loggedHash) return first;
     const wasCpuBound = wasOverloaded(run) && run.virtualMs! - run.idleMs! >= minWorkMs;
     if (!wasCpuBound || !failure || failure.kind === "violation" || failure.kind === "race")
       return first;
@@ -202,7 +211,7 @@ export class VirtualRuns {
       systemMs: run.systemMs ?? 0,
       ...lab,
       ...(run.wakeUps !== undefined && { events: run.wakeUps }),
-      ...(run.traceHash !== undefined && { traceHash: run.traceHash }),
+      ...(run.traceHash !== undefined && { traceHash: run.traceHash, outputHash: run.outputHash }),
       ...(run.checkCounts?.length && { checkCounts: run.checkCounts }),
       ...(run.ranWithoutRaceDetector && { lacksRaceDetector: true }),
       ...(lostChecks.length > 0 && { lostChecks }),

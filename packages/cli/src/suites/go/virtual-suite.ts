@@ -20,6 +20,7 @@ import { runTimeoutMs } from "../../options/settings.ts";
 import { type Options, variationOf } from "../../options/table.ts";
 import type { Experiments } from "../../reduce/go/experiments.ts";
 import type { CommandFact } from "../../results/facts.ts";
+import type { LogOrigin } from "../../results/log-file.ts";
 import type { Scratch } from "../process/run-directory.ts";
 import type { OpenRequest, Session } from "../request.ts";
 import type { Backend, Suite } from "../suite.ts";
@@ -174,6 +175,16 @@ function scheduleWarnings({ schedules, slowLines, maxStall }: Options, isLab: bo
   ].filter((line) => typeof line === "string");
 }
 
+function originOf(options: Options, go: string, tests: CompiledTests): LogOrigin {
+  const { tags, testArgs, goNames, race, timeout: timeoutMs } = options;
+  const coverage = options.coverage || undefined;
+  const assertions = options.assertions === "auto" ? undefined : options.assertions;
+  const given = { go, tags, testArgs, goNames, assertions, race, coverage, timeoutMs };
+  const { codeHash, sourceHash, simulation } = tests;
+  const external = { ...given, ...variationOf(options) };
+  return { raft: undefined, codeHash, sourceHash, simulation, external };
+}
+
 interface Runs {
   readonly runner: GoRunner;
   readonly realTime: RealTimeTests;
@@ -188,25 +199,32 @@ function backend(
   { runner, realTime, pending, tests, cluster }: Runs,
 ): Backend {
   const { options } = session;
-  const { tags, testArgs, goNames, race, timeout: timeoutMs } = options;
-  const coverage = options.coverage || undefined;
-  const { codeHash, simulation } = tests;
+  const origin = originOf(options, go, tests);
   // Naming the engine makes the replay command reproduce a run from macOS on Linux too.
   const engine = tests.engine === "wasm" ? "wasm" : "auto";
-  const parts = { runner, realTime, scratch, options, pending, cluster };
-  const executor = new VirtualExecutor(parts);
-  const assertions = options.assertions === "auto" ? undefined : options.assertions;
-  const given = {
-    ...{ tags, testArgs, goNames, assertions, race, coverage, timeoutMs },
-    ...variationOf(options),
+  const parts = {
+    runner,
+    realTime,
+    scratch,
+    options,
+    pending,
+    cluster,
+    loggedHash: session.request.loggedHash,
   };
+  const executor = new VirtualExecutor(parts);
   const experiments: Experiments = {
     capacity: executor.capacity,
     isLab: tests.isLab,
     root: tests.root,
     nameOf: lineNamer(sources),
     get identity() {
-      return JSON.stringify([codeHash, simulation, given, options.skipInvariants]);
+      const { codeHash, simulation, external } = origin;
+      return JSON.stringify([
+        codeHash,
+        simulation,
+        { ...external, go: undefined },
+        options.skipInvariants,
+      ]);
     },
     runTrial: (...trial) => executor.runTrial(...trial),
     record: (...shown) => executor.record(...shown),
@@ -224,7 +242,7 @@ function backend(
     executor,
     reduce: async (request) =>
       (await import("./reduce-go.ts")).reduceGo(experiments, request, session),
-    origin: { raft: undefined, codeHash, simulation, external: { go, ...given } },
+    origin,
     replayCommand: externalReplayFor({ ...options, go, engine }),
     saved: (...saved) => realTime.saved(...saved),
   };

@@ -1,0 +1,79 @@
+// Chooses the runs of a kept log, and says what their results show.
+import type { Job } from "@raft-stress/harness";
+import type { Options } from "../options/table.ts";
+import type { CommandFact } from "../results/facts.ts";
+import type { LogHeader, LogOrigin } from "../results/log-file.ts";
+import type { RunResult } from "../results/run-result.ts";
+import { pluralise } from "../terminal/text.ts";
+import { compareWithLog, hasSameFailure, reasonsToDiffer } from "./comparison.ts";
+
+export class KeptRuns {
+  readonly #name: string;
+  readonly #header: LogHeader;
+  readonly #options: Options;
+  readonly #origin: LogOrigin;
+  readonly #counts = { passed: 0, sameFailure: 0, otherFailure: 0, skipped: 0 };
+  /** How the run with the log's own seed compares with the logged one. */
+  #ownSeed: string | undefined;
+  #wasSlowed = false;
+
+  constructor(name: string, header: LogHeader, options: Options, origin: LogOrigin) {
+    this.#name = name;
+    this.#header = header;
+    this.#options = options;
+    this.#origin = origin;
+  }
+
+  /** The first run has the seed of the log. Every second further run stays close to it. */
+  seedOf({ iteration, seed }: Job): string {
+    const { seed: logged, simulation, external } = this.#header;
+    if (iteration === 0) return logged;
+    if (iteration % 2 === 0) return seed;
+    // The last byte of a Go seed chooses the kind of delays and the order of goroutines.
+    if (simulation !== undefined) return seed.slice(0, -2) + logged.slice(-2);
+    return external === undefined
+      ? `${logged.slice(0, 16)}@${(iteration % 100) ** 2}.${iteration}`
+      : seed;
+  }
+
+  add(result: RunResult): void {
+    const failure = hasSameFailure(this.#header, result) ? "sameFailure" : "otherFailure";
+    this.#counts[result.isSkipped ? "skipped" : result.outcome === "pass" ? "passed" : failure]++;
+    this.#wasSlowed ||= result.facts?.some(({ kind }) => kind === "slowed") ?? false;
+    if (result.job.iteration > 0) return;
+    const [reason] = reasonsToDiffer(this.#header, result, this.#origin);
+    if (compareWithLog(this.#header, result, this.#origin).isSameRun)
+      this.#ownSeed = "gives the same run";
+    else if (!result.traceHash || this.#header.clock === "real")
+      this.#ownSeed = "cannot repeat its run";
+    else this.#ownSeed = `now gives a different run${reason ? ` (${reason})` : ""}`;
+  }
+
+  facts(): readonly CommandFact[] {
+    const { passed, sameFailure, otherFailure, skipped } = this.#counts;
+    const [test, runs] = [this.#name, passed + sameFailure + otherFailure];
+    if (runs === 0)
+      return skipped > 0 ? [{ kind: "omission", test, text: `${test}: its test was skipped` }] : [];
+    const { plan, slowLines, skipInvariants = [] } = this.#options;
+    const repeated = [plan && "plan", this.#wasSlowed && "slow lines"].filter(Boolean);
+    const subject = `${pluralise(runs, "run")} of its ${repeated.join(" and ") || "test"}`;
+    const failed = [
+      sameFailure > 0 && `${sameFailure} as in the log`,
+      otherFailure > 0 && `${otherFailure} with another cause`,
+    ];
+    const text = [
+      passed === runs
+        ? `passed ${subject}`
+        : `of ${subject}, failed ${failed.filter(Boolean).join(" and ")}`,
+      this.#ownSeed && `its own seed ${this.#ownSeed}`,
+      slowLines && !this.#wasSlowed && "no run reached its slow lines",
+      skipInvariants.length > 0 && `not checked: ${skipInvariants.join(", ")}`,
+    ]
+      .filter(Boolean)
+      .join("; ");
+    // The rank makes the sentence of a later round replace that of an earlier one.
+    return [
+      { kind: "note", qualifies: "limits", test, key: test, text: `${test}: ${text}`, rank: -runs },
+    ];
+  }
+}
