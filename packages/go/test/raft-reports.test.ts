@@ -136,6 +136,31 @@ it("finds a leader that commits an entry that no majority has", () => {
   expect(findings(acknowledged).found).toEqual([]);
 });
 
+it.each([
+  ["has not returned", []],
+  ["was interrupted by a crash", [["stop", "1"], ...starts(1, String, 100)]],
+])("accepts that a reply reports the entries of a handler that %s", (_, between) => {
+  const [arrives, refuses] = answers(2, 1, false);
+  const heartbeat = [appends({ id: 3, from: 0, to: 1, term: 1 }, []), ...answers(3, 1, true, 4)];
+  const commits = appends({ id: 4, from: 0, to: 2, term: 1 }, [1], 1);
+  const count = (...reports: Report[]) =>
+    findings([...cluster(), ...election, ...reports, commits]).found.length;
+  expect(count(arrives!, ...between, ...heartbeat)).toBe(0);
+  expect([count(arrives!), count(...heartbeat), count(arrives!, refuses!, ...heartbeat)]).toEqual([
+    1, 1, 1,
+  ]);
+});
+
+it("accepts a commitIndex that only the vote of the former leader can have carried", () => {
+  const foundWith = (voter: number) =>
+    findings([
+      ...[...cluster(), ...election, ...answers(2, 1, true)],
+      ...[requestsVote({ id: 3, from: 1, to: voter, term: 2 }), ...answers(3, 2, true)],
+      appends({ id: 4, from: 1, to: 2, term: 2 }, [1], 1),
+    ]).found;
+  expect([foundWith(0), foundWith(2)]).toEqual([[], [expect.stringMatching(/^Durable Quorum/)]]);
+});
+
 it("accepts a commitIndex that the leader has from a snapshot", () => {
   const reports = [
     ...cluster(),

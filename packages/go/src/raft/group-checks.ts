@@ -143,6 +143,7 @@ export class RaftGroupChecks implements CheckedRun {
     if (!record.isRunning) return;
     call.boots = record.boots;
     this.#messages.requestArrived(call.to, call.paper);
+    this.#implied.arrived(call.implied);
   }
 
   /** Reports whether the instance that received a request has not been killed since. */

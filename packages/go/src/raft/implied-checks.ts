@@ -41,10 +41,15 @@ export class ImpliedChecks {
   readonly #crashes: Moment[] = [];
   readonly #starts: Moment[] = [];
   readonly #installed: (InstalledSnapshot | undefined)[] = [];
+  /** For each server, the leaders' requests that it has received but not answered. */
+  readonly #unanswered: Set<ImpliedCall>[];
+  /** For each server, the last index that another one could have told it to be committed. */
+  readonly #toldCommitted: number[] = [];
 
   constructor(servers: number, report: ViolationReport) {
     this.#cluster = new ImpliedCluster(servers);
     this.#report = report;
+    this.#unanswered = Array.from({ length: servers }, () => new Set());
   }
 
   booted(server: number, now: Moment): void {
@@ -71,8 +76,34 @@ export class ImpliedChecks {
     if (isNew && cluster.servers.length > 1) this.#committed(call, cluster.announced);
   }
 
+  arrived(call: ImpliedCall): void {
+    if (call.kind === rpcKinds.requestVote) this.#mayTellCommit(call.from, call.to);
+    else this.#unanswered[call.to]!.add(call);
+  }
+
+  /** Some Rafts add their commitIndex to other messages than AppendEntries, such as votes. */
+  #mayTellCommit(from: number, to: number): void {
+    const told = this.#toldCommitted;
+    told[to] = Math.max(told[to] ?? 0, told[from] ?? 0, this.#cluster.servers[from]!.committable);
+  }
+
+  /**
+   * A reply may report all that the follower has stored. That includes the entries of handlers that
+   * have not returned yet, or never will because of a crash.
+   */
+  #mayAcknowledgeOthers(call: ImpliedCall): void {
+    const unanswered = this.#unanswered[call.to]!;
+    unanswered.delete(call);
+    for (const other of unanswered) {
+      if (other.term === call.term) this.#cluster.acknowledged(other);
+      if (other.term <= call.term) unanswered.delete(other);
+    }
+  }
+
   answered(call: ImpliedCall, term: number | undefined, accepts: boolean, now: Moment): void {
     this.#cluster.answered(call, term, accepts, now);
+    this.#mayTellCommit(call.to, call.from);
+    if (call.kind !== rpcKinds.requestVote) this.#mayAcknowledgeOthers(call);
     // An acknowledgement is counted when it is sent, not when it arrives, which can only make the
     // check more lenient. InstallSnapshot has no Success field in the paper, and labs that add one
     // may not set it.
@@ -117,7 +148,7 @@ export class ImpliedChecks {
     const { leadership, replicated, committable } = this.#cluster.servers[from]!;
     this.counts.durableQuorum++;
     if (leadership.termSent(index) !== undefined) this.counts.commitRule++;
-    if (index <= committable) return;
+    if (index <= Math.max(committable, this.#toldCommitted[from] ?? 0)) return;
     const lacksQuorum = index > replicated;
     const symptom = { kind: lacksQuorum ? "durableQuorum" : "commitRule", index } as const;
     const { name, source } = invariants[symptom.kind];
