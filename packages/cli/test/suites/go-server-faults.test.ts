@@ -57,11 +57,48 @@ describe.runIf(has("linux", "go"))("real servers", () => {
     expect(covered().testsWithoutFault).toEqual([]);
   });
 
+  it("must catch up without a write, and the report says what the checks did", async () => {
+    const { text } = await runPlan("kill:F write:L:5 wait:200 start:F", "sends-on-write");
+    expect(text).toContain("a server stays behind its leader until the next write");
+    expect(text).toContain("raft-stress also set the latency of all links to 10ms");
+  });
+
+  it("are not slowed down while they catch up", async () => {
+    const plan = `kill:F ${"write:L:64 wait:600 ".repeat(4)}start:F`;
+    const { text, exitCode } = await runPlan(plan, "one-by-one");
+    expect(exitCode, text).toBe(0);
+  });
+
+  it("load what they have stored only if the plan says so", async () => {
+    expect((await runPlan("write:L:2 wait:100", "in-memory")).exitCode).toBe(0);
+    const { text, exitCode } = await runPlan("write:L:2 wait:100 finalRestart", "in-memory");
+    expect(text).toMatch(/raft-stress also .*killed and restarted all servers/);
+    expect(exitCode).toBe(1);
+  });
+
+  it("are not rescued by the final restart", async () => {
+    const { text } = await runPlan("kill:F transfer:L:F wait:300 finalRestart", "transfer-waits");
+    expect(text).toContain("no write succeeds after the faults");
+  });
+
+  it("are restarted by some generated plans, unless they keep their state in memory", async () => {
+    const args = ["TestClusterSlowLinks", "-n", "6", "--seed", "1"];
+    expect((await run(args)).covered().counts.restarts).toBeGreaterThan(0);
+    const { text, exitCode } = await run(args, "in-memory");
+    expect(text).toContain("no plan ends with a restart of all servers");
+    expect(exitCode).toBe(0);
+  });
+
+  it("block a writer once the buffer of the plan is full", async () => {
+    expect((await runPlan("buffers:64 kill:F", "floods")).log()).toContain("wrote 65536 bytes");
+    expect((await runPlan("kill:F", "floods")).log()).toContain("wrote 2500000 bytes");
+  });
+
   it("are damaged only on a minority, after the others have accepted a write", async () => {
     const minority = await runPlan("wipeDisk:0 start:0 wait:300 wipeDisk:1 truncateFile:0");
     expect(minority.covered().faults).toEqual({ wipeDisk: 1, truncateFile: 1 });
     expect(minority.log()).toContain("S1 is not damaged, because only a minority may be");
-    expect(minority.log()).toContain("S0 stays down, because it was damaged");
+    expect(minority.log()).toContain("left S0 down, because it was damaged");
     // Only L and F have this write. If F forgot it, F and G could elect a leader without it.
     const onlyCopy = await runPlan("isolate:G write:L:1 wait:50 kill:L heal wipeDisk:F start:F");
     expect(onlyCopy.log()).toMatch(/is not damaged, because no write has succeeded without it/);

@@ -25,6 +25,38 @@ async function run(folder: string, plan: string, FAULT = "", ...more: string[]) 
   return { text: stdout.replaceAll(/\s+/g, " "), cause, summary: all.at(-1) };
 }
 
+/** Checks each fault by the messages that reach a follower, which the fixtures print. */
+async function expectFaultyDeliveries(folder: string, type: string) {
+  async function deliveriesWith(fault: string, ms: number) {
+    const logs = newDirectory();
+    const plan = `${fault}:${type}:L:F:${ms} load:100 wait:1500 quiet`;
+    await run(folder, plan, "traces-messages", "--archive", "-o", logs);
+    const log = readFileSync(join(logs, "TestClusterWeather_0.log"), "utf8");
+    const [, during] = /, wait:1500\n(.*?)=== PLAN/s.exec(log)!;
+    const all = [...during!.matchAll(/delivered (\w+)\/(\d+) (\d+)/g)].map(([, to, sent, at]) => ({
+      to,
+      sentMs: Number(sent) / 1000,
+      atMs: Number(at) / 1000,
+    }));
+    const countAfter = (is: (earlierMs: number, sentMs: number) => boolean) =>
+      all.filter(({ to, sentMs }, i) =>
+        all.slice(0, i).some((earlier) => earlier.to === to && is(earlier.sentMs, sentMs)),
+      ).length;
+    expect(all.length).toBeGreaterThan(5);
+    return {
+      late: all.filter(({ sentMs, atMs }) => atMs - sentMs >= 90).length,
+      repeated: countAfter((earlierMs, sentMs) => earlierMs === sentMs),
+      overtaken: countAfter((earlierMs, sentMs) => earlierMs > sentMs),
+    };
+  }
+  expect(await deliveriesWith("delay", 1)).toEqual({ late: 0, repeated: 0, overtaken: 0 });
+  const delayed = await deliveriesWith("delay", 100);
+  expect(delayed).toMatchObject({ repeated: 0, overtaken: 0 });
+  expect(delayed.late).toBeGreaterThan(3);
+  expect((await deliveriesWith("duplicate", 100)).repeated).toBeGreaterThan(3);
+  expect((await deliveriesWith("reorder", 300)).overtaken).toBeGreaterThan(0);
+}
+
 describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
   let folder: string;
   beforeAll(() => {
@@ -33,6 +65,15 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     cpSync(
       pathOf("packages/go/test/fixtures/faulty-stores/stores.go.txt"),
       join(folder, "stores.go"),
+    );
+    cpSync(
+      pathOf("packages/go/test/fixtures/faulty-stores/transport.go.txt"),
+      join(folder, "transport.go"),
+    );
+    change(
+      join(folder, "main.go"),
+      "snapshots, transport)",
+      "snapshots, tracedTransport{transport})",
     );
     const stores = "&faultyStore{logs}, &faultyStore{logs}";
     change(
@@ -54,6 +95,9 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     expect(summary.covered).toMatchObject({ counts: { membershipChanges: 1 }, limits: [] });
     expect(summary.covered.counts.snapshotsInstalled).toBeGreaterThan(0);
   });
+
+  it("delivers messages late, twice and out of order", () =>
+    expectFaultyDeliveries(folder, "AppendEntries"));
 
   it("names a store that loses a vote, although no client notices", async () => {
     const { text, cause } = await run(folder, "kill:all", "no-vote");
@@ -141,6 +185,9 @@ describe.runIf(has("linux", "go"))("etcd-io/raft", () => {
     for (const verb of ["duplicate", "reorder", "delay", "drop"])
       expect(summary.covered.faults[verb], verb).toBeGreaterThan(3);
   });
+
+  it("delivers messages late, twice and out of order", () =>
+    expectFaultyDeliveries(folder, "Heartbeat"));
 
   it("loses its leader only if the dropped type of message matters", async () => {
     const electionsWith = async (type: string) =>

@@ -78,13 +78,30 @@ describe.runIf(has("linux", "go"))("a test file", () => {
       expect(exitCode).toBe(1);
     });
 
+    it("is checked under each leader", async () => {
+      const { text } = await run(
+        "no-names-on-S2",
+        plan("transfer:L:0 wait:500 invoke:names:all:2"),
+      );
+      expect(text).toMatch(/has vanished.* asked for a transfer to S2/);
+    });
+
+    it("is checked once if its check cannot be repeated, and says so", async () => {
+      const { text, exitCode } = await run("drains", plan("invoke:names:L:2"));
+      expect(text).toMatch(/Not covered: .*the workload names under other leaders/);
+      expect(exitCode).toBe(0);
+    });
+
     it("fails if a workload completes nothing after the faults", async () => {
       const { text } = await run("gives-up", plan("wait:10000 invoke:idle:L:1"));
       expect(text).toContain("the workload idle completes no operation after the faults: error 17");
     });
 
     it("fails at the line of a call that never returns", async () => {
-      const { text } = await run("hangs", plan("wait:10000 invoke:idle:L:1"));
+      const { text } = await run(
+        "hangs",
+        plan("wait:10000 invoke:names:L:1 wait:2000 invoke:idle:L:1"),
+      );
       expect(text).toContain("Invoke of the workload idle does not return");
       expect(text).toMatch(/waits: \S*workloads_test\.go:\d+ <-make\(chan bool\)/);
     });
@@ -140,8 +157,9 @@ describe.runIf(has("linux", "go"))("a test file", () => {
 
     it("has them ignored in its unit tests, unless they are on", async () => {
       expect((await run("", ["TestUnit"])).exitCode).toBe(0);
-      const { text } = await run("", ["TestUnit", "--assertions", "on"]);
+      const { text, summary } = await run("", ["TestUnit", "--assertions", "on"]);
       expect(text).toMatch(/an assertion fails: the unit test gets here .* error: on purpose/);
+      expect(new Set(summary().causes.map(({ cause }: { cause: string }) => cause)).size).toBe(2);
     });
   });
 });

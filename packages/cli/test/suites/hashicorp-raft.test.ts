@@ -28,7 +28,7 @@ const everyStep = [
   "stop:F start:F wait:300 restart:G reboot:F clockAhead:F:5000 clockBehind:G:5000",
   "overwrite:L wait:500 resetClock:all wait:500 shutDown:G start:G wait:500 progress overlap",
   "leader add wait:1000 addLearner wait:1000 isolate:4 heal promote:4 wait:1000",
-  "remove:0 wait:1000 quiet truncateFile:1 flipBit:1 wipeDisk:1",
+  "remove:0 wait:1000 quiet truncateFile:1 flipBit:1 wipeDisk:1 buffers:64 finalRestart",
 ].join(" ");
 
 describe.runIf(has("linux", "go"))("hashicorp/raft", () => {

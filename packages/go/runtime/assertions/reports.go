@@ -19,6 +19,8 @@ import (
 type raftStressOutcome struct {
 	kind, message string
 	holds         bool
+	// For a failure, the calls up to the user's line. Two assertions may have one message.
+	callers [3]uintptr
 }
 
 var (
@@ -46,9 +48,12 @@ func raftStressLeave() {
 
 // raftStressIsNew is true once for each outcome of an assertion in this process.
 func raftStressIsNew(kind, message string, holds bool) bool {
+	outcome := raftStressOutcome{kind: kind, message: message, holds: holds}
+	if !holds && kind != "Sometimes" {
+		runtime.Callers(2, outcome.callers[:])
+	}
 	raftStressEnter()
 	defer raftStressLeave()
-	outcome := raftStressOutcome{kind, message, holds}
 	if raftStressSeen[outcome] {
 		return false
 	}

@@ -29,9 +29,25 @@ func (c *cluster) demand(isDone func() bool) bool {
 	if c.within(soon, isDone) {
 		return true
 	}
-	// Without latency, a livelock would take minutes of processor time. Raft must bear this much.
-	defer c.setLatency(c.latency)
-	c.setLatency(min(c.election/10, 20*time.Millisecond))
+	// Without latency, a livelock would take minutes of processor time. A server that is applying
+	// entries is in no livelock, and latency could make it miss the limit.
+	planned, slow := c.latency, min(c.election/10, 20*time.Millisecond)
+	useLatency := func(latency time.Duration) {
+		if latency != c.latency {
+			c.intervene("set the latency of all links to %v", latency)
+			c.setLatency(latency)
+		}
+	}
+	defer useLatency(planned)
+	ask := isDone
+	isDone = func() bool {
+		if time.Since(c.advancedAt) < soon {
+			useLatency(planned)
+		} else {
+			useLatency(max(planned, slow))
+		}
+		return ask()
+	}
 	if c.within(hastyLimit-soon, isDone) {
 		return true
 	}
@@ -184,6 +200,7 @@ func (c *cluster) demandRecovery() {
 		c.demand(func() bool { return with(c, func() bool { return c.load.underWay == 0 }) })
 	}
 	c.examineDamaged()
+	c.watchIdleCatchUp()
 	c.demandPromotions()
 	members := c.voters()
 	keys := with(c, func() []string { return slices.Clone(c.load.written) })
@@ -191,6 +208,11 @@ func (c *cluster) demandRecovery() {
 	c.demandCatchUp()
 	if c.tell("recovered", c.hasHashes()); haste() == skipsFinalChecks {
 		c.fail("none", -1)
+	}
+	if c.restartsAtEnd {
+		c.restartAll()
+		taker, key = c.demandWrite("write", members)
+		c.demandCatchUp()
 	}
 	others := c.otherReaders(taker, key)
 	c.demandKeys(keys, key, members)
@@ -203,6 +225,18 @@ func (c *cluster) demandRecovery() {
 	c.demandCatchUp()
 }
 
+// restartAll makes the servers load what they have stored. The cluster must have recovered before,
+// because a restart could rescue a server that is stuck.
+func (c *cluster) restartAll() {
+	c.intervene("killed and restarted all servers")
+	for _, s := range c.members() {
+		c.stop(s, sigkill)
+	}
+	for _, s := range c.members() {
+		c.start(s)
+	}
+}
+
 // demandPromotions turns the learners into voters, so that the other checks can make them lead.
 // They must catch up first, because a promotion could rescue a learner that is stuck.
 func (c *cluster) demandPromotions() {
@@ -213,6 +247,7 @@ func (c *cluster) demandPromotions() {
 	c.demandCatchUp()
 	for _, s := range c.members() {
 		if c.isLearner(s) {
+			c.intervene("promoted the learner S%d", s.id)
 			c.beginChange("promote", s)
 			c.demandChange()
 		}
@@ -232,7 +267,7 @@ func (c *cluster) demandChange() {
 	// the new server, so the cluster is not at fault as long as that server has not been started.
 	at := slices.IndexFunc(pending, func(ch *change) bool { return ch.verb == "add" })
 	if at >= 0 && c.awaitLeader(c.members()) == nil {
-		c.say("there is no leader, so S%d starts before AddMember has succeeded", pending[at].server)
+		c.intervene("started S%d before AddMember succeeded, as no server led", pending[at].server)
 		c.startAdded(pending[at])
 		if c.demand(isDone) {
 			return
@@ -258,44 +293,52 @@ func (c *cluster) demandLeaders(members []*server, keys []string) {
 	first := slices.Index(members, c.lastTaker)
 	hasAnswered := c.leaderAmong([]*server{c.lastTaker})
 	for i := range members {
-		s, answer := members[(first+i+1)%len(members)], "no server leads"
-		leads := c.demand(func() bool {
-			leader := c.leaderAmong(members)
-			if leader != nil && leader != s {
-				answer = "Transfer returns nil, but it does not lead"
-				if err := c.transfer(leader, s); err != nil {
-					answer = err.Error()
-				}
-				return c.awaitLeader(members) == s
-			}
-			return leader == s
-		})
-		if !leads {
-			// A leader that takes no writes is the simpler fault.
-			c.demandWrite("write", members)
-			c.fail("lead", s.id, answer)
-		}
-		c.lastTaker = s
-		c.tell("promoted", s.id)
-		if _, key := c.demandWrite("write", members); s != hasAnswered {
+		s := members[(first+i+1)%len(members)]
+		if key := c.demandLeader(s, members); s != hasAnswered {
 			c.demandKeys(keys, key, members)
 		}
 	}
 }
 
+// demandLeader transfers the leadership to a server, and returns the key of a write after that.
+func (c *cluster) demandLeader(s *server, members []*server) string {
+	c.intervene("asked for a transfer to S%d", s.id)
+	answer := "no server leads"
+	leads := c.demand(func() bool {
+		leader := c.leaderAmong(members)
+		if leader != nil && leader != s {
+			answer = "Transfer returns nil, but it does not lead"
+			if err := c.transfer(leader, s); err != nil {
+				answer = err.Error()
+			}
+			return c.awaitLeader(members) == s
+		}
+		return leader == s
+	})
+	if !leads {
+		// A leader that takes no writes is the simpler fault.
+		c.demandWrite("write", members)
+		c.fail("lead", s.id, answer)
+	}
+	c.lastTaker = s
+	c.tell("promoted", s.id)
+	_, key := c.demandWrite("write", members)
+	return key
+}
+
 // demandEachServer makes up for the checks that State and Transfer would allow.
 func (c *cluster) demandEachServer() {
 	if c.State == nil || c.Transfer == nil {
-		c.demandMajorities("majority", c.voters())
+		c.demandMajorities("majority", c.voters(), func() {})
 	}
 }
 
 // demandMajorities needs each server for a write: a majority would hide one that stays behind.
-func (c *cluster) demandMajorities(kind string, members []*server) {
+func (c *cluster) demandMajorities(kind string, members []*server, afterEach func()) {
 	spare := (len(members)+c.abandoned-1)/2 - c.abandoned
 	for first := 0; spare > 0 && first < len(members); first += spare {
 		turned := slices.Concat(members[first:], members[:first])
-		c.say("a bare majority must accept a write, without %s", namesOf(turned[:spare]))
+		c.intervene("isolated %s until the others accept a write", namesOf(turned[:spare]))
 		c.report.report("check", "isolate "+namesOf(turned[:spare])+": the others must accept a write")
 		// A client may follow a redirect to one of the others.
 		c.isolate(turned[:spare])
@@ -309,5 +352,6 @@ func (c *cluster) demandMajorities(kind string, members []*server) {
 		cutClients(turned[:spare], false)
 		c.heal()
 		c.report.report("check", "")
+		afterEach()
 	}
 }

@@ -107,11 +107,11 @@ func (c *cluster) examineDamaged() {
 	}
 	for _, s := range damaged {
 		if c.AddMember == nil || c.RemoveMember == nil || s.id >= c.size {
-			c.say("S%d stays down, because it was damaged", s.id)
+			c.intervene("left S%d down, because it was damaged", s.id)
 			c.abandoned++
 			continue
 		}
-		c.say("S%d is replaced, because it was damaged", s.id)
+		c.intervene("replaced S%d, because it was damaged", s.id)
 		ch := &change{verb: "remove", server: s.id}
 		c.locked(func() { c.changes = append(c.changes, ch) })
 		go c.finishChange(ch, s, 0)
@@ -136,8 +136,10 @@ func (c *cluster) tryToElect(s *server) {
 			c.tell("promoted", s.id)
 			return
 		case c.Transfer != nil:
+			c.intervene("asked for a transfer to S%d", s.id)
 			c.transfer(leader, s)
 		default:
+			c.intervene("killed and restarted the leader S%d", leader.id)
 			c.stop(leader, sigkill)
 			c.awaitLeader(c.members())
 			c.start(leader)

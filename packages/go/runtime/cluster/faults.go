@@ -6,6 +6,7 @@
 package raftStressCluster
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"syscall"
@@ -166,18 +167,34 @@ func (c *cluster) setClock(s *server, offset time.Duration) {
 
 type mark struct {
 	server int
-	fault  string
+	// peer is the other end of a faulty link, or noPeer for a fault of the server itself.
+	peer         int
+	fault        string
+	isOfMessages bool
 }
 
-// mark tells the host that a fault of a server begins or ends, for the lanes of report.html.
+const noPeer = -1
+
 func (c *cluster) mark(server int, fault string, isOn bool) {
+	c.setMark(mark{server: server, peer: noPeer, fault: fault}, isOn)
+}
+
+func (c *cluster) markLink(from, to int, fault string, isOn bool) {
+	c.setMark(mark{server: from, peer: to, fault: fault}, isOn)
+}
+
+// setMark records that a fault begins or ends, and tells the host, for the lanes of report.html.
+func (c *cluster) setMark(key mark, isOn bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	key := mark{server, fault}
 	if slices.Contains(c.marks, key) == isOn {
 		return
 	}
-	if c.tell("fault", server, fault, isOn); isOn {
+	label := key.fault
+	if key.peer != noPeer {
+		label = fmt.Sprint(label, " to S", key.peer)
+	}
+	if c.tell("fault", key.server, label, isOn); isOn {
 		c.marks, c.marksBegun = append(c.marks, key), c.marksBegun+1
 	} else {
 		c.marks = slices.DeleteFunc(c.marks, func(other mark) bool { return other == key })

@@ -32,7 +32,7 @@ func (c *cluster) form() {
 	// Servers that store nothing can only show in a partition that they take part.
 	if silent := c.awaitReplication(members); len(silent) > 0 {
 		c.tell("silent", namesOf(silent))
-		c.demandMajorities("form", members)
+		c.demandMajorities("form", members, func() {})
 	}
 	c.locked(func() { c.isFormed = true })
 	c.report.report("check", "")

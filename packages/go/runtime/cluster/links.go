@@ -6,9 +6,7 @@ package raftStressCluster
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strings"
 	"syscall"
 	"time"
 )
@@ -28,7 +26,7 @@ func (c *cluster) eachLink(each func(from, to int)) {
 
 func (c *cluster) cut(from, to int, isCut bool) {
 	syscall.RaftStressCut(machineOf(from), machineOf(to), isCut)
-	c.mark(from, fmt.Sprint("cut to S", to), isCut)
+	c.markLink(from, to, "cut", isCut)
 }
 
 // cutClients drops the packets from the clients to some servers, or no longer does.
@@ -40,7 +38,7 @@ func cutClients(servers []*server, isCut bool) {
 
 func (c *cluster) delay(from, to int, delay time.Duration) {
 	syscall.RaftStressDelay(machineOf(from), machineOf(to), int64(delay))
-	c.mark(from, fmt.Sprint("slow to S", to), delay > c.latency)
+	c.markLink(from, to, "slow", delay > c.latency)
 }
 
 func (c *cluster) isolate(servers []*server) {
@@ -86,7 +84,7 @@ func (c *cluster) heal() {
 
 func (c *cluster) throttle(from, to, kilobytesPerSecond int) {
 	syscall.RaftStressThrottle(machineOf(from), machineOf(to), uint16(kilobytesPerSecond))
-	c.mark(from, fmt.Sprint("throttled to S", to), kilobytesPerSecond > 0)
+	c.markLink(from, to, "throttled", kilobytesPerSecond > 0)
 }
 
 // messageTypes is in the order of ../rafts/common/reports.go, which begins at 1.
@@ -110,13 +108,12 @@ func messageFault(
 					set(syscall.RaftStressFaultsOf(machineOf(from.id), machineOf(to.id), kind), n)
 				}
 			}
-			c.mark(from.id, fmt.Sprint(verb, " ", chosen, messagesTo, to.id), true)
+			label := verb + " " + chosen + " messages"
+			c.setMark(mark{server: from.id, peer: to.id, fault: label, isOfMessages: true}, true)
 		})
 	}
 	return fault{steps: handlers{verb: begin}, effects: effects{verb: effect}}
 }
-
-const messagesTo = " messages to S"
 
 // endMessageFaults does not recall the messages that are being held back.
 func (c *cluster) endMessageFaults() {
@@ -126,8 +123,8 @@ func (c *cluster) endMessageFaults() {
 		}
 	})
 	for _, m := range with(c, func() []mark { return slices.Clone(c.marks) }) {
-		if strings.Contains(m.fault, messagesTo) {
-			c.mark(m.server, m.fault, false)
+		if m.isOfMessages {
+			c.setMark(m, false)
 		}
 	}
 }

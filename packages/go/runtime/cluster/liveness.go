@@ -5,10 +5,8 @@
 package raftStressCluster
 
 import (
-	"fmt"
 	"math/bits"
 	"slices"
-	"strings"
 	"syscall"
 )
 
@@ -62,8 +60,7 @@ func (c *cluster) isHealthy(members []*server) bool {
 // canServe reports whether a server has no fault of its own, and none on its link to a peer.
 func (c *cluster) canServe(s, peer *server) bool {
 	for _, m := range c.marks {
-		_, target, isOfLink := strings.Cut(m.fault, " to S")
-		if m.server == s.id && (!isOfLink || target == fmt.Sprint(peer.id)) {
+		if m.server == s.id && (m.peer == noPeer || m.peer == peer.id) {
 			return false
 		}
 	}

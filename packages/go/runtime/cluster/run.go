@@ -42,7 +42,7 @@ type cluster struct {
 	// printed has a value if a server has printed a line since it was last emptied.
 	printed chan struct{}
 
-	// Only the goroutine that takes the steps uses these four.
+	// Only the goroutine that takes the steps uses this group.
 	// named has the server of each role, as of the latest step "leader".
 	named []int
 	// latency is the delay of a link that is not slow.
@@ -51,6 +51,12 @@ type cluster struct {
 	lastTaker *server
 	// abandoned counts the damaged servers that are down for good, but still voters.
 	abandoned int
+	// restartsAtEnd is set by the step finalRestart.
+	restartsAtEnd bool
+	// advancedAt is when a server that must catch up was last seen to apply entries.
+	advancedAt time.Time
+	// idleLag is set if a server did not catch up while the cluster was idle.
+	idleLag *lag
 
 	// mu guards the rest, and the servers. Nobody holds it while calling the user's code.
 	mu      sync.Mutex
@@ -109,6 +115,7 @@ func Run(t *testing.T, user any) {
 	}
 	c.selectWorkloads(plan)
 	c.startsOld = slices.Contains(plan, "oldVersion")
+	setBuffers(plan)
 	c.form()
 	c.setUpWorkloads()
 	if strings.HasPrefix(plan[0], "trial") {
@@ -121,9 +128,13 @@ func Run(t *testing.T, user any) {
 	c.report.end(len(plan))
 	c.demandRecovery()
 	c.demandEachServer()
-	c.demandWorkloads()
+	c.demandWorkloads(true)
 	// A server may fail only some time after its start.
 	time.Sleep(10*c.election - time.Since(with(c, func() time.Time { return c.startedAt })))
+	// This comes last, so that accepting it hides no other failure.
+	if c.idleLag != nil {
+		c.fail("idle", c.idleLag.server, c.idleLag.text)
+	}
 	c.locked(func() { c.isOver = true })
 	c.reportEffects()
 	c.killAll()
@@ -185,6 +196,13 @@ func (c *cluster) tell(kind string, values ...any) {
 // say prints a line for the reader of the log.
 func (c *cluster) say(format string, values ...any) {
 	fmt.Printf("%7.3f %s\n", time.Since(c.report.began).Seconds(), fmt.Sprintf(format, values...))
+}
+
+// intervene reports something that the driver does to the servers, and that no step has asked for.
+func (c *cluster) intervene(format string, values ...any) {
+	text := fmt.Sprintf(format, values...)
+	c.say("raft-stress %s", text)
+	c.tell("intervention", -1, text)
 }
 
 // fail ends the run. A panic of this process makes each server print its stacks.

@@ -200,13 +200,14 @@ func (c *cluster) watch(s *server, p *process) {
 	case isDamaged:
 		c.say("S%d may exit, because its files were damaged", s.id)
 	case hadError:
-		c.say("S%d may exit after an I/O error, and will be restarted", s.id)
 		time.Sleep(c.election)
+		c.intervene("restarted S%d, which may exit after an I/O error", s.id)
 		c.start(s)
 	case !mayExit:
 		c.fail("exit", s.id, end.String())
 	case isJoining:
 		time.Sleep(2 * c.election)
+		c.intervene("restarted S%d, which may exit while it joins", s.id)
 		c.start(s)
 	}
 }

@@ -7,6 +7,7 @@ package raftStressCluster
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 )
@@ -25,7 +26,7 @@ func (c *cluster) demandCatchUp() {
 		var now state
 		var err error
 		if c.demand(func() bool {
-			now, err = c.stateOf(s)
+			now, err = c.stateAfter(s, now)
 			return err == nil && now.position >= highest
 		}) {
 			continue
@@ -36,6 +37,51 @@ func (c *cluster) demandCatchUp() {
 		}
 		c.fail("behind", s.id, why+c.otherPositions(s))
 	}
+}
+
+// stateAfter is stateOf for a server that is catching up.
+func (c *cluster) stateAfter(s *server, before state) (state, error) {
+	now, err := c.stateOf(s)
+	if before.seenAt > 0 && now.position > before.position {
+		c.advancedAt = time.Now()
+	}
+	return now, err
+}
+
+type lag struct {
+	server int
+	text   string
+}
+
+// watchIdleCatchUp waits, without a write, until each server has applied what the leader has: a
+// leader retries until its followers have all entries (§5.3). The leader itself may be behind,
+// because it commits older entries only with one of its own term (§5.4.2).
+func (c *cluster) watchIdleCatchUp() {
+	if c.State == nil {
+		return
+	}
+	members, target := c.members(), uint64(math.MaxUint64)
+	states, began := make([]state, len(members)), time.Now()
+	c.demand(func() bool {
+		c.idleLag = nil
+		leader := c.awaitLeader(members)
+		if leader == nil {
+			return true
+		}
+		wanted, _ := c.stateOf(leader)
+		target = min(target, wanted.position)
+		haveAllAnswered := true
+		for i, s := range members {
+			now, err := c.stateAfter(s, states[i])
+			states[i], haveAllAnswered = now, haveAllAnswered && err == nil
+			// Entries that change nothing may count for the position on only some servers.
+			if err == nil && now.position < target && (now.hash == "" || now.hash != wanted.hash) {
+				c.idleLag = &lag{s.id, fmt.Sprintf("its applied index was %d, but the leader S%d was at %d",
+					now.position, leader.id, wanted.position)}
+			}
+		}
+		return c.idleLag == nil && (haveAllAnswered || time.Since(began) > c.patience())
+	})
 }
 
 // otherPositions shows who is the odd one: a server that has applied writes twice is ahead.

@@ -160,15 +160,27 @@ var commonSteps = handlers{
 			go c.act(st.values[0], s)
 		}
 	},
-	"progress":   func(c *cluster, _ step) { c.demandProgress() },
-	"shutDown":   onServers(func(c *cluster, s *server, _ step) { c.demandExit(s) }),
-	"overlap":    func(c *cluster, _ step) { c.locked(func() { c.mayOverlap = true }) },
-	"add":        func(c *cluster, _ step) { c.beginChange("add", nil) },
-	"addLearner": func(c *cluster, _ step) { c.beginChange("addLearner", nil) },
-	"promote":    onServers(func(c *cluster, s *server, _ step) { c.beginChange("promote", s) }),
-	"remove":     onServers(func(c *cluster, s *server, _ step) { c.beginChange("remove", s) }),
-	// Run has seen this step before the first start.
+	"progress":     func(c *cluster, _ step) { c.demandProgress() },
+	"shutDown":     onServers(func(c *cluster, s *server, _ step) { c.demandExit(s) }),
+	"overlap":      func(c *cluster, _ step) { c.locked(func() { c.mayOverlap = true }) },
+	"add":          func(c *cluster, _ step) { c.beginChange("add", nil) },
+	"addLearner":   func(c *cluster, _ step) { c.beginChange("addLearner", nil) },
+	"promote":      onServers(func(c *cluster, s *server, _ step) { c.beginChange("promote", s) }),
+	"remove":       onServers(func(c *cluster, s *server, _ step) { c.beginChange("remove", s) }),
+	"finalRestart": func(c *cluster, _ step) { c.restartsAtEnd = true },
+	// Run has seen these steps before the first start.
 	"oldVersion": func(*cluster, step) {},
+	"buffers":    func(*cluster, step) {},
+}
+
+// setBuffers comes before the first connection, because both of its ends must agree on the size.
+func setBuffers(plan []string) {
+	for _, text := range plan {
+		if value, ok := strings.CutPrefix(text, "buffers:"); ok {
+			kibibytes, _ := strconv.Atoi(value)
+			syscall.RaftStressSetSocketBuffer(kibibytes << 10)
+		}
+	}
 }
 
 func allowOnDisk(damage syscall.RaftStressDisk) handler {

@@ -29,7 +29,7 @@ func (c *cluster) terminate(s *server) {
 		select {
 		case <-p.ended:
 		case <-time.After(c.gracePeriod()):
-			c.say("S%d is still running %v after SIGTERM, and is killed", s.id, c.gracePeriod())
+			c.intervene("killed S%d, which was still running %v after SIGTERM", s.id, c.gracePeriod())
 			c.tell("unstopped")
 			c.stop(s, sigkill)
 		}

@@ -24,7 +24,8 @@ func (c *cluster) try() {
 	}
 	time.Sleep(2 * c.election)
 	c.demandRecovery()
-	c.demandWorkloads()
+	// Data that only a later leader lacks is a bug for the tests to report.
+	c.demandWorkloads(false)
 	c.tryState()
 	c.demandEachServer()
 	c.tryActions()

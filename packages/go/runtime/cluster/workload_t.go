@@ -20,6 +20,8 @@ type workloadT struct {
 	workload string
 	// server is -1 in Check.
 	server int
+	// If onFailure is set, a failure calls it instead of ending the run.
+	onFailure func()
 }
 
 func (t *workloadT) Log(values ...any)                 { t.log(sprintln(values)) }
@@ -116,6 +118,10 @@ func (t *workloadT) log(text string) {
 
 // fail must be called directly by a method of testing.TB. The first failure decides the run.
 func (t *workloadT) fail(message, pattern string) {
+	if t.onFailure != nil {
+		t.onFailure()
+		return
+	}
 	c := t.c
 	// The servers are being killed at the end, which a watch may take for an error.
 	if with(c, func() bool { return c.isOver }) {

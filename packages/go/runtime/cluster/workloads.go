@@ -33,6 +33,8 @@ type workload struct {
 	pace pace
 	// pending counts the operations that have not returned.
 	pending int
+	// callers has the goroutines that are in one of its methods, the oldest call first.
+	callers []string
 }
 
 func bindWorkloads(values map[string]any) (map[string]*workload, error) {
@@ -99,6 +101,11 @@ func (c *cluster) callWorkload(
 	w *workload, server int, limit time.Duration, method func(context.Context, testing.TB) error,
 ) error {
 	defer c.blameFile()
+	caller := goroutineName()
+	c.locked(func() { w.callers = append(w.callers, caller) })
+	defer c.locked(func() {
+		w.callers = slices.DeleteFunc(w.callers, func(other string) bool { return other == caller })
+	})
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
 	err := method(ctx, &workloadT{TB: c.t, c: c, workload: w.name, server: server})
@@ -137,7 +144,7 @@ func (c *cluster) runWorkloadClient(w *workload, s *server) {
 }
 
 // demandWorkloads lets each workload complete an operation, and then calls its check and cleanups.
-func (c *cluster) demandWorkloads() {
+func (c *cluster) demandWorkloads(changesLeader bool) {
 	for _, w := range c.active {
 		if !c.demand(func() bool { return with(c, func() int { return w.pending }) == 0 }) {
 			c.failHung(w.name, "Invoke")
@@ -149,26 +156,88 @@ func (c *cluster) demandWorkloads() {
 			return c.invoke(w, members[turn%len(members)], limit)
 		})
 	}
-	for _, w := range c.active {
-		if w.Check == nil {
-			continue
-		}
+	checked := slices.DeleteFunc(slices.Clone(c.active), func(w *workload) bool {
+		return w.Check == nil
+	})
+	c.demandChecks(checked)
+	if changesLeader {
+		c.demandChecksUnderOtherLeaders(checked)
+	}
+	c.cleanUpWorkloads()
+}
+
+func (c *cluster) demandChecks(workloads []*workload) {
+	for _, w := range workloads {
 		c.demandCatchUp()
 		c.report.report("check", "check the workload "+w.name)
 		c.demandOfWorkload(w, "Check", func(limit time.Duration) error {
-			var ids []int
-			for _, s := range c.members() {
-				ids = append(ids, s.id)
-			}
 			err := c.callWorkload(w, -1, limit, func(ctx context.Context, t testing.TB) error {
-				return w.Check(ctx, t, ids)
+				return w.Check(ctx, t, c.memberIDs())
 			})
 			c.say("check of %s: %v", w.name, resultOf(err))
 			return err
 		})
 		c.report.report("check", "")
 	}
-	c.cleanUpWorkloads()
+}
+
+func (c *cluster) memberIDs() (ids []int) {
+	for _, s := range c.members() {
+		ids = append(ids, s.id)
+	}
+	return ids
+}
+
+// demandChecksUnderOtherLeaders finds a replica that has lost data, if only leaders answer.
+func (c *cluster) demandChecksUnderOtherLeaders(workloads []*workload) {
+	members := c.voters()
+	workloads = slices.DeleteFunc(workloads, func(w *workload) bool {
+		return len(members) == 1 || !c.canCheckAgain(w)
+	})
+	if len(workloads) == 0 {
+		return
+	}
+	if c.Transfer == nil {
+		c.demandMajorities("majority", members, func() {
+			// The server that was isolated must learn what it has missed.
+			time.Sleep(2 * c.election)
+			c.demandChecks(workloads)
+		})
+		return
+	}
+	first := c.leaderAmong(members)
+	for _, s := range members {
+		if s != first {
+			c.demandLeader(s, members)
+			c.demandChecks(workloads)
+		}
+	}
+}
+
+// canCheckAgain repeats a check that has just passed. One that uses up its data, for instance by
+// draining a queue, now fails, panics or hangs, which says nothing about the servers.
+func (c *cluster) canCheckAgain(w *workload) (passes bool) {
+	ctx, cancel := context.WithTimeout(context.Background(), c.recovery)
+	defer cancel()
+	done := make(chan error, 1)
+	go func() {
+		defer func() {
+			if recover() != nil {
+				cancel()
+			}
+		}()
+		t := &workloadT{TB: c.t, c: c, workload: w.name, server: -1, onFailure: cancel}
+		done <- w.Check(ctx, t, c.memberIDs())
+	}()
+	select {
+	case err := <-done:
+		passes = err == nil && ctx.Err() == nil
+	case <-ctx.Done():
+	}
+	if !passes {
+		c.tell("checkedOnce", w.name)
+	}
+	return passes
 }
 
 // demandOfWorkload repeats a method until it returns nil. After a timeout it gets twice the time.
@@ -201,11 +270,21 @@ func (c *cluster) awaitWorkload(name, method string, limit time.Duration, call f
 	}
 }
 
+// goroutineName returns the beginning of the caller's stack, such as "goroutine 7 ".
+func goroutineName() string {
+	var head [32]byte
+	words := strings.SplitAfterN(string(head[:runtime.Stack(head[:], false)]), " ", 3)
+	return words[0] + words[1]
+}
+
 // failHung reports the stack of the oldest call of a workload that has not returned.
 func (c *cluster) failHung(name, method string) {
 	all := make([]byte, 1<<20)
 	stacks := strings.Split(string(all[:runtime.Stack(all, true)]), "\n\n")
-	isCall := func(stack string) bool { return strings.Contains(stack, ").callWorkload(") }
+	callers := with(c, func() []string { return slices.Clone(c.workloads[name].callers) })
+	isCall := func(stack string) bool {
+		return len(callers) > 0 && strings.HasPrefix(stack, callers[0])
+	}
 	stack := ""
 	if at := slices.IndexFunc(stacks, isCall); at >= 0 {
 		stack = stacks[at]

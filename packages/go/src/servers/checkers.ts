@@ -38,6 +38,7 @@ export const clusterCheckers: readonly Checker<ClusterRun>[] = [
   checkerOf(({ record }) =>
     record.end?.kind === "hung" ? hungWorkloadFailure(record) : undefined,
   ),
+  checkerOf(({ record }) => (record.end?.kind === "idle" ? idleFailure(record) : undefined)),
   checkerOf((run) => run.record.end && livenessFailure(run)),
 ];
 
@@ -79,6 +80,15 @@ function immediateFailure(run: ClusterRun): NewFailure | undefined {
   const calls = callsIn(stack);
   const reason = `it panics in ${innermostText(calls)}: ${text}`;
   return { ...testFileError(reason), sites: stackSites(calls) };
+}
+
+function idleFailure({ end, system }: ClusterRecord): NewFailure {
+  const idle = `after ${system!.recoveryMs / 1000} s without faults or clients`;
+  return {
+    id: { check: "liveness/idle" },
+    cause: "a server stays behind its leader until the next write",
+    reason: `S${end!.server} ${idle}: ${end!.details[0]}`,
+  };
 }
 
 const symptoms: Readonly<Record<string, string>> = {

@@ -39,7 +39,13 @@ export function clusterPlanOf(test: string, seed: string, system: System): strin
     if (w.pendingEndSteps.length > 0) w.pendingEndSteps.push(...endSteps);
     else for (const [verb, ...values] of endSteps) w.add(verb, ...values);
   }
-  return formatPlan(withWorkloads(w.steps, seed, system));
+  const steps = [...withWorkloads(w.steps, seed, system)];
+  // Small buffers block a writer whose peer does not read.
+  if (w.chance(25))
+    steps.splice(mode === "oldVersion" ? 2 : 1, 0, ["buffers", w.pick(["64", "256"])]);
+  // Otherwise most plans would never load the state that their faults have left on the disks.
+  if (w.chance(50) && !system.failsRestart) steps.push(["finalRestart"]);
+  return formatPlan(steps);
 }
 
 /** Injects a background fault and runs the clients, so that delayed messages are in flight. */

@@ -13,6 +13,7 @@ import { type EventCoverage, eventCoverage, faultCounts } from "./coverage.ts";
 import type { FailureHints } from "./failure.ts";
 import { isFrameReport, LibraryReports } from "./libraries/reports.ts";
 import { type LibraryRun, LibraryRunChecks } from "./libraries/run-checks.ts";
+import { seconds } from "./log-lines.ts";
 import { withDamageNotes, withLossNotes } from "./losses.ts";
 import { type ClusterRecord, ClusterRecorder, type System } from "./record.ts";
 import { clusterLanguage, trialPlan } from "./steps.ts";
@@ -120,7 +121,10 @@ export function serversReader(
       const found = judge(checkers, { blackBox, libraryRun, assertions: assertionFailures });
       const annotate = (failure: RunFailure) =>
         withSteps(
-          withDamageNotes(withLossNotes(failure, record, libraryRun), record),
+          withInterventions(
+            withDamageNotes(withLossNotes(failure, record, libraryRun), record),
+            record,
+          ),
           plan,
           planRun,
         );
@@ -148,6 +152,17 @@ export function serversReader(
 
 const workloadFailurePrefix = '["cluster","failure","workload"';
 const freeTextReportPattern = /^\["cluster",(?:"log"|"remark"|"failure","workload")/;
+
+/** Says what the driver did before a failure. A repeated action is given with its last time. */
+function withInterventions(failure: RunFailure, { interventions }: ClusterRecord): RunFailure {
+  const before = interventions.filter(({ atMs }) => atMs <= (failure.atMs ?? Infinity));
+  const texts = before
+    .filter(({ text }, i) => before.findLastIndex((other) => other.text === text) === i)
+    .map(({ text, atMs }) => `${text} (${seconds(atMs)})`);
+  if (texts.length === 0) return failure;
+  const note = `raft-stress also ${texts.join(", ")}`;
+  return { ...failure, notes: [...(failure.notes ?? []), note] };
+}
 
 /** Adds the steps that have led to a failure, and removes what only this package needs. */
 function withSteps(found: RunFailure & FailureHints, plan: string, planRun: PlanRun): RunFailure {

@@ -6,6 +6,8 @@ export interface System {
   readonly electionMs: number;
   readonly recoveryMs: number;
   readonly hasStaleReads: boolean;
+  /** Whether restarting all servers fails even without faults, as with in-memory stores. */
+  readonly failsRestart?: boolean;
   readonly methods: readonly string[];
   readonly actions: readonly string[];
   readonly workloads?: readonly string[];
@@ -19,7 +21,7 @@ export interface System {
  */
 type EndKind =
   | ("none" | "internal" | "mistake" | "panic" | "recovered" | "exit" | "states")
-  | ("start" | "write" | "majority" | "read" | "behind" | "lead" | "change")
+  | ("start" | "write" | "majority" | "read" | "behind" | "idle" | "lead" | "change")
   | ("hook" | "form" | "unwritten" | "progress" | "stop")
   | ("decided" | "workload" | "stalled" | "hung");
 
@@ -29,9 +31,14 @@ export type ClusterReport =
   | readonly ["cluster", "system", System]
   | readonly ["cluster", "process", server: number, process: number]
   | readonly ["cluster", "fault", server: number, fault: string, isOn: boolean]
-  | readonly ["cluster", "log" | "lost" | "remark" | "damaged", server: number, text: string]
+  | readonly [
+      "cluster",
+      "log" | "lost" | "remark" | "damaged" | "intervention",
+      server: number,
+      text: string,
+    ]
   | readonly ["cluster", "write" | "read", id: number, server: number, key: string, value?: string]
-  | readonly ["cluster", "workload", name: string]
+  | readonly ["cluster", "workload" | "checkedOnce", name: string]
   | readonly ["cluster", "invoke", id: number, server: number, workload: string]
   | readonly ["cluster", "return", id: number, outcome: Outcome, text: string]
   | readonly ["cluster", "calm" | "demand" | "changed" | "unchecked" | "unstopped" | "unrecovered"]
@@ -129,6 +136,10 @@ export interface ClusterRecord {
   checkStartMs: number;
   /** When the cluster had accepted a write and caught up after the faults. */
   recoveredMs?: number;
+  /** What the driver did to the servers besides the steps of the plan. */
+  readonly interventions: ClusterRecord["lines"];
+  /** The workloads whose Check could not be repeated under other leaders. */
+  checkedOnce?: readonly string[];
   /** Whether State had returned any hash by then. */
   hasHashes?: boolean;
   /** Whether reads that may be stale must now show all writes. */
@@ -154,6 +165,7 @@ export class ClusterRecorder {
       lines: [],
       losses: [],
       damages: [],
+      interventions: [],
       faults: [],
       checkStartMs: 0,
     },
@@ -171,6 +183,7 @@ const listByReportKind = {
   lost: "losses",
   remark: "workloadLogs",
   damaged: "damages",
+  intervention: "interventions",
 } as const;
 
 function addReport(record: ClusterRecord, report: ClusterReport, atMs: number): void {
@@ -222,10 +235,14 @@ function addReport(record: ClusterRecord, report: ClusterReport, atMs: number): 
     case "lost":
     case "remark":
     case "damaged":
+    case "intervention":
       record[listByReportKind[report[1]]].push({ server: report[2], atMs, text: report[3] });
       break;
     case "workload":
       record.workloads.push(report[2]);
+      break;
+    case "checkedOnce":
+      record.checkedOnce = [...(record.checkedOnce ?? []), report[2]];
       break;
     case "invoke":
       record.invocations.set(report[2], { server: report[3], workload: report[4], callMs: atMs });

@@ -75,6 +75,16 @@ const generalSteps = {
     values: [msRange],
     describe: (time) => `packets take ${time} ms between all servers`,
   },
+  buffers: {
+    part: "setting",
+    values: [[16, 2048]],
+    describe: (size) => `throughout the run, a connection buffers ${size} KiB in each direction`,
+  },
+  finalRestart: {
+    part: "setting",
+    values: [],
+    describe: () => "once the cluster has recovered, all servers will be killed and restarted",
+  },
   heal: { values: [], describe: () => "heal all faults of links and messages" },
   start: { values: oneSet, describe: (set) => `start ${set}, if down` },
   tornWrites: {

@@ -78,6 +78,7 @@ function entriesOf({ record, steps, plan, endMs }: DriverRun): Entry[] {
     ...(record.starts ?? []).flatMap(({ server, atMs }) =>
       (["start", "connect"] as const).map((kind) => changeEntry(kind, server, atMs)),
     ),
+    ...record.interventions.map(({ atMs, text }) => testEntry(atMs, `raft-stress ${text}`)),
     ...faultEntries(record, endMs),
     ...[...record.calls.values()].flatMap(({ key, value, ...call }) =>
       callEntries(value === undefined ? `read ${key}` : `write ${key} ${value}`, call, endMs),

@@ -49,8 +49,16 @@ const (
 	raftStressRead
 )
 
-// A writer waits while the reader lacks defaultBuffer bytes, which it confirms in these steps.
-const raftStressStepBytes = 1 << 18
+// A writer waits while the reader lacks this many bytes.
+func raftStressBufferBytes() int {
+	if bytes := syscall.RaftStressSocketBuffer(); bytes > 0 {
+		return bytes
+	}
+	return defaultBuffer
+}
+
+// The reader confirms what it has read in steps of this size.
+func raftStressStepBytes() int64 { return int64(min(1<<18, raftStressBufferBytes()/4)) }
 
 // The shared counters of package net.
 const raftStressPorts, raftStressLinkNumbers = 0, 1
@@ -165,7 +173,7 @@ func (link *raftStressLink) write(deadline *deadlineTimer, p []byte) (written in
 			return written, ErrClosed
 		}
 		// With TCP, the first write to a closed connection succeeds if it need not wait.
-		room := min(defaultBuffer-int(link.unread.Load()), len(p)-written)
+		room := min(raftStressBufferBytes()-int(link.unread.Load()), len(p)-written)
 		isLate := room < len(p) || link.fd.family == syscall.AF_UNIX
 		if link.isClosed.Load() && (link.isReset.Swap(true) || isLate) {
 			return written, os.NewSyscallError("write", syscall.EPIPE)
@@ -201,8 +209,8 @@ func (ffd *fakeNetFD) raftStressConfirm(count int) {
 		return
 	}
 	link := ffd.peer.queue.link
-	for link.read.Add(int64(count)); link.read.Load() >= raftStressStepBytes; {
-		link.read.Add(-raftStressStepBytes)
+	for link.read.Add(int64(count)); link.read.Load() >= raftStressStepBytes(); {
+		link.read.Add(-raftStressStepBytes())
 		raftStressPost(link.process, raftStressRead, link.number, nil)
 	}
 }
@@ -295,7 +303,7 @@ func raftStressTake(head raftStressHead, content []byte) {
 		}
 	case raftStressRead:
 		if link := raftStressLinkOf(head.from, head.link); link != nil {
-			link.unread.Add(-raftStressStepBytes)
+			link.unread.Add(-raftStressStepBytes())
 			link.notify()
 		}
 	default:

@@ -52,9 +52,10 @@ type raftStressMachine struct {
 
 // raftStressFaults lies in the memory that all processes share, and has at most 2 MB.
 var raftStressFaults = (*struct {
-	machines   [raftStressMachines]raftStressMachine
-	keepsPower bool
-	effects    [raftStressEffects]int
+	machines     [raftStressMachines]raftStressMachine
+	keepsPower   bool
+	effects      [raftStressEffects]int
+	socketBuffer int
 	// When the last message is due that a fault has held back.
 	lastDueNs  int64
 	stateCount int32
@@ -158,6 +159,12 @@ func RaftStressThrottle(from, to int, kilobytesPerSecond uint16) {
 func RaftStressBandwidth(from, to int32, atNs int64) int64 {
 	return 1000 * int64(raftStressPathAt(int(from), int(to), atNs).kilobytesPerSecond)
 }
+
+// RaftStressSetSocketBuffer limits the unread bytes of each connection between two processes.
+func RaftStressSetSocketBuffer(bytes int) { raftStressFaults.socketBuffer = bytes }
+
+// RaftStressSocketBuffer returns that limit, or 0 for the default.
+func RaftStressSocketBuffer() int { return raftStressFaults.socketBuffer }
 
 // RaftStressSetClock sets the wall clock of a machine relative to the virtual time. Its monotonic
 // clock and its timers are not affected.

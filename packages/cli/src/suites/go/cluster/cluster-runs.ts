@@ -6,6 +6,7 @@ import type { Options } from "../../../options/table.ts";
 import type { RunResult } from "../../../results/run-result.ts";
 import type { Scratch } from "../../process/run-directory.ts";
 import { coveredFacts, faultFacts } from "./covered-facts.ts";
+import { restartWarning } from "./restart-trial.ts";
 import {
   checkClusterPlan,
   checkWorkloads,
@@ -30,8 +31,13 @@ export class ClusterRuns {
       const trial = await runClusterTrial(file, runner, scratch, { test, workloads: chosen });
       if (options.workloads !== undefined) checkWorkloads(options.workloads, file, trial.system);
       const workloads = trial.system.workloads?.filter((name) => chosen?.includes(name) ?? true);
-      runner.learn({ ...trial, system: { ...trial.system, workloads: workloads ?? [] } });
-      return trial;
+      const system = { ...trial.system, workloads: workloads ?? [] };
+      runner.learn({ ...trial, system });
+      if (options.plan !== undefined) return trial;
+      const warning = await restartWarning(runner, scratch, test, system.servers);
+      if (warning === undefined) return trial;
+      runner.learn({ ...trial, system: { ...system, failsRestart: true } });
+      return { ...trial, warnings: [...trial.warnings, warning] };
     };
   }
 

@@ -26,8 +26,13 @@ export function coveredFacts(
   if (cluster?.unrecovered) limits.push("the data of those damaged servers that never recovered");
   const unused = cluster?.system?.workloads?.filter((name) => !cluster.workloads.includes(name));
   for (const name of unused ?? []) limits.push(`the workload ${name}, which no plan has used`);
+  for (const name of cluster?.checkedOnce ?? [])
+    limits.push(`the workload ${name} under other leaders, when its Check did not pass twice`);
   if (lacks("Leads") && (hooks === undefined || hooks.whyIncomplete !== undefined))
-    limits.push("faults aimed at the leader, if followers forward writes (define Leads)");
+    limits.push(
+      "faults aimed at the leader, if followers forward writes (define Leads)",
+      ...(lacks("State") ? [] : ["catching up without a write (define Leads)"]),
+    );
   const cgo = [...new Set(binaries.flatMap(({ cgoPackages = [] }) => cgoPackages))];
   if (cgo.length > 0)
     limits.push(
