@@ -7,6 +7,10 @@ import { clusterRoles, msRange, oneSet, setAndCount, twoSets } from "./values.ts
 /** The plan of the fault-free run that comes before the first test. */
 export const trialPlan = "trial";
 
+export function isTrialPlan(plan: string | undefined): boolean {
+  return plan?.split(":")[0] === trialPlan;
+}
+
 /** Returns the trial plan, restricted to the given workloads. */
 export function trialPlanWith(workloads: readonly string[]): string {
   return `${trialPlan}:${workloads.join()}`;

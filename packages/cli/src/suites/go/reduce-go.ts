@@ -1,3 +1,4 @@
+import { isTrialPlan } from "@raft-stress/go/cluster";
 import { formatDuration } from "../../options/durations.ts";
 import { replayOfLog } from "../../options/invocation.ts";
 import type { Experiments } from "../../reduce/go/experiments.ts";
@@ -18,7 +19,7 @@ export function reduceGo(
   const { job, log } = request.run;
   const defaultMs = Math.min(experiments.budgetMs(job.test), request.shareMs);
   // A command with --plan or --slow-lines replays a failure that has already been reduced.
-  const budgetMs = slowLines ? 0 : (explainBudget ?? (plan ? 0 : defaultMs));
+  const budgetMs = slowLines || isTrialPlan(plan) ? 0 : (explainBudget ?? (plan ? 0 : defaultMs));
   const replay = log === undefined ? experiments.command(job, {}, 1) : replayOfLog(log);
   return prove(experiments, request, {
     budgetMs,

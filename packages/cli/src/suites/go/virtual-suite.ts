@@ -11,7 +11,7 @@ import {
   whyNotCompiled,
 } from "@raft-stress/go";
 import { selectsSubtests } from "@raft-stress/go/arguments";
-import { clusterFileIn } from "@raft-stress/go/cluster";
+import { clusterFileIn, isTrialPlan } from "@raft-stress/go/cluster";
 import { shownPath } from "@raft-stress/harness/results";
 import type { TestInfo } from "../../jobs/select.ts";
 import { formatDuration } from "../../options/durations.ts";
@@ -27,6 +27,7 @@ import type { Backend, Suite } from "../suite.ts";
 import { lineNamer } from "./anchors.ts";
 import { ClusterRuns } from "./cluster/cluster-runs.ts";
 import { checkPlanText } from "./cluster/select-cluster.ts";
+import { trialSaver } from "./cluster/trial-log.ts";
 import { rebuiltLine, withProgress } from "./go-package.ts";
 import { selectsPartX, selectWithPlans } from "./plans/select-plans.ts";
 import { RealTimeTests } from "./real-time-tests.ts";
@@ -56,7 +57,7 @@ type VirtualSuite = Suite & Pick<CompiledTests, "findings">;
 
 const libraryLine =
   "this includes the standard library, which takes about a minute the first time; see " +
-  "docs/nightly.md for caching it in CI";
+  "raft-stress help nightly for caching it in CI";
 
 /** Compiles the tests. Returns the reason if they cannot run on the virtual clock. */
 export async function openVirtual(
@@ -115,7 +116,9 @@ export async function openVirtual(
     const file = tests.engine === "native" ? clusterFileIn(directory) : undefined;
     // Build tags may have excluded the file from the binary.
     const isBuilt = file?.tests.some((test) => output.split("\n").includes(test));
-    const cluster = file && isBuilt ? new ClusterRuns(file, runner, scratch, options) : undefined;
+    const saveTrial = trialSaver(opened, tested.go, originOf(options, tested.go, tests));
+    const cluster =
+      file && isBuilt ? new ClusterRuns(file, runner, scratch, options, saveTrial) : undefined;
     const names = [...declared, ...(cluster ? file!.tests : [])];
     if (names.length === 0) {
       await runner.close();
@@ -131,7 +134,7 @@ export async function openVirtual(
       goRuns: {
         ...{ runner, tests, scratch },
         async planOf(job) {
-          if (cluster?.has(job.test)) await cluster.prepare(job.test);
+          if (cluster?.has(job.test) && !isTrialPlan(options.plan)) await cluster.prepare(job.test);
           return runner.planOf(job);
         },
       },

@@ -1,5 +1,10 @@
 import type { GoRun, GoRunner, Variation } from "@raft-stress/go";
-import { type ClusterFile, primaryVerbsOf, type System } from "@raft-stress/go/cluster";
+import {
+  type ClusterFile,
+  isTrialPlan,
+  primaryVerbsOf,
+  type System,
+} from "@raft-stress/go/cluster";
 import { LogComparison } from "@raft-stress/go/cluster-verdict";
 import type { TestInfo } from "../../../jobs/select.ts";
 import type { Options } from "../../../options/table.ts";
@@ -14,6 +19,7 @@ import {
   runnableClusterTests,
 } from "./select-cluster.ts";
 import { type ClusterTrial, refuseRealTime, runClusterTrial } from "./trial.ts";
+import type { SaveTrial } from "./trial-log.ts";
 
 /** State that all runs of real servers share: the fault-free trial and the log comparison. */
 export class ClusterRuns {
@@ -23,12 +29,18 @@ export class ClusterRuns {
   #trial: ClusterTrial | undefined;
   readonly #logComparison = new LogComparison();
 
-  constructor(file: ClusterFile, runner: GoRunner, scratch: Scratch, options: Options) {
+  constructor(
+    file: ClusterFile,
+    runner: GoRunner,
+    scratch: Scratch,
+    options: Options,
+    save: SaveTrial,
+  ) {
     this.#file = file;
     this.#runner = runner;
     this.#runTrial = async (test) => {
       const chosen = chosenWorkloads(options);
-      const trial = await runClusterTrial(file, runner, scratch, { test, workloads: chosen });
+      const trial = await runClusterTrial(file, runner, scratch, { test, workloads: chosen }, save);
       if (options.workloads !== undefined) checkWorkloads(options.workloads, file, trial.system);
       const workloads = trial.system.workloads?.filter((name) => chosen?.includes(name) ?? true);
       const system = { ...trial.system, workloads: workloads ?? [] };
@@ -57,6 +69,7 @@ export class ClusterRuns {
     plan: string | undefined,
     notify: (line: string, kind?: "unsupportedTests") => void,
   ) {
+    if (isTrialPlan(plan)) return selected;
     const system = await this.prepare(selected.find(({ name }) => this.has(name))!.name);
     for (const line of this.#trial!.warnings) notify(line);
     if (plan !== undefined) checkClusterPlan(plan, system);
@@ -84,12 +97,14 @@ export class ClusterRuns {
         kind: "warning" as const,
         qualifies: "limits" as const,
         key: "kept",
+        needsReplay: true,
         text: `the simulated power loss kept unsynced data that a real one could lose: ${text}`,
       }));
     const facts = [...(result.facts ?? []), ...keptDataWarnings.slice(0, 1)];
     if (record.unstopped)
       facts.push({
         kind: "warning",
+        needsReplay: true,
         text:
           "a server did not exit in time after SIGTERM, and was killed; if it should exit, run " +
           "TestClusterLivenessStops to see where it is blocked",

@@ -4,6 +4,7 @@ import {
   clusterFileIn,
   clusterLanguage,
   clusterScenarios,
+  isTrialPlan,
   type System,
   workloadsIn,
 } from "@raft-stress/go/cluster";
@@ -82,7 +83,8 @@ export function runnableClusterTests(
 
 /** Rejects a misspelt --plan before the servers are compiled, which can take minutes. */
 export function checkPlanText(plan: string, directory: string): void {
-  if (clusterFileIn(directory) !== undefined) withPlanErrors(() => parsePlan(plan));
+  if (clusterFileIn(directory) !== undefined && !isTrialPlan(plan))
+    withPlanErrors(() => parsePlan(plan));
 }
 
 /** Throws UserError unless the system supports the steps of --plan. */
@@ -131,6 +133,8 @@ function withPlanErrors<T>(read: () => T): T {
     return read();
   } catch (error) {
     if (!(error instanceof BadPlan)) throw error;
-    throw new UserError(`--plan: ${error.message}; docs/go-server-reference.md lists the steps`);
+    throw new UserError(
+      `--plan: ${error.message}; raft-stress help go-server-reference lists the steps`,
+    );
   }
 }

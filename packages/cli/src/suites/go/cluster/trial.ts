@@ -13,9 +13,11 @@ import {
 } from "@raft-stress/go/cluster-verdict";
 import type { RunFailure } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
+import { variationOf } from "../../../options/table.ts";
 import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
 import { awaitInterrupt } from "../../../terminal/interrupt.ts";
 import type { Scratch } from "../../process/run-directory.ts";
+import type { SaveTrial } from "./trial-log.ts";
 
 /** The result of the fault-free trial. */
 export interface ClusterTrial {
@@ -27,7 +29,6 @@ export interface ClusterTrial {
 
 /** A failure with only some of these seeds is a bug in the system, which the tests will report. */
 const seeds = ["1", "2", "3"].map((digit) => digit.repeat(16));
-const timeoutMs = 3_600_000;
 
 /** Throws UserError unless one of a few runs without faults passes. -skip must allow `test`. */
 export async function runClusterTrial(
@@ -35,12 +36,13 @@ export async function runClusterTrial(
   runner: GoRunner,
   scratch: Scratch,
   { test, workloads }: { test: string; workloads: readonly string[] | undefined },
+  save: SaveTrial,
 ): Promise<ClusterTrial> {
   const outputFile = join(scratch.path, "output-of-trial");
-  const variation = {
+  const variation = variationOf({
     plan: workloads ? trialPlanWith(workloads) : trialPlan,
     schedules: "in-turn",
-  };
+  });
   let errorMessage = "";
   const warnings: string[] = [];
   for (const seed of seeds) {
@@ -51,7 +53,7 @@ export async function runClusterTrial(
       isTrial: true,
       outputFile,
       variation,
-      timeoutMs,
+      timeoutMs: runner.kindOf(test).timeoutMs!(variation.plan)!,
     });
     await awaitInterrupt(run.signal);
     const output = wholeOutput(outputFile, run.output);
@@ -82,10 +84,19 @@ export async function runClusterTrial(
       };
     }
     const skipped = testFileError("Setup calls t.Skip, or TestMain runs no test");
-    errorMessage ||= describeTrialFailure(file, failure ?? skipped, run);
+    const { traceHash = "", outputHash, variableHashes, wakeUps: events = 0, virtualMs = 0 } = run;
+    const result = {
+      ...run.verdict,
+      ...{ job: { test, seed, iteration: 0 }, variation, traceHash, outputHash, variableHashes },
+      ...{ events, seconds: virtualMs / 1000, realMs: run.cpuMs },
+    };
+    const where = failure && !isTestFileError(failure) ? save(result, output) : "";
+    errorMessage ||= describeTrialFailure(file, failure ?? skipped, run) + where;
     if (isTestFileError(failure)) break;
     if (failure)
-      warnings.push(`a trial run without faults failed: ${failure.headline ?? failure.cause}`);
+      warnings.push(
+        `a trial run without faults failed: ${failure.headline ?? failure.cause}${where}`,
+      );
   }
   throw new UserError(errorMessage, exitCodes.notLoaded);
 }
@@ -94,7 +105,10 @@ export async function runClusterTrial(
 export function refuseRealTime({ path }: ClusterFile, { whyRealTime }: GoRun): void {
   if (whyRealTime === undefined) return;
   const why = `faults need the virtual clock, but the cluster ${whyRealTime}`;
-  throw new UserError(`${shownPath(path)}: ${why}; see docs/go-simulation.md`, exitCodes.notLoaded);
+  throw new UserError(
+    `${shownPath(path)}: ${why}; see raft-stress help go-simulation`,
+    exitCodes.notLoaded,
+  );
 }
 
 function describeTrialFailure({ path }: ClusterFile, failure: RunFailure, run: GoRun): string {
@@ -129,8 +143,8 @@ function describeTrialFailure({ path }: ClusterFile, failure: RunFailure, run: G
     run.cluster?.end?.kind === "majority"
       ? "the cluster accepts no write while a minority with S0 is isolated, so no test was run. " +
         "Check that all servers are voters, and that a write needs only a majority of them."
-      : "the cluster does not work even without any fault, so no test was run. Check this file " +
-        "and the settings of the servers.";
+      : "the cluster does not work even without any fault, so no test was run. Either a server " +
+        "has a bug, or this file or the settings of the servers are wrong.";
   return [
     `${shownPath(path)}: ${problem}`,
     ...new Set(
