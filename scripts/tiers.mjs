@@ -17,7 +17,7 @@ export const ciFiles = [
   // They start many commands.
   "cli/test/{clone,install,released,bisect/bisect,options/skip-invariants}",
   "cli/test/{commands/accept,commands/merge,runner/conclusion,suites/machine,suites/resume}",
-  "cli/test/{accepted/earlier-versions,results/full-disk}",
+  "cli/test/{accepted/earlier-versions,commands/kept-logs,results/full-disk}",
   "cli/test/{commands/init,history/history,report/panel,suites/stopping,terminal/interrupt}",
   "cli/test/remote/*",
   "cli/test/{api/installed,api/stopping,user-tests/command}",

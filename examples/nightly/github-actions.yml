@@ -1,6 +1,7 @@
 # Copy this file to .github/workflows/raft-nightly.yml, and change the values below env.
 name: Raft, every night
 on:
+  pull_request:
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:
@@ -12,8 +13,25 @@ env:
   RAFT: src/raft.ts
   TESTS: 2A 2B 2C 2D 2X
   RUNS: 20000
+  # Commit the logs of fixed failures here.
+  KEPT_LOGS: regressions
 jobs:
+  gate:
+    if: github.event_name == 'pull_request'
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with: { node-version: 24 }
+      - run: npm install --no-save --allow-git=root "git+$SOURCE"
+      - name: run
+        run: exec node_modules/.bin/raft-stress $TESTS --raft "$RAFT" -p 4 --seed 1
+      # Remove the condition once you have kept a log, so that losing the logs fails the job.
+      - name: kept failures
+        if: hashFiles(format('{0}/**', env.KEPT_LOGS)) != ''
+        run: exec node_modules/.bin/raft-stress replay "$KEPT_LOGS" -x -p 4
   shard:
+    if: github.event_name != 'pull_request'
     runs-on: ubuntu-latest
     strategy:
       # Run all shards to the end, even if one has found a failure.
@@ -40,7 +58,7 @@ jobs:
         with: { name: "shard-${{ matrix.shard }}", path: "shard-${{ matrix.shard }}.tar" }
   merge:
     needs: shard
-    if: always()
+    if: always() && github.event_name != 'pull_request'
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v7

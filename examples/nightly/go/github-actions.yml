@@ -15,6 +15,8 @@ env:
   PACKAGES: ./...
   GATE_RUNS: 10
   NIGHT_RUNS: 2000
+  # Commit the logs of fixed failures here.
+  KEPT_LOGS: regressions
 jobs:
   gate:
     if: github.event_name == 'pull_request'
@@ -62,6 +64,10 @@ jobs:
       # that is started again makes the same runs.
       - name: run
         run: exec raft-stress --go "$PACKAGES" -n "$GATE_RUNS" -p 4 --for 5m --seed 1 -o results
+      # Remove the condition once you have kept a log, so that losing the logs fails the job.
+      - name: kept failures
+        if: hashFiles(format('{0}/**', env.KEPT_LOGS)) != ''
+        run: exec raft-stress replay "$KEPT_LOGS" -x -p 4 -o results/kept
       - name: pack
         if: failure()
         run: tar -cf results.tar results

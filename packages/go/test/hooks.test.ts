@@ -43,6 +43,35 @@ describe.runIf(has("go"))("hooks", () => {
     return (await placed(folder("raft", code, ["notes"]))).text;
   }
 
+  it.each([
+    ["log.Print(r.term(), time.Now())", "«log.Print(r.term(), time.Now())»"],
+    ["if r.term() > 0 { r.dump() }", "«if r.term() > 0 { r.dump() }»"],
+    ["if r.term() > 0 { }", "«if r.term() > 0 { }»"],
+    ["a := time.Now(); r.n++; t.Log(a)", "«a := time.Now()»; r.n++; «t.Log(a)»"],
+    ["a := r.term(); t.Log(a); r.n = a", "a := r.term(); «t.Log(a)»; r.n = a"],
+    ["if r.term() > 0 { print(); return }", "if r.term() > 0 { «print()»; return }"],
+    ["if r.term() > 0 { print(); t.Error(1) }", "if r.term() > 0 { «print()»; t.Error(1) }"],
+    ["r.lock()", "r.lock()"],
+    ["t.Log(r.next())", "t.Log(r.next())"],
+    ["r.wal.Log(1)", "r.wal.Log(1)"],
+  ])("marks only the logging in %s", async (statement, marked) => {
+    const code = `import ("log"; "sync"; "testing"; "time")
+      type R struct{ mu sync.Mutex; n int; wal interface{ Log(int) } }
+      func (r *R) term() int { r.mu.Lock(); defer r.mu.Unlock(); return r.n }
+      func (r *R) next() int { r.n++; return r.n }
+      func (r *R) lock() { r.mu.Lock(); log.Print() }
+      func (r *R) dump() { log.Print(r.n) }
+      func (r *R) run(t *testing.T) {\n${statement}\n}`;
+    const { text } = await placed(folder("raft", code, ["schedule"]));
+    expect(
+      text
+        .split("\n")
+        .at(-2)!
+        .replaceAll("raftStressBeginLogging(); ", "«")
+        .replaceAll("; raftStressEndLogging()", "»"),
+    ).toBe(marked);
+  });
+
   const assignmentsIn = (text: string) =>
     [...text.matchAll(/raftStressNote\("set", (.*?)\)[; ]/g)].map(([, each]) => each).join(" and ");
 

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
@@ -72,6 +72,12 @@ describe("the examples for nightly runs", () => {
       RUNS: "8",
       GITHUB_RUN_ID: "19283746501",
     };
+    expect(
+      await shell(cwd, `${commandOf("gate", "run")} -n 1 -a -o "$KEPT_LOGS"`, given),
+    ).toMatchObject({ exitCode: 0 });
+    expect((await shell(cwd, commandOf("gate", "kept failures"), given)).stdout).toMatch(
+      /\n200 passed, 0 failed$/,
+    );
     mkdirSync(join(cwd, "shards"));
     for (const shard of ["1", "2", "3", "4"]) {
       const command = commandOf("shard", "run").replace(/\$\{\{.*\}\}/, shard);
@@ -149,7 +155,11 @@ describe.runIf(has("go", "coreutils", "tar"))("the examples for Go", () => {
       return execa("bash", ["-ec", text], { cwd, env: given, reject: false });
     };
     const job = (name: string, shard = "") =>
-      script(jobs[name]!.steps.flatMap(({ run }) => run?.replace(/\$\{\{.*\}\}/, shard) ?? []));
+      script(
+        jobs[name]!.steps.filter(
+          (step) => step.name !== "kept failures" || existsSync(join(cwd, env.KEPT_LOGS!)),
+        ).flatMap(({ run }) => run?.replace(/\$\{\{.*\}\}/, shard) ?? []),
+      );
 
     const red = await job("gate");
     expect(red.stdout).toContain("dice_test.go:10: a one");
@@ -157,6 +167,11 @@ describe.runIf(has("go", "coreutils", "tar"))("the examples for Go", () => {
     await execa(process.execPath, [bin, "accept", "results", "--reason", "dice"], { cwd });
     rmSync(join(cwd, "results"), { recursive: true });
     expect(await job("gate")).toMatchObject({ exitCode: 0 });
+    renameSync(join(cwd, "results"), join(cwd, env.KEPT_LOGS!));
+    expect(await job("gate")).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringContaining("as in the log"),
+    });
     rmSync(join(cwd, "results"), { recursive: true });
     for (const shard of ["1", "2", "3", "4"]) {
       expect(await job("shard", shard)).toMatchObject({ exitCode: 0 });

@@ -75,3 +75,8 @@ describe("a program receives the words unchanged", () => {
     expect(stdout.split("\n").map((each) => JSON.parse(each))).toEqual([all, all, old, old]);
   });
 });
+
+it("does not take the modules of SQL Server for PowerShell 7", () => {
+  const PSModulePath = "C:\\Program Files\\Microsoft SQL Server\\160\\Tools\\PowerShell\\Modules\\";
+  expect(userShell("win32", { PSModulePath })).toBe("cmd");
+});

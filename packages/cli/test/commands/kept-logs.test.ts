@@ -1,0 +1,130 @@
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
+import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
+import { logPaths } from "../../src/replay/paths.ts";
+import type { LogHeader } from "../../src/results/log-file.ts";
+import { logsIn, newDirectory, start } from "../support/command.ts";
+import { project } from "../support/project.ts";
+import { fileOf } from "../support/rafts.ts";
+
+const unwrapped = (text: string) => text.replaceAll(/\s+/g, " ");
+
+function edit(file: string, from: string | RegExp, to: string): void {
+  const text = readFileSync(file, "utf8");
+  expect(text).toMatch(from);
+  writeFileSync(file, text.replace(from, to));
+}
+
+describe("logs of a TypeScript Raft", () => {
+  const original = project({ ".git/HEAD": "" });
+  const raft = "lab-style-buggy/raft.ts";
+  let log = "";
+
+  beforeAll(async () => {
+    for (const name of ["lab-style", "lab-style-buggy"])
+      cpSync(fileOf(`examples/${name}`), join(original, name), { recursive: true });
+    await start(["TestFigure8Unreliable2C", "--raft", raft, "-x", "--seed", "1", "-o", "kept"], {
+      cwd: original,
+    });
+    log = join("kept", logsIn(join(original, "kept"))[0]!);
+  });
+
+  /** The original checkout keeps the bug. */
+  function secondCheckout(): string {
+    const cwd = newDirectory();
+    cpSync(original, cwd, { recursive: true });
+    return cwd;
+  }
+  const fix = (cwd: string) =>
+    edit(join(cwd, raft), "&& reply.voteGranted", "$& && args.term === this.currentTerm");
+
+  it("replay as the same run with new output, and as a different one after the fix", async () => {
+    const cwd = secondCheckout();
+    expect((await start(["replay", log], { cwd })).stdout).toContain(
+      "The same run as in the log: ",
+    );
+    edit(
+      join(cwd, raft),
+      "this.observeTerm(",
+      'console.log("got", reply, new Date(), performance.now()); $&',
+    );
+    const { stdout } = await start(["replay", log], { cwd });
+    expect(stdout).toContain("The same run as in the log, with other output");
+    const [, output] = /^The output of this run is in (.*)/m.exec(stdout)!;
+    expect(readFileSync(join(cwd, output!), "utf8")).toMatch(/got \{ term/);
+    fix(cwd);
+    const fixed = await start(["replay", log], { cwd });
+    expect(fixed.stdout).toContain("Not the same run as in the log: the code has changed");
+    expect(fixed.exitCode).toBe(0);
+  });
+
+  it("fail as a suite until the bug is fixed in the current checkout", async () => {
+    const cwd = secondCheckout();
+    const red = await start(["replay", "kept", "-n", "6", "-p", "2"], { cwd });
+    expect(unwrapped(red.stdout)).toMatch(
+      /failed \d as in the log; its own seed gives the same run/,
+    );
+    expect(red.exitCode).toBe(1);
+    fix(cwd);
+    const green = await start(["replay", "../kept", "-n", "6", "--junit", "../junit.xml"], {
+      cwd: join(cwd, "lab-style"),
+    });
+    const shown =
+      "passed 6 runs of its test; its own seed now gives a different run (the code has changed)";
+    expect(unwrapped(green.stdout)).toContain(shown);
+    expect(readFileSync(join(cwd, "junit.xml"), "utf8")).toContain(shown);
+    expect(green.exitCode).toBe(0);
+  });
+
+  it("do not pass if a test is gone, even if its name is part of another", async () => {
+    const cwd = secondCheckout();
+    fix(cwd);
+    cpSync(join(cwd, log), join(cwd, "gone.log"));
+    edit(join(cwd, "gone.log"), /^test: .*/m, "test: TestFigure8");
+    const { stdout, stderr, exitCode } = await start(["replay", log, "gone.log", "-n", "1"], {
+      cwd,
+    });
+    expect(stderr).toContain("gone.log was not run: ");
+    expect(stdout).toMatch(/\n1 passed, 0 failed$/);
+    expect(exitCode).toBe(74);
+    expect((await start(["replay", newDirectory()])).exitCode).toBe(4);
+  });
+});
+
+it("a kept log never tests the checkout that wrote it", () => {
+  const directory = project({ "deleted.ts": "" });
+  const header = { directory, directoryInCheckout: "." } as LogHeader;
+  expect(logPaths(header, "any.log", true).file("deleted.ts")).toBe("deleted.ts");
+});
+
+it.runIf(has("go"))("a kept log of part X repeats its plan with further seeds", async () => {
+  const cwd = newDirectory();
+  const run = (BUG: string, ...args: string[]) => start(args, { cwd, env: { BUG } });
+  await run(
+    "two-votes",
+    "--go",
+    join(faultyLab(), "raft"),
+    "TestRandomWeather2X",
+    "-x",
+    "-n",
+    "50",
+    "--seed",
+    "1",
+    "-o",
+    "kept",
+  );
+  const log = join(cwd, "kept", logsIn(join(cwd, "kept"))[0]!);
+  const [, plan] = /^generated plan: (.*)/m.exec(readFileSync(log, "utf8"))!;
+  const red = await run("two-votes", "replay", "kept", "-n", "4");
+  expect(red.stdout).toContain(`--plan '${plan}'`);
+  expect(unwrapped(red.stdout)).toContain("as in the log; its own seed gives the same run");
+  // Earlier releases did not store the plan.
+  edit(log, /^generated plan: .*\n/m, "");
+  const green = await run("none", "replay", "kept", "-n", "4");
+  expect(unwrapped(green.stdout)).toContain(
+    "passed 4 runs of its plan; its own seed now gives a different run (the variable BUG differs)",
+  );
+  expect(green.exitCode).toBe(0);
+});
