@@ -23,6 +23,7 @@ allowBuilds:
 publicHoistPattern:
   - "@bcoe/v8-coverage"
   - "@biomejs/biome"
+  - ajv
   - fast-check
   - knip
   - monocart-coverage-reports

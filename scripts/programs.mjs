@@ -41,6 +41,7 @@ const programs = {
   },
   // That of Debian 12 is too old for today's Go, so .ci/run installs it with `go install`.
   delve: { files: ["dlv"], name: "Delve", packages: "delve" },
+  fish: { files: ["fish"], needsPath: true, isForUnix: true, name: "fish", packages: "fish" },
   git: { files: ["git"], needsPath: true, name: "Git", packages: "git" },
   go: { files: ["go"], name: "Go", packages: "golang-go" },
   openssl: { files: ["openssl"], name: "OpenSSL", packages: "openssl" },
@@ -50,6 +51,7 @@ const programs = {
   setpriv: { files: ["setpriv"], name: "setpriv", packages: "util-linux" },
   tar: { files: ["tar"], name: "tar", packages: "tar" },
   tmux: { files: ["tmux"], name: "tmux", packages: "tmux" },
+  zsh: { files: ["zsh"], needsPath: true, isForUnix: true, name: "zsh", packages: "zsh" },
 };
 
 /** @typedef {keyof typeof programs} Program */

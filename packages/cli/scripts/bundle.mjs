@@ -7,6 +7,8 @@ import { setFlagsFromString } from "node:v8";
 import { build } from "esbuild";
 import { codeCache, runBundle } from "../dist/bundles.js";
 import { describeTests } from "../dist/jobs/describe-tests.js";
+import { configSchema } from "../dist/options/schema.js";
+import { noticesOf } from "./notices.mjs";
 
 const here = fileURLToPath(new URL(".", import.meta.url));
 const dist = fileURLToPath(new URL("../dist/", import.meta.url));
@@ -40,6 +42,7 @@ const shared = {
   platform: "node",
   target: "node20",
   sourcemap: true,
+  metafile: true,
   plugins: [placesOfModules],
   external: ["@rgrove/parse-xml", "bullmq", "esbuild", "ioredis", "jsonc-parser", "piscina"],
   logLevel: "warning",
@@ -48,7 +51,14 @@ const shared = {
 // Removed before anything is loaded: V8 would take compiled code of another source of the same
 // length.
 for (const name of readdirSync(dist)) if (name.endsWith(".cache")) rmSync(dist + name);
-await Promise.all([
+const bundles = await Promise.all([
+  // Only for its list of packages: bundle-page.mjs builds the page.
+  build({
+    entryPoints: [`${packages}report/src/page/main.tsx`],
+    bundle: true,
+    metafile: true,
+    write: false,
+  }),
   build({
     ...shared,
     stdin: {
@@ -109,6 +119,12 @@ await Promise.all([
     banner: { js: 'const importMeta = { url: require("node:url").pathToFileURL(__filename) };' },
   }),
 ]);
+
+writeFileSync(
+  `${packages}../THIRD-PARTY-NOTICES.md`,
+  noticesOf(bundles.map(({ metafile }) => metafile)),
+);
+writeFileSync(`${dist}config.schema.json`, `${JSON.stringify(configSchema(), null, 2)}\n`);
 
 // One file, because the types of a CommonJS module cannot import those of a module.
 const [types, functions] = ["types", "stress"].map((name) =>

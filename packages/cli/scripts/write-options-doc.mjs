@@ -1,5 +1,7 @@
-// Writes docs/options.md from the table of options. Build first.
+// Writes docs/options.md and docs/commands.md from their tables. Build first.
 import { writeFileSync } from "node:fs";
+import { commandsDocument } from "../dist/commands/document.js";
 import { optionsDocument } from "../dist/options/document.js";
 
 writeFileSync(new URL("../../../docs/options.md", import.meta.url), optionsDocument());
+writeFileSync(new URL("../../../docs/commands.md", import.meta.url), commandsDocument());

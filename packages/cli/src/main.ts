@@ -1,6 +1,7 @@
 // The program: parses the command line and loads the command that it names.
 import { Command, Option } from "commander";
-import { type CommandModule, type CommandSpec, commands } from "./commands/table.ts";
+import { commandModules } from "./commands/modules.ts";
+import { type CommandSpec, commands, nameOf } from "./commands/table.ts";
 import type { RawOptions } from "./options/complete.ts";
 import { translateGoTestFlags } from "./options/go-test-flags.ts";
 import { endOfHelp, shortHelp } from "./options/help.ts";
@@ -17,9 +18,9 @@ import { describeError } from "./terminal/error-text.ts";
 import { exitCodes, UserError } from "./terminal/exit-codes.ts";
 import { exit, watchForClosedPipe } from "./terminal/output.ts";
 
-type Perform = (load: () => Promise<CommandModule>, command: Command) => Promise<void>;
+type Perform = (command: Command, isHelp?: boolean) => Promise<void>;
 
-function buildProgram(perform: Perform, isHelpShort: boolean): Command {
+function buildProgram(perform: Perform, args: readonly string[]): Command {
   const program = new Command("raft-stress");
   program
     .description(
@@ -38,10 +39,12 @@ function buildProgram(perform: Perform, isHelpShort: boolean): Command {
     .configureOutput({ outputError() {} });
   for (const [group, options] of Object.entries(optionGroups))
     for (const name of Object.keys(options) as OptionName[]) addOption(program, name, group);
-  program.action(() => perform(() => import("./commands/run.ts"), program));
-  for (const spec of commands) addCommand(program, spec, perform);
-  if (isHelpShort) program.helpInformation = () => shortHelp;
-  else program.addHelpText("after", endOfHelp);
+  program.action(() => perform(program));
+  // Next to options, as in `--go . completion`, these words select tests.
+  const hasOptions = args.some((word) => /^-(?!h$|-help$)/.test(word));
+  for (const spec of commands) if (!(spec.isHelp && hasOptions)) addCommand(program, spec, perform);
+  if (args.includes("--help")) program.addHelpText("after", endOfHelp);
+  else program.helpInformation = () => shortHelp;
   return program;
 }
 
@@ -51,7 +54,7 @@ function buildProgram(perform: Perform, isHelpShort: boolean): Command {
  */
 function addCommand(program: Command, spec: CommandSpec, perform: Perform): void {
   const command = program.command(spec.syntax).description(spec.description);
-  command.action(() => perform(spec.load, command));
+  command.action(() => perform(command, spec.isHelp));
   if (spec.usage !== undefined) command.usage(spec.usage);
   for (const [flags, text] of Object.entries(spec.flags ?? {})) command.option(flags, text);
   const generalOptions = Object.entries(spec.options ?? {}).map(
@@ -96,20 +99,24 @@ function flagsOf(name: OptionName): string {
   return `${letter}--${longName(name)}${argumentText(spec)}`;
 }
 
-async function readOptions(values: RawOptions): Promise<Options> {
+const warn = (line: string) => process.stderr.write(`raft-stress: ${line}\n`);
+
+async function readOptions(values: RawOptions, isHelp = false): Promise<Options> {
   const { commandLineSource, completeOptions, environmentSource, misspeltVariables } = await import(
     "./options/complete.ts"
   );
+  if (isHelp) return completeOptions([]).options;
   const { configSources } = await import("./options/config-file.ts");
-  for (const warning of misspeltVariables(process.env))
-    process.stderr.write(`raft-stress: ${warning}\n`);
+  for (const warning of misspeltVariables(process.env)) warn(warning);
   const sources = [commandLineSource(values), environmentSource(process.env)];
   // --config and --profile are needed before the configuration file can be read.
   const { config, profile } = completeOptions(
     sources.map((source) => ({ ...source, values: pick(source.values, "config", "profile") })),
   ).options;
-  return completeOptions([...sources, ...(await configSources(config, profile, process.cwd()))])
-    .options;
+  return completeOptions([
+    ...sources,
+    ...(await configSources(config, profile, process.cwd(), warn)),
+  ]).options;
 }
 
 function pick(values: RawOptions, ...names: readonly OptionName[]): RawOptions {
@@ -117,18 +124,19 @@ function pick(values: RawOptions, ...names: readonly OptionName[]): RawOptions {
 }
 
 async function main(): Promise<number> {
-  const warn = (line: string) => process.stderr.write(`raft-stress: ${line}\n`);
-  const args = translateGoTestFlags(process.argv.slice(2), warn);
+  const given = process.argv.slice(2);
+  const described = given[0] === "help" && commands.map(nameOf).find((name) => name === given[1]);
+  const args = described ? [described, "--help"] : translateGoTestFlags(given, warn);
   let status: number = exitCodes.passed;
-  const perform: Perform = async (load, command) => {
+  const perform: Perform = async (command, isHelp) => {
     // In the environment or a file, the URL is allowed, and other commands ignore it.
     if (program.opts().redis !== undefined && !["serve", "worker"].includes(command.name()))
       throw new UserError("--redis is for `raft-stress serve` and `raft-stress worker`");
-    const options = await readOptions(program.opts());
-    const action = await load();
+    const options = await readOptions(program.opts(), isHelp);
+    const action = await commandModules[command.name()]!();
     status = await action.run(command.args, options, command.optsWithGlobals());
   };
-  const program = buildProgram(perform, !args.includes("--help"));
+  const program = buildProgram(perform, args);
   await program.parseAsync(args, { from: "user" });
   return status;
 }

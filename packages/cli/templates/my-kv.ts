@@ -3,7 +3,7 @@ import type { ApplyMessage } from "@raft-stress/raft/api";
 
 /*
  * A key/value service that executes no operation. The comments marked 3A and 3B describe what is
- * missing for each part of the lab; docs/key-value.md of raft-stress is a tutorial. There is a
+ * missing for each part of the lab; raft-stress help key-value is a tutorial. There is a
  * server on each Raft server, and a clerk for each client.
  *
  * setTimeout and Math.random use simulated time and randomness during a run, so every run can be

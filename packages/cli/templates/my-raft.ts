@@ -2,7 +2,7 @@ import type { MakeRaft, Raft, RaftEnv, StartResult } from "@raft-stress/raft/api
 
 /*
  * A Raft that never starts an election. The comments marked 2A to 2D describe what is missing for
- * each part of the lab; docs/your-own-raft.md of raft-stress is a tutorial. Sections (§) and
+ * each part of the lab; raft-stress help your-own-raft is a tutorial. Sections (§) and
  * figures refer to the extended Raft paper, https://raft.github.io/raft.pdf. Follow its Figure 2
  * exactly.
  *

@@ -1,5 +1,5 @@
 // Your own tests. Run them with `raft-stress --tests THIS_FILE`, and add `--raft FILE` for your
-// Raft. The guide is docs/writing-tests.md. Time is virtual, so waiting costs nothing.
+// Raft. The guide is raft-stress help writing-tests. Time is virtual, so waiting costs nothing.
 import assert from "node:assert/strict";
 import { test } from "raft-stress/test";
 

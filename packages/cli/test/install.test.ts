@@ -1,6 +1,6 @@
 // Installs raft-stress with npm, as users do, and runs the command outside the repository.
 
-import { readdirSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { execa } from "execa";
@@ -79,6 +79,24 @@ describe("an installed raft-stress", () => {
       const outcomes = at("packages/go/test/fixtures/outcomes");
       expect(await run("--go", outcomes, "TestSleepsAnHour", "-n", "1")).toMatch(/\n1 passed, 0 f/);
     }
+
+    expect(await run("help", "go-lab")).toMatch(/^# From a Go lab/m);
+    expect(await run("help", "notices")).toMatch(/^## commander .*^## preact /ms);
+    const docs = join(cwd, "node_modules", "raft-stress", "docs");
+    const links = readdirSync(docs)
+      .filter((name) => name.endsWith(".md"))
+      .flatMap(
+        (name) => readFileSync(join(docs, name), "utf8").match(/(?<=\]\()[\w./-]+(?=[)#])/g) ?? [],
+      );
+    expect(links).toContain("../examples/go-lab");
+    expect(links.filter((link) => !existsSync(join(docs, link)))).toEqual([]);
+    // Under `npm test` this directory is on the PATH, but not in the user's shell.
+    const PATH = `${join(cwd, "node_modules", ".bin")}:${process.env.PATH}`;
+    const scripted = await execa("raft-stress", ["init", "other.ts"], {
+      cwd,
+      env: { ...own, PATH },
+    });
+    expect(scripted.stdout).toContain("node_modules/.bin/raft-stress --raft other.ts");
 
     expect(await run("init")).toMatch(/\nFirst test: .*raft-stress --raft my-raft\.ts Test/);
     const failing = ["TestInitialElection2A", "--raft", "my-raft.ts", "-n", "1", "-o", "logs"];

@@ -1,11 +1,4 @@
-import type { OptionValues } from "commander";
-import type { OptionName, Options } from "../options/table.ts";
-
-/** A subcommand's module in this directory. */
-export interface CommandModule {
-  /** `given`: the unparsed command-line options. Returns the exit status. */
-  run(args: readonly string[], options: Options, given: OptionValues): Promise<number>;
-}
+import type { OptionName } from "../options/table.ts";
 
 export interface CommandSpec {
   /** The name and the arguments, in Commander's syntax. */
@@ -19,8 +12,11 @@ export interface CommandSpec {
   readonly options?: Readonly<Partial<Record<OptionName, string>>>;
   /** Whether it runs tests, in which case the other general options also apply. */
   readonly runsTests?: boolean;
-  load(): Promise<CommandModule>;
+  /** Whether it only describes raft-stress, and so reads no options. */
+  readonly isHelp?: boolean;
 }
+
+export const nameOf = ({ syntax }: CommandSpec): string => syntax.split(" ")[0]!;
 
 export const commands: readonly CommandSpec[] = [
   {
@@ -31,7 +27,6 @@ export const commands: readonly CommandSpec[] = [
       raft: "List the tests that this Raft supports.",
       tests: "Also list the tests in this file.",
     },
-    load: () => import("./list.ts"),
   },
   {
     syntax: "replay [WORD...]",
@@ -54,22 +49,23 @@ export const commands: readonly CommandSpec[] = [
       iter: "With several logs, the runs of each (default: 100, or 10 in real time).",
     },
     runsTests: true,
-    load: () => import("./replay.ts"),
   },
   {
     syntax: "report [DIR]",
     description: "Open the failure report in DIR, or the newest report if DIR is omitted.",
-    load: () => import("./report.ts"),
   },
   {
     syntax: "logs <LOG>",
-    description: "Show the trace of a log with a column for each server.",
+    description: "Show what happened in the run of a log, replaying it if necessary.",
     flags: {
+      "--field <NAME>": "Show each write of this field, with its value, line and callers.",
+      "--state <EVENT>": "Show the fields of all servers after this event.",
+      "--grep <TEXT>": "Show all that mentions this text, or a line such as raft.go:120.",
       "--around <EVENT>": "Show only the 20 events before and after this one.",
       "--servers <LIST>": "Show only these servers, such as 0,2.",
       "--topics <LIST>": "Show only these topics, such as VOTE,LEAD.",
     },
-    load: () => import("./logs.ts"),
+    options: { json: "Write the answer as JSON lines. If FILE is -, they go to stdout." },
   },
   {
     syntax: "merge DIR...",
@@ -86,7 +82,6 @@ export const commands: readonly CommandSpec[] = [
       summary: "Write the table and the causes as Markdown.",
       json: "Write the totals and the causes as a JSON line.",
     },
-    load: () => import("./merge.ts"),
   },
   {
     syntax: "accept DIR...",
@@ -97,14 +92,12 @@ export const commands: readonly CommandSpec[] = [
         "Instead of adding entries, remove those that did not occur or whose Go test was deleted.",
     },
     options: { accepted: "The accepted-failures file (default: raft-stress.accepted.json)." },
-    load: () => import("./accept.ts"),
   },
   {
     syntax: "serve [TEST...]",
     description: "Run the tests on all machines that run `raft-stress worker`.",
     options: { redis: "The Redis or Valkey server. Without it, `serve` starts one." },
     runsTests: true,
-    load: () => import("./serve.ts"),
   },
   {
     syntax: "worker [TEST...]",
@@ -118,12 +111,10 @@ export const commands: readonly CommandSpec[] = [
       exec: "Run only this command. Pass the same --shell and TEST... as to `serve`.",
       before: "Run this shell command before starting work for each `serve` command.",
     },
-    load: () => import("./worker.ts"),
   },
   {
     syntax: "history [FILE]",
     description: "Show failure rates by commit, from a --history file.",
-    load: () => import("./history.ts"),
   },
   {
     syntax: "bisect <GOOD> <BAD> [TEST...]",
@@ -137,14 +128,12 @@ export const commands: readonly CommandSpec[] = [
       for: "How long to look for failures at BAD (default: 1m).",
     },
     runsTests: true,
-    load: () => import("./bisect.ts"),
   },
   {
     syntax: "compare <A> <B> [TEST...]",
     description: "Compare the failure rates of two Rafts, or of two --output directories.",
     options: { iter: "Number of runs of each test for each Raft." },
     runsTests: true,
-    load: () => import("./compare.ts"),
   },
   {
     syntax: "init [FILE]",
@@ -157,6 +146,15 @@ export const commands: readonly CommandSpec[] = [
       tests: "Write a skeleton of your own tests to this file instead.",
       go: "Write the test file for real servers into DIR instead (default: cluster_test.go).",
     },
-    load: () => import("./init.ts"),
+  },
+  {
+    syntax: "help [COMMAND|PAGE]",
+    description: "Describe a command, or show a page of the manual (default: its index).",
+    isHelp: true,
+  },
+  {
+    syntax: "completion <bash|zsh|fish>",
+    description: "Print a script for tab completion.",
+    isHelp: true,
   },
 ];

@@ -1,7 +1,8 @@
 // Finds the project that contains a directory, so that fingerprints do not depend on the current
 // directory.
 import { type Dirent, existsSync, readdirSync, statSync } from "node:fs";
-import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { isAbsolute, join, relative, resolve, sep } from "node:path";
+import { withParents } from "../terminal/checkout.ts";
 import { findSource } from "./anchor.ts";
 
 /** The files that mark the root of a project. An image or an archive often lacks `.git`. */
@@ -13,9 +14,7 @@ const rootMarkers = [
 
 /** Returns a directory and its parents, up to the project root. */
 export function directoriesUpToRoot(directory: string): readonly string[] {
-  const directories = [resolve(directory)];
-  while (dirname(directories.at(-1)!) !== directories.at(-1))
-    directories.push(dirname(directories.at(-1)!));
+  const directories = withParents(directory);
   for (const names of rootMarkers) {
     const rootIndex = directories.findIndex((dir) =>
       names.some((name) => existsSync(join(dir, name))),

@@ -1,16 +1,19 @@
 import { existsSync, statSync } from "node:fs";
-import { basename, resolve } from "node:path";
+import { basename, relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
+import { withParents } from "../terminal/checkout.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { checkCodeEncoding, parseJson, readText } from "../terminal/text-file.ts";
 import type { OptionSource, RawOptions } from "./complete.ts";
 import { nearestNames } from "./nearest.ts";
+import { shellWord } from "./shell.ts";
 import { longName, type OptionName, optionNames } from "./table.ts";
 
 const defaultNames = ["raft-stress.config.json", "raft-stress.config.mjs", "raft-stress.config.js"];
 
 /** These options select the configuration file, so the file cannot contain them. */
 const commandLineOnly: readonly OptionName[] = ["config", "profile"];
+export const configurableNames = optionNames.filter((name) => !commandLineOnly.includes(name));
 
 const maxJsonBytes = 1024 ** 2;
 
@@ -25,19 +28,21 @@ export async function configSources(
   file: string | undefined,
   profile: string | undefined,
   directory: string,
+  warn: (line: string) => void = () => {},
 ): Promise<readonly OptionSource[]> {
-  const path =
-    file === undefined
-      ? defaultNames.map((name) => resolve(directory, name)).find((name) => existsSync(name))
-      : resolve(directory, file);
+  const path = file === undefined ? defaultFileIn(directory) : resolve(directory, file);
   if (path === undefined) {
+    // It is not read, because its paths are relative to the current directory.
+    const above = withParents(directory).map(defaultFileIn).find(Boolean);
+    const shown = above && shellWord(relative(directory, above));
+    if (shown) warn(`${shown} is not used, because it is in a parent directory; --config reads it`);
     if (profile === undefined) return [];
     throw new UserError(
       `--profile ${profile} needs a configuration file: give --config or create ${defaultNames[0]}`,
     );
   }
   const shown = file ?? basename(path);
-  const { profiles, ...top } = asSection(await read(path, shown), shown);
+  const { profiles, $schema: _, ...top } = asSection(await read(path, shown), shown);
   const sources = [source(top, shown)];
   if (profile !== undefined) {
     const known = asSection(profiles ?? {}, `${shown}: profiles`);
@@ -53,6 +58,10 @@ export async function configSources(
     );
   }
   return sources;
+}
+
+function defaultFileIn(directory: string): string | undefined {
+  return defaultNames.map((name) => resolve(directory, name)).find((name) => existsSync(name));
 }
 
 async function read(path: string, shown: string): Promise<unknown> {
@@ -82,7 +91,7 @@ function asSection(value: unknown, shown: string): Section {
 /** Accepts both `checkDeterminism` and `check-determinism`. Throws UserError for other names. */
 function source(section: Section, shown: string): OptionSource {
   const values: { [K in OptionName]?: unknown } = {};
-  const names = optionNames.filter((name) => !commandLineOnly.includes(name));
+  const names = configurableNames;
   for (const [key, value] of Object.entries(section)) {
     const name = names.find((candidate) => candidate === key || longName(candidate) === key);
     if (name === undefined)

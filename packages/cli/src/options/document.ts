@@ -44,7 +44,8 @@ uses that directory name, \`-2\` is appended.
 The configuration is read from the file given with \`--config\`, or else from
 \`raft-stress.config.json\`, \`.mjs\` or \`.js\` in the current directory. Each value is a string, a
 number, a boolean or a list of these. A JSON configuration may contain comments and trailing commas,
-and is limited to 1 MB.
+and is limited to 1 MB. A file in a parent directory is not read, and the command says so. For
+completion in an editor, save \`raft-stress help schema\` to a file and name that in \`"$schema"\`.
 
 Configurations, logs, histories and \`runs.json\` can still be read after they have been saved as
 UTF-16, saved with Windows line endings, or pasted into a Markdown quotation or code block.
@@ -82,7 +83,10 @@ function cells(name: OptionName): readonly string[] {
 }
 
 /** Formats a Markdown table with aligned columns. */
-function markdownTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
+export function markdownTable(
+  head: readonly string[],
+  rows: readonly (readonly string[])[],
+): string {
   const widths = head.map((heading, column) =>
     Math.max(heading.length, ...rows.map((row) => row[column]!.length)),
   );

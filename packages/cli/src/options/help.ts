@@ -22,8 +22,8 @@ What to test (default: the built-in Raft):
 Example: raft-stress --go src/raft1 3A 3B -n 50 -p 4
 
 Commands: list replay report logs init history bisect compare merge accept
-  serve worker
---help lists all options, and COMMAND --help describes a command.
+  serve worker completion
+--help lists all options, help COMMAND describes one, and help has the manual.
 `;
 
 /** The exit statuses, for --help and docs/options.md. */
@@ -62,6 +62,10 @@ Examples:
   raft-stress --go server TestCluster -n 20    a real Go server, with injected faults
   raft-stress --go ./... -short -count=50      all packages of a module, with go test flags
   raft-stress --exec './flaky.sh {seed}' -p 4  any command that passes with exit status 0
+
+Manual:
+  raft-stress help                             its index
+  raft-stress help go-lab                      one of its pages
 
 Exit status:
 ${exitStatuses.map(([status, meaning]) => `  ${status.padEnd(5)}${meaning}`).join("\n")}`;

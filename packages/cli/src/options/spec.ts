@@ -96,6 +96,13 @@ export function choice<const T extends string>(
   });
 }
 
+/** Returns the values of an option that was defined with `choice`. */
+export function choicesOf({
+  argument,
+}: OptionSpec<unknown, unknown>): readonly string[] | undefined {
+  return argument?.includes("|") ? argument.split("|") : undefined;
+}
+
 export function rateClaim(description: string): OptionSpec<RateClaim> {
   const expected = "a failure rate and a confidence such as 1%@95%";
   return option({ argument: "P@C", expected, parse: parseRateClaim, description });

@@ -17,13 +17,13 @@ export const gapTexts: Partial<Record<(typeof coverageKeys)[number], (count: num
     "service or of messages, which number them differently: add serviceIndex() to inspect()",
   unreadableMessages: (count) =>
     `${pluralise(count, "message")} could not be read, so the invariants on messages are off or ` +
-    "incomplete: add toRaftMessage() (docs/existing-raft.md)",
+    "incomplete: add toRaftMessage() (raft-stress help existing-raft)",
   ambiguousReplies: (count) =>
     `For ${pluralise(count, "acknowledgement")} the request was uncertain, so Write-Ahead Rule, ` +
     "Acknowledged Entries and Election Quorum checked less: give replies a matchIndex or requestId",
   repliesAsRequests: () =>
     "Replies were sent with request(), so the faults that aim at replies and snapshots missed " +
-    "them: use env.send() (docs/existing-raft.md)",
+    "them: use env.send() (raft-stress help existing-raft)",
   ignoredSnapshots: () => "Snapshots were not tested, because the adapter has no compact()",
   opaqueStorage: () =>
     "Not checked, because the Raft stores its own snapshots: the limits on the size of its " +

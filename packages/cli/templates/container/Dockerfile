@@ -5,10 +5,17 @@ WORKDIR /opt/raft-stress
 # The compiled JavaScript runs on every system, but some dependencies do not.
 COPY package.json ./
 RUN npm install --omit=dev --ignore-scripts --workspaces=false --no-audit --no-fund
+COPY *.md LICENSE ./
+COPY bench bench
+COPY docs docs
+COPY examples examples
+COPY mutants mutants
 COPY packages/cli/bin packages/cli/bin
 COPY packages/cli/dist packages/cli/dist
 COPY packages/cli/modules.d.ts packages/cli/
+COPY packages/cli/src/api packages/cli/src/api
 COPY packages/cli/templates packages/cli/templates
+COPY packages/go/README.md packages/go/
 COPY packages/go/dist packages/go/dist
 COPY packages/go/hooks packages/go/hooks
 COPY packages/go/launcher packages/go/launcher
@@ -16,11 +23,15 @@ COPY packages/go/matcher packages/go/matcher
 COPY packages/go/patcher packages/go/patcher
 COPY packages/go/runtime packages/go/runtime
 COPY packages/kv/dist packages/kv/dist
+COPY packages/kv/src packages/kv/src
 COPY packages/raft/dist packages/raft/dist
+COPY packages/raft/src packages/raft/src
 COPY packages/report/dist packages/report/dist
 RUN chmod +x packages/cli/bin/raft-stress.mjs
 
 FROM golang:1.26-trixie
+# The image turns this off. A module that needs a newer Go then downloads it into the cache volume.
+ENV GOTOOLCHAIN=auto
 RUN go install github.com/go-delve/delve/cmd/dlv@v1.27.2
 # The mounted files belong to another user, so Git would refuse them, and with it `go build`.
 RUN git config --system safe.directory '*'

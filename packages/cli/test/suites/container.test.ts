@@ -21,15 +21,21 @@ it("the command for Docker mounts the project, and translates the paths in it", 
   expect(command(newDirectory(), `--go=${directory}`, join(root, "..."), "-n", "5")).toContain(
     `${mount} -w ${lab} linux raft-stress ${shellWord("--go=./src/raft1")} ./... -n 5`,
   );
+  const outside = newDirectory();
+  expect(command(root, "-o", join(root, "new"), "--junit", join(outside, "a", "b.xml"))).toContain(
+    `-v ${shellWord(`${outside}:/output/0`)} linux raft-stress -o ./new --junit /output/0/a/b.xml`,
+  );
 });
 
 it("the Dockerfile copies all files of the npm package", () => {
-  const copied = dockerfile.match(/(?<=^COPY )packages\/\S+/gm)!;
+  const copied = dockerfile.match(/(?<=^COPY )\S+/gm)!;
   const { files } = JSON.parse(readFileSync(fileOf("package.json"), "utf8")) as { files: string[] };
-  const patterns = files.flatMap((pattern) => {
-    const [, before, choices = "", after] = /^([^{]*)(?:\{(.*?)\})?(.*)$/.exec(pattern)!;
-    return choices.split(",").map((choice) => `${before}${choice}${after}`);
-  });
+  const patterns = files
+    .filter((pattern) => !pattern.startsWith("!"))
+    .flatMap((pattern) => {
+      const [, before, choices = "", after] = /^([^{]*)(?:\{(.*?)\})?(.*)$/.exec(pattern)!;
+      return choices.split(",").map((choice) => `${before}${choice}${after}`);
+    });
   expect(patterns.filter((each) => !copied.some((path) => each.startsWith(path)))).toEqual([]);
 });
 

@@ -3,7 +3,8 @@ import { currentSimulation, refuse } from "../sim/current-run.ts";
 
 const notRepeatableReason = "its result is not repeatable (only --clock real allows it)";
 
-const unsupportedFileReason = "the simulated files do not support it (see docs/existing-raft.md)";
+const unsupportedFileReason =
+  "the simulated files do not support it (see raft-stress help existing-raft)";
 
 let isLoading = false;
 

@@ -1,10 +1,11 @@
 // Tells users of macOS and Windows how to run their command on Linux, in Docker.
 import { existsSync } from "node:fs";
-import { basename, isAbsolute, posix, relative, resolve, sep } from "node:path";
+import { basename, dirname, isAbsolute, posix, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { packageRoot } from "../../bundles.ts";
 import { directoriesUpToRoot } from "../../fingerprint/project.ts";
 import { shellWord, userShell } from "../../options/shell.ts";
+import { isBelow, withParents } from "../../terminal/checkout.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import type { OpenRequest } from "../request.ts";
 import type { Suite } from "../suite.ts";
@@ -37,6 +38,9 @@ export async function withContainerAdvice(
   return suite;
 }
 
+/** The options whose files need not exist yet. */
+const outputOptions = /^--?(?:o|output|resume|junit|json|summary|history|coverprofile)$/;
+
 /**
  * Returns a command that builds the image and runs raft-stress with `args` in it. The project that
  * contains `directory` is mounted, and paths in the arguments are translated.
@@ -45,22 +49,34 @@ export function containerCommand(args: readonly string[], directory: string, cwd
   const root = directoriesUpToRoot(directory).at(-1)!;
   // The labs expect a directory named `src` in their path, so the mount keeps the root's name.
   const mounted = posix.join("/lab", basename(root));
-  const start = isInside(root, cwd) ? cwd : root;
-  const translated = (word: string) => {
-    const [, option = "", value = ""] = /^(--[\w-]+=)?(.*)$/s.exec(word)!;
+  const start = isBelow(cwd, root) ? cwd : root;
+  const outputMounts: string[] = [];
+  const translated = (word: string, i: number) => {
+    const [, option = "", value = ""] = /^(--?[\w-]+=)?(.*)$/s.exec(word)!;
     const [, given = "", wildcard = ""] = /^(.*?)([\\/]\.\.\.)?$/s.exec(value)!;
     const path = resolve(cwd, given);
-    const isPath = given !== "" && existsSync(path) && isInside(root, path);
+    const isOutput =
+      outputOptions.test(option.slice(0, -1) || (args[i - 1] ?? "")) && !given.startsWith("-");
+    // Files outside the mounts would be removed with the container.
+    if (isOutput && !isBelow(path, root)) {
+      const parent = withParents(dirname(path)).find((each) => existsSync(each)) ?? dirname(path);
+      const mount = `/output/${outputMounts.length}`;
+      outputMounts.push(`${parent}:${mount}`);
+      return option + posix.join(mount, slashed(relative(parent, path)));
+    }
+    const isPath = given !== "" && (isOutput || existsSync(path)) && isBelow(path, root);
     // Leave relative arguments unchanged where possible: a test pattern may also be a file name,
     // and adding `./` would turn it into a package.
     if (!isPath || (start === cwd && !isAbsolute(given) && !value.includes("\\"))) return word;
     return option + slashed(`./${relative(start, path)}${wildcard}`).replace("//", "/");
   };
+  const inner = args.map(translated);
   const compose = new URL("packages/cli/templates/container/compose.yaml", packageRoot);
   const words = [
     ...["docker", "compose", "-f", fileURLToPath(compose), "run", "--build", "--rm"],
     ...["-v", `${root}:${mounted}`, "-w", posix.join(mounted, slashed(relative(root, start)))],
-    ...["linux", "raft-stress", ...args.map(translated)],
+    ...outputMounts.flatMap((mount) => ["-v", mount]),
+    ...["linux", "raft-stress", ...inner],
   ];
   // Git Bash would convert the container's paths to Windows paths.
   const isGitBash = process.platform === "win32" && userShell() === "posix";
@@ -68,8 +84,3 @@ export function containerCommand(args: readonly string[], directory: string, cwd
 }
 
 const slashed = (path: string) => path.replaceAll(sep, "/");
-
-function isInside(outer: string, path: string): boolean {
-  const relativePath = relative(outer, path);
-  return relativePath.split(sep)[0] !== ".." && !isAbsolute(relativePath);
-}

@@ -54,7 +54,7 @@ function checkSupport({ version, minorVersion, system, architecture }: GoSetting
   if (process.platform !== "linux")
     throw expected(
       "only Linux has a virtual clock for native programs",
-      "use Linux in Docker, a VM or WSL (see docs/platforms.md)",
+      "use Linux in Docker, a VM or WSL (see raft-stress help platforms)",
     );
   if (hostArchitecture === undefined)
     throw expected("native programs need an x86-64 or arm64 processor");

@@ -1,0 +1,27 @@
+import type { OptionValues } from "commander";
+import type { Options } from "../options/table.ts";
+
+/** A subcommand's module in this directory. */
+interface CommandModule {
+  /** `given`: the unparsed command-line options. Returns the exit status. */
+  run(args: readonly string[], options: Options, given: OptionValues): Promise<number>;
+}
+
+/** Loads a command by name. The program's own name stands for running tests. */
+export const commandModules: Readonly<Record<string, () => Promise<CommandModule>>> = {
+  "raft-stress": () => import("./run.ts"),
+  accept: () => import("./accept.ts"),
+  bisect: () => import("./bisect.ts"),
+  compare: () => import("./compare.ts"),
+  completion: () => import("./completion.ts"),
+  help: () => import("./help.ts"),
+  history: () => import("./history.ts"),
+  init: () => import("./init.ts"),
+  list: () => import("./list.ts"),
+  logs: () => import("./logs.ts"),
+  merge: () => import("./merge.ts"),
+  replay: () => import("./replay.ts"),
+  report: () => import("./report.ts"),
+  serve: () => import("./serve.ts"),
+  worker: () => import("./worker.ts"),
+};

@@ -1,0 +1,30 @@
+// Finds the pages of the manual, which every kind of installation contains.
+import { readdirSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { packageRoot } from "../bundles.ts";
+
+const root = fileURLToPath(packageRoot);
+
+/** Returns the files of the pages by name. */
+export function manualPages(): ReadonlyMap<string, string> {
+  const guides = readdirSync(join(root, "docs"))
+    .filter((file) => file.endsWith(".md"))
+    .map((file) => [file === "README.md" ? "index" : file.slice(0, -3), `docs/${file}`]);
+  const others = Object.entries({
+    readme: "README.md",
+    changelog: "CHANGELOG.md",
+    examples: "examples/README.md",
+    notices: "THIRD-PARTY-NOTICES.md",
+    schema: "packages/cli/dist/config.schema.json",
+  });
+  return new Map([...guides, ...others].map(([name, file]) => [name!, join(root, file!)]));
+}
+
+/** Accepts the name of a page, or the target of a link such as `../examples/tests/figure8.ts`. */
+export function findPage(topic: string): string | undefined {
+  const target = topic.replace(/#.*/, "");
+  const files = [join(root, target), join(root, "docs", target), join(root, "examples", target)];
+  const isFile = (path: string) => statSync(path, { throwIfNoEntry: false })?.isFile();
+  return manualPages().get(target) ?? (target.includes(".") ? files.find(isFile) : undefined);
+}

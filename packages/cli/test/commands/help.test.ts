@@ -1,0 +1,130 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { Ajv } from "ajv";
+import { execa } from "execa";
+import { describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
+import { commandsDocument } from "../../src/commands/document.ts";
+import { commandModules } from "../../src/commands/modules.ts";
+import { commands, nameOf } from "../../src/commands/table.ts";
+import { completeOptions } from "../../src/options/complete.ts";
+import { configSources } from "../../src/options/config-file.ts";
+import { configSchema } from "../../src/options/schema.ts";
+import { findPage } from "../../src/terminal/manual.ts";
+import { start, until } from "../support/command.ts";
+import { project } from "../support/project.ts";
+import { fileOf } from "../support/rafts.ts";
+
+const read = (path: string) => readFileSync(fileOf(path), "utf8");
+
+describe("help", () => {
+  it("shows commands and pages, even with a broken configuration", async () => {
+    const cwd = project({ "raft-stress.config.json": "{" });
+    expect((await start(["help", "replay"], { cwd })).stdout).toMatch(/^Usage: raft-stress replay/);
+    expect((await start(["help", "glossary"], { cwd })).stdout).toBe(
+      read("docs/glossary.md").trim(),
+    );
+    expect(await start(["help", "glosary"])).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining("nearest pages: glossary"),
+    });
+  });
+
+  it("is still the name of a test next to options", async () => {
+    expect((await start(["help", "--exec", "node {test}", "--dry-run"])).stdout).toMatch(
+      /:\nhelp$/,
+    );
+  });
+
+  it("has every page that a message or a template names", () => {
+    const topics = ["cli/src", "cli/templates", "go/src", "harness/src", "raft/src"].flatMap(
+      (path) =>
+        readdirSync(fileOf(`packages/${path}`), { recursive: true, encoding: "utf8" })
+          .filter((name) => /\.(?:ts|txt)$/.test(name))
+          .flatMap(
+            (name) =>
+              read(`packages/${path}/${name}`).match(/(?<=raft-stress help )(?!lists)[a-z-]+/g) ?? [],
+          ),
+    );
+    expect(topics).toContain("go-part-x");
+    expect(topics.filter((topic) => findPage(topic) === undefined)).toEqual([]);
+    expect(findPage("../examples/tests/figure8.ts")).toBe(fileOf("examples/tests/figure8.ts"));
+  });
+
+  it("lists every page in the index, and every command in its reference", () => {
+    const pages = readdirSync(fileOf("docs")).filter((name) => /^[a-z].*\.md$/.test(name));
+    expect(pages.filter((name) => !read("docs/README.md").includes(`(${name})`))).toEqual([]);
+    expect(read("docs/commands.md")).toBe(commandsDocument());
+    expect(Object.keys(commandModules).slice(1)).toEqual(commands.map(nameOf).sort());
+  });
+});
+
+describe("a configuration file", () => {
+  const validate = new Ajv().compile(configSchema());
+
+  it.each([
+    [{ $schema: "schema.json", iter: 5, "fail-fast": true, seed: 7, go: true, verbose: 2 }, true],
+    [{ tests: ["a.ts", "b.ts"], explainBudget: 0, report: false, clock: "real" }, true],
+    [{ profiles: { night: { loop: true, for: "2h" } } }, true],
+    [{ itre: 5 }, false],
+    [{ iter: 0 }, false],
+    [{ clock: "fast" }, false],
+    [{ for: 5 }, false],
+    [{ profiles: { night: { loop: "sometimes" } } }, false],
+  ])("%j is judged alike by the schema and the command", async (config, isValid) => {
+    const cwd = project({ "raft-stress.config.json": JSON.stringify(config) });
+    const isAccepted = await configSources(
+      undefined,
+      "profiles" in config ? "night" : undefined,
+      cwd,
+    )
+      .then(completeOptions)
+      .then(
+        () => true,
+        () => false,
+      );
+    expect([validate(config), isAccepted]).toEqual([isValid, isValid]);
+  });
+
+  it("in a parent directory is reported as unused", async () => {
+    const root = project({ "raft-stress.config.json": "{}", "sub/file": "" });
+    const warnings: string[] = [];
+    expect(
+      await configSources(undefined, undefined, join(root, "sub"), (line) => warnings.push(line)),
+    ).toEqual([]);
+    expect(warnings).toEqual([expect.stringMatching(/raft-stress\.config\.json"? is not used/)]);
+  });
+});
+
+describe.runIf(has("tmux", "coreutils", "zsh", "fish"))("completion", { tags: "ci" }, () => {
+  it.each([
+    ["bash", "bash --norc", "source script"],
+    ["zsh", "zsh -f", "autoload compinit; compinit -uD; source ./script"],
+    ["fish", "fish --no-config", "function raft-stress; end; source script"],
+  ])("works in %s", async (name, shell, load) => {
+    const cwd = project({ script: (await start(["completion", name])).stdout, "my-raft.ts": "" });
+    const tmux = (...args: string[]) =>
+      execa("tmux", ["-S", join(cwd, "socket"), ...args], { cwd, env: { HOME: cwd } });
+    const shows = (text: string) =>
+      until(async () => (await tmux("capture-pane", "-p")).stdout.includes(text));
+    await tmux("new-session", "-d", "-x", "200", shell);
+    try {
+      await tmux("send-keys", `${load}; echo load''ed`, "Enter");
+      await shows("loaded");
+      for (const line of [
+        "repl|ay",
+        "--check-d|eterminism",
+        "--engine wa|sm",
+        "replay --break|-at",
+        "help glo|ssary",
+        "-n 5 TestBackup2|B",
+        "--raft my|-raft.ts",
+      ]) {
+        await tmux("send-keys", "C-u", `raft-stress ${line.split("|")[0]}`, "Tab");
+        await shows(`raft-stress ${line.replace("|", "")}`);
+      }
+    } finally {
+      await tmux("kill-server");
+    }
+  });
+});
