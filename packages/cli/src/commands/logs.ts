@@ -64,10 +64,11 @@ async function loadTimeline(
   signal: AbortSignal,
 ) {
   const { logRequest, readHeader } = await import("../replay/log-request.ts");
+  const { logPaths } = await import("../replay/paths.ts");
   const { openRequest } = await import("../session/open-session.ts");
   const { timelineOfLog } = await import("../timeline/of-log.ts");
   const header = readHeader(file);
-  const opened = await openRequest(await logRequest(header, options, {}));
+  const opened = await openRequest(await logRequest(header, options, {}, logPaths(header, file)));
   return timelineOfLog(header, opened, query, signal);
 }
 

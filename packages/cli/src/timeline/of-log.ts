@@ -5,6 +5,7 @@ import type { Query, Timeline } from "@raft-stress/harness/timeline";
 import { builtFile } from "../bundles.ts";
 import { compareWithLog } from "../replay/comparison.ts";
 import type { LogHeader } from "../results/log-file.ts";
+import { codeHash } from "../suites/built-in/built-in-suite.ts";
 import { bundle, implementationFiles } from "../suites/built-in/implementation.ts";
 import { openGo, sourcesOfModule } from "../suites/go/go-suite.ts";
 import type { OpenRequest } from "../suites/request.ts";
@@ -49,10 +50,12 @@ export async function timelineOfLog(
   return timeline;
 }
 
-function otherRun(...compared: Parameters<typeof compareWithLog>): UserError {
-  return new UserError(
+function requireSameRun(...compared: Parameters<typeof compareWithLog>): void {
+  const { isSameRun, sentence } = compareWithLog(...compared);
+  if (isSameRun) return;
+  throw new UserError(
     "logs: no answer, because the replay differs from the run in the log. " +
-      `${compareWithLog(...compared).sentence}\nRestore the code that wrote the log, or run the ` +
+      `${sentence}\nRestore the code that wrote the log, or run the ` +
       "test again and ask its new log.",
   );
 }
@@ -73,7 +76,7 @@ async function scriptSubject(header: LogHeader, opened: OpenRequest): Promise<Su
         query,
         signal,
       );
-      if (result.traceHash !== header.traceHash) throw otherRun(header, result);
+      requireSameRun(header, result, { raft: header.raft, codeHash: codeHash(setup) });
       const code = `${setup.raft?.code}${setup.kv?.code}`;
       return { timeline, variables: code.match(/(?<=\benv(?:\??\.|\["))[A-Z_]\w*/g) ?? [] };
     },
@@ -105,19 +108,19 @@ function goSubject(header: LogHeader, opened: OpenRequest): Subject {
             : usual;
         signal.throwIfAborted();
         if (run.corruption !== undefined) throw new Error(run.corruption);
-        if (run.traceHash !== header.traceHash) {
-          const { verdict, variableHashes, traceHash = "none", wakeUps: events = 0 } = run;
-          const result = {
-            job,
-            ...verdict,
-            variableHashes,
-            traceHash,
-            events,
-            seconds: 0,
-            realMs: 0,
-          };
-          throw otherRun(header, result, suite.goRuns.tests.simulation);
-        }
+        const result = {
+          job,
+          ...run.verdict,
+          variableHashes: run.variableHashes,
+          seconds: 0,
+          realMs: 0,
+        };
+        const counts = { traceHash: run.traceHash ?? "", events: run.events ?? run.wakeUps ?? 0 };
+        requireSameRun(
+          header,
+          { ...result, ...counts },
+          { raft: undefined, ...suite.goRuns.tests },
+        );
         const timeline = timelineOf(run);
         if (timeline === undefined)
           throw new UserError(

@@ -65,6 +65,8 @@ export interface KindFindings {
   readonly gaps?: readonly Gap[];
   /** An internal error of the checks, after which nothing was checked. */
   readonly fault?: string | undefined;
+  /** The number of its last event, if its events have numbers. */
+  readonly events?: number;
   readonly planRun?: PlanRun;
   /** The assertions that the run reported; undefined if assertions were not enabled. */
   readonly assertions?: readonly SeenAssertion[];

@@ -51,6 +51,9 @@ function checkPlan(evidence: LabEvidence): Verdict | undefined {
   return { ...general, failure: { ...general.failure, ...found, id: { message: found.cause } } };
 }
 
+/** These reports name objects by their addresses, which depend on what logging has allocated. */
+const addressReports = /^\["(?:make|made|kill|save|getState|received|snapshot)"/;
+
 export function labReader(request: ReadRequest): RunReader<LabFindings> {
   const { context, plan, isRecorded, skippedInvariants } = request;
   const records = new RecordCollector();
@@ -69,6 +72,7 @@ export function labReader(request: ReadRequest): RunReader<LabFindings> {
     },
     note: (part, virtualMs, event = reports.events) =>
       (timeline ?? records).add(part, virtualMs, event),
+    isVolatile: (report) => addressReports.test(report),
     handlerOf(report) {
       const [stage, id = 0] = typeof report === "string" ? [] : report;
       const begins = stage === stages.arrived;
@@ -81,6 +85,7 @@ export function labReader(request: ReadRequest): RunReader<LabFindings> {
         verdict: withPlan(labLanguage, verdict, plan, planRun),
         violation,
         planRun,
+        events: run.lastEvent ?? reports.events,
         checkCounts: reports.checkCounts(),
         unreadable: [...reports.unreadable],
         gaps: reports.gaps(),

@@ -157,7 +157,7 @@ async function coverageBackend(
 }
 
 /** Returns a hash of the user's code, which shows whether the code has changed since a run. */
-function codeHash(setup: WorkerSetup): string | undefined {
+export function codeHash(setup: WorkerSetup): string | undefined {
   const code = bundlesOf(setup).map((bundle) => bundle.code);
   if (code.length === 0) return undefined;
   return createHash("sha256").update(code.join("\n")).digest("hex").slice(0, 16);

@@ -210,7 +210,7 @@ export class VirtualRuns {
       userMs: run.cpuMs - (run.systemMs ?? 0),
       systemMs: run.systemMs ?? 0,
       ...lab,
-      ...(run.wakeUps !== undefined && { events: run.wakeUps }),
+      ...(run.wakeUps !== undefined && { events: run.events ?? run.wakeUps }),
       ...(run.traceHash !== undefined && { traceHash: run.traceHash, outputHash: run.outputHash }),
       ...(run.checkCounts?.length && { checkCounts: run.checkCounts }),
       ...(run.ranWithoutRaceDetector && { lacksRaceDetector: true }),

@@ -31,6 +31,27 @@ func RaftStressNote(kind string, isWhole bool, values []any) {
 	raftStressBreakAtNote()
 }
 
+// raftStressNoteOutput notes what a goroutine writes to stdout or stderr.
+//
+//go:linkname raftStressNoteOutput
+//go:nosplit
+//go:noinline
+func raftStressNoteOutput(text *byte, length int) {
+	if !raftStressHasTimeline() || getg() != getg().m.curg || panicking.Load() != 0 {
+		return
+	}
+	note := raftStressNote{kind: "+output", frame: getfp()}
+	hidden := (*raftStressNote)(noescape(unsafe.Pointer(&note)))
+	systemstack(func() {
+		// The frames of packages log, fmt and os come first.
+		hidden.writeHead(20)
+		raftStressPut(",")
+		raftStressPutQuoted(slicebytetostringtmp(text, length))
+		raftStressEndNote()
+	})
+	raftStressBreakAtNote()
+}
+
 // RaftStressNextGoroutine returns the number that the next go statement gives to its goroutine.
 func RaftStressNextGoroutine() int64 {
 	if pp := getg().m.p.ptr(); pp.goidcache != pp.goidcacheend {

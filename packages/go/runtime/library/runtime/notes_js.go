@@ -6,8 +6,13 @@ package runtime
 
 import "unsafe"
 
+var raftStressHasNotes, raftStressIsTimeline bool
+
 // The host always sets this variable, so that it takes the same memory in all runs.
-var raftStressHasNotes = gogetenv("RAFT_STRESS_NOTES") == "1"
+func init() {
+	notes := gogetenv("RAFT_STRESS_NOTES")
+	raftStressHasNotes, raftStressIsTimeline = notes == "1" || notes == "2", notes == "2"
+}
 
 // RaftStressHasNotes lets frequent hooks save the work of collecting their values.
 func RaftStressHasNotes() bool { return raftStressHasNotes }
@@ -33,9 +38,18 @@ func raftStressSendNote(text unsafe.Pointer, length int) {
 // RaftStressSendStacks does nothing: the stacks would not say who waits for whom.
 func RaftStressSendStacks() {}
 
-// Fields and output are recorded only for native programs, and only those can be debugged.
-func RaftStressWatch(any)             {}
-func raftStressHasTimeline() bool     { return false }
-func (*raftStressNote) observe() bool { return false }
-func raftStressCountNote()            {}
-func raftStressBreakAtNote()          {}
+func raftStressHasTimeline() bool { return raftStressIsTimeline }
+
+// Only native programs can be debugged.
+func raftStressCountNote()   {}
+func raftStressBreakAtNote() {}
+
+// Each run gets this memory, so it is smaller than in native programs.
+const raftStressSentValues = 1 << 16
+
+func raftStressStartUs() (us int64) {
+	for _, digit := range gogetenv("RAFT_STRESS_START_MS") {
+		us = 10*us + 1000*int64(digit-'0')
+	}
+	return us
+}

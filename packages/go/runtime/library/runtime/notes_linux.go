@@ -43,23 +43,6 @@ func raftStressBreakAtNote() {
 	}
 }
 
-// raftStressNoteOutput notes what a goroutine writes to stdout or stderr.
-//
-//go:linkname raftStressNoteOutput
-//go:nosplit
-//go:noinline
-func raftStressNoteOutput(text *byte, length int) {
-	if !raftStressHasTimeline() || getg() != getg().m.curg || panicking.Load() != 0 {
-		return
-	}
-	note := raftStressNote{kind: "+output", frame: getfp()}
-	hidden := (*raftStressNote)(noescape(unsafe.Pointer(&note)))
-	systemstack(func() {
-		// The frames of packages log, fmt and os come first.
-		hidden.writeHead(20)
-		raftStressPut(",")
-		raftStressPutQuoted(slicebytetostringtmp(text, length))
-		raftStressEndNote()
-	})
-	raftStressBreakAtNote()
-}
+const raftStressSentValues = 1 << 20
+
+func raftStressStartUs() int64 { return raftStress.start / 1e3 }

@@ -8,6 +8,7 @@ func RaftStressNote(string, bool, []any)                   {}
 func RaftStressHasNotes() bool                             { return false }
 func RaftStressConstruct(string, int, int, any, any) int32 { return 0 }
 func RaftStressNextGoroutine() int64                       { return 0 }
+func RaftStressWatch(any)                                  {}
 func RaftStressOwn(any)                                    {}
 func RaftStressEnter(any) int32                            { return 0 }
 func RaftStressLeave(int32)                                {}

@@ -44,7 +44,8 @@ func raftStressSend(kind int32, content unsafe.Pointer, length uintptr) {
 		raftStressFlush()
 	}
 	head := unsafe.Pointer(&b.bytes[b.used])
-	*(*[2]int32)(head) = [2]int32{kind | raftStressTurnsMark | raftStressShared.turns<<8, int32(length)}
+	turns := raftStressShared.turns<<8 | raftStressTurnsMark
+	*(*[2]int32)(head) = [2]int32{turns | kind, int32(length)}
 	if kind <= raftStressNumbers {
 		raftStressShared.turns = 0
 	}

@@ -305,6 +305,7 @@ class Program {
         lastWaitMs: end.lastWaitMs,
         idleMs: end.idleMs,
         wakeUps: end.wakeUps,
+        lastEvent: this.#stream.event,
         // External programs run in real time, so such a run is not exactly reproducible.
         ...(!end.hasExternalPrograms && {
           traceHash: this.#stream.hashWith(exitCode),

@@ -67,6 +67,7 @@ export class WasmRunner extends BaseRunner {
       limitMs: this.timeoutMs,
       outputFile,
       isRecorded,
+      hasTimeline: job.hasTimeline ?? false,
       reading,
     };
     const abort = new AbortController();

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { addedFiles } from "../build/added-files.ts";
-import { type Changes, changedSources, commonChanges } from "../build/changes.ts";
+import { before, type Changes, changedSources, commonChanges } from "../build/changes.ts";
 import { buildArguments, type Flags, withoutUnsuitable } from "../build/flags.ts";
 import { type GoSettings, NotSupported, replaceableRoot } from "../build/go-tool.ts";
 import { loggingChanges } from "../build/logging.ts";
@@ -16,6 +16,9 @@ export const wasmChanges: Changes = {
       end: "raftStressRandom.chacha8, raftStressRandom.cheaprand = mp.chacha8, mp.cheaprand",
       since: 23,
     },
+    // The fields of servers are read on this stack.
+    "type m0Stack": { end: "_ [1 << 16]byte" },
+    "gwrite(b)": { ...before("writeErr(b)", "raftStressNoteOutput(&b[0], len(b))"), since: 23 },
     // Go's scheduler metrics read the clock at moments that depend on the growth of stacks.
     casgstatus: { from: "if !gp.tracking {", to: "if true {", since: 23 },
   },

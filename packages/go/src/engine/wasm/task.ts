@@ -11,6 +11,7 @@ export interface WasmTask extends Omit<ProgramRequest, "write" | "report" | "not
   readonly outputFile: string;
   /** Whether to return the trace of the servers. */
   readonly isRecorded: boolean;
+  readonly hasTimeline: boolean;
   readonly reading: unknown;
 }
 
@@ -35,6 +36,7 @@ async function execute(task: WasmTask, reader: RunReader) {
     const program = new GoProgram(module, wasmExec, {
       ...task,
       write: (bytes) => appendFileSync(output, bytes),
+      hasTimeline: task.hasTimeline,
       ...(isRecorded && { note: (part, virtualMs) => reader.note?.(part, virtualMs) }),
       report(report, virtualMs) {
         collectReached(report, reached);

@@ -16,7 +16,7 @@ export interface Struct {
 }
 
 /**
- * The changes of a struct, list or map; see fields_linux.go. Unless it `isKnown`, all its parts are
+ * The changes of a struct, list or map; see fields.go. Unless it `isKnown`, all its parts are
  * listed. `keys` are all keys of a map that may have lost some.
  */
 export type Patch = readonly [

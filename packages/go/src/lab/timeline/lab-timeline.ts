@@ -108,8 +108,8 @@ export class LabTimeline {
     for (const [position, entry] of this.#steps) entry.text = steps[position] ?? "";
     const fieldsNote = [...this.#fields.values()].some((it) => Object.keys(it).length > 0)
       ? undefined
-      : "only assignments were recorded: to read fields and output, raft-stress needs the native " +
-        "engine, and a constructor that gets the peers and returns a pointer to a struct";
+      : "only assignments were recorded: to read the fields, raft-stress needs Go 1.23 or newer, " +
+        "and a constructor that gets the peers and returns a pointer to a struct";
     return { ...this.#builder.result(), fieldsNote };
   }
 

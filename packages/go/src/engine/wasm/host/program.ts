@@ -30,6 +30,7 @@ export interface ProgramRequest {
   report(report: string | Int32Array, virtualMs: number): boolean;
   /** Called with all or part of each execution record. If absent, the program writes no records. */
   note?(bytes: Buffer, virtualMs: number): void;
+  readonly hasTimeline?: boolean;
 }
 
 export interface ProgramEnd {
@@ -115,7 +116,10 @@ export class GoProgram implements WasmMachine {
     this.#go = new (globals.Go as new () => Go)();
     Object.assign(this.#go, {
       argv: request.args,
-      env: { ...request.environment, RAFT_STRESS_NOTES: request.note ? "1" : "0" },
+      env: {
+        ...request.environment,
+        RAFT_STRESS_NOTES: request.hasTimeline ? "2" : request.note ? "1" : "0",
+      },
       exit: (code: number) => {
         this.#exitCode = code;
       },

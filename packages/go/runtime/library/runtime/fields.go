@@ -1,3 +1,5 @@
+//go:build go1.23
+
 // Reads the fields of a lab's servers for the timeline of a run, and notes what has changed. It
 // reads the objects themselves, so it also sees writes through aliases and by libraries. The rules
 // of notes.go apply.
@@ -34,7 +36,7 @@ const (
 
 // What the host knows of each value, by the hash of its path. A value whose place has been taken is
 // merely written again. It is current only if it was a part of its parent's latest version.
-var raftStressSent [1 << 20]struct {
+var raftStressSent [raftStressSentValues]struct {
 	path, hash      uint64
 	kind            uintptr
 	parent, version uint32
@@ -82,7 +84,7 @@ func (note *raftStressNote) observe() (hasChanges bool) {
 		value := raftStressValue{root.object._type.Elem(), root.object.data, 0}
 		path := raftStressMix(uint64(root.label)<<8 | uint64(i))
 		fields.isTorn = false
-		hash, sent := value.hash(), &raftStressSent[path>>44]
+		hash, sent := value.hash(), &raftStressSent[path%raftStressSentValues]
 		if fields.isTorn || sent.path == path && sent.hash == hash {
 			continue
 		}
@@ -101,7 +103,7 @@ func (note *raftStressNote) observe() (hasChanges bool) {
 // putChanges writes a value without the parts that the host knows.
 func (v raftStressValue) putChanges(path, hash uint64, isKnown bool, parent uint32) {
 	v, shape := v.resolve()
-	sent := &raftStressSent[path>>44]
+	sent := &raftStressSent[path%raftStressSentValues]
 	old, kind := *sent, uintptr(unsafe.Pointer(v.t))
 	raftStressFields.version++
 	version, length := raftStressFields.version, 0
@@ -126,7 +128,7 @@ func (v raftStressValue) putChanges(path, hash uint64, isKnown bool, parent uint
 	kept, written := 0, 0
 	v.each(func(id uint64, key unsafe.Pointer, part raftStressValue) {
 		partPath, partHash := raftStressMix(path+raftStressMix(id+1)), part.hash()
-		sent := &raftStressSent[partPath>>44]
+		sent := &raftStressSent[partPath%raftStressSentValues]
 		isPartKnown := isKnown && sent.path == partPath && sent.parent == old.version
 		if isPartKnown {
 			if kept++; sent.hash == partHash {
@@ -186,7 +188,7 @@ func (v raftStressValue) putLeaf(shape raftStressShape) {
 			seconds = int64(wall<<1>>31) - 2682288000
 		}
 		raftStressPut(`{"#ms":`)
-		raftStressPutInt((seconds*1e6 + int64(wall&(1<<30-1))/1e3 - raftStress.start/1e3) / 1e3)
+		raftStressPutInt((seconds*1e6 + int64(wall&(1<<30-1))/1e3 - raftStressStartUs()) / 1e3)
 	case v.t.Kind() == abi.String && len(*(*string)(v.at)) > raftStressFieldText:
 		text := *(*string)(v.at)
 		raftStressPut(`{"#bytes":`)

@@ -1,4 +1,6 @@
-// Walks and hashes any value without an allocation, for fields_linux.go.
+//go:build go1.23
+
+// Walks and hashes any value without an allocation, for fields.go.
 
 package runtime
 
