@@ -18,7 +18,7 @@ test("two leaders each change one server", four, async (cluster) => {
   await cluster.sleep(300);
   await cluster.restart(0);
   cluster.partition([1, 2]);
-  await cluster.tryElect(0, { timeoutMs: 5000 });
+  await cluster.sleep(5000);
   cluster.heal();
   await cluster.commit("last");
 });

@@ -23,7 +23,8 @@ const probes = `
   app.get("/silent", () => {});
   export async function probe(baseURL) {
     const client = axios.create({ baseURL, proxy: false });
-    const post = { method: "POST", headers: { "content-type": "application/json" }, body: '{"a":1}' };
+    const headers = { "content-type": "application/json" };
+    const post = { method: "POST", headers, body: '{"a":1}' };
     const outcomes = await Promise.all([
       fetch(baseURL + "/api/echo?b=2", post).then((reply) => reply.json()),
       fetch(baseURL + "/busy").then(({ ok, status }) => [ok, status]),
