@@ -82,6 +82,9 @@ func (c *cluster) watchIdleCatchUp() {
 		}
 		return c.idleLag == nil && (haveAllAnswered || time.Since(began) > c.patience())
 	})
+	if c.idleLag != nil {
+		c.tell("lagging")
+	}
 }
 
 // otherPositions shows who is the odd one: a server that has applied writes twice is ahead.

@@ -41,7 +41,10 @@ export type ClusterReport =
   | readonly ["cluster", "workload" | "checkedOnce", name: string]
   | readonly ["cluster", "invoke", id: number, server: number, workload: string]
   | readonly ["cluster", "return", id: number, outcome: Outcome, text: string]
-  | readonly ["cluster", "calm" | "demand" | "changed" | "unchecked" | "unstopped" | "unrecovered"]
+  | readonly [
+      "cluster",
+      "calm" | "lagging" | "demand" | "changed" | "unchecked" | "unstopped" | "unrecovered",
+    ]
   | readonly ["cluster", "formed", hasHooks: boolean]
   | readonly ["cluster", "effects", Readonly<Record<string, number>>]
   | readonly ["cluster", "recovered", hasHashes: boolean]
@@ -136,6 +139,8 @@ export interface ClusterRecord {
   checkStartMs: number;
   /** When the cluster had accepted a write and caught up after the faults. */
   recoveredMs?: number;
+  /** When the driver began to wait in vain for an idle cluster to catch up. */
+  laggingSinceMs?: number;
   /** What the driver did to the servers besides the steps of the plan. */
   readonly interventions: ClusterRecord["lines"];
   /** The workloads whose Check could not be repeated under other leaders. */
@@ -272,7 +277,13 @@ function addReport(record: ClusterRecord, report: ClusterReport, atMs: number): 
     case "demand":
       record.checkStartMs = atMs;
       break;
+    case "lagging":
+      record.laggingSinceMs = record.checkStartMs;
+      break;
     case "failure":
+      // Retries back off, so the clues to a stall may all be in the wait before the first write.
+      if (record.recoveredMs === undefined)
+        record.checkStartMs = record.laggingSinceMs ?? record.checkStartMs;
       record.end = { kind: report[2], server: report[3], details: report[4], atMs };
   }
 }
