@@ -84,11 +84,12 @@ export function startReporting(
       const isAccepted = run.result.outcome !== "pass" && known.isAccepted(run.test, run.result);
       if (run.result.outcome !== "pass") known.addCode(run.test, result, tally.tests[run.test]!);
       comment = request.comment?.(run, backend.origin) ?? comment;
-      record.add(run);
       const { job, outcome } = run.result;
       const replay =
         outcome === "pass" ? undefined : backend.replayCommand(job.test, job.seed, run.log);
       files.json?.write(runLine({ ...run, isAccepted, replay }));
+      // After a kill, --resume can remove a JSON line, but not add one.
+      record.add(run);
       const line = options.quiet || isAccepted ? undefined : failureLine(tally, run, paint.red);
       if (line !== undefined) output.print(line);
     },

@@ -9,6 +9,7 @@ import { logWriter } from "../report/log-writer.ts";
 import { longRunLimit } from "../report/long-runs.ts";
 import { openReportFiles } from "../report/report-files.ts";
 import { type Reporting, startReporting } from "../report/reporting.ts";
+import { dropUnrecordedRuns } from "../report/resumed-json.ts";
 import { RunRecorder } from "../report/run-recorder.ts";
 import { warningLines } from "../report/warnings.ts";
 import { directoryNameFor, LogStore } from "../results/log-store.ts";
@@ -52,6 +53,7 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     markOutdatedRuns(command, code.atStart);
     const record = new RunRecorder(command, code.atStart);
     // Open these only now: if another command owns the directory, its files must not be truncated.
+    dropUnrecordedRuns(session);
     const files = openReportFiles(options, session.output.printReport);
     const reporting = startReporting(command, files, record, await obsoleteEntries(session));
     const reason = await executeRuns(command, reporting, interruption);
