@@ -76,15 +76,15 @@ function updateEntry(entry: AcceptedFailure, test: NamedTest, found: CauseCount)
   if (isBroad(entry, test, found)) return { ...entry, ...current, pattern: undefined };
   if (entry.pattern)
     return entry.anchor === undefined ? entry : { ...entry, anchor: current.anchor };
-  const id = entry.id ?? current.id;
-  if (entry.anchor !== undefined) return { ...entry, id, anchor: current.anchor };
+  const id = { id: entry.id ?? current.id, idVersion: entry.idVersion ?? current.idVersion };
+  if (entry.anchor !== undefined) return { ...entry, ...id, anchor: current.anchor };
   const isLegacyCommandEntry = test.package === undefined && entry.exitStatus === undefined;
   const namesWholeCommand = isLegacyCommandEntry && (test.command ?? test.name) === entry.test;
   // An id has no line numbers, so it must not replace a cause that is matched by line.
   return namesWholeCommand
     ? { ...entry, ...current }
     : linesIn(entry.cause!) === ""
-      ? { ...entry, id }
+      ? { ...entry, ...id }
       : entry;
 }
 

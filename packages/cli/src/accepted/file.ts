@@ -37,6 +37,7 @@ export const fields = [
   "subtests",
   "cause",
   "id",
+  "idVersion",
   "pattern",
   "exitStatus",
   "code",
@@ -89,6 +90,7 @@ const idDescription = `an object with texts for some of ${idFields.join(", ")}`;
 const expectedTypes: Readonly<Record<string, string>> = {
   subtests: "a list",
   exitStatus: "a number",
+  idVersion: "a number",
   id: idDescription,
 };
 

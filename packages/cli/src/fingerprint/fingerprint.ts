@@ -1,14 +1,22 @@
 // Recognises a failure from an earlier command, for accepted failures and the history. Within one
 // command, line numbers do not change, so failures are simply grouped by cause.
-import { type FailureId, locationsOf } from "@raft-stress/harness/failure";
+import { type FailureId, type FormerIdentity, locationsOf } from "@raft-stress/harness/failure";
 import { type FailingCode, isAtAnchor } from "./anchor.ts";
-import { exitStatusSuffix, isSameMessage, linesIn, matchesPattern, messageOf } from "./message.ts";
+import {
+  comparable,
+  formerIdentities,
+  idVersion,
+  isSameMasked,
+  isSameMessage,
+} from "./earlier-releases.ts";
+import { exitStatusSuffix, linesIn, messageOf } from "./message.ts";
 
 /** The stored description of a failure. An absent field matches anything. */
 export interface Fingerprint {
   /** Compared only if the failure or the fingerprint is from before 1.4.0, and so has no `id`. */
   readonly cause?: string | undefined;
   readonly id?: FailureId | undefined;
+  readonly idVersion?: number | undefined;
   /** Written by a user, and used instead of `cause` and `id`. */
   readonly pattern?: string | undefined;
   readonly anchor?: string | undefined;
@@ -22,16 +30,17 @@ export interface Occurrence {
   readonly id?: FailureId | undefined;
   readonly code?: FailingCode | undefined;
   readonly exitStatus?: number | undefined;
-  readonly formerCause?: string | undefined;
-  readonly broadCause?: string | undefined;
+  readonly idVersion?: number | undefined;
+  readonly formerly?: readonly FormerIdentity[] | undefined;
 }
 
-export function fingerprintOf({ cause, id, code, exitStatus }: Occurrence) {
+export function fingerprintOf({ cause, id, idVersion, code, exitStatus }: Occurrence) {
   // Without the source, only the line number distinguishes two lines with the same message.
   const keepsLines = code === undefined && pinnedLines(cause) !== "";
   return {
     cause: keepsLines ? cause.replace(exitStatusSuffix, "") : messageOf(cause),
     id: id && { ...withoutLines(id), ...(keepsLines && id.location && { location: id.location }) },
+    idVersion,
     anchor: code?.anchor,
     exitStatus,
   };
@@ -49,8 +58,11 @@ export function withoutLines(id: FailureId): FailureId {
   };
 }
 
-/** Returns a key that is equal for two ids if they differ only in line numbers. */
-export const idKey = (id: FailureId) => JSON.stringify(withoutLines(id));
+/** Returns a key that is equal for two ids if they differ only in line numbers and messages. */
+export function placeKey(id: FailureId): string {
+  const { check, component = "", location } = withoutLines(id);
+  return JSON.stringify([check, comparable(component), location]);
+}
 
 /**
  * Returns the line numbers that must match. Line numbers in Go files are ignored, as in all earlier
@@ -77,12 +89,13 @@ function compareMessages(stored: Fingerprint, found: Occurrence) {
   const { id, pattern, cause, anchor } = stored;
   if (id && found.id && !pattern)
     return {
-      isSame: idKey(id) === idKey(found.id),
+      isSame: placeKey(id) === placeKey(found.id) && isSameMasked(id.message, found.id.message),
       linesBefore: pinnedLines(id.location),
       linesNow: pinnedLines(found.id.location),
     };
-  const matched = [found.cause, (anchor === undefined && found.formerCause) || []]
-    .flat()
+  const former = formerIdentities(found).filter(({ isBroad }) => !isBroad && anchor === undefined);
+  const matched = [found, ...former]
+    .map((each) => each.cause)
     .find((each) => hasText(stored, each));
   return {
     isSame: matched !== undefined,
@@ -95,10 +108,36 @@ function hasText({ cause = "", pattern }: Fingerprint, text: string): boolean {
   return pattern ? matchesPattern(pattern, text) : isSameMessage(cause, text);
 }
 
+/** Reports whether a pattern matches a whole message. `*` stands for any text. */
+export function matchesPattern(pattern: string, cause: string): boolean {
+  // Masking would trim the spaces next to a `*`.
+  const comparablePart = (part: string) => messageOf(part).replace(/\S(?:.*\S)?/s, comparable);
+  const message = comparablePart(cause);
+  const [first = "", ...parts] = pattern.split("*").map(comparablePart);
+  const last = parts.pop();
+  if (last === undefined) return message === first;
+  let offset = first.length;
+  for (const part of parts) {
+    const found = message.indexOf(part, offset);
+    if (found === -1) return false;
+    offset = found + part.length;
+  }
+  return message.startsWith(first) && message.slice(offset).endsWith(last);
+}
+
 /**
- * Reports whether `stored` is the less specific fingerprint that version 1.3.0 recorded for this
- * failure, which it could not distinguish from the test's other failures.
+ * Reports whether `stored` is the less specific fingerprint that an earlier release recorded for
+ * this failure, which it could not distinguish from the test's other failures.
  */
-export function matchesBroadly(stored: Fingerprint, { broadCause }: Occurrence): boolean {
-  return stored.id === undefined && broadCause !== undefined && hasText(stored, broadCause);
+export function matchesBroadly(stored: Fingerprint, found: Occurrence): boolean {
+  if (stored.idVersion === idVersion) return false;
+  return formerIdentities(found).some(({ cause, id, isBroad }) => {
+    if (!isBroad) return false;
+    if (id === undefined) return stored.id === undefined && hasText(stored, cause);
+    // Only the code at the current location is known.
+    const hasMoved = id.location !== found.id?.location;
+    return differences(stored, { ...found, cause, id }).every(
+      (part) => hasMoved && part === "code",
+    );
+  });
 }

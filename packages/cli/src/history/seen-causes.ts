@@ -1,9 +1,11 @@
+import { comparable, formerIdentities, isCut } from "../fingerprint/earlier-releases.ts";
 import {
   differences,
   type Fingerprint,
   fingerprintOf,
-  idKey,
+  matchesBroadly,
   type Occurrence,
+  placeKey,
   withoutLines,
 } from "../fingerprint/fingerprint.ts";
 import { messageOf, sourceLocationsIn } from "../fingerprint/message.ts";
@@ -11,17 +13,17 @@ import type { HistoryEntry } from "./file.ts";
 
 /** The fingerprints of all failures in a set of nightly runs. */
 export class SeenCauses {
-  /** Indexed by message and by id, and then by their JSON text. */
+  /** Indexed by message and by place, and then by their JSON text. */
   readonly #byKey = new Map<string, Map<string, Fingerprint>>();
-  /** Causes stored by 1.2.0 or earlier, which may match a failure with a different message. */
+  /** Causes without ids, which may match a failure with a different message. */
   readonly #legacyCauses = new Set<string>();
   /**
    * Commands whose latest failures were stored by 1.2.0, which recorded only the test runner's
    * summary.
    */
   readonly #summarised = new Set<string>();
-  /** For each test, the messages of its failures without ids. Cleared once it fails with an id. */
-  readonly #withoutIds = new Map<string, Set<string>>();
+  /** For each test, its failures since the last change of the rules for ids. */
+  readonly #latest = new Map<string, { version: number; stored: Map<string, Fingerprint> }>();
 
   add(entry: HistoryEntry): void {
     const { test, command, causes, details } = entry;
@@ -29,13 +31,16 @@ export class SeenCauses {
       const message = messageOf(found.cause);
       const id = found.id && withoutLines(found.id);
       const stored = { ...fingerprintOf(found), cause: message, id };
-      for (const key of id ? [message, idKey(id)] : [message]) {
+      for (const key of [comparable(message), ...(id ? [placeKey(id)] : [])]) {
         const known = this.#byKey.get(key) ?? new Map<string, Fingerprint>();
         this.#byKey.set(key, known.set(JSON.stringify(stored), stored));
       }
-      if (id) this.#withoutIds.delete(test);
-      else this.#withoutIds.set(test, (this.#withoutIds.get(test) ?? new Set()).add(message));
-      if (!details && /\/|characters\)/.test(message)) this.#legacyCauses.add(message);
+      const version = found.idVersion ?? (id ? 1 : 0);
+      if (this.#latest.get(test)?.version !== version)
+        this.#latest.set(test, { version, stored: new Map() });
+      this.#latest.get(test)!.stored.set(JSON.stringify(stored), stored);
+      if ((!details && /\/|characters\)/.test(message)) || (!id && isCut(message)))
+        this.#legacyCauses.add(message);
     }
     if (command !== undefined) this.#summarised.delete(command);
     if (!details && causes.some((cause) => sourceLocationsIn(cause).length === 0))
@@ -47,16 +52,16 @@ export class SeenCauses {
     if (this.#summarised.has(entry.command ?? "")) return [];
     // Matching on the less specific cause from an older version could hide new failures, so it is
     // done only for the first failures after an upgrade.
-    const broad = this.#withoutIds.get(entry.test);
+    const latest = [...(this.#latest.get(entry.test)?.stored.values() ?? [])];
     return occurrencesIn(entry)
       .filter((found) => !this.#has(found))
-      .filter(({ broadCause }) => broadCause === undefined || !broad?.has(messageOf(broadCause)))
+      .filter((found) => !latest.some((stored) => matchesBroadly(stored, found)))
       .map(({ cause }) => cause);
   }
 
   #has(found: Occurrence): boolean {
-    const keys = [found.cause, found.formerCause ?? found.cause].map(messageOf);
-    const candidates = [...keys, ...(found.id ? [idKey(found.id)] : [])].flatMap((key) => [
+    const keys = [found, ...formerIdentities(found)].map(({ cause }) => comparable(cause));
+    const candidates = [...keys, ...(found.id ? [placeKey(found.id)] : [])].flatMap((key) => [
       ...(this.#byKey.get(key)?.values() ?? []),
     ]);
     const isMatch = (stored: Fingerprint) => differences(stored, found).length === 0;

@@ -15,6 +15,7 @@ import {
 } from "../results/qualification.ts";
 import type { Tally } from "../results/tally.ts";
 import { listLine, pluralise } from "../terminal/text.ts";
+import { uncertainAcceptance } from "./accepted.ts";
 import { unsatisfiedAssertions } from "./assertions.ts";
 import { neverHappenedLines, testsWithoutFault } from "./covered.ts";
 import { gapLines, invariantsOffLines } from "./invariants.ts";
@@ -72,7 +73,7 @@ const finders: Readonly<Record<QualificationKind, Finder>> = {
   excusedRuns: (tally) => [...excusedLine(tally), ...fastMachineLine(tally)],
   fallbacks: realTimeTests,
   leakedProcesses,
-  uncertainAcceptance: onlyStated,
+  uncertainAcceptance,
   stoppedRuns,
   lostWorkers: onlyStated,
   warnings: onlyStated,

@@ -1,7 +1,7 @@
 // Compares a run with the one in a log.
 import type { SimulationIdentity } from "@raft-stress/go";
 import { variableHashesOf } from "@raft-stress/go/variables";
-import { isSameMessage } from "../fingerprint/message.ts";
+import { isSameMessage } from "../fingerprint/earlier-releases.ts";
 import { ownVersion } from "../options/invocation.ts";
 import { type LogHeader, type LogOrigin, outputHashOf } from "../results/log-file.ts";
 import type { RunFinished, RunResult } from "../results/run-result.ts";

@@ -22,22 +22,9 @@ export function acceptedLists(tally: Tally, report: AcceptedReport | undefined) 
     const detail = runs === undefined ? "which no longer exists" : `in ${pluralise(runs, "run")}`;
     return `${test}, ${detail}: ${pattern ?? cause}${code ? ` (at ${code})` : ""}`;
   });
-  const masked = rowsOf(tally)
-    .filter((row) => row.failed === row.total && acceptedCauses(row).length > 0)
-    .map(({ test }) => test.name);
-  const broad = rowsOf(tally).flatMap((row) =>
-    acceptedCauses(row).some(({ isAcceptedBroadly }) => isAcceptedBroadly) ? row.test.name : [],
-  );
   const subject = hasFailed(tally) ? "These failures" : "All failures";
   return [
     { heading: `${subject} are accepted by ${report.file}:`, items: occurred },
-    {
-      heading:
-        "Warning: the entries of these tests also accept unrelated failures. Run accept on these " +
-        "results to narrow them:",
-      items: broad,
-    },
-    { heading: "No run passed, so an accepted failure may hide later ones in:", items: masked },
     {
       heading:
         "Accepted failures that did not occur (after a long run, accept --prune removes them):",

@@ -115,8 +115,7 @@ function failureFields(failure: RunFailure | undefined): object {
     aspect: undefined,
     symptom: undefined,
     statements: undefined,
-    formerCause: undefined,
-    broadCause: undefined,
+    formerly: undefined,
   };
   const plain = (step: object) => ({ ...step, action: undefined });
   return {

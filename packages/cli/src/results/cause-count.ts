@@ -1,6 +1,7 @@
 // Counts the failures of one test by their causes.
 import type { FailureId } from "@raft-stress/harness/failure";
 import type { FailingCode } from "../fingerprint/anchor.ts";
+import { idVersion } from "../fingerprint/earlier-releases.ts";
 import { linesOfRun, mergeLines, type NamedLines } from "./other-lines.ts";
 import { provenSources } from "./proven-sources.ts";
 import type { RunResult } from "./run-result.ts";
@@ -10,6 +11,7 @@ export interface CauseCount {
   readonly cause: string;
   /** Absent in results from before 1.4.0. */
   readonly id?: FailureId | undefined;
+  readonly idVersion?: number | undefined;
   count: number;
   /** How many of these failed runs started while the machine was overloaded. */
   underLoad: number;
@@ -121,6 +123,7 @@ export function causesOfRun(result: RunResult, log?: string, firstAt = 0): reado
     return {
       cause: each?.cause ?? outcome,
       id: each?.id,
+      idVersion: each?.id && idVersion,
       count: 1,
       underLoad: external?.underLoad ? 1 : 0,
       firstAt,

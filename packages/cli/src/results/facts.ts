@@ -32,6 +32,7 @@ import type { QualificationKind } from "./qualification.ts";
  *   its iteration, and `rank` is minus its CPU milliseconds.
  * - `edited`: the name of a source file that changed during the runs.
  * - `outdated`: empty. `runs` counts the runs from before the latest change of the code.
+ * - `unknownRunner`: empty. A run of --exec failed, and not all of its failures may be known.
  * - `unknownTest`, `skippedSubtest`, `leak`: empty. The binary has no such subtest;
  *   a subtest skipped itself; the run left processes behind.
  */
@@ -60,6 +61,7 @@ export type FactKind =
   | "assertion"
   | "notCovered"
   | "lostCheck"
+  | "unknownRunner"
   | "unknownTest"
   | "skippedSubtest"
   | "leak";

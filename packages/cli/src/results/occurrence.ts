@@ -1,4 +1,5 @@
 import type { RunFailure } from "@raft-stress/harness/failure";
+import { formerIdentities } from "../fingerprint/earlier-releases.ts";
 import type { Occurrence } from "../fingerprint/fingerprint.ts";
 import { exitStatusSuffix } from "../fingerprint/message.ts";
 import type { TestInfo } from "../jobs/select.ts";
@@ -9,17 +10,18 @@ import type { CauseCount } from "./cause-count.ts";
  */
 export function occurrenceOf(
   test: Pick<TestInfo, "package" | "command">,
-  { cause, id, code, shortest: { failure } }: CauseCount,
+  { cause, id, idVersion, code, shortest: { failure } }: CauseCount,
 ): Occurrence {
   const isCommand = test.package === undefined && test.command === undefined;
   const matching = [failure, ...(failure?.further ?? [])].find((each) => each?.cause === cause);
+  const formerly = formerIdentities(matching ?? {});
   return {
     cause,
     id,
+    idVersion,
     code,
     exitStatus: isCommand && failure ? exitStatusOf(failure) : undefined,
-    formerCause: matching?.formerCause,
-    broadCause: matching?.broadCause,
+    formerly: formerly.length > 0 ? formerly : undefined,
   };
 }
 

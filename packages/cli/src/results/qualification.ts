@@ -19,7 +19,7 @@ export const qualificationKinds = {
   excusedRuns: { title: "excused runs", strict: "never" },
   fallbacks: { title: "fallbacks", strict: "always" },
   leakedProcesses: { title: "leaked processes", strict: "always" },
-  uncertainAcceptance: { title: "failures that may be hidden", strict: "always" },
+  uncertainAcceptance: { title: "failures that may be hidden", strict: "afterMerge" },
   stoppedRuns: { title: "stopped runs", strict: "never" },
   lostWorkers: { title: "lost workers", strict: "never" },
   warnings: { title: "warnings", strict: "never" },

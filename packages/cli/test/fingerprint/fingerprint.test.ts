@@ -4,8 +4,9 @@ import { causeOf, remasked, setCheckouts } from "@raft-stress/harness/failure";
 import fc from "fast-check";
 import { afterEach, describe, expect, it } from "vitest";
 import { failingCode } from "../../src/fingerprint/anchor.ts";
-import { differences, fingerprintOf } from "../../src/fingerprint/fingerprint.ts";
-import { isSameMessage, matchesPattern, messageOf } from "../../src/fingerprint/message.ts";
+import { isSameMessage } from "../../src/fingerprint/earlier-releases.ts";
+import { differences, fingerprintOf, matchesPattern } from "../../src/fingerprint/fingerprint.ts";
+import { messageOf } from "../../src/fingerprint/message.ts";
 import { newDirectory } from "../support/command.ts";
 
 const seeded = { seed: 1, numRuns: 200 };

@@ -53,8 +53,8 @@ it("tells two missing modules apart, although Node's messages end in the same li
   });
   expect(first!.cause).toContain("Cannot find module './aaa'");
   expect(isMatch(fingerprintOf(first!), second!)).toBe(false);
-  expect(first!.broadCause).toBe(second!.broadCause);
-  expect(first!.broadCause).toMatch(/^- .*_resolveFilename/);
+  expect(first!.formerly).toEqual(second!.formerly);
+  expect(first!.formerly![0]!.cause).toMatch(/^- .*_resolveFilename/);
 });
 
 describe("a history", () => {

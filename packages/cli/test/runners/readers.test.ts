@@ -129,7 +129,7 @@ describe("pytest", () => {
     expect(failuresIn(text, new Project(cwd))).toMatchObject([
       {
         cause: `KeyError in log.py:2 from ${file}:11`,
-        broadCause: "KeyError in log.py:2",
+        formerly: expect.arrayContaining([{ cause: "KeyError in log.py:2", isBroad: true }]),
         sites: [{}, {}, { place: expect.stringMatching(/test_raft.py:11$/) }],
       },
     ]);

@@ -36,8 +36,18 @@ export function recordingsOf(runner: string) {
   const recipe = recipes[runner]!;
   const root = newDirectory();
   cpSync(join(here, "projects", recipe.project), root, { recursive: true });
+  return readRecordings(join(directory, `${runner}.json`), root, recipe.command);
+}
+
+/** These recordings contain their own sources and command. */
+export function unknownRecordingsOf(runner: string) {
+  const file = join(here, "recordings", "unknown", `${runner}.json`);
+  const { sources, command } = JSON.parse(readFileSync(file, "utf8"));
+  return readRecordings(file, directoryWith(sources), command);
+}
+
+function readRecordings(file: string, root: string, commandLine: string) {
   const project = new Project(root);
-  const file = join(directory, `${runner}.json`);
   const runs: Readonly<Record<string, Recording>> = JSON.parse(readFileSync(file, "utf8")).runs;
   const restored = (lines: readonly string[]) =>
     lines.join("\n").replaceAll("/PROJECT", root.replaceAll("\\", "/"));
@@ -54,7 +64,7 @@ export function recordingsOf(runner: string) {
     const output = restored(lines);
     setCheckouts([root]);
     const files = Object.entries(reports).map(([name, xml]) => [name || "a.xml", restored(xml)]);
-    const junit = recipe.command.includes("{junit}")
+    const junit = commandLine.includes("{junit}")
       ? readJunit(directoryWith(Object.fromEntries(files)))
       : undefined;
     const ending = {

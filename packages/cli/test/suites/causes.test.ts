@@ -13,7 +13,7 @@ describe("causes", () => {
     ["dial 127.0.0.1:45821: refused", "dial #.#:#: refused"],
     ["pointer 0xc000012340, took 1.25s", "pointer #, took #"],
     ["open /tmp/raft-stress-abc/0/tmp/x: no such file", "open /tmp/#: no such file"],
-    ["S2 differs from S0 in TestBackup2B", "S2 differs from S0 in TestBackup2B"],
+    ["S2 differs from S0 in TestBackup2B", "S# differs from S# in TestBackup2B"],
     ["id 3f2504e0-4f89-41d3-9a0c-0305e82c3301 lost", "id # lost"],
     ["\u001b[31mred\u001b[0m   text", "red text"],
   ])("%s is grouped as %s", (message, cause) => {

@@ -1,8 +1,8 @@
 // Finds evidence in the log output of servers, without any knowledge of their Raft library.
+import { normalised, remasked } from "@raft-stress/harness/failure";
 import type { ClusterRecord, LogLine } from "./record.ts";
 
 const timestampPattern = /\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(?:Z|[+-][\d:]+)?\s*/g;
-const variablePartPattern = /\b(?:0x)?[\da-f]{8,}\b|\d+(?:\.\d+)*(?:[nµm]?s\b)?/g;
 const maxLineLength = 200;
 
 export const seconds = (ms: number) => `${(ms / 1000).toFixed(3)} s`;
@@ -13,9 +13,10 @@ export function shownLine(text: string): string {
   return line.length > maxLineLength ? `${line.slice(0, maxLineLength)}...` : line;
 }
 
-/** Returns a line with its times, numbers, ids and addresses masked. */
+/** Masks a line. That includes the digits in names, since servers and keys have numbered names. */
 export function patternOf(text: string): string {
-  return shownLine(text.replace(timestampPattern, "").replace(variablePartPattern, "#"));
+  const masked = normalised(text.replace(timestampPattern, ""));
+  return shownLine(/\d/.test(masked) ? remasked(masked.replace(/\d+/g, "#")) : masked);
 }
 
 /**

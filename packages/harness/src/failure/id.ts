@@ -22,6 +22,15 @@ export interface FailureId {
   readonly message?: string | undefined;
 }
 
+/** What an earlier release stored for a failure that has another identity now. */
+export interface FormerIdentity {
+  readonly cause: string;
+  /** Absent if the identity changed before releases stored ids. */
+  readonly id?: FailureId | undefined;
+  /** Whether unrelated failures had the same one, such as ctest's `Failed`. */
+  readonly isBroad?: boolean;
+}
+
 /** The `check` of a failure that is caused by an error in the user's test, not by the Raft. */
 export const testMistakeCheck = "test-mistake";
 

@@ -5,6 +5,7 @@ export { causeOf, foundBy, prefixed, unspecificCause } from "./cause.ts";
 export {
   type CodePosition,
   type FailureId,
+  type FormerIdentity,
   idAt,
   idFields,
   isSpecific,

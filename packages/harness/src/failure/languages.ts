@@ -55,7 +55,7 @@ export function stackWithAt(output: string): NewFailure | undefined {
   const before = output.slice(0, found.index + lastLine.length).split("\n");
   const headline = before.slice(-maxMessageLines).findLast((line) => errorHeadline.test(line));
   if (headline === undefined || headline === lastLine) return failure;
-  return { ...failureAt(headline, frame), broadCause: failure.cause };
+  return { ...failureAt(headline, frame), formerly: [{ cause: failure.cause, isBroad: true }] };
 }
 
 const maxMessageLines = 50;

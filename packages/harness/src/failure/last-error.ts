@@ -54,7 +54,8 @@ export function lastErrorLine(output: string): string | undefined {
 
 /** Matches `2 tests failed`, `Failures: 2`, `# fail 2` and `FAILED (errors=2)`. */
 const failedCount = /\b[1-9]\d* (?:tests? )?(?:fail|error)|\b(?:fail\w*|errors)[:= ]+[1-9]/i;
-const aboutTests = /\b(?:tests?|specs?|examples?|passed)\b|^\d+ failing$|^\W+fail \d+$|^FAILED \(/i;
+const aboutTests =
+  /\b(?:tests?|specs?|examples?|passed)\b|^\d+ fail(?:ing)?$|^\W+fail \d+$|^FAILED \(/i;
 
 /** Reports whether a line counts failed tests, as the summary of any test runner does. */
 export function isRunnerSummary(line: string): boolean {

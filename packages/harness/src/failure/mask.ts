@@ -1,4 +1,4 @@
-// Masks the parts of a message that vary between runs of the same failure.
+// Masks the parts of a message that vary between runs of the same failure, in all suites.
 import { existsSync, realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
@@ -68,7 +68,7 @@ export function setCheckouts(directories: readonly string[]): void {
 /** Replaces addresses, ids, times, numbers and temporary paths, which vary between runs. */
 export function normalised(message: string): string {
   temporaryPaths ??= ownTemporaryPaths();
-  const text = stripVTControlCharacters(message);
+  const text = withoutData(stripVTControlCharacters(message));
   return remasked(
     (checkoutPaths === undefined ? text : text.replace(checkoutPaths, "./"))
       .replace(temporaryPaths, "/tmp/#")
@@ -78,7 +78,7 @@ export function normalised(message: string): string {
       .replace(/\/(?:tmp|var\/folders)\/[^\s:'"]+/g, "/tmp/#")
       .replace(/(?<![A-Za-z_])\b\d+(?:\.\d+)?(?:ns|µs|ms|s|m|h)?\b/g, "#")
       .replace(/\b[0-9a-f]{12,}\b/gi, "#")
-      // Digits at the end of a word are part of a name: `TestBackup2B`, `S2`, `http2`.
+      // Digits at the end of a word are part of a name: `TestBackup2B`, `http2`.
       .replace(/(?<![A-Za-z_\d])\d+/g, "#")
       .replace(/\s+/g, " ")
       .trim(),
@@ -107,6 +107,8 @@ const timeParts: readonly (readonly [RegExp, string])[] = [
   [/#(?:\.#)?[hm](?:\d+m)?\d+(?:\.#)?s?/g, "#"],
 ];
 
+const falsyValue = "The expression evaluated to a falsy value";
+
 /** Like `timeParts`, for random ids, minus signs and lists of varying length. */
 const valueParts: readonly (readonly [RegExp, string])[] = [
   // Hexadecimal ids whose leading digits are already masked: `3fa9c2` is `#fa9c2` at this point.
@@ -115,6 +117,11 @@ const valueParts: readonly (readonly [RegExp, string])[] = [
   [/(?<![\w#])[a-f]*#{2,}(?![#[])/g, "#"],
   // Few words consist only of hexadecimal digits (`decade`, `defaced`), and none has eight letters.
   [/(?<![a-z\d])(?:[\da-f]{8,}|(?=[a-f]*\d)[\da-f]{6,7})(?![a-z\d]|\.[a-z]+:)/gi, "#"],
+  // Which server has a role depends on the run.
+  [/\bS\d+\b/g, "S#"],
+  // Node words a bare assert.ok in either way, depending on its version.
+  [/(?<=^|: )(?:false|null|undefined|NaN|#|'') == true\b/g, falsyValue],
+  [new RegExp(`${falsyValue}:`, "g"), falsyValue],
   // Base 32, as in ULIDs and Go's rand.Text.
   [/#[A-Z\d]{16,}\b|\b[A-Z\d]{24,}\b/g, "#"],
   [/(?<=^|[\s([{=:,])-#/g, "#"],

@@ -1,6 +1,6 @@
 import type { Evidence } from "./evidence.ts";
 import type { Explanation } from "./explanation.ts";
-import type { FailureId } from "./id.ts";
+import type { FailureId, FormerIdentity } from "./id.ts";
 import type { Proof } from "./proof.ts";
 import type { Symptom } from "./symptom.ts";
 
@@ -64,12 +64,8 @@ export interface RunFailure {
   readonly kind?: FailureKind;
   /** The other failures of the run, such as data races. Each counts as a separate cause. */
   readonly further?: readonly RunFailure[];
-  /** The cause that 1.2.0 gave this failure, if that differs. */
-  readonly formerCause?: string | undefined;
-  /**
-   * The cause under which 1.3.0 grouped this failure with unrelated ones, such as ctest's `Failed`.
-   */
-  readonly broadCause?: string | undefined;
+  /** Lets the accepted failures and histories of earlier releases keep matching. */
+  readonly formerly?: readonly FormerIdentity[] | undefined;
   /** The exit status of a command that failed on its own, if `reason` ends with it. */
   readonly exitStatus?: number | undefined;
   readonly expected?: string | undefined;

@@ -1,6 +1,7 @@
 import { inspect } from "node:util";
 import type { Evidence } from "../failure/evidence.ts";
 import type { FailureId } from "../failure/id.ts";
+import { normalised } from "../failure/mask.ts";
 import type { Aspect } from "../failure/run-failure.ts";
 import type { Symptom } from "../failure/symptom.ts";
 import { machineName } from "./sim-event.ts";
@@ -105,11 +106,6 @@ export class InvariantViolation extends Error {
   }
 }
 
-/**
- * Masks numbers, which vary between runs of the same bug. Digits within a name, as in v8, are kept.
- */
-const masked = (text: string) => text.replaceAll(/(?<![\w$])\d+(\.\d+)?/g, "#");
-
 /** The implementation under test threw, or broke the contract of the API. */
 export class ImplementationError extends Error {
   override readonly name = "ImplementationError";
@@ -136,10 +132,10 @@ export class ImplementationError extends Error {
     });
     const source = problem
       ? { check: "interface" }
-      : { check: "thrown", component: masked(activity) };
+      : { check: "thrown", component: normalised(activity) };
     this.details = {
-      id: { ...source, message: masked(message) },
-      cause: masked(sentence),
+      id: { ...source, message: normalised(message) },
+      cause: normalised(sentence),
       ...(server === undefined ? {} : { server }),
     };
     const stack = stackOf(thrown);

@@ -1,9 +1,9 @@
 // The API methods that control the test itself: time, tasks and properties.
+import { normalised } from "../failure/mask.ts";
 import { isOfClass, TestFailure } from "../sim/errors.ts";
 import { TESTER } from "../sim/sim-event.ts";
 import { checkArgument, checkDuration, checkFunction, checkText, timeoutOf } from "./arguments.ts";
 import { type ApiMethods, describeCluster, type TestContext, withinText } from "./context.ts";
-import { masked } from "./errors.ts";
 import { notBoolean } from "./script.ts";
 
 export function conditionMethods(
@@ -45,7 +45,7 @@ export function conditionMethods(
       // on them, so it does not count as a safety property.
       const aspect = script.hasWaited ? "assertion" : "safety";
       const violated = (assertion?: string) => {
-        const id = { check: "property", message: masked(name) };
+        const id = { check: "property", message: normalised(name) };
         const owner = script.eventOwner === TESTER ? "the test" : `S${script.eventOwner}`;
         const detail = [assertion, `after an event of ${owner}`].filter(Boolean).join(", ");
         return call.site.failure(aspect, id, `the property "${name}" is violated`, detail);

@@ -2,6 +2,7 @@
 // line in the test.
 import { inspect } from "node:util";
 import { type FailureId, testMistakeCheck } from "../failure/id.ts";
+import { normalised } from "../failure/mask.ts";
 import type { Aspect } from "../failure/run-failure.ts";
 import {
   blamedPosition,
@@ -73,7 +74,7 @@ export class CallSite {
     const failure = new TestFailure(`${start}${summary}${from}${detail && `: ${detail}`}`, {
       ...extraDetails,
       id: { ...id, ...(location && { location }) },
-      cause: `${start}${masked(summary)}${from}`,
+      cause: `${start}${normalised(summary)}${from}`,
       aspect,
     });
     if (frames !== "") failure.stack = frames;
@@ -86,7 +87,13 @@ export class CallSite {
     detail?: string,
     extraDetails: Partial<ErrorDetails> = {},
   ): TestFailure {
-    return this.failure("assertion", { message: masked(message) }, message, detail, extraDetails);
+    return this.failure(
+      "assertion",
+      { message: normalised(message) },
+      message,
+      detail,
+      extraDetails,
+    );
   }
 
   /**
@@ -105,14 +112,6 @@ export class CallSite {
 
 function lineOf(position = ""): string | undefined {
   return /([^\\/]+:\d+):\d+(?: \(.*\))?$/.exec(position)?.[1];
-}
-
-/**
- * Masks numbers, including server numbers, which vary between runs. Digits within a name, as in v8,
- * are kept.
- */
-export function masked(text: string): string {
-  return text.replaceAll(/(?<=^|[^\w$]|\bS)\d+(\.\d+)?/g, "#");
 }
 
 /** An incorrect use of the API. The facade adds the call site. */

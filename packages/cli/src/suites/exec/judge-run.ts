@@ -2,7 +2,9 @@
 import {
   causeOf,
   foundBy,
+  isRunnerSummary,
   lastError,
+  lastErrorLine,
   prefixed,
   type RunFailure,
   unspecificCause,
@@ -17,12 +19,18 @@ import type { CaseResult } from "../../results/run-result.ts";
 import type { ProcessExit } from "../output/outcome.ts";
 import type { Judgement } from "../process/target.ts";
 import { printedReport, writtenReport } from "./run-report.ts";
-import { joinFailures, locatedFailures, narrowFailures } from "./runners/failures.ts";
+import {
+  failuresWithStacks,
+  joinFailures,
+  locatedFailures,
+  narrowFailures,
+} from "./runners/failures.ts";
 import { goFailure, goTestExit } from "./runners/go-output.ts";
 import type { TestCase } from "./runners/junit-xml.ts";
 import { withPythonStack } from "./runners/python-hang.ts";
 import type { RunnerReport } from "./runners/report.ts";
 import { readRunnerNotes } from "./runners/runner-notes.ts";
+import { replacing, withContinuation, withWholeMessage } from "./runners/unknown-format.ts";
 
 interface EndedRun extends Pick<ProcessExit, "exitCode" | "timedOut"> {
   /** The verdict for the process as a whole. */
@@ -44,7 +52,7 @@ export function judgeRun(run: EndedRun, project: Project): Judgement {
   const report = junit
     ? writtenReport(junit, output, exitCode === 0, project)
     : printedReport(output, project);
-  if (report === undefined) return withBetterCause(run, whole, project);
+  if (report === undefined) return withoutCases(run, whole, project);
   const judged = judgeReport(run, whole, report);
   return run.failOnFlaky ? withFlakyFailed(judged, report) : withUnnamedRetries(judged, report);
 }
@@ -68,6 +76,7 @@ function judgeReport(run: EndedRun, whole: Judgement, report: RunnerReport): Jud
     outcome: whole.outcome === "pass" ? "fail" : whole.outcome,
     failure: commandFailure ?? (isLocated ? run.whole.failure! : failed!.failure!),
     reported: { ...reported, explainsFailure: commandFailure === undefined },
+    ...(report.mayOmitFailures && { facts: [unknownRunner] }),
     ...(report.hasStopped && {
       lostChecks: ["any tests after the failure that stopped the runner"],
     }),
@@ -95,8 +104,32 @@ function withUnnamedRetries(judged: Judgement, { unnamedRetries = 0 }: RunnerRep
   if (unnamedRetries === 0) return judged;
   return {
     ...judged,
-    facts: [...(judged.facts ?? []), { kind: "warning", text: unnamedRetriesText }],
+    facts: [
+      ...(judged.facts ?? []),
+      { kind: "warning", qualifies: "flakyTests", text: unnamedRetriesText },
+    ],
   };
+}
+
+const unknownRunner = { kind: "unknownRunner", text: "" } as const;
+
+function withoutCases(run: EndedRun, whole: Judgement, project: Project): Judgement {
+  const judged = withBetterCause(run, whole, project);
+  const { failure } = judged;
+  if (failure?.exitStatus === undefined) return judged;
+  const [output, exitStatus] = [plainText(run.output), failure.exitStatus];
+  if (output.split("\n").some((line) => isRunnerSummary(line.trim()))) {
+    const all = failuresWithStacks(output, project).map((each) =>
+      replacing(failure, withStatus(each, exitStatus)),
+    );
+    return { ...judged, failure: joinFailures(all) ?? failure, facts: [unknownRunner] };
+  }
+  const line = lastErrorLine(output);
+  const isGuessed = !failure.id?.location && line && causeOf(line).cause === failure.id?.message;
+  const longer = isGuessed ? withWholeMessage(failure, withContinuation(output, line)) : failure;
+  return longer.cause === failure.cause
+    ? judged
+    : { ...judged, failure: withStatus(longer, exitStatus) };
 }
 
 /**
@@ -181,5 +214,10 @@ function ignoredFailure({ name }: CaseResult) {
   const text =
     `the command exited with status 0, so the run counts as passed, but its output says that ` +
     `${name} failed. A pipe can hide the status of a test runner; with {junit}, such a run fails`;
-  return { kind: "warning", key: "ignored failure", text } as const;
+  return {
+    kind: "warning",
+    qualifies: "uncertainAcceptance",
+    key: "ignored failure",
+    text,
+  } as const;
 }

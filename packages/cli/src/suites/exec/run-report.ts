@@ -38,6 +38,7 @@ export function writtenReport(
   return {
     cases,
     isComplete: true,
+    mayOmitFailures: !notes.isKnownRunner,
     hasStopped: printed?.hasStopped || notes.hasStopped,
     errors: [...(printed?.errors ?? []), ...(unloaded < notes.unloadedFiles ? [notLoaded] : [])],
     crash: notes.crash,

@@ -16,9 +16,11 @@ import {
   innerErrors,
   outerErrors,
   printedAssertions,
+  printedErrors,
   type RunnerMessage,
   type SourceLocation,
 } from "./messages.ts";
+import { withWholeMessage } from "./unknown-format.ts";
 
 const maxExcerptLines = 4;
 
@@ -30,23 +32,35 @@ export const withoutMessage: NewFailure = {
   reason: noMessage.cause,
 };
 
-/** Returns at least one failure. `summary`: the runner's short form of the message. */
-export function failuresIn(text: string, project: Project, summary = ""): readonly RunFailure[] {
+/**
+ * Returns at least one failure. `summary` is the runner's short form of the message. `more` is
+ * given if the text may be from any runner, and has the other output that belongs to the message.
+ */
+export function failuresIn(
+  text: string,
+  project: Project,
+  summary = "",
+  more?: string,
+): readonly RunFailure[] {
   // Go's output needs its own reader. Tools such as gotestsum copy it into their reports.
   const found = knownFailure(text);
   const goResult = goFailure(text, project);
   if (goResult) return narrowFailures(found!, [goResult]);
   const messages = outerErrors(text, summary);
-  const formerCause = found?.id.location === undefined ? undefined : found.cause;
-  const outer = messages.map((message, i) => ({
-    ...failureOf(message, project),
-    ...(i === 0 && formerCause && { formerCause }),
-  }));
+  const isLocated = found?.id.location !== undefined;
+  const outer = messages.map((message, i) => {
+    const failure = failureOf(message, project);
+    if (i > 0 || !isLocated) return failure;
+    // 1.2.0 read the output as that of any command.
+    return { ...failure, formerly: [...(failure.formerly ?? []), { cause: found.cause }] };
+  });
   // A Go test that exits the process prints no `--- FAIL` line.
   if (/^(?:=== RUN |FAIL\t)/m.test(text))
-    return narrowFailures(outer[0]!, [formerCause ? found! : (goExit(text) ?? withoutMessage)]);
+    return narrowFailures(outer[0]!, [isLocated ? found : (goExit(text) ?? withoutMessage)]);
   const inner = innerErrors(text, messages[0]!)?.map((each) => failureOf(each, project));
-  return inner ? narrowFailures(outer[0]!, inner) : outer;
+  if (inner) return narrowFailures(outer[0]!, inner);
+  if (more === undefined || !messages[0]!.isFreeText) return outer;
+  return [withWholeMessage(outer[0]!, `${messages[0]!.text}\n${more}`)];
 }
 
 /** Marks failures as more specific versions of `broad`, which is what 1.3.0 stored for them. */
@@ -54,13 +68,21 @@ export function narrowFailures(
   broad: RunFailure,
   failures: readonly RunFailure[],
 ): readonly RunFailure[] {
-  const { broadCause: cause = broad.cause, formerCause } = broad;
-  return failures.map((failure) => ({
-    kind: "failed",
-    ...failure,
-    ...(formerCause && { formerCause }),
-    ...(failure.cause !== cause && cause !== noMessage.cause && { broadCause: cause }),
-  }));
+  const { formerly = [], cause } = broad;
+  return failures.map((failure) => {
+    const isNarrower = failure.cause !== cause && cause !== noMessage.cause;
+    const all = [
+      ...formerly,
+      ...(failure.formerly ?? []),
+      ...(isNarrower ? [{ cause, isBroad: true }] : []),
+    ];
+    return { kind: "failed", ...failure, ...(all.length > 0 && { formerly: all }) };
+  });
+}
+
+/** Returns the errors with a stack that an unknown runner has printed. */
+export function failuresWithStacks(output: string, project: Project): readonly RunFailure[] {
+  return printedErrors(output).map((each) => withWholeMessage(failureOf(each, project), each.text));
 }
 
 /** Returns the failures with a source line in the output of a test or a command, if it has any. */
@@ -134,7 +156,7 @@ function failureOf({ text, stack }: RunnerMessage, project: Project): NewFailure
     id: headline ? { ...id, location } : location ? { location } : { check: noMessage.check },
     cause,
     reason,
-    ...(broadCause && { broadCause }),
+    ...(broadCause && { formerly: [{ cause: broadCause, isBroad: true }] }),
     ...(excerpt.length > 0 && { excerpt }),
     ...(sites.length > 0 && { sites }),
   };

@@ -11,6 +11,7 @@ import {
   narrowFailures,
   withoutMessage,
 } from "./failures.ts";
+import { knownFailure } from "./go-output.ts";
 import { withSubtestFailures } from "./go-subtests.ts";
 import { childrenOf, failuresOf, type TestCase } from "./junit-xml.ts";
 import { isGenericSummary } from "./messages.ts";
@@ -37,7 +38,20 @@ export function junitCases(cases: readonly TestCase[], context: Context): readon
       ? joinAttempts(results)
       : results;
   });
-  return withSubtestFailures(all, context.project);
+  return withSubtestFailures([...all, ...failedParents(cases, context)], context.project);
+}
+
+/** Node reports a test with subtests as a suite, and leaves out its own failure. */
+function failedParents(
+  cases: readonly TestCase[],
+  { notes, project }: Context,
+): readonly CaseResult[] {
+  return notes.failedTests.flatMap(({ title, body }) => {
+    const { suites } = cases.find((each) => each.suites.includes(title)) ?? {};
+    if (suites === undefined || /^\s*'\d+ subtests? failed'/.test(body)) return [];
+    const name = suites.slice(0, suites.indexOf(title) + 1).join(" > ");
+    return { name, failure: joinFailures(failuresIn(body, project)) };
+  });
 }
 
 /**
@@ -132,7 +146,19 @@ function failuresOfAttempt(
   // Not `attempt.text`: that would include the captured output of a retry.
   const texts = attempt.children.map((child) => ("attributes" in child ? "" : textOfNode(child)));
   const text = texts.join("") + textOf(attempt, "stackTrace");
-  const failures = failuresIn(text, project, message);
+  const streams = ["system-out", "system-err"];
+  const output = textOf(attempt, ...streams) || textOf(test, ...streams);
+  // These are nextest's names for the types of failures.
+  const isProcessFailure =
+    /^test (?:abort|timeout)/.test(type) ||
+    (text.trim() === "" && (isCtestCase(test) || isGenericSummary(message)));
+  const more = `${text.trim() === "" ? output : ""}\n${crashInSuiteOf(test)}`;
+  const failures = failuresIn(
+    text,
+    project,
+    message,
+    notes.isKnownRunner || isProcessFailure ? undefined : more,
+  );
   const narrow = (better: readonly RunFailure[]) => narrowFailures(failures[0]!, better);
   const [, title] = /^\s*● Test suite failed to run\n([\s\S]*)/.exec(text) ?? [];
   if (title !== undefined) return narrow(failuresIn(title, project));
@@ -141,19 +167,20 @@ function failuresOfAttempt(
     const output = notes.printed.get(test.attributes.name ?? "") ?? "";
     return narrow(failuresOfProcess(output, /signal: '(\w+)'/.exec(text)?.[1], project));
   }
-  // These are nextest's names for the types of failures.
-  const isProcessFailure =
-    /^test (?:abort|timeout)/.test(type) ||
-    (text.trim() === "" && (isCtestCase(test) || isGenericSummary(message)));
   if (!isProcessFailure) return failures;
-  const streams = ["system-out", "system-err"];
-  const output = textOf(attempt, ...streams) || textOf(test, ...streams);
   const ending = isGenericSummary(message)
     ? type.startsWith("test ")
       ? type
       : undefined
     : message;
   return narrow(failuresOfProcess(output, ending, project));
+}
+
+/** A converter such as go-junit-report cannot tell which test has crashed the process. */
+function crashInSuiteOf({ parent }: XmlElement): string {
+  const output = parent && "attributes" in parent ? textOf(parent, "system-out", "system-err") : "";
+  const crash = knownFailure(output);
+  return crash?.id.location ? crash.reason : "";
 }
 
 const textOfNode = (node: object) => ("text" in node ? String(node.text) : "");

@@ -13,6 +13,8 @@ export interface RunnerMessage {
   readonly text: string;
   /** The stack frames, innermost first. */
   readonly stack: readonly SourceLocation[];
+  /** Set unless it is in the format of Rust or Python, whose headlines are known to matter. */
+  readonly isFreeText?: boolean;
 }
 
 /** Returns the errors that the runner has caught. `summary` is its short form of the message. */
@@ -143,7 +145,18 @@ function errorWithStack(text: string, summary: string): RunnerMessage {
   return {
     text: repeatsSummary || isGeneric ? message : `${summary}\n${message}`,
     stack: stack.length > 0 ? stack : sourceLocationsIn(text.slice(0, 10_000)),
+    isFreeText: true,
   };
+}
+
+/** Returns each error in a text that begins with the name of its class, and has a stack trace. */
+export function printedErrors(output: string): readonly RunnerMessage[] {
+  const headline = /^[ \t]*(?:error: |Uncaught )?((?:[\w.$]*(?:Error|Exception)\b|error:).*)$/gm;
+  return sections(output, headline).flatMap(({ title, body }) => {
+    // Frames after the first trace belong to something else.
+    const [upToTrace = ""] = /^(?:.*\n){1,100}?(?:[ \t]*at .*\n?)+/.exec(body) ?? [];
+    return framesIn(upToTrace).length > 0 ? errorWithStack(title + upToTrace, "") : [];
+  });
 }
 
 /** `a.cc:7: Failure` of GoogleTest, `a.cc:7: FAILED:` of Catch2, `a: a.c:7: f: Assertion ...` */

@@ -35,6 +35,6 @@ export function withPythonStack(failure: RunFailure, output: string, project: Pr
     cause,
     reason,
     sites,
-    formerCause: failure.cause,
+    formerly: [{ cause: failure.cause }],
   };
 }

@@ -6,6 +6,8 @@ export interface RunnerReport {
   readonly cases: readonly CaseResult[];
   /** Whether the runner finished, and its own failure count matches the failures in `cases`. */
   readonly isComplete: boolean;
+  /** Whether the runner is unknown, so that its report may omit a failure without a sign. */
+  readonly mayOmitFailures?: boolean;
   /** Whether the runner counted passing tests without listing them. */
   readonly hasUnnamed?: boolean;
   /** Whether the runner stopped at a failure, so that later tests did not run. */

@@ -7,6 +7,10 @@ export interface RunnerNotes {
   readonly retried: ReadonlyMap<string, string>;
   /** For each test file whose process failed, its last output. */
   readonly printed: ReadonlyMap<string, string>;
+  /** The name and the error of each test in the list of failures that Node prints last. */
+  readonly failedTests: readonly { readonly title: string; readonly body: string }[];
+  /** Whether the output is that of a runner of which we know what its report omits. */
+  readonly isKnownRunner: boolean;
   /** The titles of `todo` tests. */
   readonly todo: readonly string[];
   /** Whether the report has an element for each attempt at a test. */
@@ -23,6 +27,11 @@ export function readRunnerNotes(output: string): RunnerNotes {
   return {
     retried: new Map([...ctestAttempts(output), ...jestAttempts(output)]),
     printed: new Map(nodeFileOutputs(output)),
+    failedTests: sections(
+      output.split(/^✖ failing tests:$/m)[1] ?? "",
+      /^(?:test at .*\n)?[✖⚠] (.*?)(?: \([\d.]+ms\))?$/gm,
+    ),
+    isKnownRunner: Object.values(summaries).some((summary) => summary.test(output)),
     todo: [...output.matchAll(/^ +✎ todo (.+)$/gm)].map(([, title]) => title!),
     // gotestsum
     repeatsTests: /^DONE \d+ runs, /m.test(output),
@@ -32,6 +41,18 @@ export function readRunnerNotes(output: string): RunnerNotes {
     crash: jvmCrash(output),
   };
 }
+
+const summaries = {
+  ctest: /^\d+% tests passed, /m,
+  gotestsum: /^DONE \d+ (?:tests?|runs)\b/m,
+  gradle: /^\d+ actionable tasks?: /m,
+  jest: /^Test Suites: .* total$/m,
+  maven: /^\[\w+\] Tests run: \d+, Failures: /m,
+  nextest: /^ +Summary \[.*\] .* run: /m,
+  node: /^ℹ duration_ms /m,
+  pytest: /^(?:=+ )?\d+ (?:failed|passed|errors?)\b.* in [\d.]+s/m,
+  vitest: /^ Test Files {2}/m,
+};
 
 const ctestResult = /^(?:[\d /]+)? Test +#\d+: (.+?) \.+ *(Passed|.*\*\*\*.*?) +[\d.]+ sec$/gm;
 

@@ -1,0 +1,84 @@
+// Everything that lets the accepted failures and histories of earlier releases keep matching. To
+// mask more, add a rule to `remasked`. To give a failure another identity, list the old one in its
+// `formerly`.
+import { type FormerIdentity, normalised, type RunFailure } from "@raft-stress/harness/failure";
+import { messageOf, withoutLines } from "./message.ts";
+
+/**
+ * Stored with each id. A former id may equal the current id of another failure, so it applies only
+ * to data with a lower version, or with none.
+ */
+export const idVersion = 2;
+
+interface StoredFailure extends Pick<RunFailure, "formerly"> {
+  /** The results and histories of 1.3.0 and 1.4.0 have these instead. */
+  readonly formerCause?: string;
+  readonly broadCause?: string;
+}
+
+export function formerIdentities({
+  formerly = [],
+  formerCause,
+  broadCause,
+}: StoredFailure): readonly FormerIdentity[] {
+  return [
+    ...formerly,
+    ...(formerCause ? [{ cause: formerCause }] : []),
+    ...(broadCause ? [{ cause: broadCause, isBroad: true }] : []),
+  ];
+}
+
+/**
+ * Returns a text that is the same whichever release has masked a message. Up to 1.4.0, TypeScript
+ * runs and real servers had masks of their own, which left parts of UUIDs, addresses and durations.
+ */
+export function comparable(masked: string): string {
+  const uuid = /(?<![\w#])(?:[#\da-f]+-){4}[#\da-f]+(?![\w#])/gi;
+  const text = messageOf(masked.replace(uuid, "#").replace(/#x[#\da-f]+/gi, "#"));
+  return normalised(text.replace(/#(?:[.mh]?#)*(?:(?:[nµm]s|[smh])\b)?/g, "#"));
+}
+
+/** Reports whether a cause has the same message as one stored by any version of raft-stress. */
+export function isSameMessage(stored: string, cause: string): boolean {
+  return (
+    isSameMasked(stored, cause) ||
+    differsInCheckout(stored, cause) ||
+    differsInTruncation(messageOf(stored), messageOf(cause))
+  );
+}
+
+/** A server's line is cut after 200 characters, at a word that depends on the masking rules. */
+export const isCut = (text: string) => text.length > 150 && text.endsWith("...");
+
+export function isSameMasked(stored = "", message = ""): boolean {
+  const startsWithCut = (text: string, cut: string) =>
+    isCut(cut) &&
+    comparable(text).startsWith(comparable(cut.slice(0, -20).replace(/[\w#.-]*$/, "")));
+  return (
+    comparable(stored) === comparable(message) ||
+    startsWithCut(message, stored) ||
+    startsWithCut(stored, message)
+  );
+}
+
+const escapeRegExp = (text: string) => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+
+/** Up to 1.2.0, a path in the checkout was stored in full, or masked if it was below /tmp. */
+function differsInCheckout(stored: string, cause: string): boolean {
+  if (!cause.includes("./")) return false;
+  const parts = withoutLines(cause)
+    .split(/(?<![\w.])\.\/([^\s:'"]*)/)
+    .map((part, i) =>
+      i % 2 === 0 ? escapeRegExp(part) : `(?:/[^:'"]*${escapeRegExp(part)}|/tmp/#(?::#)*)`,
+    );
+  return new RegExp(`^${parts.join("")}$`).test(withoutLines(stored));
+}
+
+/** The middle of a long message is truncated, at a position that depends on the masking rules. */
+function differsInTruncation(stored: string, message: string): boolean {
+  const [start, end] = stored.split(/\S* \.\.\. \(# characters\) \.\.\. \S*/);
+  if (end === undefined) return false;
+  const letters = (text: string) => text.replace(/\P{L}/gu, "");
+  const [first, last, all] = [letters(start!), letters(end), letters(message)];
+  return /#/.test(start! + end) && all.startsWith(first) && all.endsWith(last);
+}

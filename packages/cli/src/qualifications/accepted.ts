@@ -1,0 +1,36 @@
+// The ways in which an accepted failure may hide another one.
+import type { QualificationText } from "../results/qualification.ts";
+import {
+  acceptedCauses,
+  rowsOf,
+  type Tally,
+  type TestTally,
+  unacceptedRuns,
+} from "../results/tally.ts";
+import { testList } from "./tests.ts";
+
+function namesWhere(tally: Tally, applies: (row: TestTally) => boolean): readonly string[] {
+  return rowsOf(tally)
+    .filter(applies)
+    .map(({ test }) => test.name);
+}
+
+export function uncertainAcceptance(tally: Tally): readonly QualificationText[] {
+  const unknown = tally.facts.of("unknownRunner").map(({ test }) => test);
+  return [
+    ...testList(
+      "All reported failures are accepted, but an unknown test runner may omit others, such as " +
+        "a file that does not load or an error after the last test. Read the logs of",
+      namesWhere(tally, (row) => unknown.includes(row.test.name) && unacceptedRuns(row) === 0),
+    ),
+    ...testList(
+      "Warning: the entries of these tests also accept unrelated failures. Run accept on these " +
+        "results to narrow them",
+      namesWhere(tally, (row) => acceptedCauses(row).some((each) => each.isAcceptedBroadly)),
+    ),
+    ...testList(
+      "No run passed, so an accepted failure may hide later ones in",
+      namesWhere(tally, (row) => row.failed === row.total && acceptedCauses(row).length > 0),
+    ),
+  ];
+}
