@@ -60,6 +60,7 @@ export interface Suggestion {
   /** What the command adds, such as `adversarial scheduling`. */
   readonly why: string;
   readonly command: string;
+  readonly also?: Suggestion | undefined;
 }
 
 /**
@@ -225,7 +226,10 @@ function adviceLines(tally: Tally, options: ClosingOptions): readonly string[] {
   if (tally.failed > 0 || tally.passed === 0 || unmet.length > 0) return [];
   // A qualification already suggests --stats.
   if (!stats && tally.tests.some((test) => unreachedEvents(test).length > 0)) return [];
-  if (!next) return [];
+  return [next, next?.also].flatMap((each) => (each ? suggestionLines(each, width) : []));
+}
+
+function suggestionLines(next: Suggestion, width: number): readonly string[] {
   const line = `Try ${next.why}: ${next.command}`;
   return line.length <= width ? [line] : [...wrap(`Try ${next.why}:`, width), `  ${next.command}`];
 }

@@ -51,6 +51,25 @@ function suggestPartX({
   return { why: "faults that the lab's tests never inject", command };
 }
 
+/**
+ * Long stalls cause elections, which fail a correct lab in the tests that never retry a command. So
+ * they are no default, and are suggested only for the tests that expect leaders to change.
+ */
+function suggestForLab(
+  session: Pick<Session, "options" | "request" | "tests">,
+): Suggestion | undefined {
+  const { options, tests } = session;
+  const { go, tags, schedules, maxStall } = options;
+  const partX = suggestPartX(session);
+  const patterns = ["Churn", "Figure8", "Unreliable"].filter((word) =>
+    tests.some(({ name, isBeyond }) => !isBeyond && name.includes(word)),
+  );
+  if (go === undefined || (schedules ?? maxStall) || patterns.length === 0) return partX;
+  const args = ["--go", go, ...(tags === undefined ? [] : ["--tags", tags]), ...patterns];
+  const command = runCommand([...args, "--schedules", "stalls", "--max-stall", "500ms"], options);
+  return { why: "long stalls, as on a busy machine", command, also: partX };
+}
+
 /** Suggests the runs that a Go command's options or their defaults have excluded. */
 function suggestOtherSchedules({
   options,
@@ -95,7 +114,7 @@ export function suggestNextCommand({
   if (isExternal(options))
     return (
       suggestOtherSchedules({ options, request, tests }) ??
-      suggestPartX({ options, request, tests })
+      suggestForLab({ options, request, tests })
     );
   const part = options.raft === undefined ? undefined : nextPart(tests, catalogue);
   if (part !== undefined)

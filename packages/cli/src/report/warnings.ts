@@ -25,7 +25,8 @@ export function withRunInWarnings(
 ): RunResult {
   if (!result.facts?.some(({ needsReplay }) => needsReplay)) return result;
   const { test, seed, iteration } = result.job;
-  const where = `${log ? `\n  log: ${log}` : ""}\n  replay: ${backend.replayCommand(test, seed, log)}`;
+  const replay = backend.replayCommand(test, seed, log);
+  const where = `${log ? `\n  log: ${log}` : ""}\n  replay: ${replay}`;
   // Prefers the first run that has a log.
   const rank = log ? iteration : 2 ** 32 + iteration;
   const facts = result.facts.map(({ needsReplay, ...fact }) =>

@@ -33,8 +33,8 @@ export interface Suite {
   /** With --coverage, all Go code blocks that a run on the virtual clock could execute. */
   readonly codeBlocks?: readonly CodeBlock[] | undefined;
   /**
-   * Returns the tests that the request names. The built-in suite also accepts other patterns. Throws
-   * UserError.
+   * Returns the tests that the request names. The built-in suite also accepts other patterns.
+   * Throws UserError.
    */
   select(patterns?: readonly string[]): Promise<readonly TestInfo[]>;
   /** Prepares the runs. Throws UserError if the tested code cannot be used. */

@@ -16,6 +16,7 @@ import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const read = (path: string) => readFileSync(fileOf(path), "utf8");
+const topicPattern = /(?<=raft-stress help )(?!lists)[a-z-]+/g;
 
 describe("help", () => {
   it("shows commands and pages, even with a broken configuration", async () => {
@@ -41,10 +42,7 @@ describe("help", () => {
       (path) =>
         readdirSync(fileOf(`packages/${path}`), { recursive: true, encoding: "utf8" })
           .filter((name) => /\.(?:ts|txt)$/.test(name))
-          .flatMap(
-            (name) =>
-              read(`packages/${path}/${name}`).match(/(?<=raft-stress help )(?!lists)[a-z-]+/g) ?? [],
-          ),
+          .flatMap((name) => read(`packages/${path}/${name}`).match(topicPattern) ?? []),
     );
     expect(topics).toContain("go-part-x");
     expect(topics.filter((topic) => findPage(topic) === undefined)).toEqual([]);

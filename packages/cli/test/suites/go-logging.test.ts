@@ -100,7 +100,7 @@ describe.runIf(has("go", "cc", "linux")).each([[[]], [["-r"]], [["--engine", "wa
     });
 
     it("does not hide a deadlock in a String method", async () => {
-      expect(await outcomes("TestReadLockTwice", "-n", "100", "-x")).toContain("timeout");
+      expect(await outcomes("TestReadLockTwice", "-n", "100", "-x")).toContain("stuck");
     });
 
     if (mode.length === 0)
