@@ -121,6 +121,7 @@ function failureFields(failure: RunFailure | undefined): object {
   return {
     ...failure,
     ...internal,
+    further: failure.further?.map(failureFields),
     evidence: evidence?.map(plain),
     explanation: explanation && {
       ...explanation,

@@ -11,14 +11,13 @@ import type { Options } from "../../../options/table.ts";
 import type { RunResult } from "../../../results/run-result.ts";
 import type { Scratch } from "../../process/run-directory.ts";
 import { coveredFacts, faultFacts } from "./covered-facts.ts";
-import { restartWarning } from "./restart-trial.ts";
 import {
   checkClusterPlan,
   checkWorkloads,
   chosenWorkloads,
   runnableClusterTests,
 } from "./select-cluster.ts";
-import { type ClusterTrial, refuseRealTime, runClusterTrial } from "./trial.ts";
+import { type ClusterTrial, refuseRealTime, restartWarning, runClusterTrial } from "./trial.ts";
 import type { SaveTrial } from "./trial-log.ts";
 
 /** State that all runs of real servers share: the fault-free trial and the log comparison. */
@@ -46,7 +45,7 @@ export class ClusterRuns {
       const system = { ...trial.system, workloads: workloads ?? [] };
       runner.learn({ ...trial, system });
       if (options.plan !== undefined) return trial;
-      const warning = await restartWarning(runner, scratch, test, system.servers);
+      const warning = await restartWarning(runner, scratch, { ...system, test }, save);
       if (warning === undefined) return trial;
       runner.learn({ ...trial, system: { ...system, failsRestart: true } });
       return { ...trial, warnings: [...trial.warnings, warning] };

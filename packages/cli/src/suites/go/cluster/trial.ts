@@ -38,26 +38,11 @@ export async function runClusterTrial(
   { test, workloads }: { test: string; workloads: readonly string[] | undefined },
   save: SaveTrial,
 ): Promise<ClusterTrial> {
-  const outputFile = join(scratch.path, "output-of-trial");
-  const variation = variationOf({
-    plan: workloads ? trialPlanWith(workloads) : trialPlan,
-    schedules: "in-turn",
-  });
+  const plan = workloads ? trialPlanWith(workloads) : trialPlan;
   let errorMessage = "";
   const warnings: string[] = [];
   for (const seed of seeds) {
-    const run = await runner.run({
-      test,
-      seed,
-      isHarsh: false,
-      isTrial: true,
-      outputFile,
-      variation,
-      timeoutMs: runner.kindOf(test).timeoutMs!(variation.plan)!,
-    });
-    await awaitInterrupt(run.signal);
-    const output = wholeOutput(outputFile, run.output);
-    rmSync(outputFile, { force: true });
+    const { run, output, result } = await runOnce(runner, scratch, test, seed, plan);
     refuseRealTime(file, run);
     const [{ failure }, record] = [run.verdict, run.cluster!];
     const waits = record.end === undefined ? [] : waitsIn(record, output);
@@ -84,12 +69,6 @@ export async function runClusterTrial(
       };
     }
     const skipped = testFileError("Setup calls t.Skip, or TestMain runs no test");
-    const { traceHash = "", outputHash, variableHashes, wakeUps: events = 0, virtualMs = 0 } = run;
-    const result = {
-      ...run.verdict,
-      ...{ job: { test, seed, iteration: 0 }, variation, traceHash, outputHash, variableHashes },
-      ...{ events, seconds: virtualMs / 1000, realMs: run.cpuMs },
-    };
     const where = failure && !isTestFileError(failure) ? save(result, output) : "";
     errorMessage ||= describeTrialFailure(file, failure ?? skipped, run) + where;
     if (isTestFileError(failure)) break;
@@ -99,6 +78,56 @@ export async function runClusterTrial(
       );
   }
   throw new UserError(errorMessage, exitCodes.notLoaded);
+}
+
+/**
+ * Returns a warning if the cluster does not survive a restart even without other faults. A system
+ * with in-memory stores never promised that, and must still pass the tests that kill no server.
+ */
+export async function restartWarning(
+  runner: GoRunner,
+  scratch: Scratch,
+  { test, servers }: { test: string; servers: number },
+  save: SaveTrial,
+): Promise<string | undefined> {
+  const plan = `cluster:${servers} finalRestart`;
+  const { output, result } = await runOnce(runner, scratch, test, seeds[0]!, plan);
+  const { failure } = result;
+  if (failure === undefined || failure.kind === "race") return undefined;
+  return (
+    "no plan ends with a restart of all servers, because that fails even without faults: " +
+    `${failure.headline ?? failure.cause}${save(result, output)}`
+  );
+}
+
+async function runOnce(
+  runner: GoRunner,
+  scratch: Scratch,
+  test: string,
+  seed: string,
+  plan: string,
+) {
+  const outputFile = join(scratch.path, "output-of-trial");
+  const variation = variationOf({ plan, schedules: "in-turn" });
+  const run = await runner.run({
+    test,
+    seed,
+    isHarsh: false,
+    isTrial: true,
+    outputFile,
+    variation,
+    timeoutMs: runner.kindOf(test).timeoutMs!(variation.plan)!,
+  });
+  await awaitInterrupt(run.signal);
+  const output = wholeOutput(outputFile, run.output);
+  rmSync(outputFile, { force: true });
+  const { traceHash = "", outputHash, variableHashes, wakeUps: events = 0, virtualMs = 0 } = run;
+  const result = {
+    ...run.verdict,
+    ...{ job: { test, seed, iteration: 0 }, variation, traceHash, outputHash, variableHashes },
+    ...{ events, seconds: virtualMs / 1000, realMs: run.cpuMs },
+  };
+  return { run, output, result };
 }
 
 /** Throws UserError if the run needs real time, in which faults cannot be injected. */
