@@ -25,6 +25,14 @@ describe("the next command after clean runs", () => {
     expect(next({ raft }, ofPart("2D"))).toBe(`2X --raft ${shellWord(raft)}`);
   });
 
+  it("has long stalls for the tests of a Go lab that expect elections", () => {
+    const churn = testInfo("TestReliableChurn2C", "2C");
+    expect(next({ go: "raft" }, [lab, churn])).toBe(
+      "--go raft Churn --schedules stalls --max-stall 500ms",
+    );
+    expect(next({ go: "raft" }, [lab])).toBeUndefined();
+  });
+
   it("adds the tests beyond the lab, then adversarial scheduling, then more runs", () => {
     expect(next({ iter: "50", workers: "4" })).toBe("2X -n 50 -p 4");
     expect(next({}, [lab, beyond], ["2B", "2X"])).toBe("2B 2X -r");

@@ -113,9 +113,7 @@ describe.runIf(has("go", "cc", "linux")).each([[[]], [["-r"]], [["--engine", "wa
 
     if (mode[0] === "-r")
       it("does not hide a data race", async () => {
-        expect(await outcomes("TestRaceAroundLogging", "TestRaceInArgument", "-n", "2")).toEqual(
-          Array(4).fill("fail"),
-        );
+        expect(await outcomes("TestRace", "-n", "2")).toEqual(Array(6).fill("fail"));
       });
   },
 );

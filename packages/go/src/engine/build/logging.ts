@@ -75,7 +75,9 @@ export const raceLoggingChanges: Changes = {
   "log/slog": { "(h *commonHandler) handle": before("h.mu.Lock()", hideOutput("h.w")) },
   testing: {
     "(c *common) log": {
-      begin: `runtime.RaftStressHide()
+      // The reads of `done` stay visible, because they reveal logging after the end of a test.
+      begin: `for each := c; each != nil && each.done; each = each.parent {}
+        runtime.RaftStressHide()
         defer func() {
           runtime.RaftStressShow()
           for each := c; each != nil; each = each.parent { sync.RaftStressPublish(&each.mu) }
