@@ -65,7 +65,7 @@ const bundles = await Promise.all([
       contents: `
         export {
           beyondTests, formatSeed, kvTests, labTests, paperTests, parseSeed, runIteration, runSeed,
-          runTest, TimelineRecorder
+          runTest
         } from "@raft-stress/harness";
         export { makeRaft, makeServiceRaft } from "@raft-stress/raft";
         export * as kv from "@raft-stress/kv";

@@ -15,7 +15,6 @@ export type Engine = Pick<
   | "runIteration"
   | "runSeed"
   | "runTest"
-  | "TimelineRecorder"
 > &
   Pick<typeof import("@raft-stress/raft"), "makeRaft" | "makeServiceRaft"> & {
     /** The built-in key/value service. */

@@ -102,6 +102,7 @@ export async function runPass(
     synchronousRaft,
     ignoresTestFailures: options.isUnchecked === true,
   });
+  settings.beforePass?.(simulation);
   const { snapshots, initialVoters, writesTakeTime = false } = test;
   const servers = clusterSize(test.servers, seed);
   const setup = { servers, snapshots, initialVoters, writesTakeTime };

@@ -2,6 +2,7 @@ import type { Failure, Outcome } from "./failure/run-failure.ts";
 import type { Goal } from "./scenarios/lab/lab.ts";
 import type { BeforeEvent } from "./sim/run-observer.ts";
 import type { Job } from "./sim/seed.ts";
+import type { Simulation } from "./sim/simulation.ts";
 import type { TraceEntry, TraceLevel } from "./sim/trace.ts";
 
 export type { Outcome };
@@ -46,6 +47,8 @@ export interface RunSettings {
    * process, in which case `progress` would be lost.
    */
   readonly beforeEvent?: BeforeEvent;
+  /** Called before each pass. */
+  readonly beforePass?: (simulation: Simulation) => void;
 }
 
 export interface IterationResult {

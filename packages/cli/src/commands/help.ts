@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
-import { execa } from "execa";
 import { nearestNames } from "../options/nearest.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { findPage, manualPages } from "../terminal/manual.ts";
+import { showInPager } from "../terminal/pager.ts";
 
 /** Shows a page of the manual. main.ts handles the names of commands. Throws UserError. */
 export async function run([topic = "index"]: readonly string[]): Promise<number> {
@@ -18,15 +18,4 @@ export async function run([topic = "index"]: readonly string[]): Promise<number>
   if (!(await showInPager(text))) process.stdout.write(text);
   process.stderr.write(`raft-stress: this is ${file}\n`);
   return exitCodes.passed;
-}
-
-/** Reports whether there is a terminal and a pager. */
-async function showInPager(input: string): Promise<boolean> {
-  const { PAGER, LESS = "FRX" } = process.env;
-  if (!process.stdout.isTTY || PAGER === "") return false;
-  // The pager handles Ctrl-C itself.
-  process.on("SIGINT", () => {});
-  const options = { input, stdout: "inherit", env: { LESS }, reject: false } as const;
-  const { exitCode } = await execa(PAGER ?? "less", { ...options, shell: PAGER !== undefined });
-  return exitCode === 0;
 }

@@ -1,11 +1,18 @@
-import { existsSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
 import { eventsAround, isChosen, type ServerChoice } from "@raft-stress/harness/timeline";
-import { execa } from "execa";
 import type { Options } from "../options/table.ts";
 import { findLog, parseTrace, type TraceLine } from "../results/log-file.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { untilInterrupted } from "../terminal/interrupt.ts";
-import { createOutput, createPaints, type Paints, sanitise } from "../terminal/output.ts";
+import {
+  createOutput,
+  createPaints,
+  markUnwritten,
+  type Paints,
+  sanitise,
+} from "../terminal/output.ts";
+import { showInPager } from "../terminal/pager.ts";
 import { readText } from "../terminal/text-file.ts";
 import type { Question } from "../timeline/answer.ts";
 
@@ -47,11 +54,12 @@ async function show(file: string, options: Options, given: GivenFlags, signal: A
     lines = answer(timeline, question, { isJson: json !== undefined, width, paint });
   }
   const shown = lines.join("\n");
+  const isShort = !process.stdout.isTTY || lines.length <= (process.stdout.rows ?? 24);
   if (json === "-") output.printReport(shown);
-  else if (json !== undefined) writeFileSync(json, `${shown}\n`);
-  else if (process.stdout.isTTY && lines.length > (process.stdout.rows ?? 24))
-    await showInPager(sanitise(shown, output.colour.print));
-  else output.print(shown);
+  else if (json !== undefined)
+    await writeFile(json, `${shown}\n`).catch((error) => markUnwritten(json, error));
+  else if (isShort || !(await showInPager(sanitise(shown, output.colour.print))))
+    output.print(shown);
   // The command would not wait long for a slow reader, such as a pager.
   await new Promise((resolve) => process.stdout.write("", resolve));
   return 0;
@@ -90,7 +98,11 @@ function questionOf({ field, state, grep, around, servers, topics }: GivenFlags)
       `logs: ${grep === "" ? "--grep needs a text" : "--field needs a name"}, got none`,
     );
   const eventOf = (option: string, text: string | undefined) =>
-    text === undefined ? undefined : wholeNumber(option, text.replace(/^#/, ""), "an event");
+    text === undefined
+      ? undefined
+      : text === "end"
+        ? Infinity
+        : wholeNumber(option, text.replace(/^#/, ""), "an event");
   return {
     field,
     grep,
@@ -153,12 +165,4 @@ function wrapText(text: string, width: number): readonly string[] {
     rest = rest.slice(end).trimStart();
   }
   return [...parts, rest];
-}
-
-/** Shows text in `$PAGER`. The default is `less -R`, which preserves colours. */
-async function showInPager(text: string): Promise<void> {
-  const pager = process.env.PAGER || "less -R";
-  const options = { input: text, stdout: "inherit", stderr: "inherit", reject: false } as const;
-  const { failed, exitCode } = await execa("/bin/sh", ["-c", pager], options);
-  if (failed && exitCode === 127) process.stdout.write(`${text}\n`);
 }

@@ -9,7 +9,7 @@ import type { OptionSpec } from "./spec.ts";
 import { longName, type OptionName, type Options, optionTable } from "./table.ts";
 
 /** Returns the shell command that starts this program from the current directory. */
-function programCommand(): string {
+export function programCommand(): string {
   // By default, Windows PowerShell refuses the scripts that npm installs for commands.
   const runsScripts = userShell() !== "powershell";
   if (process.env.npm_command === "exec" && runsScripts) return "npx raft-stress";

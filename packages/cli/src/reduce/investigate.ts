@@ -202,8 +202,13 @@ class Search {
     });
     const smaller = withSteps(job, reduced.kept);
     if (smaller.seed.length > maxSeedLength) return undefined;
+    // The network may still deliver a copy of a request that was left out.
+    const [rerun] = await this.run([smaller], recording);
+    const happened = stepsOf(rerun?.entries ?? []);
+    const hasCopies = happened.length > reduced.kept.length;
+    if (rerun === undefined || (hasCopies && rerun.events! > events)) return undefined;
     this.shortest = { job: smaller, events };
-    return reduced;
+    return hasCopies ? { kept: happened, isMinimal: false } : reduced;
   }
 
   failureRates(): NonNullable<Investigation["failureRates"]> {

@@ -58,34 +58,38 @@ export function causeBlock(cause: Cause, options: ClosingOptions): readonly stri
   const tail = [
     ...siteLines(shown, width),
     ...remarks(cause, shown, options).flatMap(([label, text]) => labelledLines(label, text, width)),
+    ...otherRunTexts(cause, shown).map(({ text, log }) => `  other:  ${text} ${log}`),
+    ...(fix === undefined ? [] : labelledLines("fixed", fix, width)),
     ...(log === undefined ? [] : [`  log:    ${log}`, ...artifactLines(log)]),
     `  replay: ${proof?.command ?? options.replayCommand(job.test, job.seed, log)}`,
     ...(shown.resume ? [`  resume: ${shown.resume}`] : []),
     ...(external && userShell() === "posix" ? [`  exact:  ${external.command}`] : []),
-    ...(fix === undefined ? [] : labelledLines("fixed", fix, width)),
   ];
-  const others = otherRunTexts(cause, shown).flatMap(({ text, log }) => [
-    ...labelledLines("other", text, width),
-    `${"".padEnd(labelWidth)}${log}`,
-  ]);
   const space = targetLines - hardWrap(headline, width).length - head.length - tail.length;
-  return [headline, ...head, ...evidenceLines(shown, plan, width, space), ...tail, ...others];
+  const next = shown.next ? [`  next:   ${shown.next}`] : [];
+  return [headline, ...head, ...evidenceLines(shown, plan, width, space), ...tail, ...next];
 }
 
 /** A shrunk plan gets more room, because each of its steps matters. */
 const maxPlanLines = { shrunk: 20, whole: 10 };
 
 /**
- * Abbreviates a long plan to its first line and the last lines before the first sign of failure.
+ * Abbreviates a long plan to its first line, and its last faults and steps before the first sign of
+ * failure.
  */
 function abbreviatePlan(failure: ShownCause["failure"]): readonly string[] {
-  const { plan = [], proof, planLinesBefore: end = plan.length } = failure;
+  const { plan = [], proof, planFaults = [], planLinesBefore: end = plan.length } = failure;
   if (plan.length <= maxPlanLines[proof ? "shrunk" : "whole"]) return plan;
-  const start = Math.max(1, end - 3);
+  const faults = planFaults.filter((line) => line < end).slice(-3);
+  const start = end - (faults.length > 0 ? 2 : 3);
+  const shown = plan.filter((_, i) => i > 0 && i < end && (i >= start || faults.includes(i)));
+  const gap = faults.some((line) => line > 0 && line < start - 1)
+    ? "only the last faults and steps; "
+    : "";
   return [
     plan[0]!,
-    ...(start > 1 ? ["... (the log has all steps)"] : []),
-    ...plan.slice(start, end),
+    ...(shown.length < end - 1 ? [`... (${gap}the log has all steps)`] : []),
+    ...shown,
     ...(end < plan.length ? ["... (the other steps follow the first sign of the failure)"] : []),
   ];
 }
@@ -248,11 +252,12 @@ export function otherRunTexts({ count: runs, tests }: Cause, shown: ShownCause) 
   const locations = [...all, ...(failure.proof?.lines ?? [])].map(({ place }) => place);
   return linesOnlyInOtherRuns(lines, locations, runs)
     .filter(({ log }) => log !== run.log)
-    .map(({ places: [first, ...more], count, log }) => {
-      const also =
-        more.length > 0 ? ` (this one also to ${abbreviateLocations(more).join(", ")})` : "";
+    .map(({ places, count, log }) => {
       const point = count === 1 ? "points" : "point";
-      return { text: `${count} of the ${runs} runs ${point} to ${first}${also}:`, log };
+      return {
+        text: `${count} of the ${runs} runs ${point} to ${abbreviateLocations(places).join(", ")}:`,
+        log,
+      };
     });
 }
 
@@ -383,7 +388,7 @@ function fixCheckText(
   }
   const best = all.find(({ tally }) => tally.total > 1 && !stoppedByFailures(tally, maxFailures));
   if (best === undefined) return undefined;
-  const { tally, found } = best;
+  const { tally } = best;
   const runs = Math.max(best.runs, Math.min(tally.total, runsForPartialFix));
   const when = `when ${pluralise(runs, "new run")} of ${nameOf(tally)} pass${withOptions}`;
   if (forcingOption)
@@ -391,9 +396,5 @@ function fixCheckText(
       `${when}${withOptions ? " and" : " with"} this ${forcingOption}, ` +
       "and many more pass without it"
     );
-  if (runs > best.runs) return `${when}; fewer could miss a partial fix`;
-  // Explain a surprising number: after 1 failure in 200, users expect 600 clean runs, not 3,801.
-  if (runs < 100 || runs <= 2 * tally.total) return `${when}; fewer could be luck`;
-  const seen = `${found.count} in ${tally.total}`;
-  return `${when}; fewer could be luck, as the true rate may be far below the ${seen} seen here`;
+  return when;
 }

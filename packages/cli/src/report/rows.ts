@@ -88,7 +88,8 @@ export function stepLines(
     if (source !== undefined) return { text, place, caller, below: `^ cause: ${source}` };
     return { text: isCause ? `${text}  <-\u00a0cause` : text, place, caller };
   });
-  const numbers = alignRight(steps.map(({ event }) => `#${event}`));
+  // A run that was stopped cannot be repeated to find the numbers of its events.
+  const numbers = alignRight(steps.map(({ event }) => (event > 0 ? `#${event}` : "")));
   const times = alignRight(steps.map(({ atMs }) => formatSeconds(atMs)));
   const margins = steps.map((_, i) => `${numbers[i]} ${times[i]}${gap}`);
   const blank = " ".repeat(margins[0]?.length ?? 0);

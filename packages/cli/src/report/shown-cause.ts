@@ -6,6 +6,8 @@ import { basename, isAbsolute, resolve } from "node:path";
 import type { ShownEvent } from "@raft-stress/harness";
 import type { RunFailure, Site } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
+import { programCommand } from "../options/invocation.ts";
+import { shellWord } from "../options/shell.ts";
 import type { Investigations } from "../reduce/reduction.ts";
 import { mergeCauseCounts } from "../results/cause-count.ts";
 import { type Cause, type FailedRun, failedRun } from "../results/tally.ts";
@@ -30,6 +32,8 @@ export interface ShownCause {
   readonly subtests: readonly (readonly [string, number])[];
   /** The command that continues an unfinished search, if continuing is worthwhile. */
   readonly resume: string | undefined;
+  /** The command that shows more of the run, if it has a timeline. */
+  readonly next: string | undefined;
 }
 
 interface Context {
@@ -70,8 +74,25 @@ export function shownCause(cause: Cause, { explained, packageDirectory }: Contex
     sites: sites.filter(({ place, source }) => source || !headline.startsWith(`${place}:`)),
     subtests: subtests.length > 1 ? subtests : [],
     resume: needsSearch(cause, failure) ? failure.proof?.goOn : undefined,
+    next: nextCommand(run, failure, steps),
   };
 }
+
+function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly ShownEvent[]) {
+  const { log, external, outcome, length } = run;
+  if (log === undefined || external || outcome === "nondeterministic" || length === 0) return;
+  const numbered = steps.filter(({ event }) => event > 0);
+  const step = numbered.find(({ isCause }) => isCause) ?? numbered.at(-1);
+  // A run that was stopped cannot be repeated, and plain Go tests have neither events nor plans.
+  const event =
+    step?.event ?? (outcome !== "timeout" && (failure.event ?? (failure.plan && "end")));
+  if (!event) return;
+  const group = step?.group ? `${step.group}/S` : "";
+  const servers = step?.server === undefined ? "" : ` --servers ${group}${step.server}`;
+  return `${logsCommand(log)} --around ${event}${servers}`;
+}
+
+export const logsCommand = (log: string): string => `${programCommand()} logs ${shellWord(log)}`;
 
 /**
  * Slow lines make a rare failure frequent. They are not needed if most runs fail anyway, or if the

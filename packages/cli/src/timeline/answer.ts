@@ -19,7 +19,7 @@ import { entryJson, entryLines } from "./entry-lines.ts";
 import { matchingRows, stateTable } from "./state-table.ts";
 
 export interface Question extends Query {
-  /** The event after which to show the servers' fields. */
+  /** The event after which to show the servers' fields. Infinity is that of the failure. */
   readonly state?: number | undefined;
 }
 
@@ -30,9 +30,11 @@ export interface Format {
 }
 
 /** Returns the lines of the answer. Throws UserError if there is none. */
-export function answer(timeline: Timeline, question: Question, format: Format): readonly string[] {
-  const { state, around, servers, grep } = question;
+export function answer(timeline: Timeline, given: Question, format: Format): readonly string[] {
   const last = timeline.cutAt ?? timeline.entries.at(-1)?.event ?? 0;
+  const end = timeline.entries.findLast(({ topic }) => topic === "FAIL")?.event ?? last;
+  const [state, around] = [given.state, given.around].map((it) => (it === Infinity ? end : it));
+  const [question, { servers, grep }] = [{ ...given, state, around }, given];
   if ((state ?? around ?? 0) > last)
     throw new UserError(`logs: the last recorded event is ${last}, got ${state ?? around}`);
   if (servers?.some((choice) => !timeline.entries.some((entry) => isChosen([choice], entry)))) {
@@ -56,11 +58,14 @@ export function answer(timeline: Timeline, question: Question, format: Format): 
 
 /** Returns what limits the answer to a question. */
 export function caveats(
-  { fieldsNote, isThinned, cutAt, entries }: Timeline,
+  { fieldsNote, isThinned, cutAt, entries, isEdited }: Timeline,
   question: Question,
 ): readonly string[] {
   const isAboutAll = Object.values(question).every((condition) => condition === undefined);
   return [
+    isEdited &&
+      "the code has changed since the log was written: the events are the same, but lines and " +
+        "values are those of the current code",
     (question.field ?? question.state) !== undefined && fieldsNote,
     isThinned &&
       isAboutAll &&

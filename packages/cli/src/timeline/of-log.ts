@@ -50,9 +50,12 @@ export async function timelineOfLog(
   return timeline;
 }
 
-function requireSameRun(...compared: Parameters<typeof compareWithLog>): void {
+/** Throws UserError for another run. Returns whether the same run came from other code. */
+function compare(...compared: Parameters<typeof compareWithLog>): boolean {
   const { isSameRun, sentence } = compareWithLog(...compared);
-  if (isSameRun) return;
+  const [header, , origin] = compared;
+  if (isSameRun)
+    return !!header.sourceHash && header.sourceHash !== (origin.sourceHash ?? origin.codeHash);
   throw new UserError(
     "logs: no answer, because the replay differs from the run in the log. " +
       `${sentence}\nRestore the code that wrote the log, or run the ` +
@@ -76,9 +79,12 @@ async function scriptSubject(header: LogHeader, opened: OpenRequest): Promise<Su
         query,
         signal,
       );
-      requireSameRun(header, result, { raft: header.raft, codeHash: codeHash(setup) });
+      const isEdited = compare(header, result, { raft: header.raft, codeHash: codeHash(setup) });
       const code = `${setup.raft?.code}${setup.kv?.code}`;
-      return { timeline, variables: code.match(/(?<=\benv(?:\??\.|\["))[A-Z_]\w*/g) ?? [] };
+      return {
+        timeline: { ...timeline, isEdited },
+        variables: code.match(/(?<=\benv(?:\??\.|\["))[A-Z_]\w*/g) ?? [],
+      };
     },
   };
 }
@@ -116,7 +122,7 @@ function goSubject(header: LogHeader, opened: OpenRequest): Subject {
           realMs: 0,
         };
         const counts = { traceHash: run.traceHash ?? "", events: run.events ?? run.wakeUps ?? 0 };
-        requireSameRun(
+        const isEdited = compare(
           header,
           { ...result, ...counts },
           { raft: undefined, ...suite.goRuns.tests },
@@ -127,7 +133,7 @@ function goSubject(header: LogHeader, opened: OpenRequest): Subject {
             `logs: ${header.test} has no servers to show, which only labs and RaftStressCluster ` +
               "have; the log itself has its output",
           );
-        return { timeline, variables: run.readVariables ?? [] };
+        return { timeline: { ...timeline, isEdited }, variables: run.readVariables ?? [] };
       } finally {
         await suite.close();
       }

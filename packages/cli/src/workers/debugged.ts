@@ -1,9 +1,14 @@
 // The main module of a process in which one run waits for a debugger or is recorded. The run is in
 // the main thread, because `node inspect` cannot debug worker threads.
 import { type Debugger, open, Session, url, waitForDebugger } from "node:inspector";
-import type { IterationResult, Job, RecorderSetup, RunSettings } from "@raft-stress/harness";
+import {
+  type IterationResult,
+  type Job,
+  type RecorderSetup,
+  type RunSettings,
+  TimelineRecorder,
+} from "@raft-stress/harness";
 import type { Timeline } from "@raft-stress/harness/timeline";
-import { loadEngine } from "../bundles.ts";
 import { checkService, isNotLoaded, loadSubject } from "./subject.ts";
 import { bundlesOf, type WorkerSetup } from "./task.ts";
 
@@ -54,7 +59,7 @@ async function debug(setup: WorkerSetup, job: Job, event: number | undefined): P
 }
 
 async function record(setup: WorkerSetup, job: Job, given: NonNullable<DebugRequest["recorder"]>) {
-  const recorder = new (loadEngine().TimelineRecorder)(given);
+  const recorder = new TimelineRecorder(given);
   Reflect.defineProperty(globalThis, given.name, { value: recorder });
   const subject = await loadSubject(setup);
   checkService([job.test], subject);
@@ -63,6 +68,7 @@ async function record(setup: WorkerSetup, job: Job, given: NonNullable<DebugRequ
     record: true,
     confirmFailures: false,
     checkDeterminism: false,
+    beforePass: (simulation) => recorder.beforePass(simulation),
     beforeEvent: (...event) => recorder.beforeEvent(...event),
   });
   send({ type: "ended", result, timeline: recorder.finish(result.failure?.reason) });

@@ -90,3 +90,22 @@ export function planLines(
     .map((line, index) => `${timeOf(index).padStart(timeOf(last).length)}  ${shorten(line, index)}`)
     .filter((_, index) => isShown(index));
 }
+
+/** The steps that only wait, check, heal or make clients work. */
+const routine =
+  /^(?:wait|(?:work)?load|quiet|progress|successor|submit\w*|agree|heal|calm|start|resume)$/;
+
+/** Returns the indices of the `planLines` whose steps may have caused a failure. */
+export function faultLines(
+  language: Language,
+  plan: string,
+  executed: readonly ExecutedStep[],
+): readonly number[] {
+  const last = executed.at(-1)?.position;
+  return parseSteps(language, plan)
+    .filter(([verb], index) => last === undefined || (index <= last && verb !== "wait"))
+    .flatMap(([verb], line) => {
+      const { part } = language.definitions[verb]!;
+      return routine.test(verb) || part === "request" || part === "episode" ? [] : line;
+    });
+}

@@ -1,5 +1,5 @@
 import type { Verdict } from "@raft-stress/harness/failure";
-import { planLines } from "./describe.ts";
+import { faultLines, planLines } from "./describe.ts";
 import type { PlanRun } from "./executed.ts";
 import type { Language } from "./language.ts";
 import { parseSteps } from "./text.ts";
@@ -33,6 +33,7 @@ export function withPlan(
       plan: run.check
         ? [...lines, `${(run.check.atMs / 1000).toFixed(3)} s  ${run.check.text}`]
         : lines,
+      planFaults: faultLines(language, plan, run.steps),
       ...(notes.length > 0 && { notes }),
     },
   };

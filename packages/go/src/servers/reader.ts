@@ -143,6 +143,7 @@ export function serversReader(
           whyIncomplete: libraryRun.whyIncomplete,
         },
         checkCounts: libraryRun?.checkCounts ?? [],
+        events: timeline.driverEvents + (libraryRun?.events ?? 0),
         fault: libraryRun?.internalError,
         entries: timeline.finish(found.failure) ?? [],
       };

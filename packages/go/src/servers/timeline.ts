@@ -21,6 +21,7 @@ export interface DriverRun {
 
 export class Timeline {
   readonly recording: Recording | undefined;
+  readonly driverEvents: number;
   readonly #run: DriverRun;
   /** The driver's entries that are not yet in the sequence, the earliest last. */
   readonly #pending: Entry[];
@@ -32,6 +33,7 @@ export class Timeline {
     this.#pending = entriesOf(run)
       .sort((a, b) => a.atMs - b.atMs)
       .reverse();
+    this.driverEvents = this.#pending.filter(({ topic }) => topic !== "LOGS").length;
   }
 
   /** Adds an event of a Raft library, after all that came before it. Returns its number. */
@@ -64,7 +66,8 @@ export class Timeline {
   #advanceTo(nowMs: number): void {
     while (this.#pending.length > 0 && this.#pending.at(-1)!.atMs <= nowMs) {
       const { atMs, topic, server, text, detail } = this.#pending.pop()!;
-      this.#events++;
+      // Output is no event, so that a new print statement changes no number.
+      if (topic !== "LOGS") this.#events++;
       this.recording?.begin(this.#events, atMs);
       this.recording?.trace.line(topic, server, topic === "LOGS" ? shownLine(text) : text, detail);
     }

@@ -39,5 +39,22 @@ export function anyCause(printed: string, isLog?: IsLog): NewFailure | undefined
     const found = parse(output, isLog);
     if (found) return found;
   }
-  return lastError(output);
+  return messageBeforeStacks(output) ?? lastError(output);
+}
+
+/** Matches the heading of a goroutine, or a call with its position. */
+const stackPart = /^(?:goroutine \d+ [^\n]*|[^\n]*\n\t[^\n]+\.(?:go|s):\d+[^\n]*)$/gm;
+const endsWithStack = /\.(?:go|s):\d+(?: \+0x[\da-f]+)?(?:\s*\n(?:exit status \d+|FAIL.*))*\s*$/;
+
+/** A lock checker, for example, prints its message and some stacks, and then calls os.Exit. */
+function messageBeforeStacks(output: string): NewFailure | undefined {
+  const frame = lastError(output);
+  if (!frame || !endsWithStack.test(output.slice(-1000))) return undefined;
+  const rest = output.replace(stackPart, "");
+  if (rest === output) return undefined;
+  // go-deadlock follows its message with a heading for each stack.
+  const found = lastError(rest.match(/^.*\bDEADLOCK\b.*$/gm)?.at(-1) ?? rest);
+  return found && found.cause !== frame.cause
+    ? { ...found, formerly: [{ cause: frame.cause, id: frame.id }] }
+    : undefined;
 }

@@ -219,7 +219,8 @@ export function explanationLines({ sentence, facts, steps }: Explanation): reado
     ...facts.map((fact) => `  ${fact}`),
     ...steps.map(({ event, atMs, text, place, caller, isCause }) => {
       const where = place === undefined ? "" : `  ${place}${caller ? `, from ${caller}` : ""}`;
-      return `  #${event}  ${seconds(atMs)}  ${text}${where}${isCause ? "  <- cause" : ""}`;
+      const number = event > 0 ? `#${event}  ` : "";
+      return `  ${number}${seconds(atMs)}  ${text}${where}${isCause ? "  <- cause" : ""}`;
     }),
   ];
 }

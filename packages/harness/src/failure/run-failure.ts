@@ -116,6 +116,8 @@ export interface RunFailure {
    * How many lines of `plan` come before the first sign of the failure; defaults to all of them.
    */
   readonly planLinesBefore?: number;
+  /** The indices of the lines of `plan` that inject a fault or otherwise change the cluster. */
+  readonly planFaults?: readonly number[];
   readonly proof?: Proof;
   /** If a service rejected an ApplyMsg: where its Raft sent the message, and after which event. */
   readonly delivery?: {

@@ -26,10 +26,24 @@ export class ObjectReader {
   /** All objects that have been part of a snapshot. */
   readonly seen = new WeakSet<object>();
   readonly #ancestors: object[] = [];
+  /** The objects that are within a long list, such as the entries of a log. */
+  readonly #listed = new WeakSet<object>();
+  #longAncestors = 0;
+  #written: object | undefined;
+
+  /** Like `read`, but skips the long lists that a write to one object cannot have changed. */
+  readAfterWrite(written: object | undefined, source: object, old: Snapshot | undefined): Snapshot {
+    this.#written = this.#listed.has(written!) ? undefined : written;
+    const snapshot = this.read(source, old);
+    this.#written = undefined;
+    return snapshot;
+  }
 
   read(source: unknown, old?: Snapshot): Snapshot {
     const isSame = old !== undefined && Object.is(old.source, source);
     if (isSame && old.parts === undefined) return old;
+    if (isSame && this.#written && this.#written !== source && isLong(old.keys, old.parts!))
+      return old;
     if (typeof source !== "object" || source === null) return { source, value: leafOf(source) };
     if (!isSame) {
       if (this.#ancestors.length > 0 && this.roots.has(source)) return { source, value: undefined };
@@ -40,6 +54,9 @@ export class ObjectReader {
     const [keys, sources] = this.#contentOf(source);
     let isEqual = isSame && old.parts!.length === sources.length;
     const parts: Snapshot[] = [];
+    const long = Number(isLong(keys, sources));
+    if (this.#longAncestors > 0) this.#listed.add(source);
+    this.#longAncestors += long;
     this.#ancestors.push(source);
     for (let i = 0; i < sources.length; i++) {
       parts.push(this.read(sources[i], old?.parts?.[i]));
@@ -49,6 +66,7 @@ export class ObjectReader {
       ? old!
       : { source, keys, parts, value: this.#join(source, keys, parts) };
     this.#ancestors.pop();
+    this.#longAncestors -= long;
     return snapshot;
   }
 
@@ -60,7 +78,7 @@ export class ObjectReader {
     if (this.#ancestors.length >= maxDepth) return unread("deeply nested object");
     const prototype = Object.getPrototypeOf(source);
     if (this.accessors.has(prototype) || isList(source) || types.isMap(source)) return undefined;
-    if ("persister" in source && "setTimeout" in source) return unread("RaftEnv");
+    if ("clock" in source && "random" in source && "log" in source) return unread("env");
     const isPlain = prototype === null || Object.getPrototypeOf(prototype) === null;
     return isPlain ? undefined : unread(prototype.constructor?.name || "object");
   }
@@ -103,9 +121,12 @@ export class ObjectReader {
       const position = Object(key) === key ? `${i}: ` : "";
       return [[`[${position}${formatValue(shown(this.read(key)))}]`, shown(parts[i]!)]];
     });
-    return Object.fromEntries(pairs);
+    const hasOnlyFunctions = pairs.length === 0 && keys.length > 0 && this.#ancestors.length > 1;
+    return hasOnlyFunctions ? unread("functions") : Object.fromEntries(pairs);
   }
 }
+
+const isLong = (keys: unknown, parts: readonly unknown[]) => parts.length > (keys ? 100 : 16);
 
 const isList = (source: object): source is Iterable<unknown> =>
   Array.isArray(source) || types.isSet(source) || types.isTypedArray(source);

@@ -1,7 +1,6 @@
 // Records the timeline of a TypeScript run. The user's code has been instrumented to call
 // `declare`, `created`, `scope`, `on`, `at` and `wrote`; see cli/src/timeline/instrument.ts.
 import { callSites } from "../explain/statements.ts";
-import { currentHost, currentSimulation } from "../sim/current-run.ts";
 import type { Host } from "../sim/sandbox.ts";
 import type { Simulation } from "../sim/simulation.ts";
 import {
@@ -70,17 +69,16 @@ export class TimelineRecorder {
 
   beforeEvent(event: number, timeUs: number, owner: number): void {
     this.#endEvent();
-    const simulation = currentSimulation()!;
-    if (simulation !== this.#simulation) this.#beginRun(simulation);
     this.#now = { event, atMs: timeUs / 1000 };
-    const incarnation = this.#incarnations.get(simulation.hosts[owner]!);
+    const incarnation = this.#incarnations.get(this.#simulation!.hosts[owner]!);
     if (incarnation !== undefined) this.#active.add(incarnation);
   }
 
-  #beginRun(simulation: Simulation): void {
+  beforePass(simulation: Simulation): void {
+    this.#active.clear();
+    this.#now = { event: 0, atMs: 0 };
     this.#simulation = simulation;
     this.#builder = new TimelineBuilder(this.#setup.query);
-    for (const entry of simulation.trace.entries) this.#builder.add(entry);
     simulation.trace.listen((entry) => this.#builder.add({ ...entry, stack: this.#stack() }));
   }
 
@@ -118,7 +116,7 @@ export class TimelineRecorder {
       : owner === incarnation.instances[0]?.object;
     if (!isState) return result;
     const { target: written, isAssignment } = this.#setup.sites[site]!;
-    const readings = this.#read(incarnation);
+    const readings = this.#read(incarnation, owner);
     const isSimple = isAssignment && Object(result) !== result;
     if (readings.length === 0 && !isSimple) return result;
     const show = (value: unknown) => formatValue(this.#reader.read(value).value ?? null);
@@ -130,9 +128,9 @@ export class TimelineRecorder {
   }
 
   #current(): Incarnation | undefined {
-    const host = currentHost();
+    const host = this.#simulation?.hosts[this.#simulation.currentServer];
     // To check a disk, the invariants start a second Raft on it.
-    if (!host?.incarnation.alive || this.#simulation?.isReadingDisk !== false) return undefined;
+    if (!host?.incarnation.alive || this.#simulation!.isReadingDisk) return undefined;
     let incarnation = this.#incarnations.get(host);
     if (incarnation === undefined) {
       incarnation = { server: host.incarnation.server, instances: [], closures: [] };
@@ -170,10 +168,10 @@ export class TimelineRecorder {
     }
   }
 
-  #read({ roots = [] }: Incarnation): readonly Reading[] {
+  #read({ roots = [] }: Incarnation, written?: object): readonly Reading[] {
     return roots.flatMap((root) => {
       const old = root.snapshot;
-      root.snapshot = this.#reader.read(root.object, old);
+      root.snapshot = this.#reader.readAfterWrite(written, root.object, old);
       if (root.snapshot === old) return [];
       if (old !== undefined) this.#changed.add(root.name);
       return { name: root.name, old: old?.value, value: root.snapshot.value! };

@@ -27,6 +27,8 @@ export interface Timeline {
   readonly hasGroups: boolean;
   /** Says which fields could not be observed. */
   readonly fieldsNote?: string | undefined;
+  /** Whether the code has changed since the run's log was written. */
+  readonly isEdited?: boolean | undefined;
   /** Whether the run was too long to keep more than the entries that one query needs. */
   readonly isThinned?: boolean | undefined;
   /** The last complete event, if the run was too long even for that. */

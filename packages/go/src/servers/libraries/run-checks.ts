@@ -18,6 +18,7 @@ export interface LibraryRun {
    * so those who accept it would otherwise lose the checks of many runs.
    */
   readonly tornVote?: RunFailure | undefined;
+  readonly events?: number;
   readonly checkCounts?: readonly number[];
   readonly counts?: ReportTranslation["counts"];
   /** The servers whose stores have lost confirmed data; undefined if that cannot be seen. */
@@ -85,6 +86,7 @@ class CheckPass {
         ? storeFaults.map(({ report }) => report.server)
         : undefined,
       startedMs,
+      events: events.length,
       hasSeenLearner: this.translation.hasSeenLearner,
       ...(events.length > 0 && { checkCounts: this.#checks.checkCounts(), counts }),
       whyIncomplete: whyIncomplete ?? (isFull ? "a run has too many events" : undefined),

@@ -70,11 +70,21 @@ function describeWrongAcceptance(history: TraceHistory, call: TracedCall): strin
     return undefined;
   const before = history.stateBefore(to, arrival!.event) ?? after;
   const mismatch = mismatchOf(history, call, before);
-  if (mismatch !== undefined) return `accepted S${from}'s AppendEntries ${mismatch}`;
+  // A request may wait behind others, so it was handled in any of the states up to its reply.
+  const meanwhile =
+    arrival!.event === answer!.event
+      ? []
+      : history
+          .changesOf(to)
+          .filter(({ entry }) => arrival!.event < entry.event && entry.event <= answer!.event)
+          .flatMap((change) => [change.before, change.after]);
+  if (mismatch !== undefined && meanwhile.every((log) => mismatchOf(history, call, log)))
+    return `accepted S${from}'s AppendEntries ${mismatch}`;
   const last = Math.min(history.lastIndexOf(call)!, numberOf(answer, "matchIndex") ?? Infinity);
   for (let index = Math.max(previous + 1, after.firstIndex); index <= last; index++) {
     const [wanted, storedTerm] = [history.termSent(call, index), termIn(after, index)];
     if (wanted === undefined || storedTerm === wanted) continue;
+    if (meanwhile.some((log) => termIn(log, index) === wanted)) continue;
     const accepted = `accepted S${from}'s AppendEntries${contentsText(history, call)}`;
     if (storedTerm === undefined)
       return `${accepted}, but its log then ended at index ${after.lastIndex}`;

@@ -66,7 +66,11 @@ export function stuckGoroutines(
     const atMs = endMs - each.waitedMs;
     const { server } = each;
     return {
-      event: run.records.findLast((record) => record.atMs <= atMs + 1)?.event ?? 0,
+      event:
+        (
+          run.ofServer(server ?? null).findLast((record) => record.goroutine === each.id) ??
+          run.records.findLast((record) => record.atMs <= atMs + 1)
+        )?.event ?? 0,
       atMs,
       text: `${server ? run.name(server) : "a goroutine"} ${text}`,
       ...(server && { server: server[2], ...(run.hasGroups && { group: server[1] }) }),

@@ -1,0 +1,15 @@
+import { execa } from "execa";
+
+/** Shows a text in `$PAGER` or less. Returns false if there is no terminal or no pager. */
+export async function showInPager(input: string): Promise<boolean> {
+  const { PAGER, LESS = "FRX" } = process.env;
+  if (!process.stdout.isTTY || PAGER === "") return false;
+  // The pager handles Ctrl-C itself.
+  process.on("SIGINT", () => {});
+  const options = { input, stdout: "inherit", env: { LESS }, reject: false } as const;
+  const { exitCode } = await execa(PAGER ?? "less", PAGER ? [] : ["-R"], {
+    ...options,
+    shell: PAGER !== undefined,
+  });
+  return exitCode === 0;
+}
