@@ -1,4 +1,5 @@
-import type { Explanation, TraceEntry } from "@raft-stress/harness";
+import type { Explanation } from "@raft-stress/harness";
+import type { Excerpt } from "@raft-stress/harness/timeline";
 
 /** The data of a report. It is written into the page as JSON. */
 export interface ReportData {
@@ -78,18 +79,24 @@ export interface CauseReport {
   readonly commands: readonly { readonly label: string; readonly line: string }[];
   /** Recorded runs. The first one is shown when the cause is opened, and has the key events. */
   readonly runs: readonly RunData[];
+  /** Why there is no diagram, if the run had servers. */
+  readonly whyNoRun?: string;
+  /** `raft-stress logs LOG` for the first run. */
+  readonly logsCommand?: string;
   /** The test's output, if no run has recorded events. */
   readonly output?: string;
 }
 
 /** A recorded run. */
-export interface RunData {
+export interface RunData extends Partial<Excerpt> {
   /** The title of the run, such as `failing run`. */
   readonly label: string;
   readonly test: string;
   readonly seed: string;
   readonly servers: number;
-  readonly entries: readonly TraceEntry[];
+  readonly entries: Excerpt["entries"];
+  /** The files that `stacks` name. */
+  readonly sources?: Readonly<Record<string, string>>;
   /**
    * For selected events, the failure rate of runs that are identical to this one up to that event.
    */

@@ -10,11 +10,11 @@ import { execa } from "execa";
 import type { RunResult } from "../results/run-result.ts";
 import { openRequest } from "../session/open-session.ts";
 import { openGo } from "../suites/go/go-suite.ts";
+import { type Repeat, recording, repeater, timelineOf } from "../suites/go/record-timeline.ts";
 import type { SessionRequest } from "../suites/request.ts";
 import type { Suite } from "../suites/suite.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { untilInterrupted } from "../terminal/interrupt.ts";
-import { type Repeat, recording, repeater, timelineOf } from "../timeline/record-go.ts";
 import { type DebugOptions, parseBreakAt, sourceLines } from "./break-at.ts";
 import { Delve, type DelveFrame } from "./delve.ts";
 

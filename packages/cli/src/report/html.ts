@@ -1,20 +1,20 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ReportData, RunData } from "@raft-stress/report";
+import type { ReportData } from "@raft-stress/report";
 import type { TestRates } from "../history/rates.ts";
 import { ownVersion } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
 import { qualificationsOf } from "../qualifications/list.ts";
-import type { Investigation, Investigations } from "../reduce/reduction.ts";
+import type { Investigations } from "../reduce/reduction.ts";
 import { endOfLog } from "../results/log-end.ts";
 import { writeOrRemove } from "../results/log-store.ts";
 import { qualificationKinds } from "../results/qualification.ts";
-import type { RunResult } from "../results/run-result.ts";
 import { type Cause, causesOf, rowsOf, type Tally } from "../results/tally.ts";
 import type { Session } from "../suites/request.ts";
 import { markUnwritten } from "../terminal/output.ts";
 import { notesOf, otherRunTexts, sameFailureTexts } from "./cause-block.ts";
-import { shownCause } from "./shown-cause.ts";
+import { pageRuns } from "./page-runs.ts";
+import { logsCommand, shownCause } from "./shown-cause.ts";
 
 export interface ReportParts {
   readonly session: Session;
@@ -57,14 +57,17 @@ export function reportData(parts: ReportParts): ReportData {
   };
 }
 
+const whyNoRun =
+  "There is no diagram, because this run was not recorded: it ran into a time limit, the command " +
+  "had no time left, or other causes were more frequent.";
+
 function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][number] {
   const investigation = parts.investigations.get(cause.key);
   const shown = shownCause(cause, { explained: parts.investigations });
   const { failure, run, headline, sentences, steps, place } = shown;
   const { proof, plan, excerpt, timeline, property } = failure;
   const { job, log: path, sources = {} } = run;
-  // A run without events has no diagram.
-  const runs = (investigation ? runsOf(investigation) : []).filter((it) => it.entries.length);
+  const runs = investigation ? pageRuns(investigation, parts.investigations.size) : [];
   const output = runs.length === 0 && path !== undefined && endOfLog(path);
   const log = path === undefined ? [] : [{ label: "log", line: path }];
   // A headline such as "a server stays behind" comes first, because the sentences only add details
@@ -110,33 +113,12 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
     commands: [
       { label: "replay", line: proof?.command ?? parts.replayCommand(job.test, job.seed) },
       ...(shown.resume ? [{ label: "resume", line: shown.resume }] : []),
+      ...(shown.next ? [{ label: "next", line: shown.next }] : []),
       ...log,
     ],
     runs,
+    ...(path && { logsCommand: logsCommand(path) }),
+    ...(runs.length === 0 && (plan || steps.length > 0) && { whyNoRun }),
     ...(output && { output }),
   };
-}
-
-/** The shortest run comes first, because the key events refer to it. */
-function runsOf({ failing, passing, failureRates }: Investigation): readonly RunData[] {
-  const [shortest, original] = failing;
-  // A run that ends its process cannot be recorded.
-  if (shortest === undefined) return [];
-  return [
-    ...(original === undefined
-      ? [runData("failing run", shortest, failureRates)]
-      : [
-          runData("shortest failing run", shortest),
-          runData("original failing run", original, failureRates),
-        ]),
-    ...(passing === undefined ? [] : [runData("most similar passing run", passing)]),
-  ];
-}
-
-function runData(
-  label: string,
-  { job, servers = 0, entries = [] }: RunResult,
-  failureRates: Investigation["failureRates"] = [],
-): RunData {
-  return { label, test: job.test, seed: job.seed, servers, entries, failureRates };
 }

@@ -7,6 +7,7 @@ import {
   type Reduction,
   type Refine,
 } from "../reduce/reduction.ts";
+import { withTimeline } from "../report/page-runs.ts";
 import { startSearchProgress } from "../report/search-progress.ts";
 import { headlineOf } from "../report/shown-cause.ts";
 import {
@@ -23,6 +24,8 @@ import { pluralise } from "../terminal/text.ts";
 
 /** A cause that is not explained in full is shrunk only if --for leaves at least this much time. */
 const minOtherShareMs = 5000;
+/** The real time for recording the fields that report.html shows. */
+const timelinesMs = { usual: 120_000, withFor: 10_000 };
 
 /**
  * Shrinks the failures of the causes that are explained in full and, if --for leaves time, the
@@ -76,6 +79,20 @@ export async function explain(
     const better = await refine(shareOf(postponed.length - i));
     if (better !== undefined) keep(cause, better);
   }
+  if (!options.report) return found;
+  const limit = AbortSignal.timeout(
+    options.for === undefined ? timelinesMs.usual : timelinesMs.withFor,
+  );
+  for (const [key, investigation] of found)
+    found.set(
+      key,
+      await withTimeline(
+        investigation,
+        backend,
+        found.size,
+        AbortSignal.any([cancelSignal, limit]),
+      ),
+    );
   return found;
 }
 

@@ -1,5 +1,6 @@
 import type { CodeBlock, CompiledTests, GoRunner } from "@raft-stress/go";
 import type { Job } from "@raft-stress/harness";
+import type { Timeline } from "@raft-stress/harness/timeline";
 import type { KnownCauses } from "../accepted/known-causes.ts";
 import type { UnreachedCode } from "../code-coverage/coverage.ts";
 import type { RunOrder } from "../jobs/order.ts";
@@ -52,6 +53,11 @@ export interface Backend {
   readonly executor: Executor;
   /** Shrinks a failure, and records the run to show. Absent if runs are not reproducible. */
   reduce?(request: ReduceRequest): Promise<Reduction>;
+  /** Repeats a run with the user's fields and source lines. Absent if those cannot be observed. */
+  recordTimeline?(
+    run: RunResult,
+    signal: AbortSignal,
+  ): Promise<{ timeline?: Timeline | undefined; traceHash?: string }>;
   /** The lines in the header of a log that identify the tested code. */
   readonly origin: LogOrigin;
   /**

@@ -8,11 +8,11 @@ import type { LogHeader } from "../results/log-file.ts";
 import { codeHash } from "../suites/built-in/built-in-suite.ts";
 import { bundle, implementationFiles } from "../suites/built-in/implementation.ts";
 import { openGo, sourcesOfModule } from "../suites/go/go-suite.ts";
+import { recording, repeater, timelineOf } from "../suites/go/record-timeline.ts";
 import type { OpenRequest } from "../suites/request.ts";
 import { errorReason, UserError } from "../terminal/exit-codes.ts";
 import { hashesOf } from "../tested-code/sources.ts";
 import { readCached, writeCached } from "./cache.ts";
-import { recording, repeater, timelineOf } from "./record-go.ts";
 
 interface Subject {
   /** Changes whenever the code does. */
@@ -72,7 +72,7 @@ async function scriptSubject(header: LogHeader, opened: OpenRequest): Promise<Su
   return {
     code: setup,
     async record(query, signal) {
-      const { recordScript } = await import("./record-script.ts");
+      const { recordScript } = await import("../suites/built-in/record-timeline.ts");
       const { result, timeline } = await recordScript(
         setup,
         { test, iteration, seed },

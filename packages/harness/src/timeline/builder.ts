@@ -35,7 +35,8 @@ export interface Reading {
 
 /** In characters of JSON. It takes about three times as many bytes of memory. */
 const defaultMaxSize = 150e6;
-const sizeOf = ({ text, changes }: TimelineEntry) => 150 + text.length * (changes ? 3 : 1);
+export const sizeOf = ({ text, changes, detail }: TimelineEntry): number =>
+  (detail ? 280 : 130) + text.length * (changes ? 3 : 1);
 const maxCallers = 2;
 
 export class TimelineBuilder {

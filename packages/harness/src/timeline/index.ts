@@ -1,4 +1,5 @@
 export * from "./builder.ts";
+export * from "./excerpt.ts";
 export * from "./queries.ts";
 export * from "./state.ts";
 export * from "./timeline.ts";

@@ -1,8 +1,10 @@
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import type { CodeRow } from "../data.ts";
 import type { Route } from "./location.ts";
 import type { PackedRun, PageCause } from "./run-model.ts";
 import { RunView } from "./run-view.tsx";
+
+type KeyEvent = PageCause["keyEvents"][number];
 
 interface CauseProps {
   readonly cause: PageCause;
@@ -14,43 +16,59 @@ interface CauseProps {
 export function CauseView({ cause, route, goTo }: CauseProps) {
   const run = cause.runs[route.run - 1] ?? cause.runs[0];
   const [other, setOther] = useState<PackedRun | undefined>(undefined);
+  const keyEvents = run === cause.runs[0] ? cause.keyEvents : [];
+  // Without a selected event, select the cause.
+  const [chosen, setChosen] = useState(
+    keyEvents.find(({ isCause }) => isCause) ?? keyEvents.at(-1),
+  );
+  const keyEvent = keyEvents.find((it) => it === chosen && it.event === (route.event ?? it.event));
+  const choose = (next: KeyEvent | undefined) => {
+    if (next === undefined) return;
+    setChosen(next);
+    goTo({ event: next.event, run: 1 });
+  };
+  useEffect(() => {
+    const onKey = ({ key, target, ctrlKey, metaKey }: KeyboardEvent) => {
+      if (target instanceof HTMLInputElement || ctrlKey || metaKey) return;
+      const offset = (it: KeyEvent, i: number) =>
+        keyEvent ? i - keyEvents.indexOf(keyEvent) : it.event - (route.event ?? 0);
+      if (key === "n") choose(keyEvents.find((it, i) => offset(it, i) > 0));
+      if (key === "p") choose(keyEvents.findLast((it, i) => offset(it, i) < 0));
+    };
+    addEventListener("keydown", onKey);
+    return () => removeEventListener("keydown", onKey);
+  });
   return (
-    <article>
+    <article class={run && "has-run"}>
       <h2>{cause.sentence}</h2>
-      {cause.source !== undefined && <p class="faint">{cause.source}</p>}
-      {cause.proof !== undefined && (
-        <section class="proof">
-          <p>{cause.proof.sentence}</p>
-          <CodeRows rows={cause.proof.rows} />
-          {cause.proof.withGoTest !== undefined && (
-            <p class="faint">with plain go test: {cause.proof.withGoTest}</p>
-          )}
-        </section>
-      )}
-      {cause.facts.map((fact) => (
-        <p key={fact}>{fact}</p>
-      ))}
-      {cause.timeline !== undefined && <pre>{cause.timeline.join("\n")}</pre>}
-      <p class="faint">
-        {cause.tests.map((row) => `${row.test}: ${row.failed} of ${row.total}`).join(" · ")}
-      </p>
-      <CodeRows rows={cause.sites ?? []} />
-      {cause.plan !== undefined && (
-        <figure class="plan">
-          <figcaption>plan</figcaption>
-          <pre>{cause.plan.join("\n")}</pre>
-        </figure>
-      )}
-      <KeyEvents cause={cause} selected={route.event} select={(event) => goTo({ event, run: 1 })} />
-      <Commands commands={cause.commands} />
-      {cause.output !== undefined && (
-        <figure class="plan">
-          <figcaption>output</figcaption>
-          <pre>{cause.output}</pre>
-        </figure>
-      )}
-      {run !== undefined && (
-        <>
+      <aside>
+        {cause.whyNoRun && <p class="partial">{cause.whyNoRun}</p>}
+        {cause.source !== undefined && <p class="faint">{cause.source}</p>}
+        {cause.proof !== undefined && (
+          <section class="proof">
+            <p>{cause.proof.sentence}</p>
+            <CodeRows rows={cause.proof.rows} />
+            {cause.proof.withGoTest !== undefined && (
+              <p class="faint">with plain go test: {cause.proof.withGoTest}</p>
+            )}
+          </section>
+        )}
+        {cause.facts.map((fact) => (
+          <p key={fact}>{fact}</p>
+        ))}
+        {cause.timeline !== undefined && <pre>{cause.timeline.join("\n")}</pre>}
+        <p class="faint">
+          {cause.tests.map((row) => `${row.test}: ${row.failed} of ${row.total}`).join(" · ")}
+        </p>
+        <CodeRows rows={cause.sites ?? []} />
+        {cause.plan !== undefined && (
+          <figure class="plan">
+            <figcaption>plan</figcaption>
+            <pre>{cause.plan.join("\n")}</pre>
+          </figure>
+        )}
+        <KeyEvents cause={cause} selected={keyEvent} select={choose} />
+        {cause.runs.length > 1 && (
           <div class="bar">
             {cause.runs.map((each, position) => (
               <button
@@ -62,34 +80,46 @@ export function CauseView({ cause, route, goTo }: CauseProps) {
                 {each.label}
               </button>
             ))}
-            {cause.runs.length > 1 && (
-              <label>
-                compare with{" "}
-                <select
-                  onChange={({ currentTarget }) =>
-                    setOther(cause.runs.find(({ label }) => label === currentTarget.value))
-                  }
-                >
-                  <option value="">no other run</option>
-                  {cause.runs
-                    .filter((each) => each !== run)
-                    .map(({ label }) => (
-                      <option key={label}>{label}</option>
-                    ))}
-                </select>
-              </label>
-            )}
+            <label>
+              compare with{" "}
+              <select
+                onChange={({ currentTarget }) =>
+                  setOther(cause.runs.find(({ label }) => label === currentTarget.value))
+                }
+              >
+                <option value="">no other run</option>
+                {cause.runs
+                  .filter((each) => each !== run)
+                  .map(({ label }) => (
+                    <option key={label}>{label}</option>
+                  ))}
+              </select>
+            </label>
           </div>
-          <RunView
-            key={route.run}
-            run={run}
-            otherRun={other === run ? undefined : other}
-            keyEvents={route.run === 1 ? cause.keyEvents : []}
-            startsWhole={cause.isAboutProgress === true}
-            event={route.event}
-            select={(event) => goTo({ event })}
-          />
-        </>
+        )}
+        <Commands commands={cause.commands} />
+        {cause.output !== undefined && (
+          <figure class="plan">
+            <figcaption>output</figcaption>
+            <pre>{cause.output}</pre>
+          </figure>
+        )}
+      </aside>
+      {run !== undefined && (
+        <RunView
+          key={route.run}
+          run={run}
+          otherRun={other === run ? undefined : other}
+          keyEvents={keyEvents}
+          keyEvent={keyEvent}
+          logsCommand={run === cause.runs[0] ? cause.logsCommand : undefined}
+          startsWhole={cause.isAboutProgress === true}
+          event={route.event ?? keyEvent?.event}
+          select={(event) => {
+            setChosen(undefined);
+            goTo({ event });
+          }}
+        />
       )}
     </article>
   );
@@ -112,25 +142,31 @@ function CodeRows({ rows }: { readonly rows: readonly CodeRow[] }) {
 
 interface KeyEventsProps {
   readonly cause: PageCause;
-  readonly selected: number | undefined;
-  select(event: number): void;
+  readonly selected: KeyEvent | undefined;
+  select(keyEvent: KeyEvent | undefined): void;
 }
 
 function KeyEvents({ cause, selected, select }: KeyEventsProps) {
   if (cause.keyEvents.length === 0) return null;
   return (
     <ol class="key-events">
-      {cause.keyEvents.map(({ event, atMs, text, place, caller, source, isCause }, position) => (
-        <li key={position} class={isCause ? "cause" : ""}>
-          <button type="button" aria-current={event === selected} onClick={() => select(event)}>
-            <span class="faint">{(atMs / 1000).toFixed(3)} s</span>
-            <span class="faint">#{event}</span>
-            <span>{text}</span>
-            {place !== undefined && <code>{caller ? `${place}, from ${caller}` : place}</code>}
-            {source !== undefined && <samp>{source}</samp>}
-          </button>
-        </li>
-      ))}
+      {cause.keyEvents.map(
+        ({ event, atMs, text, place, caller, source, isCause }, position, all) => (
+          <li key={position} class={isCause ? "cause" : ""}>
+            <button
+              type="button"
+              aria-current={all[position] === selected}
+              onClick={() => select(all[position])}
+            >
+              <span class="faint">{(atMs / 1000).toFixed(3)} s</span>
+              {event > 0 && <span class="faint">#{event}</span>}
+              <span>{text}</span>
+              {place !== undefined && <code>{caller ? `${place}, from ${caller}` : place}</code>}
+              {source !== undefined && <samp>{source}</samp>}
+            </button>
+          </li>
+        ),
+      )}
     </ol>
   );
 }

@@ -66,7 +66,7 @@ export function DiagramView({ failureRates, setView, choose, ...drawing }: Diagr
     <figure>
       <canvas
         ref={canvas}
-        style={{ height: `${Math.max(model.servers * 54, 160)}px` }}
+        style={{ height: `max(${22 + model.servers * 26}px, 22vh)` }}
         aria-label="Space-time diagram: a lane for each server, time from left to right"
         onPointerDown={(event) => {
           event.currentTarget.setPointerCapture(event.pointerId);

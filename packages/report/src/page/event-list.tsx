@@ -1,8 +1,8 @@
+import { nameOf } from "@raft-stress/harness/timeline";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { nameOf } from "./filter.tsx";
 import type { RunModel } from "./run-model.ts";
 
-const rowHeight = 22;
+const rowHeight = 20;
 /** Number of rows that are drawn above and below the visible ones. */
 const spareRows = 10;
 
@@ -18,11 +18,12 @@ interface ListProps {
 export function EventList({ entries, shown, selected, choose }: ListProps) {
   const box = useRef<HTMLDivElement>(null);
   const [top, setTop] = useState(0);
-  const height = box.current?.clientHeight ?? 400;
+  const height = box.current?.clientHeight ?? 800;
 
   useEffect(() => {
     const row = shown.indexOf(selected ?? -1);
     const list = box.current!;
+    const { clientHeight: height } = list;
     const y = row * rowHeight;
     if (row !== -1 && (y < list.scrollTop || y > list.scrollTop + height - 2 * rowHeight))
       list.scrollTop = y - height / 2;
@@ -42,12 +43,13 @@ export function EventList({ entries, shown, selected, choose }: ListProps) {
                 class="row"
                 key={position}
                 aria-current={position === selected}
+                tabIndex={position === selected ? 0 : -1}
                 title={entry.text}
                 onClick={() => choose(position)}
               >
                 <span class="faint">{(entry.atMs / 1000).toFixed(3)}</span>{" "}
-                <span class="faint">#{entry.event}</span> {nameOf(entry)} <b>{entry.topic}</b>{" "}
-                {entry.text}
+                <span class="faint">#{entry.event}</span> {nameOf({ hasGroups: false }, entry)}{" "}
+                <b>{entry.topic}</b> {entry.text}
               </button>
             );
           })}

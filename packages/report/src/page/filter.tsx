@@ -1,4 +1,4 @@
-import type { TraceEntry } from "@raft-stress/harness";
+import { select, type Timeline } from "@raft-stress/harness/timeline";
 import type { ComponentChildren } from "preact";
 import { messageKinds } from "./run-model.ts";
 
@@ -10,22 +10,17 @@ export interface Filter {
   readonly words: string;
 }
 
-export function isShown(entry: TraceEntry, { hidden, words }: Filter): boolean {
-  if (hidden.has(entry.server)) return false;
-  if (words === "") return true;
-  const text = `${entry.topic} ${nameOf(entry)} #${entry.event} ${entry.text}`.toLowerCase();
-  return words
-    .toLowerCase()
-    .split(/\s+/)
-    .every((word) => text.includes(word));
-}
-
-/** The id of a service's first client. It matches the value in the harness. */
-const firstClient = 128;
-
-export function nameOf({ server }: TraceEntry): string {
-  if (server < 0) return "test";
-  return server < firstClient ? `S${server}` : `C${server - firstClient}`;
+/** Returns the indices of the entries to list. Each word is a `--grep` or a `--field`. */
+export function shownPositions(timeline: Timeline, { hidden, words }: Filter): readonly number[] {
+  const matches = (words.match(/"[^"]+"|\S+/g) ?? []).map((word) => {
+    const [, field] = /^field:(.+)/.exec(word) ?? [];
+    return new Set(
+      select(timeline, field ? { field } : { grep: word.replace(/^"(.* .*)"$/, "$1") }),
+    );
+  });
+  return timeline.entries.flatMap((entry, position) =>
+    !hidden.has(entry.server) && matches.every((found) => found.has(entry)) ? position : [],
+  );
 }
 
 interface FilterProps {
@@ -47,7 +42,7 @@ export function FilterBar({ servers, filter, setFilter, children }: FilterProps)
     <div class="bar">
       <input
         type="search"
-        placeholder="search events"
+        placeholder="text, raft.go:12 or field:NAME"
         aria-label="search events"
         value={words}
         onInput={({ currentTarget }) => setFilter({ ...filter, words: currentTarget.value })}

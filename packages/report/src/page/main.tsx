@@ -22,24 +22,26 @@ function App() {
   const cause = data.causes[route.cause - 1] ?? data.causes[0];
   return (
     <>
-      <Header data={data} />
-      {data.causes.length > 1 && (
-        <nav aria-label="Causes">
-          {data.causes.map((each, position) => (
-            <CauseTab
-              key={position}
-              cause={each}
-              isOpen={each === cause}
-              open={() => goTo({ cause: position + 1, run: 1, event: undefined })}
-            />
-          ))}
-        </nav>
-      )}
-      {cause === undefined ? (
-        <p>No run failed.</p>
-      ) : (
-        <CauseView key={route.cause} cause={cause} route={route} goTo={goTo} />
-      )}
+      <div class="screen">
+        <Header data={data} />
+        {data.causes.length > 1 && (
+          <nav aria-label="Causes">
+            {data.causes.map((each, position) => (
+              <CauseTab
+                key={position}
+                cause={each}
+                isOpen={each === cause}
+                open={() => goTo({ cause: position + 1, run: 1, event: undefined })}
+              />
+            ))}
+          </nav>
+        )}
+        {cause === undefined ? (
+          <p>No run failed.</p>
+        ) : (
+          <CauseView key={route.cause} cause={cause} route={route} goTo={goTo} />
+        )}
+      </div>
       {data.history !== undefined && data.history.length > 0 && (
         <HistoryView tests={data.history} />
       )}
@@ -89,7 +91,12 @@ interface CauseTabProps {
 function CauseTab({ cause, isOpen, open }: CauseTabProps) {
   const failed = cause.tests.reduce((sum, row) => sum + row.failed, 0);
   return (
-    <button type="button" aria-current={isOpen} onClick={open}>
+    <button
+      type="button"
+      title={cause.title ?? cause.sentence}
+      aria-current={isOpen}
+      onClick={open}
+    >
       <strong>{failed} ×</strong> {cause.title ?? cause.sentence}
     </button>
   );

@@ -1,5 +1,6 @@
 import type { PacketDetail, StateDetail, TraceEntry } from "@raft-stress/harness";
 import { ImpliedTrace } from "@raft-stress/harness/implied";
+import type { Timeline } from "@raft-stress/harness/timeline";
 import type { CauseReport, ReportData, RunData } from "../data.ts";
 
 /** The state of a server, as far as it is known. */
@@ -8,8 +9,8 @@ export type ShownState = Partial<StateDetail>;
 /** Kinds of messages. Each has its own colour. */
 export const messageKinds = ["vote", "heartbeat", "entries", "snapshot", "other"] as const;
 
-export interface RunModel {
-  readonly entries: readonly TraceEntry[];
+/** One Raft group of a run, with its clients. */
+export interface RunModel extends Timeline {
   readonly servers: number;
   readonly endMs: number;
   /** Whether the states of the servers are inferred from their messages. */
@@ -65,15 +66,20 @@ export function readPage(): PageData {
   return JSON.parse(document.getElementById("report")!.textContent) as PageData;
 }
 
-export async function loadRun({ packed, servers }: PackedRun): Promise<RunModel> {
+export async function loadRun({ packed, ...run }: PackedRun): Promise<Timeline> {
   const bytes = Uint8Array.from(atob(packed), (character) => character.charCodeAt(0));
   const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"));
-  return modelOf(await new Response(stream).json(), servers);
+  return { stacks: [], hasGroups: false, ...run, entries: await new Response(stream).json() };
 }
 
-function modelOf(entries: readonly TraceEntry[], servers: number): RunModel {
+export function modelOf(timeline: Timeline, size: number, group?: string): RunModel {
+  const entries = timeline.entries.filter((entry) => (entry.group ?? group) === group);
+  const servers = timeline.hasGroups
+    ? 1 + entries.reduce((highest, { server }) => Math.max(highest, server), 0)
+    : size;
   const isImplied = !entries.some(({ detail }) => detail?.kind === "state");
   return {
+    ...timeline,
     entries,
     isImplied,
     servers,

@@ -1,10 +1,14 @@
+import { placesOf, stateAt, type Timeline } from "@raft-stress/harness/timeline";
+import type { ComponentChildren } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import type { CauseReport } from "../data.ts";
 import { DiagramView, Legend } from "./diagram-view.tsx";
 import { EventList } from "./event-list.tsx";
-import { type Filter, FilterBar, isShown } from "./filter.tsx";
-import { loadRun, type PackedRun, type RunModel } from "./run-model.ts";
+import { FieldTable } from "./field-table.tsx";
+import { type Filter, FilterBar, shownPositions } from "./filter.tsx";
+import { loadRun, modelOf, type PackedRun, type RunModel } from "./run-model.ts";
 import { ServerTable } from "./server-table.tsx";
+import { SourceView } from "./source-view.tsx";
 import { pan, type View, viewAround, wholeRun, zoom } from "./view.ts";
 
 interface RunProps {
@@ -16,43 +20,84 @@ interface RunProps {
   readonly startsWhole: boolean;
   /** Number of the selected event. */
   readonly event: number | undefined;
+  /** The key event that was chosen last, if it is the selected one. Several may share a number. */
+  readonly keyEvent: CauseReport["keyEvents"][number] | undefined;
+  /** The command that shows the rest of the run. */
+  readonly logsCommand: string | undefined;
   select(event: number): void;
 }
 
-function useModel(run: PackedRun | undefined): RunModel | undefined {
-  const [model, setModel] = useState<RunModel | undefined>(undefined);
+function useTimeline(run: PackedRun | undefined): Timeline | undefined {
+  const [timeline, setTimeline] = useState<Timeline | undefined>(undefined);
   useEffect(() => {
-    setModel(undefined);
-    if (run !== undefined) void loadRun(run).then(setModel);
+    setTimeline(undefined);
+    if (run !== undefined) void loadRun(run).then(setTimeline);
   }, [run]);
-  return model;
+  return timeline;
 }
 
 export function RunView(props: RunProps) {
-  const model = useModel(props.run);
-  const otherModel = useModel(props.otherRun);
-  return model === undefined ? (
-    <p class="faint">Unpacking the run ...</p>
-  ) : (
-    <LoadedRun {...props} model={model} otherModel={otherModel} />
+  const [timeline, other] = [useTimeline(props.run), useTimeline(props.otherRun)];
+  const entries = timeline?.entries ?? [];
+  const event =
+    props.event ??
+    (
+      entries.findLast(({ topic, detail }) => topic === "FAIL" || detail?.kind === "failure") ??
+      entries.at(-1)
+    )?.event;
+  const groups = useMemo(() => [...new Set(entries.flatMap((it) => it.group ?? []))], [timeline]);
+  // The diagram follows the selected event into its group, until another group is chosen.
+  const ownGroup = entries.find((entry) => entry.event === event && entry.group)?.group;
+  const [chosenGroup, setGroup] = useState<string | undefined>(undefined);
+  useEffect(() => setGroup(ownGroup ?? chosenGroup), [event, ownGroup]);
+  const group = chosenGroup ?? ownGroup ?? groups.at(-1);
+  const model = useMemo(
+    () => timeline && modelOf(timeline, props.run.servers, group),
+    [timeline, group],
+  );
+  const otherModel = useMemo(() => other && modelOf(other, props.otherRun!.servers), [other]);
+  if (model === undefined) return <p class="faint">Unpacking the run ...</p>;
+  return (
+    <LoadedRun {...props} event={event} model={model} otherModel={props.otherRun && otherModel}>
+      {groups.length > 1 && (
+        <select
+          aria-label="group"
+          value={group}
+          onChange={({ currentTarget }) => setGroup(currentTarget.value)}
+        >
+          {groups.map((name) => (
+            <option key={name} value={name}>
+              group {name}
+            </option>
+          ))}
+        </select>
+      )}
+    </LoadedRun>
   );
 }
 
 interface LoadedProps extends RunProps {
   readonly model: RunModel;
   readonly otherModel: RunModel | undefined;
+  readonly children: ComponentChildren;
+}
+
+/** Returns the entry of an event that is at a line, or else the last one up to that event. */
+function positionOf(model: RunModel, event: number, place: string | undefined): number {
+  const { entries } = model;
+  const atLine = entries.findLastIndex(
+    (it) => it.event === event && placesOf(model, it)[0] === (place ?? ""),
+  );
+  return atLine === -1 ? entries.findLastIndex((entry) => entry.event <= event) : atLine;
 }
 
 function LoadedRun({ run, otherRun, model, otherModel, keyEvents, select, ...props }: LoadedProps) {
   const { entries, endMs } = model;
-  const failedAt = useMemo(
-    () => entries.findIndex(({ detail }) => detail?.kind === "failure"),
+  const { event = 0, keyEvent, logsCommand } = props;
+  const failure = useMemo(
+    () => entries.find(({ detail }) => detail?.kind === "failure"),
     [entries],
   );
-  const failure = entries[failedAt];
-  // Without a selected event, select the cause.
-  const event =
-    props.event ?? (keyEvents.find(({ isCause }) => isCause) ?? keyEvents.at(-1) ?? failure)?.event;
   // Without key events, show the last second before the failure. Real servers have few key events,
   // so they always get that context.
   const failedMs = failure?.atMs ?? endMs;
@@ -63,15 +108,24 @@ function LoadedRun({ run, otherRun, model, otherModel, keyEvents, select, ...pro
     props.startsWhole ? wholeRun(endMs) : viewAround(keyTimesMs, endMs),
   );
   const [filter, setFilter] = useState<Filter>({ hidden: new Set(), words: "" });
-  const shown = useMemo(
-    () => [...entries.keys()].filter((position) => isShown(entries[position]!, filter)),
-    [entries, filter],
-  );
+  const shown = useMemo(() => shownPositions(model, filter), [model, filter]);
   /** The index of the chosen entry. It is needed because one event can have several entries. */
-  const [chosen, setChosen] = useState(failedAt);
-  const position =
-    entries[chosen]?.event === event ? chosen : entries.findIndex((entry) => entry.event === event);
+  const [chosen, setChosen] = useState(-1);
+  const isChosen = keyEvent === undefined && entries[chosen]?.event === event;
+  const position = isChosen ? chosen : positionOf(model, event, keyEvent?.place);
   const selected = position === -1 ? undefined : position;
+  const states = useMemo(() => stateAt(model, position), [model, position]);
+  const places = useMemo(() => {
+    const own = entries[position] ? placesOf(model, entries[position]) : [];
+    const { place, caller } = keyEvent ?? {};
+    if (place !== undefined && place !== own[0]) return caller ? [place, caller] : [place];
+    // A message has no line when it arrives or is answered, but its handler has.
+    const isRelated = ({ stack, goroutine, event }: (typeof entries)[number]) =>
+      stack !== undefined &&
+      (goroutine ? goroutine === entries[position]?.goroutine : event === entries[position]?.event);
+    const related = entries.slice(0, position + 1).findLast(isRelated) ?? entries.find(isRelated);
+    return related ? placesOf(model, related) : [];
+  }, [model, position, keyEvent]);
 
   function choose(next: number | undefined): void {
     if (next === undefined) return;
@@ -118,12 +172,30 @@ function LoadedRun({ run, otherRun, model, otherModel, keyEvents, select, ...pro
         <button type="button" onClick={() => setView(viewAround(keyTimesMs, endMs))}>
           key events
         </button>
+        {props.children}
       </FilterBar>
+      {(run.parts || run.isThinned) && (
+        <p class="partial">
+          This run is long, so the page has all details only for{" "}
+          {run.parts && !run.isThinned
+            ? run.parts.map(([from, to]) => `#${from}–${to}`).join(", ")
+            : "its end"}
+          .{" "}
+          {logsCommand && (
+            <>
+              For the rest:{" "}
+              <code>
+                {logsCommand} --around {event}
+              </code>
+            </>
+          )}
+        </p>
+      )}
       <DiagramView
         {...drawing}
         model={model}
         selected={selected}
-        keyEvents={keyEvents}
+        keyEvents={keyEvents.filter(({ group }) => !group || `${group}` === states[0]?.group)}
         failureRates={run.failureRates}
         choose={choose}
       />
@@ -137,16 +209,44 @@ function LoadedRun({ run, otherRun, model, otherModel, keyEvents, select, ...pro
           choose={() => {}}
         />
       )}
-      <Legend hasSpans={model.spans.length > 0} />
-      <div class="columns">
-        <ServerTable model={model} selected={selected} />
-        <EventList entries={entries} shown={shown} selected={selected} choose={choose} />
+      <div class="panes">
+        <div>
+          <EventList entries={entries} shown={shown} selected={selected} choose={choose} />
+          {model.stacks.length > 0 && (
+            <SourceView
+              key={places.join()}
+              places={places}
+              sources={run.sources ?? {}}
+              search={(place) =>
+                setFilter({ ...filter, words: place.includes(" ") ? `"${place}"` : place })
+              }
+            />
+          )}
+        </div>
+        <div>
+          <ServerTable model={model} states={states} position={position} />
+          <FieldTable
+            timeline={model}
+            states={states.filter(
+              ({ server }) => server < model.servers && !filter.hidden.has(server),
+            )}
+            position={position}
+            choose={choose}
+          />
+        </div>
       </div>
-      <p class="faint">
-        Keys: j next event, k previous event, + and - zoom, h move left, l move right, 0 whole run.
-        Mouse: drag to move, scroll to zoom, click to select an event. Touch: drag to move, pinch to
-        zoom, tap to select an event.
-      </p>
+      <details class="faint">
+        <summary>
+          Click a value to go to the write that set it. j and k step through events. More keys and
+          legend
+        </summary>
+        <Legend hasSpans={model.spans.length > 0} />
+        <p>
+          Keys: n and p next and previous key event, + and - zoom, h and l move, 0 whole run, Tab
+          and Enter for all else. Diagram: drag to move, scroll or pinch to zoom, click to select an
+          event.
+        </p>
+      </details>
     </section>
   );
 }

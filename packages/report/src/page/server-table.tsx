@@ -1,60 +1,103 @@
+import { type ServerState, stateAt } from "@raft-stress/harness/timeline";
+import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import { logColumns, logInFields, reportedLog } from "./logs.ts";
 import { faultsAt, type LaneState, type RunModel, type ShownState } from "./run-model.ts";
 
 interface TableProps {
   readonly model: RunModel;
-  /**
-   * The index of the selected entry. If undefined, the table shows the state at the end of the run.
-   */
-  readonly selected: number | undefined;
+  readonly states: readonly ServerState[];
+  /** The index of the selected entry. */
+  readonly position: number;
 }
 
-/** Shows the state of every server after an event. */
-export function ServerTable({ model, selected }: TableProps) {
+/** Shows the role and the log of every server. */
+export function ServerTable({ model, states, position }: TableProps) {
   const { entries, lanes, isImplied, spans } = model;
-  const { event = 0, atMs = 0 } = entries.at(selected ?? -1) ?? {};
+  const { event = 0, atMs = 0 } = entries[position] ?? {};
   const end = entries.findLastIndex((entry) => entry.event <= event);
+  const current = lanes.map((lane) => lane.findLast(({ entry }) => entry <= end));
+  const initial = useMemo(
+    () =>
+      stateAt(
+        model,
+        entries.findIndex(({ detail }) => detail?.kind === "request"),
+      )[0]?.fields,
+    [model],
+  );
+  const logs = current.map((state, server) =>
+    isImplied
+      ? logInFields(states.find((each) => each.server === server)?.fields ?? {}, initial)
+      : reportedLog(state?.shown),
+  );
+  const [columns, source] = [logColumns(logs), logs.find((log) => log?.source)?.source];
+  const box = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    const { scrollWidth, clientWidth } = box.current!;
+    const first = box.current!.querySelector<HTMLElement>(".differs");
+    box.current!.scrollLeft = (first?.offsetLeft ?? scrollWidth) - 0.75 * clientWidth;
+  }, [position]);
   return (
-    <table>
-      <caption>
-        Servers after event #{event}
-        {isImplied && spans.length === 0 && ", as their last messages show them"}
-      </caption>
-      <thead>
-        <tr>
-          <th />
-          <th>role</th>
-          <th>term</th>
-          <th>vote</th>
-          <th>log</th>
-          <th>committed</th>
-        </tr>
-      </thead>
-      <tbody>
-        {lanes.map((states, server) => {
-          const state = states.findLast(({ entry }) => entry <= end);
-          const shown = state?.shown;
-          const conditions = [shown?.role, conditionOf(state), faultsAt(spans, server, atMs)];
-          return (
-            <tr key={server} class={state?.isUp ? (shown?.role ?? "") : "down"}>
-              <th>S{server}</th>
-              <td>{conditions.filter(Boolean).join(", ") || "running"}</td>
-              <td>{shown?.currentTerm}</td>
-              <td>{shown?.votedFor === undefined ? "" : `S${shown.votedFor}`}</td>
-              <td>{shown && logText(shown)}</td>
-              <td>{shown?.commitIndex}</td>
+    <section class="servers" aria-label="Logs">
+      <div ref={box}>
+        <table>
+          <thead>
+            <tr class="faint">
+              <th>#{event}</th>
+              <th>role</th>
+              <th>term</th>
+              <th>vote</th>
+              {columns.map(({ from, to, differs }) => (
+                <th key={from} class={differs ? "index differs" : "index"}>
+                  {from === to ? from : `${from}–${to}`}
+                </th>
+              ))}
             </tr>
-          );
-        })}
-      </tbody>
-    </table>
+          </thead>
+          <tbody>
+            {current.map((state, server) => {
+              const shown = state?.shown;
+              const conditions = [shown?.role, conditionOf(state), faultsAt(spans, server, atMs)];
+              return (
+                <tr key={server} class={state?.isUp ? (shown?.role ?? "") : "down"}>
+                  <th>S{server}</th>
+                  <td>{conditions.filter(Boolean).join(", ") || "running"}</td>
+                  <td>{shown?.currentTerm}</td>
+                  <td>{shown?.votedFor === undefined ? "" : `S${shown.votedFor}`}</td>
+                  {logs[server] && columns.length > 0 ? (
+                    columns.map(({ from, cells: { [server]: cell } }) => (
+                      <td
+                        key={from}
+                        class={cell!.kind}
+                        title={cell!.kind}
+                        style={{ "--term": cell!.term }}
+                      >
+                        {cell!.term}
+                      </td>
+                    ))
+                  ) : (
+                    <td colSpan={columns.length || 1}>
+                      {logs[server] ? "empty log" : shown && logText(shown)}
+                    </td>
+                  )}
+                </tr>
+              );
+            })}
+          </tbody>
+        </table>
+      </div>
+      <p class="faint">
+        {columns.length > 0 &&
+          `Terms in ${source ?? "the logs"}. Framed: committed. Hatched: snapshot. Red: logs differ. `}
+        {isImplied && spans.length === 0 && "Roles, terms and votes are inferred from messages."}
+      </p>
+    </section>
   );
 }
 
-/** Formats a log as `5..30 t4`: entries 5 to 30, the last one of term 4. */
-function logText({ firstIndex, lastIndex, lastTerm }: ShownState): string {
-  if (lastIndex === undefined) return "";
-  if (firstIndex === undefined) return `..${lastIndex} t${lastTerm}`;
-  return lastIndex < firstIndex ? "empty" : `${firstIndex}..${lastIndex} t${lastTerm}`;
+/** Describes a log whose entries are not known. */
+function logText({ lastIndex, lastTerm, commitIndex }: ShownState): string {
+  const end = lastIndex === undefined ? [] : [`log ends at ${lastIndex} in term ${lastTerm}`];
+  return [...end, ...(commitIndex === undefined ? [] : [`committed ${commitIndex}`])].join(", ");
 }
 
 function conditionOf(state: LaneState | undefined): string | undefined {

@@ -127,6 +127,13 @@ function backend(
   return {
     executor,
     ...(settings.clock === "virtual" && { reduce }),
+    ...((setup.raft ?? setup.kv) && {
+      async recordTimeline({ job }, signal) {
+        const { recordScript } = await import("./record-timeline.ts");
+        const { result, timeline } = await recordScript(setup, job, {}, signal);
+        return { timeline, traceHash: result.traceHash };
+      },
+    }),
     origin: {
       raft: options.raft ?? "built-in",
       kv: options.kv,

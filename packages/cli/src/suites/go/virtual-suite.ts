@@ -31,6 +31,7 @@ import { trialSaver } from "./cluster/trial-log.ts";
 import { rebuiltLine, withProgress } from "./go-package.ts";
 import { selectsPartX, selectWithPlans } from "./plans/select-plans.ts";
 import { RealTimeTests } from "./real-time-tests.ts";
+import { recording } from "./record-timeline.ts";
 import { VirtualExecutor } from "./virtual-executor.ts";
 
 /** A Go package whose tests are to be run on the virtual clock. */
@@ -246,6 +247,20 @@ function backend(
     reduce: async (request) =>
       (await import("./reduce-go.ts")).reduceGo(experiments, request, session),
     origin,
+    ...(tests.isLab && {
+      recordTimeline({ job, variation = {}, violationAt, onFastMachine }, signal) {
+        const same = {
+          variation,
+          violationAt,
+          machine: onFastMachine ? "fast" : undefined,
+        } as const;
+        return executor.runs.runAndDiscard(
+          job,
+          { ...same, ...recording({}), signal },
+          ({ run }) => run,
+        );
+      },
+    }),
     replayCommand: externalReplayFor({ ...options, go, engine }),
     saved: (...saved) => realTime.saved(...saved),
   };

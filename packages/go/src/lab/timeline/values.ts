@@ -53,9 +53,12 @@ export function patched(old: Value | undefined, patch: Patch | GoValue): Value {
     return list;
   }
   const parts: Record<string, Value> = isKnown ? { ...(old as Parts) } : {};
-  for (const [key, part] of changed) {
-    const name = kind === "map" ? keyOf(key) : String(key);
-    parts[name] = patched(parts[name], part);
-  }
-  return keys ? Object.fromEntries(keys.map(keyOf).map((key) => [key, parts[key]!])) : parts;
+  const named = changed.map(
+    ([key, part]) => [kind === "map" ? keyOf(key) : `${key}`, part] as const,
+  );
+  // Go's order of a map is random, but two recordings of a run should be equal.
+  if (kind === "map") named.sort(([a], [b]) => (a < b ? -1 : 1));
+  for (const [name, part] of named) parts[name] = patched(parts[name], part);
+  const kept = keys && new Set(keys.map(keyOf));
+  return kept ? Object.fromEntries(Object.entries(parts).filter(([key]) => kept.has(key))) : parts;
 }

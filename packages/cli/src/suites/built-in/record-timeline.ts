@@ -1,9 +1,9 @@
 // Repeats a TypeScript run in a separate process to record its timeline.
 import type { Job, WriteSite } from "@raft-stress/harness";
 import type { Query } from "@raft-stress/harness/timeline";
-import { runDebugged } from "../workers/debugged-run.ts";
-import { bundlesOf, type WorkerSetup } from "../workers/task.ts";
-import { instrument, placesOfLines, recorderName } from "./instrument.ts";
+import { instrument, placesOfLines, recorderName } from "../../user-raft/instrument.ts";
+import { runDebugged } from "../../workers/debugged-run.ts";
+import { bundlesOf, type WorkerSetup } from "../../workers/task.ts";
 
 export async function recordScript(
   setup: WorkerSetup,

@@ -3,8 +3,8 @@ import { SourceMap } from "node:module";
 import type { WriteSite } from "@raft-stress/harness";
 import { isLibrary, shownPath } from "@raft-stress/harness/results";
 import { type AnyNode, type ClassBody, type MemberExpression, parse } from "acorn";
-import type { BundledRaft } from "../user-raft/load.ts";
-import { childrenOf } from "../user-raft/stateless.ts";
+import type { BundledRaft } from "./load.ts";
+import { childrenOf } from "./stateless.ts";
 
 /** The global variable that holds the recorder. */
 export const recorderName = "__raftStressTimeline";

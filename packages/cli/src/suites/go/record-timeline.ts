@@ -2,10 +2,10 @@
 import { rmSync } from "node:fs";
 import type { GoJob, GoRun } from "@raft-stress/go";
 import { type Query, type Timeline, withReportedState } from "@raft-stress/harness/timeline";
-import { type Options, variationOf } from "../options/table.ts";
-import type { RunResult } from "../results/run-result.ts";
-import { timeoutOf } from "../suites/go/virtual-runs.ts";
-import type { Suite } from "../suites/suite.ts";
+import { type Options, variationOf } from "../../options/table.ts";
+import type { RunResult } from "../../results/run-result.ts";
+import type { Suite } from "../suite.ts";
+import { timeoutOf } from "./virtual-runs.ts";
 
 export type GoRuns = NonNullable<Suite["goRuns"]>;
 export type Repeat = (overrides?: Partial<GoJob>) => Promise<GoRun>;
