@@ -1,19 +1,25 @@
 import { randomUUID } from "node:crypto";
 import { shellWord } from "../options/shell.ts";
 import { isExternal, type Options } from "../options/table.ts";
-import { connectOrStart, hidePassword, redisTimeMs } from "../remote/broker.ts";
+import {
+  type Broker,
+  connectOrStart,
+  hidePassword,
+  redisTimeMs,
+  silenceMs,
+  withTimeout,
+} from "../remote/broker.ts";
 import { ownBuild, type RemoteCommand, unpack } from "../remote/protocol.ts";
 import { type Receiver, RemoteExecutor } from "../remote/remote-executor.ts";
 import { ResultReceiver } from "../remote/result-receiver.ts";
 import { simulationsOf, toServedSubject, workerArguments } from "../remote/subject.ts";
 import type { BatchResults } from "../runner/executor.ts";
 import { goalOf } from "../runner/goal.ts";
-import { lostProcess, lostResult } from "../runner/lost-run.ts";
 import { openSuite, runTests } from "../session/run-tests.ts";
 import { coverageError, openBuiltIn } from "../suites/built-in/built-in-suite.ts";
 import type { OpenRequest, Session } from "../suites/request.ts";
 import type { Backend, Suite } from "../suites/suite.ts";
-import { UserError } from "../terminal/exit-codes.ts";
+import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { subjectOf } from "../tested-code/subject.ts";
 
 /**
@@ -42,13 +48,10 @@ interface Work extends Pick<RemoteCommand, "setup" | "subject"> {
 
 async function serveBuiltIn(opened: OpenRequest): Promise<Suite> {
   const suite = await openBuiltIn(opened);
-  const loss = lostProcess("its worker ended during the run, more than once", "culprit");
   const receiver: Receiver = {
     // Each unit takes over ten seconds, so that the overhead of sending it is negligible.
     batchSize: { targetMs: 15_000, maxRuns: 5000 },
-    tries: 1,
     receive: (packed, onResults) => onResults(unpack<BatchResults>(packed)),
-    lost: (job) => lostResult(job, loss, goalOf(opened.options).timeoutMs),
   };
   return withWorkers(suite, async () => ({ setup: suite.setup!, receiver, workerArgs: "" }));
 }
@@ -91,11 +94,10 @@ function withWorkers(
       notify(`raft-stress: start workers with: raft-stress worker${workerArgs}${url} -p N`);
       const { Queue } = await import("bullmq");
       const { timeoutMs, maxFailures } = goalOf(options);
-      const forMs = options.for;
-      const endMs =
-        forMs && forMs + (await Promise.race([redisTimeMs(broker.redis), broker.refused]));
+      const { for: forMs, maxLogs } = options;
+      const endMs = forMs && forMs + (await startTimeMs(broker));
       const build = ownBuild(isExternal(options));
-      const command = { ...work, build, tests, seed, timeoutMs, maxFailures, endMs };
+      const command = { ...work, build, tests, seed, timeoutMs, maxFailures, maxLogs, endMs };
       const parts = { broker, local: backend.executor, notify, command, receiver, order, forMs };
       const queue = new Queue(randomUUID(), { connection: broker.redis });
       const executor = new RemoteExecutor(queue, { ...parts, warn: session.warn });
@@ -107,4 +109,12 @@ function withWorkers(
       await suite.close();
     },
   };
+}
+
+/** Returns the time on the clock of Redis. Throws UserError. */
+async function startTimeMs({ redis, refused, url, close }: Broker): Promise<number> {
+  const nowMs = await Promise.race([withTimeout(silenceMs, redisTimeMs(redis)), refused]);
+  if (nowMs !== undefined) return nowMs;
+  await close();
+  throw new UserError(`--redis: ${url} has stopped answering`, exitCodes.notLoaded);
 }

@@ -178,8 +178,17 @@ async function workFor(command: RemoteCommand, parts: WorkerParts, isStopped: ()
   if (units === undefined) return;
   let worker: Worker<Unit, UnitEnd> | undefined;
   let whyBroken: string | undefined;
+  let isLeaving = false;
   const run = async (unit: Unit): Promise<UnitEnd> => {
-    const end = await units.run(unit);
+    // The data of a unit can expire while it is still in the queue.
+    if (unit.jobs === undefined) return { type: "returned" };
+    // After an outage, BullMQ may still deliver a unit that it had asked for before.
+    const end = isLeaving ? undefined : await units.run(unit);
+    // A machine that shuts down also signals the runs, whose failures then mean nothing.
+    if (end === undefined || isLeaving || isStopped()) {
+      await worker!.pause(true);
+      return { type: "returned" };
+    }
     if (end.type === "notLoaded") whyBroken ??= end.why;
     if (whyBroken === undefined) return end;
     // Whatever broke this run, such as a full disk, may also have made the parallel runs fail.
@@ -200,6 +209,7 @@ async function workFor(command: RemoteCommand, parts: WorkerParts, isStopped: ()
     if (missedChecks === 0) await withReplyTimeout(writeStatus(redis, id, status));
     await sleep(worker ? 1000 : 200);
   }
+  isLeaving = true;
   const { state } = units;
   await units.close();
   if (typeof state === "object") await withReplyTimeout(refuse(command, state.refused, parts));
@@ -207,7 +217,8 @@ async function workFor(command: RemoteCommand, parts: WorkerParts, isStopped: ()
   if (worker === undefined) return;
   if (state === "lost") notify("raft-stress: worker: its test process exited");
   await withReplyTimeout(worker.close(true));
-  // Clean up any keys that this worker wrote after the command had deleted its data.
+  // Clean up any keys that this worker wrote after the command had deleted its data. If the
+  // command is only cut off, it sends its units again.
   if ((await withReplyTimeout(redis.exists(commandKey(id)))) === 0)
     await withReplyTimeout(redis.del(...Object.values(worker.keys)));
   broker.closeCopies();

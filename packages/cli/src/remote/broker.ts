@@ -28,6 +28,9 @@ const startTimeoutMs = 5000;
 /** How long to wait for Redis to reply to a command, in real milliseconds. */
 const replyTimeoutMs = 1000;
 
+/** A connection that owes a reply for this long is replaced. TCP would wait for many minutes. */
+export const silenceMs = 30_000;
+
 const restartAfterMs = 1000;
 
 export interface Broker {
@@ -89,7 +92,8 @@ export async function connectOrStart(url: string | undefined, notify: Notify): P
       // The last command to exit shuts Redis down. Redis does not reply to SHUTDOWN, but closes the
       // connection.
       const ids = await withTimeout(replyTimeoutMs, redis.smembers(commandsKey));
-      const others = ids?.length && (await redis.exists(...ids.map(commandKey)));
+      const others =
+        ids?.length && (await withTimeout(replyTimeoutMs, redis.exists(...ids.map(commandKey))));
       if (others === 0) await withTimeout(replyTimeoutMs, redis.shutdown("NOSAVE"));
       await close();
     },
@@ -119,6 +123,7 @@ async function tryToConnect(
   let connected = false;
   const redis = new Client(url, {
     lazyConnect: true,
+    socketTimeout: silenceMs,
     // Commands wait until a lost connection is restored.
     maxRetriesPerRequest: null,
     retryStrategy: (attempts) => (connected ? Math.min(100 * attempts, 1000) : null),

@@ -6,6 +6,9 @@ import { exitCodes, UserError } from "../terminal/exit-codes.ts";
  */
 const maxOutageSeconds = 30;
 
+/** Without --for, how long `serve` waits for Redis, and for a worker after all were lost. */
+const maxMinutes = { redis: 2, workers: 10 };
+
 /** Tracks the time during which `serve` cannot execute runs, and decides when to stop waiting. */
 export class Outages {
   /** Whether Redis refused the latest write for lack of memory. */
@@ -13,6 +16,7 @@ export class Outages {
   /** The name and error of the last worker that failed. Cleared by results from a live worker. */
   brokenWorker: string | undefined;
   #fullSeconds = 0;
+  #silentSeconds = 0;
   #hadWorker = false;
   /** Seconds without a worker: in the current outage, and in all of them. */
   #idleSeconds = 0;
@@ -22,8 +26,15 @@ export class Outages {
   tick(hasWorker: boolean): void {
     this.#fullSeconds = this.isRedisFull ? this.#fullSeconds + 1 : 0;
     this.#idleSeconds = hasWorker ? 0 : this.#idleSeconds + 1;
+    this.#silentSeconds++;
     this.#hadWorker ||= hasWorker;
     if (this.#hadWorker && !hasWorker) this.#totalIdleSeconds++;
+  }
+
+  /** Called when Redis has accepted a write. */
+  onWritten(): void {
+    this.isRedisFull = false;
+    this.#silentSeconds = 0;
   }
 
   onResults(): void {
@@ -32,7 +43,7 @@ export class Outages {
   }
 
   /** Returns the error that ends the command; undefined while waiting may still help. */
-  reasonToStop(): UserError | undefined {
+  reasonToStop(hasDeadline = false): UserError | undefined {
     if (this.#fullSeconds >= maxOutageSeconds)
       return new UserError(
         `Redis has been out of memory for ${maxOutageSeconds} s: raise its maxmemory, or free some`,
@@ -40,6 +51,15 @@ export class Outages {
       );
     if (this.brokenWorker !== undefined && this.#idleSeconds >= maxOutageSeconds)
       return new UserError(`no worker is left: ${this.brokenWorker}`, exitCodes.notLoaded);
+    if (hasDeadline) return undefined;
+    const lacking = (what: string, minutes: number) =>
+      new UserError(
+        `serve has had no ${what} for ${minutes} minutes: restore it, and continue with --resume`,
+        exitCodes.incomplete,
+      );
+    if (this.#silentSeconds >= 60 * maxMinutes.redis) return lacking("Redis", maxMinutes.redis);
+    if (this.#hadWorker && this.#idleSeconds >= 60 * maxMinutes.workers)
+      return lacking("worker", maxMinutes.workers);
     return undefined;
   }
 

@@ -36,6 +36,7 @@ export interface RemoteCommand {
   /** The time limit of a run, in real milliseconds. */
   readonly timeoutMs: number;
   readonly maxFailures: number | undefined;
+  readonly maxLogs: number | undefined;
   /** The --for deadline on the Redis server's clock, which all machines can read. */
   readonly endMs?: number | undefined;
 }
@@ -84,6 +85,8 @@ export interface Unit {
 export type UnitEnd =
   /** `results` is the output of `pack`. Skipped runs have no result. */
   | { readonly type: "results"; readonly results: string }
+  /** The runs must be sent again, for example because the worker is stopping. */
+  | { readonly type: "returned" }
   /** The worker cannot execute runs, and takes no more units. `why` is a sentence. */
   | { readonly type: "notLoaded"; readonly why: string; readonly worker?: string }
   /** An internal raft-stress error on the worker, with its stack trace. */

@@ -38,15 +38,17 @@ const pollsPerRenewal = 10;
  */
 const minUnits = 2;
 
+/** How many times a single run is sent. An attempt fails when the run has lost two workers. */
+const maxTries = 2;
+
+/** After --for and the time limit of the last runs, how long their results may take to arrive. */
+const lastResultsMs = 30_000;
+
 /** Receives results. The built-in tests and those of --go and --exec have different receivers. */
 export interface Receiver {
   readonly batchSize: BatchSize;
-  /** How many times a single run is sent. An attempt fails when the run has lost two workers. */
-  readonly tries: number;
   /** Unpacks a worker's results and passes them to `onResults`. */
   receive(packed: string, onResults: OnResults): void;
-  /** Returns the result for a run whose attempts have all failed. */
-  lost(job: Job): RunResult;
 }
 
 interface RemoteOptions {
@@ -64,6 +66,8 @@ interface RemoteOptions {
 
 interface PendingUnit {
   readonly unit: Unit;
+  /** Whether the attempt to add it to the queue is over. */
+  isSent?: boolean;
   settle(end: UnitEnd | "lost"): void;
   fail(error: Error): void;
 }
@@ -131,8 +135,8 @@ export class RemoteExecutor implements Executor {
     if (end === "lost" && performance.now() >= this.#endMs) return { type: "done" };
     if (end === "lost") {
       if (positions.length === 1) {
-        if (tries < receiver.tries) return this.#runUnit(batch, positions, onResults, tries + 1);
-        onResults([[positions[0]!, receiver.lost(jobs[positions[0]!]!)]]);
+        if (tries < maxTries) return this.#runUnit(batch, positions, onResults, tries + 1);
+        onResults([[positions[0]!, this.#giveUp(jobs[positions[0]!]!)]]);
         return { type: "done" };
       }
       // Bisect the unit to find the run that kills its worker. The other runs still get their
@@ -149,11 +153,25 @@ export class RemoteExecutor implements Executor {
       return this.#runUnit(batch, positions, onResults, tries);
     }
     if (end.type === "fault") return end;
+    // The runner issues the runs without a result again.
+    if (end.type === "returned") return { type: "done" };
     this.#outages.onResults();
     receiver.receive(end.results, (results) =>
       onResults(results.map(([index, result]) => [positions[index]!, result])),
     );
     return { type: "done" };
+  }
+
+  /**
+   * Returns a result that is not counted, so that --resume repeats the run. It is no failure: a run
+   * that kills its worker looks just like a series of outages.
+   */
+  #giveUp(job: Job): RunResult {
+    const text =
+      `run ${job.iteration} of ${job.test} (seed ${job.seed}) is skipped: its worker was lost ` +
+      `${2 * maxTries} times during it`;
+    this.#options.warn(text, "omission");
+    return { job, outcome: "pass", isUnreadable: true, seconds: 0, realMs: 0 };
   }
 
   #drop(worker: string, why: string): void {
@@ -163,16 +181,38 @@ export class RemoteExecutor implements Executor {
   }
 
   #send(unit: Unit): Promise<UnitEnd | "lost"> {
-    return new Promise((settle, fail) => {
-      const id = `unit-${++this.#lastId}`;
-      this.#pending.set(id, { unit, settle, fail });
-      const { name, data, opts } = jobOf(id, unit);
-      // If this fails, the next renewal adds the unit again.
-      this.#queue
-        .add(name, data, opts)
-        .then(() => this.#renewExpiry())
-        .catch(() => {});
-    });
+    return new Promise((settle, fail) => void this.#enqueue({ unit, settle, fail }));
+  }
+
+  /** Each attempt has a new id, because BullMQ ignores a job if any trace of its id is left. */
+  async #enqueue(pending: PendingUnit): Promise<void> {
+    const jobId = `unit-${++this.#lastId}`;
+    this.#pending.set(jobId, pending);
+    pending.isSent = false;
+    // If this fails, the next renewal adds the unit again.
+    await this.#queue.add("runs", pending.unit, { jobId }).catch(() => {});
+    pending.isSent = true;
+    await this.#renewExpiry().catch(() => {});
+  }
+
+  /**
+   * Sends the units again of which Redis has lost any part: it may have restarted, keys may have
+   * expired, or a worker may have cleaned up because this command seemed to be gone.
+   */
+  async #resendMissing(): Promise<void> {
+    const { redis } = this.#options.broker;
+    const sent = [...this.#pending].filter(([, { isSent }]) => isSent);
+    // One script reads all lists, so it cannot miss a unit that moves between them.
+    const listed = new Set(
+      await this.#queue.getRanges(["wait", "active", "completed", "failed"], 0, -1),
+    );
+    const hasData = await Promise.all(
+      sent.map(([id]) => redis.hexists(this.#queue.toKey(id), "data")),
+    );
+    for (const [i, [id, pending]] of sent.entries()) {
+      if ((listed.has(id) && hasData[i]) || !this.#pending.delete(id)) continue;
+      void this.#enqueue(pending);
+    }
   }
 
   async #poll(): Promise<void> {
@@ -191,12 +231,15 @@ export class RemoteExecutor implements Executor {
 
   #checkOutages(): void {
     if (this.#pending.size === 0) return;
-    const { hasLiveWorker } = this.#workers;
-    this.#outages.tick(hasLiveWorker);
-    const error = this.#outages.reasonToStop();
-    // After the --for deadline, pending units stop waiting for a new worker or for Redis to
-    // recover.
-    if (error === undefined && (hasLiveWorker || performance.now() < this.#endMs)) return;
+    const { forMs, warn } = this.#options;
+    this.#outages.tick(this.#workers.hasLiveWorker);
+    const error = this.#outages.reasonToStop(forMs !== undefined);
+    // After the --for deadline, only runs in progress are waited for. A failed one runs twice.
+    const { hasReadyWorker } = this.#workers;
+    const graceMs = hasReadyWorker ? 2 * this.#command.timeoutMs + lastResultsMs : 0;
+    if (error === undefined && performance.now() < this.#endMs + graceMs) return;
+    if (error === undefined && hasReadyWorker)
+      warn("a worker did not finish after --for ended, so its runs are missing", "omission");
     for (const { settle, fail } of this.#pending.values()) {
       if (error === undefined) settle("lost");
       else fail(error);
@@ -217,12 +260,14 @@ export class RemoteExecutor implements Executor {
 
   async #collect(): Promise<void> {
     const { completed, failed } = this.#queue.keys;
-    if ((await this.#options.broker.redis.exists(completed!, failed!)) === 0) return;
-    for (const { id, returnvalue } of await this.#queue.getCompleted(0, 20)) {
-      await this.#settle(id!, returnvalue);
+    const { redis } = this.#options.broker;
+    if ((await redis.exists(completed!, failed!)) === 0) return;
+    for (const id of await this.#queue.getRanges(["completed"], 0, 20, true)) {
+      const job = await this.#queue.getJob(id);
+      await this.#settle(id, job?.returnvalue ?? { type: "returned" });
     }
     // A worker reports errors as results. A unit fails only if its workers are lost.
-    for (const { id } of await this.#queue.getFailed(0, 20)) await this.#settle(id!, "lost");
+    for (const id of await this.#queue.getRanges(["failed"], 0, 20)) await this.#settle(id, "lost");
   }
 
   async #settle(id: string, end: UnitEnd | "lost"): Promise<void> {
@@ -250,16 +295,12 @@ export class RemoteExecutor implements Executor {
       await redis.set(commandKey(id), JSON.stringify(this.#command), "EX", commandExpiresInS);
       await redis.sadd(commandsKey, id);
     }
-    const counts = await this.#queue.getJobCounts();
-    const known = Object.values(counts).reduce((sum, count) => sum + count, 0);
-    // BullMQ deduplicates jobs by id, so units that it still has are not added twice.
-    if (known < this.#pending.size)
-      await this.#queue.addBulk([...this.#pending].map(([id, { unit }]) => jobOf(id, unit)));
+    await this.#resendMissing();
     await this.#renewExpiry();
     this.#updateWorkers(await redis.hgetall(workersKey(id)));
     // Workers cannot report that Redis is full, so repeat this write to detect it.
     await redis.sadd(commandsKey, id);
-    this.#outages.isRedisFull = false;
+    this.#outages.onWritten();
   }
 
   /** Renews the expiry of this command's keys. */
@@ -320,8 +361,4 @@ export class RemoteExecutor implements Executor {
     await broker.close();
     await local.close();
   }
-}
-
-function jobOf(jobId: string, data: Unit) {
-  return { name: "runs", data, opts: { jobId } };
 }

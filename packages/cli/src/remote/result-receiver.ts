@@ -1,7 +1,6 @@
 import { isAbsolute, resolve, sep } from "node:path";
 import type { CodeBlock } from "@raft-stress/go";
 import { variableHashesOf } from "@raft-stress/go/variables";
-import type { Job } from "@raft-stress/harness";
 import { shownPath } from "@raft-stress/harness/results";
 import type { CommandFact } from "../results/facts.ts";
 import type { RunResult } from "../results/run-result.ts";
@@ -22,8 +21,6 @@ export class ResultReceiver implements Receiver {
    * worker.
    */
   readonly batchSize = { targetMs: 5000, maxRuns: 2000 };
-  /** A run has its own process, so it is unlikely to be the reason why its worker was lost. */
-  readonly tries = 2;
   readonly #session: Session;
   readonly #subject: TestSubject;
   readonly #blocks: readonly CodeBlock[];
@@ -93,14 +90,6 @@ export class ResultReceiver implements Receiver {
             `${name in hashes ? "different" : "not set"} on a worker: its runs may differ`,
         );
     }
-  }
-
-  lost(job: Job): RunResult {
-    const text =
-      `run ${job.iteration} of ${job.test} (seed ${job.seed}) is skipped: its worker was lost ` +
-      `${2 * this.tries} times during it`;
-    this.#session.warn(text, "omission");
-    return { job, outcome: "pass", isSkipped: true, seconds: 0, realMs: 0 };
   }
 }
 

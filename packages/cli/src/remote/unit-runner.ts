@@ -27,6 +27,9 @@ export function builtInUnits(
   };
 }
 
+/** A unit ends early when its logs have this length, so that they cannot fill Redis. */
+const maxLogsLength = 8 * 1024 ** 2;
+
 /** Executes units sequentially in a child process. */
 export class UnitRunner {
   readonly #command: RemoteCommand;
@@ -45,13 +48,17 @@ export class UnitRunner {
 
   /** Never rejects. */
   async run({ jobs, failuresLeft }: Unit, endMs?: number): Promise<UnitEnd> {
-    const { tests, seed, timeoutMs, maxFailures } = this.#command;
+    const { tests, seed, timeoutMs, maxFailures, maxLogs = Infinity } = this.#command;
     const results = new Map<string, RunResult>();
-    const causes = new Set<string>();
+    const causes = new Map<string, number>();
+    let logsLength = 0;
     const testOf = new Map(tests.map(({ name }, index) => [name, index]));
     this.#current = new Runner({
       executor: this.#pool,
-      order: orderOf(jobs.map(({ test, iteration }) => ({ test: testOf.get(test)!, iteration }))),
+      order: orderOf(
+        jobs.map(({ test, iteration }) => ({ test: testOf.get(test)!, iteration })),
+        () => logsLength >= maxLogsLength,
+      ),
       tests,
       seed,
       options: { for: endMs === undefined ? undefined : endMs - Date.now() },
@@ -62,7 +69,9 @@ export class UnitRunner {
       timeoutMs,
       onRun: ({ result }) => {
         const { job } = result;
-        results.set(`${job.test} ${job.iteration}`, withoutRepeatedLog(result, causes));
+        const sent = withinMaxLogs(result, causes, maxLogs);
+        results.set(`${job.test} ${job.iteration}`, sent);
+        logsLength += sent.log?.length ?? 0;
         this.#onRun();
       },
     });
@@ -85,30 +94,25 @@ export class UnitRunner {
   }
 }
 
-/**
- * Removes the log of a failed run unless it is the first one with its cause in a unit. Thousands of
- * logs would fill Redis.
- */
-function withoutRepeatedLog(result: RunResult, causes: Set<string>): RunResult {
+/** Removes a log that `serve` would not keep. `causes` counts the failures of the unit. */
+function withinMaxLogs(result: RunResult, causes: Map<string, number>, maxLogs: number): RunResult {
   if (result.outcome === "pass") return result;
   const cause = `${result.job.test} ${result.failure?.cause}`;
-  if (!causes.has(cause)) {
-    causes.add(cause);
-    return result;
-  }
+  causes.set(cause, (causes.get(cause) ?? 0) + 1);
+  if (causes.get(cause)! <= maxLogs) return result;
   const { log: _, ...rest } = result;
   return rest;
 }
 
-/** Returns a `RunSource` that issues these runs. */
-function orderOf(runs: readonly OrderedRun[]): RunSource {
+/** Returns a `RunSource` that issues these runs, until the unit is full. */
+function orderOf(runs: readonly OrderedRun[], isFull: () => boolean): RunSource {
   const dropped = new Set<number>();
   let next = 0;
   return {
     get remaining() {
       return runs.length - next;
     },
-    next: () => runs[next++],
+    next: () => (isFull() ? undefined : runs[next++]),
     drop: (test) => void dropped.add(test),
     isDropped: (test) => dropped.has(test),
     startRound: () => false,

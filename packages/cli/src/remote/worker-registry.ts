@@ -28,6 +28,13 @@ export class WorkerRegistry {
     return [...this.#workers.values()].some(isAlive);
   }
 
+  /** Whether a live worker has finished preparing. */
+  get hasReadyWorker(): boolean {
+    return [...this.#workers.values()].some(
+      (each) => isAlive(each) && each.status.parallelRuns > 0,
+    );
+  }
+
   update(name: string, status: WorkerStatus): void {
     if (this.#dropped.has(name)) return;
     const atMs = performance.now();

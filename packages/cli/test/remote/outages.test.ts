@@ -32,6 +32,19 @@ it("waits for lost workers, but not for ever for a broken one or a full Redis", 
   expect(reason({ isRedisFull: true }, busy)).toContain("out of memory");
 });
 
+it("gives up on Redis and on lost workers in the end, unless --for limits the wait", () => {
+  const withRedis = (seconds: string) => {
+    const outages = after(seconds);
+    outages.onWritten();
+    return outages;
+  };
+  const long = ".".repeat(600);
+  expect(after(".".repeat(120)).reasonToStop()?.message).toContain("no Redis for 2 minutes");
+  expect(withRedis(`w${long}`).reasonToStop()?.message).toContain("no worker for 10 minutes");
+  expect(withRedis(long).reasonToStop()).toBeUndefined();
+  expect(after(`w${long}`).reasonToStop(true)).toBeUndefined();
+});
+
 describe.runIf(has("redis", "coreutils"))("serve", () => {
   async function cluster(script: string) {
     const redis = await TestRedis.start();
@@ -54,6 +67,17 @@ describe.runIf(has("redis", "coreutils"))("serve", () => {
     const serve = run(["serve", "-n", "6"]);
     const broken = run(["worker"], { TMPDIR: disk, DISK: disk });
     await printed(serve, new RegExp(`worker \\S+:${broken.pid} was dropped: `));
+    run(["worker"]);
+    expect(await serve).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/\n6 passed/) });
+  });
+
+  it.each(["wait", "unit-1"])("sends a unit again if Redis loses only its key %s", async (key) => {
+    const { url, run } = await cluster("true");
+    const client = new Redis(url);
+    onTestFinished(() => client.disconnect());
+    const serve = run(["serve", "-n", "6"]);
+    await until(async () => (await client.keys("bull:*:unit-2")).length > 0);
+    expect(await client.del(await client.keys(`bull:*:${key}`))).toBe(1);
     run(["worker"]);
     expect(await serve).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/\n6 passed/) });
   });

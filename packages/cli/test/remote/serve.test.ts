@@ -16,6 +16,7 @@ import { has } from "../../../../scripts/programs.mjs";
 import {
   environment,
   fixtures,
+  logsIn,
   newDirectory,
   printed,
   runLines,
@@ -138,7 +139,7 @@ describe.runIf(has("redis"))("serve and worker", () => {
     while ((await store.dbsize()) > 0) await sleep(100);
   });
 
-  it("report only the run that ends its worker as a crash", async () => {
+  it("leave a run that keeps losing its worker to --resume, and do not blame it", async () => {
     const redis = await startRedis();
     const fragile = fileURLToPath(new URL("../fixtures/fragile-worker.mjs", import.meta.url));
     let isOver = false;
@@ -156,15 +157,26 @@ describe.runIf(has("redis"))("serve and worker", () => {
     });
     void keepWorker();
     void keepWorker();
-    const serve = await start(
-      ["serve", "TestBasicAgree2B", "-n", "20", "--redis", redis.url, "--json", "-"],
-      { timeoutMs: 280_000 },
-    );
-    expect(runLines(serve.stdout).map(({ outcome }) => outcome)).toEqual(
-      Array.from({ length: 20 }, (_, iteration) => (iteration === 7 ? "crash" : "pass")),
-    );
-    expect(serve.stderr).toContain("its worker ended during the run, more than once");
+    const cwd = newDirectory();
+    const night = ["TestBasicAgree2B", "-n", "20", "--resume", "night"];
+    const serve = await start(["serve", ...night, "--redis", redis.url], { cwd });
+    expect([serve.exitCode, lastLine(serve.stdout)]).toEqual([74, "19 passed, 0 failed"]);
+    expect(serve.stderr).toMatch(/run 7 of .* its worker was lost 4 times/);
+    const resumed = await start(night, { cwd });
+    expect([resumed.exitCode, lastLine(resumed.stdout)]).toEqual([0, "20 passed, 0 failed"]);
   }, 300_000);
+
+  it("keep the log of every failure, up to --max-logs", async () => {
+    const { url } = await startRedis();
+    startWorker(url);
+    const logsWith = async (...args: string[]) => {
+      const logs = newDirectory();
+      const night = ["TestInitialElection2A", "-n", "40", "--raft", fixtures.neverElects];
+      await start(["serve", ...night, "--redis", url, "-o", logs, ...args]);
+      return logsIn(logs).length;
+    };
+    expect([await logsWith(), await logsWith("--max-logs", "9")]).toEqual([40, 9]);
+  });
 
   it("refuse a Redis without a password on another machine, and a wrong password", async () => {
     const open = await start(["serve", "2A", "--redis", "redis://redis.invalid:6379"]);

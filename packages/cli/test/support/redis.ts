@@ -34,6 +34,7 @@ export class TestRedis {
     this.#server.kill("SIGKILL");
     await once(this.#server, "exit");
     this.#server = this.#start();
+    await until(() => answers(Number(new URL(this.url).port)));
   }
 
   stop(): void {
