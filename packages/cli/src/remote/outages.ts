@@ -68,10 +68,9 @@ export class Outages {
    * complete.
    */
   whyIncomplete(forMs: number): string | undefined {
-    if (this.#idleSeconds > 0)
-      return "serve had no worker when --for ended, so runs are missing: check its workers";
-    return 2000 * this.#totalIdleSeconds > forMs
-      ? "serve had no worker for most of --for, so runs are missing: check its workers"
-      : undefined;
+    const reason = (when: string) =>
+      `serve had no worker ${when}, so runs are missing: check its workers and Redis`;
+    if (this.#idleSeconds > 0) return reason("when --for ended");
+    return 2000 * this.#totalIdleSeconds > forMs ? reason("for most of --for") : undefined;
   }
 }

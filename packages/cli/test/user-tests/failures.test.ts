@@ -119,6 +119,11 @@ const mistakes: Cases = {
     "await c.crash(c.servers); setTimeout(() => assert.fail(), 1e6);",
     "the test has not ended after 590 s: this timer is still set",
   ],
+  "a time limit of 0": ["await c.leader({ timeoutMs: 0 });", "cluster.leader() had no time"],
+  "one that would pass": [
+    "await c.tryElect(0, { timeoutMs: 0 });",
+    "cluster.tryElect() had no time",
+  ],
   "real I/O": [
     "require('node:child_process').execSync('exit');",
     "the test called child_process.execSync()",
@@ -149,6 +154,7 @@ const failures: Cases = {
   "a timer that throws": ["setTimeout(() => assert.fail('timer'), 5); await c.sleep(9);", "timer"],
   "a timer after the test": ["setTimeout(() => assert.fail('timer'), 5000);", "timer"],
   "a chain of timers": ["setTimeout(() => setTimeout(() => assert.fail('late'), 9), 9);", "late"],
+  "a rejection without a reason": ["Promise.reject();", "threw undefined"],
   "a third tick": ["let n = 0; setInterval(() => assert.ok(++n < 3, 'late'), 100);", "late"],
   "a rejection without a line": ["assert.rejects(async () => {});", "Missing expected rejection"],
   "a rejection by a simulated function": [

@@ -330,7 +330,8 @@ export class Simulation {
     const server = this.currentServer;
     const error =
       server === TESTER ? thrown : uncaughtError(server, label, thrown, origin, promise);
-    if (error !== undefined && !this.isReadingDisk) this.fail(error);
+    // A test can reject a promise with undefined.
+    if ((error !== undefined || server === TESTER) && !this.isReadingDisk) this.fail(error);
   }
 
   /**

@@ -73,6 +73,12 @@ export function timeoutOf(options: WaitOptions, ...others: readonly string[]): n
   return checkDuration(options.timeoutMs ?? livenessBoundMs);
 }
 
+/** Called when a wait has timed out. Other test runners take a limit of 0 for none. */
+export function checkHadTime(timeoutMs: number): void {
+  if (timeoutMs === 0)
+    throw new UsageError("had no time: timeoutMs: 0 does not turn the limit off");
+}
+
 /**
  * Validates a command and returns a copy. It must be JSON, or it would not survive a snapshot
  * unchanged.

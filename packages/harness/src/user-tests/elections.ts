@@ -2,7 +2,7 @@
 // a clock can do, so whatever a Raft does wrong meanwhile is a real bug.
 import type { Message } from "@raft-stress/raft/test";
 import { serverNames } from "../sim/sim-event.ts";
-import { checkServer, timeoutOf } from "./arguments.ts";
+import { checkHadTime, checkServer, timeoutOf } from "./arguments.ts";
 import { type ApiMethods, describeCluster, type TestContext, withinText } from "./context.ts";
 import { UsageError } from "./errors.ts";
 import type { MessageRule } from "./message-rules.ts";
@@ -62,6 +62,7 @@ export function electionMethods(
     isElecting = false;
     const restore = () => election === elections && setSlowed(() => false);
     simulation.wakeTester("restores the clocks", restore, afterWinMs * 1000);
+    if (!hasSucceeded) checkHadTime(timeoutMs);
     return hasSucceeded;
   };
 

@@ -5,7 +5,7 @@ import { livenessBoundMs } from "../scenarios/beyond/liveness.ts";
 import { isUsable, type OptionalMethod } from "../scenarios/lab/lab-test.ts";
 import { checkReadIndex } from "../scenarios/paper/reads.ts";
 import { ImplementationError } from "../sim/errors.ts";
-import { checkServer, timeoutOf } from "./arguments.ts";
+import { checkHadTime, checkServer, timeoutOf } from "./arguments.ts";
 import { awaitLeader } from "./commands.ts";
 import { type ApiMethods, checkRecipient, type TestContext, unlessPaused } from "./context.ts";
 import { UsageError } from "./errors.ts";
@@ -79,7 +79,7 @@ export function featureMethods(
         if (view.lastApplied(server) >= outcome.value) commands = view.applied(server);
         return commands !== undefined;
       };
-      await script.waitFor(isOver, timeoutMs);
+      if (!(await script.waitFor(isOver, timeoutMs))) checkHadTime(timeoutMs);
       return commands;
     },
 

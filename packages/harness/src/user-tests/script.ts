@@ -13,6 +13,7 @@ import { randomKeys } from "../sim/random.ts";
 import { Host } from "../sim/sandbox.ts";
 import { eventKinds, TESTER } from "../sim/sim-event.ts";
 import type { Simulation } from "../sim/simulation.ts";
+import { checkHadTime } from "./arguments.ts";
 import {
   CallSite,
   classifyTestError,
@@ -266,7 +267,9 @@ export class Script {
   async expect(holds: () => boolean, timeoutMs: number): Promise<boolean> {
     for (let remainingMs = timeoutMs; !(await this.waitFor(holds, remainingMs)); ) {
       remainingMs = this.faultsEndMs + timeoutMs - this.#simulation.nowMs;
-      if (remainingMs < 1) return false;
+      if (remainingMs >= 1) continue;
+      checkHadTime(timeoutMs);
+      return false;
     }
     return true;
   }
