@@ -74,9 +74,10 @@ export function realTimeTests({ facts }: Tally): readonly QualificationText[] {
 }
 
 export function leakedProcesses({ facts }: Tally): readonly QualificationText[] {
+  const example = facts.of("leak")[0]?.text;
   const leaks = runsOf(facts.of("leak"));
   const runs = leaks === 1 ? "1 run has" : `${leaks} runs have`;
-  const text = `${runs} left processes running, which were killed`;
+  const text = `${runs} left processes running, which were killed${example ? ` (${example})` : ""}`;
   return leaks === 0 ? [] : [{ text, warned: "afterRuns" }];
 }
 

@@ -33,8 +33,9 @@ import type { QualificationKind } from "./qualification.ts";
  * - `edited`: the name of a source file that changed during the runs.
  * - `outdated`: empty. `runs` counts the runs from before the latest change of the code.
  * - `unknownRunner`: empty. A run of --exec failed, and not all of its failures may be known.
- * - `unknownTest`, `skippedSubtest`, `leak`: empty. The binary has no such subtest;
- *   a subtest skipped itself; the run left processes behind.
+ * - `unknownTest`, `skippedSubtest`: empty. The binary has no such subtest;
+ *   a subtest skipped itself.
+ * - `leak`: the test and seed of one of the runs that left processes behind.
  */
 export type FactKind =
   | "warning"

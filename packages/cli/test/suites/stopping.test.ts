@@ -138,13 +138,17 @@ describe.runIf(has("coreutils", "ps"))("a run that ends", () => {
       "2",
     ]);
     expect(exitCode).toBe(0);
-    expect(stderr).toBe("raft-stress: 3 runs have left processes running, which were killed");
+    expect(stderr).toMatch(
+      /^raft-stress: 3 runs have left processes .* killed \(.* --seed \w{16} -n 1\)$/,
+    );
     await allEnded(3);
   });
 
   it.runIf(has("linux"))("leaves no process in another session behind", async () => {
     const { stderr } = await start(["--exec", `sh -c '${sleepInSession(4)}'`, "-n", "2"]);
-    expect(stderr).toBe("raft-stress: 2 runs have left processes running, which were killed");
+    expect(stderr).toMatch(
+      /^raft-stress: 2 runs have left processes .* killed \(.* --seed \w{16} -n 1\)$/,
+    );
     await allEnded(4);
   });
 });

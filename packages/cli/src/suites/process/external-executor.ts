@@ -82,7 +82,7 @@ export class ExternalExecutor implements Executor {
     const directory = scratch.newDirectory();
     const log = new RunLog(directory.output, options.logLimit);
     const worker = this.#freeWorker();
-    const run = this.#processes.newRun();
+    const run = this.#processes.newRun(`${job.test} with --seed ${job.seed} -n 1`);
     const active: ActiveRun = { job, worker, startedMs: performance.now(), log, run };
     const load = this.#load.now();
     const otherRuns = this.#active.size;
@@ -191,7 +191,9 @@ export class ExternalExecutor implements Executor {
     const runs = this.#processes.takeLeakingRuns();
     const warnings = this.#parts.target.warnings?.() ?? [];
     return [
-      ...(runs > 0 ? [{ kind: "leak", text: "", runs } as const] : []),
+      ...(runs > 0
+        ? [{ kind: "leak", key: "", text: this.#processes.leakExample, runs } as const]
+        : []),
       ...warnings.map((text) => ({ kind: "warning", text }) as const),
     ];
   }

@@ -69,6 +69,9 @@ export class RunProcesses {
   #sweepTimer: NodeJS.Timeout | undefined;
   /** Runs that left processes behind. */
   #leaking = new Set<number>();
+  /** The labels of the runs that may yet turn out to have leaked, and that of one that has. */
+  readonly #labels = new Map<number, string>();
+  leakExample = "";
   readonly #onExit = () => this.#killAll();
 
   constructor() {
@@ -77,7 +80,8 @@ export class RunProcesses {
   }
 
   /** Returns the id for a new run. */
-  newRun(): number {
+  newRun(label = ""): number {
+    this.#labels.set(this.#number, label);
     return this.#number++;
   }
 
@@ -160,6 +164,10 @@ export class RunProcesses {
 
   #sweepEnded(): void {
     for (const run of this.#sweep((found) => !this.#leaders.has(found))) this.#leaking.add(run);
+    for (const [run, label] of this.#labels) {
+      if (this.#leaking.has(run)) this.leakExample ||= label;
+      if (!this.#leaders.has(run)) this.#labels.delete(run);
+    }
   }
 
   /**

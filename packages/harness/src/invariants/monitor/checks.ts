@@ -103,7 +103,7 @@ export class Checks extends RunFacts implements Record<InvariantKey, Check> {
     const { invariant, sentence, evidence, server, compares } = violation;
     if (this.skippedInvariants?.includes(invariant.name)) return;
     if (compares !== undefined && !this.numbering.areComparable(compares)) {
-      this.coverage.countOnce("uncomparedIndices");
+      if (!this.records[server]?.hasServiceIndex) this.coverage.countOnce("uncomparedIndices");
       return;
     }
     const isAboutPersistence =
