@@ -131,8 +131,10 @@ describe.runIf(has("go"))("a Go test", { tags: "ci" }, () => {
     const reports = ["--summary", "-", "--junit", "in-part.xml"];
     const { stdout, stderr, exitCode } = await run("TestInPart", "-n", "2", ...reports);
     for (const text of [stdout, stderr])
-      expect(text).toMatch(/^`?Passed with skipped subtests: TestInPart`?$/m);
-    expect(readFileSync(join(cwd, "in-part.xml"), "utf8")).toContain("some subtests were skipped");
+      expect(text).toMatch(/(?:^|`)Passed with skipped subtests: TestInPart`?$/m);
+    expect(readFileSync(join(cwd, "in-part.xml"), "utf8")).toContain(
+      "Passed with skipped subtests",
+    );
     expect(exitCode).toBe(0);
   });
 

@@ -86,7 +86,9 @@ it("Commit Before Apply finds the same first violation as its definition", () =>
       fc.array(step, { minLength: 4, maxLength: 20, size: "max" }),
       fc.subarray([0, 1, 2, 3, 4]),
       (steps, withoutInspect) => {
-        const world = new CheckWorld({ servers: 5, withoutInspect });
+        // These steps also commit on minorities, which would be reported first.
+        const skippedInvariants = ["Durable Quorum"];
+        const world = new CheckWorld({ servers: 5, withoutInspect, skippedInvariants });
         const inspects = (server: number) => !withoutInspect.includes(server);
         let expected: number | undefined;
         execute(world, steps, (server, index, { logs, commits }) => {

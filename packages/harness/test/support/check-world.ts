@@ -27,6 +27,7 @@ export interface CheckWorldOptions {
   readonly thorough?: boolean;
   /** Servers that have no inspect(). */
   readonly withoutInspect?: readonly number[];
+  readonly skippedInvariants?: readonly string[];
   /** Set in tests that change the members. */
   readonly initialVoters?: readonly number[];
 }
@@ -68,8 +69,9 @@ export class CheckWorld {
     thorough = false,
     withoutInspect = [],
     initialVoters,
+    skippedInvariants,
   }: CheckWorldOptions = {}) {
-    const options = { servers, snapshots, thorough, diskAt: [], initialVoters };
+    const options = { servers, snapshots, thorough, diskAt: [], initialVoters, skippedInvariants };
     this.monitor = new Monitor(this.simulation, options);
     this.shown = Array.from({ length: servers }, newServer);
     this.disks = Array.from({ length: servers }, newServer);
