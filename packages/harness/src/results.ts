@@ -23,6 +23,7 @@ export {
   withScriptPositions,
   withSourcePositions,
 } from "./failure/source-positions.ts";
+export { formatSeconds, pluralise } from "./failure/wording.ts";
 export {
   type CoverageCounter,
   coverageCounters,

@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { withScriptPositions } from "@raft-stress/harness/results";
+import { formatSeconds, withScriptPositions } from "@raft-stress/harness/results";
 import { isExternal } from "../options/table.ts";
 import { openSession } from "../session/open-session.ts";
 import { selectBuiltIn, subjectOf } from "../suites/built-in/built-in-suite.ts";
@@ -69,7 +69,7 @@ function waitingText(
 ): string {
   const others = "Chrome (chrome://inspect) and VS Code (Attach to Node Process)";
   return (
-    `The run waits before event ${event}, at ${(atMs / 1000).toFixed(3)} s, for a debugger on ` +
+    `The run waits before event ${event}, at ${formatSeconds(atMs)}, for a debugger on ` +
     `${address}.\n` +
     (hasClient
       ? `${others} can attach, too.`

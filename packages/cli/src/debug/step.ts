@@ -1,6 +1,6 @@
 import { createInterface } from "node:readline/promises";
 import type { StateDetail, TraceEntry } from "@raft-stress/harness";
-import { machineName } from "@raft-stress/harness/results";
+import { formatSeconds, machineName } from "@raft-stress/harness/results";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import { createPaints, type Output } from "../terminal/output.ts";
 import { type DebuggedRun, runDebugged } from "../workers/debugged-run.ts";
@@ -67,7 +67,7 @@ function eventTexts(
     if (events.at(-1)?.event !== event) {
       const ownerName = server < 0 ? "test" : machineName(server);
       owner = server;
-      events.push({ event, lines: [`#${event}  ${(atMs / 1000).toFixed(3)} s  ${ownerName}`] });
+      events.push({ event, lines: [`#${event}  ${formatSeconds(atMs)}  ${ownerName}`] });
     }
     const before = states.get(server);
     if (detail?.kind === "state") states.set(server, detail);

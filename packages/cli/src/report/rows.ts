@@ -1,5 +1,7 @@
 // Lays out the lines of a cause's block that have a source location.
+
 import type { ShownEvent } from "@raft-stress/harness";
+import { formatSeconds } from "@raft-stress/harness/results";
 import { wrap } from "../terminal/text.ts";
 import { spaceTimeDiagram } from "./space-time-diagram.ts";
 
@@ -70,7 +72,7 @@ export function rowLines(rows: readonly Row[], width: number): readonly (readonl
   });
 }
 
-export const formatSeconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`;
+export { formatSeconds };
 
 /**
  * Formats events with their numbers and times, and a diagram of their servers if there is room.

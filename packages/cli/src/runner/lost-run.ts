@@ -1,5 +1,6 @@
 import type { Job } from "@raft-stress/harness";
 import type { NewFailure } from "@raft-stress/harness/failure";
+import { formatSeconds } from "@raft-stress/harness/results";
 import { formatDuration } from "../options/durations.ts";
 import type { RunResult } from "../results/run-result.ts";
 import type { Loss } from "./executor.ts";
@@ -41,7 +42,7 @@ export function lostResult(
   const { server, seen } = repeated?.failure ?? {};
   const { event: number, virtualMs, stack } = loss;
   const event = seen === undefined ? `event ${number}` : `event ${number} (${seen})`;
-  const when = `at ${(virtualMs / 1000).toFixed(3)} s of the test's time`;
+  const when = `at ${formatSeconds(virtualMs)} of the test's time`;
   const isTimeout = loss.why === "timeout";
   const found = isTimeout
     ? timeoutTexts(loss, timeoutMs, event, when)

@@ -22,10 +22,7 @@ export function wrap(text: string, width: number, indent = "  "): readonly strin
   return [...lines, line];
 }
 
-/** Formats a count with its noun: `1 run`, `12 runs`. */
-export function pluralise(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
-}
+export { pluralise } from "@raft-stress/harness/results";
 
 /** Formats a number with one decimal below ten, otherwise rounded with thousands separators. */
 export function formatNumber(value: number): string {

@@ -1,6 +1,6 @@
 // Answers the questions of `raft-stress logs` from a timeline.
 
-import { jsonLine } from "@raft-stress/harness/results";
+import { formatSeconds, jsonLine } from "@raft-stress/harness/results";
 import {
   endOfEvent,
   fieldNames,
@@ -104,7 +104,7 @@ function stateLines(timeline: Timeline, question: Question, { isJson, width }: F
   const { atMs } = timeline.entries[position]!;
   if (!isJson)
     return [
-      `After event ${event}, at ${(atMs / 1000).toFixed(3)} s`,
+      `After event ${event}, at ${formatSeconds(atMs)}`,
       ...tables.flatMap(({ states, rows }) => ["", ...stateTable(states, rows, width, isWhole)]),
     ];
   return tables.flatMap(({ states, rows }) =>

@@ -1,6 +1,7 @@
 // Collects the reports of runtime/assertions, and turns failed assertions into failures.
 
 import { causeOf, foundBy, type RunFailure, type Verdict } from "@raft-stress/harness/failure";
+import { formatSeconds } from "@raft-stress/harness/results";
 import type { Report } from "../engine/run/reader.ts";
 import { type GoFrame, isGoFrame, lineOf, parseFrame } from "../verdict/frames.ts";
 import { siteOf } from "../verdict/sites.ts";
@@ -89,7 +90,7 @@ function failureOf(failed: FailedAssertion, server: number | undefined): RunFail
     headline: reason,
     reason: [
       reason,
-      `assert.${type} ${event}${where} at ${(atMs / 1000).toFixed(3)} s`,
+      `assert.${type} ${event}${where} at ${formatSeconds(atMs)}`,
       ...(lines.length > 0 ? [`details: ${lines.slice(0, maxDetails).join(", ")}`] : []),
       ...(omitted > 0 ? [`${omitted} more details are not shown`] : []),
     ].join("\n"),

@@ -1,5 +1,6 @@
 // Describes a plan in English.
 
+import { formatSeconds } from "@raft-stress/harness/results";
 import type { ExecutedStep } from "./executed.ts";
 import type { Language, Step } from "./language.ts";
 import { parseSteps, sizeOf } from "./text.ts";
@@ -84,7 +85,7 @@ export function planLines(
     const [first, rest] = line.split(": until");
     return rest && lines.slice(0, index).some((it) => it.endsWith(rest)) ? first : line;
   };
-  const timeOf = (index: number) => `${((byPosition.get(index)?.atMs ?? 0) / 1000).toFixed(3)} s`;
+  const timeOf = (index: number) => formatSeconds(byPosition.get(index)?.atMs ?? 0);
   return lines
     .slice(0, last + 1)
     .map((line, index) => `${timeOf(index).padStart(timeOf(last).length)}  ${shorten(line, index)}`)

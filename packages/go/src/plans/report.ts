@@ -1,4 +1,5 @@
 import type { Verdict } from "@raft-stress/harness/failure";
+import { formatSeconds } from "@raft-stress/harness/results";
 import { faultLines, planLines } from "./describe.ts";
 import type { PlanRun } from "./executed.ts";
 import type { Language } from "./language.ts";
@@ -30,9 +31,7 @@ export function withPlan(
       cause: withoutOurLine(failure.cause),
       // Locations in raft-stress's own code are of no use to the user.
       sites: failure.sites?.filter(({ place }) => !place.includes("zz_raft_stress")) ?? [],
-      plan: run.check
-        ? [...lines, `${(run.check.atMs / 1000).toFixed(3)} s  ${run.check.text}`]
-        : lines,
+      plan: run.check ? [...lines, `${formatSeconds(run.check.atMs)}  ${run.check.text}`] : lines,
       planFaults: faultLines(language, plan, run.steps),
       ...(notes.length > 0 && { notes }),
     },

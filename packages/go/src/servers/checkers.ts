@@ -1,6 +1,7 @@
 // Judges a run of real servers.
 
 import { idAt, type NewFailure, type RunFailure } from "@raft-stress/harness/failure";
+import { formatSeconds } from "@raft-stress/harness/results";
 import type { ExecutedStep } from "../plans/executed.ts";
 import type { Checker } from "../verdict/checker.ts";
 import { callsIn, innermostText, positionOf } from "../verdict/frames.ts";
@@ -9,7 +10,7 @@ import { divergenceFailure } from "./divergence.ts";
 import { exitFailure, handlerPanic } from "./exits.ts";
 import type { ClusterFailure } from "./failure.ts";
 import { historyFailure } from "./history.ts";
-import { patternOf, repeatedLine, seconds, shownLine } from "./log-lines.ts";
+import { patternOf, repeatedLine, shownLine } from "./log-lines.ts";
 import type { ClusterRecord } from "./record.ts";
 import { waitsIn } from "./waits.ts";
 import {
@@ -193,7 +194,7 @@ function unusualWaits({ record, output, usualWaits }: ClusterRun, suspectsPeers:
     .slice(0, 2)
     .map((wait) => {
       const lockText = wait.heldLock && `, holding the lock that it took at ${wait.heldLock}`;
-      const waitText = `has waited since ${seconds(wait.sinceMs)}, in ${wait.place}`;
+      const waitText = `has waited since ${formatSeconds(wait.sinceMs)}, in ${wait.place}`;
       return { ...wait, sentence: `a goroutine of S${wait.server} ${waitText}${lockText ?? ""}` };
     });
 }

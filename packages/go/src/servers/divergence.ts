@@ -1,6 +1,7 @@
 // Describes replicas that have different states at the same applied index.
+import { formatSeconds } from "@raft-stress/harness/results";
 import type { ClusterFailure } from "./failure.ts";
-import { seconds, shownLine } from "./log-lines.ts";
+import { shownLine } from "./log-lines.ts";
 import type { ClusterRecord, Replica } from "./record.ts";
 
 export function divergenceFailure(record: ClusterRecord): ClusterFailure {
@@ -38,18 +39,19 @@ const faultName = (fault: string) =>
 function describeReplica({ server, agreedMs, agreedPosition }: Replica, record: ClusterRecord) {
   const spans = record.faults
     .filter((each) => each.server === server && (each.toMs ?? Infinity) > agreedMs)
-    .map(({ fault, fromMs }) => `${faultName(fault)} at ${seconds(fromMs)}`);
+    .map(({ fault, fromMs }) => `${faultName(fault)} at ${formatSeconds(fromMs)}`);
   const faults = [...new Set(spans)].slice(-4).join(", ") || "none";
   const agreed =
     agreedMs === 0
       ? "was never seen to agree with another replica; its faults"
-      : `last agreed with a peer at index ${agreedPosition} (${seconds(agreedMs)}); faults since`;
+      : `last agreed with a peer at index ${agreedPosition} (` +
+        `${formatSeconds(agreedMs)}); faults since`;
   const lines = record.lines
     .filter(
       (line) =>
         line.server === server && line.atMs > agreedMs && stateRewritePattern.test(line.text),
     )
     .slice(-2)
-    .map(({ atMs, text }) => `S${server} printed at ${seconds(atMs)}: ${shownLine(text)}`);
+    .map(({ atMs, text }) => `S${server} printed at ${formatSeconds(atMs)}: ${shownLine(text)}`);
   return [`S${server} ${agreed}: ${faults}`, ...lines];
 }

@@ -5,8 +5,6 @@ import type { ClusterRecord, LogLine } from "./record.ts";
 const timestampPattern = /\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(?:Z|[+-][\d:]+)?\s*/g;
 const maxLineLength = 200;
 
-export const seconds = (ms: number) => `${(ms / 1000).toFixed(3)} s`;
-
 /** Returns a line without its timestamp, shortened for display. */
 export function shownLine(text: string): string {
   const line = text.replace(timestampPattern, "").replace(/\s+/g, " ").trim();

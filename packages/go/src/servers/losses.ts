@@ -1,10 +1,11 @@
 // Adds notes on the data that power losses discarded, but only if that can explain the failure.
 // Such a note points the user at the store, and most runs with a power loss lose something
 // harmless.
+
 import type { RunFailure } from "@raft-stress/harness/failure";
+import { formatSeconds } from "@raft-stress/harness/results";
 import type { FailureHints } from "./failure.ts";
 import type { LibraryRun } from "./libraries/run-checks.ts";
-import { seconds } from "./log-lines.ts";
 import type { ClusterRecord, LogLine } from "./record.ts";
 
 const stricterThanExt4 =
@@ -30,7 +31,7 @@ export function withLossNotes(
     .toSorted((a, b) => rank(b) - rank(a) || b.atMs - a.atMs)
     .map(
       ({ server, atMs, text }) =>
-        `S${server} ${text.replace(/^lost:/, "lost")} (restart at ${seconds(atMs)})`,
+        `S${server} ${text.replace(/^lost:/, "lost")} (restart at ${formatSeconds(atMs)})`,
     );
   const all = [...new Set(notes)];
   if (all.length === 0) return failure;
@@ -76,7 +77,7 @@ export function withDamageNotes<Failure extends RunFailure>(
   const earlier = damages.filter(({ atMs }) => atMs <= (failure.atMs ?? Infinity));
   const notes = earlier
     .slice(-4)
-    .map(({ server, atMs, text }) => `S${server} was damaged at ${seconds(atMs)}: ${text}`);
+    .map(({ server, atMs, text }) => `S${server} was damaged at ${formatSeconds(atMs)}: ${text}`);
   if (earlier.length > notes.length) notes.unshift("the log lists earlier damage too");
   return notes.length === 0 ? failure : { ...failure, notes: [...notes, ...(failure.notes ?? [])] };
 }

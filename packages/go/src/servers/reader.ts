@@ -1,5 +1,7 @@
 // Reads the reports of one run of real servers, and judges it.
+
 import type { RunFailure, Verdict } from "@raft-stress/harness/failure";
+import { formatSeconds } from "@raft-stress/harness/results";
 import { withAssertions } from "../assertions/reports.ts";
 import type { RunReader } from "../engine/run/reader.ts";
 import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
@@ -13,7 +15,6 @@ import { type EventCoverage, eventCoverage, faultCounts } from "./coverage.ts";
 import type { FailureHints } from "./failure.ts";
 import { isFrameReport, LibraryReports } from "./libraries/reports.ts";
 import { type LibraryRun, LibraryRunChecks } from "./libraries/run-checks.ts";
-import { seconds } from "./log-lines.ts";
 import { withDamageNotes, withLossNotes } from "./losses.ts";
 import { type ClusterRecord, ClusterRecorder, type System } from "./record.ts";
 import { clusterLanguage, trialPlan } from "./steps.ts";
@@ -159,7 +160,7 @@ function withInterventions(failure: RunFailure, { interventions }: ClusterRecord
   const before = interventions.filter(({ atMs }) => atMs <= (failure.atMs ?? Infinity));
   const texts = before
     .filter(({ text }, i) => before.findLastIndex((other) => other.text === text) === i)
-    .map(({ text, atMs }) => `${text} (${seconds(atMs)})`);
+    .map(({ text, atMs }) => `${text} (${formatSeconds(atMs)})`);
   if (texts.length === 0) return failure;
   const note = `raft-stress also ${texts.join(", ")}`;
   return { ...failure, notes: [...(failure.notes ?? []), note] };

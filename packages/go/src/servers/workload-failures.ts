@@ -1,9 +1,10 @@
 // Describes how one of the user's workloads has failed a run.
+import { formatSeconds } from "@raft-stress/harness/results";
 import { assertionLines } from "../verdict/assertions.ts";
 import { callsIn, lineOf, moduleFrames, parseFrame } from "../verdict/frames.ts";
 import { stackSites } from "../verdict/sites.ts";
 import type { ClusterFailure } from "./failure.ts";
-import { patternOf, seconds, shownLine } from "./log-lines.ts";
+import { patternOf, shownLine } from "./log-lines.ts";
 import type { ClusterRecord } from "./record.ts";
 
 const maxExcerptLines = 8;
@@ -25,7 +26,7 @@ export function workloadFailure({ end }: ClusterRecord): ClusterFailure {
     id: { check: "workload", component: name, location, message: pattern },
     cause: `the workload ${name} fails: ${pattern}${location ? ` in ${location}` : ""}`,
     headline: `the workload ${name} fails: ${text.length > 300 ? shownLine(text) : text}`,
-    reason: `${text}\nit reported this at ${seconds(atMs)}, ${where}`,
+    reason: `${text}\nit reported this at ${formatSeconds(atMs)}, ${where}`,
     excerpt: others.slice(0, maxExcerptLines),
     atMs,
     suspectDisks: [{ sinceMs: 0 }],

@@ -1,5 +1,6 @@
 import type { Explanation, ShownEvent } from "../failure/explanation.ts";
 import type { Failure } from "../failure/run-failure.ts";
+import { formatSeconds } from "../failure/wording.ts";
 import type { Omission } from "../sim/seed.ts";
 import type { TraceEntry } from "../sim/trace.ts";
 import { packetText, requestText } from "./activity.ts";
@@ -9,7 +10,7 @@ import { omissionOf } from "./experiments.ts";
 import { TraceHistory } from "./history.ts";
 import { lastWrites } from "./last-writes.ts";
 import { explainStall } from "./liveness/explain-stall.ts";
-import { seconds, stepAt } from "./texts.ts";
+import { stepAt } from "./texts.ts";
 import type { WriteLog } from "./variables.ts";
 import { explainViolation } from "./violations/explain-violation.ts";
 
@@ -128,7 +129,7 @@ function withFullStop(text: string): string {
 function proofText({ property, stack, atMs }: Failure, without: string): string {
   const other = stack === undefined ? "fail in this way" : "throw this error";
   const fail = property === undefined ? other : `violate ${property}`;
-  return `a replay without ${without} does not ${fail} up to ${seconds(atMs)}`;
+  return `a replay without ${without} does not ${fail} up to ${formatSeconds(atMs)}`;
 }
 
 /** Above this length, the cause goes into a separate sentence for readability. */
@@ -220,7 +221,7 @@ export function explanationLines({ sentence, facts, steps }: Explanation): reado
     ...steps.map(({ event, atMs, text, place, caller, isCause }) => {
       const where = place === undefined ? "" : `  ${place}${caller ? `, from ${caller}` : ""}`;
       const number = event > 0 ? `#${event}  ` : "";
-      return `  ${number}${seconds(atMs)}  ${text}${where}${isCause ? "  <- cause" : ""}`;
+      return `  ${number}${formatSeconds(atMs)}  ${text}${where}${isCause ? "  <- cause" : ""}`;
     }),
   ];
 }

@@ -1,5 +1,5 @@
+import { formatSeconds } from "../failure/wording.ts";
 import type { TraceHistory } from "./history.ts";
-import { seconds } from "./texts.ts";
 
 interface IncompleteWrite {
   readonly server: number;
@@ -15,7 +15,7 @@ export function incompleteWrite(
 ): readonly IncompleteWrite[] {
   const last = history.last("write", server, event);
   if (last === undefined || last.event < history.bootOf(server, event)) return [];
-  const [call, at] = [`S${server}'s call of persister.write()`, `at ${seconds(last.atMs)}`];
+  const [call, at] = [`S${server}'s call of persister.write()`, `at ${formatSeconds(last.atMs)}`];
   const isRejected = last.detail.state === "rejected";
   const text = isRejected
     ? `${call} was rejected ${at}, and it has not written since`

@@ -1,4 +1,5 @@
 import type { Action } from "./action.ts";
+import { formatSeconds } from "./wording.ts";
 
 /** One of the events that contradict each other in a violation. */
 export interface Evidence {
@@ -15,6 +16,6 @@ export interface Evidence {
 
 /** Formats an event of a violation: one line, and a second one for the persisted state. */
 export function evidenceLines({ event, atMs, text, disk }: Evidence): readonly string[] {
-  const line = `#${event}  ${(atMs / 1000).toFixed(3)} s  ${text}`;
+  const line = `#${event}  ${formatSeconds(atMs)}  ${text}`;
   return disk === undefined ? [line] : [line, `    persisted: ${disk}`];
 }

@@ -1,9 +1,10 @@
 // Decides whose code is at fault for a violated invariant.
+
 import { existsSync } from "node:fs";
 import type { Site } from "@raft-stress/harness/failure";
 import type { InvariantViolation } from "@raft-stress/harness/invariants";
+import { formatSeconds } from "@raft-stress/harness/results";
 import { siteOf } from "../../verdict/sites.ts";
-import { seconds } from "../log-lines.ts";
 import type { Library } from "./library.ts";
 import type { LibraryReport, LibraryReports } from "./reports.ts";
 import { framesOf, functionOf, innermostSite, shownFrames, startSites } from "./sites.ts";
@@ -81,7 +82,7 @@ export function blame(
       component: `${storeFault.store} ${store.name}`,
       culprit: `by the ${storeFault.store} ${store.name}`,
       faultyStorageServer: server,
-      facts: [`the ${storeFault.store} of S${server} ${storeFault.text} (${seconds(atMs)})`],
+      facts: [`the ${storeFault.store} of S${server} ${storeFault.text} (${formatSeconds(atMs)})`],
       // A method that comes from an embedded type has no source line.
       sites: [
         ...(existsSync(store.file) ? [siteOf("store", store)] : []),

@@ -1,9 +1,10 @@
 import { sets } from "../../failure/action.ts";
+import { formatSeconds } from "../../failure/wording.ts";
 import { isAhead } from "../../invariants/facts/log.ts";
 import { activityIn } from "../activity.ts";
 import type { TraceHistory } from "../history.ts";
 import { fieldOf, isPacket, methodOf, numberOf } from "../packets.ts";
-import { duration, seconds, stepAt } from "../texts.ts";
+import { duration, stepAt } from "../texts.ts";
 import type { Finding, Stall } from "./stall.ts";
 
 /** Election timeouts are shorter than this. */
@@ -76,7 +77,7 @@ function idleSince(history: TraceHistory, server: number) {
     .findLast(({ before, after, hasRestarted }) => hasRestarted || before.role !== after.role);
   if (change === undefined) return undefined;
   const { entry, before, after, hasRestarted } = change;
-  const atSeconds = `at ${seconds(entry.atMs)}`;
+  const atSeconds = `at ${formatSeconds(entry.atMs)}`;
   if (after.role === "candidate")
     return {
       text: `since it became a candidate in term ${after.currentTerm} ${atSeconds}`,

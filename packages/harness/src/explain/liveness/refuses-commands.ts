@@ -1,4 +1,5 @@
-import { duration, seconds } from "../texts.ts";
+import { formatSeconds } from "../../failure/wording.ts";
+import { duration } from "../texts.ts";
 import { type Finding, type LeaderTerm, leadsStep, type Stall } from "./stall.ts";
 
 /** The tests propose several commands to each leader within this time. */
@@ -32,6 +33,6 @@ function refusedCommands({ server, term, since }: LeaderTerm, { history, endMs }
   if (endMs - sinceMs < maxCommandGapMs) return undefined;
   return (
     `S${server} leads term ${term}, but has accepted no command for ` +
-    `${duration(endMs - sinceMs)}, since ${seconds(sinceMs)}`
+    `${duration(endMs - sinceMs)}, since ${formatSeconds(sinceMs)}`
   );
 }

@@ -1,9 +1,10 @@
 import type { ShownEvent } from "../../failure/explanation.ts";
+import { formatSeconds } from "../../failure/wording.ts";
 import { termIn } from "../../invariants/facts/log.ts";
 import type { TraceHistory } from "../history.ts";
 import { nextIndexOrigin } from "../next-index.ts";
 import { fieldOf, numberOf, type PacketEntry, type TracedCall } from "../packets.ts";
-import { duration, logEnd, median, seconds, stepAt, times } from "../texts.ts";
+import { duration, logEnd, median, stepAt, times } from "../texts.ts";
 import {
   type Exchange,
   exchangesOf,
@@ -299,7 +300,7 @@ function unansweredSnapshot({ leader, follower, snapshots }: Exchange): string[]
   const last = snapshots.at(-1);
   if (last === undefined || last.reply !== undefined) return [];
   const clause = `S${leader} received no reply to its last InstallSnapshot to S${follower}`;
-  return [`${clause}, sent at ${seconds(last.sent.atMs)}`];
+  return [`${clause}, sent at ${formatSeconds(last.sent.atMs)}`];
 }
 
 /**
@@ -312,7 +313,7 @@ function snapshotFact(exchange: Exchange, history: TraceHistory): string[] {
   const index = last && history.indexIn(last, "lastIncludedIndex");
   if (last?.reply === undefined || index === undefined) return unansweredSnapshot(exchange);
   const text = `S${follower} answered the last InstallSnapshot of S${leader}, up to index ${index}`;
-  return [`${text}, at ${seconds(last.answer!.atMs)}`];
+  return [`${text}, at ${formatSeconds(last.answer!.atMs)}`];
 }
 
 function higherTermFacts(refusal: TracedCall, follower: number): string[] {

@@ -1,7 +1,8 @@
 import { sets } from "../../failure/action.ts";
+import { formatSeconds } from "../../failure/wording.ts";
 import { serverNames } from "../../sim/sim-event.ts";
 import { activityIn } from "../activity.ts";
-import { seconds, stepAt } from "../texts.ts";
+import { stepAt } from "../texts.ts";
 import type { Finding, Stall } from "./stall.ts";
 
 /**
@@ -36,7 +37,8 @@ export function explainStepDown(stall: Stall): Finding | undefined {
   const activity = activityIn(history, server, event);
   return {
     sentence:
-      `S${server}, the leader of term ${term}, stepped down at ${seconds(atMs)}, although it ` +
+      `S${server}, the leader of term ${term}, stepped down at ` +
+      `${formatSeconds(atMs)}, although it ` +
       "knew of no later term",
     facts: [
       ...(activity === undefined ? [] : [`this happened when S${server} ${activity.text}`]),

@@ -1,7 +1,8 @@
 import type { ShownEvent } from "../../failure/explanation.ts";
+import { formatSeconds } from "../../failure/wording.ts";
 import { serverNames } from "../../sim/sim-event.ts";
 import { numberOf, type TracedCall } from "../packets.ts";
-import { duration, seconds, stepAt } from "../texts.ts";
+import { duration, stepAt } from "../texts.ts";
 import type { Finding, Stall } from "./stall.ts";
 
 /** A handler that takes longer is blocked: by a lock, or by a call that it makes itself. */
@@ -130,7 +131,7 @@ function describeBlockingCall(unanswered: TracedCall, stall: Stall): string {
 function lastActionText({ to, arrival }: TracedCall, stall: Stall): string {
   const last = lastAction(to, Infinity, stall);
   if (last === undefined || last.event >= arrival!.event) return "";
-  const time = seconds(last.atMs);
+  const time = formatSeconds(last.atMs);
   return last.detail?.kind === "snapshot"
     ? `S${to} has sent nothing since its service called snapshot(${last.detail.index}) at ${time}`
     : `S${to} has sent nothing since ${time}`;

@@ -1,4 +1,5 @@
 import type { Failure } from "../../failure/run-failure.ts";
+import { formatSeconds } from "../../failure/wording.ts";
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { entriesText } from "../../invariants/violation.ts";
 import type { StateDetail } from "../../sim/trace.ts";
@@ -7,7 +8,7 @@ import type { Analysis, Suspect } from "../draft.ts";
 import type { TraceHistory } from "../history.ts";
 import { indicesBeyondLog } from "../next-index.ts";
 import { methodOf, numberOf } from "../packets.ts";
-import { seconds, stepAt } from "../texts.ts";
+import { stepAt } from "../texts.ts";
 import { acknowledgements } from "./commits.ts";
 import { mismatchOf } from "./logs.ts";
 import { restartedWith } from "./restarts.ts";
@@ -143,7 +144,7 @@ export function lastSave(history: TraceHistory, server: number, event: number): 
   const save = history.last("save", server, event - 1);
   // With file storage, the in-memory state at the time of a write may differ from what was written.
   if (save === undefined || save.detail.fileOperation !== undefined) return [];
-  const entryEvent = `at ${seconds(save.atMs)}${whenText(history, server, save.event)}`;
+  const entryEvent = `at ${formatSeconds(save.atMs)}${whenText(history, server, save.event)}`;
   const state = history.stateAfter(server, save.event);
   if (state === undefined) return [`S${server} had last saved its state ${entryEvent}`];
   const { firstIndex, lastIndex } = state;

@@ -1,11 +1,12 @@
 import { handles } from "../../failure/action.ts";
+import { formatSeconds } from "../../failure/wording.ts";
 import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import { termIn } from "../../invariants/facts/log.ts";
 import { whenText } from "../activity.ts";
 import type { Suspect } from "../draft.ts";
 import type { TraceHistory } from "../history.ts";
 import { numberOf, type TracedCall } from "../packets.ts";
-import { seconds, stepAt } from "../texts.ts";
+import { stepAt } from "../texts.ts";
 
 /**
  * Finds snapshots that were sent with a different index or term than the sender's own snapshot has.
@@ -74,6 +75,6 @@ export function missedCompaction(
   if (lastSnapshot === undefined || state === undefined) return [];
   const { index } = lastSnapshot.detail;
   const begins = `its log begins at index ${state.firstIndex} and ends at index ${state.lastIndex}`;
-  const took = `took a snapshot up to index ${index} at ${seconds(lastSnapshot.atMs)}`;
+  const took = `took a snapshot up to index ${index} at ${formatSeconds(lastSnapshot.atMs)}`;
   return [`the service of S${server} ${took}, and ${begins}`];
 }

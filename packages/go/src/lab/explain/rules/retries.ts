@@ -1,4 +1,5 @@
 // Finds the request to a service that has still not succeeded at the end of a run.
+import { pluralise } from "@raft-stress/harness/results";
 import type { ExecutionRecord } from "../../records/records.ts";
 import { messageText } from "../describe/steps.ts";
 import {
@@ -18,14 +19,7 @@ import {
   serverId,
 } from "../slice/recorded-run.ts";
 import { recentRecords } from "../slice/state.ts";
-import {
-  addTo,
-  contentOf,
-  formatDuration,
-  formatList,
-  isEqual,
-  pluralize,
-} from "../slice/values.ts";
+import { addTo, contentOf, formatDuration, formatList, isEqual } from "../slice/values.ts";
 import { startDistance } from "../slice/weights.ts";
 import { type Attempt, operationText, type Requests } from "./operations.ts";
 
@@ -68,7 +62,7 @@ export function pendingRequest(run: RecordedRun, { operations, attempts }: Reque
     addTo(replies, rpc.return!.hasReply ? messageText(rpc.return!.message, []) : "no reply", rpc);
   const results = [...replies]
     .toSorted((a, b) => b[1].length - a[1].length)
-    .map(([reply, { length }]) => `${pluralize(length, "time")} ${reply}`);
+    .map(([reply, { length }]) => `${pluralise(length, "time")} ${reply}`);
   const time = `${formatDuration(run.endMs - call.atMs)}${run.isTruncated ? " or more" : ""}`;
   const servers = new Set(all.map(({ rpc }) => rpc.handle && run.name(rpc.handle.server)));
   const [onlyServer] = servers.size === 1 && run.all("start").length > 0 ? servers : [];

@@ -1,4 +1,5 @@
 // Detects bugs in how a server creates, persists and restores its snapshots.
+import { pluralise } from "@raft-stress/harness/results";
 import type { ExecutionRecord } from "../../records/records.ts";
 import {
   type Clues,
@@ -17,7 +18,7 @@ import {
   recentRecords,
   savedFields,
 } from "../slice/state.ts";
-import { indexOf, lastIndexOf, lengthOf, pluralize, snapshotIndexOf } from "../slice/values.ts";
+import { indexOf, lastIndexOf, lengthOf, snapshotIndexOf } from "../slice/values.ts";
 import { labelOf } from "./raft.ts";
 
 /** Returns the records of the server instance that begins with `boot`. */
@@ -173,7 +174,7 @@ export function largestField(run: RecordedRun): Clues {
     )
     .toSorted((a, b) => b[1].length - a[1].length);
   if (elements === undefined) return showAndSlice(snapshot);
-  const table = `${name}, of which it has assigned ${pluralize(elements.length, "element")}`;
+  const table = `${name}, of which it has assigned ${pluralise(elements.length, "element")}`;
   const fact = `the snapshots of ${run.name(snapshot.server)} contain ${table}`;
   return { facts: [fact], shown: [{ record: elements.at(-1)! }, { record: snapshot }] };
 }

@@ -1,3 +1,4 @@
+import { pluralise } from "@raft-stress/harness/results";
 import type { ExecutionRecord, Struct, Value } from "../../records/records.ts";
 
 const maxTextLength = 20;
@@ -54,7 +55,7 @@ export function formatValue(value: Value | undefined): string {
   if (isStruct(value)) return structText(fieldsOf(value).filter(([, each]) => contentOf(each)));
   const isNumberList = Array.isArray(value) && value.every((each) => typeof each === "number");
   if (isNumberList && value.length <= maxNumbers) return `[${value.join(" ")}]`;
-  if (lengthOf(value) !== undefined) return `<${pluralize(lengthOf(value)!, "element")}>`;
+  if (lengthOf(value) !== undefined) return `<${pluralise(lengthOf(value)!, "element")}>`;
   // A long random number, such as a clerk's id, is abbreviated to its last digits.
   const digits = String((value as Struct | null)?.["#int"] ?? value ?? "nil");
   return digits.length > 9 ? `...${digits.slice(-4)}` : digits;
@@ -81,9 +82,6 @@ export function snapshotIndexOf({
 /** Returns the last index that an ApplyMsg covers; undefined for a lab's custom message. */
 export const lastIndexOf = (record: ExecutionRecord<"apply">): number | undefined =>
   snapshotIndexOf(record) ?? indexOf(record);
-
-export const pluralize = (count: number, noun: string): string =>
-  `${count} ${noun}${count === 1 ? "" : "s"}`;
 
 export const formatDuration = (ms: number): string =>
   ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(ms < 9950 ? 1 : 0)} s`;
