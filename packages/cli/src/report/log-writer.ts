@@ -24,7 +24,7 @@ export function logWriter(session: Session, backend: Backend, logs: LogStore): S
 }
 
 /** A test's name can have any characters and any length, but a file's at most 255 bytes. */
-export function fileNameOf(test: string): string {
+function fileNameOf(test: string): string {
   const name = test.replace(/[^\p{L}\p{M}\p{N}_.-]/gu, "_");
   return name.slice(0, new TextEncoder().encodeInto(name, new Uint8Array(200)).read);
 }
