@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { runIteration, type TraceEntry } from "@raft-stress/harness";
+import { excerptOf, TimelineBuilder, type Value } from "@raft-stress/harness/timeline";
 import { makeRaft } from "@raft-stress/raft";
 import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -210,4 +211,103 @@ describe.runIf(has("chromium"))("the report", () => {
     const width = await page.evaluate("document.documentElement.scrollWidth");
     expect(width).toBeLessThanOrEqual(360);
   });
+});
+
+const markup = "</script><img src=x onerror=alert(1)>";
+
+/** Opens the report of a lab in which S1 has a snapshot, and other entries than S0. */
+async function openLab(maxSize = Infinity, size = { width: 1280, height: 680 }): Promise<Page> {
+  const builder = new TimelineBuilder({});
+  const states: Record<string, Value>[] = [];
+  const at = (event: number, server: number) => ({ event, atMs: event, server });
+  const set = (event: number, server: number, fields: Record<string, Value>) => {
+    const old = states[server];
+    states[server] = { ...old, ...fields };
+    const stack = builder.stackOf([`raft.go:${event}`, "raft.go:90"]);
+    builder.addWrites(
+      { ...at(event, server), stack },
+      [{ name: "Raft", old, value: states[server] }],
+      {},
+    );
+  };
+  const logOf = (...terms: number[]) => terms.map((Term) => ({ Term }));
+  builder.add({
+    ...at(1, -1),
+    topic: "TEST",
+    text: "",
+    detail: { kind: "start", servers: [0, 1] },
+  });
+  for (const server of [0, 1])
+    set(2, server, { log: logOf(0), lastIncludedIndex: 0, commitIndex: 0, votedFor: -1, markup });
+  const request = { kind: "request", call: 1, peer: 1, method: "RequestVote", fields: {} } as const;
+  builder.add({ ...at(3, 0), topic: "SEND", text: markup, detail: request });
+  set(4, 1, { votedFor: 0 });
+  for (let i = 0; i < 500; i++) builder.add({ ...at(5, 0), topic: "COND", text: "waits" });
+  set(6, 0, { log: logOf(0, 1, 1, 2), commitIndex: 2 });
+  set(7, 1, { log: logOf(1, 1, 3, 3), lastIncludedIndex: 1 });
+  set(8, 1, { commitIndex: 1 });
+  const sources = {
+    "raft.go": Array.from({ length: 99 }, (_, i) => `line ${i + 1} ${markup}`).join("\n"),
+  };
+  const run = { label: "", test: "T", seed: "1", servers: 2, failureRates: [], sources };
+  const cause = {
+    sentence: "a long sentence ".repeat(60),
+    facts: Array.from({ length: 60 }, (_, i) => `fact ${i}`),
+    tests: [],
+    commands: [],
+    keyEvents: [6, 8].map((event) => ({ event, atMs: event, text: "key" })),
+    logsCommand: "raft-stress logs T.log",
+    runs: [{ ...run, ...excerptOf(builder.result(), [8], maxSize) }],
+  };
+  const head = { command: "", version: "", subject: "", qualifications: [], createdAtMs: 0 };
+  const own = join(directory, "lab.html");
+  writeFileSync(own, renderReport({ ...head, tests: [], causes: Array(9).fill(cause) }));
+  const page = await open("", size);
+  await page.goto(`${pathToFileURL(own)}`);
+  await page.locator(".code .current").waitFor();
+  return page;
+}
+
+describe.runIf(has("chromium"))("the report of a lab", { tags: "ci" }, () => {
+  it("shows the diagram and all panes on a laptop, and keeps text as text", async () => {
+    const page = await openLab();
+    for (const part of ["canvas", ".events", ".code .current", ".servers", ".fields"]) {
+      const { y, height } = (await page.locator(part).boundingBox())!;
+      expect(y + height, part).toBeLessThanOrEqual(680);
+    }
+    expect(await page.locator(".code .current").textContent()).toBe(`8line 8 ${markup}`);
+    expect(await page.locator("img").count()).toBe(0);
+  });
+
+  it("goes from a value to its write and the caller, with the keyboard", async () => {
+    const page = await openLab();
+    const changed = page.locator(".fields tr:has(.changed) th");
+    expect(await changed.allTextContents()).toEqual(["commitIndex"]);
+    await page.locator(".fields tr", { hasText: "votedFor" }).getByText("0").press("Enter");
+    await expect.poll(() => selected(page)).toContain("#4 S1 SETS Raft.votedFor = 0 (was -1)");
+    expect(await changed.allTextContents()).toEqual(["votedFor"]);
+    await page.getByText("from raft.go:90").press("Enter");
+    await expect.poll(() => page.locator(".code .current").textContent()).toContain("line 90");
+    await page.keyboard.press("n");
+    await expect.poll(() => selected(page)).toContain("#6 ");
+    await page.getByLabel("search events").fill("field:votedFor");
+    await expect.poll(() => page.locator(".events button").count()).toBe(3);
+  });
+
+  it.each([Infinity, 3000])(
+    "draws the logs as Figure 7 does, within a size of %d",
+    async (size) => {
+      const page = await openLab(size);
+      const cells = await page
+        .locator(".servers td:is(.entry, .snapshot)")
+        .evaluateAll((all) => all.map((cell) => `${cell.className} ${cell.textContent}`).join());
+      expect(cells).toBe(
+        "entry committed 1,entry committed 1,entry 2,snapshot ,entry 1,entry 3,entry 3",
+      );
+      expect(await page.locator(".differs").allTextContents()).toEqual(["3"]);
+      expect(await page.locator(".partial code").allTextContents()).toEqual(
+        size === Infinity ? [] : ["raft-stress logs T.log --around 8"],
+      );
+    },
+  );
 });

@@ -140,7 +140,7 @@ async function stopIn(
     throw new UserError(`replay: nothing is recorded in event ${event}; the next is ${next.event}`);
   const places = failure?.explanation?.steps.flatMap((it) => (it.event === event ? it.place : []));
   const statements = entries.filter(({ record, stack }) => record && stack !== undefined);
-  const cited = statements.find((entry) => places?.includes(placesOf(timeline, entry)[0]));
+  const cited = statements.findLast((entry) => places?.includes(placesOf(timeline, entry)[0]));
   const { record } = cited ?? statements.find(({ changes }) => changes) ?? statements[0] ?? {};
   // A handler has returned when it answers, so the debugger stops at its beginning. The engine does
   // that for the RPCs of the paper, which have a `detail`.

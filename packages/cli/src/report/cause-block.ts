@@ -252,10 +252,10 @@ export function otherRunTexts({ count: runs, tests }: Cause, shown: ShownCause) 
   const locations = [...all, ...(failure.proof?.lines ?? [])].map(({ place }) => place);
   return linesOnlyInOtherRuns(lines, locations, runs)
     .filter(({ log }) => log !== run.log)
-    .map(({ places, count, log }) => {
+    .map(({ places: [first], count, log }) => {
       const point = count === 1 ? "points" : "point";
       return {
-        text: `${count} of the ${runs} runs ${point} to ${abbreviateLocations(places).join(", ")}:`,
+        text: `${count} of the ${runs} runs ${point} to ${first}:`,
         log,
       };
     });

@@ -83,6 +83,8 @@ export async function explain(
   const limit = AbortSignal.timeout(
     options.for === undefined ? timelinesMs.usual : timelinesMs.withFor,
   );
+  const line = "raft-stress: recording the servers' fields for report.html (Ctrl-C skips it) ...";
+  const notice = setTimeout(() => process.stderr.isTTY && output.notify(line), 2000);
   for (const [key, investigation] of found)
     found.set(
       key,
@@ -93,6 +95,7 @@ export async function explain(
         AbortSignal.any([cancelSignal, limit]),
       ),
     );
+  clearTimeout(notice);
   return found;
 }
 

@@ -54,7 +54,7 @@ class Editor {
     if (isFunction(node)) [outer, local] = [new Set([...outer, ...local]), new Set()];
     if (node.type === "Program") local = this.#exposeVariables("module", node.body);
     else if (node.type === "BlockStatement" && isFunction(parent!) && hasFunction(node))
-      local = this.#exposeVariables((parent as { id?: { name: string } }).id?.name, node.body);
+      local = this.#exposeVariables(this.#nameOf(parent!), node.body);
     else if (this.#isUsers(node)) {
       if (node.type === "ClassBody") this.#exposeFields(node);
       else this.#hookWrite(node, outer);
@@ -62,11 +62,20 @@ class Editor {
     for (const child of childrenOf(node)) this.visit(child, node, outer, local);
   }
 
+  #nameOf(node: AnyNode): string {
+    const before = this.#code.slice(node.start - node.loc!.start.column, node.start);
+    return (
+      (node as { id?: { name: string } }).id?.name ??
+      /(\w+)(?: = )?$/.exec(before)?.[1] ??
+      "closure"
+    );
+  }
+
   #isUsers(node: AnyNode): boolean {
     return this.#places[node.loc!.start.line - 1] !== undefined;
   }
 
-  #exposeVariables(name = "closure", body: readonly AnyNode[] = []): Names {
+  #exposeVariables(name: string, body: readonly AnyNode[]): Names {
     const names = body
       .flatMap((it) =>
         it.type === "VariableDeclaration" && this.#isUsers(it) ? it.declarations : [],

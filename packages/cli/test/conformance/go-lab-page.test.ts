@@ -35,7 +35,7 @@ describe.runIf(has("linux", "go"))("go-lab.md", () => {
   async function blockOf(args: readonly string[], env = {}) {
     const { stdout } = await start([...command!.split(" "), ...args], { cwd, env });
     const block = stdout.split("\n\n").find((each) => each.startsWith("One Vote per Term"))!;
-    return `${block.replace(/(replay: +)\S+/, "$1raft-stress")}\n`;
+    return `${block.replaceAll(/((?:replay|next): +)\S+/g, "$1raft-stress")}\n`;
   }
 
   beforeAll(() => {
@@ -55,14 +55,14 @@ describe.runIf(has("linux", "go"))("go-lab.md", () => {
     await expect(isSame ? text : text.replace(shown!, () => block)).toMatchFileSnapshot(page);
   });
 
-  it("executes a violating seed 5 times before any experiment", async () => {
+  it("executes a violating seed 5 times before any experiment, and once for the page", async () => {
     const [, test, seed] = /(\S+) --seed (\S+) -n 1/.exec(await blockOf(["--explain-budget=0"]))!;
     const EXECUTIONS = join(cwd, "executions");
     writeFileSync(EXECUTIONS, "");
     const args = ["--go", "raft", test!, "--seed", seed!, "-n", "1", "--explain-budget=0"];
     expect((await start(args, { cwd, env: { EXECUTIONS } })).exitCode).toBe(1);
     const seeds = readFileSync(EXECUTIONS, "utf8").split("\n");
-    expect(seeds.filter((each) => each === seed)).toHaveLength(5);
+    expect(seeds.filter((each) => each === seed)).toHaveLength(6);
   });
 
   it("shows no variable of raft-stress with --coverage", async () => {

@@ -43,6 +43,27 @@ describe.runIf(canDebug)("replay --break-at for Go", () => {
     expect(end.exitCode).toBe(1);
   });
 
+  it("stops at the statement that the report gives for an event", async () => {
+    const env = { BUG: "two-votes" };
+    const args = [
+      "--go",
+      `${faultyLab()}/raft`,
+      "TestReElection2A",
+      "-n",
+      "50",
+      "--seed",
+      "1",
+      "-x",
+    ];
+    const { stdout } = await start([...args, "--json", "-", "-o", newDirectory()], { env });
+    const { log } = runLines(stdout).find(({ property }) => property)!;
+    const [, event, place] = /#(\d+) .* set rf.votedFor .*?(\w+\.go:\d+)/.exec(
+      readFileSync(log!, "utf8"),
+    )!;
+    const end = await debug([log!, "--break-at", event!], [], env);
+    expect(end.stderr).toMatch(new RegExp(`Stopped at event ${event}, .*${place}\\)`));
+  });
+
   it("stops where Raft delivers what the service of a plan rejects", async () => {
     const env = { BUG: "saves-snapshot-in-two-steps" };
     const plan = "servers:3 snapshots:1 elect:all wait:200 restartBeforeSave:F:3 submit:1 wait:400";

@@ -8,11 +8,13 @@ const job = { test: "T", iteration: 0, seed: "000000000000000a" };
 const calls = Array.from({ length: 200 }, (_, i) => i + 1);
 
 /** Returns fake runs that fail if these calls of S0 to S1 arrive. Each call is two events. */
-function failsWith(needed: readonly number[]): Executor {
+function failsWith(needed: readonly number[], copied = 0): Executor {
   const resultOf = (one: RunResult["job"]): RunResult => {
     const ranges = parseSeed(one.seed)!.steps;
     const arrives = (call: number) =>
-      ranges === undefined || ranges.some(({ first, last }) => first <= call && call <= last);
+      ranges === undefined ||
+      call <= copied ||
+      ranges.some(({ first, last }) => first <= call && call <= last);
     const detail = (call: number, kind: string, peer: number) => ({ kind, call, peer });
     const entries = calls.filter(arrives).flatMap((call) => [
       { event: call, server: 0, detail: detail(call, "request", 1) },
@@ -53,4 +55,11 @@ it("keeps the run as it is when the seed would be too long", async () => {
   const { steps: none, failing } = await investigate(failsWith(odd), failed, 3_600_000);
   expect(none).toBeUndefined();
   for (const run of failing) expect(run.job.seed).not.toContain(":");
+});
+
+it("counts the copies that arrive of calls which were left out", async () => {
+  const { steps } = await investigate(failsWith([7], 24), failed, 3_600_000);
+  expect(steps).toEqual({ count: 24, text: "24 RPCs", isMinimal: false });
+  const longer = await investigate(failsWith([7], 150), failed, 3_600_000);
+  expect(longer.failing.map((run) => run.job)).toEqual([job]);
 });

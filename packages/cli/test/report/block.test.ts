@@ -2,6 +2,8 @@ import { writeFileSync } from "node:fs";
 import type { RunFailure } from "@raft-stress/harness/failure";
 import fc from "fast-check";
 import { expect, it, onTestFinished } from "vitest";
+import { withPlan } from "../../../go/src/plans/report.ts";
+import { clusterLanguage } from "../../../go/src/servers/steps.ts";
 import { anyCause } from "../../../go/src/verdict/any-cause.ts";
 import { causeBlock } from "../../src/report/cause-block.ts";
 import { closingLines } from "../../src/report/closing.ts";
@@ -86,8 +88,8 @@ it("a proof stands first, with the code of its line, in every report and after m
   plan:  S0 crashes
           wait
   try:  with plain go test: ${proof.withGoTest}
-  replay: ${proof.command}
-  fixed:  when the replay command and 100 new runs of TestInitialElection2A pass`,
+  fixed:  when the replay command and 100 new runs of TestInitialElection2A pass
+  replay: ${proof.command}`,
   );
   for (const report of [junitReport(tally, ending), markdownSummary(tally, ending)])
     for (const part of [proof.sentence, "saved.Add(1)", "S0 crashes", proof.command])
@@ -143,4 +145,35 @@ it("equal messages are one cause, however long their numbers are", () => {
     (number) => anyCause(`error: ${`entry ${number} is lost; `.repeat(90)}`)!.cause,
   );
   expect(first).toBe(second);
+});
+
+it("a long plan keeps its fault among the clients' steps", () => {
+  const traffic = "write:0:1 wait:10 read:0 wait:10 ".repeat(4);
+  const plan = `cluster:3 ${traffic}kill:2 start:2 ${traffic}wait:500`;
+  const steps = plan
+    .split(" ")
+    .map((step, position) => ({ position, atMs: position, values: step.split(":").slice(1) }));
+  const verdict = { outcome: "fail", failure: { cause: "exit", reason: "exit" } } as const;
+  const { failure } = withPlan(clusterLanguage, verdict, plan, { steps, notes: [] });
+  expect(blocksOf(tallyOf([failure!]))[0]).toMatch(/all steps\)\n +0.017 s {2}kill S2/);
+});
+
+it("the events of a run that was stopped have no numbers", () => {
+  const steps = [{ event: 0, atMs: 900, text: "S0 began to wait" }];
+  const [block] = blocksOf(tallyOf([{ explanation: { sentence: "late", facts: [], steps } }]));
+  expect(block).toMatch(/^ +0.900 s {2}S0 began to wait/m);
+});
+
+it.each([
+  ["LOCK HELD TOO LONG:", ""],
+  ["POTENTIAL DEADLOCK:", "Here is what goroutine 7 is doing now\n"],
+])("the headline of an exit is %s, and no line of its stack", (message, heading) => {
+  const stack =
+    "goroutine 7 [running]:\nlab.check({0x1})\n\t/lab/error.go:26 +0x5e\n" +
+    "created by lab.Test in goroutine 6\n\t/lab/a_test.go:12 +0x1a\n";
+  const found = anyCause(`started\n${message}\n${heading}${stack}\n`);
+  expect(found).toMatchObject({
+    reason: message,
+    formerly: [{ cause: expect.stringContaining(".go:") }],
+  });
 });

@@ -6,7 +6,7 @@ import { fileOf } from "../support/rafts.ts";
 
 /** Returns the block of the buggy example on a page. */
 const blockIn = (page: string) =>
-  /^Election Quorum is violated .*?^ {2}fixed: .*?$/ms.exec(readFileSync(fileOf(page), "utf8"))![0];
+  /^Election Quorum is violated .*?^ {2}next: .*?$/ms.exec(readFileSync(fileOf(page), "utf8"))![0];
 
 it("the block in the README is what its replay command prints", async () => {
   const block = blockIn("README.md");

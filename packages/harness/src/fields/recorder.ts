@@ -37,7 +37,7 @@ interface Root {
 }
 
 interface Incarnation {
-  readonly server: number;
+  readonly host: Host;
   readonly instances: Root[];
   readonly closures: Root[];
   /** Undefined until the end of the event in which it has created its first object. */
@@ -133,7 +133,7 @@ export class TimelineRecorder {
     if (!host?.incarnation.alive || this.#simulation!.isReadingDisk) return undefined;
     let incarnation = this.#incarnations.get(host);
     if (incarnation === undefined) {
-      incarnation = { server: host.incarnation.server, instances: [], closures: [] };
+      incarnation = { host, instances: [], closures: [] };
       this.#incarnations.set(host, incarnation);
       const changes = [{ path: [], value: {} }];
       this.#builder.add({ ...this.#originOf(incarnation), topic: "BOOT", text: "starts", changes });
@@ -150,6 +150,7 @@ export class TimelineRecorder {
   /** Finds the changes that no hook has seen, such as those by libraries. */
   #endEvent(): void {
     for (const incarnation of this.#active) {
+      if (!incarnation.host.incarnation.alive) continue;
       if (incarnation.roots === undefined) this.#chooseRoots(incarnation);
       this.#builder.addWrites(this.#originOf(incarnation), this.#read(incarnation));
     }
@@ -178,8 +179,8 @@ export class TimelineRecorder {
     });
   }
 
-  #originOf({ server }: Incarnation): Origin {
-    return { ...this.#now, server };
+  #originOf({ host }: Incarnation): Origin {
+    return { ...this.#now, server: host.incarnation.server };
   }
 
   #stack(): number | undefined {

@@ -17,8 +17,8 @@ import {
 /** When and where something happened. */
 export type Origin = Omit<TimelineEntry, "topic" | "text">;
 
-/** The statement after which the fields of a server were read. */
-export interface Statement {
+/** One target of the statement after which the fields of a server were read. */
+export interface Write {
   readonly target?: string | undefined;
   /** Describes it, such as `rf.log = <3 elements>`. */
   readonly text?: string | undefined;
@@ -70,21 +70,28 @@ export class TimelineBuilder {
   }
 
   /**
-   * Adds an entry for each field that has changed. A change that `statement` cannot have made gets
-   * no line. A statement without a change gets an entry too.
+   * Adds an entry for each field that has changed, and for each write that has changed nothing. A
+   * change that none of `writes` can have made gets no line.
    */
-  addWrites(origin: Origin, readings: readonly Reading[], statement?: Statement): void {
-    const { target, text, constant } = statement ?? {};
-    const [receiver, ...keys] = keysOf(target?.replace(/\[.*\]/, "") ?? "");
-    let isDescribed = text === undefined;
+  addWrites(origin: Origin, readings: readonly Reading[], ...writes: readonly Write[]): void {
+    const left = new Set(writes);
+    const add = ({ target, constant }: Write, text: string, changes?: readonly Change[]) =>
+      this.add({
+        ...origin,
+        topic: "SETS",
+        text: constant ? `${text} // ${constant}` : text,
+        target,
+        changes,
+      });
     for (const { name, old, value } of readings)
       for (const field of Object.keys({ ...(old as Parts), ...(value as Parts) })) {
         const changes = changesOf(valueAt(old, [field]), valueAt(value, [field]), [name, field]);
         if (changes.length === 0) continue;
-        const shownName = keys[0] === bareKey(field) ? receiver! : name;
-        const all = changes.map((change) => changeText(change, shownName, old)).join("; ");
-        const isNamed = ({ path }: Change) => path.some((key) => keys.includes(bareKey(key)));
-        if (statement === undefined || (keys.length > 0 && !changes.some(isNamed))) {
+        const write = writes.find((each) => mayHaveMade(each, changes));
+        const [receiver = name, first] = namesIn(write ?? {});
+        const root = first === bareKey(field) ? receiver : name;
+        const text = changes.map((change) => changeText(change, root, old)).join("; ");
+        if (write === undefined) {
           const { event, atMs, server, group } = origin;
           const remark = old === undefined ? "after its start" : "by a line that is not recorded";
           this.add({
@@ -93,23 +100,17 @@ export class TimelineBuilder {
             server,
             group,
             topic: "SETS",
-            text: `${all}, ${remark}`,
+            text: `${text}, ${remark}`,
             changes,
           });
           continue;
         }
-        const isPlain = isDescribed || all.includes(`${target} = `) || all.startsWith(text!);
-        const whole = `${isPlain ? "" : `${text}: `}${all}${constant ? ` // ${constant}` : ""}`;
-        this.add({ ...origin, topic: "SETS", text: whole, target, changes });
-        isDescribed = true;
+        for (const each of writes)
+          if (text.includes(`${each.target} = `) || text.startsWith(each.text ?? ""))
+            left.delete(each);
+        add(write, left.delete(write) ? `${write.text}: ${text}` : text, changes);
       }
-    if (isDescribed) return;
-    this.add({
-      ...origin,
-      topic: "SETS",
-      text: constant ? `${text} // ${constant}` : text!,
-      target,
-    });
+    for (const write of left) if (write.text !== undefined) add(write, write.text);
   }
 
   /** `failure` is the reason why the run has failed. */
@@ -136,6 +137,15 @@ export class TimelineBuilder {
     const stacks = Array.from(this.#stacks.keys(), (key) => key.split("\n"));
     return { entries, stacks, hasGroups, isThinned: this.#isThinned, cutAt: this.#cutAt };
   }
+}
+
+const namesIn = ({ target = "" }: Write) => keysOf(target.replaceAll(/\[.*?\]/g, ""));
+
+/** A target that names no field, such as a local variable, may be an alias of any. */
+function mayHaveMade(write: Write, changes: readonly Change[]): boolean {
+  const [, ...fields] = namesIn(write);
+  const isNamed = ({ path }: Change) => path.some((key) => fields.includes(bareKey(key)));
+  return fields.length === 0 || changes.some(isNamed);
 }
 
 /** An old value is only a reminder. Its own entry has all of it. */

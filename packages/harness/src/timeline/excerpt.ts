@@ -19,7 +19,9 @@ export function excerptOf(timeline: Timeline, events: readonly number[], maxSize
     entries.reduce((sum, entry) => sum + (test(entry) ? sizeOf(entry) : 0), 0) <= share * maxSize;
   if (fits(1, () => true)) return timeline;
   const isNear = new Uint8Array(entries.length);
-  const centres = new Set([...events, Infinity].map((event) => endOfEvent(timeline, event)));
+  // The fields at the first request show how a log is numbered.
+  const first = entries.find(({ detail }) => detail?.kind === "request")?.event ?? 0;
+  const centres = new Set([first, ...events, Infinity].map((event) => endOfEvent(timeline, event)));
   // What leads to an event matters more than what follows it.
   for (const centre of centres)
     for (const [step, share] of [

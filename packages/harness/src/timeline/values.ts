@@ -102,7 +102,7 @@ export function changesOf(old: Value | undefined, value: Value | undefined, path
 
 /** Modifies `root`, which shares nothing with the change afterwards. */
 export function applyChange(root: Parts, { path, value, length }: Change): void {
-  (root as Record<string, Value>)[path[0]!] ??= {};
+  if (!Object.hasOwn(root, path[0]!)) Object.assign(root, { [path[0]!]: {} });
   const owner = valueAt(root, path.slice(0, -1)) as Record<string, Value>;
   const key = propertyOf(owner, path.at(-1)!);
   if (length !== undefined) (owner[key] as Value[]).length = length;

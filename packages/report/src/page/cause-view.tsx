@@ -1,4 +1,4 @@
-import { useEffect, useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import type { CodeRow } from "../data.ts";
 import type { Route } from "./location.ts";
 import type { PackedRun, PageCause } from "./run-model.ts";
@@ -27,7 +27,7 @@ export function CauseView({ cause, route, goTo }: CauseProps) {
     setChosen(next);
     goTo({ event: next.event, run: 1 });
   };
-  useEffect(() => {
+  useLayoutEffect(() => {
     const onKey = ({ key, target, ctrlKey, metaKey }: KeyboardEvent) => {
       if (target instanceof HTMLInputElement || ctrlKey || metaKey) return;
       const offset = (it: KeyEvent, i: number) =>

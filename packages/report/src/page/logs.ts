@@ -56,7 +56,7 @@ export function logInFields(fields: Value, initial: Value | undefined): Log | un
     if (!Array.isArray(list) || !/log|entries/i.test(each.slice(1).join())) return false;
     return list.every((entry) => typeof named(entry, /term/i) === "number");
   });
-  if (path === undefined) return undefined;
+  if (path === undefined || valueAt(initial, path) === undefined) return undefined;
   const numberOf = (name: RegExp) =>
     paths
       .filter((each) => each[0] === path[0] && name.test(bareKey(each.at(-1)!)))

@@ -1,6 +1,6 @@
 import type { PacketDetail, StateDetail, TraceEntry } from "@raft-stress/harness";
 import { ImpliedTrace } from "@raft-stress/harness/implied";
-import type { Timeline } from "@raft-stress/harness/timeline";
+import { type Parts, stateAt, type Timeline } from "@raft-stress/harness/timeline";
 import type { CauseReport, ReportData, RunData } from "../data.ts";
 
 /** The state of a server, as far as it is known. */
@@ -13,6 +13,8 @@ export const messageKinds = ["vote", "heartbeat", "entries", "snapshot", "other"
 export interface RunModel extends Timeline {
   readonly servers: number;
   readonly endMs: number;
+  /** The fields of a server before the first election. */
+  readonly initialFields: Parts | undefined;
   /** Whether the states of the servers are inferred from their messages. */
   readonly isImplied: boolean;
   readonly messages: readonly DiagramMessage[];
@@ -78,8 +80,10 @@ export function modelOf(timeline: Timeline, size: number, group?: string): RunMo
     ? 1 + entries.reduce((highest, { server }) => Math.max(highest, server), 0)
     : size;
   const isImplied = !entries.some(({ detail }) => detail?.kind === "state");
+  const firstRequest = timeline.entries.findIndex(({ detail }) => detail?.kind === "request");
   return {
     ...timeline,
+    initialFields: stateAt(timeline, firstRequest)[0]?.fields,
     entries,
     isImplied,
     servers,

@@ -1,6 +1,6 @@
 import { placesOf, stateAt, type Timeline } from "@raft-stress/harness/timeline";
 import type { ComponentChildren } from "preact";
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import type { CauseReport } from "../data.ts";
 import { DiagramView, Legend } from "./diagram-view.tsx";
 import { EventList } from "./event-list.tsx";
@@ -140,7 +140,7 @@ function LoadedRun({ run, otherRun, model, otherModel, keyEvents, select, ...pro
       setView(pan(view, atMs - (view.fromMs + view.toMs) / 2, endMs));
   }, [selected]);
 
-  useEffect(() => {
+  useLayoutEffect(() => {
     const onKey = ({ key, target, ctrlKey, metaKey, altKey }: KeyboardEvent) => {
       if (target instanceof HTMLInputElement || target instanceof HTMLSelectElement) return;
       if (ctrlKey || metaKey || altKey) return;

@@ -1,5 +1,5 @@
-import { type ServerState, stateAt } from "@raft-stress/harness/timeline";
-import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import type { ServerState } from "@raft-stress/harness/timeline";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { logColumns, logInFields, reportedLog } from "./logs.ts";
 import { faultsAt, type LaneState, type RunModel, type ShownState } from "./run-model.ts";
 
@@ -16,17 +16,12 @@ export function ServerTable({ model, states, position }: TableProps) {
   const { event = 0, atMs = 0 } = entries[position] ?? {};
   const end = entries.findLastIndex((entry) => entry.event <= event);
   const current = lanes.map((lane) => lane.findLast(({ entry }) => entry <= end));
-  const initial = useMemo(
-    () =>
-      stateAt(
-        model,
-        entries.findIndex(({ detail }) => detail?.kind === "request"),
-      )[0]?.fields,
-    [model],
-  );
   const logs = current.map((state, server) =>
     isImplied
-      ? logInFields(states.find((each) => each.server === server)?.fields ?? {}, initial)
+      ? logInFields(
+          states.find((each) => each.server === server)?.fields ?? {},
+          model.initialFields,
+        )
       : reportedLog(state?.shown),
   );
   const [columns, source] = [logColumns(logs), logs.find((log) => log?.source)?.source];

@@ -6,18 +6,16 @@ import {
   nameOf,
   type Origin,
   type Query,
-  type Reading,
   type Timeline,
   TimelineBuilder,
   type TimelineEntry,
-  type Value,
 } from "@raft-stress/harness/timeline";
 import { moduleFrames, ownFrames } from "../../verdict/frames.ts";
 import type { RaftGroup, RaftGroups } from "../raft-groups.ts";
-import { Code } from "../records/code.ts";
 import { type ExecutionRecord, type GoFrame, recordParser } from "../records/records.ts";
-import { RecordTexts, statementOf } from "./record-texts.ts";
-import { patched, show } from "./values.ts";
+import { FieldWrites } from "./field-writes.ts";
+import { killedMark, RecordTexts } from "./record-texts.ts";
+import { show } from "./values.ts";
 
 /** Entries are completed by later records, such as a request by its arrival. */
 type Entry = { -readonly [Key in keyof TimelineEntry]: TimelineEntry[Key] };
@@ -29,12 +27,9 @@ interface Rpc {
   readonly isWhole: boolean;
 }
 
-const killedMark = " (after it was killed)";
 const logger = /(?:print|debug|\.d?log|\.info|\.warn|\.trace)(?:f|ln)?$/i;
 /** Older calls are rarely delivered again. */
 const maxCalls = 100_000;
-
-const idOf = (origin: Origin) => nameOf({ hasGroups: true }, origin);
 
 export class LabTimeline {
   readonly #builder: TimelineBuilder;
@@ -42,12 +37,8 @@ export class LabTimeline {
   readonly #parse = recordParser();
   readonly #decoder = new StringDecoder();
   readonly #texts = new RecordTexts();
-  readonly #code = new Code([]);
+  readonly #writes: FieldWrites;
   readonly #stacks = new Map<readonly GoFrame[], number | undefined>();
-  /** By server, its objects. */
-  readonly #fields = new Map<string, Record<string, Value>>();
-  /** The changes that the next record explains. */
-  readonly #readings: { origin: Origin; reading: Reading }[] = [];
   readonly #rpcs = new Map<number, Rpc>();
   /** A group's name is known only when its first server has been made. */
   readonly #known = new Map<RaftGroup, { name?: string; unnamed: Entry[]; links: string }>();
@@ -65,6 +56,7 @@ export class LabTimeline {
   constructor(groups: RaftGroups, query: Query) {
     this.#groups = groups;
     this.#builder = new TimelineBuilder(query);
+    this.#writes = new FieldWrites(this.#builder);
   }
 
   /** Called after the groups have taken a report. */
@@ -104,9 +96,10 @@ export class LabTimeline {
   /** `steps` describes each step of the run's plan. */
   finish(endMs: number, failure: string | undefined, steps: readonly string[]): Timeline {
     this.#failedMs ??= endMs;
+    this.#writes.flush();
     this.#builder.addEnd({ event: this.#event, atMs: this.#failedMs }, failure);
     for (const [position, entry] of this.#steps) entry.text = steps[position] ?? "";
-    const fieldsNote = [...this.#fields.values()].some((it) => Object.keys(it).length > 0)
+    const fieldsNote = this.#writes.hasFields
       ? undefined
       : "only assignments were recorded: to read the fields, raft-stress needs Go 1.23 or newer, " +
         "and a constructor that gets the peers and returns a pointer to a struct";
@@ -114,6 +107,7 @@ export class LabTimeline {
   }
 
   #add(entry: Entry): Entry {
+    this.#writes.flush();
     this.#builder.add(entry);
     return entry;
   }
@@ -157,69 +151,22 @@ export class LabTimeline {
 
   #addRecord(record: ExecutionRecord): void {
     const origin = this.#originOf(record);
-    if (record.kind === "+fields") {
-      const [{ name, patch }, fields] = [record, this.#fields.get(idOf(origin))!];
-      const reading = { name, old: fields[name], value: patched(fields[name], patch) };
-      fields[name] = reading.value;
-      this.#readings.push({ origin, reading });
-      return;
-    }
-    // What the goroutines of a killed server compute must not pass for the new server's.
-    const isKilled = record.server?.[3] === true;
-    if (record.kind === "set" || this.#readings.length > 0)
-      this.#addWrites(record, origin, isKilled);
-    if (record.kind === "code") this.#code.add(record);
-    else if (record.kind === "boot" && record.server) {
+    this.#writes.take(record, origin);
+    const mark = killedMark(record);
+    if (record.kind === "boot" && record.server) {
       this.#builder.hasGroups ||= (this.#bootedGroup ?? origin.group) !== origin.group;
       this.#bootedGroup = origin.group;
-      this.#fields.set(idOf(origin), {});
       const { mu: _, ...saved } = record.persister ?? { "#type": "" };
       const changes = [{ path: [], value: {} }];
       this.#add({ ...origin, topic: "BOOT", text: `starts from ${show(saved)}`, changes });
-    } else if (record.kind === "+kill" && record.server && !isKilled)
+    } else if (record.kind === "+kill" && record.server && !mark)
       this.#add({ ...origin, topic: "KILL", text: "Kill() is called", changes: [{ path: [] }] });
-    else if ("call" in record) this.#addRpc(record, origin, isKilled ? killedMark : "");
+    else if ("call" in record) this.#addRpc(record, origin, mark);
     else {
       const [topic, text] = this.#texts.of(record) ?? [];
       if (topic === undefined || (topic === "LOGS" && origin.stack === undefined)) return;
-      this.#add({ ...origin, topic, text: isKilled ? text + killedMark : text! });
+      this.#add({ ...origin, topic, text: text + mark });
     }
-  }
-
-  #addWrites(record: ExecutionRecord, origin: Origin, isKilled: boolean): void {
-    const own: Reading[] = [];
-    let writer = origin;
-    const isWrite =
-      record.kind === "set" ? record.operation !== "decode" : record.kind === "+wrote";
-    const decoding = this.#builder.entries.at(-1);
-    for (const { origin: owner, reading } of this.#readings.splice(0)) {
-      // The goroutine of a timer has no server.
-      if (
-        isWrite &&
-        writer.server === testerEntry &&
-        record.kind === "set" &&
-        record.owner === "raft"
-      )
-        writer = { ...origin, server: owner.server, group: owner.group };
-      if (isWrite && !isKilled && idOf(owner) === idOf(writer)) own.push(reading);
-      else if (decoding?.text === `decode ${decoding?.target}` && idOf(decoding) === idOf(owner))
-        this.#builder.addWrites({ ...decoding, event: origin.event }, [reading], {
-          target: decoding.target,
-        });
-      else this.#builder.addWrites(owner, [reading]);
-    }
-    if (record.kind !== "set") {
-      this.#builder.addWrites(writer, own, {});
-      return;
-    }
-    const { target, text } = statementOf(record);
-    const { constant } = this.#code.withText(ownFrames(record.callers)[0], record.target) ?? {};
-    const name = /^(?:true|false)$/.test(`${constant}`) ? undefined : constant;
-    this.#builder.addWrites(writer, own, {
-      target,
-      text: isKilled ? text + killedMark : text,
-      constant: name,
-    });
   }
 
   #addRpc(record: RpcRecord, origin: Origin, mark: string): void {

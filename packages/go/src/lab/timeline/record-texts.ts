@@ -1,18 +1,22 @@
 // Describes execution records as the entries of a timeline. docs/debugging.md lists the topics.
 import { existsSync, readFileSync } from "node:fs";
-import type { Statement } from "@raft-stress/harness/timeline";
+import type { Write } from "@raft-stress/harness/timeline";
 import { ownFrames } from "../../verdict/frames.ts";
 import type { ExecutionRecord, Struct } from "../records/records.ts";
 import { show } from "./values.ts";
 
 type Text = readonly [topic: string, text: string];
 
-export function statementOf({
+/** What the goroutines of a killed server compute must not pass for the new server's. */
+export const killedMark = ({ server }: ExecutionRecord): string =>
+  server?.[3] ? " (after it was killed)" : "";
+
+export function writeOf({
   operation,
   target: text,
   indices,
   value,
-}: ExecutionRecord<"set">): Statement {
+}: ExecutionRecord<"set">): Write {
   let next = 0;
   const target = text.replaceAll("[]", () => `[${show(indices[next++] ?? null, false)}]`);
   if (operation !== "set") return { target, text: `${operation} ${target}` };
@@ -73,7 +77,7 @@ export class RecordTexts {
         return ["SAVE", `saves its state${snapshot}${this.#takeEncoded(record)}`];
       }
       case "load":
-        return ["SNAP", "reads the saved snapshot"];
+        return record.server ? ["SNAP", "reads the saved snapshot"] : undefined;
       case "+output": {
         const pending = this.#pendingOf(record);
         // Go's println writes each argument separately.

@@ -1,0 +1,80 @@
+// Matches the changes of a lab's fields with the statements that made them.
+import {
+  nameOf,
+  type Origin,
+  type Reading,
+  type TimelineBuilder,
+  type Value,
+  type Write,
+} from "@raft-stress/harness/timeline";
+import { ownFrames } from "../../verdict/frames.ts";
+import { Code } from "../records/code.ts";
+import type { ExecutionRecord } from "../records/records.ts";
+import { killedMark, writeOf } from "./record-texts.ts";
+import { patched } from "./values.ts";
+
+const idOf = (origin: Origin) => nameOf({ hasGroups: true }, origin);
+
+export class FieldWrites {
+  hasFields = false;
+  readonly #builder: TimelineBuilder;
+  readonly #code = new Code([]);
+  /** By server, its objects. */
+  readonly #fields = new Map<string, Record<string, Value>>();
+  /** The changes that the next record explains. */
+  readonly #readings: { owner: Origin; reading: Reading }[] = [];
+  /** The latest statement. One with several targets has a record for each. */
+  #open: { origin: Origin; readings: Reading[]; writes: Write[] } | undefined;
+  /** The record of a call of Decode comes before the change. */
+  #isDecoding = false;
+
+  constructor(builder: TimelineBuilder) {
+    this.#builder = builder;
+  }
+
+  take(record: ExecutionRecord, origin: Origin): void {
+    const open = this.#open;
+    if (record.kind === "+fields") {
+      const [{ name, patch }, fields] = [record, this.#fields.get(idOf(origin))!];
+      const reading = { name, old: fields[name], value: patched(fields[name], patch) };
+      fields[name] = reading.value;
+      this.hasFields = true;
+      if (this.#isDecoding && open && idOf(open.origin) === idOf(origin))
+        open.readings.push(reading);
+      else this.#readings.push({ owner: origin, reading });
+      return;
+    }
+    const isDecode = record.kind === "set" && record.operation === "decode";
+    const isSameLine =
+      open?.readings[0] && open.origin.stack === origin.stack && open.origin.event === origin.event;
+    if (record.kind !== "set" || isDecode || !isSameLine || this.#readings.length > 0) this.flush();
+    this.#isDecoding = isDecode;
+    if (record.kind === "code") this.#code.add(record);
+    if (record.kind === "boot") this.#fields.set(idOf(origin), {});
+    // The goroutine of a timer has no server.
+    const isTimer = record.kind === "set" && record.owner === "raft" && record.server === null;
+    const { server, group } = (isTimer && this.#readings[0]?.owner) || origin;
+    if (record.kind === "set" || record.kind === "+wrote") {
+      this.#open ??= { origin: { ...origin, server, group }, readings: [], writes: [] };
+      this.#open.writes.push(record.kind === "set" ? this.#writeOf(record) : {});
+    }
+    const writer = isDecode || record.server?.[3] ? undefined : this.#open;
+    for (const { owner, reading } of this.#readings.splice(0))
+      if (writer && idOf(owner) === idOf(writer.origin)) writer.readings.push(reading);
+      else this.#builder.addWrites(owner, [reading]);
+  }
+
+  /** Must be called before any other entry is added. */
+  flush(): void {
+    const open = this.#open;
+    this.#open = undefined;
+    if (open) this.#builder.addWrites(open.origin, open.readings, ...open.writes);
+  }
+
+  #writeOf(record: ExecutionRecord<"set">): Write {
+    const { target, text } = writeOf(record);
+    const { constant } = this.#code.withText(ownFrames(record.callers)[0], record.target) ?? {};
+    const isObvious = typeof record.value === "boolean" || record.value === constant;
+    return { target, text: text + killedMark(record), constant: isObvious ? undefined : constant };
+  }
+}
