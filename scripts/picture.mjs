@@ -15,9 +15,11 @@ spawnSync(process.execPath, ["scripts/launch.mjs", ...command.split(" "), ...opt
 const findBrowser = "command -v chromium || command -v chromium-headless-shell";
 const executablePath = spawnSync("sh", ["-c", findBrowser]).stdout.toString().trim();
 const browser = await chromium.launch({ executablePath });
-const page = await browser.newPage({ viewport: { width: 1100, height: 1060 } });
+const page = await browser.newPage({ viewport: { width: 1400, height: 820 } });
 await page.goto(pathToFileURL(join(root, logs, "report.html")).href);
 await page.locator("canvas").first().waitFor();
+// The diagram is drawn, and the lists are scrolled, in later frames.
+await page.waitForTimeout(500);
 await page.screenshot({ path: join(root, "docs", "report.png") });
 await browser.close();
 rmSync(join(root, logs), { recursive: true });
