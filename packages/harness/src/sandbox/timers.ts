@@ -3,6 +3,7 @@ import { bindAsyncContext } from "../sim/async-context.ts";
 import { callbackEvent } from "../sim/callback.ts";
 import { currentHost, currentSimulation, perServer } from "../sim/current-run.ts";
 import { eventKinds, type SimEvent, TESTER } from "../sim/sim-event.ts";
+import { testTimers } from "./test-timers.ts";
 
 /** Node 20 has the symbol, but its types do not. */
 const dispose: unique symbol = (Symbol.dispose ?? Symbol("Symbol.dispose")) as never;
@@ -22,16 +23,6 @@ function delayUsFrom(delay: unknown): number {
 function checkCallback(callback: unknown): asserts callback is Callback {
   if (typeof callback !== "function") nodeTimers.setTimeout(callback as () => void);
 }
-
-/** What the end of a user's test needs to know about one of the test's timers. */
-export interface TestTimer {
-  /** Its stack shows where the timer was set. */
-  readonly origin: Error;
-  /** Whether it may outlive the test: an interval, or a timer after `unref()`. */
-  isBackground(): boolean;
-}
-
-export const testTimers = new WeakMap<SimEvent, TestTimer>();
 
 /**
  * A server's timer or immediate. It uses a single event, which is rescheduled for intervals. It

@@ -102,8 +102,6 @@ describe("every global of Node", () => {
       "BroadcastChannel",
       "CompressionStream",
       "DecompressionStream",
-      "Request",
-      "Response",
       "File",
     ],
     ...["PerformanceMark", "PerformanceObserver", "localStorage", "sessionStorage", "gc"],
@@ -216,6 +214,7 @@ describe("every global of Node", () => {
       "btoa",
     ],
     ...["MessageEvent", "CloseEvent", "ErrorEvent", "CustomEvent", "FormData", "Headers"],
+    ...["Request", "Response"],
     // Code cannot construct these classes, and their instances are replaced.
     ...[
       "MessagePort",
@@ -247,6 +246,7 @@ describe("every global of Node", () => {
   test("is replaced if it is listed as replaced or forbidden", async () => {
     await new Promise((resolve) => setImmediate(resolve));
     const before = statesOf(everything());
+    const globalsBefore = Reflect.ownKeys(globalThis);
     await withAmbient(() => {
       const changed = new Set(
         differences(before).map((difference) =>
@@ -255,6 +255,7 @@ describe("every global of Node", () => {
             [difference.startsWith("globalThis") ? 1 : 0]!.replace(".prototype", ""),
         ),
       );
+      expect(Reflect.ownKeys(globalThis)).toEqual(globalsBefore);
       const present = [...replaced, ...forbidden].filter((name) => name in globalThis);
       const changedMembers: Record<string, string> = { Intl: "DateTimeFormat", Temporal: "Now" };
       for (const name of present) expect(changed, name).toContain(changedMembers[name] ?? name);
