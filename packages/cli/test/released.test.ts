@@ -10,7 +10,16 @@ import { fileOf } from "./support/rafts.ts";
 
 const released = fileURLToPath(new URL("released", import.meta.url));
 
-const commits = ["a6089d0", "b704044", "130dbe55", "2983c356", "2fae477f", "2fe021a2", "e033e0a0"];
+const commits = [
+  "a6089d0",
+  "b704044",
+  "130dbe55",
+  "2983c356",
+  "2fae477f",
+  "2fe021a2",
+  "e033e0a0",
+  "fe9b20ff",
+];
 
 /** The earlier runs determine the seed. */
 const env = { RAFT_STRESS_SEED: undefined };
@@ -200,6 +209,29 @@ describe.runIf(has("linux", "go"))("e033e0a0", () => {
     const source = join(options.cwd, "flaky/flaky_test.go");
     writeFileSync(source, `// The lines move.\n${readFileSync(source, "utf8")}`);
     expect((await start([...config, ...accepted], options)).exitCode).toBe(0);
+  });
+});
+
+describe("fe9b20ff", () => {
+  const options = { cwd: copyOf("fe9b20ff"), env };
+
+  it("has a user's test that replays exactly, can be queried, and is still accepted", async () => {
+    const run = (...args: string[]) => start(args, options);
+    expect((await run("replay", "user/lost_0.log")).stdout).toContain("The same run as in the log");
+    expect((await run("replay", "user", "-n", "3")).stdout).toContain("failed 3 as in the log");
+    expect((await run("logs", "user/lost_0.log", "--field", "role")).stdout).toContain("leader");
+    const accepted = ["--tests", "tests.mjs", "--accepted", "accepted-user.json"];
+    expect((await run(...accepted, "--resume", "user")).exitCode).toBe(0);
+  });
+
+  it.runIf(has("linux", "go"))("has Go results, a history and accepted failures", async () => {
+    const run = (...args: string[]) => start([...args, "--config", "config.json"], options);
+    expect((await run("--history", "history.jsonl")).stdout).toContain("No new cause");
+    const resumed = await run("--accepted", "accepted.json", "--resume", "go", "-n", "3");
+    expect(resumed.stdout).toMatch(/All failures are accepted(.*\n)+5 runs in .* after 10 earlier/);
+    expect((await run("replay", "go/TestAssertion_0.log")).stdout).toMatch(
+      /Not the same run as in the log, but the same failure: .*the log is from version/s,
+    );
   });
 });
 

@@ -12,11 +12,12 @@ export interface Comparison {
   readonly sentence: string;
 }
 
-/** `origin` describes the code and the simulation of the new run. */
+/** `origin` describes the new run's code and simulation, and `overrides` its changed options. */
 export function compareWithLog(
   header: LogHeader,
   result: RunResult,
   origin: LogOrigin,
+  overrides: readonly string[] = [],
 ): Comparison {
   const different = (sentence: string) => ({ isSameRun: false, sentence });
   const summary = `trace hash ${result.traceHash}, ${result.events} events`;
@@ -46,7 +47,7 @@ export function compareWithLog(
     const output = hasOtherOutput ? ", with other output" : "";
     return { isSameRun: true, sentence: `The same run as in the log${output}: ${summary}` };
   }
-  const reasons = reasonsToDiffer(header, result, origin).join("; ");
+  const reasons = [...reasonsToDiffer(header, result, origin), ...overrides].join("; ");
   if (isSameFailure)
     return different(
       `Not the same run as in the log, but the same failure${reasons && `: ${reasons}`}`,
@@ -64,8 +65,9 @@ export function replayComment(
   header: LogHeader,
   { result, log }: RunFinished,
   origin: LogOrigin,
+  overrides: readonly string[],
 ): string {
-  const { sentence } = compareWithLog(header, result, origin);
+  const { sentence } = compareWithLog(header, result, origin, overrides);
   return log === undefined ? sentence : `${sentence}\nThe output of this run is in ${log}`;
 }
 

@@ -56,6 +56,12 @@ export async function logRequest(
   const skipInvariants =
     given.skipInvariants === undefined ? header.skippedInvariants : options.skipInvariants;
   const repeated = { ...options, clock, seed, skipInvariants, iter: 1, loop: false };
+  const overrides = [
+    `${skipInvariants}` !== `${header.skippedInvariants}` && "other invariants are skipped",
+    given.timeout !== undefined && options.timeout !== external?.timeoutMs && "--timeout differs",
+  ].filter((reason) => reason !== false);
+  const comment: SessionRequest["comment"] = (run, origin) =>
+    replayComment(header, run, origin, overrides);
   if (external) {
     const {
       exec,
@@ -95,7 +101,7 @@ export async function logRequest(
             : options.engine,
         timeout: given.timeout === undefined ? timeoutMs : options.timeout,
       },
-      comment: (run, origin) => replayComment(header, run, origin),
+      comment,
     };
   }
   const { catalogue } = await import("../jobs/catalogue.ts");
@@ -114,6 +120,6 @@ export async function logRequest(
       race: header.adversarial,
       checkDeterminism: header.outcome === "nondeterministic" && clock === "virtual",
     },
-    comment: (run, origin) => replayComment(header, run, origin),
+    comment,
   };
 }

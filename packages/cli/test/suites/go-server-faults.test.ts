@@ -63,6 +63,11 @@ describe.runIf(has("linux", "go"))("real servers", () => {
     expect(text).toContain("raft-stress also set the latency of all links to 10ms");
   });
 
+  it("name the log and the replay command of a run with a warning", async () => {
+    const { text } = await runPlan("stop:F start:F", "hangs-at-stop");
+    expect(text).toMatch(/did not exit in time.* log: \S+\.log replay: .* --seed [\da-f]+ -n 1/);
+  });
+
   it("are not slowed down while they catch up", async () => {
     const plan = `kill:F ${"write:L:64 wait:600 ".repeat(4)}start:F`;
     const { text, exitCode } = await runPlan(plan, "one-by-one");
