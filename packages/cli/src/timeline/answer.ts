@@ -32,8 +32,9 @@ export interface Format {
 /** Returns the lines of the answer. Throws UserError if there is none. */
 export function answer(timeline: Timeline, given: Question, format: Format): readonly string[] {
   const last = timeline.cutAt ?? timeline.entries.at(-1)?.event ?? 0;
-  const end = timeline.entries.findLast(({ topic }) => topic === "FAIL")?.event ?? last;
-  const [state, around] = [given.state, given.around].map((it) => (it === Infinity ? end : it));
+  const [state, around] = [given.state, given.around].map((it) =>
+    it === Infinity ? Math.min(endOf(timeline), last) : it,
+  );
   const [question, { servers, grep }] = [{ ...given, state, around }, given];
   if ((state ?? around ?? 0) > last)
     throw new UserError(`logs: the last recorded event is ${last}, got ${state ?? around}`);
@@ -54,6 +55,21 @@ export function answer(timeline: Timeline, given: Question, format: Format): rea
   return format.isJson
     ? entries.map((entry) => jsonLine(entryJson(timeline, entry)))
     : entryLines(timeline, entries, format.paint, grep);
+}
+
+/** A test takes at most this long to stop its servers. */
+const shutDownMs = 50;
+
+/** Returns the event of the failure, or else the last one before the test stops its servers. */
+function endOf({ entries }: Timeline): number {
+  const failure = entries.findLast(({ topic }) => topic === "FAIL");
+  if (failure !== undefined) return failure.event;
+  const { event = 0, atMs: endMs = 0 } = entries.at(-1) ?? {};
+  const stop = entries.find(
+    ({ topic, detail, atMs }) =>
+      (topic === "KILL" || detail?.kind === "crash") && atMs >= endMs - shutDownMs,
+  );
+  return stop ? stop.event - 1 : event;
 }
 
 /** Returns what limits the answer to a question. */

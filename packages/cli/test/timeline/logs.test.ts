@@ -174,7 +174,8 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
     expect(found).toEqual(
       expect.arrayContaining(["CALL", "SEND", "RECV", "PROP", "APPL", "SETS", "RETN"]),
     );
-    const states = await json("--state", `${calls.at(-1).event}`);
+    const states = await json("--state", "end");
+    expect(states.filter(({ down }) => down)).toEqual([]);
     expect(new Set(states.map(({ server }) => server.split("/")[0])).size).toBe(2);
   });
 
