@@ -109,7 +109,8 @@ function questionOf({ field, state, grep, around, servers, topics }: GivenFlags)
     state: eventOf("--state", state),
     around: eventOf("--around", around),
     servers: servers?.split(",").map(serverChoice),
-    topics: topics?.toUpperCase().split(","),
+    // The console of a TypeScript server writes these topics.
+    topics: topics?.toUpperCase().replace("LOGS", "LOGS,INFO,WARN,ERRO").split(","),
   };
 }
 

@@ -1,5 +1,5 @@
 import { fork } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { Job } from "@raft-stress/harness";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
@@ -76,7 +76,10 @@ function withSources(bundle: BundledRaft | undefined): BundledRaft | undefined {
   const inline = JSON.stringify({
     ...map,
     sources: map.sources.map((source) => pathToFileURL(source).href),
-    sourcesContent: map.sources.map((source) => readFileSync(source, "utf8")),
+    // The source map of a package may name files that it does not ship.
+    sourcesContent: map.sources.map((file) =>
+      existsSync(file) ? readFileSync(file, "utf8") : null,
+    ),
   });
   const data = Buffer.from(inline).toString("base64");
   const comment = `//# sourceMappingURL=data:application/json;base64,${data}`;

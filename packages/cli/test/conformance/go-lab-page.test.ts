@@ -60,7 +60,7 @@ describe.runIf(has("linux", "go"))("go-lab.md", () => {
     const EXECUTIONS = join(cwd, "executions");
     writeFileSync(EXECUTIONS, "");
     const args = ["--go", "raft", test!, "--seed", seed!, "-n", "1", "--explain-budget=0"];
-    expect((await start(args, { cwd, env: { EXECUTIONS } })).exitCode).toBe(1);
+    expect((await start([...args, "--report"], { cwd, env: { EXECUTIONS } })).exitCode).toBe(1);
     const seeds = readFileSync(EXECUTIONS, "utf8").split("\n");
     expect(seeds.filter((each) => each === seed)).toHaveLength(6);
   });

@@ -31,7 +31,10 @@ const fileOf = (name: string) => fileURLToPath(new URL(`texts/${name}`, import.m
 /** Compares texts with a file, in which each follows its title. */
 async function compare(name: string, texts: Readonly<Record<string, string>>): Promise<void> {
   const sections = Object.entries(texts).map(([title, text]) => `==== ${title}\n${text}\n`);
-  await expect(sections.join("\n")).toMatchFileSnapshot(fileOf(name));
+  // The name of the program depends on how the tests were started.
+  await expect(
+    sections.join("\n").replaceAll(/(?<=next: {3}).* logs /g, "raft-stress logs "),
+  ).toMatchFileSnapshot(fileOf(name));
 }
 
 const { goal } = ending;

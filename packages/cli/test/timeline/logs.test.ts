@@ -100,7 +100,7 @@ describe("a TypeScript run", { tags: "ci" }, () => {
 
   it("shows a new print, but refuses to answer from another run", async () => {
     change(join(cwd, "probe.mjs"), "let rounds = 0;", 'let rounds = 0; console.log("added");');
-    const { stdout, stderr } = await asked.ask("--grep", "added");
+    const { stdout, stderr } = await asked.ask("--grep", "added", "--topics", "LOGS");
     expect(stdout).toMatch(/#\d+ +S2 INFO added {2}at probe.mjs:30/);
     expect(stderr).toContain("the code has changed");
     change(join(cwd, "probe.mjs"), "}, 40)", "}, 41)");

@@ -105,8 +105,13 @@ export function serversReader(
     finish(run, output) {
       const [{ record }, planRun] = [recorder, steps.result()];
       const evidence = { run, output, context, record, steps: planRun.steps, usualWaits };
-      if (plan === undefined || plan.startsWith(trialPlan))
-        return { verdict: judge(trialCheckers, evidence), planRun, cluster: record };
+      if (plan === undefined || plan.startsWith(trialPlan)) {
+        const verdict = judge(trialCheckers, evidence);
+        // A trial has no steps to describe.
+        const driven = { record, steps: [], plan: "cluster:3", endMs: run.virtualMs ?? 0 };
+        const entries = new Timeline(driven, isRecorded).finish(verdict.failure) ?? [];
+        return { verdict, planRun, cluster: record, entries };
+      }
       const blackBox = judge(blackBoxCheckers, evidence);
       // A run with a data race is never repeated to record it.
       const isRace = blackBox.failure?.kind === "race";
