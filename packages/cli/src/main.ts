@@ -61,6 +61,7 @@ function addCommand(program: Command, spec: CommandSpec, perform: Perform): void
     ([name, text]) => new Option(flagsOf(name as OptionName), text),
   );
   command.configureHelp({ visibleOptions: () => [...command.options, ...generalOptions] });
+  if (spec.guide) command.addHelpText("after", `\nThe guide: raft-stress help ${spec.guide}.md`);
   if (spec.runsTests)
     command.addHelpText("after", "\nThe general options also apply: see raft-stress --help.");
 }

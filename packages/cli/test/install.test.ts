@@ -92,10 +92,14 @@ describe("an installed raft-stress", () => {
     expect(links.filter((link) => !existsSync(join(docs, link)))).toEqual([]);
     // Under `npm test` this directory is on the PATH, but not in the user's shell.
     const PATH = `${join(cwd, "node_modules", ".bin")}:${process.env.PATH}`;
-    const scripted = await execa("raft-stress", ["init", "other.ts"], {
-      cwd,
-      env: { ...own, PATH },
-    });
+    const scripted = await execa(
+      join(cwd, "node_modules", ".bin", "raft-stress"),
+      ["init", "other.ts"],
+      {
+        cwd,
+        env: { ...own, PATH },
+      },
+    );
     expect(scripted.stdout).toContain("node_modules/.bin/raft-stress --raft other.ts");
 
     expect(await run("init")).toMatch(/\nFirst test: .*raft-stress --raft my-raft\.ts Test/);

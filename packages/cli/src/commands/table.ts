@@ -12,6 +12,8 @@ export interface CommandSpec {
   readonly options?: Readonly<Partial<Record<OptionName, string>>>;
   /** Whether it runs tests, in which case the other general options also apply. */
   readonly runsTests?: boolean;
+  /** Its page in the manual. */
+  readonly guide?: string;
   /** Whether it only describes raft-stress, and so reads no options. */
   readonly isHelp?: boolean;
 }
@@ -30,6 +32,7 @@ export const commands: readonly CommandSpec[] = [
   },
   {
     syntax: "replay [WORD...]",
+    guide: "replay",
     usage: "LOG | SEED TEST | DIR | LOG LOG...",
     description:
       "Replay a run from its log or its seed, or run several logs as a regression suite.",
@@ -56,6 +59,7 @@ export const commands: readonly CommandSpec[] = [
   },
   {
     syntax: "logs <LOG>",
+    guide: "debugging",
     description: "Show what happened in the run of a log, replaying it if necessary.",
     flags: {
       "--field <NAME>": "Show each write of this field, with its value, line and callers.",
@@ -69,6 +73,7 @@ export const commands: readonly CommandSpec[] = [
   },
   {
     syntax: "merge DIR...",
+    guide: "nightly",
     description: "Combine the results of all shards (--shard).",
     options: {
       stats: "Add failure rates and percentiles to the table.",
@@ -85,6 +90,7 @@ export const commands: readonly CommandSpec[] = [
   },
   {
     syntax: "accept DIR...",
+    guide: "accepted-failures",
     description: "Add the failures in these --output directories to the accepted-failures file.",
     flags: {
       "--reason <TEXT>": "Why the new entries are accepted, such as the link to an issue.",
@@ -95,6 +101,7 @@ export const commands: readonly CommandSpec[] = [
   },
   {
     syntax: "serve [TEST...]",
+    guide: "nightly",
     description: "Run the tests on all machines that run `raft-stress worker`.",
     options: { redis: "The Redis or Valkey server. Without it, `serve` starts one." },
     runsTests: true,

@@ -29,15 +29,15 @@ export function compareWithLog(
     return different(
       "A new run with the same seed: runs on the real clock cannot be repeated exactly",
     );
+  const isSameFailure = hasSameFailure(header, result);
   if (!header.traceHash || !result.traceHash)
     return different(
-      "A new run with the same seed: runs that are stopped or start other programs cannot be " +
-        "compared",
+      `A new run with the same seed${isSameFailure ? " and the same failure" : ""}: runs that ` +
+        "are stopped or start other programs cannot be compared exactly",
     );
   if (header.outcome === "nondeterministic" && result.outcome === "nondeterministic")
     return different(`Nondeterministic, as in the log: ${summary}`);
 
-  const isSameFailure = hasSameFailure(header, result);
   const hasSameVerdict = (header.cause === undefined) === (result.failure === undefined);
   const outputHash = outputHashOf(result);
   const hasOtherOutput = !!header.outputHash && !!outputHash && header.outputHash !== outputHash;

@@ -95,7 +95,11 @@ class KeptSuite implements Suite {
   }
 
   get subject(): string {
-    return pluralise(this.#logs.length, "kept log");
+    const tested = this.#logs.map(({ suite }) => {
+      const { options, request } = suite.opened;
+      return options.go ?? (options.exec ? `a command in ${request.directory}` : suite.subject);
+    });
+    return `${pluralise(this.#logs.length, "kept log")} of ${[...new Set(tested)].join(", ")}`;
   }
 
   /** A log that cannot be run does not stop the others, but the command does not pass. */

@@ -1,8 +1,8 @@
 // Finds the files that a log names. The log may be from another checkout or machine.
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { join, relative, resolve } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import type { LogHeader } from "../results/log-file.ts";
-import { checkoutOf, isBelow } from "../terminal/checkout.ts";
+import { checkoutOf, isBelow, withParents } from "../terminal/checkout.ts";
 
 export interface LogPaths {
   /** These return a path relative to the current directory. */
@@ -13,30 +13,37 @@ export interface LogPaths {
 }
 
 /**
- * A log that is stored in the current checkout tests that checkout, even if the one that wrote it
- * still exists. With `isKept`, every log does, and never falls back to the checkout that wrote it.
+ * A log that is stored in a copy of the project tests that copy, even if the original still
+ * exists. With `isKept`, every log tests the current checkout.
  */
 export function logPaths(header: LogHeader, log: string | undefined, isKept = false): LogPaths {
   const { directory, directoryInCheckout } = header;
   const cwd = process.cwd();
-  const checkout = checkoutOf(cwd);
-  const root = checkout ?? cwd;
-  const prefersLocal = isKept || (log !== undefined && isBelow(log, root));
   const depth = directoryInCheckout === "." ? 0 : directoryInCheckout?.split("/").length;
   const loggedRoot = resolve(directory, "../".repeat(depth ?? 0));
-  const hasMoved = !isBelow(directory, root) || (depth !== undefined && checkout !== undefined);
+  const [current, storedIn] = [checkoutOf(cwd), log && checkoutOf(dirname(log))];
+  const checkout = storedIn && (!current || isBelow(storedIn, current)) ? storedIn : current;
+  const aroundLog = log === undefined ? [] : withParents(dirname(log));
+  // Without Git, the project's root may be any directory above the log.
+  const roots = checkout ? [checkout] : [...(isKept ? [cwd] : []), ...aroundLog, cwd];
+  const prefersLocal = isKept || (log !== undefined && checkout === storedIn);
 
   const find = (path: string, isValid: (candidate: string) => boolean) => {
     const original = resolve(directory, path);
-    const isMapped = depth !== undefined && isBelow(original, loggedRoot);
-    const mapped = isMapped ? [join(root, relative(loggedRoot, original))] : [];
-    if (isKept && isMapped && checkout !== undefined) return mapped[0]!;
-    // Without a checkout, the leading directories are removed one by one.
+    const isExact = depth !== undefined && checkout !== undefined;
+    const mapped = isBelow(original, loggedRoot)
+      ? roots.map((root) => join(root, relative(loggedRoot, original)))
+      : [];
+    if (isKept && isExact && mapped.length > 0) return mapped[0]!;
+    // As a last resort, the leading directories are removed one by one.
     const parts = original.split(/[\\/]/);
-    const suffixes = parts.map((_, start) => join(root, ...parts.slice(start)));
-    const local = [...mapped, resolve(path), ...suffixes];
-    const candidates = prefersLocal && hasMoved ? [...local, original] : [original, ...local];
-    return candidates.find(isValid) ?? original;
+    const suffixes = parts.map((_, start) => join(checkout ?? cwd, ...parts.slice(start)));
+    const local = [...(isExact || !checkout ? mapped : []), resolve(path), ...suffixes];
+    const isInPlace = checkout
+      ? isBelow(directory, checkout)
+      : isBelow(isKept ? cwd : (log ?? cwd), loggedRoot);
+    const hasMoved = prefersLocal && (isExact || !isInPlace);
+    return (hasMoved ? [...local, original] : [original, ...local]).find(isValid) ?? original;
   };
   const shown = (path: string) => relative(cwd, path) || ".";
   // Any directory exists, so a command moves only if that is certain or cannot be avoided.
@@ -45,7 +52,7 @@ export function logPaths(header: LogHeader, log: string | undefined, isKept = fa
   return {
     file: (path) => shown(find(path, existsSync)),
     goPackage: (path) => shown(find(path, hasGoFiles)),
-    workingDirectory: stays ? directory : find(".", existsSync),
+    workingDirectory: stays ? directory : mayMove ? find(".", existsSync) : cwd,
   };
 }
 

@@ -21,7 +21,7 @@ export function manualPages(): ReadonlyMap<string, string> {
   return new Map([...guides, ...others].map(([name, file]) => [name!, join(root, file!)]));
 }
 
-/** Accepts the name of a page, or the target of a link such as `../examples/tests/figure8.ts`. */
+/** Accepts the name of a page, or the target of a link in a page. */
 export function findPage(topic: string): string | undefined {
   const target = topic.replace(/#.*/, "");
   const files = [join(root, target), join(root, "docs", target), join(root, "examples", target)];

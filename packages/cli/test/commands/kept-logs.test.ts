@@ -1,4 +1,4 @@
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
@@ -76,6 +76,17 @@ describe("logs of a TypeScript Raft", () => {
     expect(unwrapped(green.stdout)).toContain(shown);
     expect(readFileSync(join(cwd, "junit.xml"), "utf8")).toContain(shown);
     expect(green.exitCode).toBe(0);
+  });
+
+  it("test the copy that stores them, from outside it and without Git", async () => {
+    const copy = secondCheckout();
+    fix(copy);
+    const args = ["replay", join(copy, "kept"), "-n", "1"];
+    expect((await start(args)).exitCode).toBe(0);
+    rmSync(join(copy, ".git"), { recursive: true });
+    const { stdout, exitCode } = await start(args, { cwd: join(copy, "kept") });
+    expect(stdout).toContain(`1 kept log of ${join("..", raft)}`);
+    expect(exitCode).toBe(0);
   });
 
   it("do not pass if a test is gone, even if its name is part of another", async () => {

@@ -91,6 +91,8 @@ describe("a log", () => {
       cause: "the cause",
       directory: "/somewhere",
       variableHashes: {},
+      outputHash: "4a90b52b5cd687f9",
+      version: expect.stringMatching(/^\d+\.\d+\.\d+$/),
       outcome: "fail",
       traceHash: "0123456789abcdef",
     });

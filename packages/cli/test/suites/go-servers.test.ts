@@ -231,6 +231,12 @@ describe.runIf(has("go"))("a small server", () => {
       /does not work even without any fault.*S\d \| .*address already in use/s,
     );
     expect(exitCode).toBe(3);
+    expect(stderr).toMatch(/\n {2}log: \S+trial\.log\n {2}replay: .* --plan trial /);
+    const replayed = await run(["--go", folder, "--plan", "trial", "TestClusterKills", "-n", "1"]);
+    expect(replayed).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringContaining("already in use"),
+    });
     change(join(folder, "cluster_test.go"), '"run", "."', '"run", "./server"');
     mkdirSync(join(folder, "server"));
     writeFileSync(join(folder, "server", "main.go"), "package main\nfunc main() { nothing() }\n");

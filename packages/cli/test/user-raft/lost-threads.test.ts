@@ -49,7 +49,7 @@ describe("an implementation", () => {
     );
     expect(log).toContain("\ntrace hash: none\n");
     const replayed = await start(["replay", spun[0]!.log!, "-T", "700ms"], { cwd });
-    expect(replayed.stdout).toContain("Not the same run as in the log, but the same failure");
+    expect(replayed.stdout).toContain("A new run with the same seed and the same failure");
   });
 
   const onRealClock = async (raft: string, runs: number, ...args: string[]) => {
