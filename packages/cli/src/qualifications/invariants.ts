@@ -77,7 +77,7 @@ function hasSavedNothing(tally: Tally): boolean {
  * exposes the input: every run has an election, and inspect() is called after every event.
  */
 const sources = [
-  { name: "messages", text: "the RPC names of Figure 2", checkedBy: "oneVote" },
+  { name: "messages", text: "the RPC fields of Figure 2", checkedBy: "oneVote" },
   { name: "inspect", text: "inspect()", checkedBy: "monotoneCommit" },
 ] as const;
 

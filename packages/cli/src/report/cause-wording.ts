@@ -16,6 +16,14 @@ const rewordings: readonly (readonly [stored: string, shown: string])[] = [
   ["an operation that was not carried out", "an operation that was not applied"],
   ["the version does not fit the number of puts", "the version does not match the number of puts"],
   ["leaders do not stay in a healed majority", "leadership is unstable in a healed majority"],
+  ["(see docs/existing-raft.md)", "(see raft-stress help existing-raft)"],
+  ...["fetch", "request"].map(
+    (name) =>
+      [
+        `${name}(): its result is not repeatable (only --clock real allows it)`,
+        `${name}(): there are no sockets (raft-stress help existing-raft has stubs for HTTP)`,
+      ] as const,
+  ),
 ];
 
 export function rewordCause(cause: string): string {

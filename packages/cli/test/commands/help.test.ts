@@ -49,9 +49,7 @@ describe("help", () => {
     expect(findPage("../examples/tests/figure8.ts")).toBe(fileOf("examples/tests/figure8.ts"));
   });
 
-  it("lists every page in the index, and every command in its reference", () => {
-    const pages = readdirSync(fileOf("docs")).filter((name) => /^[a-z].*\.md$/.test(name));
-    expect(pages.filter((name) => !read("docs/README.md").includes(`(${name})`))).toEqual([]);
+  it("has every command in its reference", () => {
     expect(read("docs/commands.md")).toBe(commandsDocument());
     expect(Object.keys(commandModules).slice(1)).toEqual(commands.map(nameOf).sort());
   });

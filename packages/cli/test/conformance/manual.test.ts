@@ -1,6 +1,6 @@
 // Checks that the pages of the manual refer to what exists.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { expect, it } from "vitest";
 import { fileOf } from "../support/rafts.ts";
 
@@ -36,7 +36,9 @@ it.each(pages)("the links of %s lead to files and headings", (page) => {
   expect(broken.map(([link]) => link)).toEqual([]);
 });
 
-it("the README names each page", () => {
-  const readme = readFileSync(fileOf("README.md"), "utf8");
-  expect(docs.filter((page) => !readme.includes(`](${page})`))).toEqual([]);
+it("the index names each page, and the README names the index", () => {
+  const index = readFileSync(fileOf("docs/README.md"), "utf8");
+  const unlisted = docs.filter((page) => !index.includes(`](${basename(page)})`));
+  expect(unlisted).toEqual(["docs/README.md"]);
+  expect(readFileSync(fileOf("README.md"), "utf8")).toContain("](docs/README.md)");
 });

@@ -1,10 +1,10 @@
 import process from "node:process";
 import { currentSimulation, refuse } from "../sim/current-run.ts";
 
+// These reasons are part of stored identities. cause-wording.ts has what reports show instead.
 const notRepeatableReason = "its result is not repeatable (only --clock real allows it)";
 
-const unsupportedFileReason =
-  "the simulated files do not support it (see raft-stress help existing-raft)";
+const unsupportedFileReason = "the simulated files do not support it (see docs/existing-raft.md)";
 
 let isLoading = false;
 
