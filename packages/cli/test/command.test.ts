@@ -272,7 +272,9 @@ describe("other options and commands", () => {
       "--exec",
       "--before",
     ]);
-    expect(await flagsOf("logs", "--help")).toEqual(["--around", "--servers", "--topics"]);
+    expect(await flagsOf("logs", "--help")).toEqual(
+      "--field --state --grep --around --servers --topics --json".split(" "),
+    );
   });
 
   it("--version prints the version of the package", async () => {
