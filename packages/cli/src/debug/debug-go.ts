@@ -4,7 +4,7 @@ import { realpathSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type BreakPoint, type CompiledTests, type GoJob, isTesterFile } from "@raft-stress/go";
 import type { RunFailure } from "@raft-stress/harness/failure";
-import { shownPath } from "@raft-stress/harness/results";
+import { formatSeconds, shownPath } from "@raft-stress/harness/results";
 import { placesOf } from "@raft-stress/harness/timeline";
 import { execa } from "execa";
 import type { RunResult } from "../results/run-result.ts";
@@ -197,7 +197,7 @@ async function findUserFrame(
 
 function stoppedText({ event, virtualMs, isServer }: BreakPoint, stop: Stop): string {
   const { frame, goroutine, frameIndex } = stop;
-  const when = `${event > 0 ? `event ${event}, ` : ""}${(virtualMs / 1000).toFixed(3)} s`;
+  const when = `${event > 0 ? `event ${event}, ` : ""}${formatSeconds(virtualMs)}`;
   const name = frame?.function?.name.split("/").at(-1);
   const location = frame ? ` in ${name} (${shownPath(frame.file)}:${frame.line})` : "";
   return [

@@ -33,13 +33,10 @@ export const gapTexts: Partial<Record<(typeof coverageKeys)[number], (count: num
     "restarts and after some of the votes and acknowledgements",
 };
 
-/** Returns either the gaps that turn checks off, or those that only limit them. */
-export function gapLines({ tests }: Tally, turnsOff: boolean): readonly string[] {
+export function gapLines({ tests }: Tally): readonly string[] {
   return coverageKeys.flatMap((key, i) => {
     const count = tests.reduce((sum, { coverage }) => sum + (coverage[i] ?? 0), 0);
-    return (
-      (count > 0 && (key === "unreadableMessages") === turnsOff && gapTexts[key]?.(count)) || []
-    );
+    return (count > 0 && gapTexts[key]?.(count)) || [];
   });
 }
 

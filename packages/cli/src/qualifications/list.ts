@@ -40,11 +40,7 @@ const onlyStated: Finder = () => [];
 
 /** What each kind derives from the totals, in addition to the warnings and notes that state it. */
 const finders: Readonly<Record<QualificationKind, Finder>> = {
-  checksOff: (tally, skipped) => [
-    ...invariantsOffLines(tally, skipped),
-    ...gapLines(tally, true),
-    ...lostCheckLines(tally),
-  ],
+  checksOff: (tally, skipped) => [...invariantsOffLines(tally, skipped), ...lostCheckLines(tally)],
   skippedInvariants: (_, skipped) => listLine("Turned off by --skip-invariants", skipped),
   noEffect: testsWithoutFault,
   goalsNotReached: (tally) => [
@@ -56,7 +52,7 @@ const finders: Readonly<Record<QualificationKind, Finder>> = {
   ],
   notExercised: (tally) => [...neverHappenedLines(tally), ...untriggeredEvents(tally)],
   limits: (tally) => [
-    ...gapLines(tally, false),
+    ...gapLines(tally),
     ...listLine(
       "Not covered",
       distinct(tally.facts.of("notCovered")).map(({ text }) => text),

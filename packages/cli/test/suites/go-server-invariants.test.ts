@@ -130,7 +130,7 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
 
   it("names a store that changes entries, and keeps the old cause if skipped", async () => {
     const plan = "write:L:70 wait:300 write:L:70 wait:300 write:L:5 wait:300";
-    const { text, cause } = await run(folder, plan, "wrong-data");
+    const { text, cause } = await run(folder, plan, "wrong-data", "--report");
     expect(cause).toBe("Log Matching is violated by the LogStore *main.faultyStore");
     expect(text).toContain("the run also failed another check: Replicas diverged");
     const skipped = await run(folder, plan, "wrong-data", "--skip-invariants", "Log Matching");

@@ -67,7 +67,7 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     const texts = readdirSync(logs)
       .filter((name) => name.endsWith(".log"))
       .map((name) => readFileSync(join(logs, name), "utf8"));
-    expect(texts.some((text) => text.includes("S3 starts before AddMember"))).toBe(true);
+    expect(texts.some((text) => text.includes("before AddMember succeeded"))).toBe(true);
   });
 
   it.runIf(has("chromium"))("has a report that opens at the failure", async () => {
