@@ -41,6 +41,7 @@ export async function withTimeline(
     signal.throwIfAborted();
     const { timeline, traceHash } = await owner.recordTimeline(
       { ...run, job: { ...run.job, test } },
+      { around: run.failure?.explanation?.steps.at(-1)?.event },
       signal,
     );
     signal.throwIfAborted();

@@ -11,15 +11,22 @@ import {
 } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { deserialize, serialize } from "node:v8";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { variableHashesOf } from "@raft-stress/go/variables";
-import { splitPlace, type Timeline } from "@raft-stress/harness/timeline";
+import {
+  type PackedTimeline,
+  pack,
+  splitPlace,
+  type Timeline,
+  unpack,
+} from "@raft-stress/harness/timeline";
 import { hashesOf, shortHash } from "../tested-code/sources.ts";
 
 const maxCacheBytes = 200 * 1024 ** 2;
 
 interface Cached {
-  readonly timeline: Timeline;
+  readonly timeline: PackedTimeline;
   /** The environment variables that the run has read. One may turn on its output. */
   readonly variables: readonly string[];
   readonly inputs: string;
@@ -27,20 +34,20 @@ interface Cached {
 
 const directory = () =>
   join(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "raft-stress", "timelines");
-const fileOf = (key: unknown) => join(directory(), `${shortHash(JSON.stringify(key))}.json.gz`);
+const fileOf = (key: unknown) => join(directory(), `${shortHash(JSON.stringify(key))}.gz`);
 
 /** Hashes what is known only after the run, and so cannot be a part of its key. */
-function inputsOf({ stacks }: Timeline, variables: readonly string[]): string {
+function inputsOf({ stacks }: Pick<Timeline, "stacks">, variables: readonly string[]): string {
   const files = stacks.flat().map((place) => splitPlace(place).file);
   return shortHash(JSON.stringify([hashesOf(".", files), variableHashesOf(variables)]));
 }
 
 export function readCached(key: unknown): Timeline | undefined {
   try {
-    const text = gunzipSync(readFileSync(fileOf(key)), { chunkSize: 1 << 22 }).toString();
-    const { timeline, variables, inputs }: Cached = JSON.parse(text);
+    const bytes = gunzipSync(readFileSync(fileOf(key)), { chunkSize: 1 << 22 });
+    const { timeline, variables, inputs }: Cached = deserialize(bytes);
     utimesSync(fileOf(key), new Date(), new Date());
-    return inputs === inputsOf(timeline, variables) ? timeline : undefined;
+    return inputs === inputsOf(timeline, variables) ? unpack(timeline) : undefined;
   } catch {
     // It is missing or damaged, and a replay replaces it.
     return undefined;
@@ -54,10 +61,14 @@ export function writeCached(
   variables: readonly string[],
   maxBytes = maxCacheBytes,
 ): void {
-  const cached: Cached = { timeline, variables, inputs: inputsOf(timeline, variables) };
+  const cached: Cached = {
+    timeline: pack(timeline),
+    variables,
+    inputs: inputsOf(timeline, variables),
+  };
   const draft = `${fileOf(key)}.${process.pid}`;
   mkdirSync(directory(), { recursive: true, mode: 0o700 });
-  writeFileSync(draft, gzipSync(JSON.stringify(cached), { level: 1 }));
+  writeFileSync(draft, gzipSync(serialize(cached), { level: 1 }));
   renameSync(draft, fileOf(key));
   const files = readdirSync(directory()).map((name) => {
     const path = join(directory(), name);

@@ -202,6 +202,6 @@ it("the cache is bounded, and depends on the variables that a run has read", () 
   expect(readCached("key")).toEqual(timeline);
   vi.stubEnv("DEBUG_RAFT", "1");
   expect(readCached("key")).toBeUndefined();
-  for (let key = 0; key < 10; key++) writeCached(key, timeline, [], 300);
+  for (let key = 0; key < 10; key++) writeCached(key, timeline, [], 350);
   expect(readdirSync(join(directory, "raft-stress", "timelines"))).toHaveLength(2);
 });

@@ -1,7 +1,7 @@
 // Reads the reports of one run of a lab, and judges it.
 
 import type { Verdict } from "@raft-stress/harness/failure";
-import type { Timeline } from "@raft-stress/harness/timeline";
+import type { PackedTimeline } from "@raft-stress/harness/timeline";
 import type { RunReader } from "../engine/run/reader.ts";
 import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
 import { describePlan } from "../plans/describe.ts";
@@ -24,7 +24,7 @@ export interface LabFindings extends KindFindings {
    */
   readonly notes?: string;
   /** Only if the job has a query. */
-  readonly timeline?: Timeline | undefined;
+  readonly timeline?: PackedTimeline | undefined;
 }
 
 interface LabEvidence extends FinishedRun {
@@ -95,7 +95,7 @@ export function labReader(request: ReadRequest): RunReader<LabFindings> {
           verdict.failure?.reason,
           plan === undefined ? [] : describePlan(labLanguage, plan, planRun.steps),
         ),
-        entries: reports.entries(run.virtualMs ?? 0),
+        entries: timeline ? [] : reports.entries(run.virtualMs ?? 0),
         ...records.result(violation),
       };
     },

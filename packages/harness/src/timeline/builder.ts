@@ -34,15 +34,17 @@ export interface Reading {
 }
 
 /** In characters of JSON. It takes about three times as many bytes of memory. */
-const defaultMaxSize = 150e6;
+const defaultMaxSize = 300e6;
 export const sizeOf = ({ text, changes, detail }: TimelineEntry): number =>
   (detail ? 280 : 130) + text.length * (changes ? 3 : 1);
 const maxCallers = 2;
+const maxSharedTexts = 100_000;
 
 export class TimelineBuilder {
   entries: TimelineEntry[] = [];
   hasGroups = false;
   readonly #stacks = new Map<string, number>();
+  readonly #texts = new Map<string, string>();
   readonly #query: Query;
   readonly #maxSize: number;
   #size = 0;
@@ -62,11 +64,32 @@ export class TimelineBuilder {
     return this.#stacks.get(key);
   }
 
-  add(entry: TimelineEntry): void {
-    if (this.#cutAt !== undefined) return;
+  /** Returns the copy that is kept. */
+  add(given: TimelineEntry): TimelineEntry {
+    // Objects of one shape, and shared texts, take much less memory.
+    const { event, atMs, server, group, goroutine, stack, record, topic, target, changes } = given;
+    if (this.#texts.size > maxSharedTexts) this.#texts.clear();
+    const text = this.#texts.get(given.text) ?? given.text;
+    this.#texts.set(text, text);
+    const entry = {
+      event,
+      atMs,
+      server,
+      group,
+      goroutine,
+      stack,
+      record,
+      topic,
+      text,
+      target,
+      changes,
+      detail: given.detail!,
+    };
+    if (this.#cutAt !== undefined) return entry;
     this.entries.push(entry);
     this.#size += sizeOf(entry);
     if (this.#size > this.#maxSize) this.#thin();
+    return entry;
   }
 
   /**
@@ -123,9 +146,16 @@ export class TimelineBuilder {
     const { entries } = this;
     const isSelective = Object.values(this.#query).some((condition) => condition !== undefined);
     const wanted = new Set(isSelective ? select(this.result(), this.#query) : []);
+    // report.html needs the first election, and much more around an event than a query selects.
+    const centre = entries.findIndex(({ event }) => event >= (this.#query.around ?? 0));
+    const isNear = (i: number) => Math.min(i, Math.abs(i - centre)) < entries.length / 100;
     this.entries = entries.filter(
       (entry, i) =>
-        i >= 0.9 * entries.length || entry.changes || entry.topic === "TEST" || wanted.has(entry),
+        i >= 0.9 * entries.length ||
+        isNear(i) ||
+        entry.changes ||
+        entry.topic === "TEST" ||
+        wanted.has(entry),
     );
     this.#isThinned = true;
     this.#size = this.entries.reduce((sum, entry) => sum + sizeOf(entry), 0);

@@ -7,12 +7,14 @@ import {
   endOfEvent,
   excerptOf,
   formatValue,
+  pack,
   plainValue,
   type Query,
   select,
   stateAt,
   type Timeline,
   TimelineBuilder,
+  unpack,
   type Value,
 } from "../../src/timeline/index.ts";
 
@@ -86,6 +88,10 @@ describe("a query", () => {
     [{ grep: "KEY-7-" }, [7]],
   ])("%j begins with %j", (query, events) => {
     expect(eventsOf(query).slice(0, 4)).toEqual(events);
+  });
+
+  it("finds the same entries after packing", () => {
+    expect(unpack(pack(timeline))).toEqual(timeline);
   });
 
   it("gives no line for a change that its statement cannot have made", () => {

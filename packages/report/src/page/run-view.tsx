@@ -179,7 +179,7 @@ function LoadedRun({ run, otherRun, model, otherModel, keyEvents, select, ...pro
           This run is long, so the page has all details only for{" "}
           {run.parts && !run.isThinned
             ? run.parts.map(([from, to]) => `#${from}–${to}`).join(", ")
-            : "its end"}
+            : "the last key event and the end"}
           .{" "}
           {logsCommand && (
             <>

@@ -128,9 +128,9 @@ function backend(
     executor,
     ...(settings.clock === "virtual" && { reduce }),
     ...((setup.raft ?? setup.kv) && {
-      async recordTimeline({ job }, signal) {
+      async recordTimeline({ job }, query, signal) {
         const { recordScript } = await import("./record-timeline.ts");
-        const { result, timeline } = await recordScript(setup, job, {}, signal);
+        const { result, timeline } = await recordScript(setup, job, query, signal);
         return { timeline, traceHash: result.traceHash };
       },
     }),

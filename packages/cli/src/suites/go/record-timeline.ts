@@ -1,7 +1,12 @@
 // Repeats a Go run to record its timeline.
 import { rmSync } from "node:fs";
 import type { GoJob, GoRun } from "@raft-stress/go";
-import { type Query, type Timeline, withReportedState } from "@raft-stress/harness/timeline";
+import {
+  type Query,
+  type Timeline,
+  unpack,
+  withReportedState,
+} from "@raft-stress/harness/timeline";
 import { type Options, variationOf } from "../../options/table.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import type { Suite } from "../suite.ts";
@@ -46,7 +51,7 @@ export function timelineOf({
   entries = [],
   hooks,
 }: GoRun): Timeline | undefined {
-  if (cluster === undefined) return timeline;
+  if (cluster === undefined) return timeline && unpack(timeline);
   const fieldsNote = hooks
     ? `the fields of real servers are not observed; this is what ${hooks.library} has reported` +
       (hooks.whyIncomplete ? `, which is incomplete: ${hooks.whyIncomplete}` : "")

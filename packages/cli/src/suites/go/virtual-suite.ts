@@ -31,7 +31,7 @@ import { trialSaver } from "./cluster/trial-log.ts";
 import { rebuiltLine, withProgress } from "./go-package.ts";
 import { selectsPartX, selectWithPlans } from "./plans/select-plans.ts";
 import { RealTimeTests } from "./real-time-tests.ts";
-import { recording } from "./record-timeline.ts";
+import { recording, timelineOf } from "./record-timeline.ts";
 import { VirtualExecutor } from "./virtual-executor.ts";
 
 /** A Go package whose tests are to be run on the virtual clock. */
@@ -248,7 +248,7 @@ function backend(
       (await import("./reduce-go.ts")).reduceGo(experiments, request, session),
     origin,
     ...(tests.isLab && {
-      recordTimeline({ job, variation = {}, violationAt, onFastMachine }, signal) {
+      recordTimeline({ job, variation = {}, violationAt, onFastMachine }, query, signal) {
         const same = {
           variation,
           violationAt,
@@ -256,8 +256,8 @@ function backend(
         } as const;
         return executor.runs.runAndDiscard(
           job,
-          { ...same, ...recording({}), signal },
-          ({ run }) => run,
+          { ...same, ...recording(query), signal },
+          ({ run }) => ({ ...run, timeline: timelineOf(run) }),
         );
       },
     }),

@@ -5,8 +5,9 @@ import { shownPath } from "@raft-stress/harness/results";
 import {
   nameOf,
   type Origin,
+  type PackedTimeline,
+  pack,
   type Query,
-  type Timeline,
   TimelineBuilder,
   type TimelineEntry,
 } from "@raft-stress/harness/timeline";
@@ -94,7 +95,7 @@ export class LabTimeline {
   }
 
   /** `steps` describes each step of the run's plan. */
-  finish(endMs: number, failure: string | undefined, steps: readonly string[]): Timeline {
+  finish(endMs: number, failure: string | undefined, steps: readonly string[]): PackedTimeline {
     this.#failedMs ??= endMs;
     this.#writes.flush();
     this.#builder.addEnd({ event: this.#event, atMs: this.#failedMs }, failure);
@@ -103,13 +104,12 @@ export class LabTimeline {
       ? undefined
       : "only assignments were recorded: to read the fields, raft-stress needs Go 1.23 or newer, " +
         "and a constructor that gets the peers and returns a pointer to a struct";
-    return { ...this.#builder.result(), fieldsNote };
+    return pack({ ...this.#builder.result(), fieldsNote });
   }
 
   #add(entry: Entry): Entry {
     this.#writes.flush();
-    this.#builder.add(entry);
-    return entry;
+    return this.#builder.add(entry);
   }
 
   /** A record has the lab's own fields and the stack, and a trace entry what a diagram needs. */
