@@ -34,7 +34,9 @@ export function excerptOf(timeline: Timeline, events: readonly number[], maxSize
         room -= sizeOf(entries[i]!);
       }
     }
-  const [hasDiagram, hasChanges] = [fits(0.35, (it) => it.detail), fits(0.35, (it) => it.changes)];
+  const hasDiagram = fits(0.35, ({ detail }) => detail);
+  // Without the diagram, the page needs the resets to forget roles and logs too.
+  const hasChanges = hasDiagram && fits(0.35, ({ changes }) => changes);
   const kept: TimelineEntry[] = [];
   const parts: [number, number][] = [];
   for (const [i, entry] of entries.entries()) {

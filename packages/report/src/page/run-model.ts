@@ -128,6 +128,7 @@ function lanesOf(entries: readonly TraceEntry[], servers: number, isImplied: boo
       lanes[each]?.push({ ...(lanes[each].at(-1) ?? down), ...changed, entry: position, atMs });
     implied?.read(entry);
     if (detail?.kind === "state") change(server, { shown: detail });
+    else if (entry.topic === "SKIP") change(server, { shown: undefined });
     else if (detail?.kind === "leads" && isImplied)
       for (const each of lanes.keys())
         change(each, { shown: each === server ? { role: "leader" } : undefined });

@@ -27,9 +27,9 @@ export function ServerTable({ model, states, position }: TableProps) {
   const [columns, source] = [logColumns(logs), logs.find((log) => log?.source)?.source];
   const box = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
-    const { scrollWidth, clientWidth } = box.current!;
+    const { clientWidth } = box.current!;
     const first = box.current!.querySelector<HTMLElement>(".differs");
-    box.current!.scrollLeft = (first?.offsetLeft ?? scrollWidth) - 0.75 * clientWidth;
+    box.current!.scrollLeft = (first?.offsetLeft ?? 0) - 0.75 * clientWidth;
   }, [position]);
   return (
     <section class="servers" aria-label="Logs">
