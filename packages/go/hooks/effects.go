@@ -32,7 +32,7 @@ var (
 		`runtime\.(Caller\w*|FuncForPC|NumGoroutine|Stack)|debug\.Stack|os\.(Get\w+|LookupEnv)|` +
 		`atomic\.Load\w+|context\.(Background|TODO)|testing\.Verbose|log\.(Set)?(Flags|Prefix)|` +
 		`\.(String|Name|Len|Load|Helper|Enabled|With\w*|Format|Unix\w*|\w*[sS]econds?|Minute|Hour|` +
-		`Sub|Before|After|Round|UTC|Local)`)
+		`Sub|Before|After|Round|UTC|Local|Err|Deadline|(Local|Remote)?Addr|Sugar|Named)`)
 	// These change only their receiver or their first argument.
 	writers     = wholeName(`copy|fmt\.Fprint\w*|sort\.\w+|slices\.Sort\w*|\.Write\w*`)
 	lockers     = wholeName(`\.R?(Lock|Unlock)`)

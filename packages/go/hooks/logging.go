@@ -25,9 +25,13 @@ func placeLogging(p *Package) {
 	p.functions(func(f *File, function *ast.FuncDecl) {
 		object := p.info.Defs[function.Name]
 		if object != nil && isWrapper(object) && p.declared[object].effects() == prints {
-			f.begin("logging", function.Body, "raftStressBeginLogging(); defer raftStressEndLogging()")
+			markBody(f, function.Body)
 		}
 	})
+}
+
+func markBody(f *File, body *ast.BlockStmt) {
+	f.begin("logging", body, "raftStressBeginLogging(); defer raftStressEndLogging()")
 }
 
 // markStatements marks the outermost logging statements below a node. It goes backwards, so that it
@@ -47,6 +51,10 @@ func markStatements(f *File, root ast.Node, uses map[types.Object]int) {
 			ast.Inspect(statement, func(part ast.Node) bool {
 				if name, ok := part.(*ast.Ident); ok {
 					uses[f.pkg.info.Uses[name]]--
+				}
+				// A deferred function runs after its statement has ended.
+				if later, ok := part.(*ast.DeferStmt); ok && is[*ast.FuncLit](later.Call.Fun) {
+					markBody(f, later.Call.Fun.(*ast.FuncLit).Body)
 				}
 				return true
 			})

@@ -31,6 +31,7 @@ const statements = [
   'DPrintf("added %s", describe(20))',
   'defer DPrintf("added")',
   '{ began := clock.Now(); println("added", clock.Since(began)) }',
+  '{ began := clock.Now(); defer func() { log.Print("added", clock.Since(began)) }() }',
   // Leaves enough garbage for collections.
   'if rf.me == 0 { log.Print("added", len(make([]byte, 50_000+rf.me))) }',
 ];
