@@ -76,7 +76,8 @@ async function loadTimeline(
   const { openRequest } = await import("../session/open-session.ts");
   const { timelineOfLog } = await import("../timeline/of-log.ts");
   const header = readHeader(file);
-  const opened = await openRequest(await logRequest(header, options, {}, logPaths(header, file)));
+  const request = await logRequest(header, options, {}, logPaths(header, file));
+  const opened = await openRequest({ ...request, replayedLog: file });
   return timelineOfLog(header, opened, query, signal);
 }
 

@@ -1,3 +1,4 @@
+import { resolve } from "node:path";
 import { formatSeed, parseSeed } from "@raft-stress/harness/seed";
 import { FailureAcceptance } from "../accepted/acceptance.ts";
 import { formatSizes, type TestInfo } from "../jobs/select.ts";
@@ -10,6 +11,7 @@ import { Facts } from "../results/facts.ts";
 import { checkWritable } from "../results/log-store.ts";
 import { goalOf } from "../runner/goal.ts";
 import type { OpenRequest, Session, SessionRequest } from "../suites/request.ts";
+import { checkoutOf, isBelow } from "../terminal/checkout.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
 
@@ -34,6 +36,10 @@ export async function openRequest(request: SessionRequest): Promise<OpenRequest>
         : { kind: "warning" as const, qualifies: kind };
     if (facts.add({ ...fact, text, runs: 0 })) output.notify(`raft-stress: ${text}`);
   };
+  const checkout = request.replayedLog && checkoutOf(process.cwd());
+  const tested = resolve(options.go ?? options.raft ?? options.kv ?? request.directory);
+  if (checkout && !isBelow(tested, checkout))
+    warn(`this replay tests ${tested}; to test this checkout, copy the log into it`, "limits");
   const acceptance = FailureAcceptance.of(options);
   const { plan, slowLines, startTime } = options;
   const [test = ".", ...others] = request.patterns;

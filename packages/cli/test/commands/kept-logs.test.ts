@@ -60,6 +60,11 @@ describe("logs of a TypeScript Raft", () => {
     expect(fixed.exitCode).toBe(0);
   });
 
+  it("name the checkout that they test, if it is not the current one", async () => {
+    const { stderr } = await start(["replay", join(original, log)], { cwd: secondCheckout() });
+    expect(stderr).toContain(`this replay tests ${join(original, raft)};`);
+  });
+
   it("fail as a suite until the bug is fixed in the current checkout", async () => {
     const cwd = secondCheckout();
     const red = await start(["replay", "kept", "-n", "6", "-p", "2"], { cwd });
