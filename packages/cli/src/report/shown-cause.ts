@@ -78,6 +78,8 @@ export function shownCause(cause: Cause, { explained, packageDirectory }: Contex
   };
 }
 
+const nearEvents = 5;
+
 function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly ShownEvent[]) {
   const { log, external, outcome, length } = run;
   if (log === undefined || external || outcome === "nondeterministic" || length === 0) return;
@@ -87,8 +89,12 @@ function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly ShownE
   const event =
     step?.event ?? (outcome !== "timeout" && (failure.event ?? (failure.plan && "end")));
   if (!event) return;
-  const group = step?.group ? `${step.group}/S` : "";
-  const servers = step?.server === undefined ? "" : ` --servers ${group}${step.server}`;
+  // The server that has just answered may be the one at fault.
+  const names = numbered
+    .filter((each) => each.server !== undefined && Math.abs(each.event - step!.event) <= nearEvents)
+    .map(({ group, server }) => `${group ? `${group}/S` : ""}${server}`);
+  const chosen = shellWord([...new Set(names)].sort().join());
+  const servers = step?.server === undefined ? "" : ` --servers ${chosen}`;
   return `${logsCommand(log)} --around ${event}${servers}`;
 }
 

@@ -87,6 +87,10 @@ export function caveats(
       isAboutAll &&
       "this run is so long that its early part shows only faults and changes of fields; " +
         "a narrower question gets a complete answer",
+    isThinned && "the recording is too large to keep, so each new question needs a replay",
+    /\.go:\d/.test(question.grep ?? "") &&
+      "assignments to local variables are not recorded, and a condition that a loop repeats with " +
+        "the same result is shown once",
     cutAt !== undefined && `this run is so long that it was recorded only up to event ${cutAt}`,
     (entries[0]?.atMs ?? 0) > 1000 && `the recording begins at event ${entries[0]!.event}`,
   ].filter((line) => typeof line === "string");

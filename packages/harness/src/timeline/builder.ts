@@ -187,8 +187,16 @@ function changeText({ path, value, length }: Change, root: string, old: Value | 
     return `${name} cut from ${(before as readonly Value[]).length} to ${length} elements`;
   const text = value === undefined ? `delete ${name}` : `${name} = ${formatValue(value)}`;
   if (before === undefined) return text;
-  const was = formatValue(before);
-  return `${text} (was ${was.length > maxOldLength ? `...${was.slice(-maxOldLength)}` : was})`;
+  return `${text} (was ${changedPart(formatValue(before), formatValue(value ?? null))})`;
+}
+
+/** Shortens an old value to the part around its first difference from the new one. */
+function changedPart(old: string, current: string): string {
+  let start = 0;
+  while (start < old.length && old[start] === current[start]) start++;
+  start = Math.max(0, Math.min(start - maxOldLength / 4, old.length - maxOldLength));
+  const end = start + maxOldLength;
+  return `${start > 0 ? "..." : ""}${old.slice(start, end)}${end < old.length ? "..." : ""}`;
 }
 
 /** Makes fields of the states in a trace, for servers whose own fields are not observed. */
