@@ -113,8 +113,9 @@ describe.runIf(has("go", "cc", "linux")).each([[[]], [["-r"]], [["--engine", "wa
       });
 
     if (mode[0] === "-r")
-      it("does not hide a data race", async () => {
+      it("neither hides nor invents a data race", async () => {
         expect(await outcomes("TestRace", "-n", "2")).toEqual(Array(6).fill("fail"));
+        expect(await outcomes("TestLogAfterSubtest", "-n", "40")).not.toContain("fail");
       });
   },
 );

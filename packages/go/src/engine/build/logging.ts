@@ -75,13 +75,16 @@ export const raceLoggingChanges: Changes = {
   "log/slog": { "(h *commonHandler) handle": before("h.mu.Lock()", hideOutput("h.w")) },
   testing: {
     "(c *common) log": {
-      // The reads of `done` stay visible, because they reveal logging after the end of a test.
-      begin: `for each := c; each != nil && each.done; each = each.parent {}
-        runtime.RaftStressHide()
-        defer func() {
-          runtime.RaftStressShow()
-          for each := c; each != nil; each = each.parent { sync.RaftStressPublish(&each.mu) }
-        }()`,
+      // Go relies on the detector to report logging at or after the end of a test. So nothing is
+      // hidden then, and the second read of `done` is always visible.
+      begin: `runtime.RaftStressHide(); raftStressIsLate := c.done; runtime.RaftStressShow()
+        if !raftStressIsLate && !c.done {
+          runtime.RaftStressHide()
+          defer func() {
+            runtime.RaftStressShow()
+            for each := c; each != nil; each = each.parent { sync.RaftStressPublish(&each.mu) }
+          }()
+        }`,
     },
   },
 };
