@@ -209,7 +209,7 @@ function causeFields(tally: Tally, { replayCommand }: ClosingOptions): readonly 
     })),
     seed: job.seed,
     log,
-    replay: replayCommand(job.test, job.seed, log),
+    replay: failure?.proof?.command ?? replayCommand(job.test, job.seed, log),
   }));
 }
 

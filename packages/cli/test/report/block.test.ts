@@ -7,6 +7,7 @@ import { clusterLanguage } from "../../../go/src/servers/steps.ts";
 import { anyCause } from "../../../go/src/verdict/any-cause.ts";
 import { causeBlock } from "../../src/report/cause-block.ts";
 import { closingLines } from "../../src/report/closing.ts";
+import { summaryLine } from "../../src/report/json-lines.ts";
 import { junitReport } from "../../src/report/junit.ts";
 import { markdownSummary } from "../../src/report/markdown.ts";
 import { causesOf, count, emptyTally, mergeTallies, type Tally } from "../../src/results/tally.ts";
@@ -94,6 +95,7 @@ it("a proof stands first, with the code of its line, in every report and after m
   for (const report of [junitReport(tally, ending), markdownSummary(tally, ending)])
     for (const part of [proof.sentence, "saved.Add(1)", "S0 crashes", proof.command])
       expect(report).toContain(part);
+  expect(JSON.parse(summaryLine(tally, ending)).causes).toMatchObject([{ replay: proof.command }]);
 });
 
 it("a proof without a line or a rate is a note", () => {
