@@ -32,5 +32,13 @@ export function uncertainAcceptance(tally: Tally): readonly QualificationText[] 
       "No run passed, so an accepted failure may hide later ones in",
       namesWhere(tally, (row) => row.failed === row.total && acceptedCauses(row).length > 0),
     ),
+    ...testList(
+      "The runner failed in every run, so the accepted failures may hide a check of its own, " +
+        "such as a coverage threshold. Read the logs of",
+      namesWhere(
+        tally,
+        (row) => row.cases.size > 0 && row.failed === row.total && unacceptedRuns(row) === 0,
+      ).filter((name) => !unknown.includes(name)),
+    ),
   ];
 }

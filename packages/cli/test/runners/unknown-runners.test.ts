@@ -71,6 +71,13 @@ it.each([
   );
 });
 
+it("says that a runner that never passed may have failed a check of its own", () => {
+  const { command } = recordingsOf("pytest-junit");
+  const texts = (run: ReturnType<typeof command>) => JSON.stringify(qualificationsOf(run.tally));
+  expect(texts(command("lost", command("lost").accept()))).toContain("coverage threshold");
+  expect(texts(command("lost"))).not.toContain("coverage threshold");
+});
+
 it("finds the failure of a Node test that has subtests", { tags: "ci" }, async () => {
   const cwd = project({
     "a.test.mjs": `import test from "node:test";
