@@ -117,7 +117,7 @@ describe("adversarial scheduling", () => {
       );
     }
     expect(stderr).toContain(
-      `; ${excused.length} liveness failures excused, because messages were lost or late`,
+      `\n${excused.length} liveness failures excused, because messages were lost or late`,
     );
   });
 

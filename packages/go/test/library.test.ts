@@ -15,6 +15,7 @@ import { has } from "../../../scripts/programs.mjs";
 import { isAboutLibrary } from "../src/engine/build/binary.ts";
 import { changedSources, commonChanges } from "../src/engine/build/changes.ts";
 import { type GoSettings, goSettings, NotSupported } from "../src/engine/build/go-tool.ts";
+import { loggingChanges } from "../src/engine/build/logging.ts";
 import { orderChanges } from "../src/engine/build/orders.ts";
 import { ownProgram } from "../src/engine/build/own-programs.ts";
 import { changedLibrary, libraryChanges } from "../src/engine/native/library.ts";
@@ -31,7 +32,7 @@ describe.runIf(has("go"))("the changes of Go's library", () => {
     // The program is built with the real library.
     await ownProgram("patcher", real);
     settings = { ...real, goRoot: mkdtempSync(join(tmpdir(), "go-")), architecture: "amd64" };
-    const tables = [orderChanges, commonChanges, libraryChanges, networkChanges, { time: {} }];
+    const tables = [orderChanges, commonChanges, libraryChanges, networkChanges, loggingChanges];
     for (const name of new Set(tables.flatMap(Object.keys))) {
       const from = join(real.goRoot, "src", name);
       const filter = (path: string) => path === from || /(?<!_test)\.(?:go|s)$/.test(path);

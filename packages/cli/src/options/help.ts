@@ -22,7 +22,7 @@ What to test (default: the built-in Raft):
 Example: raft-stress --go src/raft1 3A 3B -n 50 -p 4
 
 Commands: list replay report logs init history bisect compare merge accept
-  serve worker completion
+  serve worker completion help
 --help lists all options, help COMMAND describes one, and help has the manual.
 `;
 

@@ -50,7 +50,9 @@ describe.runIf(has("go"))("the engines of --go", () => {
       const replayed = await start(["replay", file, ...more], { cwd });
       return /^.* in the log.*/m.exec(replayed.stdout)?.[0];
     };
-    expect(await replay(failed)).toMatch(/^The failure in the log did not occur in this run/);
+    expect(await replay(failed)).toMatch(
+      /^Not the same .* The failure in the log did not occur in this run/,
+    );
     const older = failed
       .replace(/^go: \S+/m, "go: go1.19.1")
       .replace(/^simulation: .*/m, "simulation: 0");

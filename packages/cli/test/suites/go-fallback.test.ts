@@ -88,7 +88,7 @@ describe.runIf(canRun)("--go without the native engine", () => {
   });
 
   it("tells the user of a Mac what is lost, and how to get it", async () => {
-    const advice = "use Linux in Docker, a VM or WSL \\(see docs/platforms.md\\)$";
+    const advice = "use Linux in Docker, a VM or WSL \\(see raft-stress help platforms\\)$";
     const wasm = await run(small, asOnMac);
     expect(wasm.stderr).toMatch(new RegExp(`as WebAssembly, .* no race detector.*${advice}`, "m"));
     expect(wasm.exitCode).toBe(0);

@@ -55,6 +55,13 @@ it("reading an object runs none of its code, and ends at a circle", () => {
   );
 });
 
+it("shows the part of a long old value that has changed", () => {
+  const builder = new TimelineBuilder({});
+  const [old, value] = ["old", "new"].map((word) => ({ text: word.padStart(50).padEnd(100) }));
+  builder.addWrites({ event: 1, atMs: 0, server: 0 }, [{ name: "Raft", old, value: value! }]);
+  expect(builder.entries[0]!.text).toMatch(/\(was \.{3} +old +\.{3}\)/);
+});
+
 /** In each event, one of three servers tests something, and sets its term and one nextIndex. */
 function timelineOf(events: number, query: Query = {}, maxSize?: number): Timeline {
   const builder = new TimelineBuilder(query, maxSize);
