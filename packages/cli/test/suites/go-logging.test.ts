@@ -81,7 +81,15 @@ describe.runIf(has("go", "cc", "linux")).each([[[]], [["-r"]], [["--engine", "wa
       "leaves a lab's runs alone, seed %i",
       async (seed) => {
         const long = mode.length === 0 ? ["TestFigure8Unreliable2C", "TestRandomWeather2X"] : [];
-        const args = ["TestReElection2A", "TestPersist12C", ...long, "-n", "4", ...mode];
+        const args = [
+          "TestReElection2A",
+          "TestPersist12C",
+          "TestBackup2B",
+          ...long,
+          "-n",
+          "4",
+          ...mode,
+        ];
         const logged = await runs(join(labWithLogging(seed), "raft"), args);
         expect(logged.output).toContain("added");
         expect(logged.results).toEqual((await runs(fileOf("examples/go-lab/raft"), args)).results);

@@ -21,6 +21,8 @@ export const wasmChanges: Changes = {
     "gwrite(b)": { ...before("writeErr(b)", "raftStressNoteOutput(&b[0], len(b))"), since: 23 },
     // Go's scheduler metrics read the clock at moments that depend on the growth of stacks.
     casgstatus: { from: "if !gp.tracking {", to: "if true {", since: 23 },
+    // So does scavenging when the heap grows, although WebAssembly cannot return memory.
+    "(*mheap) allocSpan": { from: "bytesToScavenge > 0", to: "false", since: 23 },
   },
   syscall: {
     // Output goes to the host immediately. Without this, a goroutine that prints waits for an event
