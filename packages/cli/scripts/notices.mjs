@@ -10,7 +10,9 @@ import { join } from "node:path";
 export function noticesOf(metafiles) {
   const directories = metafiles
     .flatMap(({ inputs }) => Object.keys(inputs))
-    .flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []);
+    .flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? [])
+    // Our own packages are found there too, if their links are not resolved.
+    .filter((directory) => !/@raft-stress\/[^/]+$/.test(directory));
   const notices = [...new Set(directories)].map((directory) => {
     /** @param {string} file */
     const read = (file) => readFileSync(join(directory, file), "utf8").trim();
