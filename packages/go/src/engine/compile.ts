@@ -72,8 +72,6 @@ async function compileFor(plain: BuildTarget, request: BinaryRequest): Promise<T
     .flatMap(({ sources }) => [...sources.values()])
     .join("\n");
   const startsPrograms = /\bexec\.Command/.test(ownSources);
-  if (startsPrograms && engine === "wasm" && !request.hasSelfContainedTests)
-    throw new NotSupported("the tests cannot start programs", true);
   // The labs from before 2016 create partitions by linking to Unix sockets.
   if (/\bos\.Link\(/.test(ownSources) && ownSources.includes('"unix"'))
     throw new NeedsRealTime("the tests make links to sockets, which are in memory");

@@ -1,5 +1,5 @@
 // Parses the goroutine stacks that Go prints at a panic or a signal. The simulated runtime adds
-// which goroutine each one waits for; see waits_linux.go in runtime/library/runtime.
+// which goroutine each one waits for; see waits.go in runtime/library/runtime.
 import type { GoFrame, ServerLabel } from "./frames.ts";
 import { callsIn, type StackCall } from "./frames.ts";
 

@@ -33,8 +33,7 @@ export async function withContainerAdvice(
     throw error;
   });
   const tests = suite.goRuns?.tests;
-  if (tests === undefined || tests.startsPrograms || race || needsNative())
-    output.notify(`raft-stress: ${offer()}`);
+  if (tests === undefined || race || needsNative()) output.notify(`raft-stress: ${offer()}`);
   return suite;
 }
 

@@ -29,7 +29,7 @@ import { ClusterRuns } from "./cluster/cluster-runs.ts";
 import { checkPlanText } from "./cluster/select-cluster.ts";
 import { trialSaver } from "./cluster/trial-log.ts";
 import { rebuiltLine, withProgress } from "./go-package.ts";
-import { selectsPartX, selectWithPlans } from "./plans/select-plans.ts";
+import { selectWithPlans } from "./plans/select-plans.ts";
 import { RealTimeTests } from "./real-time-tests.ts";
 import { recording, timelineOf } from "./record-timeline.ts";
 import { VirtualExecutor } from "./virtual-executor.ts";
@@ -83,8 +83,7 @@ export async function openVirtual(
   };
   try {
     const engine = options.engine === "auto" ? undefined : options.engine;
-    const hasSelfContainedTests = selectsPartX(tested);
-    const request = { directory, tags, race, engine, cover, debug, hasSelfContainedTests };
+    const request = { directory, tags, race, engine, cover, debug };
     const observesAssertions = options.assertions === "on";
     const compiling = compileTests({ ...request, observesAssertions, onCompile: onCompileTests });
     const tests = await withProgress(compiling, directory, announce);
@@ -111,9 +110,14 @@ export async function openVirtual(
       skippedInvariants: opened.settings.skippedInvariants,
     });
     let output = "";
-    const declared = await runner.list((text) => {
-      output = text;
-    });
+    const declared = await runner
+      .list((text) => {
+        output = text;
+      })
+      .catch(async (error) => {
+        await runner.close();
+        throw error;
+      });
     const file = tests.engine === "native" ? clusterFileIn(directory) : undefined;
     // Build tags may have excluded the file from the binary.
     const isBuilt = file?.tests.some((test) => output.split("\n").includes(test));
@@ -147,10 +151,6 @@ export async function openVirtual(
           const suite = await tested.openReal();
           return suite.start(...started);
         });
-        if (tests.startsPrograms && tests.engine === "wasm")
-          for (const name of names)
-            if (started[0].tests.some((test) => test.name.includes(name)))
-              realTime.add(name, "may start programs");
         // Use the session's --for, because a worker deducts its compilation time from it.
         const session = { ...started[0], options: { ...options, for: started[0].options.for } };
         return backend(session, tested, { runner, realTime, pending, tests, cluster });

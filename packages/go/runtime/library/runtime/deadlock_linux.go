@@ -11,8 +11,11 @@ const (
 // RaftStressOnDeadlock ends the test. It is nil if the test must run up to its time limit.
 var RaftStressOnDeadlock func()
 
-// raftStressCheckPileUp is called before a goroutine takes a lock.
-func raftStressCheckPileUp(lock uintptr) {
+// raftStressBeforeLock is called before a goroutine takes a lock.
+func raftStressBeforeLock(lock uintptr) {
+	if RaftStressOnDeadlock == nil || faketime-raftStress.start <= raftStressStuckNs {
+		return
+	}
 	row := raftStressRowOf(lock)
 	for i := range row {
 		hold := &row[i]

@@ -85,7 +85,8 @@ func (note *raftStressNote) isRepeated() bool {
 	}
 	const prime = 0x9e3779b97f4a7c15
 	hash := (gp.goid<<32 | uint64(*progress)) * prime
-	hash = (hash + raftStressNotePeriod()<<8 + uint64(note.kind[0])) * prime
+	halfSeconds := uint64(raftStressNow() / 5e8)
+	hash = (hash + halfSeconds<<8 + uint64(note.kind[0])) * prime
 	if note.kind == "pick" {
 		hash = (hash + uint64(nilinterhash(noescape(unsafe.Pointer(&note.values[1])), 0))) * prime
 	}

@@ -28,15 +28,9 @@ func raftStressCallersOfNote(_ *raftStressNote, pcs []uintptr) int {
 	return gcallers(getg().m.curg, own, pcs)
 }
 
-// raftStressNotePeriod changes every 100 turns of goroutines. A read of the clock would advance it.
-func raftStressNotePeriod() uint64 { return uint64(raftStressTurns / 100) }
-
 func raftStressSendNote(text unsafe.Pointer, length int) {
-	wasmWrite(raftStressNoteFile, text, int32(length))
+	wasmWrite(raftStressCallNote, text, int32(length))
 }
-
-// RaftStressSendStacks does nothing: the stacks would not say who waits for whom.
-func RaftStressSendStacks() {}
 
 func raftStressHasTimeline() bool { return raftStressIsTimeline }
 

@@ -23,9 +23,6 @@ func raftStressCallersOfNote(note *raftStressNote, pcs []uintptr) (count int) {
 	return count
 }
 
-// raftStressNotePeriod changes twice in a second.
-func raftStressNotePeriod() uint64 { return uint64(faketime / 5e8) }
-
 func raftStressSendNote(text unsafe.Pointer, length int) {
 	raftStressSend(raftStressNoteText, text, uintptr(length))
 }

@@ -14,4 +14,4 @@ func RaftStressEnter(any) int32                            { return 0 }
 func RaftStressLeave(int32)                                {}
 func RaftStressKill(any)                                   {}
 func raftStressIsKilled(*g) bool                           { return false }
-func RaftStressSendStacks()                                {}
+func raftStressShowServer(*g)                              {}

@@ -1,99 +1,104 @@
-// What orders.go needs, for WebAssembly. It has one process, and does not record who has a lock.
+// What orders.go and waits.go need, for WebAssembly.
 
 package runtime
 
 import "unsafe"
 
-func raftStressOwnNumber() int     { return 0 }
 func raftStressIsCollecting() bool { return gcphase != _GCoff || raftStressGarbage.isCollected }
-func raftStressUse(*hchan, bool)   {}
 
 // Until package syscall/js has set eventHandler, the end of a sleep would crash the program.
 func raftStressIsHidden(*g) bool { return gcphase != _GCoff || eventHandler == nil }
 
+// The frame sizes at the return addresses that were seen last; 0 for the outermost frame.
+var raftStressFrameSizes [1 << 11]struct{ pc, size uintptr }
+
+// raftStressFrame is a frame of the running goroutine. It has a distance from the end of the stack
+// instead of an address, because the stack may move.
+type raftStressFrame struct{ pc, depth uintptr }
+
+// next moves to the caller. WebAssembly has no frame pointers, and Go's own unwinder takes much
+// longer than a lock.
+func (frame *raftStressFrame) next() bool {
+	known := &raftStressFrameSizes[uint64(frame.pc)*raftStressGolden>>53]
+	if known.pc != frame.pc {
+		const topFrame, writesSP = 1, 2
+		known.pc, known.size = frame.pc, 0
+		if function := findfunc(frame.pc); function.valid() && function.flag&(topFrame|writesSP) == 0 {
+			known.size = uintptr(raftStressFrameSize(function, frame.pc)) + 8
+		}
+	}
+	if known.size == 0 {
+		return false
+	}
+	frame.depth -= known.size
+	frame.pc = *(*uintptr)(unsafe.Pointer(getg().stack.hi - frame.depth - 8))
+	return true
+}
+
 func raftStressCaller(least raftStressCode) (raftStressCode, uintptr) {
-	var pcs [raftStressDepth]uintptr
-	for _, pc := range pcs[:callers(1, pcs[:])] {
-		if code := raftStressCodeOf(pc); code >= least {
-			return code, pc
+	pc, sp := raftStressOwnFrame()
+	frame := raftStressFrame{pc, getg().stack.hi - sp}
+	for depth := 0; depth < raftStressDepth && frame.next(); depth++ {
+		if code := raftStressCodeOf(frame.pc); code >= least {
+			return code, frame.pc
 		}
 	}
 	return raftStressQuietCode, 0
 }
 
 func raftStressStackHash() (hash uint64) {
-	var pcs [2 * raftStressDepth]uintptr
-	for _, pc := range pcs[:callers(1, pcs[:])] {
-		hash = (hash ^ uint64(pc)) * raftStressGolden
+	pc, sp := raftStressOwnFrame()
+	frame := raftStressFrame{pc, getg().stack.hi - sp}
+	for depth := 0; depth < 2*raftStressDepth && frame.next(); depth++ {
+		hash = (hash ^ uint64(frame.pc)) * raftStressGolden
 	}
 	return raftStressMix(hash)
 }
 
-// raftStressSourceAt returns the line of a return address on the stack, outside the functions of
-// Go's library that are inlined there. `callers` has an address for each of these.
-func raftStressSourceAt(pc uintptr) (file string, line int) {
+// raftStressSourceAt returns the line of a return address. If that is on the stack, it is the line
+// outside the functions of Go's library that are inlined there: `callers` has an address for each.
+func raftStressSourceAt(pc uintptr) (string, int) {
 	var pcs [2 * raftStressDepth]uintptr
+	file, line := funcline1(findfunc(pc-1), pc-1, false)
 	isFound := false
 	for _, each := range pcs[:callers(1, pcs[:])] {
-		if isFound = isFound || each == pc; isFound {
-			name, number := funcline1(findfunc(each-1), each-1, false)
-			if file, line = name, int(number); !raftStressIsInlinedLibrary(file) {
-				break
-			}
+		if isFound = isFound || each == pc; isFound && raftStressIsInlinedLibrary(file) {
+			file, line = funcline1(findfunc(each-1), each-1, false)
 		}
 	}
-	return file, line
+	return file, int(line)
 }
 
-var raftStressScheduled uint64
-
-func raftStressSwitches() *uint64 { return &raftStressScheduled }
+func raftStressSwitches() *uint64 { return &raftStressState.switches }
 
 //go:nowritebarrierrec
 func raftStressSendSwitch(text []byte) {
-	wasmWrite(raftStressSwitchFile, unsafe.Pointer(&text[0]), int32(len(text)))
+	wasmWrite(raftStressCallSwitch, unsafe.Pointer(&text[0]), int32(len(text)))
 }
 
-func raftStressElapsedNs() int64 { return nanotime() - raftStressStartNs }
-
-var raftStressStartNs = nanotime()
-
-var raftStressTurns int64
+// The host's clock starts at one second.
+func raftStressElapsedNs() int64 { return nanotime() - 1e9 }
 
 func raftStressSwitch(gp *g) {
 	if raftStressGarbage.isCollected {
 		return
 	}
+	state := &raftStressState
 	if !gp.raftStress.hasYielded {
-		raftStressTurns++
+		state.turns++
 	}
-	raftStressState.hash = raftStressMix(raftStressState.hash ^ gp.raftStress.random)
+	state.hash = raftStressMix(state.hash ^ gp.raftStress.random)
+	state.mayChooseProcess = raftStressMayChooseProcess()
 	raftStressSetFree(gp.raftStress.isLogging())
 }
 
 // raftStressPauseCosts is called when free work begins and ends; see logging.go.
 func raftStressPauseCosts(isPaused bool) { raftStressState.isFree = isPaused }
 
-// raftStressNow counts 5 µs for each turn, as native programs do. Here the clock stands still while
-// goroutines run, and reading it would advance it.
-func raftStressNow() int64 { return 5000 * raftStressTurns }
+// raftStressNow counts 5 µs for each turn, as native programs do. It does not read the clock,
+// because that would advance it.
+func raftStressNow() int64 { return int64(raftStressState.nowNs) + 5000*int64(raftStressState.turns) }
 
-//go:linkname raftStressLocking
-func raftStressLocking(lock unsafe.Pointer) uintptr {
-	own := &getg().raftStress
-	own.lock, own.isLocking = uintptr(lock), true
-	if raftStressHasChoice() || raftStressSchedule.delayAt == raftStressBeforeLocks {
-		code, pc := raftStressCaller(raftStressQuietCode)
-		raftStressOvertake(code, pc, raftStressBefore)
-	}
-	return 0
-}
-
-//go:linkname raftStressLocked
-func raftStressLocked(unsafe.Pointer, uintptr) { getg().raftStress.isLocking = false }
-
-//go:linkname raftStressUnlocked
-func raftStressUnlocked(unsafe.Pointer) { raftStressPointAfter() }
-
-// raftStressSampleLoop does nothing: only native runs name a busy loop.
-func raftStressSampleLoop() {}
+// Only native runs name a busy loop, and end a deadlocked test early.
+func raftStressSampleLoop()        {}
+func raftStressBeforeLock(uintptr) {}

@@ -137,8 +137,7 @@ func raftStressExit() {
 //
 //go:linkname raftStressNeedRealTime
 func raftStressNeedRealTime(reason string) {
-	stack := make([]byte, 1<<16)
-	raftStressEndForRealTime(reason + "\n" + string(stack[:Stack(stack, false)]))
+	raftStressEndForRealTime(reason + "\n" + string(raftStressOwnStack()))
 }
 
 // raftStressEndForRealTime does that without a stack, so the scheduler may call it.
@@ -165,7 +164,7 @@ func raftStressRefused(errno int32) {
 //
 //go:nowritebarrierrec
 func raftStressPrint(p unsafe.Pointer, n int32) bool {
-	if raftStressLog.isPrinting && raftStressShared.sendsStacks {
+	if raftStressIsPrinting && raftStressShared.sendsStacks {
 		raftStressSend(raftStressStackText, p, uintptr(n))
 		return true
 	}

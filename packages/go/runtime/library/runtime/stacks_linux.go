@@ -13,8 +13,6 @@ var raftStressLog struct {
 	name string
 	// Whether the process has crashed, and whether what it prints must then be copied to the log.
 	hasCrashed, isCopied bool
-	// Whether it prints its stacks for another process.
-	isPrinting bool
 }
 
 //go:linkname raftStressSetName
@@ -77,22 +75,13 @@ func raftStressCopyCrash(p unsafe.Pointer, n int32) {
 // raftStressShowFatal is called before os.Exit. If log.Fatal has called that, it prints the stack
 // to the log, because the message does not say where it is from.
 func raftStressShowFatal(exitCode int) {
-	var pcs [8]uintptr
-	isFatal := false
-	for _, pc := range pcs[:callers(1, pcs[:])] {
-		name := FuncForPC(pc - 1).Name()
-		isFatal = isFatal ||
-			raftStressHasPrefix(name, "log.Fatal") || raftStressHasPrefix(name, "log.(*Logger).Fatal")
-	}
-	if exitCode == 0 || !isFatal || raftStress.hasHost == 0 {
+	if !raftStressIsFatal(exitCode) || raftStress.hasHost == 0 {
 		return
 	}
 	raftStressBreakAtEnd()
 	raftStressHeading("FATAL")
-	stack := make([]byte, 1<<14)
-	length := Stack(stack[:len(stack)-1], false)
-	stack[length] = '\n'
-	write1(raftStressLogFile, unsafe.Pointer(&stack[0]), int32(length+1))
+	stack := append(raftStressOwnStack(), '\n')
+	write1(raftStressLogFile, unsafe.Pointer(&stack[0]), int32(len(stack)))
 }
 
 // raftStressAfterStacks is called when a process has crashed and printed its stacks. If it is the
@@ -130,9 +119,7 @@ func RaftStressSendStacks() {
 	systemstack(func() {
 		raftStressShared.sendsStacks = true
 		raftStressHeading("STACKS")
-		raftStressLog.isPrinting = true
-		tracebackothers(gp)
-		raftStressLog.isPrinting = false
+		raftStressPrintOthers(gp)
 		raftStressAfterStacks()
 		raftStressShared.sendsStacks = false
 	})
@@ -148,9 +135,7 @@ func raftStressPrintOwnStacks() {
 		if !shared.sendsStacks {
 			raftStressCopy(raftStressLogFile, 2)
 		}
-		raftStressLog.isPrinting = true
-		tracebackothers(getg())
-		raftStressLog.isPrinting = false
+		raftStressPrintOthers(getg())
 	}
 	atomic.Store(&shared.hasPrinted, 1)
 	raftStressWakeOn(&shared.hasPrinted)

@@ -1,16 +1,18 @@
-// The functions of hooks_linux.go for WebAssembly, where a run has one process.
+// The functions of hooks_linux.go for WebAssembly.
 
 package syscall
 
-var raftStressCounters [4]int32
+import "runtime"
 
-func RaftStressProcess() int { return 0 }
+func RaftStressProcess() int            { return runtime.RaftStressProcess() }
+func RaftStressCount(counter int) int32 { return runtime.RaftStressCount(counter) }
 
-func RaftStressCount(counter int) int32 {
-	raftStressCounters[counter]++
-	return raftStressCounters[counter]
+func RaftStressNumberOf(name string) int32 {
+	return int32(runtime.RaftStressCall(runtime.RaftStressCallNumberOf, 0, []byte(name)))
 }
 
-func RaftStressNumberOf(string) int32 { return RaftStressCount(0) }
+func RaftStressSetName(name string) {
+	runtime.RaftStressCall(runtime.RaftStressCallSetName, 0, []byte(name))
+}
 
-func RaftStressSetName(string) {}
+func RaftStressNeedRealTime(reason string) { runtime.RaftStressNeedRealTime(reason) }

@@ -126,11 +126,41 @@ export async function runPatcher(
   return JSON.parse(stdout);
 }
 
+const channelOf = (value: string) => `func raftStressChannelOf(gp *g) *hchan { return ${value} }`;
+
+const closedChannelEdit = (message: string, count: number): Edit => ({
+  ...before(`panic(plainError("${message}"))`, "raftStressFoundClosed(c)"),
+  count,
+});
+
 /**
  * The patches for both engines, besides those in orders.ts. The functions are in runtime/library.
  */
 export const commonChanges: Changes = {
+  runtime: {
+    // Stack dumps show how long each goroutine has been blocked, and which goroutine it waits for.
+    "park_m(gp)": { begin: "gp.waitsince = raftStressNow()" },
+    "traceback1(pc, sp, lr, gp, flags)": after("printcreatedby(gp)", "raftStressShowWait(gp)"),
+    "type hchan": [
+      { end: "raftStressSender, raftStressReceiver uint64" },
+      { declare: channelOf("gp.waiting.c"), until: 25 },
+      { declare: channelOf("gp.waiting.c.get()"), since: 26 },
+    ],
+    // A panic on a closed channel shows which goroutine closed it.
+    "closechan(c)": [
+      after("c.closed = 1", "raftStressClosing(c)"),
+      closedChannelEdit("close of closed channel", 1),
+    ],
+    "chansend(c, ep, block, callerpc)": closedChannelEdit("send on closed channel", 2),
+    selectgo: closedChannelEdit("send on closed channel", 1),
+  },
   syscall: renamed(["Getenv", "Unsetenv", "Environ"]),
+  "os/exec": {
+    "(c *Cmd) environ": { from: "env := c.Env", to: "env := syscall.RaftStressWithoutUser(c.Env)" },
+  },
+  "internal/syscall/execenv": {
+    Default: { from: "syscall.Environ()", to: "syscall.RaftStressEnviron()" },
+  },
   testing: {
     // Ginkgo refuses to start if the flag is given.
     Init: { from: `"test.parallel", runtime.GOMAXPROCS(0),`, to: `"test.parallel", 8,` },

@@ -13,8 +13,6 @@ export interface CompileRequest {
   readonly debug?: boolean | undefined;
   /** Default: native programs, if this system and this version of Go can run them. */
   readonly engine?: BuildTarget["engine"] | undefined;
-  /** Whether some selected tests are known to spawn no subprocesses, even if other tests do. */
-  readonly hasSelfContainedTests?: boolean;
   /** Called before the compiler runs, if the tests are not in the cache. */
   readonly onCompile?: ((withLibrary: boolean) => void) | undefined;
 }

@@ -17,13 +17,6 @@ import { loggingChanges, raceLoggingChanges } from "../build/logging.ts";
 import { orderChanges } from "../build/orders.ts";
 import type { Overlay } from "../build/overlay.ts";
 
-const channelOf = (value: string) => `func raftStressChannelOf(gp *g) *hchan { return ${value} }`;
-
-const closedChannelEdit = (message: string, count: number): Edit => ({
-  ...before(`panic(plainError("${message}"))`, "raftStressFoundClosed(c)"),
-  count,
-});
-
 /** See calls_linux.go and disk_linux.go. `rest` are the arguments after the third. */
 const simulatedSyscallEdits = (rest: string): readonly Edit[] => [
   {
@@ -60,22 +53,6 @@ export const libraryChanges: Changes = {
     "var startingStackSize": { from: "fixedStack", to: "4 * $&" },
     sysMapOS: { from: "if debug.disablethp != 0 {", to: "raftStressMapped(v, n); $&" },
     "type g": { end: "raftStressHidden int32" },
-
-    // Stack dumps show how long each goroutine has been blocked, and which goroutine it waits for.
-    "park_m(gp)": { begin: "gp.waitsince = faketime" },
-    "traceback1(pc, sp, lr, gp, flags)": after("printcreatedby(gp)", "raftStressShowWait(gp)"),
-    "type hchan": [
-      { end: "raftStressSender, raftStressReceiver uint64" },
-      { declare: channelOf("gp.waiting.c"), until: 25 },
-      { declare: channelOf("gp.waiting.c.get()"), since: 26 },
-    ],
-    // A panic on a closed channel shows which goroutine closed it.
-    "closechan(c)": [
-      after("c.closed = 1", "raftStressClosing(c)"),
-      closedChannelEdit("close of closed channel", 1),
-    ],
-    "chansend(c, ep, block, callerpc)": closedChannelEdit("send on closed channel", 2),
-    selectgo: closedChannelEdit("send on closed channel", 1),
 
     // While a goroutine computes, time passes and other goroutines run, such as a timer that would
     // stop it. Its work is measured in allocated bytes, because they are the same in every run.
@@ -147,12 +124,6 @@ export const libraryChanges: Changes = {
   },
   "net/http": { "(*conn) serve": before("const size =", "raftStressRecovered(err)") },
   testing: { "(m *M) startAlarm": { begin: "raftStressWatchDeadlock(m)" } },
-  "os/exec": {
-    "(c *Cmd) environ": { from: "env := c.Env", to: "env := syscall.RaftStressWithoutUser(c.Env)" },
-  },
-  "internal/syscall/execenv": {
-    Default: { from: "syscall.Environ()", to: "syscall.RaftStressEnviron()" },
-  },
   "internal/syscall/unix": {
     "GetRandom(p, flags)": [
       {

@@ -1,12 +1,12 @@
-import { mkdirSync, realpathSync, rmSync, statSync, symlinkSync } from "node:fs";
-import { basename, dirname, join, relative, resolve } from "node:path";
+import { mkdirSync, rmSync, symlinkSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
 import { goFilesIn, moduleFile } from "../arguments.ts";
 import { parseFlags } from "../build/flags.ts";
 import { CannotCompile } from "../build/go-tool.ts";
 import type { ProgramSource } from "../programs/module-programs.ts";
-import type { RunLayout } from "../run/run-layout.ts";
+import { isBelow, pathInModule, type RunPaths, realPath, statOf } from "../programs/paths.ts";
+import type { ProgramBuilds } from "../programs/program-builds.ts";
 import { virtualRunDirectory } from "./descriptors.ts";
-import type { ProgramBuilds } from "./program-builds.ts";
 
 /** Tells a process which program to start; see runtime/library/syscall/exec_linux.go. */
 export interface StartAnswer {
@@ -23,16 +23,9 @@ interface StartQuery {
   readonly variables: Readonly<Record<string, string>>;
 }
 
-export interface ProgramResolverOptions {
+interface ProgramResolverOptions extends RunPaths {
   readonly builds: ProgramBuilds;
-  /** The directory of the run, and its layout. */
-  readonly path: string;
-  readonly layout: RunLayout;
-  /** The directory of the module, and the test binary. */
-  readonly root: string;
   readonly testFile: string;
-  /** Called with the path of a user's binary that is replaced, because it may be stale. */
-  onReplace(path: string): void;
 }
 
 /** With these flags, `go build` produces something other than a program that the test can start. */
@@ -47,11 +40,7 @@ const unsupportedFlags = [
   "toolexec",
 ];
 
-/**
- * Decides what runs when a process of a run starts a program. A program of the user's module is
- * built from the current sources for the virtual clock. The user's own binaries are never started
- * or modified.
- */
+/** Decides what runs when a process of a run starts a program. */
 export class ProgramResolver {
   readonly #options: ProgramResolverOptions;
   /** The binaries for the virtual clock, by the paths that the test uses for them. */
@@ -94,18 +83,12 @@ export class ProgramResolver {
   }
 
   async #runBinary(path: string): Promise<StartAnswer | undefined> {
-    const { builds, root, onReplace } = this.#options;
-    const known = this.#known.get(path);
-    if (known !== undefined) return this.#setNext(known, { start: "built" });
-    const exists = statOf(path)?.isFile() === true;
-    const info = exists ? await builds.infoOf(path) : undefined;
-    if (info?.isSimulated) return this.#setNext(path, { start: "built" });
-    const isNamed = this.#inModule(path) !== undefined && (!exists || info?.isBuiltFromFiles);
-    const source = isNamed ? builds.named(basename(path)) : info?.source;
-    if (source === undefined) return undefined;
-    const file = await builds.fileOf({ ...source, directory: root, variables: {} });
-    if (exists) onReplace(path);
-    this.#known.set(path, file);
+    const file =
+      this.#known.get(path) ??
+      (await this.#options.builds.binaryFor(path, this.#inModule(path) !== undefined));
+    if (file === undefined) return undefined;
+    // The test may replace a binary that it has copied.
+    if (file !== path) this.#known.set(path, file);
     return this.#setNext(file, { start: "built" });
   }
 
@@ -174,39 +157,12 @@ export class ProgramResolver {
     return answer;
   }
 
-  /** Returns the path in the user's module that corresponds to a path in the run, if any. */
   #inModule(path: string): string | undefined {
-    const { layout, root } = this.#options;
-    const real = realPath(path);
-    const base = [join(this.#options.path, layout.root), root]
-      .map(realPath)
-      .find((directory) => isBelow(directory, real));
-    return base === undefined ? undefined : join(root, relative(base, real));
+    return pathInModule(path, this.#options);
   }
 }
 
 function link(file: string, path: string): void {
   rmSync(path, { force: true });
   symlinkSync(file, path);
-}
-
-function isBelow(directory: string, path: string): boolean {
-  return path === directory || path.startsWith(join(directory, "/"));
-}
-
-function statOf(path: string) {
-  try {
-    return statSync(path);
-  } catch {
-    return undefined;
-  }
-}
-
-/** Resolves the symlinks in the longest existing prefix of a path. */
-function realPath(path: string): string {
-  try {
-    return realpathSync.native(path);
-  } catch {
-    return join(realPath(dirname(path)), basename(path));
-  }
 }

@@ -1,13 +1,13 @@
 import { once } from "node:events";
 import { MessageChannel, type MessagePort } from "node:worker_threads";
-import { CannotCompile, whyNotCompiled } from "../build/go-tool.ts";
+import { CannotCompile } from "../build/go-tool.ts";
+import { ProgramBuilds, whyNotBuilt } from "../programs/program-builds.ts";
 import { BaseRunner, type LaunchOptions } from "../run/base-runner.ts";
 import type { BreakPoint, EngineJob, EngineOptions, EngineRun, RunEnd } from "../run/runner.ts";
 import type { HostMessage, NativeTask } from "./program.ts";
-
-import { ProgramBuilds } from "./program-builds.ts";
 import { ProgramResolver } from "./program-resolver.ts";
 import { RunDirectoryPool } from "./run-directories.ts";
+import { nativeTarget } from "./target.ts";
 import { sharedThreads } from "./threads.ts";
 
 /**
@@ -15,11 +15,6 @@ import { sharedThreads } from "./threads.ts";
  * stacks. The watchdog limits the memory that is actually used.
  */
 const reservedBytes = 32 * 1024 ** 3;
-
-/**
- * The virtual time cost of computation on each simulated machine, as a percentage of the default.
- */
-const costPercent = { fast: "010", usual: "100", slow: "400" };
 
 /** Runs compiled tests as processes on a virtual clock. */
 export class NativeRunner extends BaseRunner {
@@ -31,12 +26,12 @@ export class NativeRunner extends BaseRunner {
 
   constructor(options: EngineOptions) {
     super(options);
-    this.#builds = new ProgramBuilds(options);
+    this.#builds = new ProgramBuilds(options, nativeTarget);
     this.#pool = sharedThreads(options.workers);
   }
 
   protected async start(
-    { args, schedule, environment, variables, reading }: LaunchOptions,
+    { args, schedule, costPercent, environment, variables, reading }: LaunchOptions,
     job: EngineJob,
   ): Promise<EngineRun> {
     const { tests } = this.options;
@@ -46,7 +41,7 @@ export class NativeRunner extends BaseRunner {
       environment: {
         RAFT_STRESS_MEMORY: String(reservedBytes),
         RAFT_STRESS_BYTE_NS: String(schedule.perEncodedByteNs ?? 100).padStart(9, "0"),
-        RAFT_STRESS_COST: costPercent[job.machine ?? "usual"],
+        RAFT_STRESS_COST: String(costPercent).padStart(3, "0"),
         GOGC: "off",
         GORACE: "atexit_sleep_ms=0",
         ...environment,
@@ -70,7 +65,13 @@ export class NativeRunner extends BaseRunner {
     this.#active.add(port1);
     const abort = () => port1.postMessage("closed" satisfies HostMessage);
     job.signal?.addEventListener("abort", abort);
-    const resolver = this.#resolverFor(task.path);
+    const resolver = new ProgramResolver({
+      builds: this.#builds,
+      path: task.path,
+      layout: this.layout,
+      root: tests.root,
+      testFile: tests.file,
+    });
     let failure: unknown;
     port1.on("message", async (query: string | BreakPoint) => {
       const answering: Promise<HostMessage> =
@@ -92,10 +93,8 @@ export class NativeRunner extends BaseRunner {
       const whyRealTime = end.whyRealTime?.replace("PROGRAM", () => `${resolver.externalName}`);
       return { ...end, whyRealTime, output: Buffer.from(end.output), schedule };
     } catch (error) {
-      if (error instanceof CannotCompile) {
-        const whyRealTime = `starts a program, and ${whyNotCompiled(error)}`;
-        return { ...closedRun(schedule), stopped: "unsimulated", whyRealTime };
-      }
+      if (error instanceof CannotCompile)
+        return { ...closedRun(schedule), stopped: "unsimulated", whyRealTime: whyNotBuilt(error) };
       if (!this.#isClosed) throw error;
       return closedRun(schedule);
     } finally {
@@ -104,18 +103,6 @@ export class NativeRunner extends BaseRunner {
       this.#active.delete(port1);
       port1.close();
     }
-  }
-
-  #resolverFor(path: string): ProgramResolver {
-    const { tests, onReplace = () => {} } = this.options;
-    return new ProgramResolver({
-      builds: this.#builds,
-      path,
-      layout: this.layout,
-      root: tests.root,
-      testFile: tests.file,
-      onReplace,
-    });
   }
 
   stopLate(): void {

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runArguments, testNames } from "../arguments.ts";
+import { NeedsRealTime } from "../build/go-tool.ts";
 import { type RunLayout, runLayoutOf } from "./run-layout.ts";
 import type { EngineJob, EngineOptions, EngineRun, RunSetup } from "./runner.ts";
 import { type GoSchedule, scheduleOf, scheduleVariables } from "./schedule.ts";
@@ -17,11 +18,15 @@ import {
 export interface LaunchOptions {
   readonly args: readonly string[];
   readonly schedule: GoSchedule;
+  /** The virtual time that computation takes, as a percentage of the default. */
+  readonly costPercent: number;
   readonly environment: EnvVariables;
   /** The user's environment variables, which the run can query. */
   readonly variables: EnvVariables;
   readonly reading: unknown;
 }
+
+const costPercents = { fast: 10, usual: 100, slow: 400 };
 
 /** The part of a runner that the native and WebAssembly engines share. */
 export abstract class BaseRunner {
@@ -49,7 +54,9 @@ export abstract class BaseRunner {
       const outputFile = join(scratch, "output");
       const job = { test: "", seed: "0".repeat(16), isHarsh: false, outputFile };
       const { args = [], directory } = this.options;
-      const { output } = await this.#launch(["-test.list", ".*", ...args], job, setup);
+      const { output, whyRealTime } = await this.#launch(["-test.list", ".*", ...args], job, setup);
+      if (whyRealTime !== undefined)
+        throw new NeedsRealTime(`before its first test, the package ${whyRealTime.split("\n")[0]}`);
       onOutput?.(output.toString());
       return testNames(output.toString(), directory);
     } finally {
@@ -77,7 +84,9 @@ export abstract class BaseRunner {
       ...inheritedEnvironment(variables),
       ...scheduleVariables(seed, schedule, profile, variation),
     };
-    const run = await this.start({ args, schedule, environment, variables, reading }, job);
+    const costPercent = costPercents[job.machine ?? "usual"];
+    const launch = { args, schedule, costPercent, environment, variables, reading };
+    const run = await this.start(launch, job);
     const variableHashes = variableHashesOf(run.readVariables ?? [], "", variables);
     return { ...run, variableHashes, startMs: Number(environment.RAFT_STRESS_START_MS) };
   }

@@ -144,9 +144,7 @@ export interface EngineRun {
   readonly startMs?: number;
   /** The virtual time for which all goroutines were blocked before the last wake-up. */
   readonly lastWaitMs?: number;
-  /**
-   * The total virtual time for which all goroutines were blocked. Only native programs report it.
-   */
+  /** The total virtual time for which all goroutines were blocked. */
   readonly idleMs?: number;
   /** How often all goroutines were blocked, so that the clock advanced. */
   readonly wakeUps?: number;

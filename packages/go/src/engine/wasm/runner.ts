@@ -20,11 +20,10 @@ import {
   runLimitMs,
 } from "../run/runner.ts";
 import { virtualRunDirectory } from "./host/files.ts";
+import { memoryLimitBytes } from "./host/machine.ts";
 import type {} from "./host/web-assembly.ts";
+import { WasmPrograms } from "./programs.ts";
 import type { WasmTask } from "./task.ts";
-
-/** Memory limit of one run. */
-const memoryLimitBytes = 1024 ** 3;
 
 /**
  * Runs compiled tests on worker threads, which share the compiled code. Each run has its own clock.
@@ -32,9 +31,11 @@ const memoryLimitBytes = 1024 ** 3;
 export class WasmRunner extends BaseRunner {
   readonly #threads: Piscina;
   readonly #active = new Set<AbortController>();
+  readonly #programs: WasmPrograms;
 
   constructor(options: EngineOptions) {
     super(options);
+    this.#programs = new WasmPrograms(options);
     // At the limit, Go reports "out of memory" and prints its stacks.
     setFlagsFromString(`--wasm-max-mem-pages=${memoryLimitBytes / 65_536}`);
     const module = new WebAssembly.Module(readFileSync(options.tests.file));
@@ -50,13 +51,14 @@ export class WasmRunner extends BaseRunner {
   }
 
   protected async start(
-    { args, schedule, environment, variables, reading }: LaunchOptions,
+    { args, schedule, costPercent, environment, variables, reading }: LaunchOptions,
     job: EngineJob,
   ): Promise<EngineRun> {
     const { seed, outputFile, isRecorded = false } = job;
     const runDirectory = `${outputFile}.files`;
     const directory = `${virtualRunDirectory}/${this.layout.directory}`;
-    const task: WasmTask = {
+    const { root, startsPrograms } = this.options.tests;
+    const task: Omit<WasmTask, "programs"> = {
       args: ["go.test", ...args],
       environment: { ...environment, TMPDIR: `${virtualRunDirectory}/tmp`, PWD: directory },
       variables,
@@ -64,7 +66,9 @@ export class WasmRunner extends BaseRunner {
       directory,
       seed,
       perEncodedByteNs: schedule.perEncodedByteNs ?? 100,
-      limitMs: this.timeoutMs,
+      costPercent,
+      hasPrograms: startsPrograms,
+      limitMs: job.timeoutMs ?? this.timeoutMs,
       outputFile,
       isRecorded,
       hasTimeline: job.hasTimeline ?? false,
@@ -74,6 +78,7 @@ export class WasmRunner extends BaseRunner {
     const beganMs = performance.now();
     // Runs never block, so real time approximates CPU time.
     const timer = setTimeout(() => abort.abort("overdue"), runLimitMs);
+    const programs = this.#programs.serve({ path: runDirectory, layout: this.layout, root }, abort);
     const guard = setInterval(() => {
       if (limitOutput(outputFile, this.outputLimitBytes)) abort.abort("output");
     }, 250);
@@ -85,22 +90,24 @@ export class WasmRunner extends BaseRunner {
     writeFileSync(outputFile, "");
     try {
       const end: RunEnd | undefined = await this.#threads
-        .run(task, { signal: abort.signal })
+        .run({ ...task, programs }, { signal: abort.signal, transferList: [programs.port] })
         .catch((error) => {
           if (!abort.signal.aborted) throw error;
+          if (abort.signal.reason instanceof Error) throw abort.signal.reason;
         });
       const output = end ? Buffer.from(end.output) : takeOutput(outputFile, false);
       return {
         // A stopped run does not report its time.
         cpuMs: performance.now() - beganMs,
+        stopped: abort.signal.reason,
         ...end,
-        stopped: end === undefined ? abort.signal.reason : undefined,
         schedule,
         memoryLimitBytes,
         output,
         ...(end?.exitCode !== 0 && { written: filesLeftIn(runDirectory, this.layout) }),
       };
     } finally {
+      programs.port.close();
       clearTimeout(timer);
       clearInterval(guard);
       job.signal?.removeEventListener("abort", close);
@@ -110,15 +117,11 @@ export class WasmRunner extends BaseRunner {
   }
 
   stopLate(): void {
-    this.#stop();
-  }
-
-  #stop(): void {
     for (const abort of this.#active) abort.abort("closed");
   }
 
   async close(): Promise<void> {
-    this.#stop();
+    this.stopLate();
     await this.#threads.destroy();
   }
 }

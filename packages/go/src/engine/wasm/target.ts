@@ -1,37 +1,14 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { addedFiles } from "../build/added-files.ts";
-import { before, type Changes, changedSources, commonChanges } from "../build/changes.ts";
+import { changedSources, commonChanges } from "../build/changes.ts";
 import { buildArguments, type Flags, withoutUnsuitable } from "../build/flags.ts";
 import { type GoSettings, NotSupported, replaceableRoot } from "../build/go-tool.ts";
 import { loggingChanges } from "../build/logging.ts";
 import { orderChanges } from "../build/orders.ts";
 import { programSources } from "../build/own-programs.ts";
 import type { BuildTarget } from "../build/target.ts";
-
-/** The standard library patches that only this engine needs. */
-export const wasmChanges: Changes = {
-  runtime: {
-    "mrandinit(mp)": {
-      end: "raftStressRandom.chacha8, raftStressRandom.cheaprand = mp.chacha8, mp.cheaprand",
-      since: 23,
-    },
-    // The fields of servers are read on this stack.
-    "type m0Stack": { end: "_ [1 << 16]byte" },
-    "gwrite(b)": { ...before("writeErr(b)", "raftStressNoteOutput(&b[0], len(b))"), since: 23 },
-    // Go's scheduler metrics read the clock at moments that depend on the growth of stacks.
-    casgstatus: { from: "if !gp.tracking {", to: "if true {", since: 23 },
-    // So does scavenging when the heap grows, although WebAssembly cannot return memory.
-    "(*mheap) allocSpan": { from: "bytesToScavenge > 0", to: "false", since: 23 },
-  },
-  syscall: {
-    // Output goes to the host immediately. Without this, a goroutine that prints waits for an event
-    // while others run, so a line of debug output would change the run.
-    "Write(fd, b)": {
-      begin: "if fd == 1 || fd == 2 { print(string(b)); return len(b), nil }",
-    },
-  },
-};
+import { wasmChanges } from "./library.ts";
 
 /** Returns how to compile tests to WebAssembly, for JavaScript. Throws NotSupported. */
 export function wasmTarget(settings: GoSettings, given: Flags): BuildTarget {

@@ -1,52 +1,64 @@
 import { appendFileSync, closeSync, existsSync, openSync } from "node:fs";
-import { workerData } from "node:worker_threads";
+import { type MessagePort, receiveMessageOnPort, workerData } from "node:worker_threads";
 import { hashOfOutput, takeOutput, wholeOutput } from "../run/output.ts";
 import { collectReached, type RunReader } from "../run/reader.ts";
 import type { RunEnd } from "../run/runner.ts";
-import { GoProgram, type ProgramRequest } from "./host/program.ts";
-import type {} from "./host/web-assembly.ts";
+import { type RunRequest, type TestModule, WasmMachine } from "./host/machine.ts";
 
-/** A program run on a worker thread. */
-export interface WasmTask extends Omit<ProgramRequest, "write" | "report" | "note"> {
+/** A run on a worker thread. */
+export interface WasmTask extends RunRequest {
   readonly outputFile: string;
   /** Whether to return the trace of the servers. */
   readonly isRecorded: boolean;
   readonly hasTimeline: boolean;
   readonly reading: unknown;
+  readonly programs: ProgramChannel;
+}
+
+/** How a run asks the main thread for a program; see programs.ts. */
+export interface ProgramChannel {
+  readonly port: MessagePort;
+  /** Counts the answers, in shared memory. */
+  readonly answers: Int32Array;
 }
 
 export async function runProgram(task: WasmTask, reader: RunReader): Promise<RunEnd> {
   const result = await execute(task, reader);
   const output = takeOutput(task.outputFile, false);
   const outputHash = hashOfOutput(output, result.exitCode !== 0, existsSync(task.outputFile));
-  const end = { ...result, output, outputHash, stopped: undefined };
+  const end = { ...result, output, outputHash };
   return { ...end, findings: reader.finish(end, wholeOutput(task.outputFile, output)) };
 }
 
 async function execute(task: WasmTask, reader: RunReader) {
-  const { isRecorded, outputFile } = task;
-  const { module, wasmExec } = workerData as {
-    readonly module: WebAssembly.Module;
-    readonly wasmExec: string;
-  };
+  const { isRecorded, hasTimeline, outputFile, programs } = task;
   const beganMs = performance.now();
+  let waitedMs = 0;
   const reached = new Set<number>();
   const output = openSync(outputFile, "a");
+  const RAFT_STRESS_NOTES = hasTimeline ? "2" : isRecorded ? "1" : "0";
+  const request = { ...task, environment: { ...task.environment, RAFT_STRESS_NOTES } };
   try {
-    const program = new GoProgram(module, wasmExec, {
-      ...task,
+    const machine = new WasmMachine(workerData as TestModule, request, {
       write: (bytes) => appendFileSync(output, bytes),
-      hasTimeline: task.hasTimeline,
-      ...(isRecorded && { note: (part, virtualMs) => reader.note?.(part, virtualMs) }),
+      note: (part, virtualMs) => reader.note?.(part, virtualMs),
       report(report, virtualMs) {
         collectReached(report, reached);
         return reader.take(report, virtualMs);
       },
+      programAt(path) {
+        const askedMs = performance.now();
+        const answered = Atomics.load(programs.answers, 0);
+        programs.port.postMessage(path);
+        Atomics.wait(programs.answers, 0, answered);
+        waitedMs += performance.now() - askedMs;
+        return receiveMessageOnPort(programs.port)!.message;
+      },
     });
-    const end = await program.run();
-    const cpuMs = performance.now() - beganMs;
-    return { ...end, reached: [...reached], cpuMs };
+    const end = await machine.run();
+    return { ...end, reached: [...reached], cpuMs: performance.now() - beganMs - waitedMs };
   } finally {
+    programs.port.close();
     closeSync(output);
   }
 }

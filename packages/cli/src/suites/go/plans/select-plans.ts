@@ -12,24 +12,11 @@ import type { TestInfo } from "../../../jobs/select.ts";
 import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
 import type { OpenRequest } from "../../request.ts";
 import type { ClusterRuns } from "../cluster/cluster-runs.ts";
-import { testsIn } from "../go-select.ts";
 
 interface Package {
   readonly directory: string;
   select(names: readonly string[]): readonly TestInfo[];
   notify(line: string, kind?: "unsupportedTests"): void;
-}
-
-/** Reports whether the command names a test of part X of a package. */
-export function selectsPartX({ directory, select }: Package): boolean {
-  if (planTestsIn(directory).length === 0) return false;
-  try {
-    return select(testsIn(directory)).some(({ isBeyond }) => isBeyond);
-  } catch (error) {
-    // The error is reported later, when tests are selected again after compilation.
-    if (error instanceof UserError) return false;
-    throw error;
-  }
 }
 
 /**

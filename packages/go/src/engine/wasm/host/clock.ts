@@ -1,41 +1,57 @@
+/**
+ * The virtual clock of a run, in nanoseconds. It jumps to the next timer when all goroutines wait.
+ * While Go computes, it advances only when the host adds time. Exact for 104 days.
+ */
+export class VirtualClock {
+  /** Starts above 0, because Go treats 0 as an unset time. */
+  nowNs = 1e9;
+  /** How long the latest jump was, and all jumps together. */
+  lastWaitMs = 0;
+  idleMs = 0;
+  readonly #costPercent: number;
+
+  constructor(costPercent: number) {
+    this.#costPercent = costPercent;
+  }
+
+  get elapsedMs(): number {
+    return this.nowNs / 1e6 - 1000;
+  }
+
+  /** Adds the time that some work takes at the usual speed. */
+  spend(ns: number): void {
+    this.nowNs += Math.floor((ns * this.#costPercent) / 100);
+  }
+
+  waitUntil(atNs: number): void {
+    this.lastWaitMs = Math.max(0, atNs - this.nowNs) / 1e6;
+    this.idleMs += this.lastWaitMs;
+    this.nowNs = Math.max(this.nowNs, atNs);
+  }
+}
+
 interface Timer {
   readonly id: number;
   readonly atNs: number;
   readonly run: () => void;
 }
 
-/**
- * The virtual clock of a Go program, in nanoseconds. It advances to the next timer when all
- * goroutines wait. While Go computes, it advances only when the host adds time. Exact for 104 days.
- */
-export class VirtualClock {
-  /** Starts above 0, because Go treats 0 as an unset time. */
-  nowNs = 1e9;
-  #timers: Timer[] = [];
+/** The timers of a process. Go rarely has more than one. */
+export class Timers {
+  #all: readonly Timer[] = [];
   #lastId = 0;
 
-  get elapsedMs(): number {
-    return this.nowNs / 1e6 - 1000;
+  /** The earliest timer. Ties go to the oldest. */
+  get next(): Timer | undefined {
+    return this.#all[0];
   }
 
-  start(run: () => void, delayMs: number): number {
-    this.#timers.push({ id: ++this.#lastId, atNs: this.nowNs + delayMs * 1e6, run });
+  start(run: () => void, atNs: number): number {
+    this.#all = [...this.#all, { id: ++this.#lastId, atNs, run }].sort((a, b) => a.atNs - b.atNs);
     return this.#lastId;
   }
 
   stop(id: number): void {
-    this.#timers = this.#timers.filter((timer) => timer.id !== id);
-  }
-
-  /**
-   * Advances to the earliest timer and removes it. Ties go to the oldest timer. Returns its
-   * function, or undefined if there is no timer.
-   */
-  advance(): (() => void) | undefined {
-    const [next] = this.#timers.toSorted((a, b) => a.atNs - b.atNs);
-    if (next === undefined) return undefined;
-    this.stop(next.id);
-    this.nowNs = Math.max(this.nowNs, next.atNs);
-    return next.run;
+    this.#all = this.#all.filter((timer) => timer.id !== id);
   }
 }

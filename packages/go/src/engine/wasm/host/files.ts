@@ -13,7 +13,7 @@ const directoryFlag = 2 ** 30;
 
 type Method = (...args: unknown[]) => unknown;
 
-/** The file system that one run sees: the host's files, plus a private directory. */
+/** The file system that one process sees: the host's files, plus a private directory. */
 export class WasmFiles {
   directory: string;
   /** The real path of `virtualRunDirectory`. */
@@ -33,7 +33,7 @@ export class WasmFiles {
   /** Calls a function of Node's module `fs`. */
   call(name: string, args: readonly unknown[]): unknown {
     const real = args.map((arg, i) => {
-      if (typeof arg === "string") return this.#realPath(arg);
+      if (typeof arg === "string") return this.realPath(arg);
       return i === 0 ? (this.#open[arg as number] ?? closed) : arg;
     });
     if (name === "open") real[1] = openFlags(real[0] as string, real[1] as number);
@@ -44,7 +44,7 @@ export class WasmFiles {
     return name === "readdir" ? (result as string[]).sort() : result;
   }
 
-  #realPath(path: string): string {
+  realPath(path: string): string {
     // Go mistakes a path with a drive letter, such as that of a source file, for a relative one.
     if (process.platform === "win32" && /^[a-z]:[\\/]/i.test(path)) return path;
     const resolved = this.resolve(path);

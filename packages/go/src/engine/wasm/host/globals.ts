@@ -1,31 +1,39 @@
 import { type EnvVariables, encodeVariables } from "../../run/variables.ts";
-import type { VirtualClock } from "./clock.ts";
+import type { Timers, VirtualClock } from "./clock.ts";
 import { makeFs, type WasmFiles } from "./files.ts";
 
-/** The simulated machine behind a program's global object. */
-export interface WasmMachine {
+/** What the global objects of all processes of a run share. */
+export interface SharedWorld {
   readonly clock: VirtualClock;
   /** The date at which the clock starts. */
   readonly startMs: number;
-  /** The user's environment variables, and the names of those that the program has read. */
+  /** The user's environment variables, and the names of those that the run has read. */
   readonly variables: EnvVariables;
   readonly readVariables: Set<string>;
+  fillRandomly(bytes: Uint8Array): Uint8Array;
+}
+
+/** The process behind a global object. */
+interface OwnWorld {
+  readonly pid: number;
+  readonly parentPid: number;
+  readonly files: WasmFiles;
+  readonly timers: Timers;
   /** Called before each read of the calendar or the monotonic clock. Adds its cost to the clock. */
   chargeClockRead(isCalendar: boolean): void;
-  fillRandomly(bytes: Uint8Array): Uint8Array;
-  print(file: number, bytes: Uint8Array): void;
+  /** Runs a callback when all goroutines are blocked. */
+  defer(callback: () => void): void;
+  /** Receives what Go's runtime writes. The bytes are a view into the process's memory. */
+  write(file: number, bytes: Uint8Array): void;
 }
 
 /**
  * Returns the global object for Go's standard library and for wasm_exec.js. It exposes nothing of
- * the real machine. `defer` runs a callback when all goroutines are blocked.
+ * the real machine.
  */
-export function makeGlobals(
-  program: WasmMachine,
-  files: WasmFiles,
-  defer: (callback: () => void) => void,
-): Record<string, unknown> {
-  const { clock } = program;
+export function makeGlobals(shared: SharedWorld, own: OwnWorld): Record<string, unknown> {
+  const { clock } = shared;
+  const { files, timers } = own;
   return {
     Object,
     Array,
@@ -37,27 +45,28 @@ export function makeGlobals(
       static now = () => clock.nowNs / 1e6;
       getTimezoneOffset = () => 0;
       getTime(): number {
-        program.chargeClockRead(true);
-        return program.startMs + Math.floor(clock.elapsedMs);
+        own.chargeClockRead(true);
+        return shared.startMs + Math.floor(clock.elapsedMs);
       }
     },
     performance: {
       now(): number {
-        program.chargeClockRead(false);
+        own.chargeClockRead(false);
         return clock.nowNs / 1e6;
       },
     },
-    setTimeout: (run: () => void, delayMs: number) => clock.start(run, delayMs),
-    clearTimeout: (id: number) => clock.stop(id),
+    setTimeout: (run: () => void, delayMs: number) =>
+      timers.start(run, clock.nowNs + delayMs * 1e6),
+    clearTimeout: (id: number) => timers.stop(id),
     // For variables_js.go.
-    loadVariables: () => encodeVariables(program.variables),
-    hasRead: (name: string) => void program.readVariables.add(name),
+    loadVariables: () => encodeVariables(shared.variables),
+    hasRead: (name: string) => void shared.readVariables.add(name),
     console: { log() {}, warn() {} },
     path: { resolve: (path: string) => files.resolve(path) },
-    fs: makeFs(files, defer, (file, bytes) => program.print(file, bytes)),
+    fs: makeFs(files, own.defer, own.write),
     process: {
-      pid: 1000,
-      ppid: 1,
+      pid: own.pid,
+      ppid: own.parentPid,
       cwd: () => files.directory,
       chdir(path: string) {
         files.call("readdir", [path]);
@@ -70,6 +79,6 @@ export function makeGlobals(
       getgroups: () => [1000],
       umask: () => 0o022,
     },
-    crypto: { getRandomValues: (bytes: Uint8Array) => program.fillRandomly(bytes) },
+    crypto: { getRandomValues: (bytes: Uint8Array) => shared.fillRandomly(bytes) },
   };
 }

@@ -4,6 +4,8 @@
 //	waited: 4900 ms
 //	lock: taken by goroutine 9 at /src/raft/raft.go:27
 //	channel: last used by goroutine 12
+//
+// WebAssembly compiles this file, too, so it has only what Go 1.20 has.
 
 package runtime
 
@@ -29,9 +31,7 @@ func raftStressRowOf(lock uintptr) *[8]raftStressHold {
 //
 //go:linkname raftStressLocking
 func raftStressLocking(lock unsafe.Pointer) uintptr {
-	if RaftStressOnDeadlock != nil && faketime-raftStress.start > raftStressStuckNs {
-		raftStressCheckPileUp(uintptr(lock))
-	}
+	raftStressBeforeLock(uintptr(lock))
 	own := &getg().raftStress
 	own.lock, own.isLocking = uintptr(lock), true
 	code, pc := raftStressCaller(raftStressQuietCode)
@@ -45,7 +45,7 @@ func raftStressLocked(lock unsafe.Pointer, pc uintptr) {
 	row := raftStressRowOf(uintptr(lock))
 	for i := range row {
 		if row[i].lock == 0 {
-			row[i] = raftStressHold{uintptr(lock), pc, getg().goid, faketime, 0}
+			row[i] = raftStressHold{uintptr(lock), pc, getg().goid, raftStressNow(), 0}
 			return
 		}
 	}
@@ -85,7 +85,7 @@ func raftStressUse(c *hchan, isSend bool) {
 // raftStressShowWait is called after the stack of a goroutine is printed. The stacks that programs
 // get from runtime.Stack stay as they are, because some parse them.
 func raftStressShowWait(gp *g) {
-	isOurs := panicking.Load() != 0 || raftStressLog.isPrinting
+	isOurs := panicking.Load() != 0 || raftStressIsPrinting
 	if isOurs {
 		raftStressShowServer(gp)
 		raftStressShowCloser(gp)
@@ -93,7 +93,7 @@ func raftStressShowWait(gp *g) {
 	if !isOurs || readgstatus(gp)&^_Gscan != _Gwaiting {
 		return
 	}
-	print("waited: ", (faketime-gp.waitsince)/1e6, " ms\n")
+	print("waited: ", (raftStressNow()-gp.waitsince)/1e6, " ms\n")
 	for _, hold := range raftStressRowOf(gp.raftStress.lock) {
 		if gp.waitreason.isMutexWait() && hold.lock == gp.raftStress.lock && hold.pc != 0 {
 			file, line := funcline1(findfunc(hold.pc-1), hold.pc-1, false)

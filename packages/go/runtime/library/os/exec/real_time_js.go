@@ -1,0 +1,5 @@
+package exec
+
+import "runtime"
+
+func raftStressNeedRealTime(reason string) { runtime.RaftStressNeedRealTime(reason) }

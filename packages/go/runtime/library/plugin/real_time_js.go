@@ -1,0 +1,5 @@
+package plugin
+
+import "runtime"
+
+func raftStressNeedRealTime(reason string) { runtime.RaftStressNeedRealTime(reason) }

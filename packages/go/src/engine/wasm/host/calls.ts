@@ -1,0 +1,154 @@
+import { posix } from "node:path";
+import type { Report } from "../../run/reader.ts";
+import type { RunEnd, StopReason } from "../../run/runner.ts";
+import { SwitchCollector } from "../../run/switches.ts";
+import type { WasmMachine } from "./machine.ts";
+import type { GoProcess } from "./process.ts";
+import type { CallName } from "./protocol.ts";
+import type {} from "./web-assembly.ts";
+
+/** Connects a run with the code outside the simulation. */
+export interface RunObserver {
+  /** Called with the output of all processes. The bytes are valid only during the call. */
+  write(bytes: Uint8Array): void;
+  /** Called with each report. If it returns true, the process panics at that place. */
+  report(report: Report, virtualMs: number): boolean;
+  /** Called with all or part of each execution record. */
+  note(bytes: Buffer, virtualMs: number): void;
+  /** Returns the program at a real path, or the reason why a test that starts it needs real time. */
+  programAt(path: string): WebAssembly.Module | string;
+}
+
+/** Ends a run from within a call. */
+export class StopRun extends Error {
+  readonly reason: StopReason;
+  readonly whyRealTime: string | undefined;
+
+  constructor(reason: StopReason, whyRealTime?: string) {
+    super(reason);
+    this.reason = reason;
+    this.whyRealTime = whyRealTime;
+  }
+}
+
+/** Executes the calls that the processes of a run make; see protocol.ts. */
+export class HostCalls {
+  /** Whether a report has shown that an invariant is violated. */
+  isViolated = false;
+  readonly #machine: WasmMachine;
+  readonly #perEncodedByteNs: number;
+  readonly #observer: RunObserver;
+  readonly #switches = new SwitchCollector();
+  /** The stacks at the first failure, and whether output goes there instead of to the log. */
+  #stacks = "";
+  #collectsStacks = false;
+  /** The latest number of each name; see `RaftStressNumberOf` in hooks_linux.go. */
+  readonly #numbers = new Map<string, number>();
+  #lastNumber = 0;
+  /** Why a program could not be started. The process sends its stack next. */
+  #whyNotStarted = "";
+
+  constructor(machine: WasmMachine, perEncodedByteNs: number, observer: RunObserver) {
+    this.#machine = machine;
+    this.#perEncodedByteNs = perEncodedByteNs;
+    this.#observer = observer;
+  }
+
+  /** Returns the result of a call, if it has one. Without a name, the bytes are output. */
+  handle(process: GoProcess, name: CallName | undefined, bytes: Buffer): number | undefined {
+    const machine = this.#machine;
+    const { sockets, clock } = machine;
+    const handle = process.state.get("handle");
+    switch (name) {
+      case "text":
+        return void this.#report(process, bytes.toString());
+      case "numbers":
+        return void this.#report(process, new Int32Array(new Uint8Array(bytes).buffer));
+      case "encoded":
+        return void process.spend(handle * this.#perEncodedByteNs);
+      case "note":
+        return void this.#observer.note(Buffer.from(bytes), clock.elapsedMs);
+      case "switch":
+        return void this.#switches.add(bytes.toString());
+      case "realTime":
+        throw new StopRun("unsimulated", this.#whyNotStarted + bytes.toString());
+      case "heading":
+        return void this.#printHeading(process, bytes.toString());
+      case "beginStacks":
+      case "endStacks":
+        if (name === "endStacks") machine.printServerStacks();
+        this.#collectsStacks = name === "beginStacks";
+        return undefined;
+      case "numberOf":
+        return this.#numberOf(process, bytes.toString());
+      case "setName":
+        process.name = bytes.toString();
+        return 0;
+      case "start":
+        return this.#start(process, bytes.toString());
+      case "wait":
+        return machine.wait(handle, process.waker());
+      case "kill":
+        return machine.kill(process, handle);
+      case "listen":
+      case "dial":
+        return sockets[name](process.pid, process.files.resolve(bytes.toString()));
+      case "accept":
+        return sockets.accept(handle, process.waker());
+      case "read":
+        return sockets.read(handle, bytes, process.waker());
+      case "write":
+        return sockets.write(handle, bytes);
+      case "close":
+        return sockets.close(handle);
+      default:
+        return void this.#print(bytes);
+    }
+  }
+
+  result(): Pick<RunEnd, "switches" | "stacks"> {
+    return { ...this.#switches.result(), ...(this.#stacks !== "" && { stacks: this.#stacks }) };
+  }
+
+  #report(process: GoProcess, report: Report): void {
+    if (!this.#observer.report(report, this.#machine.clock.elapsedMs)) return;
+    this.isViolated = true;
+    process.state.setFlag("isViolated", true);
+  }
+
+  #print(bytes: Buffer): void {
+    if (this.#collectsStacks) this.#stacks += bytes.toString();
+    else this.#observer.write(bytes);
+  }
+
+  #printHeading(process: GoProcess, kind: string): void {
+    const isCrash = kind === "CRASH";
+    // A crash of the test's own process looks as it does under go test.
+    if (!isCrash || (process.number > 0 && !process.hasCrashed))
+      this.#print(Buffer.from(process.heading(kind)));
+    process.hasCrashed ||= isCrash;
+  }
+
+  #numberOf(process: GoProcess, name: string): number {
+    if (process.number === 0 || !this.#numbers.has(name))
+      this.#numbers.set(name, ++this.#lastNumber);
+    return this.#numbers.get(name)!;
+  }
+
+  /** Executes a request of `raftStressStart` in exec_js.go. Returns the pid, or -1. */
+  #start(parent: GoProcess, request: string): number {
+    const [paths = [], args = [], variables = []] = request
+      .split("\x01")
+      .map((list) => list.split("\0").slice(0, -1));
+    const directory = parent.files.resolve(paths[0]!);
+    const module = this.#observer.programAt(
+      parent.files.realPath(posix.resolve(directory, paths[1]!)),
+    );
+    if (typeof module === "string") {
+      this.#whyNotStarted = module;
+      return -1;
+    }
+    const environment = Object.fromEntries(variables.map((each) => each.split(/=(.*)/s, 2)));
+    return this.#machine.start(parent, { module, args, environment, directory });
+  }
+}

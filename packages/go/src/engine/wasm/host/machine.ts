@@ -1,0 +1,254 @@
+import { type Cipher, createCipheriv, createHash } from "node:crypto";
+import type { RunEnd } from "../../run/runner.ts";
+import type { EnvVariables } from "../../run/variables.ts";
+import { HostCalls, type RunObserver, StopRun } from "./calls.ts";
+import { VirtualClock } from "./clock.ts";
+import { WasmFiles } from "./files.ts";
+import { GoProcess, type ProcessHost, type ProcessRequest, TimedOut } from "./process.ts";
+import { blocked, type CallName, sharedBytes, type Wake } from "./protocol.ts";
+import { UnixSockets } from "./sockets.ts";
+import type {} from "./web-assembly.ts";
+
+export interface RunRequest {
+  readonly args: readonly string[];
+  readonly environment: EnvVariables;
+  /** The user's environment variables, which the processes can query. */
+  readonly variables: EnvVariables;
+  /** The real path of `virtualRunDirectory`. */
+  readonly runDirectory: string;
+  readonly directory: string;
+  /** 16 hexadecimal digits. */
+  readonly seed: string;
+  /** Virtual nanoseconds that encoding a byte takes. */
+  readonly perEncodedByteNs: number;
+  /** The virtual time that computation takes, as a percentage of the default. */
+  readonly costPercent: number;
+  /** Whether the tests may start programs. */
+  readonly hasPrograms: boolean;
+  /** Virtual milliseconds after which the test stops itself, unless it never waits. */
+  readonly limitMs: number;
+}
+
+/** The compiled tests, and the source of Go's file wasm_exec.js. */
+export interface TestModule {
+  readonly module: WebAssembly.Module;
+  readonly wasmExec: string;
+}
+
+/** The memory that all processes of a run may use together. */
+export const memoryLimitBytes = 1024 ** 3;
+
+/** These virtual durations are those of the native engine. */
+const costs = { processStartNs: 1e6, goroutineTurnNs: 5000, longestTurnNs: 1e6 };
+
+/** The exit status of a process that was killed; see exec_js.go. */
+const killedStatus = 256;
+
+/**
+ * The simulated machine of one run. Its processes share a clock, random numbers and sockets, and
+ * run one at a time on the calling thread.
+ */
+export class WasmMachine implements ProcessHost {
+  readonly clock: VirtualClock;
+  readonly startMs: number;
+  readonly limitMs: number;
+  readonly wasmExec: string;
+  readonly variables: EnvVariables;
+  readonly readVariables = new Set<string>();
+  readonly sockets = new UnixSockets();
+  readonly #request: RunRequest;
+  readonly #calls: HostCalls;
+  readonly #random: Cipher;
+  /** Hashes the times of all wake-ups, and the reports. */
+  readonly #hash = createHash("sha256");
+  /** The process that runs the test. */
+  readonly #first: GoProcess;
+  /** The processes that have not ended. Nothing else may refer to one, so that it can be freed. */
+  #processes: readonly GoProcess[] = [];
+  /** By pid, all other processes: how each has ended, and who waits for that. */
+  readonly #children = new Map<number, { status?: number; readonly waiters: Wake[] }>();
+  /** The part of `raftStressState` that the processes share. */
+  readonly #shared = new Uint8Array(sharedBytes);
+  #mayChooseProcess = false;
+  #wakeUps = 0;
+
+  constructor({ module, wasmExec }: TestModule, request: RunRequest, observer: RunObserver) {
+    this.#request = request;
+    this.clock = new VirtualClock(request.costPercent);
+    this.startMs = Number(request.environment.RAFT_STRESS_START_MS);
+    this.limitMs = request.limitMs;
+    this.wasmExec = wasmExec;
+    this.variables = request.variables;
+    this.#calls = new HostCalls(this, request.perEncodedByteNs, observer);
+    this.#random = createCipheriv("aes-128-ctr", request.seed, new Uint8Array(16));
+    const start = { ...request, module, number: 0, parentPid: 1, startAtNs: this.clock.nowNs };
+    this.#first = this.#add(start);
+  }
+
+  /** Runs the test to its end. Blocks the thread. */
+  async run(): Promise<Omit<RunEnd, "output" | "cpuMs">> {
+    let stop: StopRun | undefined;
+    try {
+      while (this.#first.exitCode === undefined) {
+        const process = this.#beginTurn();
+        try {
+          if (process.hasStarted) process.resume();
+          else await process.start();
+        } catch (error) {
+          this.#handleTrap(process, error);
+        }
+        this.#endTurn(process);
+      }
+      // For example, the test has reached its time limit.
+      if (this.#first.hasCrashed && !this.#calls.isViolated) this.printServerStacks();
+    } catch (error) {
+      if (!(error instanceof StopRun)) throw error;
+      stop = error;
+    } finally {
+      for (const { files } of this.#processes) files.close();
+    }
+    const { exitCode } = this.#first;
+    const { nowNs, elapsedMs, lastWaitMs, idleMs } = this.clock;
+    this.#hash.update(`${nowNs} ${exitCode}`).update(this.#shared.subarray(0, 8));
+    return {
+      ...{ exitCode, stopped: stop?.reason, whyRealTime: stop?.whyRealTime },
+      ...{ virtualMs: elapsedMs, lastWaitMs, idleMs, wakeUps: this.#wakeUps, memoryLimitBytes },
+      ...this.#calls.result(),
+      readVariables: [...this.readVariables],
+      traceHash: this.#hash.digest("hex").slice(0, 16),
+    };
+  }
+
+  /** Chooses the process that runs next, and advances the clock to the time at which it is due. */
+  #beginTurn(): GoProcess {
+    const { clock } = this;
+    const process = this.#next();
+    const { state, dueNs } = process;
+    if (process.isWaiting) {
+      clock.waitUntil(dueNs === Infinity ? clock.nowNs : dueNs);
+      this.#wakeUps++;
+      this.#hash.update(`${clock.nowNs} `);
+    }
+    state.shared.set(this.#shared);
+    state.set("turns", 0);
+    state.setTime("nowNs", clock.nowNs);
+    const isAlone = this.#processes.length === 1;
+    state.setTime("shareAtNs", isAlone ? Infinity : clock.nowNs + costs.longestTurnNs);
+    return process;
+  }
+
+  /**
+   * Returns the process that has been due for longest. The schedule may choose among those that are
+   * due now. In a deadlock it is the first process, which reports that.
+   */
+  #next(): GoProcess {
+    const all = this.#processes;
+    const due = this.#mayChooseProcess ? all.filter(({ dueNs }) => dueNs <= this.clock.nowNs) : [];
+    if (due.length < 2) return all.reduce((a, b) => (b.dueNs < a.dueNs ? b : a));
+    // The hash of the order of goroutines depends on the seed, and changes in every turn.
+    return due[(this.#shared[0]! + 256 * this.#shared[1]!) % due.length]!;
+  }
+
+  #endTurn(process: GoProcess): void {
+    const { state, exitCode } = process;
+    this.#shared.set(state.shared);
+    this.#mayChooseProcess = state.is("mayChooseProcess");
+    // Otherwise, processes could exchange messages forever while no time passes.
+    if (this.#children.size > 0) this.clock.spend(state.get("turns") * costs.goroutineTurnNs);
+    if (process !== this.#first && exitCode !== undefined) {
+      this.#remove(process, exitCode);
+      // It has panicked to show where an invariant is violated.
+      if (this.#calls.isViolated) this.#first.exitCode = 2;
+    }
+    if (this.#children.size > 0 && this.#wakeUps % 64 === 0) this.#checkMemory();
+  }
+
+  /** Ends a process that has thrown out of WebAssembly, with the line that Go would print. */
+  #handleTrap(process: GoProcess, error: unknown): void {
+    if (error instanceof StopRun) throw error;
+    if (error instanceof KilledItself) return;
+    const isTimeout = error instanceof TimedOut;
+    const line = isTimeout
+      ? "panic: test timed out after its limit"
+      : `fatal error: ${error instanceof RangeError ? "stack overflow" : error}`;
+    if (!isTimeout) this.call(process, "heading", Buffer.from("CRASH"));
+    this.call(process, undefined, Buffer.from(`${line}\n\n${(error as Error).stack}\n`));
+    (isTimeout ? this.#first : process).exitCode = 2;
+  }
+
+  #checkMemory(): void {
+    const usedBytes = this.#processes.reduce((sum, each) => sum + each.memoryBytes, 0);
+    if (usedBytes > memoryLimitBytes) throw new StopRun("memory");
+  }
+
+  call(process: GoProcess, name: CallName | undefined, bytes: Buffer): number | undefined {
+    if (name === "numbers") this.#hash.update(bytes);
+    return this.#calls.handle(process, name, bytes);
+  }
+
+  fillRandomly(bytes: Uint8Array): Uint8Array {
+    bytes.set(this.#random.update(new Uint8Array(bytes.length)));
+    return bytes;
+  }
+
+  /** Starts a process, and returns its pid. */
+  start(parent: GoProcess, program: Omit<NewProcess, "number" | "parentPid" | "startAtNs">) {
+    const isSetting = ([name]: readonly string[]) => name!.startsWith("RAFT_STRESS");
+    const settings = Object.entries(this.#request.environment).filter(isSetting);
+    const { pid } = this.#add({
+      ...program,
+      environment: { ...program.environment, ...Object.fromEntries(settings) },
+      number: this.#children.size + 1,
+      parentPid: parent.pid,
+      startAtNs: this.clock.nowNs + costs.processStartNs,
+    });
+    this.#children.set(pid, { waiters: [] });
+    return pid;
+  }
+
+  /** Returns the exit status of a process, `blocked` while it runs, or -1 if there is none. */
+  wait(pid: number, wake: Wake): number {
+    const child = this.#children.get(pid);
+    if (child === undefined) return -1;
+    if (child.status === undefined) child.waiters.push(wake);
+    return child.status ?? blocked;
+  }
+
+  /** Returns -1 unless the run has started a process with this pid. */
+  kill(caller: GoProcess, pid: number): number {
+    if (!this.#children.has(pid)) return -1;
+    if (caller.pid === pid) {
+      caller.exitCode = killedStatus;
+      throw new KilledItself();
+    }
+    const process = this.#processes.find((each) => each.pid === pid);
+    if (process !== undefined) this.#remove(process, killedStatus);
+    return 0;
+  }
+
+  printServerStacks(): void {
+    for (const process of this.#processes.slice(1)) process.printStacks();
+  }
+
+  #add({ directory, ...request }: NewProcess): GoProcess {
+    const files = new WasmFiles(this.#request.runDirectory, directory);
+    const process = new GoProcess(this, { ...request, files });
+    process.state.setFlag("hasPrograms", this.#request.hasPrograms);
+    this.#processes = [...this.#processes, process];
+    return process;
+  }
+
+  #remove(process: GoProcess, status: number): void {
+    this.#processes = this.#processes.filter((each) => each !== process);
+    process.files.close();
+    this.sockets.closeAll(process.pid);
+    const child = this.#children.get(process.pid)!;
+    child.status = status;
+    for (const wake of child.waiters.splice(0)) wake();
+  }
+}
+
+type NewProcess = Omit<ProcessRequest, "files"> & { readonly directory: string };
+
+/** Unwinds the stack of a process that has sent SIGKILL to itself. */
+class KilledItself extends Error {}

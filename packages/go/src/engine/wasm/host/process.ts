@@ -1,0 +1,218 @@
+import { compileFunction } from "node:vm";
+import type { EnvVariables } from "../../run/variables.ts";
+import { Timers } from "./clock.ts";
+import type { WasmFiles } from "./files.ts";
+import { makeGlobals, type SharedWorld } from "./globals.ts";
+import { type CallName, callOf, ProcessState, type Wake } from "./protocol.ts";
+import type {} from "./web-assembly.ts";
+
+/** What a process needs of its machine. */
+export interface ProcessHost extends SharedWorld {
+  /** The source of Go's file wasm_exec.js. */
+  readonly wasmExec: string;
+  /** Virtual milliseconds after which the test stops itself, unless it never waits. */
+  readonly limitMs: number;
+  /** Handles output (`name` is undefined) and calls. The bytes are valid only during the call. */
+  call(process: GoProcess, name: CallName | undefined, bytes: Buffer): number | undefined;
+}
+
+export interface ProcessRequest {
+  readonly module: WebAssembly.Module;
+  /** Processes are numbered in the order of their starts. The test's process has 0. */
+  readonly number: number;
+  readonly parentPid: number;
+  readonly args: readonly string[];
+  readonly environment: EnvVariables;
+  readonly files: WasmFiles;
+  readonly startAtNs: number;
+}
+
+/** The class that Go's file wasm_exec.js defines. */
+interface Go {
+  argv: readonly string[];
+  env: EnvVariables;
+  exit: (code: number) => void;
+  readonly importObject: WebAssembly.Imports;
+  /** Runs `main` until all goroutines wait. */
+  run(instance: WebAssembly.Instance): Promise<void>;
+  _pendingEvent: { readonly id: number };
+  _resume(): void;
+}
+
+const firstPid = 1000;
+
+/** Virtual nanoseconds that a read of the clock takes, unless it is free. */
+const perClockReadNs = 5000;
+/**
+ * The number of monotonic clock reads per event that cost no virtual time. Go's scheduler and
+ * garbage collector read the clock, and must not advance it. A loop that polls the clock exceeds
+ * this number.
+ */
+const freeClockReads = 2000;
+/**
+ * Each time a process makes this many reads in one event, the cost of a read grows by
+ * `perClockReadNs`.
+ */
+const readsPerCostIncrease = 50_000;
+
+/** The process exceeded the time limit without ever blocking, so Go's timer could not stop it. */
+export class TimedOut extends Error {}
+
+/** A running Go program: one WebAssembly instance. */
+export class GoProcess {
+  readonly number: number;
+  readonly pid: number;
+  readonly files: WasmFiles;
+  readonly state = new ProcessState();
+  /** The name of the server that it runs, such as S1. */
+  name: string | undefined;
+  /** Whether it has begun to print a panic or a fatal error. */
+  hasCrashed = false;
+  exitCode: number | undefined;
+  readonly #host: ProcessHost;
+  readonly #args: readonly string[];
+  readonly #go: Go;
+  readonly #instance: WebAssembly.Instance;
+  readonly #timers = new Timers();
+  /** The callbacks of file operations. */
+  readonly #callbacks: (() => void)[] = [];
+  /** The addresses of the goroutines whose blocked calls can continue. */
+  readonly #woken: number[] = [];
+  /** Since when it has had work other than a timer; Infinity if it has none. */
+  #readyAtNs: number;
+  #hasStarted = false;
+  /** Reads of the clock since it last waited. */
+  #clockReads = 0;
+
+  constructor(host: ProcessHost, request: ProcessRequest) {
+    this.#host = host;
+    this.#args = request.args;
+    this.#readyAtNs = request.startAtNs;
+    this.number = request.number;
+    this.pid = firstPid + request.number;
+    this.files = request.files;
+    this.state.set("number", request.number);
+    const globals = makeGlobals(host, {
+      pid: this.pid,
+      parentPid: request.parentPid,
+      files: request.files,
+      timers: this.#timers,
+      chargeClockRead: (isCalendar) => this.#chargeClockRead(isCalendar),
+      defer: (callback) => this.#callbacks.push(callback),
+      write: (file, bytes) => this.#write(file, bytes),
+    });
+    const define = compileFunction(host.wasmExec, ["globalThis", ...Object.keys(globals)]);
+    define(globals, ...Object.values(globals));
+    this.#go = Object.assign(new (globals.Go as new () => Go)(), {
+      argv: request.args,
+      env: request.environment,
+      exit: (code: number) => {
+        this.exitCode = code;
+      },
+    });
+    this.#instance = new WebAssembly.Instance(request.module, this.#go.importObject);
+  }
+
+  /** When it next needs to run; Infinity if nothing will wake it. */
+  get dueNs(): number {
+    return this.#readyAtNs < Infinity ? this.#readyAtNs : (this.#timers.next?.atNs ?? Infinity);
+  }
+
+  /** Whether it is due for a timer or its start, and not for work that it was given. */
+  get isWaiting(): boolean {
+    return !this.#hasStarted || this.#readyAtNs === Infinity;
+  }
+
+  get memoryBytes(): number {
+    return this.#instance.exports.mem.buffer.byteLength;
+  }
+
+  /** Returns the line that precedes its stacks; see verdict/processes.ts. */
+  heading(kind: string): string {
+    const name = this.name === undefined ? "" : ` (${this.name})`;
+    return `\n--- ${kind}: process ${this.number}${name}: ${this.#args.join(" ")}\n`;
+  }
+
+  /** Runs `main` until the process returns to the host. Rejects if it traps. */
+  async start(): Promise<void> {
+    this.#hasStarted = true;
+    // The promise is pending until the program ends.
+    await Promise.race([this.#go.run(this.#instance), undefined]);
+    this.#updateReadiness();
+  }
+
+  get hasStarted(): boolean {
+    return this.#hasStarted;
+  }
+
+  /** Gives a started process its next event, and runs it until it returns to the host. */
+  resume(): void {
+    const { next: timer } = this.#timers;
+    const isPaused = this.state.is("isPaused");
+    if (!isPaused && this.#callbacks.length > 0) this.#callbacks.shift()!();
+    else {
+      this.#clockReads = 0;
+      if (isPaused || this.#woken.length > 0) this.#go._resume();
+      else if (timer !== undefined) {
+        this.#timers.stop(timer.id);
+        timer.run();
+      } else {
+        // A deadlock: on this event, Go reports it and prints all stacks.
+        this.#go._pendingEvent = { id: 0 };
+        this.#go._resume();
+      }
+    }
+    this.#updateReadiness();
+  }
+
+  /** Makes it print its stacks, without running any goroutine. */
+  printStacks(): void {
+    if (!this.#hasStarted) return;
+    this.state.setTime("nowNs", this.#host.clock.nowNs);
+    this.state.set("turns", 0);
+    this.state.setFlag("printsStacks", true);
+    this.#go._resume();
+    this.state.setFlag("printsStacks", false);
+  }
+
+  /** Returns a function that wakes the goroutine which is making a call. */
+  waker(): Wake {
+    const goroutine = this.state.get("goroutine");
+    return () => {
+      this.#woken.push(goroutine);
+      this.#readyAtNs = Math.min(this.#readyAtNs, this.#host.clock.nowNs);
+    };
+  }
+
+  /** Adds the time that some work of this process takes. */
+  spend(ns: number): void {
+    this.#host.clock.spend(ns);
+    this.state.setTime("nowNs", this.#host.clock.nowNs);
+  }
+
+  #updateReadiness(): void {
+    const hasWork = this.state.is("isPaused") || this.#callbacks.length + this.#woken.length > 0;
+    this.#readyAtNs = hasWork ? this.#host.clock.nowNs : Infinity;
+  }
+
+  #chargeClockRead(isCalendar: boolean): void {
+    if (this.state.is("isFree")) return;
+    const { clock, limitMs } = this.#host;
+    this.#clockReads++;
+    const isBusy = this.#clockReads > freeClockReads;
+    if (isBusy && clock.elapsedMs > limitMs + 1000) throw new TimedOut();
+    if (isCalendar || isBusy)
+      this.spend(perClockReadNs * Math.ceil(this.#clockReads / readsPerCostIncrease));
+  }
+
+  #write(file: number, bytes: Uint8Array): void {
+    const name = callOf(file);
+    if (name === "join") this.state.moveTo(this.#instance.exports.mem, bytes.byteOffset);
+    else if (name === "nextReady") this.state.set("result", this.#woken.shift() ?? 0);
+    else {
+      const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+      const result = this.#host.call(this, name, buffer);
+      if (result !== undefined) this.state.set("result", result);
+    }
+  }
+}

@@ -1,0 +1,48 @@
+// Gives a worker thread the programs that its run starts. The main thread builds them, while the
+// run blocks its thread, so that no goroutine runs and no virtual time passes.
+import { readFileSync } from "node:fs";
+import { basename } from "node:path";
+import { MessageChannel } from "node:worker_threads";
+import { CannotCompile } from "../build/go-tool.ts";
+import { pathInModule, type RunPaths, realPath } from "../programs/paths.ts";
+import { ProgramBuilds, whyNotBuilt } from "../programs/program-builds.ts";
+import type { EngineOptions } from "../run/runner.ts";
+import type {} from "./host/web-assembly.ts";
+import { wasmTarget } from "./target.ts";
+import type { ProgramChannel } from "./task.ts";
+
+export class WasmPrograms {
+  readonly #builds: ProgramBuilds;
+  /** By file. All threads share the compiled code of a module. */
+  readonly #modules = new Map<string, WebAssembly.Module>();
+
+  constructor(options: EngineOptions) {
+    this.#builds = new ProgramBuilds(options, wasmTarget);
+  }
+
+  /** Answers the requests of one run until it closes the port. Aborts it at an internal error. */
+  serve(run: RunPaths, abort: AbortController): ProgramChannel {
+    const { port1, port2 } = new MessageChannel();
+    const answers = new Int32Array(new SharedArrayBuffer(4));
+    port1.on("message", async (path: string) => {
+      port1.postMessage(await this.#programAt(path, run).catch((error) => abort.abort(error)));
+      Atomics.add(answers, 0, 1);
+      Atomics.notify(answers, 0);
+    });
+    return { port: port2, answers };
+  }
+
+  async #programAt(path: string, run: RunPaths): Promise<WebAssembly.Module | string> {
+    try {
+      const isInModule = pathInModule(path, run) !== undefined;
+      const file = await this.#builds.binaryFor(realPath(path), isInModule);
+      if (file === undefined) return `runs ${basename(path)}, which is outside the module`;
+      if (!this.#modules.has(file))
+        this.#modules.set(file, new WebAssembly.Module(readFileSync(file)));
+      return this.#modules.get(file)!;
+    } catch (error) {
+      if (error instanceof CannotCompile) return whyNotBuilt(error);
+      throw error;
+    }
+  }
+}
