@@ -85,6 +85,7 @@ async function compileFor(plain: BuildTarget, request: BinaryRequest): Promise<T
   return {
     engine,
     simulation: simulationOf(target),
+    goMinorVersion: plain.settings.minorVersion,
     ...(wasmExec !== undefined && { wasmExec }),
     ...(engine === "native" && { launcher: await ownProgram("launcher", plain.settings) }),
     whyNotNative: undefined,

@@ -138,6 +138,10 @@ const closedChannelEdit = (message: string, count: number): Edit => ({
  */
 export const commonChanges: Changes = {
   runtime: {
+    // Most goroutines of servers need more than the smallest stack.
+    newproc1: { from: "malg(stackMin)", to: "malg(4 * stackMin)", since: 22 },
+    "var startingStackSize": { from: "fixedStack", to: "4 * $&", since: 22 },
+
     // Stack dumps show how long each goroutine has been blocked, and which goroutine it waits for.
     "park_m(gp)": { begin: "gp.waitsince = raftStressNow()" },
     "traceback1(pc, sp, lr, gp, flags)": after("printcreatedby(gp)", "raftStressShowWait(gp)"),

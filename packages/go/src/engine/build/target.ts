@@ -66,6 +66,7 @@ export interface TestBinary extends Pick<BuildTarget, "engine" | "wasmExec"> {
   /** See `Instrumented`. */
   readonly placed: object;
   readonly simulation: SimulationIdentity;
+  readonly goMinorVersion: number;
   /** Why the tests do not run natively, with a remedy; undefined if WebAssembly was requested. */
   readonly whyNotNative: string | undefined;
   /** A warning for each flag in GOFLAGS that is ignored. */

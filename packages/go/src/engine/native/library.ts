@@ -48,9 +48,6 @@ export const libraryChanges: Changes = {
     "os_beforeExit(exitCode)": { begin: "raftStressShowFatal(exitCode); raftStressExit()" },
     // After a system call, other processes may read a pipe.
     reentersyscall: { begin: "raftStressTurn.hasCalled = true" },
-    // Most goroutines of servers need more than the smallest stack.
-    newproc1: { from: "malg(stackMin)", to: "malg(4 * stackMin)" },
-    "var startingStackSize": { from: "fixedStack", to: "4 * $&" },
     sysMapOS: { from: "if debug.disablethp != 0 {", to: "raftStressMapped(v, n); $&" },
     "type g": { end: "raftStressHidden int32" },
 

@@ -9,11 +9,10 @@ import { ProgramBuilds, whyNotBuilt } from "../programs/program-builds.ts";
 import type { EngineOptions } from "../run/runner.ts";
 import type {} from "./host/web-assembly.ts";
 import { wasmTarget } from "./target.ts";
-import type { ProgramChannel } from "./task.ts";
+import type { ProgramChannel, WasmBinary } from "./task.ts";
 
 export class WasmPrograms {
   readonly #builds: ProgramBuilds;
-  /** By file. All threads share the compiled code of a module. */
   readonly #modules = new Map<string, WebAssembly.Module>();
 
   constructor(options: EngineOptions) {
@@ -32,14 +31,14 @@ export class WasmPrograms {
     return { port: port2, answers };
   }
 
-  async #programAt(path: string, run: RunPaths): Promise<WebAssembly.Module | string> {
+  async #programAt(path: string, run: RunPaths): Promise<WasmBinary | string> {
     try {
       const isInModule = pathInModule(path, run) !== undefined;
       const file = await this.#builds.binaryFor(realPath(path), isInModule);
       if (file === undefined) return `runs ${basename(path)}, which is outside the module`;
       if (!this.#modules.has(file))
         this.#modules.set(file, new WebAssembly.Module(readFileSync(file)));
-      return this.#modules.get(file)!;
+      return { file, module: this.#modules.get(file)! };
     } catch (error) {
       if (error instanceof CannotCompile) return whyNotBuilt(error);
       throw error;

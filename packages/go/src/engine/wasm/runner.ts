@@ -23,7 +23,7 @@ import { virtualRunDirectory } from "./host/files.ts";
 import { memoryLimitBytes } from "./host/machine.ts";
 import type {} from "./host/web-assembly.ts";
 import { WasmPrograms } from "./programs.ts";
-import type { WasmTask } from "./task.ts";
+import type { WasmTask, WasmWorkerData } from "./task.ts";
 
 /**
  * Runs compiled tests on worker threads, which share the compiled code. Each run has its own clock.
@@ -38,13 +38,18 @@ export class WasmRunner extends BaseRunner {
     this.#programs = new WasmPrograms(options);
     // At the limit, Go reports "out of memory" and prints its stacks.
     setFlagsFromString(`--wasm-max-mem-pages=${memoryLimitBytes / 65_536}`);
-    const module = new WebAssembly.Module(readFileSync(options.tests.file));
+    // Go's functions are so large that optimising the lukewarm ones costs more than it saves.
+    setFlagsFromString("--wasm-tiering-budget=20000000");
+    const { file, wasmExec = "", goMinorVersion } = options.tests;
+    const module = new WebAssembly.Module(readFileSync(file));
+    // Older versions put their heap at the end of the memory that they find.
+    const reusesInstances = goMinorVersion >= 24;
     this.#threads = new Piscina({
       filename: fileURLToPath(new URL("../../wasm-worker.mjs", import.meta.url)),
       minThreads: 1,
       maxThreads: options.workers,
       idleTimeout: 60_000,
-      workerData: { module, wasmExec: options.tests.wasmExec },
+      workerData: { file, module, wasmExec, reusesInstances } satisfies WasmWorkerData,
       // Nested calls of Go functions use the stack of the thread.
       resourceLimits: { stackSizeMb: 16 },
     });

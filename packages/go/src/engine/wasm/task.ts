@@ -3,10 +3,23 @@ import { type MessagePort, receiveMessageOnPort, workerData } from "node:worker_
 import { hashOfOutput, takeOutput, wholeOutput } from "../run/output.ts";
 import { collectReached, type RunReader } from "../run/reader.ts";
 import type { RunEnd } from "../run/runner.ts";
-import { type RunRequest, type TestModule, WasmMachine } from "./host/machine.ts";
+import { InstancePool } from "./host/instances.ts";
+import { type RunRequest, WasmMachine } from "./host/machine.ts";
+import type {} from "./host/web-assembly.ts";
+
+/** A compiled test binary or program. All threads share its code. */
+export interface WasmBinary {
+  readonly file: string;
+  readonly module: WebAssembly.Module;
+}
+
+/** What a worker thread starts with. */
+export interface WasmWorkerData extends WasmBinary, Pick<RunRequest, "wasmExec"> {
+  readonly reusesInstances: boolean;
+}
 
 /** A run on a worker thread. */
-export interface WasmTask extends RunRequest {
+export interface WasmTask extends Omit<RunRequest, "program" | "wasmExec"> {
   readonly outputFile: string;
   /** Whether to return the trace of the servers. */
   readonly isRecorded: boolean;
@@ -37,9 +50,11 @@ async function execute(task: WasmTask, reader: RunReader) {
   const reached = new Set<number>();
   const output = openSync(outputFile, "a");
   const RAFT_STRESS_NOTES = hasTimeline ? "2" : isRecorded ? "1" : "0";
-  const request = { ...task, environment: { ...task.environment, RAFT_STRESS_NOTES } };
+  const environment = { ...task.environment, RAFT_STRESS_NOTES };
+  const tests = workerData as WasmWorkerData;
+  const request = { ...task, environment, wasmExec: tests.wasmExec, program: poolOf(tests) };
   try {
-    const machine = new WasmMachine(workerData as TestModule, request, {
+    const machine = new WasmMachine(request, {
       write: (bytes) => appendFileSync(output, bytes),
       note: (part, virtualMs) => reader.note?.(part, virtualMs),
       report(report, virtualMs) {
@@ -52,7 +67,8 @@ async function execute(task: WasmTask, reader: RunReader) {
         programs.port.postMessage(path);
         Atomics.wait(programs.answers, 0, answered);
         waitedMs += performance.now() - askedMs;
-        return receiveMessageOnPort(programs.port)!.message;
+        const answer: WasmBinary | string = receiveMessageOnPort(programs.port)!.message;
+        return typeof answer === "string" ? answer : poolOf(answer);
       },
     });
     const end = await machine.run();
@@ -61,4 +77,12 @@ async function execute(task: WasmTask, reader: RunReader) {
     programs.port.close();
     closeSync(output);
   }
+}
+
+const pools = new Map<string, InstancePool>();
+
+function poolOf({ file, module }: WasmBinary): InstancePool {
+  const { reusesInstances } = workerData as WasmWorkerData;
+  if (!pools.has(file)) pools.set(file, new InstancePool(module, reusesInstances));
+  return pools.get(file)!;
 }

@@ -2,10 +2,10 @@ import { posix } from "node:path";
 import type { Report } from "../../run/reader.ts";
 import type { RunEnd, StopReason } from "../../run/runner.ts";
 import { SwitchCollector } from "../../run/switches.ts";
+import type { InstancePool } from "./instances.ts";
 import type { WasmMachine } from "./machine.ts";
 import type { GoProcess } from "./process.ts";
 import type { CallName } from "./protocol.ts";
-import type {} from "./web-assembly.ts";
 
 /** Connects a run with the code outside the simulation. */
 export interface RunObserver {
@@ -16,7 +16,7 @@ export interface RunObserver {
   /** Called with all or part of each execution record. */
   note(bytes: Buffer, virtualMs: number): void;
   /** Returns the program at a real path, or the reason why a test that starts it needs real time. */
-  programAt(path: string): WebAssembly.Module | string;
+  programAt(path: string): InstancePool | string;
 }
 
 /** Ends a run from within a call. */
@@ -141,14 +141,14 @@ export class HostCalls {
       .split("\x01")
       .map((list) => list.split("\0").slice(0, -1));
     const directory = parent.files.resolve(paths[0]!);
-    const module = this.#observer.programAt(
+    const program = this.#observer.programAt(
       parent.files.realPath(posix.resolve(directory, paths[1]!)),
     );
-    if (typeof module === "string") {
-      this.#whyNotStarted = module;
+    if (typeof program === "string") {
+      this.#whyNotStarted = program;
       return -1;
     }
     const environment = Object.fromEntries(variables.map((each) => each.split(/=(.*)/s, 2)));
-    return this.#machine.start(parent, { module, args, environment, directory });
+    return this.#machine.start(parent, { program, args, environment, directory });
   }
 }

@@ -4,12 +4,16 @@ import type { EnvVariables } from "../../run/variables.ts";
 import { HostCalls, type RunObserver, StopRun } from "./calls.ts";
 import { VirtualClock } from "./clock.ts";
 import { WasmFiles } from "./files.ts";
+import type { InstancePool } from "./instances.ts";
 import { GoProcess, type ProcessHost, type ProcessRequest, TimedOut } from "./process.ts";
 import { blocked, type CallName, sharedBytes, type Wake } from "./protocol.ts";
 import { UnixSockets } from "./sockets.ts";
-import type {} from "./web-assembly.ts";
 
 export interface RunRequest {
+  /** The test binary. */
+  readonly program: InstancePool;
+  /** The source of Go's file wasm_exec.js. */
+  readonly wasmExec: string;
   readonly args: readonly string[];
   readonly environment: EnvVariables;
   /** The user's environment variables, which the processes can query. */
@@ -27,12 +31,6 @@ export interface RunRequest {
   readonly hasPrograms: boolean;
   /** Virtual milliseconds after which the test stops itself, unless it never waits. */
   readonly limitMs: number;
-}
-
-/** The compiled tests, and the source of Go's file wasm_exec.js. */
-export interface TestModule {
-  readonly module: WebAssembly.Module;
-  readonly wasmExec: string;
 }
 
 /** The memory that all processes of a run may use together. */
@@ -63,7 +61,7 @@ export class WasmMachine implements ProcessHost {
   readonly #hash = createHash("sha256");
   /** The process that runs the test. */
   readonly #first: GoProcess;
-  /** The processes that have not ended. Nothing else may refer to one, so that it can be freed. */
+  /** The processes that have not ended. */
   #processes: readonly GoProcess[] = [];
   /** By pid, all other processes: how each has ended, and who waits for that. */
   readonly #children = new Map<number, { status?: number; readonly waiters: Wake[] }>();
@@ -72,16 +70,16 @@ export class WasmMachine implements ProcessHost {
   #mayChooseProcess = false;
   #wakeUps = 0;
 
-  constructor({ module, wasmExec }: TestModule, request: RunRequest, observer: RunObserver) {
+  constructor(request: RunRequest, observer: RunObserver) {
     this.#request = request;
     this.clock = new VirtualClock(request.costPercent);
     this.startMs = Number(request.environment.RAFT_STRESS_START_MS);
     this.limitMs = request.limitMs;
-    this.wasmExec = wasmExec;
+    this.wasmExec = request.wasmExec;
     this.variables = request.variables;
     this.#calls = new HostCalls(this, request.perEncodedByteNs, observer);
     this.#random = createCipheriv("aes-128-ctr", request.seed, new Uint8Array(16));
-    const start = { ...request, module, number: 0, parentPid: 1, startAtNs: this.clock.nowNs };
+    const start = { ...request, number: 0, parentPid: 1, startAtNs: this.clock.nowNs };
     this.#first = this.#add(start);
   }
 
@@ -105,7 +103,7 @@ export class WasmMachine implements ProcessHost {
       if (!(error instanceof StopRun)) throw error;
       stop = error;
     } finally {
-      for (const { files } of this.#processes) files.close();
+      for (const process of this.#processes) process.close();
     }
     const { exitCode } = this.#first;
     const { nowNs, elapsedMs, lastWaitMs, idleMs } = this.clock;
@@ -240,7 +238,7 @@ export class WasmMachine implements ProcessHost {
 
   #remove(process: GoProcess, status: number): void {
     this.#processes = this.#processes.filter((each) => each !== process);
-    process.files.close();
+    process.close();
     this.sockets.closeAll(process.pid);
     const child = this.#children.get(process.pid)!;
     child.status = status;

@@ -3,6 +3,7 @@ import type { EnvVariables } from "../../run/variables.ts";
 import { Timers } from "./clock.ts";
 import type { WasmFiles } from "./files.ts";
 import { makeGlobals, type SharedWorld } from "./globals.ts";
+import type { InstancePool, Lease } from "./instances.ts";
 import { type CallName, callOf, ProcessState, type Wake } from "./protocol.ts";
 import type {} from "./web-assembly.ts";
 
@@ -17,7 +18,7 @@ export interface ProcessHost extends SharedWorld {
 }
 
 export interface ProcessRequest {
-  readonly module: WebAssembly.Module;
+  readonly program: InstancePool;
   /** Processes are numbered in the order of their starts. The test's process has 0. */
   readonly number: number;
   readonly parentPid: number;
@@ -38,6 +39,9 @@ interface Go {
   _pendingEvent: { readonly id: number };
   _resume(): void;
 }
+
+/** wasm_exec.js as a function of its globals. A thread runs the tests of only one version of Go. */
+let defineGo: ReturnType<typeof compileFunction> | undefined;
 
 const firstPid = 1000;
 
@@ -72,7 +76,7 @@ export class GoProcess {
   readonly #host: ProcessHost;
   readonly #args: readonly string[];
   readonly #go: Go;
-  readonly #instance: WebAssembly.Instance;
+  readonly #lease: Lease;
   readonly #timers = new Timers();
   /** The callbacks of file operations. */
   readonly #callbacks: (() => void)[] = [];
@@ -101,8 +105,8 @@ export class GoProcess {
       defer: (callback) => this.#callbacks.push(callback),
       write: (file, bytes) => this.#write(file, bytes),
     });
-    const define = compileFunction(host.wasmExec, ["globalThis", ...Object.keys(globals)]);
-    define(globals, ...Object.values(globals));
+    defineGo ??= compileFunction(host.wasmExec, ["globalThis", ...Object.keys(globals)]);
+    defineGo(globals, ...Object.values(globals));
     this.#go = Object.assign(new (globals.Go as new () => Go)(), {
       argv: request.args,
       env: request.environment,
@@ -110,7 +114,7 @@ export class GoProcess {
         this.exitCode = code;
       },
     });
-    this.#instance = new WebAssembly.Instance(request.module, this.#go.importObject);
+    this.#lease = request.program.acquire(this.#go.importObject);
   }
 
   /** When it next needs to run; Infinity if nothing will wake it. */
@@ -124,7 +128,13 @@ export class GoProcess {
   }
 
   get memoryBytes(): number {
-    return this.#instance.exports.mem.buffer.byteLength;
+    return this.#lease.usedBytes();
+  }
+
+  /** Frees its files and its instance. */
+  close(): void {
+    this.files.close();
+    this.#lease.release();
   }
 
   /** Returns the line that precedes its stacks; see verdict/processes.ts. */
@@ -137,7 +147,7 @@ export class GoProcess {
   async start(): Promise<void> {
     this.#hasStarted = true;
     // The promise is pending until the program ends.
-    await Promise.race([this.#go.run(this.#instance), undefined]);
+    await Promise.race([this.#go.run(this.#lease.instance), undefined]);
     this.#updateReadiness();
   }
 
@@ -207,7 +217,7 @@ export class GoProcess {
 
   #write(file: number, bytes: Uint8Array): void {
     const name = callOf(file);
-    if (name === "join") this.state.moveTo(this.#instance.exports.mem, bytes.byteOffset);
+    if (name === "join") this.state.moveTo(this.#lease.instance.exports.mem, bytes.byteOffset);
     else if (name === "nextReady") this.state.set("result", this.#woken.shift() ?? 0);
     else {
       const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);

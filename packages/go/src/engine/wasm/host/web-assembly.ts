@@ -4,7 +4,8 @@ declare global {
     class Module {
       constructor(bytes: Uint8Array);
     }
-    type Imports = object;
+    /** Go passes each imported function its stack pointer. */
+    type Imports = Readonly<Record<string, Readonly<Record<string, (sp: number) => void>>>>;
     class Instance {
       constructor(module: Module, imports: Imports);
       readonly exports: { readonly mem: { readonly buffer: ArrayBuffer } };
