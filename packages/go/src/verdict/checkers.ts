@@ -61,7 +61,6 @@ function timeoutVerdict(test: string, run: RunEnd, text: string, limit: string):
   const all = lastGoroutines(withoutServerStacks(text));
   const main = testGoroutine(all, test);
   const { where, position, sites } = locateTest(main);
-  // WebAssembly does not record who holds a lock.
   const guessed = guessedDeadlock(main, all);
   const isKnown = guessed !== undefined && main!.holders.length > 0;
   const deadlock = isKnown ? lockDeadlock(main!, all) : guessed;

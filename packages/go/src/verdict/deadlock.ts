@@ -1,5 +1,4 @@
-// Guesses who holds a lock from stacks and sources. The holder is not recorded in real time or
-// under WebAssembly.
+// Guesses who holds a lock from stacks and sources. The holder is not recorded in real time.
 
 import { readFileSync } from "node:fs";
 import type { NewFailure } from "@raft-stress/harness/failure";

@@ -45,8 +45,11 @@ export function crashVerdict(output: string): Verdict | undefined {
 
 function causeOfCrash({ kind, before, text }: ProcessStacks): NewFailure | undefined {
   const [crashed] = parseGoroutines(text);
-  // Later output comes from other processes.
-  const [ownText] = /^[\s\S]*?\ngoroutine \d+ (?:.+\n?)+/.exec(text) ?? [""];
+  // Later output comes from other processes. A stack overflow on WebAssembly shows no goroutine.
+  const [ownText] =
+    /^fatal error: stack overflow(?=\n\nRangeError)|^[\s\S]*?\ngoroutine \d+ (?:.+\n?)+/.exec(
+      text,
+    ) ?? [""];
   if (kind === "CRASH") return goPanic(ownText);
   const { frames = [] } = crashed ?? {};
   const [headline = "", ...others] = messageLines(lastLogged(before));

@@ -2,7 +2,7 @@
 
 package runtime
 
-import "unsafe"
+import _ "unsafe"
 
 const (
 	// Virtual nanoseconds that a read of the clock and a switch to a goroutine take. Without them,
@@ -14,9 +14,6 @@ const (
 	raftStressQuickReadNs = 50
 	// A goroutine that reads the clock for longer than this lets others run, as Go's threads do.
 	raftStressSliceNs = 10e6
-	// A goroutine that has allocated so many bytes has computed for about this time.
-	raftStressWorkBytes = 1 << 20
-	raftStressWorkNs    = 5e6
 	// Virtual nanoseconds until a solid-state disk has made a write durable.
 	raftStressDiskNs = 2e6
 )
@@ -24,12 +21,8 @@ const (
 var raftStressClock struct {
 	// The time of the latest switch to a goroutine.
 	switched int64
-	// The goroutine that runs, or the last one.
-	running *g
 	// Reads of the clock since the latest wait.
 	reads uint64
-	// What raftStressBytesLeft was before free work; see logging.go.
-	bytesLeft int64
 }
 
 // raftStressReadClock is called when the program looks at the clock.
@@ -85,44 +78,12 @@ func raftStressSwitch(gp *g) {
 	raftStressShared.turns = min(raftStressShared.turns+1, raftStressMaxTurns)
 	clock.switched = faketime
 	raftStressSignal()
-	left := raftStressBytesLeft()
-	if clock.running != nil {
-		clock.running.raftStress.workBytes = raftStressWorkBytes - *left
-	}
-	clock.running = gp
-	// Logging moves variables to the heap, so small allocations must not add up over a whole run. The
-	// clients of a lab may never all wait, but encoding their messages lets time pass.
-	if own.workWaits != raftStressShared.waits || raftStressTesterFiles != "" {
-		own.workBytes, own.workWaits = 0, raftStressShared.waits
-	}
-	*left = raftStressWorkBytes - own.workBytes
+	raftStressCountWork(gp, raftStressShared.waits)
 	raftStressSetFree(own.isLogging())
 }
 
-// raftStressBytesLeft returns what can be allocated until raftStressCompute is called. The type of
-// the field depends on the version of Go.
-func raftStressBytesLeft() *int64 {
-	return (*int64)(unsafe.Pointer(&allp[0].mcache.nextSample))
-}
-
-// raftStressPauseCosts is called when free work begins and ends.
-func raftStressPauseCosts(isPaused bool) {
-	if isPaused {
-		raftStressClock.bytesLeft = *raftStressBytesLeft()
-	} else {
-		*raftStressBytesLeft() = raftStressClock.bytesLeft
-	}
-}
-
-// raftStressCompute lets time pass when a goroutine has allocated raftStressWorkBytes. Others run
-// when it next calls a function.
-func raftStressCompute(mp *m) {
-	if gp := mp.curg; gp == getg() && !raftStressFreeWork.isActive {
-		raftStressSpend(raftStressWorkNs)
-		gp.preempt = true
-		gp.stackguard0 = stackPreempt
-	}
-}
+// raftStressPauseClock does nothing: the functions that advance the clock check for free work.
+func raftStressPauseClock(bool) {}
 
 // raftStressAdvance sets the clock to the next timer of all processes.
 func raftStressAdvance(when int64) {

@@ -9,6 +9,7 @@ const (
 	raftStressCallText = 1<<20 + iota
 	raftStressCallNumbers
 	raftStressCallEncoded
+	raftStressCallSpend
 	raftStressCallJoin
 	raftStressCallNote
 	raftStressCallSwitch
@@ -90,6 +91,22 @@ func RaftStressEncoded(bytes int) {
 	raftStressState.handle = int32(bytes)
 	raftStressSendText(raftStressCallEncoded, "")
 }
+
+// raftStressSpend lets the time pass that some work takes at the usual speed.
+func raftStressSpend(ns int64) {
+	raftStressState.handle = int32(ns)
+	raftStressSendText(raftStressCallSpend, "")
+}
+
+// RaftStressReadClock makes two readings of the monotonic clock differ. Otherwise a client's
+// operations would overlap in the tester's history, which hides bugs and makes its check explode.
+func RaftStressReadClock() {
+	if !raftStressFreeWork.isActive {
+		raftStressSpend(50)
+	}
+}
+
+func raftStressPauseClock(isPaused bool) { raftStressState.isFree = isPaused }
 
 // RaftStressNeedRealTime ends a run that does what is not simulated. The reason continues the
 // sentence "The test ...".

@@ -84,16 +84,15 @@ func raftStressSwitch(gp *g) {
 		return
 	}
 	state := &raftStressState
+	raftStressSetFree(false)
 	if !gp.raftStress.hasYielded {
 		state.turns++
 	}
 	state.hash = raftStressMix(state.hash ^ gp.raftStress.random)
 	state.mayChooseProcess = raftStressMayChooseProcess()
+	raftStressCountWork(gp, raftStressEvents)
 	raftStressSetFree(gp.raftStress.isLogging())
 }
-
-// raftStressPauseCosts is called when free work begins and ends; see logging.go.
-func raftStressPauseCosts(isPaused bool) { raftStressState.isFree = isPaused }
 
 // raftStressNow counts 5 µs for each turn, as native programs do. It does not read the clock,
 // because that would advance it.

@@ -35,12 +35,16 @@ func raftStressPause() {
 	pause(sp - 16)
 }
 
+// How often the host has resumed this process after all its goroutines had waited.
+var raftStressEvents uint64
+
 // raftStressResume is called when handleEvent begins, and reports whether that must return.
 func raftStressResume() bool {
 	if raftStressState.isPaused {
 		raftStressState.isPaused = false
 		return true
 	}
+	raftStressEvents++
 	raftStressServeHost()
 	return false
 }

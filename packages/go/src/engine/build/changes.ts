@@ -142,6 +142,13 @@ export const commonChanges: Changes = {
     newproc1: { from: "malg(stackMin)", to: "malg(4 * stackMin)", since: 22 },
     "var startingStackSize": { from: "fixedStack", to: "4 * $&", since: 22 },
 
+    // Allocation takes virtual time; see work.go.
+    nextSample: returning("raftStressWorkBytes"),
+    "profilealloc(mp, x, size)": [
+      { from: "mProf_Malloc(x, size)", to: "raftStressCompute(mp)", until: 22 },
+      { from: "mProf_Malloc(mp, x, size)", to: "raftStressCompute(mp)", since: 23 },
+    ],
+
     // Stack dumps show how long each goroutine has been blocked, and which goroutine it waits for.
     "park_m(gp)": { begin: "gp.waitsince = raftStressNow()" },
     "traceback1(pc, sp, lr, gp, flags)": after("printcreatedby(gp)", "raftStressShowWait(gp)"),

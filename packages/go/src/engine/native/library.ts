@@ -51,10 +51,6 @@ export const libraryChanges: Changes = {
     sysMapOS: { from: "if debug.disablethp != 0 {", to: "raftStressMapped(v, n); $&" },
     "type g": { end: "raftStressHidden int32" },
 
-    // While a goroutine computes, time passes and other goroutines run, such as a timer that would
-    // stop it. Its work is measured in allocated bytes, because they are the same in every run.
-    nextSample: returning("raftStressWorkBytes"),
-    "profilealloc(mp, x, size)": { from: "mProf_Malloc(mp, x, size)", to: "raftStressCompute(mp)" },
     "(gcTrigger) test": {
       from: "trigger, _ := gcController.trigger(); return gcController.heapLive.Load() >= trigger",
       to: "return gcController.heapLive.Load() >= raftStressFullHeap()",

@@ -1,6 +1,6 @@
 // The standard library patches that only the WebAssembly engine needs. The functions whose names
 // begin with raftStress are in runtime/library.
-import { before, type Changes, type Edit, returning } from "../build/changes.ts";
+import { after, before, type Changes, type Edit, returning } from "../build/changes.ts";
 
 const ownFrame = (results: string) =>
   `//go:noinline\nfunc raftStressOwnFrame() (pc, sp uintptr) { return ${results} }`;
@@ -28,6 +28,10 @@ export const wasmChanges: Changes = {
     // So does scavenging when the heap grows, although WebAssembly cannot return memory.
     "(*mheap) allocSpan": { from: "bytesToScavenge > 0", to: "false", since: 23 },
 
+    // JavaScript's dates have only milliseconds. In a tester's history, all operations within one
+    // would count as concurrent.
+    time_now: after("= walltime()", "nsec += int32(int64(raftStressState.nowNs) % 1e6)"),
+
     schedule: { begin: "raftStressShare()" },
     handleEvent: [
       { begin: "if raftStressResume() { return }" },
@@ -43,6 +47,7 @@ export const wasmChanges: Changes = {
     fatal: { begin: 'raftStressHeading("CRASH")' },
     "os_beforeExit(exitCode)": { begin: "raftStressShowFatal(exitCode)" },
   },
+  time: { Since: { begin: "raftStressReadClock()" } },
   syscall: {
     // Output goes to the host immediately. Without this, a goroutine that prints waits for an event
     // while others run, so a line of debug output would change the run.
@@ -56,6 +61,7 @@ export const wasmChanges: Changes = {
     "(w WaitStatus) ExitStatus": { begin: "if w.Exited() { return int(w) } else { return -1 }" },
     "(w WaitStatus) Signaled": returning("!w.Exited()"),
     "(w WaitStatus) Signal": { begin: "if w.Signaled() { return SIGKILL }" },
+    "(s Signal) String": { begin: 'if s == SIGKILL { return "killed" }' },
   },
   net: {
     "socket(ctx, net, family, sotype, proto, ipv6only, laddr, raddr, control)": {

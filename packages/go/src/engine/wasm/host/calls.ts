@@ -66,6 +66,8 @@ export class HostCalls {
         return void this.#report(process, new Int32Array(new Uint8Array(bytes).buffer));
       case "encoded":
         return void process.spend(handle * this.#perEncodedByteNs);
+      case "spend":
+        return void process.spend(handle);
       case "note":
         return void this.#observer.note(Buffer.from(bytes), clock.elapsedMs);
       case "switch":

@@ -157,8 +157,7 @@ export class WasmMachine implements ProcessHost {
       this.#remove(process, exitCode);
       // It has panicked to show where an invariant is violated.
       if (this.#calls.isViolated) this.#first.exitCode = 2;
-    }
-    if (this.#children.size > 0 && this.#wakeUps % 64 === 0) this.#checkMemory();
+    } else if (this.#children.size > 0) this.#checkMemory(process);
   }
 
   /** Ends a process that has thrown out of WebAssembly, with the line that Go would print. */
@@ -174,7 +173,9 @@ export class WasmMachine implements ProcessHost {
     (isTimeout ? this.#first : process).exitCode = 2;
   }
 
-  #checkMemory(): void {
+  #checkMemory(latest: GoProcess): void {
+    // If the total is too high, some process has more than its share.
+    if (latest.memoryBytes * this.#processes.length <= memoryLimitBytes) return;
     const usedBytes = this.#processes.reduce((sum, each) => sum + each.memoryBytes, 0);
     if (usedBytes > memoryLimitBytes) throw new StopRun("memory");
   }

@@ -2,7 +2,7 @@
 
 /** A process makes a call by writing to the file descriptor of its kind. */
 const callNames = [
-  ...["text", "numbers", "encoded", "join", "note", "switch", "realTime"],
+  ...["text", "numbers", "encoded", "spend", "join", "note", "switch", "realTime"],
   ...["heading", "beginStacks", "endStacks", "nextReady", "numberOf", "setName"],
   ...["start", "wait", "kill", "listen", "dial", "accept", "read", "write", "close"],
 ] as const;

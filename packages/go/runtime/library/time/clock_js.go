@@ -1,0 +1,5 @@
+package time
+
+import "runtime"
+
+func raftStressReadClock() { runtime.RaftStressReadClock() }
