@@ -57,6 +57,8 @@ jobs:
         run: ${{ matrix.start }} TestBackup2B -n 50 -p 4
       - name: Run a Go lab as WebAssembly
         run: ${{ matrix.start }} --go examples/go-lab/raft 2A TestPersist12C -n 2 --engine wasm
+      - name: Run a Go lab with a process for each server
+        run: ${{ matrix.start }} --go examples/go-lab/processes -n 2 --engine wasm
       - name: Run the second command of the README
         run: ${{ matrix.npm }} test
 

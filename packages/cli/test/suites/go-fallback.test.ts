@@ -27,6 +27,14 @@ const withProgram = project({
   "server/main.go": "package main\n\nfunc main() {}\n",
 });
 
+/** Its tests do not compile as WebAssembly. */
+const onlyForLinux = project({
+  "go.mod": "module p\n\ngo 1.20\n",
+  "p_test.go":
+    'package p\n\nimport ("syscall"; "testing")\n\n' +
+    "func TestPasses(t *testing.T) { _ = syscall.Flock }\n",
+});
+
 const run = (folder: string, env: Record<string, string | undefined>, ...args: string[]) =>
   start(["--go", folder, "-n", "1", ...args], { env });
 
@@ -49,19 +57,23 @@ const canRun = has("linux", "go");
 
 describe.runIf(canRun)("--go without the native engine", () => {
   it("uses WebAssembly if a place is missing, unless --engine native is given", async () => {
-    const env = await goWith("plugin/plugin.go", (text) => text.replace("func Open", "func Load"));
-    const why =
-      /cannot patch the standard library of \S+: in package plugin, there is no func Open; /;
+    const env = await goWith("os/dirent_linux.go", (text) =>
+      text.replace("return ModeSymlink", "return (ModeSymlink)"),
+    );
+    const why = /cannot patch the standard library of \S+: in package os, func direntType .*; /;
     const { stdout, stderr } = await run(small, env);
     expect(stderr).toMatch(new RegExp(`run as WebAssembly, .*${why.source}update raft-stress`));
     expect(stdout).toMatch(/ virtual clock (.*\n)+2 passed, 0 failed$/);
     const asked = await run(small, env, "--engine", "native");
     expect(asked.stderr).toMatch(new RegExp(`--engine native cannot be used: .*${why.source}`));
     expect(asked).toMatchObject({ stdout: "", exitCode: 3 });
+  });
 
+  it("uses real time if neither engine can patch the library", async () => {
+    const env = await goWith("plugin/plugin.go", (text) => text.replace("func Open", "func Load"));
     const real = await run(withProgram, env);
-    expect(real.stderr).toMatch(new RegExp(`build the programs .* yourself.*${why.source}`));
-    expect(real.stderr).toMatch(/in real time, .* no func Open; as WebAssembly, the tests cannot/);
+    expect(real.stderr).toMatch(/build the programs .* yourself.*there is no func Open; /);
+    expect(real.stderr).toMatch(/in real time, .* no func Open; update raft-stress/);
     expect(real.stdout).toMatch(/\n1 passed, 0 failed$/);
   });
 
@@ -96,7 +108,7 @@ describe.runIf(canRun)("--go without the native engine", () => {
     expect(wasm.stderr).not.toMatch(docker);
     const native = await run(small, asOnMac, "--engine", "native");
     expect(native).toMatchObject({ exitCode: 3, stderr: expect.stringMatching(docker) });
-    const real = await run(withProgram, asOnMac, "-coverprofile", "cover.out");
+    const real = await run(onlyForLinux, asOnMac, "-coverprofile", "cover.out");
     expect(real.stderr).toMatch(new RegExp(`real time, so no invariant is .*${advice}`, "m"));
     expect(real.stderr).toContain("needs the virtual clock; missing or incomplete: cover.out");
     expect(real.stderr).toMatch(docker);

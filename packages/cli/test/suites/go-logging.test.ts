@@ -96,6 +96,15 @@ describe.runIf(has("go", "cc", "linux")).each([[[]], [["-r"]], [["--engine", "wa
       },
     );
 
+    if (mode[0] !== "-r")
+      it("leaves the runs of a lab with processes alone", async () => {
+        const args = ["TestRestarts3C", "-n", "2", ...mode];
+        const logged = await runs(join(labWithLogging(1), "processes"), args);
+        expect(logged.output).toContain("added");
+        const plain = await runs(fileOf("examples/go-lab/processes"), args);
+        expect(logged.results).toEqual(plain.results);
+      });
+
     const fixture = fileOf("packages/go/test/fixtures/logging");
     const outcomes = async (...args: string[]) =>
       (await runs(fixture, [...args, ...mode])).results.map(({ outcome }) => outcome);

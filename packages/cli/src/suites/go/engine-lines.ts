@@ -7,29 +7,31 @@ import type { OpenRequest } from "../request.ts";
 
 /** Returns the lines for tests that run on the virtual clock. */
 export function engineLines(
-  { engine, whyNotNative, hasRaceDetector }: CompiledTests,
+  tests: CompiledTests,
   { options, request }: Pick<OpenRequest, "options" | "request">,
 ): readonly string[] {
   const lines: string[] = [];
-  if (whyNotNative !== undefined)
+  if (tests.whyNotNative !== undefined)
     lines.push(
       "the tests run as WebAssembly, which is slower and has no race detector and no debugger: " +
-        whyNotNative,
+        tests.whyNotNative,
     );
-  if (options.race && !hasRaceDetector)
+  if (options.race && !tests.hasRaceDetector)
     lines.push(
-      engine === "native"
-        ? "data races are not detected: that needs a C compiler, and CGO_ENABLED=1"
-        : "data races are not detected on WebAssembly; to find them in real time, which needs a " +
-            `C compiler, run: ${realTimeCommand(request.patterns, options)}`,
+      `data races are not detected: ${howToDetectRaces(tests, request.patterns, options)}`,
     );
   return lines;
 }
 
-function realTimeCommand(patterns: readonly string[], options: Options): string {
-  const subject = formatOptions(options, "go", "tags", "testArgs");
-  const rest = formatOptions({ ...options, clock: "real" }, "iter", "workers", "race", "clock");
-  return [programCommand() + subject, ...patterns.map((each) => shellWord(each))].join(" ") + rest;
+function howToDetectRaces(tests: CompiledTests, patterns: readonly string[], options: Options) {
+  if (tests.engine === "native") return "that needs a C compiler, and CGO_ENABLED=1";
+  // The labs' tester cannot start its servers on Windows.
+  if (process.platform === "win32" && tests.isLab && tests.startsPrograms)
+    return "for this lab, that needs WSL or Docker";
+  const start = programCommand() + formatOptions(options, "go", "tags", "testArgs");
+  const end = formatOptions({ ...options, clock: "real" }, "iter", "workers", "race", "clock");
+  const command = [start, ...patterns.map((each) => shellWord(each))].join(" ") + end;
+  return `that needs the native engine, or real time and a C compiler: ${command}`;
 }
 
 /** Returns the line for tests that cannot run on the virtual clock. */

@@ -3,9 +3,9 @@ import { formatSlowLines, isLine, parseSlowLines } from "@raft-stress/go/variati
 import { sourceOf } from "../../reduce/go/lines/wording.ts";
 import type { CommandFact } from "../../results/facts.ts";
 
-/** Whether a passing run was CPU-bound. Only native runs know their idle time and CPU time. */
-function isBusy({ exitCode, cpuMs, virtualMs = 0, idleMs }: GoRun): boolean {
-  return exitCode === 0 && idleMs !== undefined && cpuMs > Math.max(500, 3 * virtualMs);
+/** Whether a passing run was CPU-bound. Only native runs know their CPU time. */
+function isBusy({ exitCode, cpuMs, virtualMs = 0, systemMs }: GoRun): boolean {
+  return exitCode === 0 && systemMs !== undefined && cpuMs > Math.max(500, 3 * virtualMs);
 }
 
 /** Returns the facts observed in a run on the virtual clock, other than its outcome. */
