@@ -112,6 +112,14 @@ describe.runIf(has("go", "cc", "linux")).each([[[]], [["-r"]], [["--engine", "wa
       expect(await outcomes("TestReadLockTwice", "-n", "100", "-x")).toContain("stuck");
     });
 
+    it("fails a test whose goroutine uses it after its end, as go test -count does", async () => {
+      const args = ["--go", fixture, "TestLate*", "-n", "10", "--json", "-", ...mode];
+      const { stdout } = await start(args);
+      expect(stdout).toContain("Log in goroutine after TestLateLog has completed");
+      expect(stdout).toContain("Log in goroutine after TestLateLogAfterSleep has completed");
+      expect(stdout).toContain("Fail in goroutine after TestLateError has completed");
+    });
+
     if (mode.length === 0)
       it("lets time pass in a loop that only prints", async () => {
         expect(await outcomes("TestOnlyPrints", "TestClockSystemCalls", "-n", "1")).toEqual([

@@ -56,7 +56,14 @@ export const loggingChanges: Changes = {
   fmt: { Print: logs("sync"), Printf: logs("sync"), Println: logs("sync") },
   log: { "(*Logger) output": logs("runtime") },
   "log/slog": { "(*Logger) log": logs("runtime"), "(*Logger) logAttrs": logs("runtime") },
-  testing: { "(*common) Log": logs("runtime"), "(*common) Logf": logs("runtime") },
+  testing: {
+    "(*common) Log": logs("runtime"),
+    "(*common) Logf": logs("runtime"),
+    // Finds logging after the end of a test; see runtime/library/runtime/linger.go.
+    "(*M) stopAlarm": {
+      end: "if raftStressFailed == nil && !raftStressIsChild { runtime.RaftStressLinger() }",
+    },
+  },
 };
 
 const hideOutput = (writer: string) =>
