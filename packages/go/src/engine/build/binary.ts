@@ -121,11 +121,13 @@ async function compile(
  * packages.
  */
 async function vet({ target, directory }: Binary, overlayFile: string): Promise<string> {
-  const flags = target.flags.filter((flag) => !/^-(?:race$|cover)/.test(flag));
+  // -race must stay, because the patches for the race detector compile only with it.
+  const flags = target.flags.filter((flag) => !flag.startsWith("-cover"));
   const run = (more: readonly string[]) =>
     go(directory, vetArguments([...more, ...flags]), target.environment);
   let vetted = await run(["-overlay", overlayFile]);
-  // The vet of Go 1.23 does not find the files that an overlay adds.
-  if (/^vet(?:\.exe)?: open .*[\\/]zz_/m.test(vetted.all)) vetted = await run([]);
+  // An error in our patches would hide the findings. The vet of Go 1.23, for example, does not find
+  // the files that an overlay adds.
+  if (/[\\/]zz_|[rR]aftStress[A-Z]/.test(vetted.all)) vetted = await run([]);
   return vetted.exitCode === 0 ? "" : vetted.all;
 }
