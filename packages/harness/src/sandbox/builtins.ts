@@ -72,7 +72,9 @@ export class SimulatedBuiltins {
 
   #requireAtRunTime(specifier: string): unknown {
     if (isBuiltin(specifier)) return this.require(specifier);
-    const advice = "createRequire() finds only Node's own modules in a bundle: use import";
+    const advice =
+      "createRequire() finds only Node's own modules in a bundle: use import, or the plain " +
+      "require(), which works in every module";
     const error = new Error(`Cannot find module '${specifier}' (${advice})`);
     throw Object.assign(error, { code: "MODULE_NOT_FOUND" });
   }

@@ -17,6 +17,7 @@ import {
 import { eventLoopUtilization, PerformanceObserver } from "./idle-machine.ts";
 import { handlesError, simulatedProcess } from "./process.ts";
 import { random, resetRandomOutsideServers } from "./randomness.ts";
+import { forbidRealTimers } from "./real-timers.ts";
 import { type Replacement, SharedObjects } from "./shared-objects.ts";
 import { queueMicrotask } from "./ticks.ts";
 import {
@@ -67,7 +68,7 @@ export function installAmbient(): Ambient {
     ...simulatedDateTimeFormat(),
     ...shared.replacements(),
   ];
-  const former = replacements.map(replace);
+  const former = [forbidRealTimers(), ...replacements.map(replace)];
   shared.add(globalThis);
   shared.add(inspect.defaultOptions);
   const formerSandbox = { ...sandbox };

@@ -95,6 +95,25 @@ describe("a call that is not repeatable fails the run", () => {
     );
   }
 
+  // Every version of Node has the first function. It waits for the rest of an escape sequence.
+  const realTimerCalls: Record<string, (require: (name: string) => Loose) => unknown> = {
+    "readline.emitKeypressEvents": (require) => {
+      const input = new (require("node:stream").PassThrough)().on("keypress", () => {});
+      require("node:readline").emitKeypressEvents(input, { escapeCodeTimeout: 500 });
+      input.emit("data", "\x1b");
+    },
+    "util.debounce": (require) => require("node:util").debounce(() => {}, 100)(),
+    "util.throttle": (require) => [1, 2].map(require("node:util").throttle(() => {}, 1, 60_000)),
+  };
+  for (const [name, call] of Object.entries(realTimerCalls)) {
+    const [module, member] = name.split(".");
+    if (member! in realRequire(module!))
+      test(`${name}, which sets a real timer`, async () => {
+        const failure = await failureOf(({ ambient }) => call(ambient.requireBuiltin));
+        expect(failure?.message).toContain(`S0 called ${name}(): `);
+      });
+  }
+
   test("and the error for files names the guide", async () => {
     const failure = await failureOf(({ ambient }) =>
       (ambient.requireBuiltin("fs") as typeof import("node:fs")).watch("."),
@@ -179,6 +198,7 @@ describe("modules", () => {
       const require = (requireBuiltin("module") as Loose).createRequire(import.meta.url);
       expect(require("node:fs")).toBe(requireBuiltin("fs"));
       expect(() => require("vitest")).toThrow("Cannot find module 'vitest' (createRequire() finds");
+      expect(() => require("vitest")).toThrow("or the plain require()");
     });
   });
 
