@@ -419,3 +419,36 @@ describe("on other Rafts", { tags: "ci" }, () => {
     }
   });
 });
+
+describe("a read that is never answered", () => {
+  const bodies = {
+    leader: "await c.commit(1); await c.read(await c.leader(), { timeoutMs: 1000 });",
+    isolated: "const s = await c.leader(); c.partition([s]); await c.read(s, { timeoutMs: 1000 });",
+    follower: "await c.read(((await c.leader()) + 1) % 3, { timeoutMs: 1000 });",
+  };
+
+  it.for([
+    ["the Raft's own", "raft.readIndex.bind(raft)", []],
+    ["one that hangs", "() => new Promise(() => {})", ["leader", "follower"]],
+    ["one that refuses", "async () => undefined", ["leader"]],
+  ] as const)(
+    "is reported if a correct server would answer: %s",
+    async ([, readIndex, expected]) => {
+      const cwd = project({
+        "raft.ts": `import { makeRaft as builtIn } from "raft-stress/raft";
+        export function makeRaft(env) {
+          const raft = builtIn(env);
+          return Object.assign(raft, { readIndex: ${readIndex} });
+        }`,
+      });
+      const results = await runBodies(bodies, { raft: join(cwd, "raft.ts") });
+      const missed = Object.entries(results).flatMap(([name, { outcome, goals }]) => {
+        expect(outcome).toBe("pass");
+        return goals!.filter(({ isReached }) => !isReached).map(({ text }) => `${name}: ${text}`);
+      });
+      expect(missed).toEqual(
+        expected.map((name) => `${name}: cluster.read() at HERE was never answered`),
+      );
+    },
+  );
+});

@@ -79,7 +79,12 @@ export function featureMethods(
         if (view.lastApplied(server) >= outcome.value) commands = view.applied(server);
         return commands !== undefined;
       };
-      if (!(await script.waitFor(isOver, timeoutMs))) checkHadTime(timeoutMs);
+      const isInTime = await script.waitFor(isOver, timeoutMs);
+      if (!isInTime) checkHadTime(timeoutMs);
+      // A correct server stays silent without a majority, and refuses a read unless it leads.
+      const owesAnswer = isInTime ? view.leader() === server : view.isMajority(server);
+      if (commands !== undefined || (owesAnswer && cluster.raft(server) === raft))
+        script.effect(call, commands !== undefined, "was never answered");
       return commands;
     },
 
