@@ -39,6 +39,7 @@ export interface Pass {
   readonly excused: Failure | undefined;
   readonly counts: LabCounts;
   readonly goals: readonly Goal[] | undefined;
+  readonly firstUnreadable: string | undefined;
   readonly simulation: Simulation;
   readonly monitor: Monitor | undefined;
   /** Whether a server may have seen another server's changes to built-in objects. */
@@ -149,6 +150,7 @@ export async function runPass(
   const common = {
     counts,
     goals: lab.userScript?.goals(),
+    firstUnreadable: cluster.network.reader.firstUnreadable,
     simulation,
     monitor,
     sharedChanges,

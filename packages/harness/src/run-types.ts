@@ -79,6 +79,8 @@ export interface IterationResult {
   readonly coverage?: readonly number[];
   /** Present only for users' tests. */
   readonly goals?: readonly Goal[];
+  /** Describes the first message that the invariants could not read. */
+  readonly firstUnreadable?: string;
   readonly failure?: Failure;
   /** With checks `race`: the adversarial schedule, and which requirements were checked. */
   readonly schedule?: string;

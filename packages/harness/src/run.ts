@@ -77,7 +77,7 @@ export async function runTest(
   // The sandbox has recorded the changed properties, and isolates them in the next run.
   if (sharedChanges && repeatsLeft > 0)
     return runTest(test, job, makeRaft, settings, kv, repeatsLeft - 1);
-  const { simulation, counts, monitor, excused, goals } = first;
+  const { simulation, counts, monitor, excused, goals, firstUnreadable } = first;
   return {
     job,
     outcome,
@@ -94,6 +94,7 @@ export async function runTest(
       ? {}
       : { checkCounts: monitor.checkCounts(), coverage: monitor.coverage.values() }),
     ...(goals === undefined ? {} : { goals }),
+    ...(firstUnreadable === undefined ? {} : { firstUnreadable }),
     ...(failure === undefined ? {} : { failure }),
     ...(schedule === undefined ? {} : { schedule: describeSchedule(schedule) }),
     ...(excused === undefined ? {} : { excused: excused.reason }),

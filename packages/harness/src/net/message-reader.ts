@@ -4,6 +4,7 @@ import { ImplementationError } from "../sim/errors.ts";
 import type { Simulation } from "../sim/simulation.ts";
 import { buildMessage } from "./raft-message.ts";
 import { meaningOf, recognize, recognizeResult } from "./recognize.ts";
+import { showValue } from "./trace-packet.ts";
 
 /** One characteristic field of each RPC in the paper, in both capitalizations. */
 const paperFields: Readonly<Record<string, readonly [string, string]>> = {
@@ -16,6 +17,8 @@ const paperFields: Readonly<Record<string, readonly [string, string]>> = {
 export class MessageReader {
   private readonly simulation: Simulation;
   private raft: Raft | undefined = undefined;
+  /** The first message that could not be read, with the field at fault if that is known. */
+  firstUnreadable: string | undefined = undefined;
 
   constructor(simulation: Simulation) {
     this.simulation = simulation;
@@ -44,7 +47,8 @@ export class MessageReader {
     const fields = Object(args) as Record<string, unknown>;
     if (typeof (fields.term ?? fields.Term) !== "number") return false;
     // The first AppendEntries may be a heartbeat without a log position.
-    return names.some((name) => typeof fields[name] === "number") || !recognize(args, method);
+    const hasPosition = names.some((name) => typeof fields[name] === "number");
+    return hasPosition || typeof recognize(args, method) !== "object";
   }
 
   /**
@@ -58,7 +62,11 @@ export class MessageReader {
     request?: RaftRequest,
   ): RaftMessage | undefined {
     const translated = this.hasOwnTranslation ? this.translate(sender, value, method) : undefined;
-    return translated ?? (request ? recognizeResult(value, request) : recognize(value, method));
+    const read =
+      translated ?? (request ? recognizeResult(value, request) : recognize(value, method));
+    if (typeof read === "object") return read;
+    this.firstUnreadable ??= `${method} ${showValue(value)}${read ? `, whose ${read}` : ""}`;
+    return undefined;
   }
 
   /** Fails the run instead of throwing, because a transport may swallow errors from its sends. */

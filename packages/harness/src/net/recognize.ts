@@ -70,8 +70,11 @@ export const meaningOf = cached((name) => {
   return undefined;
 });
 
-/** Reads a message that was sent with an RPC method. Returns undefined if it is not recognized. */
-export function recognize(value: unknown, method: string): RaftMessage | undefined {
+/** A message; what is wrong with one of its fields; or undefined if its type is not recognized. */
+type Recognized = RaftMessage | string | undefined;
+
+/** Reads a message that was sent with an RPC method. */
+export function recognize(value: unknown, method: string): Recognized {
   const fields: Fields = new Map();
   const names: string[] = [];
   collect(value, fields, names, 0);
@@ -93,19 +96,19 @@ export function recognize(value: unknown, method: string): RaftMessage | undefin
 }
 
 /** Interprets the value that a request's handler returned. */
-export function recognizeResult(value: unknown, request: RaftRequest): RaftMessage | undefined {
+export function recognizeResult(value: unknown, request: RaftRequest): Recognized {
   const fields: Fields = new Map();
   collect(value, fields, [], 0);
   return replyOf(request.type, fields);
 }
 
-function replyOf(family: MessageFamily, fields: Fields): RaftMessage | undefined {
+function replyOf(family: MessageFamily, fields: Fields): Recognized {
   // A heartbeat with a log position is read as AppendEntries, so its reply must be, too.
   const isAppend = family === "Heartbeat" && fieldIn(fields, "success") !== undefined;
   return build(isAppend && !fields.has(etcdMark) ? "AppendEntriesReply" : `${family}Reply`, fields);
 }
 
-function requestOf(family: MessageFamily, fields: Fields): RaftMessage | undefined {
+function requestOf(family: MessageFamily, fields: Fields): Recognized {
   if (family === "RequestVote" && hasUnknownFlag(fields)) return undefined;
   if (family !== "AppendEntries" && family !== "Heartbeat") return build(family, fields);
   if (fieldIn(fields, "entries") === undefined) {
@@ -121,9 +124,8 @@ function requestOf(family: MessageFamily, fields: Fields): RaftMessage | undefin
   return isFromLeader && isEmpty ? build("Heartbeat", fields) : undefined;
 }
 
-function build(type: string, fields: Fields): RaftMessage | undefined {
-  const message = buildMessage(type, (name) => fieldIn(fields, name));
-  return typeof message === "string" ? undefined : message;
+function build(type: string, fields: Fields): Recognized {
+  return buildMessage(type, (name) => fieldIn(fields, name));
 }
 
 function fieldIn(fields: Fields, name: string): unknown {

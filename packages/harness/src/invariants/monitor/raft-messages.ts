@@ -101,7 +101,8 @@ export class RaftMessageMonitor {
       : open.answer(from, to, reply);
     const isAmbiguous = match === undefined || match.certainty === "weakest";
     if (isAmbiguous && accepts(reply) && reply.type !== "PreVoteReply") {
-      this.#checks.coverage.count("ambiguousReplies");
+      // The reply is not at fault if it may answer a request that could not be read.
+      if (!this.#hasUnreadable) this.#checks.coverage.count("ambiguousReplies");
       // The candidate may legitimately count a vote that is not recorded here.
       if (reply.type === "RequestVoteReply") this.#checks.electionQuorum.areVotesReadable = false;
     }
