@@ -16,6 +16,7 @@ import type { QualificationKind } from "./qualification.ts";
  * - `busyLoop`: the iterations and times of a loop that slows down a lab's run. `key` is its line.
  * - `longRun`: what the longest run of a test has done. `rank` is minus its real milliseconds.
  * - `unchecked`: the name of an invariant whose inputs a Go run did not expose.
+ * - `unreadable`: an example of the messages that the invariants could not read.
  * - `lostCheck`: a requested check that the run lacked, such as `the virtual clock`.
  * - `covered`: how to trigger the event `key` in real servers. `runs` counts its occurrences.
  * - `fault`: the verb of a plan step for real servers. `runs` counts how often it took effect.
@@ -52,6 +53,7 @@ export type FactKind =
   | "edited"
   | "outdated"
   | "unchecked"
+  | "unreadable"
   | "covered"
   | "fault"
   | "ownFault"
@@ -70,7 +72,10 @@ export type FactKind =
 export interface CommandFact {
   readonly kind: FactKind;
   readonly text: string;
-  /** For a warning or note, the kind of qualification that it is. The default is `warnings`. */
+  /**
+   * The kind of qualification that it is. The default is `warnings` for a warning or note, and none
+   * for `notCovered`.
+   */
   readonly qualifies?: QualificationKind;
   /** Facts with the same kind, test and key are merged. The default is `text`. */
   readonly key?: string;

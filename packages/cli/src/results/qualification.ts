@@ -2,9 +2,12 @@
  * The kinds of qualifications, in the order in which reports list them. The names are part of the
  * JSON format.
  *
- * --strict counts a kind if the command checked less than was asked for, and the user can change
- * that. It counts one with `afterMerge` only when all shards are known, because a run of another
- * shard may lift it.
+ * A qualification says that this command checked less than one on such a subject normally does.
+ * What raft-stress can never check on the subject is a remark instead (report/remarks.ts).
+ *
+ * --strict counts a kind unless the user chose it, or it is left to chance and cost no check. It
+ * counts one with `afterMerge` only when all shards are known, because a run of another shard may
+ * lift it.
  */
 export const qualificationKinds = {
   checksOff: { title: "checks that were off", strict: "always" },
