@@ -51,6 +51,7 @@ export const stages = { sent: 1, arrived: 2, answered: 3, returned: 4 } as const
 const killedServerRequests: Gap = {
   inputs: ["allRequests", "saves"],
   reason: "in some runs, the tester delivers requests of killed servers",
+  isInherent: true,
 };
 
 const ambiguousMessages: Gap = {

@@ -20,6 +20,8 @@ export interface Gap {
   readonly namesOption?: string;
   /** Whether other runs of the same lab may have these inputs. */
   readonly isOccasional?: boolean;
+  /** Whether the course's tester causes it, so that every lab has it. */
+  readonly isInherent?: boolean;
 }
 
 export const methodNames: Readonly<Record<RpcKind, string>> = {

@@ -12,8 +12,7 @@ function isBusy({ exitCode, cpuMs, virtualMs = 0, idleMs }: GoRun): boolean {
 export function factsOf(run: GoRun, slowLines = ""): readonly CommandFact[] {
   const { gaps = [], fault, switches } = run;
   const facts: CommandFact[] = gaps.map((gap) => ({
-    kind: "warning",
-    qualifies: gap.inputs.length > 0 ? "checksOff" : "limits",
+    ...(gap.isInherent ? { kind: "notCovered" } : { kind: "warning", qualifies: "checksOff" }),
     text: gapLine(gap),
     key: gap.reason,
     // Prefer the warning with the fewest missing inputs, because a run that ends early lacks more
