@@ -57,10 +57,11 @@ export async function openGo(request: OpenRequest, given: string): Promise<Suite
 async function openPackages(request: OpenRequest, given: string): Promise<Suite> {
   await prepareProcesses(request);
   const { packages, patterns, untested } = await findPackages(given, request.request);
-  // Warn, because `go test` would fail if one of these packages did not compile.
+  // Say so, because `go test` would fail if one of these packages did not compile.
   if (untested > 0)
-    request.warn(
-      `compiled only if a test needs it: ${pluralise(untested, "package")} without tests`,
+    request.output.notify(
+      "raft-stress: compiled only if a test needs it: " +
+        `${pluralise(untested, "package")} without tests`,
     );
   const [first] = packages as readonly [NamedPackage];
   const settings = await goSettings(first.directory).catch((error) => {
@@ -148,7 +149,7 @@ async function openSeveral(
       );
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
-      const kind = error instanceof NoTests ? "warning" : "omission";
+      const kind = error instanceof NoTests ? "skippedTests" : "omission";
       opened.warn(`${prefix.slice(0, -1)} was skipped: ${error.message}`, kind);
     }
   }
