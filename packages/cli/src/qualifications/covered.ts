@@ -101,16 +101,30 @@ export function coveredLines(tally: Pick<Tally, "facts">): readonly string[] {
         `${formatNumber(duringFaults)} of them during faults; ` +
         `${formatNumber(incomplete)} more did not complete`,
     ),
+    ...neverHappenedLines(tally),
+    ...listLine("Not covered", notCovered(tally, undefined), "; "),
   ];
 }
 
-export function neverHappenedLines(tally: Pick<Tally, "facts">): readonly string[] {
+function notCovered({ facts }: Pick<Tally, "facts">, kind: "checksOff" | undefined) {
+  const ofKind = facts.of("notCovered").filter(({ qualifies }) => qualifies === kind);
+  return distinct(ofKind).map(({ text }) => text);
+}
+
+export function serverChecksOff(tally: Pick<Tally, "facts">): readonly string[] {
+  return listLine("Not checked", notCovered(tally, "checksOff"), "; ");
+}
+
+export function idleWorkloads(tally: Pick<Tally, "facts">): readonly string[] {
+  const idle = Object.entries(workloadsOf(tally)).filter(([, each]) => each.duringFaults === 0);
+  return idle.map(([name]) => `The workload ${name} completed no operation during a fault`);
+}
+
+function neverHappenedLines(tally: Pick<Tally, "facts">): readonly string[] {
   const { counts = {}, advice } = coveredSummary(tally) ?? {};
   const never = (Object.entries(counts) as [CoveredEvent, number][])
     .filter(([, count]) => count === 0)
     .map(([event]) => eventNames[event][1] + (advice?.[event] ? ` (${advice[event]})` : ""));
-  for (const [name, { duringFaults }] of Object.entries(workloadsOf(tally)))
-    if (duringFaults === 0) never.push(`a completed operation of ${name} during a fault`);
   const named = [...ineffectiveTests(tally).values()].flat();
   const unfired = Object.entries(faultCounts(tally))
     .filter(([verb, count]) => count === 0 && !named.includes(verb))

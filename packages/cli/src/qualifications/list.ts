@@ -17,7 +17,7 @@ import type { Tally } from "../results/tally.ts";
 import { listLine, pluralise } from "../terminal/text.ts";
 import { uncertainAcceptance } from "./accepted.ts";
 import { unsatisfiedAssertions } from "./assertions.ts";
-import { neverHappenedLines, testsWithoutFault } from "./covered.ts";
+import { idleWorkloads, serverChecksOff, testsWithoutFault } from "./covered.ts";
 import { gapLines, invariantsOffLines } from "./invariants.ts";
 import { lostCheckLines } from "./lost-checks.ts";
 import {
@@ -40,7 +40,12 @@ const onlyStated: Finder = () => [];
 
 /** What each kind derives from the totals, in addition to the warnings and notes that state it. */
 const finders: Readonly<Record<QualificationKind, Finder>> = {
-  checksOff: (tally, skipped) => [...invariantsOffLines(tally, skipped), ...lostCheckLines(tally)],
+  checksOff: (tally, skipped) => [
+    ...invariantsOffLines(tally, skipped),
+    ...gapLines(tally, skipped),
+    ...serverChecksOff(tally),
+    ...lostCheckLines(tally),
+  ],
   skippedInvariants: (_, skipped) => listLine("Turned off by --skip-invariants", skipped),
   noEffect: testsWithoutFault,
   goalsNotReached: (tally) => [
@@ -50,15 +55,8 @@ const finders: Readonly<Record<QualificationKind, Finder>> = {
     })),
     ...unsatisfiedAssertions(tally),
   ],
-  notExercised: (tally) => [...neverHappenedLines(tally), ...untriggeredEvents(tally)],
-  limits: (tally) => [
-    ...gapLines(tally),
-    ...listLine(
-      "Not covered",
-      distinct(tally.facts.of("notCovered")).map(({ text }) => text),
-      "; ",
-    ),
-  ],
+  notExercised: (tally) => [...idleWorkloads(tally), ...untriggeredEvents(tally)],
+  limits: onlyStated,
   skippedTests: (tally) => [
     ...skippedTests(tally),
     ...testList("Skipped by test.skip", declaredSkips(tally)),

@@ -1,5 +1,6 @@
 import { assertionLines } from "../qualifications/assertions.ts";
 import { coveredLines } from "../qualifications/covered.ts";
+import { inherentGapLines } from "../qualifications/invariants.ts";
 import { distinct } from "../results/facts.ts";
 import type { Tally } from "../results/tally.ts";
 import type { UnmetRequirement } from "../runner/conclusion.ts";
@@ -7,10 +8,14 @@ import { pluralise } from "../terminal/text.ts";
 import { caseLines } from "./case-lines.ts";
 import { longRunLines } from "./long-runs.ts";
 
-/** Describes what the runs did and what made them slow. None of it qualifies the result. */
+/**
+ * Describes what the runs did, what no run on such a subject checks, and what made them slow. None
+ * of it qualifies the result.
+ */
 export function remarks(tally: Tally): readonly string[] {
   return [
     ...coveredLines(tally),
+    ...inherentGapLines(tally),
     ...assertionLines(tally),
     ...caseLines(tally),
     ...busyLines(tally),

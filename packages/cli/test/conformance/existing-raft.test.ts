@@ -1,5 +1,5 @@
 // Tests examples/existing and variants of it: one-way messages, files and the adapter together.
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { coverageKeys } from "@raft-stress/harness";
 import { expect, it } from "vitest";
@@ -152,4 +152,34 @@ it("a pass says what was off", async () => {
   expect(stdout).toMatch(/Invariants that were off: .*Election Quorum.*Write-Ahead Rule/);
   expect(stdout).toMatch(/\d+ messages could not be read/);
   expect(stdout).toContain("a missing fsync is not detected");
+});
+
+it("--strict counts unreadable messages, and the summary names their field", async () => {
+  const prevTerm = "prevTerm: store.termAt(progress.sent)";
+  const file = variant([["node.ts", `${prevTerm}!`, `${prevTerm} || null`]]);
+  const args = ["--raft", file, "TestBasicAgree2B", "-n", "1", "--strict"];
+  const { exitCode, stdout } = await start(args);
+  expect(stdout).toMatch(/"prevTerm":null.*whose\s+prevLogTerm must be an integer/s);
+  expect(stdout).not.toContain("give replies a matchIndex");
+  expect(exitCode).toBe(5);
+  expect((await start([...args, "--skip-invariants", "all"])).exitCode).toBe(0);
+});
+
+it("the example passes without a qualification", async () => {
+  const args = ["--raft", variant([]), "TestPersist12C", "TestSnapshotBasic2D", "-n", "1"];
+  const { stdout, stderr } = await start([...args, "--json", "-"]);
+  expect(JSON.parse(stdout.split("\n").at(-1)!)).toMatchObject({ passed: 2, qualifications: [] });
+  expect(stderr).toContain("the Raft stores its own snapshots");
+});
+
+it("an adapter can load the copy of a package that require() gives", async () => {
+  const file = variant([hook('copy: require("dual").mustBeRequired()')]);
+  const dual = join(file, "../node_modules/dual");
+  mkdirSync(dual, { recursive: true });
+  const exports = { require: "./a.cjs", import: "./b.mjs" };
+  writeFileSync(join(dual, "package.json"), JSON.stringify({ exports }));
+  writeFileSync(join(dual, "a.cjs"), "exports.mustBeRequired = () => {};");
+  writeFileSync(join(dual, "b.mjs"), "export {};");
+  const [result] = await runAll(await bundle(file), jobsOf("TestInitialElection2A", [1]));
+  expect(result!.failure?.reason).toBeUndefined();
 });

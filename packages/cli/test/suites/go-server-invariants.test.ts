@@ -124,8 +124,11 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     const again = await run(folder, "kill:F", "starts-twice");
     expect(again.text).toMatch(/\d\d invariants checked at every event, none violated/);
     expect(again.summary.covered.limits).toEqual([]);
-    const { text } = await run(folder, "kill:F", "two-groups");
-    expect(text).toMatch(/Not covered: .*a process starts more than one Raft node/);
+    const { text } = await run(folder, "kill:F", "two-groups", "--strict");
+    expect(text).toMatch(/Not checked: .*a process starts more than one Raft node/);
+    expect(text).toContain("--strict does not allow: checks that were off");
+    const skipped = await run(folder, "kill:F", "two-groups", "--skip-invariants", "all");
+    expect(skipped.summary.qualifications).toMatchObject([{ kind: "skippedInvariants" }]);
   });
 
   it("names a store that changes entries, and keeps the old cause if skipped", async () => {
@@ -210,7 +213,7 @@ describe.runIf(has("linux", "go"))("etcd-io/raft", () => {
     );
     const { text, summary } = await run(folder, "kill:L");
     expect(text).toMatch(
-      /Not covered: .*Raft's invariants .* do not fit this copy of etcd-io\/raft v3\.6\.0/,
+      /Not checked: .*Raft's invariants .* do not fit this copy of etcd-io\/raft v3\.6\.0/,
     );
     expect(summary.passed).toBe(1);
     expect(summary.covered.counts).not.toHaveProperty("truncations");

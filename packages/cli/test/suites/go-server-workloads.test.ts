@@ -60,7 +60,7 @@ describe.runIf(has("linux", "go"))("a test file", () => {
       const { text, summary } = await run("", plan("pause:all invoke:names:all:2 wait:3000"));
       expect(summary().covered.workloads.names).toMatchObject({ completed: 1, duringFaults: 0 });
       expect(summary().covered.workloads.names.incomplete).toBeGreaterThanOrEqual(6);
-      expect(text).toMatch(/Never happened .* a completed operation of names during a fault/);
+      expect(text).toMatch(/The workload names completed no operation during a fault/);
     });
 
     it("fails at the line of a check, and has its plan shrunk", async () => {

@@ -6,8 +6,10 @@ import {
   type System,
 } from "@raft-stress/go/cluster";
 import { LogComparison } from "@raft-stress/go/cluster-verdict";
+import { invariantKeys } from "@raft-stress/harness/results";
 import type { TestInfo } from "../../../jobs/select.ts";
 import type { Options } from "../../../options/table.ts";
+import type { QualificationKind } from "../../../results/qualification.ts";
 import type { RunResult } from "../../../results/run-result.ts";
 import type { Scratch } from "../../process/run-directory.ts";
 import { coveredFacts, faultFacts } from "./covered-facts.ts";
@@ -24,6 +26,7 @@ import type { SaveTrial } from "./trial-log.ts";
 export class ClusterRuns {
   readonly #file: ClusterFile;
   readonly #runner: GoRunner;
+  readonly #checksInvariants: boolean;
   readonly #runTrial: (test: string) => Promise<ClusterTrial>;
   #trial: ClusterTrial | undefined;
   readonly #logComparison = new LogComparison();
@@ -37,6 +40,7 @@ export class ClusterRuns {
   ) {
     this.#file = file;
     this.#runner = runner;
+    this.#checksInvariants = (options.skipInvariants?.length ?? 0) < invariantKeys.length;
     this.#runTrial = async (test) => {
       const chosen = chosenWorkloads(options);
       const trial = await runClusterTrial(file, runner, scratch, { test, workloads: chosen }, save);
@@ -48,7 +52,7 @@ export class ClusterRuns {
       const warning = await restartWarning(runner, scratch, { ...system, test }, save);
       if (warning === undefined) return trial;
       runner.learn({ ...trial, system: { ...system, failsRestart: true } });
-      return { ...trial, warnings: [...trial.warnings, warning] };
+      return { ...trial, warnings: [...trial.warnings, { text: warning, kind: "checksOff" }] };
     };
   }
 
@@ -66,11 +70,15 @@ export class ClusterRuns {
   async runnableTests(
     selected: readonly TestInfo[],
     plan: string | undefined,
-    notify: (line: string, kind?: "unsupportedTests") => void,
+    notify: (line: string, kind: QualificationKind) => void,
+    advise: (line: string) => void,
   ) {
     if (isTrialPlan(plan)) return selected;
     const system = await this.prepare(selected.find(({ name }) => this.has(name))!.name);
-    for (const line of this.#trial!.warnings) notify(line);
+    for (const { text, kind } of this.#trial!.warnings) {
+      if (kind === undefined) advise(text);
+      else notify(text, kind);
+    }
     if (plan !== undefined) checkClusterPlan(plan, system);
     return runnableClusterTests(this.#file, system, selected, (line) =>
       notify(line, "unsupportedTests"),
@@ -120,7 +128,7 @@ export class ClusterRuns {
         ...result,
         facts: [
           ...facts,
-          ...coveredFacts(run, this.#runner.binaries),
+          ...coveredFacts(run, this.#runner.binaries, this.#checksInvariants),
           ...faultFacts(
             run,
             sharedPlan === undefined ? primaryVerbsOf(result.job.test) : undefined,

@@ -4,32 +4,39 @@ import type { CommandFact } from "../../../results/facts.ts";
 
 const noLibrary = "the servers use neither hashicorp/raft nor etcd-io/raft";
 
-/** Returns what a passing run has covered, and the limits of its checks. */
+/**
+ * Returns what a passing run has covered, the checks that were off, and the limits that hold for
+ * every such system. `checksInvariants` is false if the user has skipped them all.
+ */
 export function coveredFacts(
   { covered = [], hooks, cluster }: Pick<GoRun, "covered" | "hooks" | "cluster">,
   binaries: readonly BinaryFacts[],
+  checksInvariants: boolean,
 ): readonly CommandFact[] {
   const limits: string[] = [];
+  const checksOff: string[] = [];
+  const lostInvariants = checksInvariants ? checksOff : limits;
   if (hooks === undefined) {
-    const why = binaries.find(({ whyUnhooked }) => whyUnhooked)?.whyUnhooked ?? noLibrary;
-    limits.push(`Raft's invariants and the counts of truncations and snapshots, because ${why}`);
+    const why = binaries.find(({ whyUnhooked }) => whyUnhooked)?.whyUnhooked;
+    const what = "Raft's invariants and the counts of truncations and snapshots";
+    (why ? lostInvariants : limits).push(`${what}, because ${why ?? noLibrary}`);
   } else if (hooks.whyIncomplete !== undefined) {
-    limits.push(`Raft's invariants in the runs in which ${hooks.whyIncomplete}`);
+    lostInvariants.push(`Raft's invariants in the runs in which ${hooks.whyIncomplete}`);
   } else if (hooks.unchecked.length > 0) {
     limits.push(`${hooks.unchecked.join(", ")}, which cannot be checked in ${hooks.library}`);
   }
   const lacks = (method: string) => cluster?.system?.methods.includes(method) === false;
   if (cluster?.system?.hasStaleReads) limits.push("linearizable reads, because of StaleReads");
-  if (lacks("State")) limits.push("comparing replicas (define State)");
+  if (lacks("State")) checksOff.push("comparing replicas (define State)");
   else if (cluster?.hasHashes === false)
-    limits.push("comparing the contents of replicas (return a hash from State)");
+    checksOff.push("comparing the contents of replicas (return a hash from State)");
   if (cluster?.unrecovered) limits.push("the data of those damaged servers that never recovered");
   const unused = cluster?.system?.workloads?.filter((name) => !cluster.workloads.includes(name));
   for (const name of unused ?? []) limits.push(`the workload ${name}, which no plan has used`);
   for (const name of cluster?.checkedOnce ?? [])
     limits.push(`the workload ${name} under other leaders, when its Check did not pass twice`);
   if (lacks("Leads") && (hooks === undefined || hooks.whyIncomplete !== undefined))
-    limits.push(
+    checksOff.push(
       "faults aimed at the leader, if followers forward writes (define Leads)",
       ...(lacks("State") ? [] : ["catching up without a write (define Leads)"]),
     );
@@ -59,6 +66,7 @@ export function coveredFacts(
         ),
     ),
     ...limits.map((text): CommandFact => ({ kind: "notCovered", text })),
+    ...checksOff.map((text): CommandFact => ({ kind: "notCovered", qualifies: "checksOff", text })),
   ];
 }
 

@@ -14,6 +14,7 @@ import {
 import type { RunFailure } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
 import { variationOf } from "../../../options/table.ts";
+import type { QualificationKind } from "../../../results/qualification.ts";
 import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
 import { awaitInterrupt } from "../../../terminal/interrupt.ts";
 import type { Scratch } from "../../process/run-directory.ts";
@@ -24,7 +25,13 @@ export interface ClusterTrial {
   readonly system: System;
   /** The source locations at which goroutines of healthy servers wait. */
   readonly usualWaits: ReadonlySet<string>;
-  readonly warnings: readonly string[];
+  readonly warnings: readonly TrialWarning[];
+}
+
+interface TrialWarning {
+  readonly text: string;
+  /** Undefined for advice, which does not qualify the result. */
+  readonly kind?: QualificationKind;
 }
 
 /** A failure with only some of these seeds is a bug in the system, which the tests will report. */
@@ -40,7 +47,7 @@ export async function runClusterTrial(
 ): Promise<ClusterTrial> {
   const plan = workloads ? trialPlanWith(workloads) : trialPlan;
   let errorMessage = "";
-  const warnings: string[] = [];
+  const warnings: TrialWarning[] = [];
   for (const seed of seeds) {
     const { run, output, result } = await runOnce(runner, scratch, test, seed, plan);
     refuseRealTime(file, run);
@@ -59,9 +66,11 @@ export async function runClusterTrial(
       for (const { place, heldLock } of waits) if (heldLock) usualWaits.delete(place);
       const loop = run.idleMs! < run.virtualMs! / 2 && busyLoopIn(output);
       if (loop)
-        warnings.push(
-          `runs will be slow, because a server never sleeps in ${loop}; add a time.Sleep there`,
-        );
+        warnings.push({
+          text:
+            `runs will be slow, because a server never sleeps in ${loop}; add a time.Sleep ` +
+            "there",
+        });
       return {
         system: { ...record.system!, hasHooks: record.hasHooks === true },
         usualWaits,
@@ -73,9 +82,10 @@ export async function runClusterTrial(
     errorMessage ||= describeTrialFailure(file, failure ?? skipped, run) + where;
     if (isTestFileError(failure)) break;
     if (failure)
-      warnings.push(
-        `a trial run without faults failed: ${failure.headline ?? failure.cause}${where}`,
-      );
+      warnings.push({
+        text: `a trial run without faults failed: ${failure.headline ?? failure.cause}${where}`,
+        kind: "flakyTests",
+      });
   }
   throw new UserError(errorMessage, exitCodes.notLoaded);
 }

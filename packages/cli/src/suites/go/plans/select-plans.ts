@@ -9,6 +9,7 @@ import {
   scenarioOf,
 } from "@raft-stress/go/plans";
 import type { TestInfo } from "../../../jobs/select.ts";
+import type { QualificationKind } from "../../../results/qualification.ts";
 import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
 import type { OpenRequest } from "../../request.ts";
 import type { ClusterRuns } from "../cluster/cluster-runs.ts";
@@ -17,7 +18,8 @@ import { testsIn } from "../go-select.ts";
 interface Package {
   readonly directory: string;
   select(names: readonly string[]): readonly TestInfo[];
-  notify(line: string, kind?: "unsupportedTests"): void;
+  notify(line: string, kind: QualificationKind): void;
+  announce(line: string): void;
 }
 
 /** Reports whether the command names a test of part X of a package. */
@@ -38,7 +40,7 @@ export function selectsPartX({ directory, select }: Package): boolean {
  */
 export async function selectWithPlans(
   opened: OpenRequest,
-  { directory, select, notify }: Package,
+  { directory, select, notify, announce }: Package,
   names: readonly string[],
   { plans }: CompiledTests,
   cluster: ClusterRuns | undefined,
@@ -46,7 +48,7 @@ export async function selectWithPlans(
   const selected = select([...names, ...planTestsIn(directory)]);
   const { plan } = opened.options;
   if (cluster !== undefined && selected.some(({ name }) => cluster.has(name)))
-    return cluster.runnableTests(selected, plan, notify);
+    return cluster.runnableTests(selected, plan, notify, announce);
   if (plan !== undefined) checkPlan(plan, selected, plans);
   const isPossible = ({ isBeyond, name }: TestInfo) =>
     !isBeyond ||
