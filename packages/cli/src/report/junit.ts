@@ -2,6 +2,7 @@ import { plainText } from "@raft-stress/harness/results";
 import { qualificationsOf } from "../qualifications/list.ts";
 import { lostCheckCounts } from "../qualifications/lost-checks.ts";
 import { declaredSkips, unsupportedTests } from "../results/goals.ts";
+import { type Qualification, qualificationKinds } from "../results/qualification.ts";
 import {
   acceptedCauses,
   causesOf,
@@ -27,8 +28,8 @@ export function junitReport(tally: Tally, options: ClosingOptions): string {
   const errors = errorsOf(tally, options);
   const errorOf = ({ test }: TestTally) => errors.find(({ tests }) => tests?.includes(test.name));
   const qualifications = qualificationsOf(tally, options.skippedInvariants);
-  // GitLab shows only the output of test cases, so each one repeats what applies to it. The many
-  // tests of an --exec command leave the general qualifications to the command's test case.
+  // Each test case repeats what applies to it. The many tests of an --exec command leave the
+  // general qualifications to the command's test case.
   const notesFor = ({ test, total }: TestTally) => [
     ...qualifications
       .filter(({ tests }) => tests?.includes(test.name) ?? test.command === undefined)
@@ -39,8 +40,13 @@ export function junitReport(tally: Tally, options: ClosingOptions): string {
   ];
   const cases = [
     ...rowsOf(tally).map((each) => testCase(each, errorOf(each), notesFor(each), options)),
-    ...declaredSkips(tally).map((name) => skippedCase(caseStart("user", name, 0))),
-    ...unsupportedTests(tally).map((name) => skippedCase(caseStart("unsupported", name, 0))),
+    ...declaredSkips(tally).map((name) =>
+      skippedCase(caseStart("user", name, 0), "Skipped by test.skip"),
+    ),
+    ...unsupportedTests(tally).map((name) =>
+      skippedCase(caseStart("unsupported", name, 0), "Skipped, because the Raft lacks a feature"),
+    ),
+    ...qualificationCases(tally, qualifications),
     ...errors
       .filter(({ tests }) => tests === undefined)
       .map((error) => errorCase(caseStart("raft-stress", summarySentence(error), 0), error)),
@@ -79,8 +85,24 @@ function caseStart(suite: string, name: string, seconds: number): string {
   return `    <testcase ${names} time="${seconds.toFixed(3)}"`;
 }
 
-function skippedCase(start: string): TestCase {
-  return { kind: "skipped", xml: `${start}><skipped/></testcase>` };
+/** Jenkins shows the attribute, and GitLab the text. */
+function skippedCase(start: string, reason: string): TestCase {
+  const element = `<skipped message="${escapeAttribute(reason)}">${escapeText(reason)}</skipped>`;
+  return { kind: "skipped", xml: `${start}>${element}</testcase>` };
+}
+
+/**
+ * Returns a skipped test case for each kind of qualification, because GitLab discards the output of
+ * passing ones. Tests that did not run have their own.
+ */
+function qualificationCases(tally: Tally, all: readonly Qualification[]): readonly TestCase[] {
+  const ran = new Set(rowsOf(tally).flatMap(({ test, total }) => (total > 0 ? test.name : [])));
+  const shown = all.filter(({ tests }) => tests?.some((name) => ran.has(name)) ?? true);
+  return Object.entries(qualificationKinds).flatMap(([kind, { title }]) => {
+    const texts = shown.filter((each) => each.kind === kind).map(({ text }) => text);
+    const start = caseStart("raft-stress.qualifications", title, 0);
+    return texts.length > 0 ? skippedCase(start, texts.join("\n")) : [];
+  });
 }
 
 function errorCase(start: string, error: UnmetRequirement): TestCase {
@@ -101,7 +123,11 @@ function testCase(
   const suite = part === "" ? test.suite : `${test.suite}.${part}`;
   const start = caseStart(suite, test.name, real.sum);
   if (error !== undefined) return errorCase(start, error);
-  if (total === 0) return skippedCase(start);
+  if (total === 0)
+    return skippedCase(
+      start,
+      tally.skipped > 0 ? "Skipped in every run" : "No finished run when the command ended",
+    );
   const notes =
     remarks.length > 0 ? [`      <system-out>${escapeText(remarks.join("\n"))}</system-out>`] : [];
   if (tally.failed === 0 && !tally.flaky && notes.length === 0)

@@ -1,13 +1,16 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { coverageKeys } from "@raft-stress/harness/results";
 import { describe, expect, it } from "vitest";
 import { ResultReader } from "../../src/api/results.ts";
+import { qualificationsOf } from "../../src/qualifications/list.ts";
 import { closingLines } from "../../src/report/closing.ts";
 import { reportToGithub } from "../../src/report/github.ts";
 import { type ReportParts, reportData } from "../../src/report/html.ts";
 import { summaryLine } from "../../src/report/json-lines.ts";
 import { junitReport } from "../../src/report/junit.ts";
 import { markdownSummary } from "../../src/report/markdown.ts";
+import { remarks } from "../../src/report/remarks.ts";
 import { warningLines } from "../../src/report/warnings.ts";
 import type { CommandFact } from "../../src/results/facts.ts";
 import type { QualificationKind } from "../../src/results/qualification.ts";
@@ -36,8 +39,12 @@ const examples: Record<QualificationKind, [Partial<RunResult>, string, number]> 
     "a split vote",
     5,
   ],
-  notExercised: [fact("covered", "", { key: "restarts", runs: 0 }), "passing runs: restarts", 0],
-  limits: [fact("notCovered", "stale reads"), "Not covered: stale reads", 0],
+  notExercised: [
+    fact("operations", "bank", { key: "bank completed" }),
+    "bank completed no operation",
+    0,
+  ],
+  limits: [fact("warning", "kept unsynced data", { qualifies: "limits" }), "unsynced data", 0],
   skippedTests: [{ hasSkippedSubtest: true }, "Passed with skipped subtests", 5],
   unsupportedTests: [fact("unsupported", "TestReads"), "lacks a feature: TestReads", 0],
   flakyTests: [
@@ -101,11 +108,41 @@ describe.each(Object.entries(examples))("the qualification %s", (kind, [fields, 
     }
   });
 
+  it("is in a part of the JUnit report that GitLab keeps", () => {
+    const skipped = outputsOf(tally, skipInvariants).junit.match(/>[^<]*<\/skipped>/g);
+    expect(skipped).toEqual([expect.stringContaining(text.replace(": TestReads", ""))]);
+  });
+
   it(`gives status ${status} with --strict, and 0 without`, () => {
     const statusWith = (strict: boolean) =>
       exitStatus(tally, unmetRequirements(tally, { strict, skipInvariants }));
     expect([statusWith(true), statusWith(false)]).toEqual([status, 0]);
   });
+});
+
+it.each([
+  ["uncomparedIndices", ["checksOff"]],
+  ["unreadableMessages", ["checksOff"]],
+  ["ambiguousReplies", ["checksOff"]],
+  ["repliesAsRequests", ["checksOff"]],
+  ["ignoredSnapshots", ["checksOff"]],
+  ["opaqueStorage", []],
+  ["simulatedFiles", []],
+])("the gap %s gives the qualifications %j", (counter, kinds) => {
+  const [tally, run] = [emptyTally(tests), finished({})];
+  const coverage = coverageKeys.map((key) => Number(key === counter));
+  count(tally, { ...run, result: { ...run.result, coverage } });
+  expect(qualificationsOf(tally).map(({ kind }) => kind)).toEqual(kinds);
+  expect(remarks(tally)).toHaveLength(1 - kinds.length);
+});
+
+it("JUnit says why a test has no result", () => {
+  const [tally, run] = [emptyTally(someTests.slice(0, 2)), finished({})];
+  count(tally, { ...run, result: { ...run.result, isSkipped: true } });
+  expect(junitReport(tally, ending).match(/[^>]+(?=<\/skipped>)/g)).toEqual([
+    "Skipped in every run",
+    "No finished run when the command ended",
+  ]);
 });
 
 it("--strict leaves a shard's goals to merge", { tags: "ci" }, async () => {

@@ -193,7 +193,8 @@ test("reads", { needs: ["reads"] }, async () => {});`;
     expect(stderr).toContain("\nSkipped, because the Raft lacks a feature: reads\n");
     expect(summaryOf(stdout).unsupported).toEqual(["reads"]);
     expect(summaryOf(stdout).unreached).toHaveLength(2);
-    expect(read("j.xml")).toMatch(/Not reached in any run of goals: .*name="reads" .*<skipped\/>/s);
+    expect(read("j.xml")).toContain("Not reached in any run of goals: ");
+    expect(read("j.xml")).toMatch(/name="reads" .*>Skipped, because the Raft lacks a feature</);
     expect(exitCode).toBe(0);
   });
 
@@ -205,7 +206,7 @@ test("reads", { needs: ["reads"] }, async () => {});`;
     const { stdout, stderr, exitCode } = await run(...args);
     expect(stderr).toContain("Skipped by test.skip: two commands");
     expect(summaryOf(stdout)).toMatchObject({ failed: 0, skippedTests: ["two commands"] });
-    expect(read("j.xml")).toMatch(/name="two commands" .*<skipped\/>/s);
+    expect(read("j.xml")).toMatch(/name="two commands" .*>Skipped by test\.skip<\/skipped>/);
     expect([exitCode, (await run("--tests", "t.ts", "two")).exitCode]).toEqual([5, 4]);
   });
 

@@ -16,6 +16,6 @@ no leader
   replay: raft-stress TestInitialElection2A --seed 0000000000000001 -n 1</failure>
     </testcase>
     <testcase classname="raft.2A" name="TestReElection2A" time="0.001"/>
-    <testcase classname="raft.2B" name="TestBackup2B" time="0.000"><skipped/></testcase>
+    <testcase classname="raft.2B" name="TestBackup2B" time="0.000"><skipped message="No finished run when the command ended">No finished run when the command ended</skipped></testcase>
   </testsuite>
 </testsuites>
