@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { chmodSync, mkdirSync } from "node:fs";
+import { isIP } from "node:net";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -42,7 +43,7 @@ export interface Broker {
   readonly refused: Promise<never>;
   /** Closes the duplicate connections that BullMQ has opened. */
   closeCopies(): void;
-  /** The URL without the password, or the path of the socket. */
+  /** The URL with the word PASSWORD in place of the password, or the path of the socket. */
   readonly url: string;
   /** Whether it is the Redis that `serve` starts, which only this user can use. */
   readonly isLocal: boolean;
@@ -121,7 +122,12 @@ async function tryToConnect(
 ): Promise<Omit<Broker, "isLocal"> | NotConnected> {
   const Client = await loadClient();
   let connected = false;
+  const parsed = url === localSocket ? undefined : new URL(url);
+  const isTls = parsed?.protocol === "rediss:";
+  // Proxies select a server by the name that the client sends, which must not be an address.
+  const hasName = isTls && !isIP(parsed.hostname.replace(/^\[|\]$/g, ""));
   const redis = new Client(url, {
+    ...(isTls && { tls: hasName ? { servername: parsed.hostname } : {} }),
     lazyConnect: true,
     socketTimeout: silenceMs,
     // Commands wait until a lost connection is restored.
@@ -137,6 +143,8 @@ async function tryToConnect(
       notify(`raft-stress: the connection to ${shown} is lost; waiting`);
     isLost = true;
   });
+  let wasAccepted = false;
+  redis.once("connect", () => (wasAccepted = true));
   redis.on("ready", () => {
     if (connected && isLost && url !== localSocket)
       notify(`raft-stress: connected to ${shown} again`);
@@ -155,25 +163,43 @@ async function tryToConnect(
     if (/NOAUTH|WRONGPASS/.test(`${lastError} ${error}`))
       throw new UserError(`--redis: ${shown} rejected the password`);
     const { code = "", message } = lastError ?? (error as NodeJS.ErrnoException);
-    if (/CERT|SIGNATURE/.test(code))
-      throw new UserError(
-        `--redis: the certificate of ${shown} is not trusted: ${message}; to trust it, name its ` +
-          "file in NODE_EXTRA_CA_CERTS",
-        exitCodes.notLoaded,
-      );
+    const why = parsed && whyRejected(shown, { code, message }, { isTls, wasAccepted });
+    if (why) throw new UserError(`--redis: ${why}`, exitCodes.notLoaded);
     return { why: message || code };
   }
   connected = true;
   return {
     redis,
     refused,
-    url: shown,
+    url: parsed ? withPlaceholder(parsed) : url,
     closeCopies: () => redis.closeCopies(),
     async close() {
       redis.closeCopies();
       redis.disconnect();
     },
   };
+}
+
+/** Explains the errors that come from a server that is listening. */
+function whyRejected(
+  url: string,
+  { code, message }: { code: string; message: string },
+  { isTls, wasAccepted }: { isTls: boolean; wasAccepted: boolean },
+): string | undefined {
+  // The server's alert may be lost when it closes the connection. Other errors have no code.
+  const isClosed = wasAccepted && (/EPIPE|ECONNRESET/.test(code) || /is closed/.test(message));
+  if (isTls && (isClosed || /ALERT_(CERTIFICATE_REQUIRED|HANDSHAKE_FAILURE)/.test(code)))
+    return (
+      `${url} closed the connection. It may require a client certificate, which raft-stress ` +
+      "cannot send: start Redis with --tls-auth-clients no, and a password"
+    );
+  if (isClosed) return `${url} closed the connection. If it expects TLS, use rediss://`;
+  if (code.includes("ALTNAME")) return `the certificate of ${url} is for another host: ${message}`;
+  if (!/CERT|SIGNATURE/.test(code)) return undefined;
+  return (
+    `the certificate of ${url} is not trusted: ${message}; to trust it, name its file in ` +
+    "NODE_EXTRA_CA_CERTS"
+  );
 }
 
 /**
@@ -189,6 +215,15 @@ function checkUrl(text: string): void {
       "--redis must be a URL such as redis://:PASSWORD@HOST:6379, got " +
         `'${withoutPassword(text)}'`,
     );
+  // ioredis takes any of its options from the URL, and BullMQ refuses these.
+  const unsupported = ["keyPrefix", "maxRetriesPerRequest"].find((name) =>
+    url.searchParams.has(name),
+  );
+  if (unsupported !== undefined)
+    throw new UserError(
+      `--redis: remove ${unsupported} from the URL, because the queue does not support it` +
+        (unsupported === "keyPrefix" ? "; to keep its keys apart, use redis://HOST/DATABASE" : ""),
+    );
   if (url.password !== "" || /^(localhost|127\.[\d.]+|\[::1\])$/.test(url.hostname)) return;
   throw new UserError(
     `--redis: ${withoutPassword(text)} needs a password, redis://:PASSWORD@${url.host}: anyone ` +
@@ -199,6 +234,14 @@ function checkUrl(text: string): void {
 /** Returns a URL without its user and password. The URL may be malformed. */
 function withoutPassword(url: string): string {
   return url.replace(/^((?:\w+:)?\/*).*@/s, "$1").replace(/[?&]password=[^&]*/, "");
+}
+
+/** Keeps the user's name, which a worker needs as well. */
+function withPlaceholder(given: URL): string {
+  const url = new URL(given);
+  if (url.password !== "") url.password = "PASSWORD";
+  if (url.searchParams.has("password")) url.searchParams.set("password", "PASSWORD");
+  return url.href;
 }
 
 /**

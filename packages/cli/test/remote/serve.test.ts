@@ -196,19 +196,63 @@ describe.runIf(has("redis"))("serve and worker", () => {
     expect(unescaped.stderr).toMatch(/^raft-stress: --redis: in a password, write .* % as %25$/);
   });
 
-  it.runIf(has("openssl"))("name a certificate that is not trusted", async () => {
+  it("print a worker's command with the user's name, and without the password", async () => {
+    const redis = await startRedis("--user", "alice", "on", ">secret", "~*", "&*", "+@all");
+    const url = redis.url.replace("//", "//alice:secret@");
+    const serve = start(["serve", "TestBasicAgree2B", "-n", "1", "--redis", `${url}/2`]);
+    startWorker(`${url}/2`);
+    const { stderr, exitCode } = await serve;
+    expect(stderr).toContain(`worker --redis ${url.replace("secret", "PASSWORD")}/2 -p N`);
+    expect([stderr.includes("secret"), exitCode]).toEqual([false, 0]);
+  });
+
+  it.each(["keyPrefix", "maxRetriesPerRequest"])("refuse ?%s= in the URL", async (name) => {
+    const url = `${(await startRedis()).url}?${name}=1`;
+    const { stderr, exitCode } = await start(["serve", "2A", "--redis", url]);
+    expect([exitCode, stderr]).toEqual([2, expect.stringContaining(`remove ${name} from the URL`)]);
+  });
+
+  describe.runIf(has("openssl"))("with TLS", () => {
     const cwd = newDirectory();
-    const request = ["req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=localhost"];
-    spawnSync("openssl", [...request, "-keyout", "key.pem", "-out", "cert.pem"], { cwd });
-    const [key, cert] = ["key.pem", "cert.pem"].map((name) => readFileSync(join(cwd, name)));
-    const server = createServer({ key: key!, cert: cert! }).listen(0, "127.0.0.1");
-    ended.push(() => server.close());
-    await once(server, "listening");
-    const { port } = server.address() as AddressInfo;
-    const { stderr } = await start(["worker", "--redis", `rediss://127.0.0.1:${port}`]);
-    expect(stderr).toContain(
-      " is not trusted: self-signed certificate; to trust it, name its file",
-    );
+    const [key, cert] = [join(cwd, "key.pem"), join(cwd, "cert.pem")];
+    const trusting = { env: { NODE_EXTRA_CA_CERTS: cert } };
+    const errorOf = async (url: string, options = {}) =>
+      (await start(["worker", "--redis", url], options)).stderr;
+
+    function makeCertificate() {
+      const request = ["req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=localhost"];
+      spawnSync("openssl", [...request, "-keyout", key, "-out", cert]);
+    }
+
+    it("send the host's name, and say what is wrong with a certificate", async () => {
+      makeCertificate();
+      const names: unknown[] = [];
+      const server = createServer(
+        { key: readFileSync(key), cert: readFileSync(cert) },
+        (client) => {
+          names.push(client.servername);
+          client.destroy();
+        },
+      ).listen(0, "127.0.0.1");
+      ended.push(() => server.close());
+      await once(server, "listening");
+      const { port } = server.address() as AddressInfo;
+      expect(await errorOf(`rediss://127.0.0.1:${port}`)).toContain(
+        " is not trusted: self-signed certificate; to trust it, name its file",
+      );
+      expect(await errorOf(`rediss://127.0.0.1:${port}`, trusting)).toContain("for another host");
+      await errorOf(`rediss://localhost:${port}`, trusting);
+      expect(names.at(-1)).toBe("localhost");
+    });
+
+    it.each(["TLSv1.2", "TLSv1.3"])("say why Redis closes the connection: %s", async (version) => {
+      makeCertificate();
+      const files = ["--tls-cert-file", cert, "--tls-key-file", key, "--tls-ca-cert-file", cert];
+      const { url } = await startRedis(...files, "--tls-protocols", version);
+      const tlsUrl = url.replace("redis://127.0.0.1", "rediss://localhost");
+      expect(await errorOf(tlsUrl, trusting)).toContain("--tls-auth-clients no");
+      expect(await errorOf(url)).toContain("If it expects TLS, use rediss://");
+    });
   });
 
   it.each([

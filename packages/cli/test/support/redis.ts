@@ -21,7 +21,10 @@ export class TestRedis {
 
   private constructor(port: number, args: readonly string[]) {
     this.url = `redis://127.0.0.1:${port}`;
-    this.#args = ["--port", String(port), "--bind", "127.0.0.1", "--save", "", ...args];
+    const portOption = args.includes("--tls-cert-file")
+      ? ["--port", "0", "--tls-port"]
+      : ["--port"];
+    this.#args = [...portOption, String(port), "--bind", "127.0.0.1", "--save", "", ...args];
     this.#server = this.#start();
   }
 
