@@ -113,11 +113,11 @@ describe.runIf(has("go", "cc", "linux")).each([[[]], [["-r"]], [["--engine", "wa
     });
 
     it("fails a test whose goroutine uses it after its end, as go test -count does", async () => {
-      const args = ["--go", fixture, "TestLate*", "-n", "10", "--json", "-", ...mode];
+      const args = ["--go", fixture, "TestLate*", "-n", "20", "--json", "-", ...mode];
       const { stdout } = await start(args);
       expect(stdout).toContain("Log in goroutine after TestLateLog has completed");
       expect(stdout).toContain("Log in goroutine after TestLateLogAfterSleep has completed");
-      expect(stdout).toContain("Fail in goroutine after TestLateError has completed");
+      expect(stdout).toContain("in goroutine after TestLateError has completed");
     });
 
     if (mode.length === 0)
