@@ -8,86 +8,65 @@ import {
 import { checkCountsOf, type Tally } from "../results/tally.ts";
 import { pluralise } from "../terminal/text.ts";
 
-interface Gap {
-  /** The invariants that it weakens. It is no qualification if the user has skipped them all. */
-  readonly weakens?: readonly Invariant[];
-  /** Whether no change to the Raft or its adapter could close it, which makes it a remark. */
-  readonly isInherent?: boolean;
-  text(count: number, tally: Tally): string;
-}
-
-const allInvariants: readonly Invariant[] = Object.values(invariants);
+type Counter = (typeof coverageKeys)[number];
 
 /**
  * The counters that indicate a gap in the checks, rather than a situation that tests should reach.
  */
-export const gapTexts: Partial<Record<(typeof coverageKeys)[number], Gap>> = {
-  uncomparedIndices: {
-    weakens: allInvariants,
-    text: (count) =>
-      `In ${pluralise(count, "run")}, indices of the log were not compared with those of the ` +
-      "service or of messages, which number them differently: add serviceIndex() to inspect()",
-  },
-  unreadableMessages: {
-    weakens: allInvariants.filter(({ needs }) =>
-      ["messages", "messages and inspect"].includes(needs),
-    ),
-    text(count, { facts }) {
-      const [example] = facts.of("unreadable");
-      return (
-        `${pluralise(count, "message")} could not be read, so the invariants on messages are off ` +
-        "or incomplete: add toRaftMessage() (raft-stress help existing-raft)" +
-        (example ? `\n- for example, ${example.text}` : "")
-      );
-    },
-  },
-  ambiguousReplies: {
-    weakens: [invariants.writeAhead, invariants.acknowledgedEntries, invariants.electionQuorum],
-    text: (count) =>
-      `For ${pluralise(count, "acknowledgement")} the request was uncertain, so Write-Ahead ` +
-      "Rule, Acknowledged Entries and Election Quorum checked less: give replies a matchIndex or " +
-      "requestId",
-  },
-  repliesAsRequests: {
-    text: () =>
-      "Replies were sent with request(), so the faults that aim at replies and snapshots missed " +
-      "them: use env.send() (raft-stress help existing-raft)",
-  },
-  ignoredSnapshots: {
-    text: () => "Snapshots were not tested, because the adapter has no compact()",
-  },
-  opaqueStorage: {
-    isInherent: true,
-    text: () =>
-      "Not checked, because the Raft stores its own snapshots: the limits on the size of its " +
-      "state, and the part of Snapshot Consistency that reads the persisted snapshot",
-  },
-  simulatedFiles: {
-    isInherent: true,
-    text: () =>
-      "File storage: a missing fsync is not detected, and contents are checked only after " +
-      "restarts and after some of the votes and acknowledgements",
-  },
+export const gapTexts: Partial<Record<Counter, (count: number, example: string) => string>> = {
+  uncomparedIndices: (count) =>
+    `In ${pluralise(count, "run")}, indices of the log were not compared with those of the ` +
+    "service or of messages, which number them differently: add serviceIndex() to inspect()",
+  unreadableMessages: (count, example) =>
+    `${pluralise(count, "message")} could not be read, so the invariants on messages are off or ` +
+    `incomplete: add toRaftMessage() (raft-stress help existing-raft)${example}`,
+  ambiguousReplies: (count) =>
+    `For ${pluralise(count, "acknowledgement")} the request was uncertain, so Write-Ahead Rule, ` +
+    "Acknowledged Entries and Election Quorum checked less: give replies a matchIndex or requestId",
+  repliesAsRequests: () =>
+    "Replies were sent with request(), so the faults that aim at replies and snapshots missed " +
+    "them: use env.send() (raft-stress help existing-raft)",
+  ignoredSnapshots: () => "Snapshots were not tested, because the adapter has no compact()",
+  opaqueStorage: () =>
+    "Not checked, because the Raft stores its own snapshots: the limits on the size of its " +
+    "state, and the part of Snapshot Consistency that reads the persisted snapshot",
+  simulatedFiles: () =>
+    "File storage: a missing fsync is not detected, and contents are checked only after " +
+    "restarts and after some of the votes and acknowledgements",
 };
 
-function linesOfGaps(tally: Tally, applies: (gap: Gap) => boolean): readonly string[] {
+/** No change to the Raft or its adapter could close these gaps, so they are only remarks. */
+const inherentGaps: readonly Counter[] = ["opaqueStorage", "simulatedFiles"];
+
+const allInvariants: readonly Invariant[] = Object.values(invariants);
+
+/** A gap is no qualification if the user has skipped all the invariants that it weakens. */
+const weakened: Partial<Record<Counter, readonly Invariant[]>> = {
+  uncomparedIndices: allInvariants,
+  unreadableMessages: allInvariants.filter(({ needs }) => /^messages(?! or)/.test(needs)),
+  ambiguousReplies: [
+    invariants.writeAhead,
+    invariants.acknowledgedEntries,
+    invariants.electionQuorum,
+  ],
+};
+
+function linesOfGaps({ tests, facts }: Tally, applies: (key: Counter) => boolean) {
+  const [unreadable] = facts.of("unreadable");
+  const example = unreadable ? `\n- for example, ${unreadable.text}` : "";
   return coverageKeys.flatMap((key, i) => {
-    const gap = gapTexts[key];
-    const count = tally.tests.reduce((sum, { coverage }) => sum + (coverage[i] ?? 0), 0);
-    return count > 0 && gap && applies(gap) ? gap.text(count, tally) : [];
+    const count = tests.reduce((sum, { coverage }) => sum + (coverage[i] ?? 0), 0);
+    return (count > 0 && applies(key) && gapTexts[key]?.(count, example)) || [];
   });
 }
 
 export function gapLines(tally: Tally, skipped: readonly string[]): readonly string[] {
-  return linesOfGaps(
-    tally,
-    ({ isInherent, weakens }) =>
-      !isInherent && !weakens?.every(({ name }) => skipped.includes(name)),
-  );
+  const isSkipped = (key: Counter) => weakened[key]?.every(({ name }) => skipped.includes(name));
+  return linesOfGaps(tally, (key) => !inherentGaps.includes(key) && !isSkipped(key));
 }
 
 export function inherentGapLines(tally: Tally): readonly string[] {
-  return linesOfGaps(tally, ({ isInherent = false }) => isInherent);
+  return linesOfGaps(tally, (key) => inherentGaps.includes(key));
 }
 
 /** Names the invariants that could not have failed. */

@@ -186,7 +186,7 @@ function whyRejected(
   { code, message }: { code: string; message: string },
   { isTls, wasAccepted }: { isTls: boolean; wasAccepted: boolean },
 ): string | undefined {
-  // The server's alert may be lost when it closes the connection. Other errors have no code.
+  // The server's alert may be lost when it closes the connection.
   const isClosed = wasAccepted && (/EPIPE|ECONNRESET/.test(code) || /is closed/.test(message));
   if (isTls && (isClosed || /ALERT_(CERTIFICATE_REQUIRED|HANDSHAKE_FAILURE)/.test(code)))
     return (

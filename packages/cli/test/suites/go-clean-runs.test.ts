@@ -62,7 +62,7 @@ describe.runIf(has("go", "cc", "linux"))("a correct Go package", () => {
     expect(exitCode).toBe(5);
   });
 
-  it.for([[], ["-r"], wasm])("shows the findings of go vet, and only those: %s", async (mode) => {
+  it.for([[], ["-r"], wasm])("shows the findings of go vet, and only those: %#", async (mode) => {
     const cwd = project({
       "go.mod": "module example.org/c\ngo 1.23\n",
       "c_test.go": 'package c\nimport "testing"\nfunc TestC(t *testing.T) { t.Logf("%d", "x") }\n',
