@@ -28,7 +28,7 @@ export const gapTexts: Partial<Record<Counter, (count: number, example: string) 
     "them: use env.send() (raft-stress help existing-raft)",
   ignoredSnapshots: () => "Snapshots were not tested, because the adapter has no compact()",
   opaqueStorage: () =>
-    "Not checked, because the Raft stores its own snapshots: the limits on the size of its " +
+    "Not covered, because the Raft stores its own snapshots: the limits on the size of its " +
     "state, and the part of Snapshot Consistency that reads the persisted snapshot",
   simulatedFiles: () =>
     "File storage: a missing fsync is not detected, and contents are checked only after " +
