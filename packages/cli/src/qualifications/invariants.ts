@@ -8,16 +8,18 @@ import {
 import { checkCountsOf, type Tally } from "../results/tally.ts";
 import { pluralise } from "../terminal/text.ts";
 
+type Counter = (typeof coverageKeys)[number];
+
 /**
  * The counters that indicate a gap in the checks, rather than a situation that tests should reach.
  */
-export const gapTexts: Partial<Record<(typeof coverageKeys)[number], (count: number) => string>> = {
+export const gapTexts: Partial<Record<Counter, (count: number, example: string) => string>> = {
   uncomparedIndices: (count) =>
     `In ${pluralise(count, "run")}, indices of the log were not compared with those of the ` +
     "service or of messages, which number them differently: add serviceIndex() to inspect()",
-  unreadableMessages: (count) =>
+  unreadableMessages: (count, example) =>
     `${pluralise(count, "message")} could not be read, so the invariants on messages are off or ` +
-    "incomplete: add toRaftMessage() (raft-stress help existing-raft)",
+    `incomplete: add toRaftMessage() (raft-stress help existing-raft)${example}`,
   ambiguousReplies: (count) =>
     `For ${pluralise(count, "acknowledgement")} the request was uncertain, so Write-Ahead Rule, ` +
     "Acknowledged Entries and Election Quorum checked less: give replies a matchIndex or requestId",
@@ -26,18 +28,45 @@ export const gapTexts: Partial<Record<(typeof coverageKeys)[number], (count: num
     "them: use env.send() (raft-stress help existing-raft)",
   ignoredSnapshots: () => "Snapshots were not tested, because the adapter has no compact()",
   opaqueStorage: () =>
-    "Not checked, because the Raft stores its own snapshots: the limits on the size of its " +
+    "Not covered, because the Raft stores its own snapshots: the limits on the size of its " +
     "state, and the part of Snapshot Consistency that reads the persisted snapshot",
   simulatedFiles: () =>
     "File storage: a missing fsync is not detected, and contents are checked only after " +
     "restarts and after some of the votes and acknowledgements",
 };
 
-export function gapLines({ tests }: Tally): readonly string[] {
+/** No change to the Raft or its adapter could close these gaps, so they are only remarks. */
+const inherentGaps: readonly Counter[] = ["opaqueStorage", "simulatedFiles"];
+
+const allInvariants: readonly Invariant[] = Object.values(invariants);
+
+/** A gap is no qualification if the user has skipped all the invariants that it weakens. */
+const weakened: Partial<Record<Counter, readonly Invariant[]>> = {
+  uncomparedIndices: allInvariants,
+  unreadableMessages: allInvariants.filter(({ needs }) => /^messages(?! or)/.test(needs)),
+  ambiguousReplies: [
+    invariants.writeAhead,
+    invariants.acknowledgedEntries,
+    invariants.electionQuorum,
+  ],
+};
+
+function linesOfGaps({ tests, facts }: Tally, applies: (key: Counter) => boolean) {
+  const [unreadable] = facts.of("unreadable");
+  const example = unreadable ? `\n- for example, ${unreadable.text}` : "";
   return coverageKeys.flatMap((key, i) => {
     const count = tests.reduce((sum, { coverage }) => sum + (coverage[i] ?? 0), 0);
-    return (count > 0 && gapTexts[key]?.(count)) || [];
+    return (count > 0 && applies(key) && gapTexts[key]?.(count, example)) || [];
   });
+}
+
+export function gapLines(tally: Tally, skipped: readonly string[]): readonly string[] {
+  const isSkipped = (key: Counter) => weakened[key]?.every(({ name }) => skipped.includes(name));
+  return linesOfGaps(tally, (key) => !inherentGaps.includes(key) && !isSkipped(key));
+}
+
+export function inherentGapLines(tally: Tally): readonly string[] {
+  return linesOfGaps(tally, (key) => inherentGaps.includes(key));
 }
 
 /** Names the invariants that could not have failed. */

@@ -9,6 +9,7 @@ import {
   scenarioOf,
 } from "@raft-stress/go/plans";
 import type { TestInfo } from "../../../jobs/select.ts";
+import type { QualificationKind } from "../../../results/qualification.ts";
 import { exitCodes, UserError } from "../../../terminal/exit-codes.ts";
 import type { OpenRequest } from "../../request.ts";
 import type { ClusterRuns } from "../cluster/cluster-runs.ts";
@@ -16,7 +17,8 @@ import type { ClusterRuns } from "../cluster/cluster-runs.ts";
 interface Package {
   readonly directory: string;
   select(names: readonly string[]): readonly TestInfo[];
-  notify(line: string, kind?: "unsupportedTests"): void;
+  notify(line: string, kind: QualificationKind): void;
+  announce(line: string): void;
 }
 
 /**
@@ -25,7 +27,7 @@ interface Package {
  */
 export async function selectWithPlans(
   opened: OpenRequest,
-  { directory, select, notify }: Package,
+  { directory, select, notify, announce }: Package,
   names: readonly string[],
   { plans }: CompiledTests,
   cluster: ClusterRuns | undefined,
@@ -33,7 +35,7 @@ export async function selectWithPlans(
   const selected = select([...names, ...planTestsIn(directory)]);
   const { plan } = opened.options;
   if (cluster !== undefined && selected.some(({ name }) => cluster.has(name)))
-    return cluster.runnableTests(selected, plan, notify);
+    return cluster.runnableTests(selected, plan, notify, announce);
   if (plan !== undefined) checkPlan(plan, selected, plans);
   const isPossible = ({ isBeyond, name }: TestInfo) =>
     !isBeyond ||
