@@ -25,11 +25,16 @@ func placeNotes(p *Package) {
 	}
 	raft, tables := raftTypes(p), tablesIn(p)
 	p.functions(func(f *File, function *ast.FuncDecl) {
-		if object := p.info.Defs[function.Name]; object != nil {
-			if signature, ok := object.Type().(*types.Signature); ok {
-				labelConstructor(f, function, signature)
-				noteMethod(f, function, signature, raft)
-			}
+		if signature := p.signatureOf(function); signature != nil {
+			labelConstructor(f, function, signature)
+		}
+	})
+	p.functions(func(f *File, function *ast.FuncDecl) {
+		if signature := p.signatureOf(function); signature != nil {
+			noteMethod(f, function, signature, raft)
+		}
+		if f.IsTester {
+			noteTesterWrites(f, function)
 		}
 		if f.IsTester || trifle.MatchString(function.Name.Name) {
 			return
@@ -129,7 +134,8 @@ func labelConstructor(f *File, function *ast.FuncDecl, signature *types.Signatur
 	watchServer(f, function)
 }
 
-// noteMethod notes the calls of Raft's interface, which the tester's goroutines make, too.
+// noteMethod notes the calls of Raft's interface, and labels the goroutines that enter a server
+// through it or through any other method that the tester calls.
 func noteMethod(f *File, function *ast.FuncDecl, signature *types.Signature, raft typeSet) {
 	if signature.Recv() == nil || !is[*types.Pointer](signature.Recv().Type()) {
 		return
@@ -154,17 +160,26 @@ func noteMethod(f *File, function *ast.FuncDecl, signature *types.Signature, raf
 		f.begin("noteOperation", function.Body,
 			`raftStressNoteWhole("begin", %s); defer raftStressNoteWhole(%s)`, strings.Join(values, ", "),
 			strings.Join(append([]string{`"end"`}, f.names(results)...), ", &"))
-	case !raft.has(receiver):
-	case isStart(name) && count == 1 && results.NumFields() == 3:
+	case raft.has(receiver) && isStart(name) && count == 1 && results.NumFields() == 3:
 		enter()
 		f.begin("noteStart", function.Body, `defer raftStressNoteWhole("start", %s, &%s)`,
 			f.names(parameters)[0], strings.Join(f.names(results), ", &"))
-	case name == "Snapshot" && count == 2:
+	case raft.has(receiver) && name == "Snapshot" && count == 2:
 		enter()
 		f.begin("noteSnapshot", function.Body, `raftStressNote("snapshot", %s)`, f.names(parameters)[0])
-	case name == "CondInstallSnapshot":
+	case raft.has(receiver) && name == "CondInstallSnapshot",
+		f.pkg.testerNames[name] && f.pkg.isServer(receiver):
 		enter()
 	}
+}
+
+func (p *Package) isServer(receiver types.Type) bool {
+	for _, server := range p.servers {
+		if types.AssignableTo(receiver, server) {
+			return true
+		}
+	}
+	return false
 }
 
 // noteHistory notes the operations that a tester checks for linearizability.

@@ -43,14 +43,20 @@ type Package struct {
 	info  *types.Info
 	// The functions of this package and of the others that have been checked.
 	declared map[types.Object]*declaredFunction
+	// The names that follow a dot in the tester's files, in any package.
+	testerNames map[string]bool
+	// The types of the objects that this package's constructors of servers make.
+	servers []types.Type
 }
 
 func parse(folders []Folder) (packages []*Package) {
 	positions, declared := token.NewFileSet(), map[types.Object]*declaredFunction{}
+	testerNames := map[string]bool{}
 	for _, folder := range folders {
 		own := &Package{Folder: folder, name: folder.Name, positions: positions}
 		external := &Package{Folder: folder, name: folder.Name + "_test", positions: positions}
 		own.declared, external.declared = declared, declared
+		own.testerNames, external.testerNames = testerNames, testerNames
 		packages = append(packages, own, external)
 		for _, source := range folder.Sources {
 			tree, err := parser.ParseFile(positions, source.Path, source.Text, 0)
@@ -58,6 +64,12 @@ func parse(folders []Folder) (packages []*Package) {
 				// The compiler reports this, unless a build constraint leaves the file out.
 				continue
 			}
+			ast.Inspect(tree, func(node ast.Node) bool {
+				if selector, ok := node.(*ast.SelectorExpr); ok {
+					testerNames[selector.Sel.Name] = true
+				}
+				return source.IsTester
+			})
 			for _, p := range []*Package{own, external} {
 				if tree.Name.Name == p.name {
 					p.files = append(p.files, &File{Source: source, pkg: p, tree: tree})
@@ -130,6 +142,14 @@ func (p *Package) functions(visit func(*File, *ast.FuncDecl)) {
 			}
 		}
 	}
+}
+
+// signatureOf returns nil if the type of a function is unknown.
+func (p *Package) signatureOf(function *ast.FuncDecl) (signature *types.Signature) {
+	if object := p.info.Defs[function.Name]; object != nil {
+		signature, _ = object.Type().(*types.Signature)
+	}
+	return signature
 }
 
 // nodes calls visit for each node of the package.

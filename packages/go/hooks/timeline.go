@@ -7,6 +7,7 @@ import (
 	"go/types"
 	"regexp"
 	"strconv"
+	"strings"
 )
 
 // The runtime compares the server's fields here, and so learns which line has changed them.
@@ -20,6 +21,7 @@ func watchServer(f *File, function *ast.FuncDecl) {
 	}
 	f.begin("watch", function.Body, "defer func() { raftStressWatch(%s); %s }()",
 		f.names(function.Type.Results)[0], wrote)
+	f.pkg.servers = append(f.pkg.servers, f.pkg.signatureOf(function).Results().At(0).Type())
 	inspectOwn(function.Body.List[len(function.Body.List)-1], func(node ast.Node) {
 		if name, ok := node.(*ast.Ident); ok {
 			returned[info.Uses[name]] = true
@@ -32,10 +34,11 @@ func watchServer(f *File, function *ast.FuncDecl) {
 		}
 		variable := info.ObjectOf(assignment.Lhs[0].(*ast.Ident))
 		if variable != nil && returned[variable] && structName(variable.Type()) != "" {
-			address := "&"
+			address, server := "&", types.Type(types.NewPointer(variable.Type()))
 			if is[*types.Pointer](variable.Type()) {
-				address = ""
+				address, server = "", variable.Type()
 			}
+			f.pkg.servers = append(f.pkg.servers, server)
 			f.insert(statement.End(), "; raftStressWatch(%s%s); %s", address, variable.Name(), wrote)
 		}
 	}
@@ -98,6 +101,38 @@ func noteForTimeline(f *File, node ast.Node, raft typeSet) {
 			}
 		})
 	}
+}
+
+// noteTesterWrites lets the runtime see the changes of a state machine that a test gives to a
+// server, as in lab 4A. The course's own packages have none.
+func noteTesterWrites(f *File, function *ast.FuncDecl) {
+	isBesideLab := strings.HasSuffix(f.Path, "_test.go")
+	for _, source := range f.pkg.Sources {
+		isBesideLab = isBesideLab || !source.IsTester
+	}
+	if !isBesideLab || strings.HasPrefix(fullName(function), "Persister.") {
+		return
+	}
+	if function.Recv != nil {
+		// For the writes that are no statements, such as a call of Decode in a condition.
+		f.begin("noteWrite", function.Body, "defer %s", wrote)
+	}
+	ast.Inspect(function, func(node ast.Node) bool {
+		for _, statement := range statementsIn(node) {
+			call := callIn(statement)
+			stored, _ := storedBy(call)
+			writes := stored != nil ||
+				call != nil && (writer.MatchString(lastName(call.Fun)) || isBuiltIn(f, call, "delete"))
+			for _, target := range targetsOf(statement) {
+				writes = writes || !is[*ast.Ident](target)
+			}
+			if writes {
+				f.placed("noteWrite", statement)
+				f.insert(statement.End(), "; %s", wrote)
+			}
+		}
+		return true
+	})
 }
 
 // isShallow accepts a and a.b, which can be read before the conditions that guard them.

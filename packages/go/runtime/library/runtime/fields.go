@@ -50,6 +50,7 @@ func RaftStressWatch(object any) {
 		value._type.Elem().Kind() != abi.Struct || raftStressIsRoot(value._type, value.data) {
 		return
 	}
+	RaftStressOwn(object)
 	for i := range fields.roots {
 		if root := &fields.roots[i]; root.label == 0 || raftStressServers[root.label].isKilled {
 			root.label, root.object, fields.count = label, value, max(fields.count, i+1)

@@ -11,8 +11,9 @@ type raftStressServer struct {
 	kind      string
 	group, me int
 	isKilled  bool
-	// Its persister, then its other objects: the channel of commands and the receivers of RPCs.
-	objects [6]uintptr
+	// Its persister, then its other objects: the channel of commands, the structs that its
+	// constructors have made, and the receivers of RPCs.
+	objects [8]uintptr
 }
 
 // A label is a position in this list. The first one stands for no server.

@@ -52,20 +52,45 @@ func raftStressIsFlat(t *abi.Type) bool {
 	return shape >= raftStressScalar && shape <= raftStressFlat
 }
 
-// The structs of these packages are no state of a server, or lead to the whole test.
+// raftStressIsOpaque reports whether a struct is no state of a server, or leads to the whole test.
+func raftStressIsOpaque(t *abi.Type) bool {
+	// The standard library is recognised by path, because a lab may have its own rpc or log.
+	switch toRType(t).pkgpath() {
+	case "sync", "time", "log", "log/slog", "os", "math/rand", "math/rand/v2", "context", "testing",
+		"bufio", "bytes", "net", "net/rpc", "reflect", "encoding/gob", "container/list":
+		return true
+	}
+	for _, prefix := range &raftStressOpaquePackages {
+		if raftStressHasPrefix(toRType(t).string(), prefix) {
+			return true
+		}
+	}
+	switch toRType(t).name() {
+	case "Persister", "ClientEnd":
+		return true
+	case "Test", "config":
+		// The state machine of lab 4A points to its test, and so to the other servers.
+		for _, field := range t.StructType().Fields {
+			if toRType(field.Typ).string() == "*testing.T" {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// The course's packages and common libraries, whose paths differ between labs.
 var raftStressOpaquePackages = [...]string{
-	"sync.", "time.", "log.", "slog.", "os.", "rand.", "context.", "testing.", "bufio.", "bytes.",
-	"net.", "reflect.", "gob.", "list.", "labrpc.", "labgob.", "rpc.", "tester.", "deadlock.", "zap.",
-	"logrus.", "zerolog.",
+	"labrpc.", "labgob.", "tester.", "deadlock.", "zap.", "logrus.", "zerolog.",
 }
 
 func raftStressFindShape(t *abi.Type) raftStressShape {
 	switch kind, name := t.Kind(), toRType(t).string(); {
 	case kind >= abi.Bool && kind <= abi.Uint64 || kind == abi.String:
 		return raftStressScalar
-	case name == "time.Time":
+	case name == "time.Time" && toRType(t).pkgpath() == "time":
 		return raftStressTime
-	case name == "atomic.Bool":
+	case name == "atomic.Bool" && toRType(t).pkgpath() == "sync/atomic":
 		return raftStressFlag
 	case kind == abi.Pointer || kind == abi.Interface ||
 		kind == abi.Struct && toRType(t).pkgpath() == "sync/atomic":
@@ -74,13 +99,8 @@ func raftStressFindShape(t *abi.Type) raftStressShape {
 		return raftStressBytes
 	case kind == abi.Slice || kind == abi.Array || kind == abi.Map && raftStressReadsMaps:
 		return raftStressNested
-	case kind != abi.Struct || toRType(t).name() == "Persister":
+	case kind != abi.Struct || raftStressIsOpaque(t):
 		return raftStressOpaque
-	}
-	for _, prefix := range &raftStressOpaquePackages {
-		if raftStressHasPrefix(toRType(t).string(), prefix) {
-			return raftStressOpaque
-		}
 	}
 	for _, field := range t.StructType().Fields {
 		if !raftStressIsFlat(field.Typ) {

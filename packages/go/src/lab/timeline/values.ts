@@ -22,6 +22,8 @@ function convert(value: GoValue, isWhole: boolean): Value {
   if (Array.isArray(value)) return value.map((element) => convert(element, isWhole));
   const { "#type": type, ...parts } = value as Struct;
   if (type === "Time" && "wall" in parts) return described("<a time>");
+  // The requests of lab 4A differ only in their types.
+  if (type && Object.keys(parts).length === 0) return described(`${type}{}`);
   if (type !== undefined)
     return Object.fromEntries(
       Object.entries(parts).map(([key, it]) => [key, convert(it, isWhole)]),
