@@ -140,6 +140,13 @@ func placeHandler(f *File, function *ast.FuncDecl, isForwarded bool) {
 		return
 	}
 	ast.Inspect(function, func(node ast.Node) bool {
+		// The tester passes a clerk's request on to a process, as in rs.dispatchf(method, req.args).
+		if call, ok := node.(*ast.CallExpr); ok && isForwarded && len(call.Args) == 2 &&
+			types.ExprString(call.Args[1]) == request+".args" {
+			f.placed("forward", call)
+			f.insert(call.Args[1].Pos(), "raftStressTagged(")
+			f.insert(call.Args[1].End(), ", %s.raftStressId)", request)
+		}
 		for _, statement := range statementsIn(node) {
 			method, values := reflectedCall(callIn(statement))
 			if len(values) != 3 {

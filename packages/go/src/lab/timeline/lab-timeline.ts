@@ -175,6 +175,8 @@ export class LabTimeline {
       if (other.server === testerEntry) return `g${other.goroutine}`;
       return other.group === origin.group ? `S${other.server}` : nameOf(this.#builder, other);
     };
+    // These only carry messages and saves from the processes of servers to the tester.
+    if (record.call === 0 && origin.server === testerEntry) return;
     if (record.kind === "call") {
       const name = `${record.method.split(".").at(-1)}(${Math.abs(record.call)})`;
       const isWhole = record.call < 0 && !record.method.startsWith("Raft.");
