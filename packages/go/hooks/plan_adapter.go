@@ -67,7 +67,7 @@ func raftStressChannel(stop <-chan struct{}) (interface{}, func() (raftStressPla
 		case <-stop:
 			return raftStressPlan.Message{}, false
 		case m, ok := <-channel:
-			raftStressReceived(channel, m)
+			raftStressReceived(channel, m, true)
 			$ifSnapshot
 			return raftStressPlan.Message{
 				IsCommand: m.CommandValid, Index: int(m.CommandIndex), Command: m.Command,

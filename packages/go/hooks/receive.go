@@ -10,8 +10,9 @@ import (
 	"strings"
 )
 
-// These are declared for each file that needs them, with its number for # and the type of the
-// messages for MESSAGE. They cannot be generic: most labs declare a version of Go before 1.18.
+// These are declared for each file that needs them, with its number for #, the type of the
+// messages for MESSAGE, and whether it is the tester's for TESTER. They cannot be generic: most
+// labs declare a version of Go before 1.18.
 const receivers = `
 func raftStressKeep#(kept *interface{}, from <-chan MESSAGE) <-chan MESSAGE {
 	*kept = from
@@ -20,7 +21,7 @@ func raftStressKeep#(kept *interface{}, from <-chan MESSAGE) <-chan MESSAGE {
 
 func raftStressReceiveOk#(from <-chan MESSAGE) (MESSAGE, bool) {
 	message, ok := <-from
-	raftStressReceived(from, message)
+	raftStressReceived(from, message, TESTER)
 	return message, ok
 }
 
@@ -99,7 +100,8 @@ func (r *receives) isApplyChannel(channel ast.Expr) bool {
 		r.insert(r.tree.Name.End(), "; import raftStressApi %q", r.pkg.pathTo(message.Pkg()))
 		name = "raftStressApi." + name
 	}
-	r.appendix += strings.NewReplacer("#", fmt.Sprint(r.number), "MESSAGE", name).Replace(receivers)
+	r.appendix += strings.NewReplacer(
+		"#", fmt.Sprint(r.number), "MESSAGE", name, "TESTER", fmt.Sprint(r.IsTester)).Replace(receivers)
 	r.placed("receivers", r.tree.Name)
 	return true
 }
@@ -148,5 +150,6 @@ func (r *receives) reportAfter(channel, variable ast.Expr, opening token.Pos) {
 	r.insert(body.Lbrace+1, " var %s interface{};", kept)
 	r.insert(channel.Pos(), " raftStressKeep%d(&%s, ", r.number, kept)
 	r.insert(channel.End(), ")")
-	r.insert(opening+1, " raftStressReceived(%s, %s);", kept, types.ExprString(variable))
+	r.insert(opening+1, " raftStressReceived(%s, %s, %t);", kept, types.ExprString(variable),
+		r.IsTester)
 }

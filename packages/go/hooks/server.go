@@ -14,12 +14,8 @@ import (
 func placeServer(p *Package) {
 	hasPersister := p.hasPersister()
 	p.functions(func(f *File, function *ast.FuncDecl) {
-		object := p.info.Defs[function.Name]
-		if object == nil {
-			return
-		}
-		signature, ok := object.Type().(*types.Signature)
-		if !ok {
+		signature := p.signatureOf(function)
+		if signature == nil {
 			return
 		}
 		name := function.Name.Name
@@ -35,6 +31,9 @@ func placeServer(p *Package) {
 				f.names(function.Recv)[0], results[len(results)-2], results[len(results)-1])
 		case name == "Kill" || name == "Stop" && member(signature.Recv().Type(), "PutCommand") != nil:
 			f.begin("kill", function.Body, "raftStressKill(%s)", f.names(function.Recv)[0])
+		case name == "CondInstallSnapshot":
+			// The host only needs to know that a service can refuse a snapshot.
+			f.placed("refuse", function)
 		}
 	})
 	for i, f := range p.files {

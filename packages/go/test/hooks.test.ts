@@ -218,7 +218,7 @@ describe.runIf(has("go"))("hooks", () => {
   });
 
   const keeps = "raftStressKeep(&raftStressFrom, api.Applied)";
-  const reports = "raftStressReceived(raftStressFrom, m);";
+  const reports = "raftStressReceived(raftStressFrom, m, false);";
   it.each([
     ["for m := range api.Applied {}", `range  ${keeps} { ${reports}}`],
     ["select { case m, ok := <-api.Applied: }", `<- ${keeps}: ${reports}`],
@@ -245,6 +245,7 @@ describe.runIf(has("go"))("hooks", () => {
       func (e *ClientEnd) Call(method string,
         args, reply any) bool { e.callf(method, Marshall(args)); send(reqMsg{}) }
       func (e *ClientEnd) Forward() { send(reqMsg{args: nil}, ClientEnd{"a"}) }
+      func (s *Server) dispatch(r reqMsg) { s.dispatchf(r.method, r.args) }
       func (s *Service) dispatch(r reqMsg) {
         results := m.Func.Call([]reflect.Value{s.v, args.Elem(), out}) }`;
     const own = { ...folder("labrpc", code, ["network"]), importPath: "other/labrpc" };
@@ -253,6 +254,7 @@ describe.runIf(has("go"))("hooks", () => {
       "(raftStress bool) { raftStressId, raftStressEnded := ",
       "raftStressCall(e.raftStressId, method, args, reply, &raftStress);",
       "e.callf(method, raftStressTagged(Marshall(args), raftStressId))",
+      "s.dispatchf(r.method, raftStressTagged(r.args, r.raftStressId))",
       "r.raftStressId |= raftStressTagOf(r.args); raftStressArrived(",
       "send(reqMsg{raftStressId: raftStressId, })",
       'send(reqMsg{args: nil}, ClientEnd{0, "a"})',

@@ -468,7 +468,7 @@ it("still checks commits after a pre-vote", () => {
 it.each([
   ["make", "no invariant is checked: no function has the parameters of Make: "],
   ["Service.dispatch", "no invariant is checked: labrpc differs from the course's in Service.disp"],
-  ["receive", "chan ApplyMsg; not checked: State Machine Safety, Commit Before Apply"],
+  ["receive", "chan ApplyMsg; not checked: State Machine Safety, Commit Before Apply, Apply Order"],
   ["getState", "(int, bool); not checked: Monotone Term; partly checked: Election Safety"],
 ])("names what is not checked without the hook %s", (hook, line) => {
   const all = [...missingNetworkHooks([]), "make", "receive", "getState", "save"];
@@ -521,6 +521,7 @@ it("compares the commands of a service by their digests", () => {
   ]);
   expect(findings([...before, applied(0, "b2")]).found).toEqual([
     "State Machine Safety: S0 applied a command at index 1, but later a different one",
+    expect.stringMatching(/^Apply Order/),
   ]);
 });
 
@@ -533,3 +534,92 @@ it("accepts a log that begins with a committed entry at index 1", () => {
   expect(findings([...elected, counting]).found).toEqual([]);
   expect(findings([...elected, heartbeat(1)]).found).toEqual([expect.stringMatching(/^Durable Q/)]);
 });
+
+/**
+ * Returns the violations of Apply Order. In `script`, `3` is a command that S0 delivers, `s3` a
+ * snapshot, `nil3` a nil command and `?` any other message. `S1` switches to another server.
+ */
+function orderViolations(script: string, mayRefuseSnapshots = false) {
+  const found: string[] = [];
+  const checks = new RaftReports(({ details, message }) => {
+    if (details.property === "Apply Order") found.push(message.replace("Apply Order: ", ""));
+  });
+  checks.groups.applyOrder.mayRefuseSnapshots = mayRefuseSnapshots;
+  let channel = 200;
+  const steps: Record<string, readonly Report[]> = {
+    restart: [["stop", "0"], ...starts(0, String, 50)],
+    "same-channel": [
+      ["stop", "0"],
+      ...starts(0, String, 50).with(3, ["make", 0, 150, 200, 51, 52, 53]),
+    ],
+    kill: [["kill", 300]],
+    install: [Int32Array.of(1, 9, endOf(1, 0), 3, 0, 1, 4, 1, missing, 0)],
+    "other-rpc": [["other", "Raft.Push", endOf(1, 0)]],
+  };
+  const reports = script.split(" ").flatMap((word): readonly Report[] => {
+    const [, kind, number] = /^(\D*)(\d*)$/.exec(word)!;
+    const index = Number(number);
+    if (kind === "S") channel = 200 + index;
+    if (kind === "?") return [["message", channel]];
+    if (kind === "s") return [["snapshot", channel, index]];
+    if (kind === "" || kind === "nil")
+      return [["received", channel, index, kind ? null : number, false, false]];
+    return steps[word] ?? [];
+  });
+  for (const report of [...cluster(), ...reports])
+    checks.take(report instanceof Int32Array ? report : JSON.stringify(report), 0);
+  expect(checks.fault).toBeUndefined();
+  return found;
+}
+
+// The channel of S0 after a restart is S50.
+it.each([
+  ["indices from 0", "0 1 2 S1 0 1 2"],
+  ["no-ops that no server delivers", "2 3 5 S1 2 3 5"],
+  ["no-ops that only the leader delivers", "nil1 2 nil3 4 S1 2 4"],
+  ["a snapshot that skips commands", "1 s4 5 S1 1 2 3 4 5"],
+  ["a snapshot that is delivered twice", "1 s4 s4 5 s4 6"],
+  ["an old snapshot that the service ignores", "1 2 3 s1 4"],
+  ["an old snapshot that the service goes back to", "1 2 3 s1 2 3"],
+  ["a restart from the beginning", "1 2 3 restart S50 1 2 3"],
+  ["a restart from a snapshot that the service reads", "1 2 3 restart S50 3 4"],
+  ["a restart from a snapshot that is delivered", "1 2 3 restart S50 s2 3 4"],
+  ["a snapshot that is older than the persisted one", "1 2 3 4 restart S50 s2 5"],
+  ["a killed instance that runs beside its successor", "1 2 restart S50 1 S0 3 1 S50 2"],
+  ["a channel that both instances use", "1 2 same-channel 1 3 2"],
+  ["commands that are dropped after Kill", "1 kill 3 restart S1 1 2 3"],
+  ["a snapshot in the lab's own form", "1 ? 2 5 ? 3 S1 1 2 3 4 5"],
+  ["a snapshot without SnapshotIndex", "1 s0 5 S1 1 2 3 4 5"],
+  ["a snapshot that does not use the channel", "1 install 5 S1 1 2 3 4 5"],
+  ["an unknown RPC, which may carry a snapshot", "1 other-rpc 5 S1 1 2 3 4 5"],
+])("Apply Order accepts %s", (_, script) => {
+  expect([orderViolations(script), orderViolations(script, true)]).toEqual([[], []]);
+});
+
+it.each([
+  ["1 2 3 4 2", "index 2 after index 4"],
+  ["0 0", "index 0 after index 0"],
+  ["1 3 2", "index 2 after index 3"],
+  ["1 ? 2 3 3", "index 3 after index 3"],
+  ["1 s4 5 5", "index 5 after index 5"],
+  ["1 2 restart S50 1 1", "index 1 after index 1"],
+  ["S1 1 2 3 S0 1 3", "index 3 after index 1, but S1 delivered a command at index 2"],
+  ["1 3 S2 1 2", "index 3 after index 1, but S2 delivered a command at index 2"],
+  [
+    "S1 3 S0 1 install s2 4",
+    "index 4 after the snapshot up to index 2, but S1 delivered a command at index 3",
+  ],
+])("Apply Order rejects %s", (script, sentence) => {
+  for (const mayRefuse of [false, true])
+    expect(orderViolations(script, mayRefuse)[0]).toBe(`S0 delivered ${sentence}`);
+});
+
+it.each(["1 s4 2 3 4 5", "1 s4 2 5", "s4 2"])(
+  "Apply Order accepts %s only if the service can refuse the snapshot",
+  (script) => {
+    expect(orderViolations(script, true)).toEqual([]);
+    expect(orderViolations(script)).toEqual([
+      "S0 delivered index 2 after the snapshot up to index 4",
+    ]);
+  },
+);

@@ -46,6 +46,10 @@ const sharedEnds: Gap = {
   inputs: goInputs,
   reason: "a server starts with another server's ClientEnds",
 };
+const sharedChannel: Gap = {
+  inputs: [],
+  reason: "a server starts with a chan ApplyMsg that was used before; not checked: Apply Order",
+};
 
 /** Tracks which servers a lab's test has started, and which group each belongs to. */
 export class RaftGroups {
@@ -63,10 +67,13 @@ export class RaftGroups {
   nowMs = 0;
   /** The number of labrpc services created so far. */
   services = 0;
+  /** The settings of each group's check of Apply Order. */
+  applyOrder = { isEnabled: true, mayRefuseSnapshots: false };
   readonly #report: ViolationReport;
   readonly #isRecorded: boolean;
   /** The running instances by the name of their server. */
   readonly #running = new Map<string, Instance>();
+  readonly #channels = new Set<number>();
   readonly #otherMethods = new Map<string, Gap | undefined>();
   #latest: RaftGroup | undefined;
   #failed: RaftGroup | undefined;
@@ -136,7 +143,7 @@ export class RaftGroups {
    */
   make(
     server: number,
-    addresses: readonly number[],
+    addresses: readonly [persister: number, channel: number],
     numbers: readonly number[],
     isEmpty: boolean,
   ): void {
@@ -159,6 +166,12 @@ export class RaftGroups {
     this.#latest = group;
     group.started.set(server, this.services);
     if (ends.some(({ from }) => from !== undefined)) this.addGap(group, sharedEnds);
+    else if (this.#channels.has(addresses[1])) {
+      // A message may come from either instance.
+      group.checks.applyOrder.isEnabled = false;
+      this.addGap(group, sharedChannel);
+    }
+    this.#channels.add(addresses[1]);
     this.emit(group, { type: "started", server });
     const instance = { group, server, constructors: 1, isKilled: false };
     this.#running.set(ownName, instance);
@@ -194,6 +207,7 @@ export class RaftGroups {
       started: new Map(),
       gaps: new Set(),
     };
+    Object.assign(group.checks.applyOrder, this.applyOrder);
     for (const [method, gap] of this.#otherMethods) this.markUnreadable(group, method, gap);
     this.all.push(group);
     return group;

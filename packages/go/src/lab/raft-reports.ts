@@ -33,7 +33,15 @@ type TextReport =
   | readonly ["save", persister: number, caller: string]
   | readonly ["getState", call: number, server: number]
   | readonly ["state", call: number, term: number, leads: boolean]
-  | readonly ["received", channel: number, index: number, command: string | null, isDigest: boolean]
+  | readonly [
+      "received",
+      channel: number,
+      index: number,
+      command: string | null,
+      isDigest: boolean,
+      isTester: boolean,
+    ]
+  | readonly ["message", channel: number]
   | readonly ["snapshot", channel: number, index: number];
 
 interface PendingCall {
@@ -78,6 +86,8 @@ export class RaftReports {
    * The inputs for which no request has been seen. A lab may use other names for those requests.
    */
   readonly #unsent = new Set<GoInput>(["votes", "appends"]);
+  /** Whether the tester, rather than a service, has received the latest command. */
+  isTesterReceiving = false;
   readonly plan = new PlanCollector();
   /** The internal error that stopped the checks, if any. */
   fault: string | undefined;
@@ -232,9 +242,16 @@ export class RaftReports {
       case "ambiguous":
         this.#groups.gaps.set(ambiguousMessages.reason, ambiguousMessages);
         return;
+      case "message": {
+        const instance = this.#groups.byAddress.get(report[1]);
+        if (instance !== undefined && !instance.isKilled)
+          instance.group.checks.applyOrder.deliveredUnknown(instance.server);
+        return;
+      }
       case "snapshot":
       case "received": {
-        const [kind, channel, index, command = null, isDigest = false] = report;
+        const [kind, channel, index, command = null, isDigest = false, isTester = false] = report;
+        this.isTesterReceiving = isTester;
         this.#repetitions.progressed();
         const instance = this.#groups.byAddress.get(channel);
         if (instance === undefined) return;
@@ -242,9 +259,11 @@ export class RaftReports {
         const { checks, recording } = this.#groups.syncClock(instance.group);
         const message = { index, isSnapshot: kind === "snapshot", isKilled };
         recording?.applied(server, message, isDigest ? null : command);
-        if (message.isSnapshot && !isKilled) checks.deliveredSnapshot(server);
-        if (command !== null && !isKilled)
+        // A nil command is a no-op, or a signal whose index may mean anything.
+        if (isKilled || (command === null && !message.isSnapshot)) return;
+        if (command !== null)
           checks.applied(server, index, isDigest ? new Digest(command) : command);
+        checks.delivered(server, index, message.isSnapshot);
       }
     }
   }

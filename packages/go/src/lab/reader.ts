@@ -10,6 +10,8 @@ import { withPlan } from "../plans/report.ts";
 import { checkViolation, type FoundViolation, foundViolation } from "../raft/violation.ts";
 import { type Checker, type FinishedRun, judge } from "../verdict/checker.ts";
 import { endCheckers, stopCheckers } from "../verdict/checkers.ts";
+import { categorize } from "./explain/rules/categories.ts";
+import type { LabFacts } from "./instrumentation.ts";
 import { labLanguage } from "./plans/steps.ts";
 import { RaftReports, stages } from "./raft-reports.ts";
 import { RecordCollector } from "./records/collector.ts";
@@ -51,17 +53,39 @@ function checkPlan(evidence: LabEvidence): Verdict | undefined {
   return { ...general, failure: { ...general.failure, ...found, id: { message: found.cause } } };
 }
 
-/** These reports name objects by their addresses, which depend on what logging has allocated. */
-const addressReports = /^\["(?:make|made|kill|save|getState|received|snapshot)"/;
+/**
+ * Adds a violation of Apply Order that has not ended the run, because the tester received the
+ * command. The tester checks the order too, sometimes much later, and its failure must keep the
+ * identity under which it may have been accepted.
+ */
+function withLateViolation(verdict: Verdict, evidence: LabEvidence): Verdict {
+  const { violation } = evidence;
+  const { failure } = verdict;
+  if (verdict.outcome === "pass") return checkViolation(evidence) ?? verdict;
+  if (!violation || !failure || categorize(failure).kind === "outOfOrder") return verdict;
+  const note = `${violation.property} is violated, too: ${violation.sentence}`;
+  return { ...verdict, failure: { ...failure, notes: [...(failure.notes ?? []), note] } };
+}
 
-export function labReader(request: ReadRequest): RunReader<LabFindings> {
+/** These reports name objects by their addresses, which depend on what logging has allocated. */
+const addressReports = /^\["(?:make|made|kill|save|getState|received|snapshot|message)"/;
+
+export function labReader(request: ReadRequest, { hooks }: LabFacts): RunReader<LabFindings> {
   const { context, plan, isRecorded, skippedInvariants } = request;
   const records = new RecordCollector();
   let violation: FoundViolation | undefined;
+  let late: FoundViolation | undefined;
   const reports: RaftReports = new RaftReports((found) => {
-    if (!skippedInvariants.includes(found.details.property))
-      violation ??= foundViolation(found, reports.events);
+    if (skippedInvariants.includes(found.details.property)) return;
+    if (found.details.symptom?.kind === "applyOrder" && reports.isTesterReceiving)
+      late ??= foundViolation(found, Infinity);
+    else violation ??= foundViolation(found, reports.events);
   }, isRecorded);
+  reports.groups.applyOrder = {
+    // Part X checks the order itself, and promises to accept what the lab's tester accepts.
+    isEnabled: plan === undefined,
+    mayRefuseSnapshots: hooks.includes("refuse"),
+  };
   const timeline = request.query && new LabTimeline(reports.groups, request.query);
   return {
     take(report, virtualMs, event) {
@@ -80,7 +104,11 @@ export function labReader(request: ReadRequest): RunReader<LabFindings> {
     },
     finish(run, output) {
       const planRun = reports.plan.result();
-      const verdict = judge(checkers, { run, output, context, violation, planRun });
+      const evidence = { run, output, context, violation, planRun };
+      const verdict = withLateViolation(judge(checkers, evidence), {
+        ...evidence,
+        violation: late,
+      });
       return {
         verdict: withPlan(labLanguage, verdict, plan, planRun),
         violation,

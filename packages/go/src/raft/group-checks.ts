@@ -11,6 +11,7 @@ import {
   MessageMonitor,
   rpcKinds,
 } from "@raft-stress/harness/invariants";
+import { ApplyOrderCheck } from "./apply-order.ts";
 import { fieldsOf, kindOf, numbersOf, type SentCall, type ViolationReport } from "./calls.ts";
 import type { CallEvent, ObservedReply, RaftEvent } from "./event.ts";
 import { ImpliedChecks } from "./implied-checks.ts";
@@ -32,6 +33,7 @@ export class RaftGroupChecks implements CheckedRun {
   readonly #messages: MessageMonitor;
   readonly #implied: ImpliedChecks;
   readonly #refusals = new RefusalCounter((violation) => this.fail(violation));
+  readonly applyOrder = new ApplyOrderCheck((violation) => this.fail(violation));
   /** For each pending GetState call, the server's latest known term when the call started. */
   readonly #termAtCall = new Map<number, number>();
   /** For each server, the event at which Kill was called since its last start, if any. */
@@ -68,12 +70,18 @@ export class RaftGroupChecks implements CheckedRun {
   markMissing(inputs: readonly GoInput[]): void {
     for (const input of inputs) if (!this.#missing.includes(input)) this.#missing.push(input);
     if (inputs.includes("allRequests"))
-      this.#checks.hasOtherRequests = this.#checks.hasOtherEntries = true;
+      this.#checks.hasOtherRequests =
+        this.#checks.hasOtherEntries =
+        this.applyOrder.hasOtherRequests =
+          true;
   }
 
   /** Returns how often each invariant was checked, in the order of `invariantKeys`. */
   checkCounts(): readonly number[] {
-    const impliedCounts: Readonly<Record<string, number>> = this.#implied.counts;
+    const impliedCounts: Readonly<Record<string, number>> = {
+      ...this.#implied.counts,
+      applyOrder: this.applyOrder.checked,
+    };
     const counts = this.#checks.checkCounts();
     return invariantKeys.map((key, i) =>
       extentInGo(key, this.#missing) === "none" ? 0 : (impliedCounts[key] ?? counts[i]!),
@@ -95,6 +103,7 @@ export class RaftGroupChecks implements CheckedRun {
   #started(server: number): void {
     this.#checks.records[server]!.begin();
     this.#implied.booted(server, this.#now());
+    this.applyOrder.started(server);
     this.#killEvents[server] = undefined;
   }
 
@@ -127,6 +136,7 @@ export class RaftGroupChecks implements CheckedRun {
     if (message.isOther) return;
     const [kind, request] = [kindOf(message), numbersOf(message)];
     const route = { from, to, kind };
+    if (kind === rpcKinds.installSnapshot) this.applyOrder.hasSentSnapshot = true;
     this.#implied.checkTermKept(from, request.term, this.#now());
     // An unobserved request may have replaced the entry that the server acknowledged.
     if (this.#checks.hasOtherRequests)
@@ -173,8 +183,12 @@ export class RaftGroupChecks implements CheckedRun {
       this.#refusals.returned(call, call.isGranted, this.#now());
   }
 
-  deliveredSnapshot(server: number): void {
-    this.#implied.deliveredSnapshot(server);
+  /** Called when a service receives a command or a snapshot. */
+  delivered(server: number, index: number, isSnapshot: boolean): void {
+    if (isSnapshot) this.#implied.deliveredSnapshot(server);
+    // After Kill, a Raft may drop messages.
+    if (this.#killEvents[server] === undefined)
+      this.applyOrder.delivered({ ...this.#now(), server, index, isSnapshot });
   }
 
   /** Called when GetState begins. The term may increase before it returns. */

@@ -88,6 +88,16 @@ export const faults: Readonly<Record<string, readonly Change[]>> = {
   ],
   // The server holds its lock while it applies a command. The service then calls Snapshot.
   "locked-apply": [deliver, deliver],
+  repeats: [
+    [
+      "raft/raft.go",
+      "rf.lastApplied = index\n",
+      "rf.lastApplied = index; if BUG { rf.goBack() }\n",
+    ],
+  ],
+  skips: [
+    ["raft/raft.go", "command := rf.log.E", "if BUG && rf.me == 1 && index == 3 { continue }; $&"],
+  ],
 
   // Persistence.
   "unsaved-term": [

@@ -278,6 +278,7 @@ const checksInGo: Readonly<Partial<Record<InvariantKey, readonly (readonly GoInp
   durableQuorum: [[...acknowledgements, "leaderCommit"]],
   stateMachineSafety: [["commands"]],
   commitBeforeApply: [["commands", "appends", "entries", "allRequests"]],
+  applyOrder: [["commands"], ["commands", "allRequests"]],
   eventStorm: [["calls"]],
 };
 

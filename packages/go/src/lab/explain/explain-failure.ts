@@ -123,16 +123,19 @@ function addExplanation(
     facts: [...new Set([...facts, ...(clues.sentence && label ? [] : known.facts)])],
     steps,
   };
-  const delivery = failure.plan && failure.kind === "failed" && deliveryOf(run, observed);
+  const delivery =
+    failure.symptom?.kind === "applyOrder"
+      ? deliveryOf(observed, 0)
+      : failure.plan && failure.kind === "failed" && deliveryOf(observed, run.endMs - 1000);
   return { ...rest, ...(place && { place }), ...(delivery && { delivery }), explanation };
 }
 
 /**
- * In part X the service is not the user's code, so a debugger stops where Raft sent the ApplyMsg.
+ * If an ApplyMsg is wrong, the receiver is not at fault, so a debugger stops where Raft sent it.
  */
-function deliveryOf(run: RecordedRun, { shown = [] }: Clues): RunFailure["delivery"] {
+function deliveryOf({ shown = [] }: Clues, sinceMs: number): RunFailure["delivery"] {
   const record = shown.at(-1)?.record;
-  const frame = record?.kind === "offer" && record.atMs > run.endMs - 1000 && frameOf(record);
+  const frame = record?.kind === "offer" && record.atMs > sinceMs && frameOf(record);
   return frame ? { event: record.event, goroutine: record.goroutine, ...frame } : undefined;
 }
 

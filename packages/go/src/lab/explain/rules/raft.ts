@@ -114,7 +114,8 @@ export function traceClues(evidence: RunEvidence, isKnown = false): Clues {
           : undefined;
       if (applied?.kind === "apply" && !(detail?.kind === "apply" && detail.isKilled)) {
         const wanted = symptom?.kind === "stateMachineSafety" ? /^Command$/ : /Index$/;
-        const isGap = symptom?.kind === "appliedOutOfOrder" && distance === 0;
+        const isOrder = symptom?.kind === "appliedOutOfOrder" || symptom?.kind === "applyOrder";
+        const isGap = isOrder && distance === 0;
         return deliveryClues(run, applied, wanted, distance, step.text, isGap);
       }
       const group = label && run.hasGroups && { group: label[1] };
