@@ -12,7 +12,7 @@ export class CannotCompile extends Error {}
 export class NotSupported extends CannotCompile {
   /** Whether this is a documented limitation. */
   readonly isExpected: boolean;
-  /** What the user can do about it: "install Go 1.23 or newer". */
+  /** What the user can do about it: "install Go 1.24 or newer". */
   readonly remedy: string | undefined;
 
   constructor(message: string, isExpected = false, remedy?: string) {

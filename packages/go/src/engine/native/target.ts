@@ -66,6 +66,7 @@ function checkSupport({ version, minorVersion, system, architecture }: GoSetting
   if (!(minorVersion >= minVersion))
     throw expected(
       `${version} is older than Go 1.${minVersion}`,
-      `install Go 1.${minVersion} or newer`,
+      // Go 1.23 would do, but its maps cannot be read.
+      "install Go 1.24 or newer",
     );
 }
