@@ -3,7 +3,7 @@
 import { ownFrames } from "../../../verdict/frames.ts";
 import { Code, type CodeSite } from "../../records/code.ts";
 import type { ExecutionRecord, GoFrame, Kind, ServerLabel } from "../../records/records.ts";
-import { addTo, isEqual } from "./values.ts";
+import { addTo } from "./values.ts";
 
 export interface Rpc {
   readonly call: ExecutionRecord<"call">;
@@ -55,20 +55,15 @@ export class RecordedRun {
 
   #joinRpcs(): void {
     const byNumber = new Map<number, Rpc>();
-    const waiting = new Set<Rpc>();
     const handled = new Map<string, Rpc | undefined>();
     for (const record of this.records) {
       if (!("call" in record)) continue;
-      if (record.kind === "call")
-        waiting.add(byNumber.set(record.call, { call: record }).get(record.call)!);
+      if (record.kind === "call") byNumber.set(record.call, { call: record });
       let rpc = byNumber.get(record.call);
-      // The 2026 tester forwards a clerk's request to a server process without the call number.
-      if (record.kind === "handle" && record.call === 0)
-        rpc = [...waiting].findLast(({ call }) => isEqual(call.message, record.message));
       if (record.kind === "handle") handled.set(goroutineOf(record), rpc);
       if (record.kind === "answer") rpc = handled.get(goroutineOf(record));
       if (rpc === undefined) continue;
-      if (record.kind !== "call") waiting.delete(Object.assign(rpc, { [record.kind]: record }));
+      if (record.kind !== "call") Object.assign(rpc, { [record.kind]: record });
       this.#rpcs.set(record, rpc);
     }
   }
