@@ -33,6 +33,7 @@ export function junitReport(tally: Tally, options: ClosingOptions): string {
     ...qualifications
       .filter(({ tests }) => tests?.includes(test.name) ?? test.command === undefined)
       .map(({ text }) => text),
+    ...tally.facts.of("keptLog").flatMap((fact) => (fact.test === test.name ? fact.text : [])),
     ...Object.entries(lostCheckCounts(tally, test.name) ?? {}).map(
       ([check, runs]) => `${runs} of ${total} runs lacked ${check}`,
     ),
