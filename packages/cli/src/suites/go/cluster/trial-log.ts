@@ -1,5 +1,5 @@
 // Saves the log of a failed trial run, which happens before the command has a session.
-import { externalReplayFor } from "../../../options/invocation.ts";
+import { replayCommandFor } from "../../../options/invocation.ts";
 import { formatLogHeader, type LogOrigin } from "../../../results/log-file.ts";
 import { directoryNameFor, LogStore } from "../../../results/log-store.ts";
 import type { RunResult } from "../../../results/run-result.ts";
@@ -17,7 +17,7 @@ export function trialSaver(
   logs.isCreated = (options.output ?? options.resume) !== undefined;
   return (result, output) => {
     const { job, variation } = result;
-    const replay = externalReplayFor({ ...options, ...variation, go })(job.test, job.seed);
+    const replay = replayCommandFor({ ...options, ...variation, go })(job.test, job.seed);
     const header = formatLogHeader(result, { ...request, settings }, origin, replay);
     const log = logs.save("trial", { text: header + output });
     return `${log === undefined ? "" : `\n  log: ${log}`}\n  replay: ${replay}`;
