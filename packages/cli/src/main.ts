@@ -1,21 +1,25 @@
 // The program: parses the command line and loads the command that it names.
+
 import { Command, Option } from "commander";
 import { commandModules } from "./commands/modules.ts";
 import { type CommandSpec, commands, nameOf } from "./commands/table.ts";
+import type { ChosenOptions } from "./options/applicable.ts";
 import type { RawOptions } from "./options/complete.ts";
 import { translateGoTestFlags } from "./options/go-test-flags.ts";
 import { endOfHelp, shortHelp } from "./options/help.ts";
 import { ownVersion } from "./options/invocation.ts";
-import { argumentText, defaultText, type OptionSpec } from "./options/spec.ts";
+import { type CommandKind, judging, scopes } from "./options/scopes.ts";
+import { defaultText, type OptionSpec, summaryOf } from "./options/spec.ts";
 import {
+  flagsOf,
   longName,
   type OptionName,
-  type Options,
   optionGroups,
+  optionNames,
   optionTable,
 } from "./options/table.ts";
 import { describeError } from "./terminal/error-text.ts";
-import { exitCodes, UserError } from "./terminal/exit-codes.ts";
+import { exitCodes } from "./terminal/exit-codes.ts";
 import { exit, watchForClosedPipe } from "./terminal/output.ts";
 
 type Perform = (command: Command, isHelp?: boolean) => Promise<void>;
@@ -57,13 +61,15 @@ function addCommand(program: Command, spec: CommandSpec, perform: Perform): void
   command.action(() => perform(command, spec.isHelp));
   if (spec.usage !== undefined) command.usage(spec.usage);
   for (const [flags, text] of Object.entries(spec.flags ?? {})) command.option(flags, text);
-  const generalOptions = Object.entries(spec.options ?? {}).map(
-    ([name, text]) => new Option(flagsOf(name as OptionName), text),
-  );
-  command.configureHelp({ visibleOptions: () => [...command.options, ...generalOptions] });
+  const generalOptions = () =>
+    optionNames
+      .filter((name) => scopes[name].commands.some((each) => each === nameOf(spec)))
+      .map((name) => {
+        const text = spec.options?.[name] ?? `${summaryOf(optionTable[name].description)}.`;
+        return new Option(flagsOf(name), text);
+      });
+  command.configureHelp({ visibleOptions: () => [...command.options, ...generalOptions()] });
   if (spec.guide) command.addHelpText("after", `\nThe guide: raft-stress help ${spec.guide}.md`);
-  if (spec.runsTests)
-    command.addHelpText("after", "\nThe general options also apply: see raft-stress --help.");
 }
 
 function addOption(program: Command, name: OptionName, group: string): void {
@@ -82,7 +88,7 @@ function addOption(program: Command, name: OptionName, group: string): void {
   if (spec.default === true) {
     // With `--no-NAME` alone, Commander would set the option to true when it is not given.
     add(`--${long}`, "").hideHelp();
-    add(`--no-${long}`, description);
+    add(flagsOf(name), description);
     return;
   }
   const option = add(flagsOf(name), description);
@@ -93,20 +99,13 @@ function addOption(program: Command, name: OptionName, group: string): void {
     add(`-${spec.oppositeLetter}, --no-${long}`, `Turn --${long} off (default).`);
 }
 
-/** Returns an option as the help shows it: `-n, --iter <N>`. */
-function flagsOf(name: OptionName): string {
-  const spec: OptionSpec<unknown, unknown> = optionTable[name];
-  const letter = spec.letter === undefined ? "" : `-${spec.letter}, `;
-  return `${letter}--${longName(name)}${argumentText(spec)}`;
-}
-
 const warn = (line: string) => process.stderr.write(`raft-stress: ${line}\n`);
 
-async function readOptions(values: RawOptions, isHelp = false): Promise<Options> {
+async function readOptions(values: RawOptions, command?: CommandKind): Promise<ChosenOptions> {
   const { commandLineSource, completeOptions, environmentSource, misspeltVariables } = await import(
     "./options/complete.ts"
   );
-  if (isHelp) return completeOptions([]).options;
+  if (command === undefined) return completeOptions([]);
   const { configSources } = await import("./options/config-file.ts");
   for (const warning of misspeltVariables(process.env)) warn(warning);
   const sources = [commandLineSource(values), environmentSource(process.env)];
@@ -114,10 +113,8 @@ async function readOptions(values: RawOptions, isHelp = false): Promise<Options>
   const { config, profile } = completeOptions(
     sources.map((source) => ({ ...source, values: pick(source.values, "config", "profile") })),
   ).options;
-  return completeOptions([
-    ...sources,
-    ...(await configSources(config, profile, process.cwd(), warn)),
-  ]).options;
+  const configured = await configSources(config, profile, process.cwd(), warn);
+  return completeOptions([...sources, ...configured], command);
 }
 
 function pick(values: RawOptions, ...names: readonly OptionName[]): RawOptions {
@@ -127,15 +124,18 @@ function pick(values: RawOptions, ...names: readonly OptionName[]): RawOptions {
 async function main(): Promise<number> {
   const given = process.argv.slice(2);
   const described = given[0] === "help" && commands.map(nameOf).find((name) => name === given[1]);
+  if (given[0] === "help" && given.length === 2 && /^-(?!h$|-help$)/.test(given[1]!))
+    return (await import("./commands/help.ts")).describeFlag(given[1]!);
   const args = described ? [described, "--help"] : translateGoTestFlags(given, warn);
   let status: number = exitCodes.passed;
   const perform: Perform = async (command, isHelp) => {
-    // In the environment or a file, the URL is allowed, and other commands ignore it.
-    if (program.opts().redis !== undefined && !["serve", "worker"].includes(command.name()))
-      throw new UserError("--redis is for `raft-stress serve` and `raft-stress worker`");
-    const options = await readOptions(program.opts(), isHelp);
+    const kind = command === program ? "run" : (command.name() as CommandKind);
+    const chosen = await readOptions(program.opts(), isHelp ? undefined : kind);
+    // A command that executes or judges runs may find more to say, and reports it all at once.
+    const reportsNotices = [...judging, "bisect", "compare"].includes(kind);
+    if (!reportsNotices) for (const { text } of chosen.notices) warn(text);
     const action = await commandModules[command.name()]!();
-    status = await action.run(command.args, options, command.optsWithGlobals());
+    status = await action.run(command.args, chosen, command.opts());
   };
   const program = buildProgram(perform, args);
   await program.parseAsync(args, { from: "user" });

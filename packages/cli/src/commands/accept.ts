@@ -3,10 +3,10 @@ import { FailureAcceptance } from "../accepted/acceptance.ts";
 import { withFailuresOf } from "../accepted/add-entries.ts";
 import { type EditedEntries, writeAccepted } from "../accepted/edit-file.ts";
 import { defaultAcceptedFile, findAcceptedFile, labelOf, readAccepted } from "../accepted/file.ts";
-import { countsOf, isRefusedAsBadInput } from "../accepted/matching.ts";
-import type { Options } from "../options/table.ts";
+import { countsOf, isRefusedAsBadInput, testNameOf } from "../accepted/matching.ts";
+import type { ChosenOptions } from "../options/applicable.ts";
 import { readResults } from "../results/runs-record.ts";
-import { rowsOf } from "../results/tally.ts";
+import { rowsOf, type TestTally } from "../results/tally.ts";
 import { entriesOfDeletedTests } from "../suites/go/modules.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
@@ -25,7 +25,7 @@ type Results = NonNullable<ReturnType<typeof readResults>>;
  */
 export async function run(
   directories: readonly string[],
-  options: Options,
+  { options }: ChosenOptions,
   { reason, prune }: Flags,
 ): Promise<number> {
   const { print } = createOutput(options);
@@ -47,9 +47,12 @@ export async function run(
   );
   if (!prune && refusals.length > 0 && refusals.every(Boolean))
     throw new UserError("accept: none of the failures can be accepted, for the reasons above");
-  for (const { test, failed, total, causes } of rows)
-    if (failed === total && causes.size > 0)
-      print(`no run of ${test.name} passed, so its failures may hide later ones`);
+  const keyOf = ({ test }: TestTally) =>
+    JSON.stringify([test.module, test.package, test.target, testNameOf(test)]);
+  const passed = new Set(rows.filter(({ failed, total }) => failed < total).map(keyOf));
+  const alwaysFailing = rows.filter((row) => row.causes.size > 0 && !passed.has(keyOf(row)));
+  for (const name of new Set(alwaysFailing.map(({ test }) => test.name)))
+    print(`no run of ${name} passed, so its failures may hide later ones`);
   const kept = after.filter((entry) => entry !== undefined);
   print(`${file} has ${pluralise(kept.length, "accepted failure")}`);
   // The Good-Turing estimate: doubling the runs finds about as many new causes as were seen only

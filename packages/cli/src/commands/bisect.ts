@@ -2,6 +2,7 @@ import { resolve } from "node:path";
 import { type BisectRule, bisectRule, commitConfidence } from "../bisect/bisect-rule.ts";
 import { Repository } from "../bisect/repository.ts";
 import { WorkTree } from "../bisect/work-tree.ts";
+import { type ChosenOptions, forSubject, printNotices } from "../options/applicable.ts";
 import { shQuote } from "../options/shell.ts";
 import type { Options } from "../options/table.ts";
 import type { Counts } from "../results/significance.ts";
@@ -26,11 +27,13 @@ const defaultForMs = 60_000;
  * Finds the commit that raised a failure rate. `args` holds GOOD, BAD, the tests, and the command
  * after `--` if there is one. Returns the exit status. Throws UserError.
  */
-export async function run(args: readonly string[], given: Options): Promise<number> {
+export async function run(args: readonly string[], chosen: ChosenOptions): Promise<number> {
   const separator = process.argv.indexOf("--");
   const command = separator === -1 ? [] : process.argv.slice(separator + 1);
   const [good, bad, ...patterns] = args.slice(0, args.length - command.length);
-  const options = optionsFor(given, command);
+  const withSubject = { ...chosen, options: optionsFor(chosen.options, command) };
+  const { options, notices } = forSubject(withSubject, command.length > 0 ? "exec" : undefined);
+  printNotices(notices);
   const output = createOutput(options);
   return untilInterrupted(async (cancelSignal) => {
     const repository = await Repository.open(process.cwd());

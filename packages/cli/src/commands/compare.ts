@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { Options } from "../options/table.ts";
+import { type ChosenOptions, forCommand, printNotices } from "../options/applicable.ts";
 import { readTests } from "../results/runs-record.ts";
 import { type Counts, pValueOfDifference, pValueOfRise } from "../results/significance.ts";
 import { formatPercent } from "../results/statistics.ts";
@@ -23,8 +23,11 @@ const falseAlarmRate = 0.01;
  * Compares the failure rates of two Rafts in runs with the same seeds, or those in two output
  * directories. `args` holds A and B, then the tests. Returns the exit status. Throws UserError.
  */
-export async function run(args: readonly string[], given: Options): Promise<number> {
+export async function run(args: readonly string[], chosen: ChosenOptions): Promise<number> {
   const [a, b, ...patterns] = args;
+  const used = isOutputDirectory(a!) ? forCommand(chosen, "compareResults") : chosen;
+  printNotices(used.notices);
+  const given = used.options;
   const output = createOutput(given);
   const options = { ...given, seed: given.seed ?? randomSeed() };
   return untilInterrupted(async (cancelSignal) => {

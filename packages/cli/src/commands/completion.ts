@@ -1,7 +1,7 @@
 // Prints a script for tab completion, generated from the tables of options and commands.
 import { catalogue } from "../jobs/catalogue.ts";
 import { shQuote } from "../options/shell.ts";
-import { choicesOf, type OptionSpec } from "../options/spec.ts";
+import { choicesOf, type OptionSpec, summaryOf } from "../options/spec.ts";
 import { longName, optionNames, optionTable } from "../options/table.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { manualPages } from "../terminal/manual.ts";
@@ -16,8 +16,6 @@ interface Flag {
   /** The only command that has it. */
   readonly command?: string;
 }
-
-const summaryOf = (description: string) => description.split(/[.:;](?: |$)/)[0]!;
 
 const flags: readonly Flag[] = [
   ...optionNames.map((name): Flag => {
@@ -40,6 +38,10 @@ const flags: readonly Flag[] = [
 ];
 
 const commandNames = commands.map(nameOf).join(" ");
+const withoutTests = commands
+  .filter(({ syntax }) => !/TEST|PATTERN/.test(syntax))
+  .map(nameOf)
+  .join(" ");
 const testNames = [...new Set(catalogue.flatMap(({ name, alias }) => [name, alias]))].join(" ");
 const topics = () => `${commandNames} ${[...manualPages().keys()].join(" ")}`;
 const spellings = ({ long, letter }: Flag) => [`--${long}`, ...(letter ? [`-${letter}`] : [])];
@@ -65,7 +67,7 @@ function bash(): string {
   return `_raft_stress() {
   local word=\${COMP_WORDS[COMP_CWORD]} command=\${COMP_WORDS[1]} words=
   ${casesOfCommands(({ long }) => `--${long}`)}
-  [[ $word == T* ]] && words='${testNames}'
+  [[ $word == T* && ' ${withoutTests} ' != *" $command "* ]] && words='${testNames}'
   case \${COMP_WORDS[COMP_CWORD-1]} in
     ${values.join("\n    ")}
     help) words='${topics()}' ;;

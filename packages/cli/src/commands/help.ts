@@ -1,8 +1,13 @@
 import { readFileSync } from "node:fs";
+import { subjectNames } from "../options/applicable.ts";
 import { nearestNames } from "../options/nearest.ts";
+import { scopes } from "../options/scopes.ts";
+import { flagsOf, optionNames, optionTable } from "../options/table.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { findPage, manualPages } from "../terminal/manual.ts";
 import { showInPager } from "../terminal/pager.ts";
+import { wrap } from "../terminal/text.ts";
+import { commands, nameOf } from "./table.ts";
 
 /** Shows a page of the manual. main.ts handles the names of commands. Throws UserError. */
 export async function run([topic = "index"]: readonly string[]): Promise<number> {
@@ -17,5 +22,26 @@ export async function run([topic = "index"]: readonly string[]): Promise<number>
   const text = readFileSync(file, "utf8");
   if (!(await showInPager(text))) process.stdout.write(text);
   process.stderr.write(`raft-stress: this is ${file}\n`);
+  return exitCodes.passed;
+}
+
+/** Prints what an option does, and where it applies. Returns the exit status. Throws UserError. */
+export function describeFlag(flag: string): number {
+  const general = optionNames.map((name) => {
+    const { subjects, commands: kinds } = scopes[name];
+    const named = commands.map(nameOf).filter((each) => kinds.some((kind) => kind === each));
+    const users = [...(kinds.includes("run") ? ["raft-stress TEST..."] : []), ...named];
+    const tested = subjects.map((each) => subjectNames[each]);
+    const lines = [`Commands: ${users.join(", ")}`, `Applies to: ${tested.join(", ")}`];
+    return [flagsOf(name), optionTable[name].description, ...lines];
+  });
+  const own = commands.flatMap((command) =>
+    Object.entries(command.flags ?? {}).map((texts) => [...texts, `Command: ${nameOf(command)}`]),
+  );
+  const found = [...general, ...own].find(([flags]) => flags!.split(/,? /).includes(flag));
+  if (found === undefined)
+    throw new UserError(`help: there is no option '${flag}'; raft-stress --help lists them`);
+  const lines = found.flatMap((text, i) => (i === 0 ? text : wrap(`  ${text}`, 80)));
+  process.stdout.write(`${lines.join("\n")}\n`);
   return exitCodes.passed;
 }

@@ -2,14 +2,14 @@ import { existsSync } from "node:fs";
 import { changeLine } from "../history/changes.ts";
 import { readHistory } from "../history/file.ts";
 import { type CommitRate, ratesOf, type SubjectHistory, type TestRates } from "../history/rates.ts";
-import type { Options } from "../options/table.ts";
+import type { ChosenOptions } from "../options/applicable.ts";
 import { formatRate } from "../results/statistics.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput, createPaints, type Paints } from "../terminal/output.ts";
 import { alignColumns, pluralise, shortCommit, textWidth, wrap } from "../terminal/text.ts";
 
 /** Prints the failure rate of each test at each commit in a history file, and all increases. */
-export async function run([given]: readonly string[], options: Options): Promise<number> {
+export async function run([given]: readonly string[], { options }: ChosenOptions): Promise<number> {
   const file = given ?? options.history;
   if (file === undefined) throw new UserError("history: pass the file that --history wrote");
   if (!existsSync(file)) throw new UserError(`history: there is no file '${file}'`);

@@ -2,6 +2,7 @@ import { statSync } from "node:fs";
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, extname, isAbsolute, join, resolve } from "node:path";
 import { builtFile } from "../bundles.ts";
+import type { ChosenOptions } from "../options/applicable.ts";
 import { testCommandFor } from "../options/invocation.ts";
 import type { Options } from "../options/table.ts";
 import { errorReason, exitCodes, UserError } from "../terminal/exit-codes.ts";
@@ -16,12 +17,12 @@ const templates = new URL("../../templates/", import.meta.url);
  */
 export async function run(
   args: readonly string[],
-  options: Options,
-  given: { readonly tests?: unknown; readonly container?: unknown } = {},
+  { options, given }: ChosenOptions,
+  flags: { readonly container?: unknown } = {},
 ): Promise<number> {
-  if (given.container) return writeContainer(args, options);
+  if (flags.container) return writeContainer(args, options);
   // Check only the command line, because a configuration file may list existing test files.
-  if (given.tests !== undefined) return writeTests(args, options);
+  if (given.includes("tests")) return writeTests(args, options);
   if (options.go !== undefined || args[0]?.endsWith(".go")) return writeCluster(args, options);
   const isService = options.kv !== undefined;
   const [file = options.kv ?? "my-raft.ts"] = args;

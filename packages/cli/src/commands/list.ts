@@ -1,5 +1,6 @@
 import { catalogue } from "../jobs/catalogue.ts";
 import { formatSizes, selectTests, type TestInfo, userSuite } from "../jobs/select.ts";
+import type { ChosenOptions } from "../options/applicable.ts";
 import type { Options } from "../options/table.ts";
 import type { SupportedTests } from "../suites/built-in/implementation.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
@@ -17,7 +18,10 @@ const headings: Readonly<Record<string, string>> = {
 };
 
 /** Prints the tests that match the patterns, or all of them. Returns the exit status. */
-export async function run(patterns: readonly string[], options: Options): Promise<number> {
+export async function run(
+  patterns: readonly string[],
+  { options }: ChosenOptions,
+): Promise<number> {
   const output = createOutput(options);
   if (options.go !== undefined) {
     const { tests, unnamed } = await declaredGoTests(options.go, patterns, options);

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { eventsAround, isChosen, type ServerChoice } from "@raft-stress/harness/timeline";
-import type { Options } from "../options/table.ts";
+import type { ChosenOptions } from "../options/applicable.ts";
 import { findLog, parseTrace, type TraceLine } from "../results/log-file.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { untilInterrupted } from "../terminal/interrupt.ts";
@@ -16,7 +16,7 @@ import { showInPager } from "../terminal/pager.ts";
 import { readText } from "../terminal/text-file.ts";
 import type { Question } from "../timeline/answer.ts";
 
-type GivenFlags = Partial<Readonly<Record<keyof Question | "json", string>>>;
+type GivenFlags = Partial<Readonly<Record<keyof Question, string>>>;
 
 /** Width of the output to a file or a pipe. */
 const pipeColumns = 200;
@@ -30,18 +30,21 @@ const maxRows = 3;
 /** Answers a question about the run in a log. Returns the exit status. */
 export function run(
   [file]: readonly string[],
-  options: Options,
+  chosen: ChosenOptions,
   given: GivenFlags,
 ): Promise<number> {
-  return untilInterrupted((signal) => show(file!, options, given, signal));
+  return untilInterrupted((signal) => show(file!, chosen, given, signal));
 }
 
-async function show(file: string, options: Options, given: GivenFlags, signal: AbortSignal) {
+async function show(file: string, chosen: ChosenOptions, given: GivenFlags, signal: AbortSignal) {
   if (!existsSync(file)) throw new UserError(`logs: there is no file '${file}'`);
   const text = findLog(readText(file));
   if (text === undefined)
     throw new UserError(`logs: '${file}' is not the log of a run: it has no header`);
-  const [question, { json }] = [questionOf(given), given];
+  const question = questionOf(given);
+  // A configured file is for the results of tests.
+  const json = chosen.given.includes("json") ? chosen.options.json : undefined;
+  const options = { ...chosen.options, json, accepted: "none" };
   if (json !== undefined && existsSync(json) && statSync(json).ino === statSync(file).ino)
     throw new UserError(`logs: --json would overwrite the log '${file}'; for stdout, use --json -`);
   const output = createOutput(options);
@@ -49,7 +52,12 @@ async function show(file: string, options: Options, given: GivenFlags, signal: A
   let lines = json === undefined ? formatColumns(linesInLog(text, question), width, paint) : [];
   if (lines.length === 0) {
     const { answer, caveats } = await import("../timeline/answer.ts");
-    const timeline = await loadTimeline(file, { ...options, json }, question, signal);
+    const timeline = await loadTimeline(
+      file,
+      { ...chosen, options, notices: [] },
+      question,
+      signal,
+    );
     for (const caveat of caveats(timeline, question)) output.notify(`raft-stress: ${caveat}`);
     lines = answer(timeline, question, { isJson: json !== undefined, width, paint });
   }
@@ -67,16 +75,15 @@ async function show(file: string, options: Options, given: GivenFlags, signal: A
 
 async function loadTimeline(
   file: string,
-  options: Options,
+  chosen: ChosenOptions,
   { state: _, ...query }: Question,
   signal: AbortSignal,
 ) {
   const { logRequest, readHeader } = await import("../replay/log-request.ts");
-  const { logPaths } = await import("../replay/paths.ts");
   const { openRequest } = await import("../session/open-session.ts");
   const { timelineOfLog } = await import("../timeline/of-log.ts");
   const header = readHeader(file);
-  const request = await logRequest(header, options, {}, logPaths(header, file));
+  const request = await logRequest(header, chosen, file);
   const opened = await openRequest({ ...request, replayedLog: file });
   return timelineOfLog(header, opened, query, signal);
 }

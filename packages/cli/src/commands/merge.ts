@@ -1,11 +1,11 @@
-import { basename, join } from "node:path";
 import { FailureAcceptance } from "../accepted/acceptance.ts";
 import { recordNightlyRun } from "../history/changes.ts";
 import { patternFor } from "../jobs/select.ts";
-import { withTest } from "../options/invocation.ts";
+import type { ChosenOptions } from "../options/applicable.ts";
+import { formatOptions, replayOfLog, withTest } from "../options/invocation.ts";
+import { settingsOf } from "../options/scopes.ts";
 import { formatShard, rangesOf } from "../options/shard.ts";
 import { shellWord } from "../options/shell.ts";
-import type { Options } from "../options/table.ts";
 import { checkReportFiles, openReportFiles } from "../report/report-files.ts";
 import { printResults } from "../report/reporting.ts";
 import { warningLines } from "../report/warnings.ts";
@@ -17,7 +17,7 @@ import {
   type ShardRecord,
 } from "../results/runs-record.ts";
 import { runsNeeded } from "../results/statistics.ts";
-import { mergeTallies, rowsOf, type Tally } from "../results/tally.ts";
+import { mergeTallies } from "../results/tally.ts";
 import { differingFiles, fileList } from "../results/tested-files.ts";
 import { exitStatus, isIncomplete, unmetRequirements } from "../runner/conclusion.ts";
 import { goalOf } from "../runner/goal.ts";
@@ -34,7 +34,10 @@ interface FoundShard extends ShardRecord {
  * UserError for directories that are not shards of one command. If runs are missing, the results of
  * the others are printed, and the command fails.
  */
-export async function run(directories: readonly string[], options: Options): Promise<number> {
+export async function run(
+  directories: readonly string[],
+  { options, notices }: ChosenOptions,
+): Promise<number> {
   const output = createOutput(options, checkReportFiles(options));
   const acceptance = FailureAcceptance.of(options);
   const shards = directories.map(read);
@@ -42,9 +45,12 @@ export async function run(directories: readonly string[], options: Options): Pro
   for (const shard of shards) checkSamePlan(first!, shard, shards);
   const { distinct, problems } = withoutDuplicates(shards);
   problems.push(...missingRuns(distinct));
-  const tally = mergeTallies(distinct.map(withLocalLogPaths));
+  const tally = mergeTallies(distinct.map((shard) => shard.tally));
   acceptance?.mark(tally);
   const { facts } = tally;
+  for (const { text, qualifies } of notices)
+    if (qualifies) facts.add({ kind: "warning", qualifies, text, runs: 0 });
+    else output.notify(`raft-stress: ${text}`);
   for (const text of problems) facts.add({ kind: "missing", text });
   const { plan, seed, codeHash: code } = distinct[0]!;
   const { testedAs: subject, commit, demands } = plan;
@@ -87,14 +93,18 @@ export async function run(directories: readonly string[], options: Options): Pro
     unmet,
     status,
     skippedInvariants: plan.skippedInvariants,
-    replayCommand: (test: string, runSeed: string) => replayCommand(plan, test, runSeed),
+    replayCommand: (test: string, runSeed: string, log?: string) =>
+      log !== undefined && first!.options?.exec?.includes("{iter}")
+        ? replayOfLog(log)
+        : replayCommand(plan, test, runSeed),
   } as const;
   const subjectName = plan.subject === "built-in" ? "built-in Raft" : plan.subject;
   const heading = `${namesOf(plan.tests)} × ${plan.iterations} · ${subjectName} · seed ${seed}`;
   const files = openReportFiles(options, output.printReport);
   const isReal = subject.startsWith("--exec ") || subject.includes(", real clock");
   const clock = isReal ? "real" : "virtual";
-  await printResults(tally, ending, { options: { ...options, clock }, output }, files, heading);
+  const shown = { options: { ...options, ...first!.options, clock }, output } as const;
+  await printResults(tally, ending, shown, files, options.quiet ? undefined : heading);
   for (const problem of problems) output.notify(`raft-stress: merge: ${problem}`);
   return status;
 }
@@ -122,18 +132,17 @@ function read(directory: string): FoundShard {
 function checkSamePlan(one: FoundShard, other: FoundShard, all: readonly FoundShard[]): void {
   // A test that modifies a tracked file leaves the checkout dirty for the next command.
   const isSameCode = one.tested && other.tested && differingFiles(all, one, other).length === 0;
-  const planFields = ({ plan, seed }: FoundShard) => ({
+  const planFields = ({ plan, seed, options }: FoundShard) => ({
     version: plan.version,
     subject: plan.subject,
     seed,
     runs: plan.iterations,
     shards: plan.shard.count,
     tests: plan.tests.map(({ name }) => name).join(" "),
-    // raft-stress may be installed at a different path on each machine.
-    command: plan.replay.replace(
-      /^node .*?(?:launch|raft-stress)\.mjs["']? |\S*raft-stress(?:\.mjs)? /,
-      "",
-    ),
+    command:
+      one.options && other.options
+        ? formatOptions(settingsOf(options!, ["code", "run"])).trim()
+        : plan.replay,
     commit: isSameCode ? plan.commit?.replace(/-dirty$/, "") : plan.commit,
   });
   const expected = planFields(one);
@@ -175,16 +184,4 @@ function missingRuns(shards: readonly FoundShard[]): readonly string[] {
     );
     return missing === 0 ? [] : [`shard ${name} is incomplete: ${missing} runs are missing`];
   });
-}
-
-/** Corrects the paths of the logs: the directory may have been copied from another machine. */
-function withLocalLogPaths({ directory, tally }: FoundShard): Tally {
-  for (const { causes } of rowsOf(tally)) {
-    for (const cause of causes.values()) {
-      const { log } = cause.shortest;
-      if (log !== undefined)
-        cause.shortest = { ...cause.shortest, log: join(directory, basename(log)) };
-    }
-  }
-  return tally;
 }

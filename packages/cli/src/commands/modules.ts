@@ -1,10 +1,10 @@
 import type { OptionValues } from "commander";
-import type { Options } from "../options/table.ts";
+import type { ChosenOptions } from "../options/applicable.ts";
 
 /** A subcommand's module in this directory. */
 interface CommandModule {
-  /** `given`: the unparsed command-line options. Returns the exit status. */
-  run(args: readonly string[], options: Options, given: OptionValues): Promise<number>;
+  /** `flags`: those that only this command has. Returns the exit status. */
+  run(args: readonly string[], chosen: ChosenOptions, flags: OptionValues): Promise<number>;
 }
 
 /** Loads a command by name. The program's own name stands for running tests. */

@@ -1,9 +1,8 @@
 import { existsSync, statSync } from "node:fs";
 import { parseSeed } from "@raft-stress/harness/seed";
 import type { DebugOptions } from "../debug/break-at.ts";
-import type { Options } from "../options/table.ts";
-import { type GivenOptions, logRequest, readHeader, usage } from "../replay/log-request.ts";
-import { logPaths } from "../replay/paths.ts";
+import { type ChosenOptions, forCommand, forSubject, noEffect } from "../options/applicable.ts";
+import { logRequest, oneRun, readHeader, usage, withOverrides } from "../replay/log-request.ts";
 import { openRequest } from "../session/open-session.ts";
 import { runTests } from "../session/run-tests.ts";
 import type { SessionRequest } from "../suites/request.ts";
@@ -12,57 +11,56 @@ import { UserError } from "../terminal/exit-codes.ts";
 /** Repeats the run of a log or a seed, or runs several logs as a suite. Returns the exit status. */
 export async function run(
   args: readonly string[],
-  options: Options,
-  given: GivenOptions & DebugOptions = {},
+  chosen: ChosenOptions,
+  flags: DebugOptions = {},
 ): Promise<number> {
-  const isDebugged = given.breakAt !== undefined || given.step;
+  const isDebugged = flags.breakAt !== undefined || flags.step;
   if (namesSeveralLogs(args)) {
     if (isDebugged) throw new UserError("replay: --break-at and --step need a single log");
-    return (await import("../replay/kept-logs.ts")).runKeptLogs(args, options, given);
+    return (await import("../replay/kept-logs.ts")).runKeptLogs(args, chosen);
   }
-  // A run that passes gets a log too, because it has the output of new print statements.
-  const request = await requestOf(
-    args,
-    isDebugged ? options : { ...options, archive: true },
-    given,
-  );
+  const asked = await requestOf(args, chosen);
+  const { iter, loop, until, archive } = asked.options;
+  // A single run that passes gets a log too, because it has the output of new print statements.
+  const keepsLog = archive || (!isDebugged && iter === 1 && !loop && until === undefined);
+  const request = { ...asked, options: { ...asked.options, archive: keepsLog } };
   if (!isDebugged) return runTests(request);
   if (request.options.go !== undefined) {
     const { debugGo } = await import("../debug/debug-go.ts");
-    return debugGo(request, given, runTests);
+    return debugGo(request, flags, runTests);
   }
-  return (await import("../debug/debug-run.ts")).debugRun(await openRequest(request), given);
+  const opened = await openRequest({ ...asked, ...forCommand(asked, "step") });
+  return (await import("../debug/debug-run.ts")).debugRun(opened, flags);
 }
 
 function namesSeveralLogs([first, ...others]: readonly string[]): boolean {
   if (first === undefined || !existsSync(first)) return false;
   return (
-    statSync(first).isDirectory() || others.some((each) => /\.log$/.test(each) || existsSync(each))
+    statSync(first).isDirectory() || others.some((each) => /\.log$/i.test(each) || existsSync(each))
   );
 }
 
 async function requestOf(
   args: readonly string[],
-  options: Options,
-  given: GivenOptions,
-): Promise<SessionRequest> {
+  chosen: ChosenOptions,
+): Promise<SessionRequest & ChosenOptions> {
   const [first, test, ...extra] = args;
   if (first === undefined || extra.length > 0) throw new UserError(`replay: ${usage}`);
   if (existsSync(first)) {
     if (test !== undefined)
       throw new UserError(`replay: the log already names its test, got '${test}'; ${usage}`);
-    const header = readHeader(first);
-    return {
-      ...(await logRequest(header, options, given, logPaths(header, first))),
-      replayedLog: first,
-    };
+    return { ...(await logRequest(readHeader(first), chosen, first)), replayedLog: first };
   }
   if (!parseSeed(first))
     throw new UserError(`replay: '${first}' is neither a file nor a seed; ${usage}`);
   if (test === undefined) throw new UserError(`replay: the seed '${first}' needs a test; ${usage}`);
+  const { options, given, notices } = forSubject(withOverrides(oneRun, chosen));
+  const unused = given.includes("seed") ? [noEffect("seed", `the seed is ${first}`)] : [];
   return {
+    options: { ...options, seed: first },
+    given,
+    notices: [...notices, ...unused],
     patterns: [test],
-    options: { ...options, seed: first, iter: 1, loop: false },
     directory: process.cwd(),
   };
 }

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { execa } from "execa";
-import type { Options } from "../options/table.ts";
+import type { ChosenOptions } from "../options/applicable.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
 
@@ -12,7 +12,7 @@ const fileName = "report.html";
  * Opens the report in a directory of logs in a browser. Without a directory, opens the newest
  * report below the current one.
  */
-export async function run([given]: readonly string[], options: Options): Promise<number> {
+export async function run([given]: readonly string[], { options }: ChosenOptions): Promise<number> {
   const file = given === undefined ? newestReport() : reportIn(given);
   createOutput(options).print(file);
   const [command, ...args] = openers[process.platform] ?? ["xdg-open"];

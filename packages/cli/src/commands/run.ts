@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Options } from "../options/table.ts";
+import type { ChosenOptions } from "../options/applicable.ts";
 import { runTests } from "../session/run-tests.ts";
 import type { FinishedSession, SessionRequest } from "../suites/request.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
@@ -13,9 +13,9 @@ const pollMs = 200;
 const settleMs = 100;
 
 /** Runs `raft-stress TEST...`. Returns the exit status. Throws UserError. */
-export async function run(patterns: readonly string[], options: Options): Promise<number> {
-  const request = { patterns, options, directory: process.cwd() };
-  return options.watch ? watchTests(request) : runTests(request);
+export async function run(patterns: readonly string[], chosen: ChosenOptions): Promise<number> {
+  const request = { ...chosen, patterns, directory: process.cwd() };
+  return chosen.options.watch ? watchTests(request) : runTests(request);
 }
 
 /**

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
+import type { ChosenOptions } from "../options/applicable.ts";
 import { shellWord } from "../options/shell.ts";
-import { isExternal, type Options } from "../options/table.ts";
+import { isExternal } from "../options/table.ts";
 import {
   type Broker,
   connectOrStart,
@@ -26,9 +27,10 @@ import { subjectOf } from "../tested-code/subject.ts";
  * Runs `raft-stress serve TEST...`: like `raft-stress TEST...`, but workers on other machines
  * execute the runs. Returns the exit status. Throws UserError.
  */
-export async function run(patterns: readonly string[], options: Options): Promise<number> {
+export async function run(patterns: readonly string[], chosen: ChosenOptions): Promise<number> {
+  const { options } = chosen;
   hidePassword(options.redis);
-  const request = { patterns, options, directory: process.cwd() };
+  const request = { ...chosen, patterns, directory: process.cwd() };
   if (isExternal(options)) return runTests(request, serveExternal);
   if (options.clock === "real")
     throw new UserError(

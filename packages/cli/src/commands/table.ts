@@ -8,10 +8,8 @@ export interface CommandSpec {
   readonly description: string;
   /** The flags specific to this command, with their descriptions. */
   readonly flags?: Readonly<Record<string, string>>;
-  /** The general options that its help shows, with descriptions for this command. */
+  /** Descriptions of general options that mean something special for this command. */
   readonly options?: Readonly<Partial<Record<OptionName, string>>>;
-  /** Whether it runs tests, in which case the other general options also apply. */
-  readonly runsTests?: boolean;
   /** Its page in the manual. */
   readonly guide?: string;
   /** Whether it only describes raft-stress, and so reads no options. */
@@ -45,13 +43,13 @@ export const commands: readonly CommandSpec[] = [
       raft: "Use this Raft instead of the one in the log.",
       kv: "Use this service instead of the one in the log.",
       tests: "Use this test file instead of those in the log.",
+      go: "Use this Go package instead of the one in the log.",
       engine: "Use this Go engine instead of the one in the log.",
       skipInvariants: "Do not check these invariants; `all` skips every one.",
       explainBudget:
         "Time for shrinking the failure. With 0 and --no-report, only the run is repeated.",
-      iter: "With several logs, the runs of each (default: 100, or 10 in real time).",
+      iter: "Runs of each log (default: 1; with several logs 100, or 10 in real time).",
     },
-    runsTests: true,
   },
   {
     syntax: "report [DIR]",
@@ -76,6 +74,8 @@ export const commands: readonly CommandSpec[] = [
     guide: "nightly",
     description: "Combine the results of all shards (--shard).",
     options: {
+      go: "Look for the accepted-failures file in this package, too.",
+      until: "The same as --require.",
       stats: "Add failure rates and percentiles to the table.",
       timing: "Add real, user and system time to the table.",
       require: "Exit with status 5 unless the failure rates are shown to be below P.",
@@ -104,7 +104,6 @@ export const commands: readonly CommandSpec[] = [
     guide: "nightly",
     description: "Run the tests on all machines that run `raft-stress worker`.",
     options: { redis: "The Redis or Valkey server. Without it, `serve` starts one." },
-    runsTests: true,
   },
   {
     syntax: "worker [TEST...]",
@@ -134,13 +133,11 @@ export const commands: readonly CommandSpec[] = [
       tests: "Run the tests in this file, as it is now, at each commit.",
       for: "How long to look for failures at BAD (default: 1m).",
     },
-    runsTests: true,
   },
   {
     syntax: "compare <A> <B> [TEST...]",
     description: "Compare the failure rates of two Rafts, or of two --output directories.",
     options: { iter: "Number of runs of each test for each Raft." },
-    runsTests: true,
   },
   {
     syntax: "init [FILE]",
@@ -155,8 +152,9 @@ export const commands: readonly CommandSpec[] = [
     },
   },
   {
-    syntax: "help [COMMAND|PAGE]",
-    description: "Describe a command, or show a page of the manual (default: its index).",
+    syntax: "help [COMMAND|OPTION|PAGE]",
+    description:
+      "Describe a command or an option, or show a page of the manual (default: its index).",
     isHelp: true,
   },
   {

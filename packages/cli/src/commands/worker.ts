@@ -2,7 +2,7 @@ import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Worker } from "bullmq";
 import type { Redis } from "ioredis";
-import { completeOptions } from "../options/complete.ts";
+import type { ChosenOptions } from "../options/applicable.ts";
 import { isExternal, type Options } from "../options/table.ts";
 import { type Broker, connect, hidePassword, redisTimeMs, withTimeout } from "../remote/broker.ts";
 import { Checkout, type UnitExecutor } from "../remote/checkout.ts";
@@ -26,7 +26,10 @@ import { createOutput, sanitise } from "../terminal/output.ts";
 import { namesOf } from "../terminal/text.ts";
 
 /** Executes runs for `raft-stress serve` until interrupted. Returns the exit status. */
-export async function run(patterns: readonly string[], options: Options): Promise<number> {
+export async function run(
+  patterns: readonly string[],
+  { options }: ChosenOptions,
+): Promise<number> {
   hidePassword(options.redis);
   const { notify, colour } = createOutput(options);
   const build = ownBuild(isExternal(options));
@@ -67,15 +70,7 @@ async function workerRequest(
       "worker: built-in tests are selected by serve, not by the worker, got " +
         `'${patterns.join(" ")}'`,
     );
-  if (options.dryRun)
-    throw new UserError(
-      "worker: --dry-run does not apply to workers: run it without the worker command",
-    );
-  // The configuration file may be shared with `serve`, and name files that only `serve` should use.
-  const { go, tags, testArgs, exec, shell, before, workers, color, quiet } = options;
-  const subjectOptions = { go, tags, testArgs, exec, shell, before, workers, color, quiet };
-  const { options: defaults } = completeOptions([]);
-  const own = { ...defaults, ...subjectOptions, accepted: "none" };
+  const own = { ...options, redis: undefined, accepted: "none" };
   const request = { patterns, options: own, directory: process.cwd() };
   if (options.go !== undefined) await findPackages(options.go, request);
   return request;

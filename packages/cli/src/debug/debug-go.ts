@@ -57,8 +57,8 @@ export async function debugGo(
     throw new UserError(needsNative);
   if (event === undefined && result.failure === undefined)
     throw new UserError("replay: this run passes, so --break-at needs an event number");
-  const options = { ...request.options, before: undefined };
-  const suite = await openGo(await openRequest({ ...request, options, isDebugged: true }), go!);
+  const again = { ...request, notices: [], loggedCommands: undefined, skipsBefore: true };
+  const suite = await openGo(await openRequest({ ...again, isDebugged: true }), go!);
   try {
     return await untilInterrupted(async (cancelSignal) => {
       cancelSignal.addEventListener("abort", () => void suite.goRuns?.runner.close());

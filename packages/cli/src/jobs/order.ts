@@ -13,6 +13,8 @@ export interface OrderOptions {
   readonly tests: number;
   /** Runs of each test in the first round. */
   readonly iterations: number;
+  /** For each test, its own number instead. */
+  readonly runs?: readonly (number | undefined)[];
   /** Whether to finish all runs of a test before starting the next; otherwise tests take turns. */
   readonly sequential: boolean;
   /** The factor by which each round is larger than the one before. */
@@ -111,7 +113,13 @@ export class RunOrder {
   /** Returns the number of a test's runs in this shard up to the end of this round. */
   expected(test: number): number {
     const range = this.#options.ranges?.[test];
-    return range ? range.end - range.start : this.#throughRound;
+    return range ? range.end - range.start : this.#endOfRound(test);
+  }
+
+  #endOfRound(test: number): number {
+    const { runs, iterations } = this.#options;
+    const own = runs?.[test];
+    return own ? Math.ceil((this.#throughRound * own) / iterations) : this.#throughRound;
   }
 
   /** Stops issuing runs of a test. */
@@ -138,7 +146,7 @@ export class RunOrder {
 
   /** Returns the number of a test's runs in this round that have not been issued. */
   remainingOf(test: number): number {
-    const end = this.#options.ranges?.[test]?.end ?? this.#throughRound;
+    const end = this.#options.ranges?.[test]?.end ?? this.#endOfRound(test);
     return this.#dropped[test] === 1 ? 0 : Math.max(0, end - this.#issued[test]!);
   }
 

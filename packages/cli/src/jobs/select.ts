@@ -42,6 +42,15 @@ export interface TestInfo {
    * such tests.
    */
   readonly isBeyond?: boolean;
+  /** For a kept log, its own number of runs in the first round, and its own clock. */
+  readonly runs?: number;
+  readonly isRealTime?: boolean;
+}
+
+/** Formats the number of runs of each test: `100`, or `10 to 100`. */
+export function runsOfEach(tests: readonly TestInfo[], iterations: number): string {
+  const counts = tests.map(({ runs = iterations }) => runs);
+  return [...new Set([Math.min(...counts), Math.max(...counts)])].join(" to ");
 }
 
 /** The suite of the tests of --tests. */

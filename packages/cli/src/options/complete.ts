@@ -1,16 +1,15 @@
 import { UserError } from "../terminal/exit-codes.ts";
+import { type ChosenOptions, forCommand, forSubject } from "./applicable.ts";
 import { nearestNames } from "./nearest.ts";
+import { type CommandKind, scopes } from "./scopes.ts";
 import type { OptionSpec } from "./spec.ts";
 import {
   environmentName,
-  isAdversarial,
-  isExternal,
-  longName,
+  flagOf,
   type OptionName,
   type Options,
   optionNames,
   optionTable,
-  variationOf,
 } from "./table.ts";
 
 /** Unparsed values: text, or values of a configuration file. */
@@ -19,12 +18,13 @@ export type RawOptions = { readonly [K in OptionName]?: unknown };
 /** A source of options, such as the command line. */
 export interface OptionSource {
   readonly values: RawOptions;
+  readonly isCommandLine?: boolean;
   /** Returns the name of an option for error messages. */
   label(name: OptionName): string;
 }
 
 export function commandLineSource(values: RawOptions): OptionSource {
-  return { values, label: (name) => `--${longName(name)}` };
+  return { values, isCommandLine: true, label: flagOf };
 }
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -54,30 +54,40 @@ export function misspeltVariables(environment: Environment): readonly string[] {
     });
 }
 
-/**
- * Takes each option from the first source that sets it. `given`: the options that are not defaults.
- * Throws UserError for an invalid value.
- */
-export function completeOptions(sources: readonly OptionSource[]) {
-  const given = new Set<OptionName>();
-  const options: Record<string, unknown> = {};
-  for (const name of optionNames) {
-    const source = sources.find(({ values }) => values[name] !== undefined);
-    if (source) given.add(name);
-    options[name] = source
-      ? parseValue(optionTable[name], source.values[name], source.label(name))
-      : optionTable[name].default;
-  }
-  if (given.has("coverprofile")) options.coverage = true;
-  const complete = withExecClock(options as unknown as Options, given);
-  checkCombination(complete, given);
-  return { options: complete, given };
-}
+/** These commands learn from their arguments what is tested, and then call `forSubject`. */
+const findingSubject: readonly CommandKind[] = ["replay", "logs", "bisect"];
+const withoutSubject: readonly CommandKind[] = ["merge", "init"];
 
-/** Selects the real clock for --exec, whose commands run in real time. */
-function withExecClock(options: Options, given: ReadonlySet<OptionName>): Options {
-  const isReal = options.exec !== undefined && !given.has("clock");
-  return isReal ? { ...options, clock: "real" } : options;
+/**
+ * Takes each option from the first source that sets it, and keeps those that apply. Throws
+ * UserError for an invalid value or combination.
+ */
+export function completeOptions(
+  sources: readonly OptionSource[],
+  command: CommandKind = "run",
+): ChosenOptions {
+  const sourceOf = (name: OptionName) => sources.find(({ values }) => values[name] !== undefined);
+  const values = optionNames.map((name) => {
+    const [source, spec] = [sourceOf(name), optionTable[name]];
+    return [
+      name,
+      source ? parseValue(spec, source.values[name], source.label(name)) : spec.default,
+    ];
+  });
+  const given = optionNames.filter((name) => sourceOf(name)?.isCommandLine);
+  const used = forCommand({ options: Object.fromEntries(values), given, notices: [] }, command);
+  const isSet = (name: OptionName) => !!sourceOf(name) && scopes[name].commands.includes(command);
+  const { exec, go, clock, coverage, coverprofile } = used.options;
+  const options = {
+    ...used.options,
+    clock: exec !== undefined && !isSet("clock") ? "real" : clock,
+    coverage: coverage || coverprofile !== undefined,
+  };
+  checkCombination(options, isSet("until") && isSet("iter"));
+  if (exec !== undefined && go !== undefined && command !== "replay")
+    throw new UserError("--exec and --go both select what to run: use only one of them");
+  const isKnown = ![...findingSubject, ...withoutSubject].includes(command);
+  return isKnown ? forSubject({ ...used, options }) : { ...used, options };
 }
 
 function parseValue(spec: OptionSpec<unknown, unknown>, raw: unknown, label: string): unknown {
@@ -96,45 +106,16 @@ function isNested(value: unknown): boolean {
   return typeof value === "object" && value !== null && !(value instanceof URL);
 }
 
-const variations = "--plan, --workloads, --schedules, --slow-lines, --max-stall and --start-time";
-
 /** Throws UserError if options are mutually exclusive, or if an option requires another one. */
-function checkCombination(options: Options, given: ReadonlySet<OptionName>): void {
-  const { exec, go, clock, until, loop, failFast, maxFailures, shard, history, resume, output } =
-    options;
-  const external = exec === undefined ? "--go" : "--exec";
+function checkCombination(options: Options, hasTwoCounts: boolean): void {
+  const { until, loop, failFast, maxFailures, shard, history, resume, output } = options;
   const stopsEarly = until !== undefined || failFast || maxFailures !== undefined;
   /** Maps each error message to the condition that triggers it. */
   const problems: Readonly<Record<string, boolean>> = {
-    "--exec and --go both select what to run: use only one of them":
-      exec !== undefined && go !== undefined,
-    "--race does not apply to --exec: turn on the race detector in the command itself":
-      exec !== undefined && options.race,
-    "--skip-invariants does not apply to --exec: its runs are not checked for invariants":
-      exec !== undefined && options.skipInvariants !== undefined,
-    "--shell needs --exec": options.shell && exec === undefined,
-    "--fail-on-flaky needs --exec: other tests are never retried":
-      options.failOnFlaky && exec === undefined,
-    "--tags needs --go": options.tags !== undefined && go === undefined,
-    "--test-args and go test flags such as -run and -short need --go":
-      options.testArgs !== undefined && go === undefined,
-    [`${variations} need --go and the virtual clock`]:
-      Object.values(variationOf(options)).some((text) => text !== undefined) &&
-      (go === undefined || clock === "real"),
-    "--assertions on needs --go and the virtual clock":
-      options.assertions === "on" && (go === undefined || clock === "real"),
-    "--coverprofile needs --go": options.coverprofile !== undefined && go === undefined,
     "--bail skips runs that --shard and --history need, so it cannot be combined with them":
       options.bail && (shard !== undefined || history !== undefined),
-    "--engine needs the virtual clock: --clock real builds the tests as go test does":
-      options.engine !== "auto" && clock === "real",
     [`--resume ${resume} writes to that directory, got --output ${output}: use only one of them`]:
       resume !== undefined && output !== undefined && resume !== output,
-    [`--raft does not apply to ${external}`]: isExternal(options) && options.raft !== undefined,
-    [`--kv does not apply to ${external}`]: isExternal(options) && options.kv !== undefined,
-    [`--tests does not apply to ${external}`]: isExternal(options) && options.tests !== undefined,
-    "--clock virtual does not apply to --exec: it runs in real time":
-      exec !== undefined && clock === "virtual",
     "--history needs all shards: pass it to raft-stress merge":
       shard !== undefined && history !== undefined,
     "--shard needs --seed: all shards must have the same one":
@@ -144,15 +125,10 @@ function checkCombination(options: Options, given: ReadonlySet<OptionName>): voi
     // Stopping a test after a number of failures biases its failure rate.
     "--history compares failure rates: remove --until, --fail-fast and --max-failures":
       history !== undefined && stopsEarly,
-    "--race needs the virtual clock: with --clock real the order of events cannot be chosen":
-      isAdversarial(options) && clock === "real",
-    "--until sets the number of runs: use either --until or --iter":
-      until !== undefined && given.has("iter"),
+    "--until sets the number of runs: use either --until or --iter": hasTwoCounts,
     "--until stops at its goal, but --loop never stops: use only one of them":
       until !== undefined && loop,
     "--growth needs --loop": options.growth !== optionTable.growth.default && !loop,
-    "--check-determinism needs the virtual clock: with --clock real no two runs are the same":
-      options.checkDeterminism && clock === "real",
     [`--fail-fast means --max-failures 1, got --max-failures ${maxFailures}: use only one of them`]:
       failFast && maxFailures !== undefined && maxFailures !== 1,
   };

@@ -42,7 +42,7 @@ export const exitStatuses = [
   ],
   ["6", "--history or compare: a new cause, or a higher failure rate"],
   ["70", "a bug in raft-stress"],
-  ["74", "a package did not compile, a check or slow line was not applied, or a write failed"],
+  ["74", "a package, kept log, check or slow line was left out, runs were lost, or a write failed"],
   ["130", "interrupted (143 after SIGTERM)"],
 ] as const;
 

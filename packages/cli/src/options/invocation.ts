@@ -2,11 +2,10 @@ import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { basename, delimiter, dirname, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { packageRoot } from "../bundles.ts";
-import { formatDuration } from "./durations.ts";
-import { parseInvariants } from "./invariant-names.ts";
+import { pickOptions, settingsOf } from "./scopes.ts";
 import { shellWord, userShell } from "./shell.ts";
 import type { OptionSpec } from "./spec.ts";
-import { longName, type OptionName, type Options, optionTable } from "./table.ts";
+import { flagOf, isExternal, type OptionName, type Options, optionTable } from "./table.ts";
 
 /** Returns the shell command that starts this program from the current directory. */
 export function programCommand(): string {
@@ -75,59 +74,53 @@ export function withTest(start: string, test: string, end: string): string {
   return `${start} ${name} ${end}`;
 }
 
-/** Formats the named options as command-line arguments, omitting those with default values. */
-export function formatOptions(options: Partial<Options>, ...names: readonly OptionName[]): string {
-  return names
-    .filter((name) => options[name] !== optionTable[name].default)
+/** Returns an option's value as it is typed. */
+export function valueText(name: OptionName, value: unknown): string {
+  const spec: OptionSpec<unknown, unknown> = optionTable[name];
+  return spec.format?.(value) ?? String(value);
+}
+
+/** Formats options as arguments, each after a space. Those with default values are omitted. */
+export function formatOptions(options: Partial<Options>): string {
+  return (Object.keys(options) as OptionName[])
+    .filter((name) => options[name] !== undefined && options[name] !== optionTable[name].default)
     .map((name) => {
-      const spec: OptionSpec<unknown, unknown> = optionTable[name];
-      const flag = spec.letter === undefined ? `--${longName(name)}` : `-${spec.letter}`;
-      if (spec.argument === undefined) return ` ${flag}`;
-      const value = options[name];
-      const text = name === "timeout" ? formatDuration(value as number) : String(value);
-      const isAll = name === "skipInvariants" && text === String(parseInvariants("all"));
-      return ` ${flag} ${shellWord(isAll ? "all" : text)}`;
+      const { letter, argument } = optionTable[name];
+      const flag = letter === undefined ? flagOf(name) : `-${letter}`;
+      return ` ${flag}${argument ? ` ${shellWord(valueText(name, options[name]))}` : ""}`;
     })
     .join("");
 }
 
+/** Describes one option for a sentence: `--timeout 5s`, or `no --timeout`. */
+export function describeOption(options: Partial<Options>, name: OptionName): string {
+  const value = options[name] ?? optionTable[name].default;
+  if (value === undefined || value === false) return `no ${flagOf(name)}`;
+  return `${flagOf(name)}${value === true ? "" : ` ${shellWord(valueText(name, value))}`}`;
+}
+
 /**
- * Returns a function that builds the command line to repeat one run of an external test. A command
- * with `{iter}` is replayed from its log, because the seed does not encode the iteration number.
+ * Returns a function that builds the command line to repeat a run. It replays the log if the seed
+ * is not enough: for a command with `{iter}`, or one that runs in another `directory`.
  */
-export function externalReplayFor(
+export function replayCommandFor(
   options: Partial<Options>,
   runs = 1,
+  directory = process.cwd(),
 ): (test: string, seed: string, log?: string) => string {
-  const start = programCommand();
-  const { exec } = options;
-  const optionText =
-    exec === undefined
-      ? formatOptions(
-          options,
-          "go",
-          "clock",
-          "engine",
-          "race",
-          "tags",
-          "testArgs",
-          "coverage",
-          "goNames",
-          "plan",
-          "workloads",
-          "assertions",
-          "schedules",
-          "slowLines",
-          "maxStall",
-          "startTime",
-          "skipInvariants",
-        )
-      : formatOptions(options, "exec", "shell", "failOnFlaky");
-  const limit = formatOptions(options, "timeout");
-  return (test, seed, log) => {
-    if (log !== undefined && exec?.includes("{iter}")) return replayOfLog(log);
-    return withTest(`${start}${optionText}`, test, `--seed ${shellWord(seed)} -n ${runs}${limit}`);
-  };
+  const { timeout, ...settings } = settingsOf(options);
+  const [program, code] = [programCommand(), formatOptions(settingsOf(options, ["code", "setup"]))];
+  const rest = formatOptions(settingsOf(settings, ["run"]));
+  const [start, end] = isExternal(options) ? [code + rest, ""] : ["", code + rest];
+  const needsLog = options.exec?.includes("{iter}") || directory !== process.cwd();
+  return (test, seed, log) =>
+    log !== undefined && needsLog
+      ? replayOfLog(log)
+      : withTest(
+          program + start,
+          test,
+          `--seed ${shellWord(seed)} -n ${runs}${end}${formatOptions({ timeout })}`,
+        );
 }
 
 export function replayOfLog(log: string): string {
@@ -143,38 +136,14 @@ export function testCommandFor(
   return `${programCommand()} --${option} ${shellWord(file)} ${test}`.trimEnd();
 }
 
-/** Returns the command line that runs the built-in tests with these options. */
-export function runCommand(
-  patterns: readonly string[],
-  options: Pick<Options, "iter" | "workers" | "raft" | "kv" | "tests" | "race" | "skipInvariants">,
-): string {
-  const optionText = formatOptions(
-    options,
-    "iter",
-    "workers",
-    "race",
-    "raft",
-    "kv",
-    "tests",
-    "skipInvariants",
+/** Returns the command line that runs tests with the same settings, and new seeds. */
+export function runCommand(patterns: readonly string[], options: Options): string {
+  const { go, ...settings } = settingsOf(options);
+  const words = patterns.map((word) => ` ${shellWord(word)}`).join("");
+  const counts = pickOptions(options, ["iter", "workers"]);
+  return (
+    programCommand() + formatOptions({ go }) + words + formatOptions({ ...counts, ...settings })
   );
-  return `${[programCommand(), ...patterns.map((word) => shellWord(word))].join(" ")}${optionText}`;
-}
-
-/** Returns a function that builds the command line to repeat one run of a built-in test. */
-export function replayCommandFor(options: Options): (test: string, seed: string) => string {
-  const start = programCommand();
-  const optionText = formatOptions(
-    options,
-    "raft",
-    "kv",
-    "tests",
-    "clock",
-    "race",
-    "checkDeterminism",
-    "skipInvariants",
-  );
-  return (test, seed) => withTest(start, test, `--seed ${shellWord(seed)} -n 1${optionText}`);
 }
 
 /** Returns the version of this package. */

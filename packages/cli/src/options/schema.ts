@@ -8,7 +8,7 @@ function valueSchema(spec: OptionSpec<unknown, unknown>): object {
   const { argument, bare, isCounted, isList } = spec;
   const choices = choicesOf(spec);
   if (choices !== undefined) return { enum: choices };
-  if (isCounted) return { type: "integer", minimum: 0 };
+  if (isCounted) return { anyOf: [{ type: "integer", minimum: 0 }, { type: "boolean" }] };
   if (argument === undefined) return { type: "boolean" };
   if (typeof spec.parse("2") === "number") {
     const type = spec.parse("2.5") === undefined ? "integer" : "number";

@@ -1,6 +1,6 @@
 // The definition of an option, and the types of option values.
 import { constants } from "node:os";
-import { parseDuration } from "./durations.ts";
+import { formatDuration, parseDuration } from "./durations.ts";
 
 /** The claim that a failure rate is below `rate` with `confidence`, both in (0, 1). */
 export interface RateClaim {
@@ -31,6 +31,8 @@ export interface OptionSpec<T, D = undefined> {
   readonly expected: string;
   /** Returns undefined for an invalid value. */
   parse(text: string): T | undefined;
+  /** The inverse of `parse`, for an option that printed commands include. Default: `String`. */
+  format?(value: T): string;
   /** Returns advice on an invalid value. */
   hint?(text: string): string;
 }
@@ -70,7 +72,7 @@ export function duration<D = undefined>(
   const expected = `a duration${minText} with its unit, such as 90s, 2m or 8h`;
   const parse = (given: string) =>
     allowsZero && /^0(?:m?s)?$/.test(given) ? 0 : parseDuration(given);
-  return option({ argument: "D", expected, parse, description, ...rest });
+  return option({ argument: "D", expected, parse, format: formatDuration, description, ...rest });
 }
 
 export function wholeNumber<D = undefined>(
@@ -173,4 +175,9 @@ export function argumentText(
 ): string {
   if (argument === undefined) return "";
   return bare === undefined ? ` ${open}${argument}${close}` : ` [${argument}]`;
+}
+
+/** Returns the first clause of a description. */
+export function summaryOf(description: string): string {
+  return description.split(/[.:;](?: |$)/)[0]!;
 }

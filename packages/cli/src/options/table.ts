@@ -11,6 +11,7 @@ import { parseDuration } from "./durations.ts";
 import { invariantsHint, parseInvariants } from "./invariant-names.ts";
 import { parseShard, type Shard } from "./shard.ts";
 import {
+  argumentText,
   choice,
   duration,
   type OptionSpec,
@@ -104,6 +105,7 @@ const implementation = {
     isList: true,
     parse: parseInvariants,
     hint: invariantsHint,
+    format: (names) => (`${names}` === `${parseInvariants("all")}` ? "all" : `${names}`),
     description:
       "Do not check these invariants, such as election-quorum,commit-rule, or `all`. A run " +
       "then continues past a violation, which shows whether the test itself also fails.",
@@ -112,7 +114,11 @@ const implementation = {
     "Time limit for one run. A run that exceeds it is stopped and counts as failed. The limit " +
       "is in virtual time for Go tests on the virtual clock, and in real time otherwise. For " +
       "built-in tests on Linux, time spent waiting for a CPU does not count.",
-    { letter: "T", defaultText: "60s for built-in tests, 3m for simulated Go labs, otherwise 10m" },
+    {
+      letter: "T",
+      defaultText:
+        "60s for built-in tests, 3m for simulated Go labs, 1d for real servers, otherwise 10m",
+    },
   ),
 } as const;
 
@@ -223,7 +229,7 @@ const external = {
   before: text(
     "CMD",
     "Run this shell command once before the tests, for instance 'npm run build' to build the " +
-      "programs that they start.",
+      "programs that they start. A replay of their logs runs it again.",
   ),
   timeoutSignal: option<NodeJS.Signals, "SIGQUIT">({
     argument: "SIGNAL",
@@ -281,9 +287,10 @@ const stop = {
       "test that does not skip itself.",
   ),
   strict: toggle(
-    "Exit with status 5 if the runs pass but checked less than was asked for: a check was off, " +
-      "a test was skipped or flaky, its fault had no effect, a goal was not reached, a fallback " +
-      "was used, a process leaked, or an accepted failure may hide another.",
+    "Exit with status 5 if the runs pass but checked less than you would expect, on any kind " +
+      "of subject: a check was off, a test was skipped or flaky, its fault had no effect, a goal " +
+      "was not reached, a fallback was used, a process leaked, or an accepted failure may hide " +
+      "another.",
   ),
 } as const;
 
@@ -389,7 +396,7 @@ const other = {
 /**
  * Every option of the command. The command line, the environment (`RAFT_STRESS_` + name), the
  * configuration file, `--help` and docs/options.md are derived from this table. Keys are the long
- * names in camel case.
+ * names in camel case. `scopes.ts` must say where each applies.
  */
 export const optionTable = {
   ...runs,
@@ -428,6 +435,18 @@ export function longName(name: OptionName): string {
   return name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }
 
+/** `checkDeterminism` -> `--check-determinism`. */
+export function flagOf(name: OptionName): string {
+  return `--${longName(name)}`;
+}
+
+/** Returns an option as the help shows it: `-n, --iter <N>`. */
+export function flagsOf(name: OptionName): string {
+  const spec: OptionSpec<unknown, unknown> = optionTable[name];
+  const letter = spec.letter === undefined ? "" : `-${spec.letter}, `;
+  return `${letter}--${spec.default === true ? "no-" : ""}${longName(name)}${argumentText(spec)}`;
+}
+
 /** `checkDeterminism` -> `RAFT_STRESS_CHECK_DETERMINISM`. */
 export function environmentName(name: OptionName): string {
   return `RAFT_STRESS_${longName(name).replaceAll("-", "_").toUpperCase()}`;
@@ -439,7 +458,7 @@ export function isAdversarial(options: Pick<Options, "race" | "exec" | "go">): b
 }
 
 /** Reports whether the tests are external commands (--exec, --go). */
-export function isExternal({ exec, go }: Pick<Options, "exec" | "go">): boolean {
+export function isExternal({ exec, go }: Partial<Options>): boolean {
   return exec !== undefined || go !== undefined;
 }
 

@@ -1,10 +1,12 @@
 // How `serve` describes the subject of --go or --exec, and how a worker compares it with its own. A
 // worker runs only what its own command line names. From `serve` it takes only Go test names,
 // seeds, and the options in `sharedOptions`, none of which names a program or a file.
+
 import type { TestInfo } from "../jobs/select.ts";
 import { formatOptions } from "../options/invocation.ts";
+import { namesWithRole, pickOptions, settingsOf } from "../options/scopes.ts";
 import { shellWord } from "../options/shell.ts";
-import { longName, type OptionName, type Options, optionTable } from "../options/table.ts";
+import { longName, type Options, optionTable } from "../options/table.ts";
 import { differingKeys, fileList } from "../results/tested-files.ts";
 import type { SessionRequest } from "../suites/request.ts";
 import type { Backend } from "../suites/suite.ts";
@@ -12,13 +14,7 @@ import { UserError } from "../terminal/exit-codes.ts";
 import type { Sources } from "../tested-code/sources.ts";
 import type { TestSubject, Traits } from "../tested-code/subject.ts";
 
-const sharedOptions = [
-  ...(["clock", "engine", "race", "skipInvariants", "goNames", "coverage"] as const),
-  ...(["plan", "schedules", "slowLines", "maxStall", "startTime", "checkDeterminism"] as const),
-  ...(["workloads", "assertions"] as const),
-  ...(["timeout", "timeoutSignal", "grace", "keepHung"] as const),
-  ...(["logLimit", "archive", "verbose", "timing", "failOnFlaky"] as const),
-] satisfies readonly OptionName[];
+const sharedOptions = namesWithRole(["run", "process"]);
 
 /** The test subject in the form that is sent through Redis. */
 export interface ServedSubject extends Omit<TestSubject, "directories" | "variables"> {
@@ -41,7 +37,7 @@ export function simulationsOf(backend: Backend, tests: readonly TestInfo[]): Tra
  * Returns the arguments that a worker must be started with to test the same code as this command.
  */
 export function workerArguments({ options, patterns }: SessionRequest): string {
-  const optionText = formatOptions(options, "go", "tags", "testArgs", "exec", "shell", "before");
+  const optionText = formatOptions(settingsOf(options, ["code", "setup"]));
   return optionText + patterns.map((word) => ` ${shellWord(word)}`).join("");
 }
 
@@ -51,8 +47,7 @@ export function toServedSubject(
   simulations: Traits,
 ): ServedSubject {
   const { directories: _, variables: __, ...rest } = subject;
-  const options = Object.fromEntries(sharedOptions.map((name) => [name, all[name]]));
-  return { ...rest, options, simulations };
+  return { ...rest, options: pickOptions(all, sharedOptions), simulations };
 }
 
 /** Returns a worker's options, with the shared options taken from `serve`. Throws UserError. */

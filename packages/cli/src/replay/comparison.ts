@@ -1,10 +1,14 @@
 // Compares a run with the one in a log.
+
 import type { SimulationIdentity } from "@raft-stress/go";
 import { variableHashesOf } from "@raft-stress/go/variables";
 import { isSameMessage } from "../fingerprint/earlier-releases.ts";
 import { ownVersion } from "../options/invocation.ts";
+import { isExternal } from "../options/table.ts";
 import { type LogHeader, type LogOrigin, outputHashOf } from "../results/log-file.ts";
 import type { RunFinished, RunResult } from "../results/run-result.ts";
+
+type TestedVersion = Omit<LogOrigin, "options">;
 
 export interface Comparison {
   /** Whether the same events happened at the same times. The output may differ. */
@@ -16,16 +20,16 @@ export interface Comparison {
 export function compareWithLog(
   header: LogHeader,
   result: RunResult,
-  origin: LogOrigin,
+  origin: TestedVersion,
   overrides: readonly string[] = [],
 ): Comparison {
   const different = (sentence: string) => ({ isSameRun: false, sentence });
   const summary = `trace hash ${result.traceHash}, ${result.events} events`;
-  if (header.external && header.clock === "real")
+  if (isExternal(header.options) && header.options.clock === "real")
     return different(
       "An external command may behave differently each time; the log contains its command line",
     );
-  if (header.clock === "real" || result.external !== undefined)
+  if (header.options.clock === "real" || result.external !== undefined)
     return different(
       "A new run with the same seed: runs on the real clock cannot be repeated exactly",
     );
@@ -83,10 +87,10 @@ export function hasSameFailure({ cause }: LogHeader, { failure }: RunResult): bo
 export function reasonsToDiffer(
   header: LogHeader,
   result: RunResult,
-  origin: LogOrigin,
+  origin: TestedVersion,
 ): readonly string[] {
-  const { sourceHash, external, version = ownVersion() } = header;
-  const hasNewVersion = external === undefined && version !== ownVersion();
+  const { sourceHash, options, version = ownVersion() } = header;
+  const hasNewVersion = !isExternal(options) && version !== ownVersion();
   // Another version may bundle the same TypeScript differently.
   const change = hasNewVersion ? "the code may have changed" : "the code has changed";
   return [

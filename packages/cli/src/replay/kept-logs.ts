@@ -1,29 +1,41 @@
 // A regression suite made of logs. Each log is a row of the table, with its own code and options.
+
 import { readdirSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import type { TestInfo } from "../jobs/select.ts";
+import { type ChosenOptions, forCommand, type Notice } from "../options/applicable.ts";
+import {
+  defaultOptions,
+  differingOptions,
+  namesWithRole,
+  pickOptions,
+  settingRoles,
+  subjectKind,
+} from "../options/scopes.ts";
 import { runSettings } from "../options/settings.ts";
-import { isExternal, type Options, optionTable } from "../options/table.ts";
+import { isExternal, type Options } from "../options/table.ts";
 import type { LogHeader } from "../results/log-file.ts";
+import { runsForPartialFix } from "../results/statistics.ts";
+import { fileList } from "../results/tested-files.ts";
 import { openSuite, runTests } from "../session/run-tests.ts";
 import { joinBackends } from "../suites/joined-backends.ts";
-import type { OpenRequest, SessionRequest } from "../suites/request.ts";
+import { type OpenRequest, reportNotice, type SessionRequest } from "../suites/request.ts";
 import type { Backend, Suite } from "../suites/suite.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { pluralise } from "../terminal/text.ts";
 import { KeptRuns } from "./kept-runs.ts";
-import { type GivenOptions, logRequest, readHeader } from "./log-request.ts";
-import { logPaths } from "./paths.ts";
+import { logRequest, readHeader } from "./log-request.ts";
 
 /** The default of -n for simulated runs. */
 const defaultRuns = 100;
-const unsupported = ["shard", "resume", "history", "watch", "coverage"] as const;
 
+/** A row of the table. */
 interface KeptLog {
   readonly file: string;
-  /** The name of its row. */
   readonly name: string;
   readonly header: LogHeader;
+  /** Whether this is the second row of a log with slow lines, which runs without them. */
+  readonly isOrdinary?: boolean;
 }
 
 interface OpenLog extends KeptLog {
@@ -32,36 +44,26 @@ interface OpenLog extends KeptLog {
 }
 
 /** Runs logs and directories of logs. Returns the exit status. Throws UserError. */
-export function runKeptLogs(
-  paths: readonly string[],
-  options: Options,
-  given: GivenOptions & { readonly iter?: unknown },
-): Promise<number> {
-  const refused = unsupported.find((name) => options[name]);
-  if (refused) throw new UserError(`replay: --${refused} does not apply to several logs`);
+export function runKeptLogs(paths: readonly string[], all: ChosenOptions): Promise<number> {
+  const { options, given, notices } = forCommand(all, "suite");
   const files = [...new Set(paths.flatMap(logsIn))];
   const logs = files.map((file) => {
     const isUnique = files.filter((each) => basename(each) === basename(file)).length === 1;
-    const name = (isUnique ? basename(file) : file).replace(/\.log$/, "");
+    const name = (isUnique ? basename(file) : file).replace(logExtension, "");
     return { file, name, header: readHeader(file) };
   });
-  const isReal = logs.some(({ header }) => header.clock === "real");
-  const hasCount = given.iter !== undefined || options.iter !== optionTable.iter.default;
   const request: SessionRequest = {
     patterns: [],
     directory: process.cwd(),
     comment: () => undefined,
-    options: {
-      ...options,
-      clock: isReal ? "real" : "virtual",
-      iter: hasCount || isReal ? options.iter : defaultRuns,
-      // A fixed seed gives a pull request the same verdict each time.
-      seed: options.seed ?? "1",
-      explainBudget: options.explainBudget ?? 0,
-    },
+    notices,
+    // A fixed seed gives a pull request the same verdict each time.
+    options: { ...options, seed: options.seed ?? "1", explainBudget: options.explainBudget ?? 0 },
   };
   return runTests(request, (opened) => new KeptSuite(opened, given).open(logs));
 }
+
+const logExtension = /\.log$/i;
 
 function logsIn(path: string): readonly string[] {
   const stats = statSync(path, { throwIfNoEntry: false });
@@ -70,7 +72,7 @@ function logsIn(path: string): readonly string[] {
   if (!stats.isDirectory()) return [join(path)];
   // The files that a failed run has left may be logs of the user's program.
   const names = readdirSync(path, { encoding: "utf8", recursive: true }).filter(
-    (name) => name.endsWith(".log") && !/\.artifacts[\\/]/.test(name),
+    (name) => logExtension.test(name) && !/\.artifacts[\\/]/.test(name),
   );
   if (names.length === 0)
     throw new UserError(
@@ -82,16 +84,44 @@ function logsIn(path: string): readonly string[] {
 }
 
 class KeptSuite implements Suite {
-  readonly opened: OpenRequest;
-  readonly #given: GivenOptions;
+  readonly #opened: OpenRequest;
+  readonly #given: ChosenOptions["given"];
   /** Logs with the same options share a suite. Go packages also share their cached binaries. */
   readonly #suites = new Map<string, Promise<Suite>>();
   readonly #logs: OpenLog[] = [];
   readonly #printed = new Set<string>();
+  /** The commands of --before that have been executed, with their directories. */
+  readonly #prepared = new Set<string>();
+  /** The notices by their text, with the logs that they concern. */
+  readonly #notices = new Map<string, Notice & { readonly files: ReadonlySet<string> }>();
 
-  constructor(opened: OpenRequest, given: GivenOptions) {
-    this.opened = opened;
+  constructor(opened: OpenRequest, given: ChosenOptions["given"]) {
+    this.#opened = opened;
     this.#given = given;
+  }
+
+  /** The command as a whole has only the settings that all its logs share. */
+  get opened(): OpenRequest {
+    const [first, ...others] = this.#logs.map(({ suite }) => suite.opened.options);
+    const names = namesWithRole(settingRoles);
+    const differing = others.flatMap((other) => differingOptions(first!, other, names));
+    const options = {
+      ...this.#opened.options,
+      ...pickOptions(first!, names),
+      ...pickOptions(defaultOptions, differing),
+      // Each row reports on its own slow lines.
+      slowLines: undefined,
+      iter: Math.max(...this.#logs.map((log) => this.#runsOf(log))),
+    };
+    return { ...this.#opened, options, settings: runSettings(options, process.env.RAFT_LOG) };
+  }
+
+  #runsOf({ header, suite, isOrdinary }: OpenLog): number {
+    const { iter } = this.#opened.options;
+    if (this.#given.includes("iter")) return iter;
+    if (isOrdinary) return Math.max(iter, header.runsToShowFix ?? runsForPartialFix);
+    const isConfigured = iter !== defaultOptions.iter;
+    return isConfigured || suite.opened.options.clock === "real" ? iter : defaultRuns;
   }
 
   get subject(): string {
@@ -99,7 +129,8 @@ class KeptSuite implements Suite {
       const { options, request } = suite.opened;
       return options.go ?? (options.exec ? `a command in ${request.directory}` : suite.subject);
     });
-    return `${pluralise(this.#logs.length, "kept log")} of ${[...new Set(tested)].join(", ")}`;
+    const count = new Set(this.#logs.map(({ file }) => file)).size;
+    return `${pluralise(count, "kept log")} of ${[...new Set(tested)].join(", ")}`;
   }
 
   /** A log that cannot be run does not stop the others, but the command does not pass. */
@@ -109,32 +140,55 @@ class KeptSuite implements Suite {
     let status: UserError["exitCode"] | undefined;
     for (const log of logs) {
       try {
-        this.#logs.push(await this.#openLog(log, log.header.external?.plan ?? log.header.plan));
+        this.#logs.push(...(await this.#openLog(log)));
       } catch (error) {
         if (!(error instanceof UserError)) throw error;
-        this.opened.warn(`${log.file} was not run: ${error.message}`, "omission");
+        this.#opened.warn(`${log.file} was not run: ${error.message}`, "omission");
         status ??= error.exitCode;
       }
+    }
+    for (const { text, qualifies, files } of this.#notices.values()) {
+      const label =
+        files.size === logs.length && logs.length > 1 ? "" : `${fileList([...files])}: `;
+      reportNotice(this.#opened, { text: label + text, qualifies });
     }
     if (this.#logs.length > 0) return this;
     await this.close();
     throw new UserError("replay: none of the logs can be run", status);
   }
 
-  async #openLog(log: KeptLog, plan: string | undefined): Promise<OpenLog> {
+  /** Returns the rows of a log. */
+  async #openLog(log: KeptLog): Promise<readonly OpenLog[]> {
     const { file, header } = log;
-    const paths = logPaths(header, file, true);
-    const request = await logRequest(header, this.opened.options, this.#given, paths);
-    const { iter, seed, loop } = this.opened.options;
+    const { iter, seed, loop, until } = this.#opened.options;
+    const chosen = { options: this.#opened.options, given: this.#given, notices: [] };
+    const request = await logRequest(header, chosen, file, true);
+    for (const notice of request.notices) {
+      const files = new Set(this.#notices.get(notice.text)?.files).add(file);
+      this.#notices.set(notice.text, { ...notice, files });
+    }
+    const open = async (row: KeptLog, changes: Partial<Options>): Promise<OpenLog> => {
+      const options = { ...request.options, iter, seed, loop, until, ...changes };
+      const suite = await this.#suiteFor({ ...request, options });
+      const test = (await suite.select(request.patterns)).find(({ name }) => name === header.test);
+      if (test === undefined)
+        throw new UserError(`there is no test named ${header.test}`, exitCodes.noTest);
+      return { ...row, suite, test };
+    };
     const slowLines = await this.#slowLinesOf(log, request.options);
-    const options = { ...request.options, ...slowLines, iter, seed, loop, plan };
-    const suite = await this.#suiteFor({ ...request, options });
-    const test = (await suite.select(request.patterns)).find(({ name }) => name === header.test);
-    if (test === undefined)
-      throw new UserError(`there is no test named ${header.test}`, exitCodes.noTest);
+    const canHavePlan = subjectKind(request.options) === "go";
+    const plan = request.options.plan ?? (canHavePlan ? header.plan : undefined);
+    const first = await open(log, { ...slowLines, plan });
     // Logs from before 1.5.0 have only the seed of a generated plan.
-    const generated = plan === undefined ? await suite.goRuns?.planOf(header) : undefined;
-    return generated === undefined ? { ...log, suite, test } : this.#openLog(log, generated);
+    const generated = plan === undefined ? await first.suite.goRuns?.planOf(header) : undefined;
+    const own = generated ? await open(log, { ...slowLines, plan: generated }) : first;
+    if (header.options.slowLines === undefined || !canHavePlan) return [own];
+    // Slow lines trigger the failure in one way, and a partial fix may prevent only that one.
+    const forcing = (["slowLines", "plan", "schedules"] as const).filter(
+      (name) => name !== "schedules" || !this.#given.includes(name),
+    );
+    const ordinary = { ...log, name: `${log.name} (ordinary runs)`, isOrdinary: true };
+    return [own, await open(ordinary, pickOptions(defaultOptions, forcing))];
   }
 
   /** A fix often changes a slow line. The test then runs with the usual schedules. */
@@ -151,7 +205,7 @@ class KeptSuite implements Suite {
       },
     );
     if (!isLost) return { slowLines: followed };
-    this.opened.warn(
+    this.#opened.warn(
       `${file}: a slow line of ${slowLines} has changed, so the test runs with random schedules`,
       "limits",
     );
@@ -159,31 +213,47 @@ class KeptSuite implements Suite {
   }
 
   #suiteFor(request: SessionRequest): Promise<Suite> {
-    const { options } = request;
+    const { options, directory } = request;
     const key = JSON.stringify(isExternal(options) ? request : options);
-    const { output } = this.opened;
+    if (this.#suites.has(key)) return this.#suites.get(key)!;
+    const { output } = this.#opened;
     // Each log of a package would repeat the findings of go vet.
     const notify = (line: string) => {
       if (!this.#printed.has(line)) output.notify(line);
       this.#printed.add(line);
     };
     const settings = runSettings(options, process.env.RAFT_LOG);
-    const opened = { ...this.opened, request, options, settings, output: { ...output, notify } };
-    if (!this.#suites.has(key)) this.#suites.set(key, openSuite(opened));
+    const build = JSON.stringify([options.before, directory]);
+    const skipsBefore = !!request.skipsBefore || this.#prepared.has(build);
+    const opened = { ...this.#opened, options, settings, output: { ...output, notify } };
+    const suite = openSuite({ ...opened, request: { ...request, skipsBefore } });
+    this.#suites.set(
+      key,
+      suite.then((open) => {
+        this.#prepared.add(build);
+        return open;
+      }),
+    );
     return this.#suites.get(key)!;
   }
 
   async select(): Promise<readonly TestInfo[]> {
     // The runs of a log repeat one situation, so they are not pooled like those of part X.
-    return this.#logs.map(({ name, test }) => ({ ...test, name, isBeyond: false }));
+    return this.#logs.map((log) => ({
+      ...log.test,
+      name: log.name,
+      isBeyond: false,
+      isRealTime: log.suite.opened.options.clock === "real",
+      ...(this.#opened.options.until === undefined && { runs: this.#runsOf(log) }),
+    }));
   }
 
   async start(...[whole, ...rest]: Parameters<Suite["start"]>): Promise<Backend> {
     const parts = [];
-    for (const { name, header, suite, test } of this.#logs) {
+    for (const { name, header, suite, test, isOrdinary = false } of this.#logs) {
       const session = { ...whole, ...suite.opened, tests: [test] };
       const backend = await suite.start(session, ...rest);
-      const runs = new KeptRuns(name, header, session.options, backend.origin);
+      const runs = new KeptRuns(name, header, session.options, backend.origin, isOrdinary);
       parts.push({ backend, session, runs, test: test.name, fullName: () => name });
     }
     const byName = new Map(parts.map((part) => [part.fullName(), part]));

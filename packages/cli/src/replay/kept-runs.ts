@@ -1,8 +1,10 @@
 // Chooses the runs of a kept log, and says what their results show.
+
 import type { Job } from "@raft-stress/harness";
-import type { Options } from "../options/table.ts";
+import { isExternal, type Options } from "../options/table.ts";
 import type { CommandFact } from "../results/facts.ts";
 import type { LogHeader, LogOrigin } from "../results/log-file.ts";
+import type { QualificationKind } from "../results/qualification.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { pluralise } from "../terminal/text.ts";
 import { compareWithLog, hasSameFailure, reasonsToDiffer } from "./comparison.ts";
@@ -16,8 +18,17 @@ export class KeptRuns {
   /** How the run with the log's own seed compares with the logged one. */
   #ownSeed: string | undefined;
   #wasSlowed = false;
+  /** Whether these are the ordinary runs of a log with slow lines, which use only new seeds. */
+  readonly #isOrdinary: boolean;
 
-  constructor(name: string, header: LogHeader, options: Options, origin: LogOrigin) {
+  constructor(
+    name: string,
+    header: LogHeader,
+    options: Options,
+    origin: LogOrigin,
+    isOrdinary: boolean,
+  ) {
+    this.#isOrdinary = isOrdinary;
     this.#name = name;
     this.#header = header;
     this.#options = options;
@@ -26,12 +37,13 @@ export class KeptRuns {
 
   /** The first run has the seed of the log. Every second further run stays close to it. */
   seedOf({ iteration, seed }: Job): string {
-    const { seed: logged, simulation, external } = this.#header;
+    const { seed: logged, simulation, options } = this.#header;
+    if (this.#isOrdinary) return seed;
     if (iteration === 0) return logged;
     if (iteration % 2 === 0) return seed;
     // The last byte of a Go seed chooses the kind of delays and the order of goroutines.
     if (simulation !== undefined) return seed.slice(0, -2) + logged.slice(-2);
-    return external === undefined
+    return !isExternal(options)
       ? `${logged.slice(0, 16)}@${(iteration % 100) ** 2}.${iteration}`
       : seed;
   }
@@ -40,11 +52,11 @@ export class KeptRuns {
     const failure = hasSameFailure(this.#header, result) ? "sameFailure" : "otherFailure";
     this.#counts[result.isSkipped ? "skipped" : result.outcome === "pass" ? "passed" : failure]++;
     this.#wasSlowed ||= result.facts?.some(({ kind }) => kind === "slowed") ?? false;
-    if (result.job.iteration > 0) return;
+    if (result.job.iteration > 0 || this.#isOrdinary) return;
     const [reason] = reasonsToDiffer(this.#header, result, this.#origin);
     if (compareWithLog(this.#header, result, this.#origin).isSameRun)
       this.#ownSeed = "gives the same run";
-    else if (!result.traceHash || this.#header.clock === "real")
+    else if (!result.traceHash || this.#options.clock === "real")
       this.#ownSeed = "cannot repeat its run";
     else this.#ownSeed = `now gives a different run${reason ? ` (${reason})` : ""}`;
   }
@@ -66,14 +78,18 @@ export class KeptRuns {
         ? `passed ${subject}`
         : `of ${subject}, failed ${failed.filter(Boolean).join(" and ")}`,
       this.#ownSeed && `its own seed ${this.#ownSeed}`,
-      slowLines && !this.#wasSlowed && "no run reached its slow lines",
-      skipInvariants.length > 0 && `not checked: ${skipInvariants.join(", ")}`,
     ]
       .filter(Boolean)
       .join("; ");
     // The rank makes the sentence of a later round replace that of an earlier one.
-    return [
-      { kind: "note", qualifies: "limits", test, key: test, text: `${test}: ${text}`, rank: -runs },
+    const facts: CommandFact[] = [
+      { kind: "keptLog", test, key: test, text: `${test}: ${text}`, rank: -runs },
     ];
+    const qualify = (qualifies: QualificationKind, why: string) =>
+      facts.push({ kind: "note", qualifies, test, text: `${test}: ${why}` });
+    if (slowLines && !this.#wasSlowed) qualify("limits", "no run reached its slow lines");
+    if (skipInvariants.length > 0)
+      qualify("skippedInvariants", `not checked: ${skipInvariants.join(", ")}`);
+    return facts;
   }
 }

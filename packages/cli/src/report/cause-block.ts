@@ -4,7 +4,12 @@ import { userShell } from "../options/shell.ts";
 import type { Investigation } from "../reduce/reduction.ts";
 import { mergeCauseCounts } from "../results/cause-count.ts";
 import { linesOnlyInOtherRuns } from "../results/other-lines.ts";
-import { cleanRunsToShowFix, formatInterval, wilsonInterval } from "../results/statistics.ts";
+import {
+  cleanRunsToShowFix,
+  formatInterval,
+  runsForPartialFix,
+  wilsonInterval,
+} from "../results/statistics.ts";
 import type { Cause, FailedRun, TestTally } from "../results/tally.ts";
 import { stoppedByFailures } from "../runner/goal.ts";
 import { processors } from "../runner/machine-load.ts";
@@ -345,11 +350,6 @@ function loadLine({ count, underLoad, shortest }: Cause): string {
     `beside ${pluralise(beside, "other run")}`
   );
 }
-
-/**
- * A partial fix only lowers the failure rate. This many runs detect a remaining rate of 3% or more.
- */
-const runsForPartialFix = 100;
 
 /** Returns the command's options that may be needed to trigger the failure, such as ` with -r`. */
 function stressOptionsIn(command: string): string {

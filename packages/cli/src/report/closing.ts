@@ -83,7 +83,8 @@ export function closingLines(
   const statistics = stats ? statsLines(tally, skippedInvariants).flatMap(wrapped) : [];
   const unreached = unreachedLines(options.unreachedCode, width);
   // A real machine produces schedules that the simulation does not, and with different frequencies.
-  const scope = options.clock === "virtual" ? " on simulated schedules" : "";
+  const isSimulated = options.clock === "virtual" && !tally.tests.some((t) => t.test.isRealTime);
+  const scope = isSimulated ? " on simulated schedules" : "";
   const lacksRuns = options.unmet?.some(({ status }) => status === exitCodes.noEvidence);
   const shown = goal.evidence && (lacksRuns ? [] : evidenceLine(tally, goal.evidence, scope));
   const proof = shown ?? rateBoundLine(tally, scope);

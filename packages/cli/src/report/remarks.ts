@@ -10,6 +10,10 @@ import { longRunLines } from "./long-runs.ts";
 /** Describes what the runs did and what made them slow. None of it qualifies the result. */
 export function remarks(tally: Tally): readonly string[] {
   return [
+    ...tally.facts
+      .of("keptLog")
+      .map(({ text }) => text)
+      .toSorted(),
     ...coveredLines(tally),
     ...assertionLines(tally),
     ...caseLines(tally),

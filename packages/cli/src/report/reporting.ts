@@ -1,4 +1,5 @@
 import type { AcceptedFailure } from "../accepted/file.ts";
+import { runsOfEach } from "../jobs/select.ts";
 import { formatDuration } from "../options/durations.ts";
 import { formatShard } from "../options/shard.ts";
 import { isAdversarial, isExternal } from "../options/table.ts";
@@ -161,7 +162,7 @@ function header(
   const { loop, growth, shard, workers, for: forMs } = options;
   const rounds = loop ? `, multiplied by ${growth} in each round` : "";
   return [
-    `${namesOf(tests)} × ${iterations}${rounds}`,
+    `${namesOf(tests)} × ${runsOfEach(tests, iterations)}${rounds}`,
     subject.replace(/^built-in(?=$|,)/, "built-in Raft"),
     ...(shard === undefined ? [] : [`shard ${formatShard(shard)}`]),
     ...(workers === 1 ? [] : [`${workers} at a time`]),

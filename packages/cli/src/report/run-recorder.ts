@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import type { RunsBefore } from "../jobs/order.ts";
-import { ownVersion } from "../options/invocation.ts";
+import { ownVersion, programCommand } from "../options/invocation.ts";
 import type { Shard } from "../options/shard.ts";
 import { DiskReserve, isDiskFull } from "../results/disk-reserve.ts";
 import type { EndReason, RunFinished } from "../results/run-result.ts";
@@ -110,6 +110,7 @@ export class RunRecorder {
       subject: recordName(testedAs, options.shard),
       seed,
       codeHash: backend.origin.codeHash,
+      options: backend.origin.options,
       ...this.code,
       tests: [...tests, ...before.others],
       facts: [...tally.facts, ...before.factsOfOthers],
@@ -124,7 +125,7 @@ export class RunRecorder {
 }
 
 function shardedCommand(command: Command, shard: Shard, reason?: EndReason): ShardedCommand {
-  const { session, goal, backend } = command;
+  const { session, goal, backend, logs } = command;
   const { subject, testedAs, commit, tests } = session;
   const replayOf = (source: Backend) => source.replayCommand(replayTest, replaySeed);
   const parts = tests.map(({ name }) => backend.partOf?.(name));
@@ -139,6 +140,9 @@ function shardedCommand(command: Command, shard: Shard, reason?: EndReason): Sha
   return {
     shard,
     version: ownVersion(),
+    program: programCommand(),
+    directory: logs.directory,
+    cwd: process.cwd(),
     ...tested,
     iterations,
     demands: { evidence, slowLines, testArgs, ...(strict && { strict }) },

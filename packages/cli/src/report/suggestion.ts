@@ -4,7 +4,7 @@ import { planTestsIn } from "@raft-stress/go/plans";
 import { catalogue } from "../jobs/catalogue.ts";
 import { type TestInfo, userSuite } from "../jobs/select.ts";
 import { runCommand } from "../options/invocation.ts";
-import { isExternal } from "../options/table.ts";
+import { isExternal, type Options, variationOf } from "../options/table.ts";
 import type { Session } from "../suites/request.ts";
 import type { Suggestion } from "./closing.ts";
 
@@ -18,6 +18,9 @@ function faultTestPattern({ suite, edition }: TestInfo): string | undefined {
   if (suite === "paper") return "2P";
   return edition === undefined ? undefined : `${edition}:3X`;
 }
+
+/** These options may exclude the suggested tests, or fit only those that have run. */
+const forOtherTests = { testArgs: undefined, timeout: undefined };
 
 const labParts = ["2A", "2B", "2C", "2D"];
 
@@ -39,15 +42,14 @@ function suggestPartX({
   request,
   tests,
 }: Pick<Session, "options" | "request" | "tests">): Suggestion | undefined {
-  const { go, tags } = options;
+  const { go } = options;
   const isWhole = request.patterns.every((pattern) => /^[23][A-D]$/i.test(pattern));
   if (go === undefined || !isWhole || tests.some(({ isBeyond }) => isBeyond)) return undefined;
   const directory = resolve(request.directory, go);
   if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory()) return undefined;
   const part = planTestsIn(directory)[0]?.slice(-2);
   if (part === undefined) return undefined;
-  const args = ["--go", go, ...(tags === undefined ? [] : ["--tags", tags]), part];
-  const command = runCommand(args, options);
+  const command = runCommand([part], { ...options, ...forOtherTests });
   return { why: "faults that the lab's tests never inject", command };
 }
 
@@ -59,14 +61,14 @@ function suggestForLab(
   session: Pick<Session, "options" | "request" | "tests">,
 ): Suggestion | undefined {
   const { options, tests } = session;
-  const { go, tags, schedules, maxStall } = options;
+  const { go, schedules, maxStall } = options;
   const partX = suggestPartX(session);
   const patterns = ["Churn", "Figure8", "Unreliable"].filter((word) =>
     tests.some(({ name, isBeyond }) => !isBeyond && name.includes(word)),
   );
   if (go === undefined || (schedules ?? maxStall) || patterns.length === 0) return partX;
-  const args = ["--go", go, ...(tags === undefined ? [] : ["--tags", tags]), ...patterns];
-  const command = runCommand([...args, "--schedules", "stalls", "--max-stall", "500ms"], options);
+  const stalls = { schedules: "stalls", maxStall: "500ms" };
+  const command = runCommand(patterns, { ...options, ...forOtherTests, ...stalls });
   return { why: "long stalls, as on a busy machine", command, also: partX };
 }
 
@@ -76,15 +78,13 @@ function suggestOtherSchedules({
   request,
   tests,
 }: Pick<Session, "options" | "request" | "tests">): Suggestion | undefined {
-  const { go, tags, testArgs, plan, slowLines, schedules, startTime, maxStall, iter } = options;
-  const given = Object.entries({ "--go": go, "--tags": tags, "--test-args": testArgs });
-  const args = given.flatMap(([name, value]) => (value === undefined ? [] : [name, value]));
-  const command = (extraArgs: readonly string[], runs: number) =>
-    runCommand([...args, ...request.patterns, ...extraArgs], { ...options, iter: runs });
+  const { plan, slowLines, schedules, startTime, maxStall, iter } = options;
+  const command = (changes: Partial<Options>) =>
+    runCommand(request.patterns, { ...options, ...changes });
   if (plan ?? slowLines ?? startTime ?? (schedules === "in-turn" || undefined))
     return {
       why: "runs with random faults and schedules",
-      command: command([], Math.max(100, iter)),
+      command: command({ ...variationOf({}), iter: Math.max(100, iter) }),
     };
   const clusterTests = tests.filter(
     ({ name, title }) => name.includes("TestCluster") && title !== "",
@@ -92,11 +92,11 @@ function suggestOtherSchedules({
   if (clusterTests.length > 0 && !clusterTests.some(({ onlyWhenNamed }) => onlyWhenNamed))
     return {
       why: "the opt-in tests of liveness, I/O errors, damaged disks and clock jumps",
-      command: runCommand([...args, ...optInClusterTests], options),
+      command: runCommand(optInClusterTests, options),
     };
   if ((schedules ?? maxStall) !== undefined || tests.some(({ part }) => part !== "")) return;
   const why = "stalls longer than 50 ms, as on a busy machine";
-  return { why, command: command(["--max-stall", "500ms"], iter) };
+  return { why, command: command({ maxStall: "500ms" }) };
 }
 
 /**

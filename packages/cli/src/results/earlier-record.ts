@@ -1,6 +1,8 @@
 // The tests in runs.json, as this version and earlier ones store them.
+
 import { coverageKeys, invariantKeys } from "@raft-stress/harness/results";
 import type { RunsBefore } from "../jobs/order.ts";
+import type { Options } from "../options/table.ts";
 import type { CommandFact } from "./facts.ts";
 import type { Buckets, MomentsState } from "./statistics.ts";
 import type { CauseCount, Tally, TestTally } from "./tally.ts";
@@ -34,6 +36,8 @@ export interface EarlierRuns extends TestedCode {
   readonly seed: string | undefined;
   /** The hash of the code in the latest runs; undefined if it is unknown. */
   readonly codeHash: string | undefined;
+  /** The settings of the latest runs; undefined before version 1.6.0. */
+  readonly options?: Partial<Options> | undefined;
   readonly tally: Tally;
   /** The finished iterations of each test. */
   readonly before: readonly RunsBefore[];

@@ -8,6 +8,7 @@ import type { QualificationKind } from "./qualification.ts";
  *
  * - `warning`: a sentence about something that the command does differently than usual.
  * - `note`: like `warning`, but the terminal shows it below the table instead of on stderr.
+ * - `keptLog`: a sentence about what the runs of a kept log show. It qualifies nothing.
  * - `omission`: a sentence about something that was requested but not done. The command fails.
  * - `missing`: a sentence about runs that `merge` did not find. The command fails.
  * - `realTime`: what the test does that is not simulated, such as `opens a plugin`.
@@ -40,6 +41,7 @@ import type { QualificationKind } from "./qualification.ts";
 export type FactKind =
   | "warning"
   | "note"
+  | "keptLog"
   | "omission"
   | "missing"
   | "realTime"

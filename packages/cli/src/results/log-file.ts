@@ -1,40 +1,21 @@
 import { createHash } from "node:crypto";
-import type { SimulationIdentity, Variation } from "@raft-stress/go";
-import type { ClockKind, RunSettings } from "@raft-stress/harness";
-import { ownVersion } from "../options/invocation.ts";
+import type { SimulationIdentity } from "@raft-stress/go";
+import type { RunSettings } from "@raft-stress/harness";
+import { ownVersion, valueText } from "../options/invocation.ts";
+import { namesWithRole, pickOptions, settingRoles } from "../options/scopes.ts";
 import { shellWord } from "../options/shell.ts";
+import { isExternal, type Options, optionTable } from "../options/table.ts";
 import { pathInCheckout } from "../terminal/checkout.ts";
 import type { RunResult } from "./run-result.ts";
 
-/** The options needed to replay an external command. */
-export interface ExternalOrigin extends Variation {
-  readonly exec?: string | undefined;
-  readonly shell?: boolean | undefined;
-  readonly failOnFlaky?: boolean | undefined;
-  readonly go?: string | undefined;
-  readonly tags?: string | undefined;
-  readonly testArgs?: string | undefined;
-  readonly goNames?: string | undefined;
-  readonly assertions?: "on" | "off" | undefined;
-  readonly race?: boolean | undefined;
-  readonly coverage?: boolean | undefined;
-  /** The value of --timeout, if it was given. */
-  readonly timeoutMs?: number | undefined;
-}
-
 /** Identifies the tested code in the header of a log. */
 export interface LogOrigin {
-  /** `built-in` or a path relative to `directory`; undefined for an external command. */
-  readonly raft: string | undefined;
-  /** The file of the key/value service, if it is not the built-in one. */
-  readonly kv?: string | undefined;
-  /** The files of --tests. */
-  readonly tests?: readonly string[] | undefined;
+  /** The settings of the runs: see `settingsOf`. Paths are relative to the log's `directory`. */
+  readonly options: Partial<Options>;
   /** Hash of the user's code and everything it imports; undefined for the built-in code. */
   readonly codeHash?: string | undefined;
   /** For Go, a hash that does not depend on the directory or on raft-stress. */
   readonly sourceHash?: string | undefined;
-  readonly external?: ExternalOrigin;
   /** Only for Go tests on the virtual clock. */
   readonly simulation?: SimulationIdentity | undefined;
 }
@@ -47,19 +28,14 @@ export interface LogHeader {
   readonly test: string;
   readonly iteration: number;
   readonly seed: string;
-  readonly raft: string;
-  readonly kv: string | undefined;
-  readonly tests?: readonly string[] | undefined;
-  /** Undefined for a built-in test. */
-  readonly external?: ExternalOrigin;
-  readonly clock: ClockKind;
+  /** The settings of the run, and always its clock. */
+  readonly options: Partial<Options>;
+  /** Whether the log is too old to record the --before command that it was written with. */
+  readonly lacksBefore: boolean;
   /** Only for Go tests on the virtual clock. Logs from earlier releases do not have it. */
   readonly simulation: SimulationIdentity | undefined;
   /** Short hashes of the variables that a Go test has read, by name. */
   readonly variableHashes: Readonly<Record<string, string>>;
-  /** Whether the run is of a built-in test with --race. */
-  readonly adversarial: boolean;
-  readonly skippedInvariants: readonly string[] | undefined;
   readonly directory: string;
   /** `directory` relative to the root of its Git checkout. */
   readonly directoryInCheckout?: string | undefined;
@@ -69,6 +45,8 @@ export interface LogHeader {
   readonly version?: string | undefined;
   /** The fault plan that the seed has generated. */
   readonly plan?: string | undefined;
+  /** See `RunResult`. */
+  readonly runsToShowFix?: number | undefined;
   readonly outputHash?: string | undefined;
   readonly outcome: string;
   /** Undefined for a run that passed. */
@@ -88,16 +66,21 @@ export function formatLogHeader(
   replay: string,
 ): string {
   const { job, failure, external } = result;
+  // These settings have lines of their own. All others are in one line of JSON.
+  const { raft, kv, tests, clock, engine, skipInvariants, timeout, ...others } = origin.options;
+  const isScript = !isExternal(origin.options);
+  const race = isScript ? undefined : others.race;
+  const json = JSON.stringify({ ...others, race, timeoutMs: timeout, ...result.variation });
   const fields: Readonly<Record<string, string | number | undefined>> = {
     test: job.test,
     iteration: job.iteration,
     seed: job.seed,
-    implementation: origin.raft,
-    service: origin.kv,
-    "test files": origin.tests?.join(","),
+    implementation: isScript ? (raft ?? "built-in") : undefined,
+    service: kv,
+    "test files": tests?.join(","),
     "code hash": origin.codeHash,
     "source hash": origin.sourceHash,
-    external: origin.external && JSON.stringify({ ...origin.external, ...result.variation }),
+    [isScript ? "options" : "external"]: json === "{}" ? undefined : json,
     clock: settings.clock,
     engine: origin.simulation?.engine,
     go: origin.simulation?.go,
@@ -109,8 +92,8 @@ export function formatLogHeader(
     mode: settings.checks === "race" ? "adversarial" : undefined,
     "skipped invariants": settings.skippedInvariants?.join(", "),
     schedule: result.schedule,
-    "generated plan": (result.variation?.plan ?? origin.external?.plan) ? undefined : result.plan,
-    "trace level": origin.external ? undefined : settings.traceLevel,
+    "generated plan": (result.variation?.plan ?? others.plan) ? undefined : result.plan,
+    "trace level": isScript ? settings.traceLevel : undefined,
     versions:
       `raft-stress ${ownVersion()}, node ${process.versions.node}, v8 ` +
       `${process.versions.v8}, ${process.platform} ${process.arch}`,
@@ -125,6 +108,7 @@ export function formatLogHeader(
     cause: failure?.cause,
     reason: failure?.reason,
     proof: failure?.proof?.sentence,
+    "runs to show a fix": result.runsToShowFix,
     seconds: Number(result.seconds.toFixed(6)),
     "real milliseconds": result.realMs.toFixed(3),
     "trace hash": result.traceHash || absent,
@@ -160,29 +144,26 @@ export function parseLogHeader(text: string): LogHeader | undefined {
   const external = fields.get("external");
   const version = fields.get("simulation");
   const engine = fields.get("engine") === "wasm" ? "wasm" : "native";
+  const options = loggedOptions(fields);
+  const runsToShowFix = Number(/^\d{1,9}$/.exec(fields.get("runs to show a fix") ?? "")?.[0]);
   return {
     test,
     iteration: Number(fields.get("iteration")),
     seed,
-    clock: fields.get("clock") === "real" ? "real" : "virtual",
+    options,
+    lacksBefore: !options.before && /(?:^| )'?--before[ =]/.test(fields.get("flags") ?? ""),
     simulation: version === undefined ? undefined : { engine, go: fields.get("go") ?? "", version },
     variableHashes: Object.fromEntries(
       [...(fields.get("hashes of variables") ?? "").matchAll(/(\S+)=(\w+)/g)].map((m) =>
         m.slice(1),
       ),
     ),
-    // Earlier versions named the mode "checked".
-    adversarial: ["adversarial", "checked"].includes(fields.get("mode") ?? ""),
-    skippedInvariants: fields.get("skipped invariants")?.split(", "),
-    raft: fields.get("implementation") ?? "built-in",
-    kv: fields.get("service"),
-    tests: fields.get("test files")?.split(","),
-    ...(external !== undefined && { external: parseExternal(external) }),
     directory: fields.get("directory") ?? ".",
     directoryInCheckout: fields.get("directory in checkout"),
     sourceHash: fields.get(external === undefined ? "code hash" : "source hash"),
     version: /^raft-stress ([^,]+)/.exec(fields.get("versions") ?? "")?.[1],
     plan: fields.get("generated plan"),
+    runsToShowFix: runsToShowFix || undefined,
     outputHash: fields.get("output hash"),
     outcome: fields.get("outcome") ?? "unknown",
     cause: fields.get("cause"),
@@ -190,36 +171,38 @@ export function parseLogHeader(text: string): LogHeader | undefined {
   };
 }
 
-/** The type of each field of `ExternalOrigin`. */
-const externalTypes = {
-  exec: "string",
-  shell: "boolean",
-  failOnFlaky: "boolean",
-  go: "string",
-  tags: "string",
-  testArgs: "string",
-  race: "boolean",
-  coverage: "boolean",
-  timeoutMs: "number",
-  goNames: "string",
-  assertions: "string",
-  plan: "string",
-  workloads: "string",
-  schedules: "string",
-  slowLines: "string",
-  startTime: "string",
-  maxStall: "string",
-};
-
-/** Throws SyntaxError if the text is not what `formatLogHeader` writes. */
-function parseExternal(text: string): ExternalOrigin {
-  const fields = JSON.parse(text) as Readonly<Record<string, unknown>>;
-  for (const [name, type] of Object.entries(externalTypes)) {
-    const value = fields[name];
-    if (value !== undefined && (typeof value !== type || `${value}`.includes("\0")))
-      throw new SyntaxError(`${name} must be a ${type}`);
+/** Throws SyntaxError if the line of JSON is not what `formatLogHeader` writes. */
+function loggedOptions(fields: ReadonlyMap<string, string>): Partial<Options> {
+  const { timeoutMs, ...json } = JSON.parse(
+    fields.get("external") ?? fields.get("options") ?? "{}",
+  );
+  const raft = fields.get("implementation");
+  const options: Record<string, unknown> = { ...json, timeout: timeoutMs };
+  const names = namesWithRole(settingRoles);
+  for (const name of names.filter((each) => options[each] !== undefined)) {
+    const text = valueText(name, options[name]);
+    if (typeof optionTable[name].parse(text) !== typeof options[name] || text.includes("\0"))
+      throw new SyntaxError(`${name} must be ${optionTable[name].expected}`);
   }
-  return fields;
+  if (fields.has("external") !== isExternal(options)) throw new SyntaxError("no subject");
+  const clock = fields.get("clock") === "real" ? "real" : "virtual";
+  Object.assign(options, {
+    raft: raft === "built-in" ? undefined : raft,
+    kv: fields.get("service"),
+    tests: fields.get("test files")?.split(","),
+    clock,
+    // "native" is not forced, so that a log from Linux can also be replayed on macOS.
+    engine: fields.get("engine") === "wasm" ? "wasm" : undefined,
+    skipInvariants: fields.get("skipped invariants")?.split(", "),
+  });
+  // Earlier versions named the mode "checked", and did not record --check-determinism.
+  if (["adversarial", "checked"].includes(fields.get("mode") ?? "")) options.race = true;
+  if (fields.get("outcome") === "nondeterministic" && clock === "virtual")
+    options.checkDeterminism = true;
+  return pickOptions(
+    options,
+    names.filter((name) => options[name] !== undefined),
+  );
 }
 
 /**

@@ -19,6 +19,7 @@ import {
 } from "./earlier-record.ts";
 import type { CommandFact } from "./facts.ts";
 import { writeOrRemove } from "./log-store.ts";
+import { relocated, type ShardPlace } from "./relocate.ts";
 import { Moments, type MomentsState } from "./statistics.ts";
 import { countsByName, emptyTestTally, momentsOf, type TestTally, tallyOf } from "./tally.ts";
 import type { TestedCode } from "./tested-files.ts";
@@ -34,6 +35,7 @@ interface RunsRecordFile extends TestedCode {
   readonly seed: string;
   /** The hash of the code in the latest runs; absent if it is unknown. */
   readonly codeHash?: string | undefined;
+  readonly options?: EarlierRuns["options"];
   readonly tests: readonly TestRecord[];
   readonly facts?: readonly CommandFact[] | undefined;
   /** Only with --shard. */
@@ -55,7 +57,7 @@ export interface Requirements {
 }
 
 /** Information about the overall command, which `merge` needs from each shard. */
-export interface ShardedCommand {
+export interface ShardedCommand extends ShardPlace {
   readonly subject: string;
   readonly testedAs: string;
   readonly commit: string | undefined;
@@ -90,8 +92,9 @@ export interface ShardRecord extends EarlierRuns {
 
 /** Reads the runs of a command with --shard. Returns undefined if there are none. */
 export function readShard(directory: string): ShardRecord | undefined {
-  const record = readRecord(directory);
-  if (record?.plan === undefined) return undefined;
+  const stored = readRecord(directory);
+  if (stored?.plan === undefined) return undefined;
+  const record = relocated({ ...stored, plan: stored.plan }, directory);
   const { plan, seed } = record;
   return { ...restoreRuns(record, plan.tests), plan, seed };
 }
@@ -176,7 +179,7 @@ function readRecord(directory: string): RunsRecordFile | undefined {
 
 function restoreRuns(
   record: Pick<EarlierRuns, "seed"> &
-    Pick<RunsRecordFile, "codeHash" | keyof TestedCode | "tests" | "facts">,
+    Pick<RunsRecordFile, "codeHash" | "options" | keyof TestedCode | "tests" | "facts">,
   tests: readonly TestInfo[],
 ): EarlierRuns {
   const known = tests.map((test) => record.tests.find(({ name }) => name === test.name));
@@ -188,6 +191,7 @@ function restoreRuns(
   return {
     seed: record.seed,
     codeHash: record.codeHash,
+    options: record.options,
     sources: record.sources,
     tested: record.tested,
     tally: {

@@ -155,3 +155,8 @@ export class TimeHistogram {
     return undefined;
   }
 }
+
+/**
+ * A partial fix only lowers the failure rate. This many runs detect a remaining rate of 3% or more.
+ */
+export const runsForPartialFix = 100;

@@ -10,6 +10,8 @@ import {
 import { withTimeline } from "../report/page-runs.ts";
 import { startSearchProgress } from "../report/search-progress.ts";
 import { headlineOf } from "../report/shown-cause.ts";
+import type { RunResult } from "../results/run-result.ts";
+import { cleanRunsToShowFix, runsForPartialFix } from "../results/statistics.ts";
 import {
   type Cause,
   causesOf,
@@ -68,7 +70,11 @@ export async function explain(
       shareMs: Math.max(fairMs, i < mainCauses ? minShareMs : minOtherShareMs),
       cancelSignal,
       startProgress: (ms) => startSearchProgress(cause.shortest.job.test, ms, options, output),
-      saveLog: (result) => saveLog(result, i === 0 ? "shortest" : `shortest-${i + 1}`),
+      saveLog: (result) =>
+        saveLog(
+          { ...result, runsToShowFix: runsToShowFix(cause, result) },
+          i === 0 ? "shortest" : `shortest-${i + 1}`,
+        ),
     });
     const reduced = keep(cause, reduction);
     if (reduction.type === "recorded" && reduction.refine)
@@ -97,6 +103,13 @@ export async function explain(
     );
   clearTimeout(notice);
   return found;
+}
+
+/** Returns the number of ordinary runs that `fixed:` demands besides those with slow lines. */
+function runsToShowFix({ tests }: Cause, { job, variation }: RunResult): number | undefined {
+  if (variation?.slowLines === undefined) return undefined;
+  const { found, tally } = tests.find((each) => each.tally.test.name === job.test)!;
+  return Math.max(runsForPartialFix, cleanRunsToShowFix(found.count, tally.total));
 }
 
 /** Shrinking plans may take minutes, during which the user can already read the logs. */

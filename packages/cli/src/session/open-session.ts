@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { formatSeed, parseSeed } from "@raft-stress/harness/seed";
 import { FailureAcceptance } from "../accepted/acceptance.ts";
-import { formatSizes, type TestInfo } from "../jobs/select.ts";
+import { formatSizes, runsOfEach, type TestInfo } from "../jobs/select.ts";
 import { runSettings } from "../options/settings.ts";
 import { type Range, rangesOf } from "../options/shard.ts";
 import { isAdversarial, variationOf } from "../options/table.ts";
@@ -10,7 +10,12 @@ import type { EarlierRuns } from "../results/earlier-record.ts";
 import { Facts } from "../results/facts.ts";
 import { checkWritable } from "../results/log-store.ts";
 import { goalOf } from "../runner/goal.ts";
-import type { OpenRequest, Session, SessionRequest } from "../suites/request.ts";
+import {
+  type OpenRequest,
+  reportNotice,
+  type Session,
+  type SessionRequest,
+} from "../suites/request.ts";
 import { checkoutOf, isBelow } from "../terminal/checkout.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { createOutput } from "../terminal/output.ts";
@@ -36,6 +41,7 @@ export async function openRequest(request: SessionRequest): Promise<OpenRequest>
         : { kind: "warning" as const, qualifies: kind };
     if (facts.add({ ...fact, text, runs: 0 })) output.notify(`raft-stress: ${text}`);
   };
+  for (const notice of request.notices ?? []) reportNotice({ warn, output }, notice);
   const checkout = request.replayedLog && checkoutOf(process.cwd());
   const tested = resolve(options.go ?? options.raft ?? options.kv ?? request.directory);
   if (checkout && !isBelow(tested, checkout))
@@ -67,6 +73,7 @@ export async function openSession(
   const { shard } = options;
   // --exec always uses the real clock.
   const isChosenClock = options.clock === "real" && options.exec === undefined;
+  // Histories store this text as their key, so it cannot name further options.
   const testedAs = [
     subject,
     ...(isAdversarial(options) ? [adversarial] : []),
@@ -126,10 +133,11 @@ export function randomSeed(): string {
 /** Prints the tests that would run. Returns the exit status. */
 export function dryRun({ options, output, tests, seed, settings, facts }: Session): number {
   const { iterations } = goalOf(options);
-  const all = options.loop ? "then further rounds" : `${tests.length * iterations} in all`;
+  const total = tests.reduce((sum, { runs = iterations }) => sum + runs, 0);
+  const all = options.loop ? "then further rounds" : `${total} in all`;
   output.print(
-    `would execute ${iterations} runs of each of these tests, ${all}, ${options.workers} at a ` +
-      `time, seed ${seed}, ${settings.clock} ` +
+    `would execute ${runsOfEach(tests, iterations)} runs of each of these tests, ${all}, ` +
+      `${options.workers} at a time, seed ${seed}, ${settings.clock} ` +
       `clock${isAdversarial(options) ? `, ${adversarial}` : ""}:`,
   );
   for (const { name, part, servers, title } of tests) {

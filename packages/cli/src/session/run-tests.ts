@@ -29,7 +29,7 @@ import type { OpenRequest, Session, SessionRequest } from "../suites/request.ts"
 import type { Command, Suite } from "../suites/suite.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { type InterruptWatcher, watchForInterrupts } from "../terminal/interrupt.ts";
-import { markOutdatedRuns, watchCode } from "../tested-code/tested-code.ts";
+import { markOutdatedRuns, reportOtherSettings, watchCode } from "../tested-code/tested-code.ts";
 import { dryRun, openRequest, openSession } from "./open-session.ts";
 
 /**
@@ -51,6 +51,7 @@ export async function runTests(request: SessionRequest, open = openSuite): Promi
     const command = await startCommand(session, suite);
     const code = await watchCode(session, suite);
     markOutdatedRuns(command, code.atStart);
+    reportOtherSettings(command);
     const record = new RunRecorder(command, code.atStart);
     // Open these only now: if another command owns the directory, its files must not be truncated.
     dropUnrecordedRuns(session);
@@ -128,6 +129,7 @@ async function startCommand(session: Session, suite: Suite): Promise<Command> {
   const order = new RunOrder({
     tests: tests.length,
     iterations: goal.iterations,
+    runs: tests.map(({ runs }) => runs),
     sequential: options.sequential,
     growth: options.growth,
     before: before.before,

@@ -37,7 +37,7 @@ export function joinBackends(parts: readonly Part[], partOf: PartOf): Backend {
       return (reduction && withResults(reduction, withFullName)) ?? { type: "unrecorded" };
     },
     origin: {
-      raft: undefined,
+      options: parts[0]!.backend.origin.options,
       codeHash: createHash("sha256").update(hashes).digest("hex").slice(0, 16),
     },
     partOf,

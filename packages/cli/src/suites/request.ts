@@ -1,6 +1,7 @@
 import type { RunSettings } from "@raft-stress/harness";
 import type { FailureAcceptance } from "../accepted/acceptance.ts";
 import type { TestInfo } from "../jobs/select.ts";
+import type { ChosenOptions, Notice } from "../options/applicable.ts";
 import type { Range } from "../options/shard.ts";
 import type { Options } from "../options/table.ts";
 import type { EarlierRuns } from "../results/earlier-record.ts";
@@ -19,7 +20,7 @@ export interface FinishedSession {
   readonly sources: readonly string[];
 }
 
-export interface SessionRequest {
+export interface SessionRequest extends Partial<ChosenOptions> {
   readonly patterns: readonly string[];
   readonly options: Options;
   /** The directory that paths in options are relative to, except --output. */
@@ -28,6 +29,10 @@ export interface SessionRequest {
   readonly iteration?: number;
   /** The path of the log that `replay` repeats. */
   readonly replayedLog?: string;
+  /** A sentence that shows the commands that come from a log, before they are executed. */
+  readonly loggedCommands?: string | undefined;
+  /** Whether the command of --before must not be executed. */
+  readonly skipsBefore?: boolean;
   /** The trace hash of the run in that log. */
   readonly loggedHash?: string | undefined;
   /** Whether Go tests are built with debug information. */
@@ -86,4 +91,12 @@ export interface Session extends OpenRequest {
   readonly before: EarlierRuns;
   /** For each test, the iterations of this shard; undefined without --shard. */
   readonly ranges: readonly Range[] | undefined;
+}
+
+export function reportNotice(
+  { warn, output }: Pick<OpenRequest, "warn" | "output">,
+  { text, qualifies }: Notice,
+): void {
+  if (qualifies) warn(text, qualifies);
+  else output.notify(`raft-stress: ${text}`);
 }

@@ -1,7 +1,10 @@
 // Describes what --go or --exec tests, to compare it with another machine or an earlier command.
+
 import { dirname, relative, sep } from "node:path";
 import { moduleFile } from "@raft-stress/go/arguments";
 import { goSettings } from "@raft-stress/go/go-tool";
+import { settingsOf } from "../options/scopes.ts";
+import { flagOf, type OptionName } from "../options/table.ts";
 import { findPackages } from "../suites/go/go-packages.ts";
 import type { PackageNames, SessionRequest } from "../suites/request.ts";
 import { commandSources, goSources, type Sources, shortHash } from "./sources.ts";
@@ -21,11 +24,15 @@ export interface TestSubject extends Sources {
 /** Describes the subject of a command line. Throws UserError. */
 export async function subjectOf(request: SessionRequest): Promise<TestSubject> {
   const { options, directory } = request;
-  const { exec, shell, go, tags, testArgs } = options;
+  const { exec, go, tags } = options;
+  const named = Object.entries(settingsOf(options, ["code"])).map(([name, value]) => [
+    flagOf(name as OptionName),
+    value === true ? "on" : String(value),
+  ]);
+  const given: Traits = Object.fromEntries(named);
   if (go === undefined) {
-    const traits = { "--exec": exec, "--shell": shell ? "on" : undefined };
     const sources = await commandSources(exec!, directory);
-    return { ...sources, traits, directories: [directory], patterns: [] };
+    return { ...sources, traits: given, directories: [directory], patterns: [] };
   }
   const { packages, patterns } = await findPackages(go, request);
   const directories = packages.map((each) => each.directory);
@@ -34,9 +41,8 @@ export async function subjectOf(request: SessionRequest): Promise<TestSubject> {
   const { version, system, architecture, experiment, flags, hasCgo } = settings;
   const inRoot = (path: string) => relative(root, path).replaceAll(sep, "/") || ".";
   const traits = {
+    ...given,
     "--go": directories.map(inRoot).join(" "),
-    "--tags": tags,
-    "--test-args": testArgs,
     Go: `${version} ${system}/${architecture}`,
     cgo: hasCgo ? "on" : "off",
     "the hash of GOFLAGS and GOEXPERIMENT": shortHash(JSON.stringify([experiment, ...flags])),

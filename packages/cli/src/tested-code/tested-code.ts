@@ -1,6 +1,9 @@
 // Detects that the code has changed since the runs that --resume continues.
+
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
+import { describeOption } from "../options/invocation.ts";
+import { differingOptions, namesWithRole, scopes } from "../options/scopes.ts";
 import { isExternal } from "../options/table.ts";
 import { Facts } from "../results/facts.ts";
 import { changedFiles, differ, fileList, type TestedCode } from "../results/tested-files.ts";
@@ -27,6 +30,19 @@ function hashOfFiles(files: readonly string[]): string {
   const hashOf = (content: string | Buffer) => createHash("sha256").update(content).digest("hex");
   const hashes = files.filter(existsSync).map((file) => hashOf(readFileSync(file)));
   return hashOf(hashes.sort().join()).slice(0, 16);
+}
+
+/** Warns if the earlier runs had other settings than those that --resume adds. */
+export function reportOtherSettings({ session, backend, tally }: Command): void {
+  const [earlier, now] = [session.before.options, backend.origin.options];
+  if (earlier === undefined || tally.before === 0) return;
+  for (const name of differingOptions(earlier, now, namesWithRole(["run"]))) {
+    const text =
+      `--resume: the earlier runs had ${describeOption(earlier, name)}, and still count, but ` +
+      `the later ones have ${describeOption(now, name)}`;
+    const qualifies = scopes[name].isCheck ? "checksOff" : "warnings";
+    tally.facts.add({ kind: "warning", qualifies, text });
+  }
 }
 
 /**

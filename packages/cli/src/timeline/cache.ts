@@ -13,7 +13,6 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { variableHashesOf } from "@raft-stress/go/variables";
 import {
   type PackedTimeline,
   pack,
@@ -27,8 +26,6 @@ const maxCacheBytes = 200 * 1024 ** 2;
 
 interface Cached {
   readonly timeline: PackedTimeline;
-  /** The environment variables that the run has read. One may turn on its output. */
-  readonly variables: readonly string[];
   readonly inputs: string;
 }
 
@@ -37,17 +34,17 @@ const directory = () =>
 const fileOf = (key: unknown) => join(directory(), `${shortHash(JSON.stringify(key))}.gz`);
 
 /** Hashes what is known only after the run, and so cannot be a part of its key. */
-function inputsOf({ stacks }: Pick<Timeline, "stacks">, variables: readonly string[]): string {
+function inputsOf({ stacks }: Pick<Timeline, "stacks">): string {
   const files = stacks.flat().map((place) => splitPlace(place).file);
-  return shortHash(JSON.stringify([hashesOf(".", files), variableHashesOf(variables)]));
+  return shortHash(JSON.stringify(hashesOf(".", files)));
 }
 
 export function readCached(key: unknown): Timeline | undefined {
   try {
     const bytes = gunzipSync(readFileSync(fileOf(key)), { chunkSize: 1 << 22 });
-    const { timeline, variables, inputs }: Cached = deserialize(bytes);
+    const { timeline, inputs }: Cached = deserialize(bytes);
     utimesSync(fileOf(key), new Date(), new Date());
-    return inputs === inputsOf(timeline, variables) ? unpack(timeline) : undefined;
+    return inputs === inputsOf(timeline) ? unpack(timeline) : undefined;
   } catch {
     // It is missing or damaged, and a replay replaces it.
     return undefined;
@@ -55,21 +52,16 @@ export function readCached(key: unknown): Timeline | undefined {
 }
 
 /** Also removes the timelines that were used longest ago. Throws the errors of the file system. */
-export function writeCached(
-  key: unknown,
-  timeline: Timeline,
-  variables: readonly string[],
-  maxBytes = maxCacheBytes,
-): void {
-  const cached: Cached = {
-    timeline: pack(timeline),
-    variables,
-    inputs: inputsOf(timeline, variables),
-  };
+export function writeCached(key: unknown, timeline: Timeline, maxBytes = maxCacheBytes): void {
+  const cached: Cached = { timeline: pack(timeline), inputs: inputsOf(timeline) };
   const draft = `${fileOf(key)}.${process.pid}`;
   mkdirSync(directory(), { recursive: true, mode: 0o700 });
-  writeFileSync(draft, gzipSync(serialize(cached), { level: 1 }));
-  renameSync(draft, fileOf(key));
+  try {
+    writeFileSync(draft, gzipSync(serialize(cached), { level: 1 }));
+    renameSync(draft, fileOf(key));
+  } finally {
+    rmSync(draft, { force: true });
+  }
   const files = readdirSync(directory()).map((name) => {
     const path = join(directory(), name);
     const { size = 0, mtimeMs = 0 } = statSync(path, { throwIfNoEntry: false }) ?? {};

@@ -1,8 +1,11 @@
 // Gets the timeline of the run in a log, from the cache or from a replay.
+
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
+import { userVariables } from "@raft-stress/go/variables";
 import type { Query, Timeline } from "@raft-stress/harness/timeline";
 import { builtFile } from "../bundles.ts";
+import { settingsOf } from "../options/scopes.ts";
 import { compareWithLog } from "../replay/comparison.ts";
 import type { LogHeader } from "../results/log-file.ts";
 import { codeHash } from "../suites/built-in/built-in-suite.ts";
@@ -17,10 +20,7 @@ import { readCached, writeCached } from "./cache.ts";
 interface Subject {
   /** Changes whenever the code does. */
   readonly code: unknown;
-  record(
-    query: Query,
-    signal: AbortSignal,
-  ): Promise<{ timeline: Timeline; variables: readonly string[] }>;
+  record(query: Query, signal: AbortSignal): Promise<Timeline>;
 }
 
 /** Throws UserError unless a replay is the same run as that in the log. */
@@ -30,20 +30,24 @@ export async function timelineOfLog(
   query: Query,
   signal: AbortSignal,
 ): Promise<Timeline> {
-  if (header.clock === "real" || header.traceHash === undefined)
+  if (header.options.clock === "real" || header.traceHash === undefined)
     throw new UserError(
       "logs: this question needs an exact replay, but the run was in real time or did not end by " +
         "itself; the log itself has its output",
     );
-  const subject = header.external ? goSubject(header, opened) : await scriptSubject(header, opened);
+  const subject = opened.options.go
+    ? goSubject(header, opened)
+    : await scriptSubject(header, opened);
   const build = statSync(builtFile("cli", "command.cjs")).mtimeMs;
-  const key = [header, subject.code, process.cwd(), build];
+  // Any variable may turn on the output of a run.
+  const inputs = [subject.code, settingsOf(opened.options), userVariables()];
+  const key = [header, inputs, process.cwd(), build];
   const cached = readCached(key) ?? readCached([key, query]);
   if (cached !== undefined) return cached;
   if (process.stderr.isTTY) opened.output.notify("raft-stress: replaying the run to record it ...");
-  const { timeline, variables } = await subject.record(query, signal);
+  const timeline = await subject.record(query, signal);
   try {
-    writeCached(timeline.isThinned ? [key, query] : key, timeline, variables);
+    writeCached(timeline.isThinned ? [key, query] : key, timeline);
   } catch (error) {
     opened.output.notify(`raft-stress: the recording cannot be cached: ${errorReason(error)}`);
   }
@@ -79,12 +83,8 @@ async function scriptSubject(header: LogHeader, opened: OpenRequest): Promise<Su
         query,
         signal,
       );
-      const isEdited = compare(header, result, { raft: header.raft, codeHash: codeHash(setup) });
-      const code = `${setup.raft?.code}${setup.kv?.code}`;
-      return {
-        timeline: { ...timeline, isEdited },
-        variables: code.match(/(?<=\benv(?:\??\.|\["))[A-Z_]\w*/g) ?? [],
-      };
+      const isEdited = compare(header, result, { codeHash: codeHash(setup) });
+      return { ...timeline, isEdited };
     },
   };
 }
@@ -122,18 +122,14 @@ function goSubject(header: LogHeader, opened: OpenRequest): Subject {
           realMs: 0,
         };
         const counts = { traceHash: run.traceHash ?? "", events: run.events ?? run.wakeUps ?? 0 };
-        const isEdited = compare(
-          header,
-          { ...result, ...counts },
-          { raft: undefined, ...suite.goRuns.tests },
-        );
+        const isEdited = compare(header, { ...result, ...counts }, suite.goRuns.tests);
         const timeline = timelineOf(run);
         if (timeline === undefined)
           throw new UserError(
             `logs: ${header.test} has no servers to show, which only labs and RaftStressCluster ` +
               "have; the log itself has its output",
           );
-        return { timeline: { ...timeline, isEdited }, variables: run.readVariables ?? [] };
+        return { ...timeline, isEdited };
       } finally {
         await suite.close();
       }

@@ -6,7 +6,7 @@ import { completeOptions } from "../../src/options/complete.ts";
 import { newDirectory } from "../support/command.ts";
 
 describe("replay rejects", () => {
-  const { options } = completeOptions([]);
+  const chosen = completeOptions([]);
   const file = join(newDirectory(), "file");
   writeFileSync(file, "no log\n");
 
@@ -17,6 +17,6 @@ describe("replay rejects", () => {
     [["nonsense"], /'nonsense' is neither a file nor a seed/],
     [["abc"], /the seed 'abc' needs a test/],
   ])("%j", async (words, sentence) => {
-    await expect(replay(words, options)).rejects.toThrow(sentence);
+    await expect(replay(words, chosen)).rejects.toThrow(sentence);
   });
 });

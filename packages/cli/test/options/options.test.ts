@@ -146,7 +146,7 @@ describe("the sources of options", () => {
       stats: false,
       growth: 10,
     });
-    expect([...given].toSorted()).toEqual(["checkDeterminism", "iter", "loop", "seed", "workers"]);
+    expect([...given].toSorted()).toEqual(["seed"]);
   });
 
   it("names the source of an invalid value", async () => {

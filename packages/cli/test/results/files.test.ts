@@ -70,7 +70,7 @@ describe("a log", () => {
     const header = formatLogHeader(
       run,
       { ...session, settings },
-      { raft: "./my raft.mjs" },
+      { options: { raft: "./my raft.mjs" } },
       replay,
     );
     return `${header}${run.log ?? ""}`;
@@ -85,9 +85,8 @@ describe("a log", () => {
       test: "TestInitialElection2A",
       iteration: 31,
       seed: "000000000000001f",
-      raft: "./my raft.mjs",
-      clock: "virtual",
-      adversarial: false,
+      options: { raft: "./my raft.mjs", clock: "virtual" },
+      lacksBefore: false,
       cause: "the cause",
       directory: "/somewhere",
       variableHashes: {},
@@ -104,7 +103,7 @@ describe("a log", () => {
   it("contains the schedule of a run with adversarial scheduling", () => {
     const schedule = "random ties, instants of 5 ms (fair: safety and progress are checked)";
     const text = formatLog({ ...result, schedule, excused: "too\nslow" }, "x", "race");
-    expect(parseLogHeader(text)).toMatchObject({ adversarial: true });
+    expect(parseLogHeader(text)).toMatchObject({ options: { race: true } });
     expect(text).toContain(`\nclock: virtual\nmode: adversarial\nschedule: ${schedule}\n`);
     expect(text).toContain("\nexcused: too slow\n");
   });

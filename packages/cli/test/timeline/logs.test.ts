@@ -1,5 +1,5 @@
 // Compares the answers of `raft-stress logs` with what the programs themselves print.
-import { cpSync, readdirSync, readFileSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { plainValue, stateAt, type Timeline, valueAt } from "@raft-stress/harness/timeline";
@@ -193,15 +193,21 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
   });
 });
 
-it("the cache is bounded, and depends on the variables that a run has read", () => {
+it("the cache is bounded, and a failed write leaves no file", () => {
   const directory = newDirectory();
   vi.stubEnv("XDG_CACHE_HOME", directory);
   onTestFinished(() => void vi.unstubAllEnvs());
   const timeline = { entries: [], stacks: [], hasGroups: false };
-  writeCached("key", timeline, ["DEBUG_RAFT"]);
+  writeCached("key", timeline);
   expect(readCached("key")).toEqual(timeline);
-  vi.stubEnv("DEBUG_RAFT", "1");
-  expect(readCached("key")).toBeUndefined();
-  for (let key = 0; key < 10; key++) writeCached(key, timeline, [], 350);
-  expect(readdirSync(join(directory, "raft-stress", "timelines"))).toHaveLength(2);
+  // A directory in place of the file makes the last step of a write fail.
+  const cache = join(directory, "raft-stress", "timelines");
+  const [name] = readdirSync(cache);
+  rmSync(join(cache, name!));
+  mkdirSync(join(cache, name!));
+  expect(() => writeCached("key", timeline)).toThrow();
+  expect(readdirSync(cache)).toEqual([name]);
+  rmSync(cache, { recursive: true });
+  for (let key = 0; key < 10; key++) writeCached(key, timeline, 350);
+  expect(readdirSync(cache)).toHaveLength(2);
 });

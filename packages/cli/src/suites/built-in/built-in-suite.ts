@@ -3,6 +3,7 @@ import { readdirSync } from "node:fs";
 import { parseSeed } from "@raft-stress/harness/seed";
 import { patternFor, selectTests, type TestInfo } from "../../jobs/select.ts";
 import { replayCommandFor } from "../../options/invocation.ts";
+import { settingsOf } from "../../options/scopes.ts";
 import type { Executor } from "../../runner/executor.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { bundlesOf, type WorkerSetup } from "../../workers/task.ts";
@@ -119,8 +120,9 @@ function backend(
   setup: WorkerSetup,
   { options, settings, tests, request }: Session,
 ): Backend {
-  const isReplay = request.comment !== undefined;
-  const budgetMs = isReplay ? 0 : (options.explainBudget ?? defaultBudgetMs);
+  // A replay shows the run of its log, unless the command line asks for a shorter one.
+  const keepsRun = request.comment !== undefined && !request.given?.includes("explainBudget");
+  const budgetMs = keepsRun ? 0 : (options.explainBudget ?? defaultBudgetMs);
   const reduce: Backend["reduce"] = async (failure) =>
     (await import("../../reduce/investigate.ts")).reduceBuiltIn(executor, failure, budgetMs);
   const replayCommand = replayCommandFor(options);
@@ -135,9 +137,7 @@ function backend(
       },
     }),
     origin: {
-      raft: options.raft ?? "built-in",
-      kv: options.kv,
-      tests: options.tests,
+      options: settingsOf(options),
       codeHash: codeHash(setup),
     },
     replayCommand: (test, seed) => replayCommand(patternFor(test, tests), seed),

@@ -41,7 +41,8 @@ export async function openExec(opened: OpenRequest, command: string): Promise<Su
     );
   const words = shell ? [] : splitWords(command);
   const check = process.platform === "win32" ? checkWindowsProgram : checkProgram;
-  if (!shell && !/\{\w/.test(words[0]!)) check(words[0]!, request.directory);
+  const mayBeUnbuilt = options.dryRun && request.skipsBefore;
+  if (!shell && !/\{\w/.test(words[0]!) && !mayBeUnbuilt) check(words[0]!, request.directory);
   const project = new Project(request.directory);
   setCheckouts([project.root]);
   const target = await execTarget(command, words, project, options);
@@ -89,7 +90,6 @@ async function execTarget(
   };
   return {
     subject: `--exec ${command}`,
-    origin: { exec: command, shell, ...(failOnFlaky && { failOnFlaky }) },
     timeoutMs,
     launch,
     judge({ test, artifacts }, ending, log, limits) {

@@ -8,13 +8,15 @@ import {
 } from "@raft-stress/go/arguments";
 import { CannotCompile, type GoSettings, goSettings } from "@raft-stress/go/go-tool";
 import type { TestInfo } from "../../jobs/select.ts";
+import { noEffect } from "../../options/applicable.ts";
 import { fromGoFlags } from "../../options/go-test-flags.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
+import type { OptionName } from "../../options/table.ts";
 import { UserError } from "../../terminal/exit-codes.ts";
 import { pluralise } from "../../terminal/text.ts";
 import { prepareProcesses, processSuite } from "../process/process-suite.ts";
 import { Scratch } from "../process/run-directory.ts";
-import type { OpenRequest } from "../request.ts";
+import { type OpenRequest, reportNotice } from "../request.ts";
 import type { Suite } from "../suite.ts";
 import { codeAtLocation, followAnchors } from "./anchors.ts";
 import { clusterTests, skipClusterTests } from "./cluster/select-cluster.ts";
@@ -80,6 +82,8 @@ async function openPackages(request: OpenRequest, given: string): Promise<Suite>
   };
   const opening = (packages.length > 1 ? openSeveral : openSingle)(opened, packages, select);
   const suite = await withContainerAdvice(opened, directories, opening);
+  for (const notice of unusedBy(directories, suite, request.request.given ?? []))
+    reportNotice(opened, notice);
   const directoryOf = ({ prefix = "" }: TestInfo) =>
     packages.find((each) => each.prefix === prefix)!.directory;
   return {
@@ -89,6 +93,19 @@ async function openPackages(request: OpenRequest, given: string): Promise<Suite>
     codeOf: (test, location) =>
       codeAtLocation(location, directoryOf(test), sourcesOfModule(directoryOf(test))),
   };
+}
+
+/** Reports the given options that need a kind of package, which only its sources show. */
+function unusedBy(directories: readonly string[], suite: Suite, given: readonly OptionName[]) {
+  const hasCluster = () => directories.some((each) => clusterTests(each).length > 0);
+  return [
+    given.includes("workloads") &&
+      !hasCluster() &&
+      noEffect("workloads", "it needs a package that defines RaftStressCluster"),
+    given.includes("goNames") &&
+      suite.goRuns?.tests.isLab === false &&
+      noEffect("goNames", "it needs a lab that uses labrpc"),
+  ].filter((notice) => notice !== false);
 }
 
 function openSingle(opened: GoRequest, packages: readonly NamedPackage[], select: Select) {

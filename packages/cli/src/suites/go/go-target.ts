@@ -49,7 +49,7 @@ export function goTarget({
     subject:
       `--go ${basename(directory)}${race ? " with the race detector" : ""}` +
       (tags === undefined ? "" : `, tags ${tags}`),
-    origin: { go, race, tags, testArgs },
+    go,
     timeoutMs: timeoutMs + killGraceMs,
     launch: ({ test }, keepDirectory) => ({
       file: keepDirectory === undefined ? binary : resolve(keepDirectory, basename(binary)),

@@ -15,9 +15,10 @@ import { clusterFileIn, isTrialPlan } from "@raft-stress/go/cluster";
 import { shownPath } from "@raft-stress/harness/results";
 import type { TestInfo } from "../../jobs/select.ts";
 import { formatDuration } from "../../options/durations.ts";
-import { externalReplayFor } from "../../options/invocation.ts";
+import { replayCommandFor } from "../../options/invocation.ts";
+import { settingsOf } from "../../options/scopes.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
-import { type Options, variationOf } from "../../options/table.ts";
+import type { Options } from "../../options/table.ts";
 import type { Experiments } from "../../reduce/go/experiments.ts";
 import type { CommandFact } from "../../results/facts.ts";
 import type { LogOrigin } from "../../results/log-file.ts";
@@ -180,13 +181,10 @@ function scheduleWarnings({ schedules, slowLines, maxStall }: Options, isLab: bo
 }
 
 function originOf(options: Options, go: string, tests: CompiledTests): LogOrigin {
-  const { tags, testArgs, goNames, race, timeout: timeoutMs } = options;
-  const coverage = options.coverage || undefined;
-  const assertions = options.assertions === "auto" ? undefined : options.assertions;
-  const given = { go, tags, testArgs, goNames, assertions, race, coverage, timeoutMs };
   const { codeHash, sourceHash, simulation } = tests;
-  const external = { ...given, ...variationOf(options) };
-  return { raft: undefined, codeHash, sourceHash, simulation, external };
+  // Naming the engine makes the replay command reproduce a run from macOS on Linux too.
+  const engine = tests.engine === "wasm" ? "wasm" : "auto";
+  return { options: settingsOf({ ...options, go, engine }), codeHash, sourceHash, simulation };
 }
 
 interface Runs {
@@ -204,8 +202,6 @@ function backend(
 ): Backend {
   const { options } = session;
   const origin = originOf(options, go, tests);
-  // Naming the engine makes the replay command reproduce a run from macOS on Linux too.
-  const engine = tests.engine === "wasm" ? "wasm" : "auto";
   const parts = {
     runner,
     realTime,
@@ -222,24 +218,19 @@ function backend(
     root: tests.root,
     nameOf: lineNamer(sources),
     get identity() {
-      const { codeHash, simulation, external } = origin;
-      return JSON.stringify([
-        codeHash,
-        simulation,
-        { ...external, go: undefined },
-        options.skipInvariants,
-      ]);
+      const { go: _, before: __, ...settings } = origin.options;
+      return JSON.stringify([origin.codeHash, origin.simulation, settings]);
     },
     runTrial: (...trial) => executor.runTrial(...trial),
     record: (...shown) => executor.record(...shown),
     budgetMs: (test) => runner.kindOf(test).explainBudgetMs,
     planOf: (job) => executor.runs.planOf(job),
     command({ test, seed }, variation, runs) {
-      const all = { ...options, ...variation, go, engine } as const;
+      const all = { ...origin.options, ...variation };
       // Omit `in-turn` with --slow-lines, where it is the default.
       const schedules = all.slowLines && all.schedules === "in-turn" ? undefined : all.schedules;
       const workloads = all.plan === undefined ? all.workloads : undefined;
-      return externalReplayFor({ ...all, schedules, workloads }, runs)(test, seed);
+      return replayCommandFor({ ...all, schedules, workloads }, runs)(test, seed);
     },
   };
   return {
@@ -261,7 +252,7 @@ function backend(
         );
       },
     }),
-    replayCommand: externalReplayFor({ ...options, go, engine }),
+    replayCommand: replayCommandFor(origin.options),
     saved: (...saved) => realTime.saved(...saved),
   };
 }

@@ -135,7 +135,7 @@ export class ExternalExecutor implements Executor {
     const verdict = target.judge(job, ending, log, options);
     const hasPassed = verdict.outcome === "pass";
     const { seconds, ...lab } = (hasPassed && parseLabLine(log.tail())) || {};
-    const isFailedGoTest = !hasPassed && target.origin.go !== undefined;
+    const isFailedGoTest = !hasPassed && target.go !== undefined;
     const ownSeconds = isFailedGoTest ? goSeconds(log.whole()) : seconds;
     return {
       ...verdict,

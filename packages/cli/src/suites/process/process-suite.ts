@@ -2,7 +2,8 @@ import { copyFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { execa } from "execa";
 import type { TestInfo } from "../../jobs/select.ts";
-import { externalReplayFor } from "../../options/invocation.ts";
+import { replayCommandFor } from "../../options/invocation.ts";
+import { settingsOf } from "../../options/scopes.ts";
 import type { Options } from "../../options/table.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { markUnwritten } from "../../terminal/output.ts";
@@ -13,9 +14,11 @@ import type { Scratch } from "./run-directory.ts";
 import type { ProcessTarget } from "./target.ts";
 
 /** Runs the command of --before. Throws UserError with its output if it fails. */
-export async function prepareProcesses({ options, request }: OpenRequest): Promise<void> {
-  const { before } = options;
-  if (before === undefined) return;
+export async function prepareProcesses({ options, request, output }: OpenRequest): Promise<void> {
+  const { before, dryRun } = options;
+  if (request.loggedCommands !== undefined)
+    (dryRun ? output.print : output.notify)(request.loggedCommands);
+  if (before === undefined || request.skipsBefore) return;
   const cwd = request.directory;
   const { exitCode, all } = await execa(before, { cwd, shell: true, all: true, reject: false });
   if (exitCode !== 0)
@@ -39,7 +42,7 @@ export function processSuite(
       const firstIteration = request.iteration ?? 0;
       const parts = { options, target, scratch, order, keepDirectory, firstIteration };
       executor = new ExternalExecutor(parts);
-      return backend(options, target, executor);
+      return backend({ ...options, go: target.go }, request.directory, target, executor);
     },
     async close() {
       await executor?.close();
@@ -50,21 +53,19 @@ export function processSuite(
 
 function backend(
   options: Options,
-  { origin, keep }: ProcessTarget,
+  directory: string,
+  { keep }: ProcessTarget,
   executor: ExternalExecutor,
 ): Backend {
   let kept = false;
   return {
     executor,
-    origin: { raft: undefined, external: { ...origin, timeoutMs: options.timeout } },
-    replayCommand: externalReplayFor({
-      ...options,
-      ...(origin.go !== undefined && { go: origin.go }),
-    }),
-    saved({ outcome }, directory) {
+    origin: { options: settingsOf(options) },
+    replayCommand: replayCommandFor(options, 1, directory),
+    saved({ outcome }, logs) {
       if (kept || outcome === "pass" || keep === undefined) return;
       kept = true;
-      const copy = join(directory, basename(keep));
+      const copy = join(logs, basename(keep));
       try {
         copyFileSync(keep, copy);
       } catch (error) {

@@ -1,7 +1,6 @@
 import type { Job } from "@raft-stress/harness";
 import type { Verdict } from "@raft-stress/harness/failure";
 import type { TestInfo } from "../../jobs/select.ts";
-import type { ExternalOrigin } from "../../results/log-file.ts";
 import type { RunResult } from "../../results/run-result.ts";
 import type { ProcessExit, TimeLimits } from "../output/outcome.ts";
 import type { RunLog } from "../output/run-log.ts";
@@ -31,7 +30,8 @@ export interface ProcessSpec {
 export interface ProcessTarget {
   /** The name in the header and in `runs.json`. */
   readonly subject: string;
-  readonly origin: ExternalOrigin;
+  /** The package of a Go test, as the user gave it. */
+  readonly go?: string;
   /** Real milliseconds until a run is sent the timeout signal. */
   readonly timeoutMs: number;
   /**

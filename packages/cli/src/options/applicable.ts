@@ -1,0 +1,113 @@
+// Removes the options that do not apply, so that no output claims them, and says why.
+import { UserError } from "../terminal/exit-codes.ts";
+import {
+  type CommandKind,
+  defaultOptions,
+  pickOptions,
+  type Subject,
+  scopes,
+  subjectKind,
+} from "./scopes.ts";
+import { flagOf, type OptionName, type Options, optionNames } from "./table.ts";
+
+/** A sentence about an option that has no effect, or that overrides a log. */
+export interface Notice {
+  readonly text: string;
+  /** The kind of qualification that it is, if a pass means less because of it. */
+  readonly qualifies?: "checksOff" | "limits" | undefined;
+}
+
+export interface ChosenOptions {
+  readonly options: Options;
+  /** The options that are on the command line, and apply. */
+  readonly given: readonly OptionName[];
+  readonly notices: readonly Notice[];
+}
+
+const commandNames: Partial<Record<CommandKind, string>> = {
+  run: "a local command",
+  suite: "a replay of several logs",
+  step: "a replay with --step or --break-at",
+  compareResults: "a comparison of two directories",
+};
+
+/** Keeps the options that a command uses. Throws UserError. */
+export function forCommand(chosen: ChosenOptions, command: CommandKind): ChosenOptions {
+  const unused = optionNames.filter((name) => !scopes[name].commands.includes(command));
+  return without(chosen, pickOptions(defaultOptions, unused), (name) => {
+    const { commands, refusedBy } = scopes[name];
+    const users = commands.map((each) => commandNames[each] ?? each).join(" and ");
+    const why =
+      `does not apply to ${commandNames[command] ?? `the command ${command}`}` +
+      (commands.length > 2 ? "" : `, only to ${users}`);
+    if (chosen.given.includes(name) && refusedBy?.includes(command))
+      throw new UserError(`${flagOf(name)} ${why}: remove it`);
+    return command === "worker" ? `${why}, which runs what serve asks for` : why;
+  });
+}
+
+export const subjectNames: Readonly<Record<Subject, string>> = {
+  script: "TypeScript tests",
+  realScript: "TypeScript tests in real time",
+  go: "Go tests",
+  realGo: "Go tests in real time",
+  exec: "--exec",
+};
+
+/**
+ * Keeps the options that apply to what is tested. Throws UserError, unless the subject is
+ * `implied` by an argument, such as a log, and so the user may not have known it.
+ */
+export function forSubject(chosen: ChosenOptions, implied?: Subject): ChosenOptions {
+  const subject = implied ?? subjectKind(chosen.options);
+  const unused = optionNames.filter((name) => !scopes[name].subjects.includes(subject));
+  // The clock is chosen for every subject but --exec, which runs in real time.
+  const neutral = pickOptions({ ...defaultOptions, clock: "real" }, unused);
+  return without(chosen, neutral, (name) => {
+    const { subjects, refusedBy } = scopes[name];
+    const needsClock =
+      (subject === "realGo" && subjects.includes("go")) ||
+      (subject === "realScript" && subjects.includes("script"));
+    const why = needsClock
+      ? "needs the virtual clock, but these tests run in real time"
+      : `does not apply to ${subjectNames[subject]}`;
+    if (implied || !refusedBy?.includes(subject)) return why;
+    const needed = subjects.every((each) => each === "go" || each === "realGo") ? "--go" : "--exec";
+    const lacksSubject = subject.endsWith("cript") && !subjects.includes("script");
+    throw new UserError(
+      `${flagOf(name)} ${lacksSubject ? `needs ${needed}` : `${why}: remove it`}`,
+    );
+  });
+}
+
+/** These values turn something off, which is just as well done by not applying it. */
+const offValues: readonly unknown[] = [false, 0, "off", "none"];
+
+/** Gives options their `neutral` values. `whyNot` is asked about each that this changes. */
+function without(
+  { options, given, notices }: ChosenOptions,
+  neutral: Partial<Options>,
+  whyNot: (name: OptionName) => string,
+): ChosenOptions {
+  const added = optionNames
+    .filter((name) => name in neutral && ![neutral[name], ...offValues].includes(options[name]))
+    .flatMap((name) => {
+      const why = whyNot(name);
+      return given.includes(name) ? noEffect(name, `it ${why}`) : [];
+    });
+  return {
+    options: { ...options, ...neutral },
+    given: given.filter((name) => !(name in neutral)),
+    notices: [...notices, ...added],
+  };
+}
+
+export function noEffect(name: OptionName, why: string): Notice {
+  const qualifies = scopes[name].isCheck ? "checksOff" : undefined;
+  return { text: `${flagOf(name)} has no effect: ${why}`, qualifies };
+}
+
+/** Prints the notices of a command that has no verdict to qualify. */
+export function printNotices(notices: readonly Notice[]): void {
+  for (const { text } of notices) process.stderr.write(`raft-stress: ${text}\n`);
+}

@@ -1,0 +1,48 @@
+// Corrects the paths and commands of a shard, whose directory may come from another machine.
+import { readdirSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { programCommand } from "../options/invocation.ts";
+import { shellWord } from "../options/shell.ts";
+
+/** Where a shard ran. Shards from before version 1.6.0 do not say. */
+export interface ShardPlace {
+  /** The command that started raft-stress. */
+  readonly program?: string | undefined;
+  /** The output directory as it was given, and the directory in which the command ran. */
+  readonly directory?: string | undefined;
+  readonly cwd?: string | undefined;
+}
+
+/** Matches the start of a printed command, if the shard does not name its program. */
+const programPattern =
+  /^node .*?(?:launch|raft-stress)\.mjs["']?(?= )|^(?:npx )?\S*raft-stress(?:\.mjs)?(?= )/;
+
+const commandFields = ["command", "goOn", "replay", "text"];
+const wordPattern = /(?:'[^'\n]*'|"[^"\n]*"|[^\s()])+/g;
+
+/** Returns a copy of a shard's record that works from the current directory. */
+export function relocated<T extends { plan: ShardPlace & { replay: string } }>(
+  record: T,
+  directory: string,
+): T {
+  const text = JSON.stringify(record);
+  const { program = programPattern.exec(record.plan.replay)?.[0], cwd = "." } = record.plan;
+  const anyLog = /"log":("(?:[^"\\]|\\.)*")/.exec(text)?.[1] ?? '""';
+  const earlier = record.plan.directory ?? dirname(JSON.parse(anyLog));
+  const words = new Map<string, string>();
+  for (const name of readdirSync(directory)) {
+    words.set(shellWord(join(earlier, name)), shellWord(join(directory, name)));
+    words.set(shellWord(resolve(cwd, earlier, name)), shellWord(resolve(directory, name)));
+  }
+  const local = programCommand();
+  const moved = (line: string) => {
+    const [, label = "", rest = ""] = /^( *replay: )?(.*)/.exec(line)!;
+    const command = rest.startsWith(`${program} `) ? local + rest.slice(program!.length) : rest;
+    return label + command.replaceAll(wordPattern, (word) => words.get(word) ?? word);
+  };
+  return JSON.parse(text, (field, value) => {
+    if (typeof value !== "string") return value;
+    if (field === "log") return join(directory, value.split(/[\\/]/).at(-1)!);
+    return commandFields.includes(field) ? value.replaceAll(/.+/g, moved) : value;
+  });
+}
