@@ -1,4 +1,5 @@
 // Removes the options that do not apply, so that no output claims them, and says why.
+
 import { UserError } from "../terminal/exit-codes.ts";
 import {
   type CommandKind,
@@ -8,7 +9,8 @@ import {
   scopes,
   subjectKind,
 } from "./scopes.ts";
-import { flagOf, type OptionName, type Options, optionNames } from "./table.ts";
+import { choicesOf } from "./spec.ts";
+import { flagOf, type OptionName, type Options, optionNames, optionTable } from "./table.ts";
 
 /** A sentence about an option that has no effect, or that overrides a log. */
 export interface Notice {
@@ -74,9 +76,9 @@ export function forSubject(chosen: ChosenOptions, implied?: Subject): ChosenOpti
     if (implied || !refusedBy?.includes(subject)) return why;
     const needed = subjects.every((each) => each === "go" || each === "realGo") ? "--go" : "--exec";
     const lacksSubject = subject.endsWith("cript") && !subjects.includes("script");
-    throw new UserError(
-      `${flagOf(name)} ${lacksSubject ? `needs ${needed}` : `${why}: remove it`}`,
-    );
+    const value = choicesOf(optionTable[name]) ? ` ${chosen.options[name]}` : "";
+    const advice = lacksSubject ? `needs ${needed}` : `${why}: remove it`;
+    throw new UserError(`${flagOf(name)}${value} ${advice}`);
   });
 }
 

@@ -20,6 +20,11 @@ configuration file, and the defaults.
 | \`--fail-fast\` | \`RAFT_STRESS_FAIL_FAST=true\` | \`"fail-fast": true\` |
 | \`--no-report\` | \`RAFT_STRESS_REPORT=false\` | \`"report": false\` |
 
+Not every option applies to every command or kind of test: \`raft-stress help OPTION\` says where it
+does, as in \`raft-stress help --race\`. If an option on the command line can have no effect, the
+command says why. If that option asked for a check or a fault, it also qualifies the result, and
+\`--strict\` fails. A [replay](replay.md#options-in-a-replay) takes its options from the log.
+
 Durations need a unit: \`500ms\`, \`90s\`, \`2m\`, \`8h\`, \`1h30m\`.
 `;
 
@@ -37,7 +42,8 @@ An existing log is never overwritten: the new one is named \`TEST_N-2.log\`.
 
 \`OUTPUT/runs.json\` records the finished runs for \`--resume OUTPUT\`. Without \`--output\` or
 \`--resume\`, the directory is only created when the first log is saved. If another command already
-uses that directory name, \`-2\` is appended.
+uses that directory name, \`-2\` is appended. \`--resume\` refuses runs of another subject, and warns
+if other options that shape a run have changed. \`merge\` refuses shards that differ in any of them.
 
 ## Input files and limits
 

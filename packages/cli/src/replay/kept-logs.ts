@@ -248,11 +248,17 @@ class KeptSuite implements Suite {
     }));
   }
 
-  async start(...[whole, ...rest]: Parameters<Suite["start"]>): Promise<Backend> {
+  async start(...[whole, order, logs]: Parameters<Suite["start"]>): Promise<Backend> {
     const parts = [];
-    for (const { name, header, suite, test, isOrdinary = false } of this.#logs) {
+    for (const [row, { name, header, suite, test, isOrdinary = false }] of this.#logs.entries()) {
+      const share = (whole.tests[row]!.runs ?? whole.options.iter) / whole.options.iter;
+      const ownOrder = {
+        get throughRound() {
+          return Math.round(order.throughRound * share);
+        },
+      };
       const session = { ...whole, ...suite.opened, tests: [test] };
-      const backend = await suite.start(session, ...rest);
+      const backend = await suite.start(session, ownOrder, logs);
       const runs = new KeptRuns(name, header, session.options, backend.origin, isOrdinary);
       parts.push({ backend, session, runs, test: test.name, fullName: () => name });
     }

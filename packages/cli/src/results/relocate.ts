@@ -1,6 +1,6 @@
 // Corrects the paths and commands of a shard, whose directory may come from another machine.
-import { readdirSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { existsSync, readdirSync } from "node:fs";
+import { dirname, join, resolve, sep } from "node:path";
 import { programCommand } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
 
@@ -34,11 +34,14 @@ export function relocated<T extends { plan: ShardPlace & { replay: string } }>(
     words.set(shellWord(join(earlier, name)), shellWord(join(directory, name)));
     words.set(shellWord(resolve(cwd, earlier, name)), shellWord(resolve(directory, name)));
   }
-  const local = programCommand();
+  const [local, isHere] = [programCommand(), existsSync(cwd)];
+  // The shard's checkout corresponds to the current directory, unless it exists here too.
+  const movedWord = (word: string) =>
+    words.get(word) ?? (isHere ? word : word.replace(cwd + sep, () => process.cwd() + sep));
   const moved = (line: string) => {
     const [, label = "", rest = ""] = /^( *replay: )?(.*)/.exec(line)!;
     const command = rest.startsWith(`${program} `) ? local + rest.slice(program!.length) : rest;
-    return label + command.replaceAll(wordPattern, (word) => words.get(word) ?? word);
+    return label + command.replaceAll(wordPattern, movedWord);
   };
   return JSON.parse(text, (field, value) => {
     if (typeof value !== "string") return value;

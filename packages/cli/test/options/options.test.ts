@@ -68,7 +68,7 @@ describe("options", () => {
     ],
     [
       { race: true, clock: "real" },
-      "--race needs the virtual clock: with --clock real the order of events cannot be chosen",
+      "--race needs the virtual clock, but these tests run in real time",
     ],
     [
       { until: "1%@95%", iter: "5" },
@@ -77,7 +77,7 @@ describe("options", () => {
     [{ growth: "2" }, "--growth needs --loop"],
     [
       { checkDeterminism: true, clock: "real" },
-      "--check-determinism needs the virtual clock: with --clock real no two runs are the same",
+      "--check-determinism needs the virtual clock, but these tests run in real time",
     ],
     [{ exec: "" }, "--exec must be a command line, got ''"],
     [{ exec: "true", go: true }, "--exec and --go both select what to run"],

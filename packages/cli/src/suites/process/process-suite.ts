@@ -16,8 +16,9 @@ import type { ProcessTarget } from "./target.ts";
 /** Runs the command of --before. Throws UserError with its output if it fails. */
 export async function prepareProcesses({ options, request, output }: OpenRequest): Promise<void> {
   const { before, dryRun } = options;
-  if (request.loggedCommands !== undefined)
-    (dryRun ? output.print : output.notify)(request.loggedCommands);
+  const { loggedCommands: line } = request;
+  if (line !== undefined && dryRun) output.print(line);
+  else if (line !== undefined) output.notify(`raft-stress: ${line}`);
   if (before === undefined || request.skipsBefore) return;
   const cwd = request.directory;
   const { exitCode, all } = await execa(before, { cwd, shell: true, all: true, reject: false });
