@@ -19,6 +19,7 @@ export const ciFiles = [
   "cli/test/{commands/accept,commands/merge,runner/conclusion,suites/machine,suites/resume}",
   "cli/test/{accepted/earlier-versions,commands/kept-logs,results/full-disk}",
   "cli/test/{commands/init,history/history,report/panel,suites/stopping,terminal/interrupt}",
+  "cli/test/{commands/printed-commands,commands/replay-settings,options/effects}",
   "cli/test/remote/*",
   "cli/test/{api/installed,api/stopping,user-tests/command}",
   "cli/test/transcripts/transcripts",

@@ -10,6 +10,8 @@ import { commands, nameOf } from "../../src/commands/table.ts";
 import { completeOptions } from "../../src/options/complete.ts";
 import { configSources } from "../../src/options/config-file.ts";
 import { configSchema } from "../../src/options/schema.ts";
+import { scopes } from "../../src/options/scopes.ts";
+import type { OptionName } from "../../src/options/table.ts";
 import { findPage } from "../../src/terminal/manual.ts";
 import { start, until } from "../support/command.ts";
 import { project } from "../support/project.ts";
@@ -29,6 +31,18 @@ describe("help", () => {
       exitCode: 2,
       stderr: expect.stringContaining("nearest pages: glossary"),
     });
+  });
+
+  it("describes an option, and lists for a command the options that it uses", async () => {
+    const { stdout } = await start(["help", "--strict"]);
+    expect(stdout).toMatch(/^--strict\n {2}Exit with status 5 .*Commands: .*merge/s);
+    expect((await start(["help", "--strikt"])).exitCode).toBe(2);
+    const listed = (await start(["help", "merge"])).stdout.match(/(?<=^ {2}(?:-\w, )?)--[\w-]+/gm);
+    expect(listed).toEqual(expect.arrayContaining(["--strict", "--reporter", "--color"]));
+    expect(listed).not.toContain("--race");
+    for (const command of commands)
+      for (const name of Object.keys(command.options ?? {}) as OptionName[])
+        expect(scopes[name].commands, name).toContain(nameOf(command));
   });
 
   it("is still the name of a test next to options", async () => {
@@ -62,6 +76,7 @@ describe("a configuration file", () => {
     [{ $schema: "schema.json", iter: 5, "fail-fast": true, seed: 7, go: true, verbose: 2 }, true],
     [{ tests: ["a.ts", "b.ts"], explainBudget: 0, report: false, clock: "real" }, true],
     [{ profiles: { night: { loop: true, for: "2h" } } }, true],
+    [{ verbose: true }, true],
     [{ itre: 5 }, false],
     [{ iter: 0 }, false],
     [{ clock: "fast" }, false],
@@ -98,7 +113,11 @@ describe.runIf(has("tmux", "coreutils", "zsh", "fish"))("completion", { tags: "c
     ["zsh", "zsh -f", "autoload compinit; compinit -uD; source ./script"],
     ["fish", "fish --no-config", "function raft-stress; end; source script"],
   ])("works in %s", async (name, shell, load) => {
-    const cwd = project({ script: (await start(["completion", name])).stdout, "my-raft.ts": "" });
+    const cwd = project({
+      script: (await start(["completion", name])).stdout,
+      "my-raft.ts": "",
+      "TestBackup2B_0.log": "",
+    });
     const tmux = (...args: string[]) =>
       execa("tmux", ["-S", join(cwd, "socket"), ...args], { cwd, env: { HOME: cwd } });
     const shows = (text: string) =>
@@ -113,8 +132,9 @@ describe.runIf(has("tmux", "coreutils", "zsh", "fish"))("completion", { tags: "c
         "--engine wa|sm",
         "replay --break|-at",
         "help glo|ssary",
-        "-n 5 TestBackup2|B",
+        "-n 5 TestBasicAgree2|B",
         "--raft my|-raft.ts",
+        ...(name === "bash" ? ["logs TestB|ackup2B_0.log"] : []),
       ]) {
         await tmux("send-keys", "C-u", `raft-stress ${line.split("|")[0]}`, "Tab");
         await shows(`raft-stress ${line.replace("|", "")}`);

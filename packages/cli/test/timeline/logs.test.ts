@@ -1,4 +1,5 @@
 // Compares the answers of `raft-stress logs` with what the programs themselves print.
+
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
@@ -9,6 +10,7 @@ import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
 import { readCached, writeCached } from "../../src/timeline/cache.ts";
 import { logsIn, newDirectory, start } from "../support/command.ts";
 import { change } from "../support/plan-faults.ts";
+import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 /** Runs a test, and returns functions that ask its log. */
@@ -108,6 +110,18 @@ describe("a TypeScript run", { tags: "ci" }, () => {
     expect([refused.stdout, refused.exitCode]).toEqual(["", 2]);
     expect(refused.stderr).toContain("the replay differs from the run in the log");
   });
+});
+
+it("records again if a variable is set, however the code reads it", async () => {
+  const raft = `import { makeRaft as make } from "@raft-stress/raft";
+    const { CHATTY } = process.env;
+    export const makeRaft = (env) => (CHATTY && console.log("chatty"), make(env));`;
+  const cwd = project({ "raft.mjs": raft });
+  const { ask, log } = await run("--raft raft.mjs TestInitialElection2A -a", cwd);
+  const question = ["--grep", "chatty", "--topics", "LOGS"];
+  expect((await ask(...question)).stdout).not.toContain("INFO chatty");
+  const { stdout } = await start(["logs", log, ...question], { cwd, env: { CHATTY: "1" } });
+  expect(stdout).toContain("INFO chatty");
 });
 
 it("shows the clients and the state of the built-in service", async () => {
