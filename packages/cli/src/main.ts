@@ -1,5 +1,4 @@
 // The program: parses the command line and loads the command that it names.
-
 import { Command, Option } from "commander";
 import { commandModules } from "./commands/modules.ts";
 import { type CommandSpec, commands, nameOf } from "./commands/table.ts";

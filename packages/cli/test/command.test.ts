@@ -264,13 +264,12 @@ describe("other options and commands", () => {
   it("the help of a command shows only its own options", async () => {
     const flagsOf = async (...args: string[]) =>
       (await start(args)).stdout.match(/(?<=^ {2}(-\w, )?)--[\w-]+/gm);
-    expect(await flagsOf("init", "--help")).toEqual(["--container", "--kv", "--tests", "--go"]);
+    const always = ["--color", "--config", "--profile"];
+    const ofInit = ["--container", "--kv", "--tests", "--go", ...always];
+    expect(await flagsOf("init", "--help")).toEqual(ofInit);
     expect(await flagsOf("worker", "-h")).toEqual([
-      "--redis",
-      "--workers",
-      "--go",
-      "--exec",
-      "--before",
+      ...["--workers", "--go", "--tags", "--test-args", "--exec", "--shell", "--before"],
+      ...["--color", "--quiet", "--redis", "--config", "--profile"],
     ]);
     expect(await flagsOf("logs", "--help")).toEqual(
       "--field --state --grep --around --servers --topics --json".split(" "),

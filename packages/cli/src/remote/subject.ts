@@ -1,7 +1,6 @@
 // How `serve` describes the subject of --go or --exec, and how a worker compares it with its own. A
 // worker runs only what its own command line names. From `serve` it takes only Go test names,
 // seeds, and the options in `sharedOptions`, none of which names a program or a file.
-
 import type { TestInfo } from "../jobs/select.ts";
 import { formatOptions } from "../options/invocation.ts";
 import { namesWithRole, pickOptions, settingsOf } from "../options/scopes.ts";

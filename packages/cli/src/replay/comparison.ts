@@ -1,5 +1,4 @@
 // Compares a run with the one in a log.
-
 import type { SimulationIdentity } from "@raft-stress/go";
 import { variableHashesOf } from "@raft-stress/go/variables";
 import { isSameMessage } from "../fingerprint/earlier-releases.ts";

@@ -1,5 +1,4 @@
 // A regression suite made of logs. Each log is a row of the table, with its own code and options.
-
 import { readdirSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import type { TestInfo } from "../jobs/select.ts";
@@ -152,9 +151,27 @@ class KeptSuite implements Suite {
         files.size === logs.length && logs.length > 1 ? "" : `${fileList([...files])}: `;
       reportNotice(this.#opened, { text: label + text, qualifies });
     }
+    this.#warnOfOtherBuilds();
     if (this.#logs.length > 0) return this;
     await this.close();
     throw new UserError("replay: none of the logs can be run", status);
+  }
+
+  /** All builds precede the runs, so of several for the same code only the last may be tested. */
+  #warnOfOtherBuilds(): void {
+    const builds = new Map<string, string>();
+    for (const { file, suite } of this.#logs) {
+      const { go, exec, before } = suite.opened.options;
+      if (before === undefined) continue;
+      const code = JSON.stringify([go, exec, suite.opened.request.directory]);
+      if ((builds.get(code) ?? before) !== before)
+        this.#opened.warn(
+          `${file}: its --before may overwrite the build of another log: replay them separately, ` +
+            "or pass one --before for all",
+          "checksOff",
+        );
+      builds.set(code, before);
+    }
   }
 
   /** Returns the rows of a log. */

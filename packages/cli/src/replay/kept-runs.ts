@@ -1,5 +1,4 @@
 // Chooses the runs of a kept log, and says what their results show.
-
 import type { Job } from "@raft-stress/harness";
 import { isExternal, type Options } from "../options/table.ts";
 import type { CommandFact } from "../results/facts.ts";

@@ -1,5 +1,4 @@
 // Finds the files that a log names. The log may be from another checkout or machine.
-
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { Project } from "../fingerprint/project.ts";

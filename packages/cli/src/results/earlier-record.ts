@@ -1,5 +1,4 @@
 // The tests in runs.json, as this version and earlier ones store them.
-
 import { coverageKeys, invariantKeys } from "@raft-stress/harness/results";
 import type { RunsBefore } from "../jobs/order.ts";
 import type { Options } from "../options/table.ts";

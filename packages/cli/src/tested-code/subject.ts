@@ -1,5 +1,4 @@
 // Describes what --go or --exec tests, to compare it with another machine or an earlier command.
-
 import { dirname, relative, sep } from "node:path";
 import { moduleFile } from "@raft-stress/go/arguments";
 import { goSettings } from "@raft-stress/go/go-tool";

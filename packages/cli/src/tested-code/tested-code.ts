@@ -1,5 +1,4 @@
 // Detects that the code has changed since the runs that --resume continues.
-
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { describeOption } from "../options/invocation.ts";

@@ -1,5 +1,4 @@
 // Gets the timeline of the run in a log, from the cache or from a replay.
-
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { userVariables } from "@raft-stress/go/variables";

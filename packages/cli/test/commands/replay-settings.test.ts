@@ -78,6 +78,14 @@ describe.runIf(has("coreutils"))("kept logs of a TypeScript test and a command",
     expect((await run("replay old.log")).text).toContain("pass --before again");
   });
 
+  it("warn if one build may replace another", async () => {
+    cpSync(join(cwd, "kept/command.LOG"), join(cwd, "other.log"));
+    change(join(cwd, "other.log"), `"before":"${build}"`, '"before":"true"');
+    const { text, exitCode } = await run("replay kept other.log -n 1 --strict");
+    expect(text).toContain("other.log: its --before may overwrite the build of another log");
+    expect(exitCode).toBe(5);
+  });
+
   it("are questioned without a word about accepted failures", async () => {
     await run("accept a");
     const log = join("a", logsIn(join(cwd, "a"))[0]!);

@@ -1,5 +1,4 @@
 // Compares the answers of `raft-stress logs` with what the programs themselves print.
-
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
