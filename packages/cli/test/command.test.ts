@@ -271,9 +271,11 @@ describe("other options and commands", () => {
       ...["--workers", "--go", "--tags", "--test-args", "--exec", "--shell", "--before"],
       ...["--color", "--quiet", "--redis", "--config", "--profile"],
     ]);
-    expect(await flagsOf("logs", "--help")).toEqual(
-      "--field --state --grep --around --servers --topics --json".split(" "),
-    );
+    expect(await flagsOf("logs", "--help")).toEqual([
+      ..."--field --state --grep --around --servers --topics --raft --kv --tests --go".split(" "),
+      ..."--tags --go-names --engine --before --verbose --json --color --quiet".split(" "),
+      ...["--config", "--profile"],
+    ]);
   });
 
   it("--version prints the version of the package", async () => {
