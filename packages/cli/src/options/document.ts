@@ -42,8 +42,10 @@ An existing log is never overwritten: the new one is named \`TEST_N-2.log\`.
 
 \`OUTPUT/runs.json\` records the finished runs for \`--resume OUTPUT\`. Without \`--output\` or
 \`--resume\`, the directory is only created when the first log is saved. If another command already
-uses that directory name, \`-2\` is appended. \`--resume\` refuses runs of another subject, and warns
-if other options that shape a run have changed. \`merge\` refuses shards that differ in any of them.
+uses that directory name, \`-2\` is appended.
+
+\`--resume\` refuses runs of another subject, and warns if other options that shape a run have
+changed. \`merge\` refuses shards that differ in any of them.
 
 ## Input files and limits
 
