@@ -18,7 +18,7 @@ import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const read = (path: string) => readFileSync(fileOf(path), "utf8");
-const topicPattern = /(?<=raft-stress help )(?!lists)[a-z-]+/g;
+const topicPattern = /(?<=raft-stress help )(?!lists)[a-z][a-z-]*/g;
 
 describe("help", () => {
   it("shows commands and pages, even with a broken configuration", async () => {
