@@ -14,6 +14,10 @@ import { longRunLines } from "./long-runs.ts";
  */
 export function remarks(tally: Tally): readonly string[] {
   return [
+    ...tally.facts
+      .of("keptLog")
+      .map(({ text }) => text)
+      .toSorted(),
     ...coveredLines(tally),
     ...inherentGapLines(tally),
     ...assertionLines(tally),

@@ -1,5 +1,5 @@
 // Compares the answers of `raft-stress logs` with what the programs themselves print.
-import { cpSync, readdirSync, readFileSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { plainValue, stateAt, type Timeline, valueAt } from "@raft-stress/harness/timeline";
@@ -9,6 +9,7 @@ import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
 import { readCached, writeCached } from "../../src/timeline/cache.ts";
 import { logsIn, newDirectory, start } from "../support/command.ts";
 import { change } from "../support/plan-faults.ts";
+import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 /** Runs a test, and returns functions that ask its log. */
@@ -110,6 +111,18 @@ describe("a TypeScript run", { tags: "ci" }, () => {
   });
 });
 
+it("records again if a variable is set, however the code reads it", async () => {
+  const raft = `import { makeRaft as make } from "@raft-stress/raft";
+    const { CHATTY } = process.env;
+    export const makeRaft = (env) => (CHATTY && console.log("chatty"), make(env));`;
+  const cwd = project({ "raft.mjs": raft });
+  const { ask, log } = await run("--raft raft.mjs TestInitialElection2A -a", cwd);
+  const question = ["--grep", "chatty", "--topics", "LOGS"];
+  expect((await ask(...question)).stdout).not.toContain("INFO chatty");
+  const { stdout } = await start(["logs", log, ...question], { cwd, env: { CHATTY: "1" } });
+  expect(stdout).toContain("INFO chatty");
+});
+
 it("shows the clients and the state of the built-in service", async () => {
   const { ask } = await run("TestOnePartition3A -a");
   const { stdout } = await ask("--state", "end", "--topics", "RETN");
@@ -193,15 +206,21 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
   });
 });
 
-it("the cache is bounded, and depends on the variables that a run has read", () => {
+it("the cache is bounded, and a failed write leaves no file", () => {
   const directory = newDirectory();
   vi.stubEnv("XDG_CACHE_HOME", directory);
   onTestFinished(() => void vi.unstubAllEnvs());
   const timeline = { entries: [], stacks: [], hasGroups: false };
-  writeCached("key", timeline, ["DEBUG_RAFT"]);
+  writeCached("key", timeline);
   expect(readCached("key")).toEqual(timeline);
-  vi.stubEnv("DEBUG_RAFT", "1");
-  expect(readCached("key")).toBeUndefined();
-  for (let key = 0; key < 10; key++) writeCached(key, timeline, [], 350);
-  expect(readdirSync(join(directory, "raft-stress", "timelines"))).toHaveLength(2);
+  // A directory in place of the file makes the last step of a write fail.
+  const cache = join(directory, "raft-stress", "timelines");
+  const [name] = readdirSync(cache);
+  rmSync(join(cache, name!));
+  mkdirSync(join(cache, name!));
+  expect(() => writeCached("key", timeline)).toThrow();
+  expect(readdirSync(cache)).toEqual([name]);
+  rmSync(cache, { recursive: true });
+  for (let key = 0; key < 10; key++) writeCached(key, timeline, 350);
+  expect(readdirSync(cache)).toHaveLength(2);
 });
