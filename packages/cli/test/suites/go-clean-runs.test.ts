@@ -49,7 +49,7 @@ describe.runIf(has("go", "cc", "linux"))("a correct Go package", () => {
   describe.each([
     [[], [...portable, ...withProcesses, ...onlyWithoutRace]],
     [["-r"], [...portable, ...withProcesses]],
-    [wasm, portable],
+    [wasm, [...portable, ["examples/go-lab/processes", "TestElections3A"]]],
   ])("with %j", (mode, subjects) => {
     it.for(subjects)("has a clean run: %s", async (subject) => {
       expect(await run([...argsOf(subject), ...mode])).toEqual(clean);

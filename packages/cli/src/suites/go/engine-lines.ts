@@ -1,7 +1,6 @@
 // Warnings about the features that the current engine lacks, and how to enable them.
 import type { CompiledTests } from "@raft-stress/go";
-import { formatOptions, programCommand } from "../../options/invocation.ts";
-import { shellWord } from "../../options/shell.ts";
+import { runCommand } from "../../options/invocation.ts";
 import type { Options } from "../../options/table.ts";
 import type { OpenRequest } from "../request.ts";
 
@@ -28,9 +27,7 @@ function howToDetectRaces(tests: CompiledTests, patterns: readonly string[], opt
   // The labs' tester cannot start its servers on Windows.
   if (process.platform === "win32" && tests.isLab && tests.startsPrograms)
     return "for this lab, that needs WSL or Docker";
-  const start = programCommand() + formatOptions(options, "go", "tags", "testArgs");
-  const end = formatOptions({ ...options, clock: "real" }, "iter", "workers", "race", "clock");
-  const command = [start, ...patterns.map((each) => shellWord(each))].join(" ") + end;
+  const command = runCommand(patterns, { ...options, clock: "real" });
   return `that needs the native engine, or real time and a C compiler: ${command}`;
 }
 

@@ -89,7 +89,7 @@ export async function openVirtual(
     const compiling = compileTests({ ...request, observesAssertions, onCompile: onCompileTests });
     const tests = await withProgress(compiling, directory, announce);
     for (const gap of gapsInHooks(tests.hooks, tests.network)) notify(gapLine(gap), "checksOff");
-    for (const line of scheduleWarnings(options, tests.isLab)) notify(line);
+    for (const line of scheduleWarnings(options, tests.isLab)) notify(line, "noEffect");
     for (const line of unknownNames(options.goNames, tests.root)) notify(line);
     const runner = new GoRunner({
       tests,
