@@ -136,10 +136,13 @@ function withGoFlags(opened: OpenRequest, settings: GoSettings): OpenRequest {
 }
 
 function withMovedLines(opened: OpenRequest, directories: readonly string[]): OpenRequest {
-  const { options, warn } = opened;
+  const { options, warn, output } = opened;
   if (options.slowLines === undefined) return opened;
   const sources = () => [...new Set(directories.flatMap(sourcesOfModule))];
-  const slowLines = followAnchors(options.slowLines, sources, warn);
+  // A line that has only moved is still slow, so the result needs no qualification.
+  const slowLines = followAnchors(options.slowLines, sources, (text, kind) =>
+    kind ? warn(text, kind) : output.notify(`raft-stress: ${text}`),
+  );
   return { ...opened, options: { ...options, slowLines } };
 }
 
