@@ -196,8 +196,8 @@ it("shows a reply that was used again only if it has kept a field", () => {
       `
       clerk 0 begin "Get", "k"
       clerk 1 call -1, "KV.Get", T("Args", {})
-      S0 0 handle 0, T("Args", {})
-      S0 0 answer 0, T("Reply", {Wrong: false, Value: "a"})
+      S0 0 handle -1, T("Args", {})
+      S0 0 answer -1, T("Reply", {Wrong: false, Value: "a"})
       clerk 1 return -1, true, T("Reply", {Wrong: ${Wrong}, Value: "a"})
       clerk 0 end "a"`,
     ).join("\n");
