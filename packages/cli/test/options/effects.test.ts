@@ -130,7 +130,7 @@ const makesRuns = (group: Effect["group"], value: string | undefined, count: num
 
 /** An option that needs more than these probes names the test that observes it. */
 const effects: Record<OptionName, Effect | string> = {
-  workers: says("reports", "2", /2 at a time/),
+  workers: says("reports", "2", / · 2 at a time/),
   iter: makesRuns("reports", "2", 2),
   sequential: "jobs/order",
   loop: { group: "loop", shows: ({ runs }) => runs.length > 3 },

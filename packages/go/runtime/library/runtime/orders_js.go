@@ -96,7 +96,9 @@ func raftStressSwitch(gp *g) {
 
 // raftStressNow counts 5 µs for each turn, as native programs do. It does not read the clock,
 // because that would advance it.
-func raftStressNow() int64 { return int64(raftStressState.nowNs) + 5000*int64(raftStressState.turns) }
+func raftStressNow() int64 {
+	return int64(raftStressState.nowNs) + 5000*int64(raftStressState.turns)
+}
 
 // Only native runs name a busy loop, and end a deadlocked test early.
 func raftStressSampleLoop()        {}

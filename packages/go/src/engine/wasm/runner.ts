@@ -38,7 +38,7 @@ export class WasmRunner extends BaseRunner {
     this.#programs = new WasmPrograms(options);
     // At the limit, Go reports "out of memory" and prints its stacks.
     setFlagsFromString(`--wasm-max-mem-pages=${memoryLimitBytes / 65_536}`);
-    // Go's functions are so large that optimising the lukewarm ones costs more than it saves.
+    // Go's functions are so large that optimising any but the hottest costs more than it saves.
     setFlagsFromString("--wasm-tiering-budget=20000000");
     const { file, wasmExec = "", goMinorVersion } = options.tests;
     const module = new WebAssembly.Module(readFileSync(file));

@@ -15,7 +15,7 @@ export interface RunObserver {
   report(report: Report, virtualMs: number): boolean;
   /** Called with all or part of each execution record. */
   note(bytes: Buffer, virtualMs: number): void;
-  /** Returns the program at a real path, or the reason why a test that starts it needs real time. */
+  /** Returns the program at a real path, or why a test that starts it needs real time. */
   programAt(path: string): InstancePool | string;
 }
 
