@@ -40,7 +40,7 @@ export async function run(
   const after = prune
     ? pruneEntries(new FailureAcceptance(file, before), results, note)
     : withFailuresOf(before, rows, reason || "not investigated", note);
-  writeAccepted(file, before, after);
+  if (!options.dryRun) writeAccepted(file, before, after);
   for (const line of changes) print(line);
   const refusals = rows.flatMap(({ test, causes }) =>
     [...causes.values()].map((found) => isRefusedAsBadInput(test, found)),
@@ -54,7 +54,8 @@ export async function run(
   for (const name of new Set(alwaysFailing.map(({ test }) => test.name)))
     print(`no run of ${name} passed, so its failures may hide later ones`);
   const kept = after.filter((entry) => entry !== undefined);
-  print(`${file} has ${pluralise(kept.length, "accepted failure")}`);
+  const verb = options.dryRun ? "is unchanged, but without --dry-run would have" : "has";
+  print(`${file} ${verb} ${pluralise(kept.length, "accepted failure")}`);
   // The Good-Turing estimate: doubling the runs finds about as many new causes as were seen only
   // once.
   const rare = kept.filter((entry) => countsOf(entry, rows).failed === 1);

@@ -157,7 +157,9 @@ export const scopes: Readonly<Record<OptionName, Scope>> = {
   redis: scope("command", any, ["serve", "worker"], { refusedBy: commandKinds }),
   config: scope("command", any, commandKinds),
   profile: scope("command", any, commandKinds),
-  dryRun: scope("command", any, reporting, { refusedBy: ["worker", "bisect", "compare"] }),
+  dryRun: scope("command", any, [...reporting, "accept"], {
+    refusedBy: ["worker", "bisect", "compare"],
+  }),
 };
 
 export const settingRoles: readonly Role[] = ["code", "setup", "run"];

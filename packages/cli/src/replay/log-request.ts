@@ -20,7 +20,7 @@ import { type LogHeader, parseLogHeader } from "../results/log-file.ts";
 import type { SessionRequest } from "../suites/request.ts";
 import { UserError } from "../terminal/exit-codes.ts";
 import { readText } from "../terminal/text-file.ts";
-import { replayComment } from "./comparison.ts";
+import { compareWithLog, replayComment } from "./comparison.ts";
 import { type LogPaths, logPaths, movedPackage } from "./paths.ts";
 
 export const usage =
@@ -100,8 +100,14 @@ export async function logRequest(
     skipsBefore: options.dryRun && commands.before !== undefined,
     comment: (run, origin) =>
       run.result.job.iteration === 0 ? replayComment(header, run, origin, reasons) : undefined,
+    doubt(result, origin) {
+      const isOnlyPass = options.iter === 1 && result.outcome === "pass" && header.cause;
+      return isOnlyPass && !compareWithLog(header, result, origin).isSameRun ? otherRun : undefined;
+    },
   };
 }
+
+const otherRun = "One run that is not the log's own does not show that the failure is fixed";
 
 const lostBefore: Notice = {
   text:

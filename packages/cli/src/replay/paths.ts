@@ -36,7 +36,7 @@ export function logPaths(header: LogHeader, log: string | undefined, isKept = fa
     const mapped = isBelow(original, loggedRoot)
       ? roots.map((root) => join(root, relative(loggedRoot, original)))
       : [];
-    if (isKept && isExact && mapped.length > 0) return mapped[0]!;
+    if (prefersLocal && isExact && mapped.length > 0) return mapped[0]!;
     // As a last resort, the leading directories are removed one by one.
     const parts = original.split(/[\\/]/);
     const suffixes = parts.map((_, start) => join(checkout ?? cwd, ...parts.slice(start)));

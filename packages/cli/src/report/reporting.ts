@@ -85,6 +85,8 @@ export function startReporting(
       const isAccepted = run.result.outcome !== "pass" && known.isAccepted(run.test, run.result);
       if (run.result.outcome !== "pass") known.addCode(run.test, result, tally.tests[run.test]!);
       comment = request.comment?.(run, backend.origin) ?? comment;
+      const doubt = request.doubt?.(run.result, backend.origin);
+      if (doubt) tally.facts.add({ kind: "note", qualifies: "limits", text: doubt });
       const { job, outcome } = run.result;
       const replay =
         outcome === "pass" ? undefined : backend.replayCommand(job.test, job.seed, run.log);

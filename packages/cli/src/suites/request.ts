@@ -48,6 +48,8 @@ export interface SessionRequest extends Partial<ChosenOptions> {
   finished?(end: FinishedSession): void;
   /** Returns the sentence that `replay` prints about its run. Undefined for other commands. */
   comment?(run: RunFinished, origin: LogOrigin): string | undefined;
+  /** Returns why a replay's result means less than it suggests, if it does. */
+  doubt?(result: RunFinished["result"], origin: LogOrigin): string | undefined;
 }
 
 export interface PackageNames {

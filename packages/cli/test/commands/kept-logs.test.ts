@@ -55,7 +55,8 @@ describe("logs of a TypeScript Raft", () => {
     const [, output] = /^The output of this run is in (.*)/m.exec(stdout)!;
     expect(readFileSync(join(cwd, output!), "utf8")).toMatch(/got \{ term/);
     fix(cwd);
-    const fixed = await start(["replay", log], { cwd });
+    const fixed = await start(["replay", log, "--summary", "summary.md"], { cwd });
+    expect(readFileSync(join(cwd, "summary.md"), "utf8")).toContain("does not show that the");
     expect(fixed.stdout).toContain("Not the same run as in the log: the code has changed");
     expect(fixed.exitCode).toBe(0);
   });
@@ -63,6 +64,12 @@ describe("logs of a TypeScript Raft", () => {
   it("name the checkout that they test, if it is not the current one", async () => {
     const { stderr } = await start(["replay", join(original, log)], { cwd: secondCheckout() });
     expect(stderr).toContain(`this replay tests ${join(original, raft)};`);
+  });
+
+  it("do not go back to the original checkout if their code has moved", async () => {
+    const cwd = secondCheckout();
+    rmSync(join(cwd, raft));
+    expect(await start(["replay", log], { cwd })).toMatchObject({ exitCode: 3, stdout: "" });
   });
 
   it("fail as a suite until the bug is fixed in the current checkout", async () => {

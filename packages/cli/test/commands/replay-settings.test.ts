@@ -106,7 +106,8 @@ it("--resume names a check that the earlier runs lacked, and merge refuses it", 
 });
 
 it("accept and merge judge all shards together", async () => {
-  const { run } = commandIn(newDirectory());
+  const cwd = newDirectory();
+  const { run } = commandIn(cwd);
   const script = nodeScript('if (env.STATUS === "1") throw new Error("entry lost");');
   const shard = (status: number, index: number) =>
     run(["t", "--exec", script, "-n", "2", "--shard", `${index}/2`, "-o", `${index}`], {
@@ -114,6 +115,8 @@ it("accept and merge judge all shards together", async () => {
     });
   await shard(1, 1);
   await shard(0, 2);
+  expect((await run("accept 1 --dry-run")).text).toContain("would have 1 accepted failure");
+  expect(existsSync(join(cwd, "raft-stress.accepted.json"))).toBe(false);
   expect((await run("accept 1 2")).text).not.toContain("no run of");
   expect((await run("accept 1")).text).toContain("no run of t passed");
   expect((await run("merge 2 -r --strict")).text).toMatch(/--strict does not allow: checks that/);

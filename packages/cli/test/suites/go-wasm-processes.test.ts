@@ -22,12 +22,12 @@ describe.runIf(has("go"))("processes on WebAssembly", () => {
     const tests = ["TestOk", "TestClockAdvances", "TestAllocationTakesTime", "TestBusyServers"];
     const { runs } = await run([...tests, "-n", "2", "--check-determinism"]);
     expect(runs.filter(({ outcome, traceHash }) => outcome !== "pass" || !traceHash)).toEqual([]);
-    expect(runs).toHaveLength(2 * 6);
+    expect(runs).toHaveLength(2 * 7);
   });
 
   it.runIf(has("linux"))("are tested for what a real machine does", async () => {
     const { runs } = await run(["TestOk", "-n", "1"], ["--clock", "real"]);
-    expect(runs.map(({ outcome }) => outcome)).toEqual(["pass", "pass", "pass"]);
+    expect(runs.map(({ outcome }) => outcome)).toEqual(Array(4).fill("pass"));
   });
 
   it("are named with their line when they crash or are stuck", async () => {

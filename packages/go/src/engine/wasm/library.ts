@@ -32,6 +32,12 @@ export const wasmChanges: Changes = {
     // would count as concurrent.
     time_now: after("= walltime()", "nsec += int32(int64(raftStressState.nowNs) % 1e6)"),
 
+    // The goroutine that waits for the host is no leak of the test.
+    isSystemGoroutine: [
+      { from: "funcID_handleAsyncEvent", to: "funcID_runtime_main", until: 20 },
+      { from: "FuncID_handleAsyncEvent", to: "FuncID_runtime_main", since: 21 },
+    ],
+
     schedule: { begin: "raftStressShare()" },
     handleEvent: [
       { begin: "if raftStressResume() { return }" },
