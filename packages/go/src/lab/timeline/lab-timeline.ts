@@ -164,14 +164,17 @@ export class LabTimeline {
     else if ("call" in record) this.#addRpc(record, origin, mark);
     else {
       const [topic, text] = this.#texts.of(record) ?? [];
-      if (topic === undefined || (topic === "LOGS" && origin.stack === undefined)) return;
+      // The tester prints too, and in 2026 has its own methods named Start.
+      const isTesters = (topic === "LOGS" || record.kind === "start") && origin.stack === undefined;
+      if (topic === undefined || isTesters) return;
       this.#add({ ...origin, topic, text: text + mark });
     }
   }
 
   #addRpc(record: RpcRecord, origin: Origin, mark: string): void {
     const peer = (other: Origin | undefined) => {
-      if (other === undefined) return "?";
+      // The tester's own calls to a process have no number.
+      if (other === undefined) return record.call === 0 ? "test" : "?";
       if (other.server === testerEntry) return `g${other.goroutine}`;
       return other.group === origin.group ? `S${other.server}` : nameOf(this.#builder, other);
     };
