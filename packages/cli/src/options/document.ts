@@ -44,8 +44,8 @@ An existing log is never overwritten: the new one is named \`TEST_N-2.log\`.
 \`--resume\`, the directory is only created when the first log is saved. If another command already
 uses that directory name, \`-2\` is appended.
 
-\`--resume\` refuses runs of other code, another clock, or other schedules and plans. It warns if any
-other option that shapes a run has changed. \`merge\` refuses shards that differ in any of them.
+\`--resume\` refuses runs of other code, another clock, or other schedules and plans. It warns if
+any other option that shapes a run has changed. \`merge\` refuses shards that differ in any of them.
 
 ## Input files and limits
 

@@ -37,9 +37,8 @@ export function readHeader(file: string): LogHeader {
   try {
     header = parseLogHeader(text);
   } catch {
-    throw new UserError(
-      `replay: the 'external:' or 'options:' line in '${file}' was edited: use the original log`,
-    );
+    const line = /^(?:external|options):/m.exec(text)?.[0];
+    throw new UserError(`replay: the '${line}' line in '${file}' was edited: use the original log`);
   }
   if (!header) throw new UserError(`replay: '${file}' is not the log of a run: it has no header`);
   return header;
