@@ -56,7 +56,7 @@ func raftStressStackHash() (hash uint64) {
 }
 
 // raftStressSourceAt returns the line of a return address. If that is on the stack, it is the line
-// outside the functions of Go's library that are inlined there: `callers` has an address for each.
+// outside any inlined functions of the standard library: `callers` has an address for each.
 func raftStressSourceAt(pc uintptr) (string, int) {
 	var pcs [2 * raftStressDepth]uintptr
 	file, line := funcline1(findfunc(pc-1), pc-1, false)
