@@ -1,6 +1,6 @@
 // The options, jobs and results of GoRunner. They extend the engine's with fields for the test
 // kinds.
-import type { Query } from "@raft-stress/harness/timeline";
+import type { Scope } from "@raft-stress/harness/timeline";
 import type { CompiledTests } from "./compile.ts";
 import type { CodeBlock } from "./engine/build/target.ts";
 import type { EngineJob, EngineOptions, EngineRun } from "./engine/run/runner.ts";
@@ -25,8 +25,8 @@ export interface GoRunnerOptions extends Omit<EngineOptions, "instrument"> {
 }
 
 export interface GoJob extends EngineJob {
-  /** With `hasTimeline`, what to keep of a very long run. */
-  readonly query?: Query;
+  /** With `hasTimeline`, how much of it to record. */
+  readonly scope?: Scope;
   /** Overrides the runner's `skippedInvariants`. */
   readonly skippedInvariants?: readonly string[] | undefined;
 }

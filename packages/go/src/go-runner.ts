@@ -149,7 +149,7 @@ export class GoRunner {
       directory,
       plan,
       isRecorded,
-      query: job.query,
+      scope: job.scope,
       assertionMode: this.#options.assertions ?? "auto",
       skippedInvariants: job.skippedInvariants ?? this.#options.skippedInvariants ?? [],
       context: {

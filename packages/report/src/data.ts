@@ -1,5 +1,5 @@
 import type { Explanation } from "@raft-stress/harness";
-import type { Excerpt } from "@raft-stress/harness/timeline";
+import type { Timeline } from "@raft-stress/harness/timeline";
 
 /** The data of a report. It is written into the page as JSON. */
 export interface ReportData {
@@ -88,13 +88,13 @@ export interface CauseReport {
 }
 
 /** A recorded run. */
-export interface RunData extends Partial<Excerpt> {
+export interface RunData extends Partial<Timeline> {
   /** The title of the run, such as `failing run`. */
   readonly label: string;
   readonly test: string;
   readonly seed: string;
   readonly servers: number;
-  readonly entries: Excerpt["entries"];
+  readonly entries: Timeline["entries"];
   /** The files that `stacks` name. */
   readonly sources?: Readonly<Record<string, string>>;
   /**

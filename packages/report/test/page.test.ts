@@ -3,7 +3,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { runIteration, type TraceEntry } from "@raft-stress/harness";
-import { excerptOf, TimelineBuilder, type Value } from "@raft-stress/harness/timeline";
+import {
+  entryOfLine,
+  excerptOf,
+  type Scope,
+  TimelineBuilder,
+  type TimelineEntry,
+  textOf,
+  type Value,
+  wholeRun,
+} from "@raft-stress/harness/timeline";
 import { makeRaft } from "@raft-stress/raft";
 import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -28,17 +37,21 @@ async function recordedRun(label: string, seed: string): Promise<RunData> {
     { event: 1, rate: 0 },
     { event: 100, rate: 1 },
   ];
-  return { label, test, seed, servers, entries: entries!, failureRates };
+  return { label, test, seed, servers, entries: entries!.map(entryOfLine), failureRates };
 }
 
-const isElection = ({ detail }: TraceEntry) => detail?.kind === "state" && detail.role === "leader";
+const isElection = ({ detail }: TimelineEntry) =>
+  detail?.kind === "state" && detail.role === "leader";
 
 beforeAll(async () => {
   const runs = [await recordedRun("failing run", "a1"), await recordedRun("passing run", "a2")];
   const keyEvents = runs[0]!.entries
     .filter(isElection)
     .slice(0, 3)
-    .map(({ event, atMs, server, text }, i) => ({ event, atMs, server, text, isCause: i === 1 }));
+    .map((entry, i) => {
+      const { event, atMs, server } = entry;
+      return { event, atMs, server, text: textOf(entry), isCause: i === 1 };
+    });
   const tests = [{ test: "TestReElection2A", failed: 1, total: 50 }];
   const output = "--- FAIL: TestQueue";
   const data = {
@@ -126,7 +139,16 @@ describe.runIf(has("chromium"))("the report", () => {
       atMs: 1000 * event,
       topic: "TEST",
     }));
-    const runs = [{ label: "run", test: "T", seed: "1", servers: 2, entries, failureRates: [] }];
+    const runs = [
+      {
+        label: "run",
+        test: "T",
+        seed: "1",
+        servers: 2,
+        entries: entries.map(entryOfLine),
+        failureRates: [],
+      },
+    ];
     const causes = [{ sentence: "", facts: [], tests: [], keyEvents: [], commands: [], runs }];
     const head = {
       command: "",
@@ -216,8 +238,8 @@ describe.runIf(has("chromium"))("the report", () => {
 const markup = "</script><img src=x onerror=alert(1)>";
 
 /** Opens the report of a lab in which S1 has a snapshot, and other entries than S0. */
-async function openLab(maxSize = Infinity, size = { width: 1280, height: 680 }): Promise<Page> {
-  const builder = new TimelineBuilder({});
+async function openLab(scope = wholeRun, size = { width: 1280, height: 680 }): Promise<Page> {
+  const builder = new TimelineBuilder(scope);
   const states: Record<string, Value>[] = [];
   const at = (event: number, server: number) => ({ event, atMs: event, server });
   const set = (event: number, server: number, fields: Record<string, Value>) => {
@@ -234,15 +256,17 @@ async function openLab(maxSize = Infinity, size = { width: 1280, height: 680 }):
   builder.add({
     ...at(1, -1),
     topic: "TEST",
-    text: "",
+    content: "",
     detail: { kind: "start", servers: [0, 1] },
   });
   for (const server of [0, 1])
     set(2, server, { log: logOf(0), lastIncludedIndex: 0, commitIndex: 0, votedFor: -1, markup });
   const request = { kind: "request", call: 1, peer: 1, method: "RequestVote", fields: {} } as const;
-  builder.add({ ...at(3, 0), topic: "SEND", text: markup, detail: request });
+  builder.add({ ...at(3, 0), topic: "SEND", content: markup, detail: request });
   set(4, 1, { votedFor: 0 });
-  for (let i = 0; i < 500; i++) builder.add({ ...at(5, 0), topic: "COND", text: "waits" });
+  for (let i = 0; i < 500; i++) builder.add({ ...at(5, 0), topic: "COND", content: "waits" });
+  if (scope !== wholeRun)
+    for (const server of [0, 1]) builder.addState(at(6, server), { Raft: states[server]! });
   set(6, 0, { log: logOf(0, 1, 1, 2), commitIndex: 2 });
   set(7, 1, { log: logOf(1, 1, 3, 3), lastIncludedIndex: 1 });
   set(8, 1, { commitIndex: 1 });
@@ -257,7 +281,7 @@ async function openLab(maxSize = Infinity, size = { width: 1280, height: 680 }):
     commands: [],
     keyEvents: [6, 8].map((event) => ({ event, atMs: event, text: "key" })),
     logsCommand: "raft-stress logs T.log",
-    runs: [{ ...run, ...excerptOf(builder.result(), [8], maxSize) }],
+    runs: [{ ...run, ...excerptOf(builder.result(), scope) }],
   };
   const head = { command: "", version: "", subject: "", qualifications: [], createdAtMs: 0 };
   const own = join(directory, "lab.html");
@@ -294,20 +318,25 @@ describe.runIf(has("chromium"))("the report of a lab", { tags: "ci" }, () => {
     await expect.poll(() => page.locator(".events button").count()).toBe(3);
   });
 
-  it.each([Infinity, 3000])(
-    "draws the logs as Figure 7 does, within a size of %d",
-    async (size) => {
-      const page = await openLab(size);
-      const cells = await page
-        .locator(".servers td:is(.entry, .snapshot)")
-        .evaluateAll((all) => all.map((cell) => `${cell.className} ${cell.textContent}`).join());
-      expect(cells).toBe(
-        "entry committed 1,entry committed 1,entry 2,snapshot ,entry 1,entry 3,entry 3",
-      );
-      expect(await page.locator(".differs").allTextContents()).toEqual(["3"]);
-      expect(await page.locator(".partial code").allTextContents()).toEqual(
-        size === Infinity ? [] : ["raft-stress logs T.log --around 8"],
-      );
+  it.each<Scope>([
+    wholeRun,
+    {
+      windows: [
+        [0, 3],
+        [6, 8],
+      ],
     },
-  );
+  ])("draws the logs as Figure 7 does, within %j", async (scope) => {
+    const page = await openLab(scope);
+    const cells = await page
+      .locator(".servers td:is(.entry, .snapshot)")
+      .evaluateAll((all) => all.map((cell) => `${cell.className} ${cell.textContent}`).join());
+    expect(cells).toBe(
+      "entry committed 1,entry committed 1,entry 2,snapshot ,entry 1,entry 3,entry 3",
+    );
+    expect(await page.locator(".differs").allTextContents()).toEqual(["3"]);
+    expect(await page.locator(".partial code").allTextContents()).toEqual(
+      scope === wholeRun ? [] : ["raft-stress logs T.log --around 8"],
+    );
+  });
 });

@@ -1,6 +1,6 @@
 import { existsSync, statSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
-import { eventsAround, isChosen, type ServerChoice } from "@raft-stress/harness/timeline";
+import type { ServerChoice } from "@raft-stress/harness/timeline";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { findLog, parseTrace, type TraceLine } from "../results/log-file.ts";
 import { UserError } from "../terminal/exit-codes.ts";
@@ -14,7 +14,7 @@ import {
 } from "../terminal/output.ts";
 import { showInPager } from "../terminal/pager.ts";
 import { readText } from "../terminal/text-file.ts";
-import type { Question } from "../timeline/answer.ts";
+import type { Question } from "../timeline/question.ts";
 
 type GivenFlags = Partial<Readonly<Record<keyof Question, string>>>;
 
@@ -49,17 +49,14 @@ async function show(file: string, chosen: ChosenOptions, given: GivenFlags, sign
     throw new UserError(`logs: --json would overwrite the log '${file}'; for stdout, use --json -`);
   const output = createOutput(options);
   const [width, paint] = [output.columns ?? pipeColumns, createPaints(output.colour.print)];
-  let lines = json === undefined ? formatColumns(linesInLog(text, question), width, paint) : [];
+  const isAsked = json !== undefined || Object.values(question).some((it) => it !== undefined);
+  const logged = parseTrace(text);
+  let lines = isAsked ? [] : formatColumns(logged, width, paint);
   if (lines.length === 0) {
-    const { answer, caveats } = await import("../timeline/answer.ts");
-    const timeline = await loadTimeline(
-      file,
-      { ...chosen, options, notices: [] },
-      question,
-      signal,
-    );
-    for (const caveat of caveats(timeline, question)) output.notify(`raft-stress: ${caveat}`);
-    lines = answer(timeline, question, { isJson: json !== undefined, width, paint });
+    const { ask } = await import("../timeline/ask.ts");
+    const format = { isJson: json !== undefined, width, paint };
+    const log = { file, lines: logged, chosen: { ...chosen, options, notices: [] } };
+    lines = await ask(log, question, format, output, signal);
   }
   const shown = lines.join("\n");
   const isShort = !process.stdout.isTTY || lines.length <= (process.stdout.rows ?? 24);
@@ -73,44 +70,15 @@ async function show(file: string, chosen: ChosenOptions, given: GivenFlags, sign
   return 0;
 }
 
-async function loadTimeline(
-  file: string,
-  chosen: ChosenOptions,
-  { state: _, ...query }: Question,
-  signal: AbortSignal,
-) {
-  const { logRequest, readHeader } = await import("../replay/log-request.ts");
-  const { openRequest } = await import("../session/open-session.ts");
-  const { timelineOfLog } = await import("../timeline/of-log.ts");
-  const header = readHeader(file);
-  const request = await logRequest(header, chosen, file);
-  const opened = await openRequest({ ...request, replayedLog: file });
-  return timelineOfLog(header, opened, query, signal);
-}
-
-/** Returns none if the log does not hold the answer. */
-function linesInLog(log: string, question: Question): readonly TraceLine[] {
-  const { field, state, grep, around, servers, topics } = question;
-  if ((field ?? state ?? grep) !== undefined) return [];
-  return parseTrace(log).filter(
-    (line) =>
-      (around === undefined || Math.abs((line.event ?? Infinity) - around) <= eventsAround) &&
-      (line.server === undefined || isChosen(servers, line)) &&
-      (topics?.includes(line.topic) ?? true),
-  );
-}
-
 function questionOf({ field, state, grep, around, servers, topics }: GivenFlags): Question {
   if (field?.trim() === "" || grep === "")
     throw new UserError(
       `logs: ${grep === "" ? "--grep needs a text" : "--field needs a name"}, got none`,
     );
   const eventOf = (option: string, text: string | undefined) =>
-    text === undefined
-      ? undefined
-      : text === "end"
-        ? Infinity
-        : wholeNumber(option, text.replace(/^#/, ""), "an event");
+    text === undefined || text === "end"
+      ? text
+      : wholeNumber(option, text.replace(/^#/, ""), "an event");
   return {
     field,
     grep,

@@ -5,7 +5,7 @@ import { basename, join } from "node:path";
 import { type BreakPoint, type CompiledTests, type GoJob, isTesterFile } from "@raft-stress/go";
 import type { RunFailure } from "@raft-stress/harness/failure";
 import { formatSeconds, shownPath } from "@raft-stress/harness/results";
-import { placesOf } from "@raft-stress/harness/timeline";
+import { endless, placesOf } from "@raft-stress/harness/timeline";
 import { execa } from "execa";
 import type { RunResult } from "../results/run-result.ts";
 import { openRequest } from "../session/open-session.ts";
@@ -129,7 +129,11 @@ async function stopIn(
   run: Repeat,
   failure: RunFailure | undefined,
 ): Promise<Partial<GoJob>> {
-  const recorded = await run(recording({ around: event }));
+  // A message may be answered long after its handler began.
+  const recordsWindow = recording({
+    windows: [[Math.max(event - 5000, 0), Math.min(event + 500, endless)]],
+  });
+  const recorded = await run(recordsWindow);
   const timeline = timelineOf(recorded);
   if (timeline === undefined) return { breakAt: event };
   const next = timeline.entries.find((entry) => entry.event >= event);
@@ -148,9 +152,7 @@ async function stopIn(
     ({ goroutine, stack }) => goroutine === next.goroutine && stack !== undefined,
   );
   const chosen = record ?? (next.detail ? undefined : handled?.record);
-  return chosen
-    ? { ...recording({ around: event }), breakAt: { record: chosen } }
-    : { breakAt: event };
+  return chosen ? { ...recordsWindow, breakAt: { record: chosen } } : { breakAt: event };
 }
 
 interface Stop {

@@ -1,25 +1,29 @@
 import { createInterface } from "node:readline/promises";
-import type { StateDetail, TraceEntry } from "@raft-stress/harness";
-import { formatSeconds, machineName } from "@raft-stress/harness/results";
+import { wholeRun } from "@raft-stress/harness/timeline";
+import { recordScript } from "../suites/built-in/record-timeline.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
 import { createPaints, type Output } from "../terminal/output.ts";
+import { entryLines } from "../timeline/entry-lines.ts";
 import { type DebuggedRun, runDebugged } from "../workers/debugged-run.ts";
 
 /**
- * Prints a run event by event, starting at `first`: the messages that arrived, the changes of the
- * server's state, and what it sent and persisted. In a terminal, waits for the Enter key before
- * each event. Returns the exit status.
+ * Prints the timeline of a run event by event, starting at `first`. In a terminal, waits for the
+ * Enter key before each event. Returns the exit status.
  */
 export async function printSteps(run: DebuggedRun, first: number, output: Output): Promise<number> {
-  const { entries = [], failure, events } = (await runDebugged(run, undefined)).result;
+  const { failure, events } = (await runDebugged(run, undefined)).result;
+  const { timeline } = await recordScript(run.setup, run.job, wholeRun);
   const paint = createPaints(output.colour.print);
   const causes = new Set(
     failure?.explanation?.steps.filter(({ isCause }) => isCause).map(({ event }) => event),
   );
-  const shown = eventTexts(entries).map(({ event, lines: [head, ...rest] }) => ({
-    event,
-    text: [paint.bold(`${head}${causes.has(event) ? "  <- cause" : ""}`), ...rest].join("\n"),
-  }));
+  const shown: EventText[] = [];
+  for (const [i, line] of entryLines(timeline, timeline.entries, paint).entries()) {
+    const { event } = timeline.entries[i]!;
+    if (shown.at(-1)?.event === event) shown.at(-1)!.text += `\n${line}`;
+    else
+      shown.push({ event, text: causes.has(event) ? `${line}  ${paint.red("<- cause")}` : line });
+  }
   const start = indexOfEvent(first, shown);
   if (process.stdin.isTTY && process.stdout.isTTY) await printOnDemand(shown, start, output);
   else for (const { text } of shown.slice(start)) output.print(text);
@@ -30,7 +34,7 @@ export async function printSteps(run: DebuggedRun, first: number, output: Output
 
 interface EventText {
   readonly event: number;
-  readonly text: string;
+  text: string;
 }
 
 function indexOfEvent(event: number, shown: readonly EventText[]): number {
@@ -54,46 +58,4 @@ async function printOnDemand(
     if (/^#?\d+$/.test(answer)) index = indexOfEvent(Number(answer.replace("#", "")), shown) - 1;
   }
   terminal.close();
-}
-
-/** Returns the events with trace entries. Each has a heading, and a line for each entry. */
-function eventTexts(
-  entries: readonly TraceEntry[],
-): readonly { readonly event: number; readonly lines: readonly string[] }[] {
-  const states = new Map<number, StateDetail>();
-  const events: { event: number; lines: string[] }[] = [];
-  let owner: number | undefined;
-  for (const { event, atMs, server, topic, text, detail } of entries) {
-    if (events.at(-1)?.event !== event) {
-      const ownerName = server < 0 ? "test" : machineName(server);
-      owner = server;
-      events.push({ event, lines: [`#${event}  ${formatSeconds(atMs)}  ${ownerName}`] });
-    }
-    const before = states.get(server);
-    if (detail?.kind === "state") states.set(server, detail);
-    const shown = detail?.kind === "state" && before ? changesText(before, detail) : text;
-    // An event of the test may change several servers.
-    const serverPrefix = server >= 0 && owner !== server ? `${machineName(server)} ` : "";
-    if (shown !== "") events.at(-1)!.lines.push(`    ${topic} ${serverPrefix}${shown}`);
-  }
-  return events;
-}
-
-const stateFields = [
-  "role",
-  "currentTerm",
-  "votedFor",
-  "commitIndex",
-  "lastApplied",
-  "firstIndex",
-  "lastIndex",
-  "lastTerm",
-] as const;
-
-/** Describes a change of state, such as `role candidate -> leader, commitIndex 3 -> 4`. */
-function changesText(before: StateDetail, after: StateDetail): string {
-  return stateFields
-    .filter((name) => before[name] !== after[name])
-    .map((name) => `${name} ${before[name] ?? "none"} -> ${after[name] ?? "none"}`)
-    .join(", ");
 }

@@ -1,6 +1,6 @@
 // The types of `Backend.reduce`, which shrinks a failure after the runs.
 import type { Proof } from "@raft-stress/harness/failure";
-import type { Excerpt } from "@raft-stress/harness/timeline";
+import type { Timeline } from "@raft-stress/harness/timeline";
 import type { RunResult } from "../results/run-result.ts";
 import type { FailedRun } from "../results/tally.ts";
 
@@ -28,7 +28,7 @@ export interface Investigation {
   /** Recordings of the shortest failing run, and of the original run if it differs. */
   readonly failing: readonly RunResult[];
   /** The first of them with the user's fields and source lines, or the reason why that failed. */
-  readonly timeline?: Excerpt;
+  readonly timeline?: Timeline;
   readonly whyNoTimeline?: string;
   /** A recording of the passing run that diverges latest from the original run. */
   readonly passing?: RunResult | undefined;

@@ -1,10 +1,12 @@
 // The recorded runs that report.html holds.
 import { existsSync, readFileSync } from "node:fs";
 import {
-  type Excerpt,
+  entryOfLine,
   excerptOf,
+  type Scope,
   splitPlace,
-  type Timeline,
+  wholeRun,
+  windowsAround,
   withReportedState,
 } from "@raft-stress/harness/timeline";
 import type { RunData } from "@raft-stress/report";
@@ -12,18 +14,23 @@ import type { Investigation } from "../reduce/reduction.ts";
 import type { RunResult } from "../results/run-result.ts";
 import type { Backend } from "../suites/suite.ts";
 
-/** The characters of JSON for one run and for all. They are compressed to about a tenth. */
-const maxSize = { run: 24e6, page: 48e6 };
+/** The events that a page holds in full, and the entries of its diagrams, for all of its runs. */
+const maxSize = { events: 6000, diagram: 60_000 };
+const diagram = { topics: ["SEND", "RECV", "ANSW", "REPL", "DROP", "LEAD", "CALL"] };
 
-function excerptFor({ failure }: RunResult, timeline: Timeline, runs: number): Excerpt {
-  const failed = timeline.entries.filter(({ topic }) => topic === "FAIL");
-  const keyEvents = [...(failure?.explanation?.steps ?? failure?.evidence ?? []), ...failed];
-  const size = Math.min(maxSize.run, maxSize.page / runs);
-  return excerptOf(
-    timeline,
-    keyEvents.map(({ event }) => event),
-    size,
-  );
+/** Of a long run, the page has the first election and what surrounds the key events and the end. */
+function scopeOf({ failure, entries = [] }: RunResult, runs: number): Scope {
+  const [end, events] = [entries.at(-1)?.event ?? 0, maxSize.events / runs];
+  if (end <= events) return wholeRun;
+  const steps = failure?.explanation?.steps ?? failure?.evidence ?? [];
+  // The fields at the first request show how a log is numbered.
+  const first = entries.find(({ detail }) => detail?.kind === "request");
+  const failed = entries.findLast(({ topic }) => topic === "FAIL");
+  const centres = [first, ...steps, failed, entries.at(-1)].flatMap((it) => it?.event ?? []);
+  // What leads to an event matters more than what follows it.
+  const share = events / windowsAround(centres, 100, 0).length;
+  const windows = windowsAround(centres, Math.ceil(0.8 * share), Math.ceil(0.2 * share));
+  return { windows, query: entries.length <= maxSize.diagram / runs ? diagram : undefined };
 }
 
 /** Records the fields and source lines of the run that is shown for one of `causes` causes. */
@@ -37,16 +44,17 @@ export async function withTimeline(
   if (!run?.entries?.length) return found;
   const { backend: owner = backend, test = run.job.test } = backend.partOf?.(run.job.test) ?? {};
   if (owner.recordTimeline === undefined) return found;
+  const scope = scopeOf(run, causes);
   try {
     signal.throwIfAborted();
     const { timeline, traceHash } = await owner.recordTimeline(
       { ...run, job: { ...run.job, test } },
-      { around: run.failure?.explanation?.steps.at(-1)?.event },
+      scope,
       signal,
     );
     signal.throwIfAborted();
     return timeline !== undefined && traceHash === run.traceHash
-      ? { ...found, timeline: excerptFor(run, timeline, causes) }
+      ? { ...found, timeline: excerptOf(timeline, scope) }
       : { ...found, whyNoTimeline: "the recording was another run" };
   } catch (error) {
     // The verdict and the diagram are valid without it.
@@ -68,7 +76,7 @@ export function pageRuns(investigation: Investigation, causes: number): readonly
     const { job, servers = 0 } = run;
     const isShown = run === shortest;
     const traced = () => ({
-      entries: withReportedState(run.entries!, ["lastApplied"]),
+      entries: withReportedState(run.entries!.map(entryOfLine), ["lastApplied"]),
       stacks: [],
       hasGroups: false,
       fieldsNote:
@@ -78,7 +86,7 @@ export function pageRuns(investigation: Investigation, causes: number): readonly
     });
     const timeline =
       (isShown && investigation.timeline) ||
-      excerptFor(run, traced(), isShown ? causes : 6 * causes);
+      excerptOf(traced(), scopeOf(run, isShown ? causes : 2 * causes));
     const files = new Set(timeline.stacks.flat().map((place) => splitPlace(place).file));
     const sources = [...files].filter(existsSync).map((file) => [file, readFileSync(file, "utf8")]);
     const rates = run === (original ?? shortest) ? failureRates : [];

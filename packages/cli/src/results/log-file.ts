@@ -48,6 +48,8 @@ export interface LogHeader {
   /** See `RunResult`. */
   readonly runsToShowFix?: number | undefined;
   readonly outputHash?: string | undefined;
+  readonly events?: number | undefined;
+  readonly realMs?: number | undefined;
   readonly outcome: string;
   /** Undefined for a run that passed. */
   readonly cause: string | undefined;
@@ -168,6 +170,8 @@ export function parseLogHeader(text: string): LogHeader | undefined {
     outcome: fields.get("outcome") ?? "unknown",
     cause: fields.get("cause"),
     traceHash: traceHash === absent ? undefined : traceHash,
+    events: Number(fields.get("events")) || undefined,
+    realMs: Number(fields.get("real milliseconds")) || undefined,
   };
 }
 

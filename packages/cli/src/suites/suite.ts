@@ -1,6 +1,6 @@
 import type { CodeBlock, CompiledTests, GoRunner } from "@raft-stress/go";
 import type { Job } from "@raft-stress/harness";
-import type { Query, Timeline } from "@raft-stress/harness/timeline";
+import type { Scope, Timeline } from "@raft-stress/harness/timeline";
 import type { KnownCauses } from "../accepted/known-causes.ts";
 import type { UnreachedCode } from "../code-coverage/coverage.ts";
 import type { RunOrder } from "../jobs/order.ts";
@@ -56,7 +56,7 @@ export interface Backend {
   /** Repeats a run with the user's fields and source lines. Absent if those cannot be observed. */
   recordTimeline?(
     run: RunResult,
-    query: Query,
+    scope: Scope,
     signal: AbortSignal,
   ): Promise<{ timeline?: Timeline | undefined; traceHash?: string }>;
   /** The lines in the header of a log that identify the tested code. */

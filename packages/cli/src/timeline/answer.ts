@@ -2,10 +2,14 @@
 
 import { formatSeconds, jsonLine } from "@raft-stress/harness/results";
 import {
+  containsKeys,
   endOfEvent,
   fieldNames,
   formatPath,
   isChosen,
+  isUnread,
+  keysOf,
+  nameResolver,
   plainValue,
   type Query,
   type ServerState,
@@ -16,12 +20,9 @@ import {
 import { UserError } from "../terminal/exit-codes.ts";
 import type { Paints } from "../terminal/output.ts";
 import { entryJson, entryLines } from "./entry-lines.ts";
+import type { LoggedTimeline } from "./of-log.ts";
+import { eventOf, lastEventOf, type Question } from "./question.ts";
 import { matchingRows, stateTable } from "./state-table.ts";
-
-export interface Question extends Query {
-  /** The event after which to show the servers' fields. Infinity is that of the failure. */
-  readonly state?: number | undefined;
-}
 
 export interface Format {
   readonly isJson: boolean;
@@ -30,87 +31,74 @@ export interface Format {
 }
 
 /** Returns the lines of the answer. Throws UserError if there is none. */
-export function answer(timeline: Timeline, given: Question, format: Format): readonly string[] {
-  const last = timeline.cutAt ?? timeline.entries.at(-1)?.event ?? 0;
-  const [state, around] = [given.state, given.around].map((it) =>
-    it === Infinity ? Math.min(endOf(timeline), last) : it,
-  );
-  const [question, { servers, grep }] = [{ ...given, state, around }, given];
-  if ((state ?? around ?? 0) > last)
-    throw new UserError(`logs: the last recorded event is ${last}, got ${state ?? around}`);
-  if (servers?.some((choice) => !timeline.entries.some((entry) => isChosen([choice], entry)))) {
+export function answer(timeline: Timeline, question: Question, format: Format): readonly string[] {
+  const { state, around, ...query } = question;
+  const [moment, last] = [state ?? around, lastEventOf(timeline)];
+  const event = moment === undefined ? undefined : eventOf(timeline, moment);
+  if (event !== undefined && event > last)
+    throw new UserError(`logs: the last recorded event is ${last}, got ${event}`);
+  if (query.servers?.some((choice) => !timeline.entries.some((it) => isChosen([choice], it)))) {
     const names = stateAt(timeline, timeline.entries.length - 1).map(({ name }) => name);
     throw new UserError(
       `logs: --servers names a server that this run lacks; it has ${names.join(", ")}`,
     );
   }
-  if (state !== undefined) {
-    const table = stateLines(timeline, question, format);
-    if (around === undefined && question.topics === undefined) return table;
-    const events = answer(timeline, { ...question, state: undefined }, format);
-    return [...events, ...(format.isJson ? [] : [""]), ...table];
-  }
-  const entries = select(timeline, question);
-  if (entries.length === 0) throw noMatch(timeline, question);
+  if (state !== undefined) return stateLines(timeline, event!, query, format);
+  const entries = select(timeline, { ...query, around: event });
+  if (entries.length === 0) throw noMatch(timeline, query);
   return format.isJson
     ? entries.map((entry) => jsonLine(entryJson(timeline, entry)))
-    : entryLines(timeline, entries, format.paint, grep);
-}
-
-/** A test takes at most this long to stop its servers. */
-const shutDownMs = 50;
-
-/** Returns the event of the failure, or else the last one before the test stops its servers. */
-function endOf({ entries }: Timeline): number {
-  const failure = entries.findLast(({ topic }) => topic === "FAIL");
-  if (failure !== undefined) return failure.event;
-  const { event = 0, atMs: endMs = 0 } = entries.at(-1) ?? {};
-  const stop = entries.find(
-    ({ topic, detail, atMs }) =>
-      (topic === "KILL" || detail?.kind === "crash") && atMs >= endMs - shutDownMs,
-  );
-  return stop ? stop.event - 1 : event;
+    : entryLines(timeline, entries, format.paint, query.grep);
 }
 
 /** Returns what limits the answer to a question. */
-export function caveats(
-  { fieldsNote, isThinned, cutAt, entries, isEdited }: Timeline,
-  question: Question,
-): readonly string[] {
-  const isAboutAll = Object.values(question).every((condition) => condition === undefined);
+export function caveats(timeline: LoggedTimeline, question: Question): readonly string[] {
+  const { fieldsNote, unobservedTopics = [], cutAt, entries, isEdited } = timeline;
+  const { field, state, grep = "", topics } = question;
+  const unobserved = unobservedTopics.filter((topic) => topics?.includes(topic));
+  const isUnreadField = () =>
+    select(timeline, { field }).some(({ changes }) =>
+      changes?.every(({ value }) => isUnread(value)),
+    );
   return [
     isEdited &&
       "the code has changed since the log was written: the events are the same, but lines and " +
         "values are those of the current code",
-    (question.field ?? question.state) !== undefined && fieldsNote,
-    isThinned &&
-      isAboutAll &&
-      "this run is so long that its early part shows only faults and changes of fields; " +
-        "a narrower question gets a complete answer",
-    isThinned && "the recording is too large to keep, so each new question needs a replay",
-    /\.go:\d/.test(question.grep ?? "") &&
+    (field ?? state) !== undefined && fieldsNote,
+    field !== undefined &&
+      state === undefined &&
+      isUnreadField() &&
+      `assignments to '${field}' are shown, but what happens within its value is not observed`,
+    unobserved.length > 0 && `${unobserved.join(", ")} cannot be observed in this kind of run`,
+    /\.go:\d/.test(grep) &&
       "assignments to local variables are not recorded, and a condition that a loop repeats with " +
         "the same result is shown once",
-    cutAt !== undefined && `this run is so long that it was recorded only up to event ${cutAt}`,
+    /\.[cm]?[jt]sx?:\d/.test(grep) &&
+      "only lines that write a field, send, save or print are recorded, and their callers",
+    cutAt !== undefined &&
+      `the answer is so long that it ends at event ${cutAt}; a narrower question gets all of it`,
     (entries[0]?.atMs ?? 0) > 1000 && `the recording begins at event ${entries[0]!.event}`,
   ].filter((line) => typeof line === "string");
 }
 
-function noMatch(timeline: Timeline, { field }: Question): UserError {
-  if (field === undefined || select(timeline, { field }).length > 0)
-    return new UserError("logs: nothing in this run matches all of the given options");
+function noMatch(timeline: Timeline, { field }: Query): UserError {
+  const names = fieldNames(timeline);
+  const isKnown = (name: string) => containsKeys(keysOf(name), nameResolver(timeline)(field!));
+  if (field === undefined || select(timeline, { field }).length > 0 || names.some(isKnown))
+    return new UserError("logs: nothing that was observed matches all of the given options");
   const byOwner = new Map<string, string[]>();
-  for (const [owner, ...rest] of fieldNames(timeline).map((name) => name.split(".")))
+  for (const [owner, ...rest] of names.map((name) => name.split(".")))
     byOwner.set(owner!, [...(byOwner.get(owner!) ?? []), rest.join(".")]);
   const lists = [...byOwner].map(([owner, names]) => `\n  ${owner}: ${names.join(", ")}`).join("");
   return new UserError(
-    `logs: this run writes no field '${field}'${lists && `; it has these:${lists}`}`,
+    `logs: no field '${field}' was observed. Local variables and the objects of libraries are not` +
+      (lists && `; these fields are:${lists}`),
   );
 }
 
-function stateLines(timeline: Timeline, question: Question, { isJson, width }: Format) {
-  const { state: event, servers, field, grep } = question;
-  const position = endOfEvent(timeline, event!);
+function stateLines(timeline: Timeline, event: number, question: Query, { isJson, width }: Format) {
+  const { servers, field, grep } = question;
+  const position = endOfEvent(timeline, event);
   const all = stateAt(timeline, position).filter((state) => isChosen(servers, state));
   if (all.length === 0) throw new UserError(`logs: no server has started at event ${event}`);
   // Clients have other fields than servers, and each group gets a table too.

@@ -1,4 +1,4 @@
-// Keeps the latest timelines on disk, so that only the first question about a run replays it.
+// Keeps the timelines of slow runs on disk, so that only the first question replays such a run.
 import {
   mkdirSync,
   readdirSync,
@@ -13,19 +13,13 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import { gunzipSync, gzipSync } from "node:zlib";
-import {
-  type PackedTimeline,
-  pack,
-  splitPlace,
-  type Timeline,
-  unpack,
-} from "@raft-stress/harness/timeline";
+import { splitPlace, type Timeline } from "@raft-stress/harness/timeline";
 import { hashesOf, shortHash } from "../tested-code/sources.ts";
 
 const maxCacheBytes = 200 * 1024 ** 2;
 
 interface Cached {
-  readonly timeline: PackedTimeline;
+  readonly timeline: Timeline;
   readonly inputs: string;
 }
 
@@ -34,7 +28,7 @@ const directory = () =>
 const fileOf = (key: unknown) => join(directory(), `${shortHash(JSON.stringify(key))}.gz`);
 
 /** Hashes what is known only after the run, and so cannot be a part of its key. */
-function inputsOf({ stacks }: Pick<Timeline, "stacks">): string {
+function inputsOf({ stacks }: Timeline): string {
   const files = stacks.flat().map((place) => splitPlace(place).file);
   return shortHash(JSON.stringify(hashesOf(".", files)));
 }
@@ -44,7 +38,7 @@ export function readCached(key: unknown): Timeline | undefined {
     const bytes = gunzipSync(readFileSync(fileOf(key)), { chunkSize: 1 << 22 });
     const { timeline, inputs }: Cached = deserialize(bytes);
     utimesSync(fileOf(key), new Date(), new Date());
-    return inputs === inputsOf(timeline) ? unpack(timeline) : undefined;
+    return inputs === inputsOf(timeline) ? timeline : undefined;
   } catch {
     // It is missing or damaged, and a replay replaces it.
     return undefined;
@@ -53,7 +47,7 @@ export function readCached(key: unknown): Timeline | undefined {
 
 /** Also removes the timelines that were used longest ago. Throws the errors of the file system. */
 export function writeCached(key: unknown, timeline: Timeline, maxBytes = maxCacheBytes): void {
-  const cached: Cached = { timeline: pack(timeline), inputs: inputsOf(timeline) };
+  const cached: Cached = { timeline, inputs: inputsOf(timeline) };
   const draft = `${fileOf(key)}.${process.pid}`;
   mkdirSync(directory(), { recursive: true, mode: 0o700 });
   try {

@@ -4,23 +4,15 @@ import {
   nameOf,
   placesOf,
   plainValue,
+  shorten,
+  splitPlace,
   type Timeline,
   type TimelineEntry,
+  textOf,
 } from "@raft-stress/harness/timeline";
 import type { Paints } from "../terminal/output.ts";
 
 const maxTextLength = 320;
-
-/** Leaves out the middle of a long text, except for what surrounds `wanted`. */
-export function shorten(text: string, maxLength: number, wanted?: string): string {
-  if (text.length <= maxLength) return text;
-  const half = Math.floor((maxLength - 1) / 2);
-  const at = wanted === undefined ? -1 : text.toLowerCase().indexOf(wanted.toLowerCase());
-  const end = at + (wanted?.length ?? 0);
-  const isCutOut = at !== -1 && end > half && at < text.length - half;
-  const middle = isCutOut ? `…${text.slice(Math.max(at - 40, 0), end + 40)}…` : "…";
-  return text.slice(0, half) + middle + text.slice(-half);
-}
 
 export function entryLines(
   timeline: Timeline,
@@ -36,18 +28,27 @@ export function entryLines(
   return entries.map((entry, i) => {
     const time = (entry.atMs / 1000).toFixed(3).padStart(7);
     const when = `${time} #${`${entry.event}`.padEnd(eventWidth)}`;
-    const places = placesOf(timeline, entry).join(", from ");
+    const places = mainPlaces(placesOf(timeline, entry)).join(", from ");
     return (
       `${paint.dim(when)} ${actors[i]!.padEnd(actorWidth)} ${paint.bold(entry.topic)} ` +
-      shorten(entry.text, maxTextLength, grep) +
+      shorten(textOf(entry), maxTextLength, grep) +
       (places && paint.dim(`  at ${places}`))
     );
   });
 }
 
+/** Returns a line, its caller, and the next caller in another file, such as that of a transport. */
+function mainPlaces([line, caller, ...outer]: readonly string[]): readonly string[] {
+  if (line === undefined || caller === undefined) return line === undefined ? [] : [line];
+  const { file } = splitPlace(line);
+  const isLocal = (place: string) => splitPlace(place).file === file;
+  const last = (isLocal(caller) && outer.find((place) => !isLocal(place))) || outer[0];
+  return last === undefined ? [line, caller] : [line, caller, last];
+}
+
 /** docs/debugging.md describes these fields, which are stable. */
 export function entryJson(timeline: Timeline, entry: TimelineEntry): object {
-  const { event, atMs, goroutine, topic, text } = entry;
+  const { event, atMs, goroutine, topic } = entry;
   const changes = (entry.changes ?? [])
     .filter(({ path }) => path.length > 0)
     .map(({ path, value, length }) => ({
@@ -59,5 +60,5 @@ export function entryJson(timeline: Timeline, entry: TimelineEntry): object {
           : { deleted: true }),
     }));
   const [server, stack] = [nameOf(timeline, entry), placesOf(timeline, entry)];
-  return { event, atMs, server, goroutine, topic, text, stack, changes };
+  return { event, atMs, server, goroutine, topic, text: textOf(entry), stack, changes };
 }

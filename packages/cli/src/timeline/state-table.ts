@@ -12,10 +12,10 @@ import {
   rowsBelow,
   type ServerState,
   type StateRow,
+  shorten,
   type Timeline,
   type Value,
 } from "@raft-stress/harness/timeline";
-import { shorten } from "./entry-lines.ts";
 
 const minCellWidth = 16;
 const labelWidth = 32;

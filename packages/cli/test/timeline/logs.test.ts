@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { plainValue, stateAt, type Timeline, valueAt } from "@raft-stress/harness/timeline";
+import { plainValue, stateAt, type Timeline, textOf, valueAt } from "@raft-stress/harness/timeline";
 import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
@@ -67,12 +67,12 @@ function expectPrintedInPage(directory: string, path: string[]) {
   const [, packed] = /"packed":"(.*?)"/.exec(readFileSync(join(directory, "report.html"), "utf8"))!;
   const entries = JSON.parse(`${gunzipSync(Buffer.from(packed!, "base64"))}`);
   const timeline: Timeline = { entries, stacks: [], hasGroups: false };
-  const prints = [...timeline.entries.entries()].filter(([, { text }]) =>
-    text.startsWith("probe ["),
+  const prints = [...timeline.entries.entries()].filter(([, entry]) =>
+    textOf(entry).startsWith("probe ["),
   );
   expect(prints.length).toBeGreaterThan(50);
-  for (const [position, { text }] of prints) {
-    const [me, value] = JSON.parse(text.slice(6));
+  for (const [position, entry] of prints) {
+    const [me, value] = JSON.parse(textOf(entry).slice(6));
     const { fields } = stateAt(timeline, position).find(({ server }) => server === me)!;
     expect(plainValue(valueAt(fields, path)!)).toEqual(value);
   }
@@ -89,7 +89,10 @@ describe("a TypeScript run", { tags: "ci" }, () => {
   it("has the fields that it prints", () => expectPrinted(asked, ["Shaker", "#probe"]));
 
   it.each([
-    ["--field nope", /no field 'nope'; it has these:.*\n {2}Shaker: #probe, .*makeRaft: .*rounds/s],
+    [
+      "--field nope",
+      /no field 'nope' was observed.*are:.*\n {2}Shaker: #probe, .*makeRaft: .*rounds/s,
+    ],
     ["--state 99999", /the last recorded event is \d+, got 99999/],
     ["--state x", /--state must be an event, got 'x'/],
     ["--grep S --servers 7", /it has S0, S1, S2/],

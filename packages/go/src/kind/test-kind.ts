@@ -1,6 +1,6 @@
 import type { TraceEntry } from "@raft-stress/harness/explain";
 import type { Verdict } from "@raft-stress/harness/failure";
-import type { Query } from "@raft-stress/harness/timeline";
+import type { Scope } from "@raft-stress/harness/timeline";
 import type { AssertionReports, SeenAssertion } from "../assertions/reports.ts";
 import type { Build, Instrumentation } from "../engine/build/instrumentation.ts";
 import type { RunReader } from "../engine/run/reader.ts";
@@ -48,7 +48,7 @@ export interface ReadRequest {
   /** Whether to record the trace of the servers. */
   readonly isRecorded: boolean;
   /** If it is given, a lab's records become a timeline instead of an explanation. */
-  readonly query?: Query | undefined;
+  readonly scope?: Scope | undefined;
   readonly skippedInvariants: readonly string[];
   /** Undefined if assertions are not checked. */
   readonly assertions?: AssertionReports | undefined;

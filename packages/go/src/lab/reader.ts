@@ -1,7 +1,7 @@
 // Reads the reports of one run of a lab, and judges it.
 
 import type { Verdict } from "@raft-stress/harness/failure";
-import type { PackedTimeline } from "@raft-stress/harness/timeline";
+import type { Timeline } from "@raft-stress/harness/timeline";
 import type { RunReader } from "../engine/run/reader.ts";
 import type { KindFindings, ReadRequest } from "../kind/test-kind.ts";
 import { describePlan } from "../plans/describe.ts";
@@ -25,8 +25,8 @@ export interface LabFindings extends KindFindings {
    * if they were too large.
    */
   readonly notes?: string;
-  /** Only if the job has a query. */
-  readonly timeline?: PackedTimeline | undefined;
+  /** Only if the job has a scope. */
+  readonly timeline?: Timeline | undefined;
 }
 
 interface LabEvidence extends FinishedRun {
@@ -86,7 +86,7 @@ export function labReader(request: ReadRequest, { hooks }: LabFacts): RunReader<
     isEnabled: plan === undefined,
     mayRefuseSnapshots: hooks.includes("refuse"),
   };
-  const timeline = request.query && new LabTimeline(reports.groups, request.query);
+  const timeline = request.scope && new LabTimeline(reports.groups, request.scope);
   return {
     take(report, virtualMs, event) {
       records.onReport(report, violation !== undefined);
@@ -96,6 +96,7 @@ export function labReader(request: ReadRequest, { hooks }: LabFacts): RunReader<
     },
     note: (part, virtualMs, event = reports.events) =>
       (timeline ?? records).add(part, virtualMs, event),
+    wantedNotes: (event = reports.events) => timeline?.wantedAt(event),
     isVolatile: (report) => addressReports.test(report),
     handlerOf(report) {
       const [stage, id = 0] = typeof report === "string" ? [] : report;
@@ -120,7 +121,7 @@ export function labReader(request: ReadRequest, { hooks }: LabFacts): RunReader<
         fault: reports.fault,
         timeline: timeline?.finish(
           run.virtualMs ?? 0,
-          verdict.failure?.reason,
+          verdict.failure,
           plan === undefined ? [] : describePlan(labLanguage, plan, planRun.steps),
         ),
         entries: timeline ? [] : reports.entries(run.virtualMs ?? 0),

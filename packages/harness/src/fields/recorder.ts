@@ -3,14 +3,10 @@
 import { callSites } from "../explain/statements.ts";
 import type { Host } from "../sim/sandbox.ts";
 import type { Simulation } from "../sim/simulation.ts";
-import {
-  type Origin,
-  type Reading,
-  TimelineBuilder,
-  withReportedState,
-} from "../timeline/builder.ts";
-import type { Query } from "../timeline/queries.ts";
-import type { Timeline } from "../timeline/timeline.ts";
+import { entryAt, type Reading, TimelineBuilder } from "../timeline/builder.ts";
+import { withReportedState } from "../timeline/reported-state.ts";
+import { type EventWindow, type Scope, windowAt } from "../timeline/scope.ts";
+import { entryOfLine, type Origin, type Timeline } from "../timeline/timeline.ts";
 import { formatValue } from "../timeline/values.ts";
 import { type Accessors, ObjectReader, type Snapshot } from "./object-reader.ts";
 
@@ -23,7 +19,7 @@ export interface WriteSite {
 }
 
 export interface RecorderSetup {
-  readonly query: Query;
+  readonly scope: Scope;
   readonly sites: readonly WriteSite[];
   /** For each line of each script, its line in the user's sources. */
   readonly places: Readonly<Record<string, readonly (string | undefined)[]>>;
@@ -61,25 +57,40 @@ export class TimelineRecorder {
   #builder: TimelineBuilder;
   #simulation: Simulation | undefined;
   #now = { event: 0, atMs: 0 };
+  #window: EventWindow | undefined;
 
   constructor(setup: RecorderSetup) {
     this.#setup = setup;
-    this.#builder = new TimelineBuilder(setup.query);
+    this.#builder = new TimelineBuilder(setup.scope);
   }
 
   beforeEvent(event: number, timeUs: number, owner: number): void {
     this.#endEvent();
     this.#now = { event, atMs: timeUs / 1000 };
+    const window = windowAt(this.#setup.scope, event);
+    if (window !== this.#window && window !== undefined && window[0] > 0) this.#addStates();
+    this.#window = window;
     const incarnation = this.#incarnations.get(this.#simulation!.hosts[owner]!);
     if (incarnation !== undefined) this.#active.add(incarnation);
+  }
+
+  #addStates(): void {
+    for (const host of this.#simulation!.hosts) {
+      const incarnation = host?.incarnation.alive ? this.#incarnations.get(host) : undefined;
+      const objects = incarnation?.roots?.map(({ name, snapshot }) => [name, snapshot!.value]);
+      if (objects)
+        this.#builder.addState(this.#originOf(incarnation!), Object.fromEntries(objects));
+    }
   }
 
   beforePass(simulation: Simulation): void {
     this.#active.clear();
     this.#now = { event: 0, atMs: 0 };
     this.#simulation = simulation;
-    this.#builder = new TimelineBuilder(this.#setup.query);
-    simulation.trace.listen((entry) => this.#builder.add({ ...entry, stack: this.#stack() }));
+    this.#builder = new TimelineBuilder(this.#setup.scope);
+    simulation.trace.listen((entry) =>
+      this.#builder.add({ ...entryOfLine(entry), stack: this.#stack() }),
+    );
   }
 
   declare({ prototype }: { prototype: object }, accessors: Accessors): void {
@@ -121,9 +132,12 @@ export class TimelineRecorder {
     if (readings.length === 0 && !isSimple) return result;
     const show = (value: unknown) => formatValue(this.#reader.read(value).value ?? null);
     const target = key === undefined ? written : `${written}[${show(key)}]`;
-    const text = isSimple ? `${target} = ${show(result)}` : undefined;
+    const assigned = isSimple && {
+      operation: "set" as const,
+      value: this.#reader.read(result).value,
+    };
     const origin = { ...this.#originOf(incarnation), stack: this.#stack() };
-    this.#builder.addWrites(origin, readings, { target, text });
+    this.#builder.addWrites(origin, readings, { target, ...assigned });
     return result;
   }
 
@@ -136,7 +150,7 @@ export class TimelineRecorder {
       incarnation = { host, instances: [], closures: [] };
       this.#incarnations.set(host, incarnation);
       const changes = [{ path: [], value: {} }];
-      this.#builder.add({ ...this.#originOf(incarnation), topic: "BOOT", text: "starts", changes });
+      this.#builder.add(entryAt(this.#originOf(incarnation), "BOOT", "starts", changes));
     }
     this.#active.add(incarnation);
     return incarnation;

@@ -1,30 +1,19 @@
-// Collects the entries of a timeline within a bounded amount of memory.
+// Collects the entries of a timeline that a scope asks for.
 import { TESTER } from "../sim/sim-event.ts";
-import type { TraceEntry } from "../sim/trace.ts";
-import { keysOf, type Query, select } from "./queries.ts";
-import type { Timeline, TimelineEntry } from "./timeline.ts";
+import { matcher } from "./queries.ts";
+import { needsTopic, type Scope, windowAt } from "./scope.ts";
+import type { Origin, Timeline, TimelineEntry, Write } from "./timeline.ts";
 import {
   bareKey,
   type Change,
+  changedKeys,
   changesOf,
-  formatPath,
-  formatValue,
+  isTargetOf,
+  namesIn,
   type Parts,
   type Value,
   valueAt,
 } from "./values.ts";
-
-/** When and where something happened. */
-export type Origin = Omit<TimelineEntry, "topic" | "text">;
-
-/** One target of the statement after which the fields of a server were read. */
-export interface Write {
-  readonly target?: string | undefined;
-  /** Describes it, such as `rf.log = <3 elements>`. */
-  readonly text?: string | undefined;
-  /** The name of the constant that it assigns. */
-  readonly constant?: string | undefined;
-}
 
 /** Two successive readings of one of a server's objects. */
 export interface Reading {
@@ -33,63 +22,62 @@ export interface Reading {
   readonly value: Value;
 }
 
-/** In characters of JSON. It takes about three times as many bytes of memory. */
-const defaultMaxSize = 300e6;
-export const sizeOf = ({ text, changes, detail }: TimelineEntry): number =>
-  (detail ? 280 : 130) + text.length * (changes ? 3 : 1);
-const maxCallers = 2;
-const maxSharedTexts = 100_000;
+/** So many take about 1 GB of memory. */
+const defaultMaxEntries = 1_500_000;
+const maxPlaces = 8;
+
+/** The topics that are recorded in every scope. */
+export const landmarks: ReadonlySet<string> = new Set(
+  "TEST FAIL BOOT KILL FALT HEAL SKIP STAT".split(" "),
+);
 
 export class TimelineBuilder {
-  entries: TimelineEntry[] = [];
+  readonly entries: TimelineEntry[] = [];
   hasGroups = false;
-  readonly #stacks = new Map<string, number>();
-  readonly #texts = new Map<string, string>();
-  readonly #query: Query;
-  readonly #maxSize: number;
-  #size = 0;
-  #isThinned = false;
+  readonly scope: Scope;
+  readonly #stacks: (readonly string[])[] = [];
+  readonly #stackIndices = new Map<string, number>();
+  /** The statements that have an entry without changes (even numbers), and one with them (odd). */
+  readonly #knownWrites = new Set<number>();
+  readonly #matches: ((entry: TimelineEntry) => boolean) | undefined;
+  readonly #maxEntries: number;
   #cutAt: number | undefined;
 
-  /** If the run is too long, only its end, its state and what `query` selects are kept. */
-  constructor(query: Query, maxSize = defaultMaxSize) {
-    this.#query = query;
-    this.#maxSize = maxSize;
+  constructor(scope: Scope, maxEntries = defaultMaxEntries) {
+    this.scope = scope;
+    this.#maxEntries = maxEntries;
+    // The types of receivers such as `rf` and the groups are not known yet. This keeps a little
+    // more than the query selects in the end.
+    const field = scope.query?.field?.replace(/^\w+\./, "");
+    const growing = { entries: [], stacks: this.#stacks, hasGroups: true };
+    this.#matches = scope.query && matcher(growing, { ...scope.query, field });
   }
 
   stackOf(places: readonly string[]): number | undefined {
     if (places.length === 0) return undefined;
-    const key = [...new Set(places)].slice(0, 1 + maxCallers).join("\n");
-    if (!this.#stacks.has(key)) this.#stacks.set(key, this.#stacks.size);
-    return this.#stacks.get(key);
+    const distinct = [...new Set(places)].slice(0, maxPlaces);
+    const key = distinct.join("\n");
+    if (!this.#stackIndices.has(key)) this.#stackIndices.set(key, this.#stacks.push(distinct) - 1);
+    return this.#stackIndices.get(key);
   }
 
-  /** Returns the copy that is kept. */
-  add(given: TimelineEntry): TimelineEntry {
-    // Objects of one shape, and shared texts, take much less memory.
-    const { event, atMs, server, group, goroutine, stack, record, topic, target, changes } = given;
-    if (this.#texts.size > maxSharedTexts) this.#texts.clear();
-    const text = this.#texts.get(given.text) ?? given.text;
-    this.#texts.set(text, text);
-    const entry = {
-      event,
-      atMs,
-      server,
-      group,
-      goroutine,
-      stack,
-      record,
-      topic,
-      text,
-      target,
-      changes,
-      detail: given.detail!,
-    };
-    if (this.#cutAt !== undefined) return entry;
-    this.entries.push(entry);
-    this.#size += sizeOf(entry);
-    if (this.#size > this.#maxSize) this.#thin();
-    return entry;
+  #isWanted(entry: TimelineEntry): boolean {
+    const isInWindow = windowAt(this.scope, entry.event) !== undefined;
+    return isInWindow || landmarks.has(entry.topic) || this.#matches?.(entry) === true;
+  }
+
+  add(entry: TimelineEntry): void {
+    if (this.#isWanted(entry)) this.#keep(entry);
+  }
+
+  /** Adds an entry that the caller will complete later, so that no query can judge it yet. */
+  addIncomplete(entry: TimelineEntry): void {
+    if (needsTopic(this.scope, entry.topic) || this.#isWanted(entry)) this.#keep(entry);
+  }
+
+  #keep(entry: TimelineEntry): void {
+    if (this.entries.length < this.#maxEntries) this.entries.push(entry);
+    else this.#cutAt ??= entry.event - 1;
   }
 
   /**
@@ -97,127 +85,85 @@ export class TimelineBuilder {
    * change that none of `writes` can have made gets no line.
    */
   addWrites(origin: Origin, readings: readonly Reading[], ...writes: readonly Write[]): void {
-    const left = new Set(writes);
-    const add = ({ target, constant }: Write, text: string, changes?: readonly Change[]) =>
-      this.add({
-        ...origin,
-        topic: "SETS",
-        text: constant ? `${text} // ${constant}` : text,
-        target,
-        changes,
-      });
+    if (!windowAt(this.scope, origin.event) && !needsTopic(this.scope, "SETS")) return;
+    let silent = writes;
     for (const { name, old, value } of readings)
-      for (const field of Object.keys({ ...(old as Parts), ...(value as Parts) })) {
+      for (const field of changedKeys((old ?? {}) as Parts, value as Parts)) {
         const changes = changesOf(valueAt(old, [field]), valueAt(value, [field]), [name, field]);
         if (changes.length === 0) continue;
+        const isNamed = ({ target }: Write) => changes.some(({ path }) => isTargetOf(target, path));
         const write = writes.find((each) => mayHaveMade(each, changes));
-        const [receiver = name, first] = namesIn(write ?? {});
-        const root = first === bareKey(field) ? receiver : name;
-        const text = changes.map((change) => changeText(change, root, old)).join("; ");
-        if (write === undefined) {
-          const { event, atMs, server, group } = origin;
-          const remark = old === undefined ? "after its start" : "by a line that is not recorded";
-          this.add({
-            event,
-            atMs,
-            server,
-            group,
-            topic: "SETS",
-            text: `${text}, ${remark}`,
-            changes,
-          });
-          continue;
-        }
-        for (const each of writes)
-          if (text.includes(`${each.target} = `) || text.startsWith(each.text ?? ""))
-            left.delete(each);
-        add(write, left.delete(write) ? `${write.text}: ${text}` : text, changes);
+        if (write === undefined) this.#addChanges(origin, changes, old === undefined);
+        else this.#addWrite(origin, write, changes);
+        silent = silent.filter((each) => each !== write && !isNamed(each));
       }
-    for (const write of left) if (write.text !== undefined) add(write, write.text);
+    for (const write of silent) if (write.operation !== undefined) this.#addWrite(origin, write);
+  }
+
+  #addWrite(origin: Origin, write: Write, changes?: readonly Change[]): void {
+    // The first writes of each statement tell which names a question may use.
+    const statement = 2 * (origin.stack ?? -1) + Number(changes !== undefined);
+    const entry = entryAt(origin, "SETS", { kind: "write", ...write }, changes);
+    if (this.#knownWrites.has(statement)) this.add(entry);
+    else this.#keep(entry);
+    this.#knownWrites.add(statement);
+  }
+
+  #addChanges({ event, atMs, server, group }: Origin, changes: Change[], isStart: boolean): void {
+    const content = { kind: "change", cause: isStart ? "start" : "unknown" } as const;
+    const entry = entryAt({ event, atMs, server, group }, "SETS", content, changes);
+    if (isStart) this.#keep(entry);
+    else this.add(entry);
+  }
+
+  /** Sets all objects of a server, by their names, after events whose writes were not recorded. */
+  addState({ event, atMs, server, group }: Origin, objects: Parts): void {
+    const changes = Object.entries(objects).map(([name, value]) => ({ path: [name], value }));
+    const content = { kind: "change", cause: "skipped" } as const;
+    this.add(entryAt({ event, atMs, server, group }, "SKIP", content, changes));
   }
 
   /** `failure` is the reason why the run has failed. */
-  addEnd(moment: Pick<Origin, "event" | "atMs">, failure: string | undefined): void {
+  addEnd(
+    { event, atMs, stack }: Pick<Origin, "event" | "atMs" | "stack">,
+    failure: string | undefined,
+  ): void {
     const [topic, text] = failure ? ["FAIL", failure.split("\n")[0]!] : ["TEST", "the test passes"];
-    this.add({ ...moment, server: TESTER, topic, text });
-  }
-
-  #thin(): void {
-    const { entries } = this;
-    const isSelective = Object.values(this.#query).some((condition) => condition !== undefined);
-    const wanted = new Set(isSelective ? select(this.result(), this.#query) : []);
-    // report.html needs the first election, and much more around an event than a query selects.
-    const centre = entries.findIndex(({ event }) => event >= (this.#query.around ?? 0));
-    const isNear = (i: number) => Math.min(i, Math.abs(i - centre)) < entries.length / 100;
-    this.entries = entries.filter(
-      (entry, i) =>
-        i >= 0.9 * entries.length ||
-        isNear(i) ||
-        entry.changes ||
-        entry.topic === "TEST" ||
-        wanted.has(entry),
-    );
-    this.#isThinned = true;
-    this.#size = this.entries.reduce((sum, entry) => sum + sizeOf(entry), 0);
-    if (this.#size > 0.9 * this.#maxSize) this.#cutAt = entries.at(-1)!.event - 1;
+    this.add(entryAt({ event, atMs, server: TESTER, stack }, topic, text));
   }
 
   result(): Timeline {
-    const { entries, hasGroups } = this;
-    const stacks = Array.from(this.#stacks.keys(), (key) => key.split("\n"));
-    return { entries, stacks, hasGroups, isThinned: this.#isThinned, cutAt: this.#cutAt };
+    const { scope, hasGroups } = this;
+    const entries = this.entries.filter((entry) => entry.topic === "SETS" || this.#isWanted(entry));
+    return { entries, scope, stacks: this.#stacks, hasGroups, cutAt: this.#cutAt };
   }
 }
 
-const namesIn = ({ target = "" }: Write) => keysOf(target.replaceAll(/\[.*?\]/g, ""));
+/** Objects of one shape are much quicker to make and to read than those from a spread. */
+export function entryAt(
+  { event, atMs, server, group, goroutine, stack, record, isKilled }: Origin,
+  topic: string,
+  content: TimelineEntry["content"],
+  changes?: readonly Change[],
+): TimelineEntry {
+  return {
+    event,
+    atMs,
+    server,
+    group,
+    goroutine,
+    stack,
+    record,
+    isKilled,
+    topic,
+    content,
+    changes,
+  };
+}
 
 /** A target that names no field, such as a local variable, may be an alias of any. */
-function mayHaveMade(write: Write, changes: readonly Change[]): boolean {
-  const [, ...fields] = namesIn(write);
+function mayHaveMade({ target }: Write, changes: readonly Change[]): boolean {
+  const [, ...fields] = namesIn(target);
   const isNamed = ({ path }: Change) => path.some((key) => fields.includes(bareKey(key)));
   return fields.length === 0 || changes.some(isNamed);
-}
-
-/** An old value is only a reminder. Its own entry has all of it. */
-const maxOldLength = 40;
-
-function changeText({ path, value, length }: Change, root: string, old: Value | undefined): string {
-  const [name, before] = [formatPath([root, ...path.slice(1)]), valueAt(old, path.slice(1))];
-  if (length !== undefined)
-    return `${name} cut from ${(before as readonly Value[]).length} to ${length} elements`;
-  const text = value === undefined ? `delete ${name}` : `${name} = ${formatValue(value)}`;
-  if (before === undefined) return text;
-  return `${text} (was ${changedPart(formatValue(before), formatValue(value ?? null))})`;
-}
-
-/** Shortens an old value to the part around its first difference from the new one. */
-function changedPart(old: string, current: string): string {
-  let start = 0;
-  while (start < old.length && old[start] === current[start]) start++;
-  start = Math.max(0, Math.min(start - maxOldLength / 4, old.length - maxOldLength));
-  const end = start + maxOldLength;
-  return `${start > 0 ? "..." : ""}${old.slice(start, end)}${end < old.length ? "..." : ""}`;
-}
-
-/** Makes fields of the states in a trace, for servers whose own fields are not observed. */
-export function withReportedState(
-  entries: readonly TraceEntry[],
-  hidden: readonly string[] = [],
-): TimelineEntry[] {
-  const latest = new Map<number, Parts>();
-  return entries.flatMap((entry): TimelineEntry | TimelineEntry[] => {
-    const { detail, server, event, atMs } = entry;
-    if (detail?.kind === "crash") {
-      const lost = { event, atMs, topic: "KILL", text: "loses its state", changes: [{ path: [] }] };
-      const known = detail.servers.filter((each) => latest.delete(each));
-      return [entry, ...known.map((each) => ({ ...lost, server: each }))];
-    }
-    if (detail?.kind !== "state") return entry;
-    const omitted = ["kind", "terms", "commands", ...hidden];
-    const fields = Object.entries({ ...detail, votedFor: detail.votedFor ?? null });
-    const state = Object.fromEntries(fields.filter(([name]) => !omitted.includes(name))) as Parts;
-    const changes = changesOf(latest.get(server) ?? {}, state, ["raft"]);
-    latest.set(server, state);
-    return { ...entry, changes };
-  });
 }

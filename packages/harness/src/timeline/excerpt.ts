@@ -1,65 +1,44 @@
-// Cuts a long timeline down to what report.html can hold.
-
-import { sizeOf } from "./builder.ts";
-import { endOfEvent, replayChanges } from "./state.ts";
+// Cuts a timeline down to the windows that report.html shows in full.
+import { landmarks } from "./builder.ts";
+import { reportedName } from "./reported-state.ts";
+import { type Scope, windowAt } from "./scope.ts";
+import { replayChanges } from "./state.ts";
 import type { Timeline, TimelineEntry } from "./timeline.ts";
 
-export interface Excerpt extends Timeline {
-  /** The first and last event of each part that has all its entries; undefined if all do. */
-  readonly parts?: readonly (readonly [number, number])[] | undefined;
+/**
+ * Outside of the windows, keeps the faults and, if the scope has a query, the diagram. No position
+ * has a stale field.
+ */
+export function excerptOf(timeline: Timeline, scope: Scope): Timeline {
+  const entries: TimelineEntry[] = [];
+  let previous = windowAt(scope, 0);
+  for (const [position, entry] of timeline.entries.entries()) {
+    const { event, topic, detail } = entry;
+    const window = windowAt(scope, event);
+    if (window !== previous && previous)
+      entries.push(...resets(timeline, position, previous[1] + 1));
+    if (window !== previous && window) entries.push(...resets(timeline, position));
+    previous = window;
+    const isDrawn = scope.query !== undefined && detail !== undefined;
+    if (window !== undefined) entries.push(entry);
+    else if (topic !== "STAT" && (isDrawn || landmarks.has(topic))) entries.push(entry);
+    else if (isDrawn) entries.push({ ...entry, content: "changes its state", changes: undefined });
+  }
+  return { ...timeline, entries, scope };
 }
 
 /**
- * Keeps the entries around some events. Elsewhere it keeps the faults, and the diagram and the
- * changes of fields if they fit. No position has a stale field. `maxSize` is in characters of JSON.
+ * Returns entries that discard all fields at the event after a window. When one begins, they set
+ * the reported state instead. The recorder sets the other fields there.
  */
-export function excerptOf(timeline: Timeline, events: readonly number[], maxSize: number): Excerpt {
-  const { entries } = timeline;
-  const fits = (share: number, test: (entry: TimelineEntry) => unknown) =>
-    entries.reduce((sum, entry) => sum + (test(entry) ? sizeOf(entry) : 0), 0) <= share * maxSize;
-  if (fits(1, () => true)) return timeline;
-  const isNear = new Uint8Array(entries.length);
-  // The fields at the first request show how a log is numbered.
-  const first = entries.find(({ detail }) => detail?.kind === "request")?.event ?? 0;
-  const centres = new Set([first, ...events, Infinity].map((event) => endOfEvent(timeline, event)));
-  // What leads to an event matters more than what follows it.
-  for (const centre of centres)
-    for (const [step, share] of [
-      [-1, 0.25],
-      [1, 0.05],
-    ] as const) {
-      let room = (share * maxSize) / centres.size;
-      for (let i = centre; room > 0 && entries[i]; i += step) {
-        isNear[i] = 1;
-        room -= sizeOf(entries[i]!);
-      }
-    }
-  const hasDiagram = fits(0.35, ({ detail }) => detail);
-  // Without the diagram, the page needs the resets to forget roles and logs too.
-  const hasChanges = hasDiagram && fits(0.35, ({ changes }) => changes);
-  const kept: TimelineEntry[] = [];
-  const parts: [number, number][] = [];
-  for (const [i, entry] of entries.entries()) {
-    const { event, topic, detail, changes } = entry;
-    if (!hasChanges && i > 0 && isNear[i] !== isNear[i - 1])
-      kept.push(...resets(timeline, i, isNear[i] === 1));
-    if (isNear[i] && !isNear[i - 1]) parts.push([event, event]);
-    if (isNear[i]) parts.at(-1)![1] = event;
-    if (isNear[i] || (changes && hasChanges)) kept.push(entry);
-    else if (topic === "TEST" || topic === "FAIL" || (detail && hasDiagram))
-      kept.push({ ...entry, changes: undefined });
-  }
-  return { ...timeline, entries: kept, parts };
-}
-
-/** Returns entries that set all fields at the beginning of a part, or discard them after it. */
-function resets(timeline: Timeline, position: number, begins: boolean): readonly TimelineEntry[] {
-  const { event, atMs } = timeline.entries[position]!;
-  const text = `the writes ${begins ? "up to" : "from"} here are not in this page`;
+function resets(timeline: Timeline, position: number, after?: number): readonly TimelineEntry[] {
+  const begins = after === undefined;
+  const { event, atMs } = timeline.entries[begins ? position : Math.max(position - 1, 0)]!;
+  const content = `the writes ${begins ? "up to" : "from"} here are not in this page`;
   return replayChanges(timeline, position - 1).map(({ server, group, isDown, fields }) => {
-    const objects = Object.entries(begins ? fields : {});
-    const all = objects.map(([name, value]) => ({ path: [name], value }));
-    const changes = [isDown ? { path: [] } : { path: [], value: {} }, ...all];
-    return { event, atMs, server, group, topic: "SKIP", text, changes };
+    const value = begins ? fields[reportedName] : undefined;
+    const reported = value === undefined ? [] : [{ path: [reportedName], value }];
+    const changes = [isDown ? { path: [] } : { path: [], value: {} }, ...reported];
+    return { event: after ?? event, atMs, server, group, topic: "SKIP", content, changes };
   });
 }

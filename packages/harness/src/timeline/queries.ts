@@ -1,6 +1,7 @@
 // Selects entries of a timeline.
-import { nameOf, splitPlace, type Timeline, type TimelineEntry } from "./timeline.ts";
-import { bareKey, type Change, formatPath, type Path, partsOf, valueAt } from "./values.ts";
+import { nameOf, splitPlace, type Timeline, type TimelineEntry, targetOf } from "./timeline.ts";
+import { bareKey, type Change, formatPath, keysOf, type Path, partsOf, valueAt } from "./values.ts";
+import { textOf } from "./wording.ts";
 
 /** An entry must meet every condition that is given. */
 export interface Query {
@@ -26,22 +27,25 @@ export const eventsAround = 20;
 type Test = (entry: TimelineEntry) => boolean;
 
 export function select(timeline: Timeline, query: Query): readonly TimelineEntry[] {
-  const { field, grep, servers, topics, around } = query;
-  const isWrite = field === undefined ? undefined : writesField(timeline, field);
-  const isMention = grep === undefined ? undefined : mentions(timeline, grep);
-  const found = timeline.entries.filter(
-    (entry) =>
-      // What the test does explains what the servers do.
-      (isChosen(servers, entry) || entry.topic === "TEST" || entry.topic === "FAIL") &&
-      (topics?.includes(entry.topic) ?? true) &&
-      (isWrite?.(entry) ?? true) &&
-      (isMention?.(entry) ?? true),
-  );
+  const { around } = query;
+  const found = timeline.entries.filter(matcher(timeline, query));
   if (around === undefined) return found;
   const events = [...new Set(found.map(({ event }) => event))];
   const first = events.filter((event) => event < around).at(-eventsAround) ?? 0;
   const last = events.filter((event) => event > around)[eventsAround - 1] ?? Infinity;
   return found.filter(({ event }) => first <= event && event <= last);
+}
+
+/** Tests every condition but `around`. */
+export function matcher(timeline: Timeline, { field, grep, servers, topics }: Query): Test {
+  const isWrite = field === undefined ? undefined : writesField(timeline, field);
+  const isMention = grep === undefined ? undefined : mentions(timeline, grep);
+  return (entry) =>
+    (topics?.includes(entry.topic) ?? entry.topic !== "SKIP") &&
+    // What the test does explains what the servers do.
+    (isChosen(servers, entry) || entry.topic === "TEST" || entry.topic === "FAIL") &&
+    (isWrite?.(entry) ?? true) &&
+    (isMention?.(entry) ?? true);
 }
 
 export function isChosen(choices: Query["servers"], { group, server }: ServerChoice): boolean {
@@ -52,32 +56,35 @@ export function isChosen(choices: Query["servers"], { group, server }: ServerCho
 
 function mentions(timeline: Timeline, text: string): Test {
   const wanted = text.toLowerCase();
+  const hasText = (whole: string) => whole.toLowerCase().includes(wanted);
   const slashed = (path: string) => `/${path.toLowerCase().replaceAll("\\", "/")}`;
   const [, name, from, to = from] =
     /^(.+\.(?:go|[cm]?[jt]sx?))(?::(\d+)(?:-(\d+))?)?$/.exec(wanted) ?? [];
-  const isAtLines = timeline.stacks.map((places) =>
-    places.map(splitPlace).some(({ file, line }) => {
+  if (name !== undefined) {
+    const isAt = (place: string) => {
+      const { file, line } = splitPlace(place);
       const isInRange = from === undefined || (Number(from) <= line && line <= Number(to));
-      return name !== undefined && isInRange && slashed(file).endsWith(slashed(name));
-    }),
-  );
+      return isInRange && slashed(file).endsWith(slashed(name));
+    };
+    // The stacks grow while a run is recorded.
+    const known: boolean[] = [];
+    return ({ stack, content }) => {
+      if (stack !== undefined) known[stack] ??= timeline.stacks[stack]!.some(isAt);
+      return known[stack ?? -1] || (typeof content === "string" && hasText(content));
+    };
+  }
   const goroutine = Number(/^g(\d+)$/.exec(wanted)?.[1]);
   return (entry) =>
-    (entry.stack !== undefined && isAtLines[entry.stack]) ||
     entry.goroutine === goroutine ||
-    `${nameOf(timeline, entry)} ${entry.topic} ${entry.text}`.toLowerCase().includes(wanted);
-}
-
-/** Splits `rf.log[3].Term` into bare keys. */
-export function keysOf(name: string): Path {
-  return (name.match(/\["(?:[^"\\]|\\.)*"\]|\[[^\]]*\]|[^.[]+/g) ?? []).map(bareKey);
+    hasText(`${nameOf(timeline, entry)} ${entry.topic} ${textOf(entry)}`);
 }
 
 /** Returns a function that splits a name, and replaces a receiver such as `rf` with its type. */
 export function nameResolver({ entries }: Timeline): (name: string) => Path {
   const types = new Map<string, string>();
-  for (const { target, changes } of entries) {
-    const [type, field] = changes?.[0]?.path ?? [];
+  for (const entry of entries) {
+    const target = targetOf(entry);
+    const [type, field] = entry.changes?.[0]?.path ?? [];
     const dot = target?.indexOf(".") ?? -1;
     if (dot > 0 && field && target!.startsWith(field, dot + 1))
       types.set(target!.slice(0, dot), type!);
@@ -105,16 +112,17 @@ function writesField(timeline: Timeline, name: string): Test {
         (length === undefined || Number(key) >= length),
     );
   };
-  return ({ target, changes }) =>
-    changes?.some(affects) ||
-    (target?.includes(wanted.at(-1)!) === true && containsKeys(resolve(target), wanted));
+  const isNamed = (target = "") =>
+    target.includes(wanted.at(-1)!) && containsKeys(resolve(target), wanted);
+  return (entry) => entry.changes?.some(affects) || isNamed(targetOf(entry));
 }
 
 /** Returns the names of all fields, such as `Raft.votedFor` and `reply.Term`. */
 export function fieldNames(timeline: Timeline): readonly string[] {
   const names = new Set<string>();
   const targets = new Set<string>();
-  for (const { target, changes = [] } of timeline.entries) {
+  for (const entry of timeline.entries) {
+    const [target, changes = []] = [targetOf(entry), entry.changes];
     if (target !== undefined) targets.add(target.split("[")[0]!);
     for (const { path, value } of changes.filter((change) => change.path.length === 2))
       for (const [key] of [[""], ...partsOf(value)])

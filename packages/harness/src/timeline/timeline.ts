@@ -1,44 +1,137 @@
-// Everything that happened in one run, for every kind of subject. `logs` and report.html both query
-// it, so this directory must not use Node's modules.
+// What happened in one run, for every kind of subject. `logs`, `replay --step` and report.html are
+// views of it, so this directory must not use Node's modules.
 import { machineName } from "../sim/sim-event.ts";
-import type { TraceEntry } from "../sim/trace.ts";
-import type { Change } from "./values.ts";
+import type { Detail, PacketDetail, TraceEntry } from "../sim/trace.ts";
+import type { Scope } from "./scope.ts";
+import type { Change, Value } from "./values.ts";
 
-export interface TimelineEntry extends TraceEntry {
+/** A server, a client or the test. */
+export interface Actor {
+  readonly server: number;
   /** The Raft group of the server, or of the servers that a fault affects. */
   readonly group?: string | undefined;
   readonly goroutine?: number | undefined;
+}
+
+/** When and where something happened. */
+export interface Origin extends Actor {
+  readonly event: number;
+  readonly atMs: number;
   /** An index into `Timeline.stacks`. */
   readonly stack?: number | undefined;
-  /** What a statement assigns, such as `rf.nextIndex[2]`. */
-  readonly target?: string | undefined;
-  /** How the server's fields have changed. An empty path discards all of them. */
-  readonly changes?: readonly Change[] | undefined;
   /** In a Go lab, the number of its execution record, at which a debugger can stop. */
   readonly record?: number | undefined;
+  /** Whether the server had been killed. Its goroutines may run on beside those of a new one. */
+  readonly isKilled?: boolean | undefined;
 }
+
+export interface TimelineEntry extends Origin {
+  readonly topic: string;
+  /** A string is a line of a trace or of a program's output. wording.ts words the others. */
+  readonly content: Content | string;
+  /** How the server's fields have changed. An empty path discards all of them. */
+  readonly changes?: readonly Change[] | undefined;
+  /** What the diagram needs. */
+  readonly detail?: Detail | undefined;
+}
+
+/** One target of a statement that writes. */
+export interface Write {
+  /** As in the source, with the values of its indices: `rf.nextIndex[2]`. */
+  readonly target?: string | undefined;
+  /** Undefined for a call that may change its target, such as `push`. */
+  readonly operation?: "set" | "delete" | "decode" | undefined;
+  /** What is assigned, if that is known. */
+  readonly value?: Value | undefined;
+  /** The name of the constant that is assigned. */
+  readonly constant?: string | undefined;
+}
+
+/** A value with the expression that it came from. */
+export interface Operand {
+  readonly source: string;
+  readonly value?: Value | undefined;
+}
+
+export interface Message {
+  readonly kind: "message";
+  readonly stage: PacketDetail["kind"];
+  readonly method: string;
+  readonly call: number;
+  /**
+   * It has a `group` only if that is another one, and a `goroutine` only if it is a clerk.
+   * Undefined if it is unknown, as for a clerk's request that never arrives.
+   */
+  readonly peer: Actor | undefined;
+  readonly value: Value | undefined;
+}
+
+export type Content =
+  | ({ readonly kind: "write" } & Write)
+  // Changes without a statement: the first values, those of a line that has no hook, those of the
+  // events before a window of the scope, and those of a reported state.
+  | { readonly kind: "change"; readonly cause: "start" | "unknown" | "skipped" | "reported" }
+  | {
+      readonly kind: "condition";
+      readonly source: string;
+      readonly isTrue: boolean;
+      readonly operands: readonly Value[];
+    }
+  | { readonly kind: "statement"; readonly source: string; readonly child?: number | undefined }
+  | Message
+  // A client's operation begins or, with `results`, returns.
+  | {
+      readonly kind: "operation";
+      readonly method: string;
+      readonly args: readonly Value[];
+      readonly results?: readonly Value[];
+    }
+  // `Start` returns. It has `accepted` the command if the server is the leader.
+  | {
+      readonly kind: "proposal";
+      readonly command: Value;
+      readonly accepted: { readonly index: number; readonly term: number } | undefined;
+    }
+  // Raft delivers a message to its service, or the service receives it. A snapshot has no `value`.
+  | {
+      readonly kind: "delivery" | "applied";
+      readonly index: number | undefined;
+      readonly value: Value | undefined;
+    }
+  | ({ readonly kind: "channel" } & Operand)
+  | { readonly kind: "snapshot"; readonly index: number; readonly encoded: readonly Operand[] }
+  | {
+      readonly kind: "save";
+      readonly snapshot: Value | undefined;
+      readonly encoded: readonly Operand[];
+    }
+  | { readonly kind: "boot"; readonly persisted: Value };
 
 export interface Timeline {
   /** In the order in which they happened. */
   readonly entries: readonly TimelineEntry[];
+  /** What was recorded. Without it, the whole run. */
+  readonly scope?: Scope | undefined;
   /** Each is a line of the user's code, such as `raft.go:12`, followed by its callers. */
   readonly stacks: readonly (readonly string[])[];
   /** Whether the run has several Raft groups. */
   readonly hasGroups: boolean;
   /** Says which fields could not be observed. */
   readonly fieldsNote?: string | undefined;
-  /** Whether the code has changed since the run's log was written. */
-  readonly isEdited?: boolean | undefined;
-  /** Whether the run was too long to keep more than the entries that one query needs. */
-  readonly isThinned?: boolean | undefined;
-  /** The last complete event, if the run was too long even for that. */
+  /** The topics that cannot be observed in this kind of subject. */
+  readonly unobservedTopics?: readonly string[] | undefined;
+  /** The last complete event, if the scope asks for more entries than the memory should hold. */
   readonly cutAt?: number | undefined;
+}
+
+export function entryOfLine({ event, atMs, server, topic, text, detail }: TraceEntry) {
+  return { event, atMs, server, topic, content: text, detail } satisfies TimelineEntry;
 }
 
 /** Returns `S1`, `100/S1` for a server of group 100, `C0` for a client, or `test`. */
 export function nameOf(
   { hasGroups }: Pick<Timeline, "hasGroups">,
-  { server, group }: Pick<TimelineEntry, "server" | "group">,
+  { server, group }: Actor,
 ): string {
   const name = server < 0 ? "test" : machineName(server);
   return hasGroups && group !== undefined ? `${group}/${name}` : name;
@@ -46,6 +139,10 @@ export function nameOf(
 
 export function placesOf({ stacks }: Timeline, { stack }: TimelineEntry): readonly string[] {
   return stack === undefined ? [] : stacks[stack]!;
+}
+
+export function targetOf({ content }: TimelineEntry): string | undefined {
+  return typeof content !== "string" && content.kind === "write" ? content.target : undefined;
 }
 
 export function splitPlace(place: string): { readonly file: string; readonly line: number } {

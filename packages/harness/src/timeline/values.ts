@@ -17,6 +17,9 @@ export interface Change {
   readonly path: Path;
   readonly value?: Value;
   readonly length?: number;
+  /** The value or the length before, if there was one. */
+  readonly old?: Value | undefined;
+  readonly oldLength?: number;
 }
 
 export const described = (text: string): Value => ({ "#": text });
@@ -63,6 +66,25 @@ const withoutBrackets = (key: string) => (key.startsWith("[") ? key.slice(1, -1)
 /** Returns a key as a user may type it: `x` for `["x"]` and for `#x`. */
 export const bareKey = (key: string): string => withoutBrackets(key).replace(/^["'#]|["']$/g, "");
 
+/** Splits `rf.log[3].Term` into bare keys. */
+export function keysOf(name: string): Path {
+  return (name.match(/\["(?:[^"\\]|\\.)*"\]|\[[^\]]*\]|[^.[]+/g) ?? []).map(bareKey);
+}
+
+/** Returns the variable and the fields in the target of a write, without its indices. */
+export const namesIn = (target = ""): Path =>
+  target
+    .replaceAll(/\[.*?\]/g, "")
+    .split(".")
+    .map(bareKey);
+
+/** Reports whether the target of a write names a path, whatever it calls the server's object. */
+export function isTargetOf(target: string | undefined, path: Path): boolean {
+  const keys = keysOf(target ?? "");
+  const named = keys.slice(keys.length > 1 ? 1 : 0);
+  return named.length === path.length - 1 && named.every((key, i) => key === bareKey(path[i + 1]!));
+}
+
 export function formatValue(value: Value): string {
   if (typeof value !== "object" || value === null) return JSON.stringify(value);
   if (Array.isArray(value)) return `[${value.map(formatValue).join(" ")}]`;
@@ -82,22 +104,35 @@ export function plainValue(value: Value): unknown {
 /** Returns the changes from one value to another. It is fast if they share their equal parts. */
 export function changesOf(old: Value | undefined, value: Value | undefined, path: Path): Change[] {
   if (old === value) return [];
-  if (value === undefined) return [{ path }];
+  if (value === undefined) return [{ path, old }];
   if (!hasParts(old) || !hasParts(value) || Array.isArray(old) !== Array.isArray(value))
-    return old !== undefined && formatValue(old) === formatValue(value) ? [] : [{ path, value }];
+    return isSameLeaf(old, value) ? [] : [{ path, value, old }];
   if (!Array.isArray(old) || !Array.isArray(value))
-    return Object.keys({ ...old, ...value }).flatMap((key) =>
+    return changedKeys(old as Parts, value as Parts).flatMap((key) =>
       changesOf(valueAt(old, [key]), valueAt(value, [key]), [...path, key]),
     );
-  const changes: Change[] = value.length < old.length ? [{ path, length: value.length }] : [];
+  const [length, oldLength] = [value.length, old.length];
+  const changes: Change[] = length < oldLength ? [{ path, length, oldLength }] : [];
   for (let i = 0; i < value.length; i++) {
     if (old[i] === value[i]) continue;
     const inner = changesOf(old[i], value[i], [...path, `[${i}]`]);
     // A list that has lost its head, as a log does in a snapshot, differs everywhere.
-    if (i === 0 && inner.length > 0 && value.length < old.length) return [{ path, value }];
-    changes.push(...(inner.length > 1 ? [{ path: [...path, `[${i}]`], value: value[i] }] : inner));
+    if (i === 0 && inner.length > 0 && length < oldLength) return [{ path, value, old }];
+    if (inner.length <= 1) changes.push(...inner);
+    else changes.push({ path: [...path, `[${i}]`], value: value[i], old: old[i] });
   }
   return changes;
+}
+
+const descriptionOf = (value: Value | undefined) => (value as Parts | undefined)?.["#"];
+const isSameLeaf = (old: Value | undefined, value: Value) =>
+  descriptionOf(old) !== undefined && descriptionOf(old) === descriptionOf(value);
+
+/** Returns the keys whose values are not the same objects. */
+export function changedKeys(old: Parts, value: Parts): readonly string[] {
+  const keys = Object.keys(value).filter((key) => old[key] !== value[key]);
+  for (const key in old) if (!Object.hasOwn(value, key)) keys.push(key);
+  return keys;
 }
 
 /** Modifies `root`, which shares nothing with the change afterwards. */

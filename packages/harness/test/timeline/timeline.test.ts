@@ -7,15 +7,17 @@ import {
   endOfEvent,
   excerptOf,
   formatValue,
-  pack,
   plainValue,
   type Query,
+  type Scope,
   select,
+  shorten,
   stateAt,
   type Timeline,
   TimelineBuilder,
-  unpack,
+  textOf,
   type Value,
+  wholeRun,
 } from "../../src/timeline/index.ts";
 
 const { value } = fc.letrec<{ value: Value }>((tie) => ({
@@ -56,27 +58,38 @@ it("reading an object runs none of its code, and ends at a circle", () => {
 });
 
 it("shows the part of a long old value that has changed", () => {
-  const builder = new TimelineBuilder({});
+  const builder = new TimelineBuilder(wholeRun);
   const [old, value] = ["old", "new"].map((word) => ({ text: word.padStart(50).padEnd(100) }));
   builder.addWrites({ event: 1, atMs: 0, server: 0 }, [{ name: "Raft", old, value: value! }]);
-  expect(builder.entries[0]!.text).toMatch(/\(was \.{3} +old +\.{3}\)/);
+  expect(textOf(builder.entries[0]!)).toContain("(was … old …)");
+});
+
+it("shortens a text between its numbers, never within one", () => {
+  const text = "{ElectionTerm:3 Deadline:1734054251882934 Votes:1 ID:34054251882934}";
+  const words = text.match(/\w+/g);
+  for (let length = 20; length < text.length; length++)
+    expect(words).toEqual(expect.arrayContaining(shorten(text, length).match(/\w+/g) ?? []));
 });
 
 /** In each event, one of three servers tests something, and sets its term and one nextIndex. */
-function timelineOf(events: number, query: Query = {}, maxSize?: number): Timeline {
-  const builder = new TimelineBuilder(query, maxSize);
+function timelineOf(events: number, scope: Scope = wholeRun, maxEntries?: number): Timeline {
+  const builder = new TimelineBuilder(scope, maxEntries);
   const states = [0, 1, 2].map(() => undefined as { term: number; next: number[] } | undefined);
   for (let event = 1; event <= events; event++) {
     const server = event % 3;
     const origin = { event, atMs: event, server, stack: builder.stackOf([`a/raft.go:${event}`]) };
     for (let i = 0; i < 10; i++)
-      builder.add({ ...origin, topic: "COND", text: `key-${event}-${i}` });
+      builder.add({ ...origin, topic: "COND", content: `key-${event}-${i}` });
+    if (scope.windows.some(([first]) => first === event))
+      for (const [server, Raft] of states.entries())
+        builder.addState({ event, atMs: event, server }, { Raft: Raft! });
     const old = states[server];
     states[server] = { term: event, next: (old?.next ?? [0, 0]).with(event % 2, event) };
     builder.addWrites(origin, [{ name: "Raft", old, value: states[server] }], {
       target: "rf.term",
     });
   }
+  builder.addEnd({ event: events, atMs: events }, undefined);
   return builder.result();
 }
 
@@ -97,27 +110,40 @@ describe("a query", () => {
     expect(eventsOf(query).slice(0, 4)).toEqual(events);
   });
 
-  it("finds the same entries after packing", () => {
-    expect(unpack(pack(timeline))).toEqual(timeline);
-  });
-
   it("gives no line for a change that its statement cannot have made", () => {
     const write = select(timeline, { field: "next" }).at(-1)!;
-    expect(write.text).toBe("Raft.next[0] = 130 (was 124), by a line that is not recorded");
+    expect(textOf(write)).toBe("Raft.next[0] = 130 (was 124), by a line that is not recorded");
     expect(write.stack).toBeUndefined();
   });
 
-  it("gets the same answer from a run that is too long to keep", () => {
-    for (const query of [{ grep: "key-7-" }, { field: "term" }, { around: 5 }]) {
-      const thinned = timelineOf(130, query, 150_000);
-      expect(thinned).toMatchObject({ isThinned: true, cutAt: undefined });
-      expect(select(thinned, query)).toEqual(select(timeline, query));
-    }
-    expect(timelineOf(130, {}, 20_000).cutAt).toBeLessThan(130);
+  it.each<Query>([
+    { grep: "key-7-" },
+    { grep: "raft.go:12-14", servers: [{ server: 1 }] },
+    { field: "rf.term" },
+    { field: "Raft.next[1]" },
+    { topics: ["SETS"], grep: "(was 4)" },
+  ])("gets the same answer from a recording of only %j", (query) => {
+    const narrow = timelineOf(130, { windows: [], query });
+    expect(narrow.entries.length).toBeLessThan(timeline.entries.length / 4);
+    expect(select(narrow, query)).toEqual(select(timeline, query));
   });
 
-  it.each([50_000, 200_000])("finds no stale field in an excerpt of size %i", (size) => {
-    const excerpt = excerptOf(timeline, [60], size);
+  it("says where a recording that is too long ends", () => {
+    const cut = timelineOf(130, wholeRun, 100);
+    expect(cut.entries.filter(({ event }) => event <= cut.cutAt!)).toEqual(
+      timeline.entries.filter(({ event }) => event <= cut.cutAt!),
+    );
+    expect(cut.cutAt).toBeLessThan(10);
+  });
+
+  it("finds no stale field in an excerpt", () => {
+    const scope: Scope = {
+      windows: [
+        [20, 30],
+        [55, 62],
+      ],
+    };
+    const excerpt = excerptOf(timelineOf(130, scope), scope);
     expect(excerpt.entries.length).toBeLessThan(timeline.entries.length / 2);
     const fieldsAt = (of: Timeline, event: number) =>
       stateAt(of, endOfEvent(of, event)).map(({ fields }) => fields);

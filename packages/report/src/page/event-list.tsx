@@ -1,4 +1,4 @@
-import { nameOf } from "@raft-stress/harness/timeline";
+import { nameOf, textOf } from "@raft-stress/harness/timeline";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { RunModel } from "./run-model.ts";
 
@@ -44,12 +44,12 @@ export function EventList({ entries, shown, selected, choose }: ListProps) {
                 key={position}
                 aria-current={position === selected}
                 tabIndex={position === selected ? 0 : -1}
-                title={entry.text}
+                title={textOf(entry)}
                 onClick={() => choose(position)}
               >
                 <span class="faint">{(entry.atMs / 1000).toFixed(3)}</span>{" "}
                 <span class="faint">#{entry.event}</span> {nameOf({ hasGroups: false }, entry)}{" "}
-                <b>{entry.topic}</b> {entry.text}
+                <b>{entry.topic}</b> {textOf(entry)}
               </button>
             );
           })}

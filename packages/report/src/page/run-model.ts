@@ -1,6 +1,12 @@
-import type { PacketDetail, StateDetail, TraceEntry } from "@raft-stress/harness";
+import type { PacketDetail, StateDetail } from "@raft-stress/harness";
 import { ImpliedTrace } from "@raft-stress/harness/implied";
-import { type Parts, stateAt, type Timeline } from "@raft-stress/harness/timeline";
+import {
+  type Parts,
+  stateAt,
+  type Timeline,
+  type TimelineEntry,
+  textOf,
+} from "@raft-stress/harness/timeline";
 import type { CauseReport, ReportData, RunData } from "../data.ts";
 
 /** The state of a server, as far as it is known. */
@@ -89,11 +95,11 @@ export function modelOf(timeline: Timeline, size: number, group?: string): RunMo
     servers,
     endMs: entries.at(-1)?.atMs ?? 0,
     messages: messagesOf(entries),
-    spans: entries.flatMap(({ server, atMs, text, detail }) =>
-      detail?.kind === "span"
-        ? { server, type: detail.type, fromMs: atMs, toMs: detail.toMs, text }
-        : [],
-    ),
+    spans: entries.flatMap((entry) => {
+      const { server, atMs, detail } = entry;
+      if (detail?.kind !== "span") return [];
+      return { server, type: detail.type, fromMs: atMs, toMs: detail.toMs, text: textOf(entry) };
+    }),
     lanes: lanesOf(entries, servers, isImplied),
   };
 }
@@ -118,11 +124,15 @@ const changes: Readonly<Record<string, Partial<LaneState>>> = {
   resume: { isPaused: false },
 };
 
-function lanesOf(entries: readonly TraceEntry[], servers: number, isImplied: boolean) {
-  const implied = isImplied ? new ImpliedTrace(entries, servers) : undefined;
+function lanesOf(entries: readonly TimelineEntry[], servers: number, isImplied: boolean) {
+  // The inference needs only the details of a trace.
+  const trace = entries.map(({ event, atMs, server, topic, detail }) => {
+    return { event, atMs, server, topic, text: "", ...(detail && { detail }) };
+  });
+  const implied = isImplied ? new ImpliedTrace(trace, servers) : undefined;
   const lanes = Array.from({ length: servers }, (): LaneState[] => []);
   const down = { isUp: false, isConnected: false, isPaused: false, shown: undefined };
-  for (const [position, entry] of entries.entries()) {
+  for (const [position, entry] of trace.entries()) {
     const { atMs, detail, server } = entry;
     const change = (each: number, changed: Partial<LaneState> | undefined) =>
       lanes[each]?.push({ ...(lanes[each].at(-1) ?? down), ...changed, entry: position, atMs });
@@ -143,7 +153,7 @@ function lanesOf(entries: readonly TraceEntry[], servers: number, isImplied: boo
   return lanes;
 }
 
-function messagesOf(entries: readonly TraceEntry[]): readonly DiagramMessage[] {
+function messagesOf(entries: readonly TimelineEntry[]): readonly DiagramMessage[] {
   const messages: DiagramMessage[] = [];
   // Map a call's number to the indices of its request and its reply in `messages`.
   const requests = new Map<number, number>();

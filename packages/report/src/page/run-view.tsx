@@ -1,4 +1,9 @@
-import { placesOf, stateAt, type Timeline } from "@raft-stress/harness/timeline";
+import {
+  wholeRun as everything,
+  placesOf,
+  stateAt,
+  type Timeline,
+} from "@raft-stress/harness/timeline";
 import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import type { CauseReport } from "../data.ts";
@@ -162,6 +167,7 @@ function LoadedRun({ run, otherRun, model, otherModel, keyEvents, select, ...pro
     return () => removeEventListener("keydown", onKey);
   });
 
+  const [{ windows }, lastEvent] = [run.scope ?? everything, entries.at(-1)?.event ?? 0];
   const drawing = { view, hidden: filter.hidden, setView };
   return (
     <section class="run">
@@ -174,13 +180,10 @@ function LoadedRun({ run, otherRun, model, otherModel, keyEvents, select, ...pro
         </button>
         {props.children}
       </FilterBar>
-      {(run.parts || run.isThinned) && (
+      {windows.every(([first, last]) => first > 0 || last < lastEvent) && (
         <p class="partial">
           This run is long, so the page has all details only for{" "}
-          {run.parts && !run.isThinned
-            ? run.parts.map(([from, to]) => `#${from}–${to}`).join(", ")
-            : "the last key event and the end"}
-          .{" "}
+          {windows.map(([first, last]) => `#${first}–${Math.min(last, lastEvent)}`).join(", ")}.{" "}
           {logsCommand && (
             <>
               For the rest:{" "}

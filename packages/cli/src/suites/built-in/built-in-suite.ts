@@ -130,9 +130,9 @@ function backend(
     executor,
     ...(settings.clock === "virtual" && { reduce }),
     ...((setup.raft ?? setup.kv) && {
-      async recordTimeline({ job }, query, signal) {
+      async recordTimeline({ job }, scope, signal) {
         const { recordScript } = await import("./record-timeline.ts");
-        const { result, timeline } = await recordScript(setup, job, query, signal);
+        const { result, timeline } = await recordScript(setup, job, scope, signal);
         return { timeline, traceHash: result.traceHash };
       },
     }),

@@ -1,6 +1,6 @@
 // Repeats a TypeScript run in a separate process to record its timeline.
 import type { Job, WriteSite } from "@raft-stress/harness";
-import type { Query } from "@raft-stress/harness/timeline";
+import type { Scope } from "@raft-stress/harness/timeline";
 import { instrument, placesOfLines, recorderName } from "../../user-raft/instrument.ts";
 import { runDebugged } from "../../workers/debugged-run.ts";
 import { bundlesOf, type WorkerSetup } from "../../workers/task.ts";
@@ -8,7 +8,7 @@ import { bundlesOf, type WorkerSetup } from "../../workers/task.ts";
 export async function recordScript(
   setup: WorkerSetup,
   job: Job,
-  query: Query,
+  scope: Scope,
   signal?: AbortSignal,
 ) {
   const sites: WriteSite[] = [];
@@ -16,7 +16,7 @@ export async function recordScript(
   const places = Object.fromEntries(
     bundlesOf(setup).map((it) => [it.scriptName, placesOfLines(it)]),
   );
-  const recorder = { name: recorderName, query, sites, places };
+  const recorder = { name: recorderName, scope, sites, places };
   const { result, timeline } = await runDebugged(
     { setup: { ...setup, raft, kv }, job, recorder, signal },
     undefined,

@@ -2,9 +2,9 @@
 import { rmSync } from "node:fs";
 import type { GoJob, GoRun } from "@raft-stress/go";
 import {
-  type Query,
+  entryOfLine,
+  type Scope,
   type Timeline,
-  unpack,
   withReportedState,
 } from "@raft-stress/harness/timeline";
 import { type Options, variationOf } from "../../options/table.ts";
@@ -39,9 +39,9 @@ export async function repeater(
   };
 }
 
-/** What a job needs to record a timeline. `query` says what to keep of a very long one. */
-export function recording(query: Query): Partial<GoJob> {
-  return { isRecorded: true, hasTimeline: true, query };
+/** What a job needs to record a timeline. */
+export function recording(scope: Scope): Partial<GoJob> {
+  return { isRecorded: true, hasTimeline: true, scope };
 }
 
 /** Returns undefined for a test that is neither part of a lab nor one of real servers. */
@@ -51,12 +51,12 @@ export function timelineOf({
   entries = [],
   hooks,
 }: GoRun): Timeline | undefined {
-  if (cluster === undefined) return timeline && unpack(timeline);
+  if (cluster === undefined) return timeline;
   const fieldsNote = hooks
     ? `the fields of real servers are not observed; this is what ${hooks.library} has reported` +
       (hooks.whyIncomplete ? `, which is incomplete: ${hooks.whyIncomplete}` : "")
     : "the fields of real servers are not observed, and these have no Raft library with hooks";
   // The hooks do not report what has been applied.
-  const withState = withReportedState(entries, ["lastApplied"]);
+  const withState = withReportedState(entries.map(entryOfLine), ["lastApplied"]);
   return { entries: withState, stacks: [], hasGroups: false, fieldsNote };
 }

@@ -239,7 +239,7 @@ function backend(
       (await import("./reduce-go.ts")).reduceGo(experiments, request, session),
     origin,
     ...(tests.isLab && {
-      recordTimeline({ job, variation = {}, violationAt, onFastMachine }, query, signal) {
+      recordTimeline({ job, variation = {}, violationAt, onFastMachine }, scope, signal) {
         const same = {
           variation,
           violationAt,
@@ -247,7 +247,7 @@ function backend(
         } as const;
         return executor.runs.runAndDiscard(
           job,
-          { ...same, ...recording(query), signal },
+          { ...same, ...recording(scope), signal },
           ({ run }) => ({ ...run, timeline: timelineOf(run) }),
         );
       },

@@ -14,18 +14,21 @@ import (
 var raftStressFields struct {
 	// The structs that the constructors of servers have made.
 	roots [256]struct {
-		label  int32
-		object eface
+		// The window of events in which it was read last.
+		label, window int32
+		object        eface
 	}
 	count int
 	// The server of the previous note, and whether its statement was about to decode into a field.
-	label      int32
-	isDecoding bool
+	label, window int32
+	isDecoding    bool
 	// Whether a goroutine was preempted within a write to a map, which then cannot be read.
 	isTorn bool
 	// By depth, the pointers that lead to the value that is being read.
 	path    [raftStressFieldDepth + 1]uintptr
 	version uint32
+	// How many pointers, maps and slices have been read, whose contents may change.
+	references uint64
 }
 
 const (
@@ -54,6 +57,7 @@ func RaftStressWatch(object any) {
 	for i := range fields.roots {
 		if root := &fields.roots[i]; root.label == 0 || raftStressServers[root.label].isKilled {
 			root.label, root.object, fields.count = label, value, max(fields.count, i+1)
+			root.window = fields.window
 			return
 		}
 	}
@@ -69,31 +73,39 @@ func raftStressIsRoot(t *abi.Type, object unsafe.Pointer) bool {
 }
 
 // observe notes the changes of the servers that have run, and reports whether there are any.
-func (note *raftStressNote) observe() (hasChanges bool) {
+func (note *raftStressNote) observe(wanted int32) (hasChanges bool) {
+	if wanted&raftStressWriteNotes == 0 {
+		return false
+	}
 	fields, label := &raftStressFields, raftStressLabelOf(getg().m.curg)
+	window := wanted / raftStressFirstWindow
+	fields.window = window
 	isWrite := note.kind == "set" || note.kind == "+wrote" || fields.isDecoding
 	before := fields.label
 	fields.label, fields.isDecoding = label, note.kind == "set" && note.values[0] == "decode"
 	for i := range fields.roots[:fields.count] {
 		root := &fields.roots[i]
+		isAfterGap := root.window != window
 		// The goroutine of a timer has no label, and may work for any server.
 		isDue := isWrite && (label == 0 || label == root.label) ||
 			root.label == before && label != before
-		if !isDue || raftStressServers[root.label].isKilled {
+		if !isDue && !isAfterGap || raftStressServers[root.label].isKilled {
 			continue
 		}
 		value := raftStressValue{root.object._type.Elem(), root.object.data, 0}
 		path := raftStressMix(uint64(root.label)<<8 | uint64(i))
 		fields.isTorn = false
 		hash, sent := value.hash(), &raftStressSent[path%raftStressSentValues]
-		if fields.isTorn || sent.path == path && sent.hash == hash {
+		if fields.isTorn || !isAfterGap && sent.path == path && sent.hash == hash {
 			continue
 		}
-		hasChanges = true
+		root.window, hasChanges = window, hasChanges || !isAfterGap
 		raftStressPut(`["+fields",0,0,`)
 		raftStressWriteLabel(root.label)
 		raftStressPut(",[],")
 		raftStressPutQuoted(toRType(value.t).name())
+		raftStressPut(",")
+		raftStressPutBool(isAfterGap)
 		raftStressPut(",")
 		value.putChanges(path, hash, sent.path == path, 0)
 		raftStressEndNote()
@@ -119,6 +131,12 @@ func (v raftStressValue) putChanges(path, hash uint64, isKnown bool, parent uint
 		return
 	}
 	isKnown = isKnown && old.kind == kind
+	first, references := 0, raftStressFields.references
+	// A log mostly grows at its end.
+	if isKnown && old.length <= length && v.isPlainList(old.length) &&
+		v.hashOfFirst(old.length) == old.hash {
+		first, version, sent.version = old.length, old.version, old.version
+	}
 	raftStressPut("[")
 	raftStressPutQuoted(v.t.Kind().String())
 	raftStressPut(",")
@@ -127,7 +145,7 @@ func (v raftStressValue) putChanges(path, hash uint64, isKnown bool, parent uint
 	raftStressPutInt(int64(length))
 	raftStressPut(",[")
 	kept, written := 0, 0
-	v.each(func(id uint64, key unsafe.Pointer, part raftStressValue) {
+	v.each(first, func(id uint64, key unsafe.Pointer, part raftStressValue) {
 		partPath, partHash := raftStressMix(path+raftStressMix(id+1)), part.hash()
 		sent := &raftStressSent[partPath%raftStressSentValues]
 		isPartKnown := isKnown && sent.path == partPath && sent.parent == old.version
@@ -145,10 +163,13 @@ func (v raftStressValue) putChanges(path, hash uint64, isKnown bool, parent uint
 		part.putChanges(partPath, partHash, isPartKnown, version)
 		raftStressPut("]")
 	})
+	if v.t.Kind() == abi.Slice && raftStressFields.references != references {
+		*raftStressHasReferences(v.t) = true
+	}
 	if v.t.Kind() == abi.Map && isKnown && kept < old.length {
 		raftStressPut("],[")
 		written = 0
-		v.each(func(id uint64, key unsafe.Pointer, _ raftStressValue) {
+		v.each(0, func(id uint64, key unsafe.Pointer, _ raftStressValue) {
 			raftStressPutComma(written)
 			written++
 			v.putKey(id, key)

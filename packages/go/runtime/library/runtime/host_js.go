@@ -57,6 +57,8 @@ var raftStressState struct {
 	isPaused bool
 	// The latest result of raftStressMayChooseProcess.
 	mayChooseProcess bool
+	// What the host wants for a timeline in the current event; see notes.go.
+	wantedNotes int32
 }
 
 func init() { wasmWrite(raftStressCallJoin, unsafe.Pointer(&raftStressState), 1) }

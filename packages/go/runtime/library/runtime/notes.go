@@ -24,7 +24,13 @@ func RaftStressNote(kind string, isWhole bool, values []any) {
 		if hidden.isRepeated() {
 			return
 		}
-		if raftStressHasTimeline() && hidden.observe() || hidden.kind != "+wrote" {
+		if !raftStressHasTimeline() {
+			hidden.write()
+			return
+		}
+		wanted := raftStressWantedNotes()
+		hasChanges := hidden.observe(wanted)
+		if hidden.isOfClass(wanted) && (hasChanges || hidden.kind != "+wrote") {
 			hidden.write()
 		}
 	})
@@ -43,6 +49,9 @@ func raftStressNoteOutput(text *byte, length int) {
 	note := raftStressNote{kind: "+output", frame: getfp()}
 	hidden := (*raftStressNote)(noescape(unsafe.Pointer(&note)))
 	systemstack(func() {
+		if !hidden.isOfClass(raftStressWantedNotes()) {
+			return
+		}
 		// The frames of packages log, fmt and os come first.
 		hidden.writeHead(20)
 		raftStressPut(",")
@@ -50,6 +59,15 @@ func raftStressNoteOutput(text *byte, length int) {
 		raftStressEndNote()
 	})
 	raftStressBreakAtNote()
+}
+
+// raftStressNotePanic notes where a panic begins, before deferred calls stop the servers.
+//
+//go:noinline
+func raftStressNotePanic() {
+	if getg()._panic == nil {
+		RaftStressNote("+panic", false, nil)
+	}
 }
 
 // RaftStressNextGoroutine returns the number that the next go statement gives to its goroutine.
@@ -65,6 +83,36 @@ type raftStressNote struct {
 	isWhole bool
 	values  []any
 	frame   uintptr
+}
+
+// The classes of notes that the host may want for a timeline; see lab/timeline/wanted-records.ts.
+// The bits above them number the window of events, if there is one.
+const (
+	raftStressWriteNotes = 1 << iota
+	raftStressPathNotes
+	raftStressMessageNotes
+	raftStressOtherNotes
+	raftStressOutputNotes
+	raftStressFirstWindow
+)
+
+func (note *raftStressNote) isOfClass(wanted int32) bool {
+	switch note.kind {
+	case "set", "+wrote":
+		return wanted&raftStressWriteNotes != 0
+	case "true", "false", "leave", "make", "wait", "go":
+		return wanted&raftStressPathNotes != 0
+	case "answer", "return":
+		return wanted&raftStressMessageNotes != 0
+	case "+output":
+		return wanted&raftStressOutputNotes != 0
+	case "boot", "+kill", "+panic", "code", "call", "handle", "begin", "end":
+		// Later notes refer to these.
+		return true
+	case "pick", "history":
+		return false
+	}
+	return wanted&raftStressOtherNotes != 0
 }
 
 var (

@@ -34,6 +34,8 @@ func raftStressSendNote(text unsafe.Pointer, length int) {
 
 func raftStressHasTimeline() bool { return raftStressIsTimeline }
 
+func raftStressWantedNotes() int32 { return raftStressState.wantedNotes }
+
 // Only native programs can be debugged.
 func raftStressCountNote()   {}
 func raftStressBreakAtNote() {}

@@ -30,6 +30,16 @@ func raftStressSendNote(text unsafe.Pointer, length int) {
 //go:nosplit
 func raftStressHasTimeline() bool { return raftStressShared.hasTimeline }
 
+// raftStressWantedNotes asks the host, whose answer holds up to an event.
+func raftStressWantedNotes() int32 {
+	shared := raftStressShared
+	if shared.events+shared.turns >= shared.wantedUntil {
+		answer := raftStressAsk("\x05")
+		shared.wantedNotes, shared.wantedUntil = answer[0], answer[1]
+	}
+	return shared.wantedNotes
+}
+
 func raftStressCountNote() { raftStressShared.notes++ }
 
 //go:nosplit

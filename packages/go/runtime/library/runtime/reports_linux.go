@@ -47,6 +47,7 @@ func raftStressSend(kind int32, content unsafe.Pointer, length uintptr) {
 	turns := raftStressShared.turns<<8 | raftStressTurnsMark
 	*(*[2]int32)(head) = [2]int32{turns | kind, int32(length)}
 	if kind <= raftStressNumbers {
+		raftStressShared.events += raftStressShared.turns + 1
 		raftStressShared.turns = 0
 	}
 	*(*int64)(add(head, 8)) = faketime - raftStress.start

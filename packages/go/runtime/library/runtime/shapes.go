@@ -122,6 +122,11 @@ func (v raftStressValue) resolve() (raftStressValue, raftStressShape) {
 		}
 		if v.t.Kind() == abi.Struct {
 			fields := v.t.StructType().Fields
+			// An atomic.Pointer has an empty array of its type, and an unsafe.Pointer.
+			if raftStressHasPrefix(toRType(v.t).name(), "Pointer[") {
+				v.t = fields[0].Typ.Elem()
+				continue
+			}
 			v.t, v.at = fields[len(fields)-1].Typ, add(v.at, fields[len(fields)-1].Offset)
 			continue
 		}
@@ -145,6 +150,7 @@ func (v raftStressValue) resolve() (raftStressValue, raftStressShape) {
 		if isSeen {
 			return v, raftStressOpaque
 		}
+		raftStressFields.references++
 		path[v.depth], v.t, v.at = uintptr(word), v.t.Elem(), word
 	}
 }
@@ -159,8 +165,11 @@ func (v raftStressValue) length() int {
 	return v.t.Len()
 }
 
-// each visits the fields or elements. An id is a position, or the hash of a map's key.
-func (v raftStressValue) each(visit func(id uint64, key unsafe.Pointer, part raftStressValue)) {
+// each visits the fields, or the elements from first on. An id is a position, or the hash of a
+// map's key.
+func (v raftStressValue) each(
+	first int, visit func(id uint64, key unsafe.Pointer, part raftStressValue),
+) {
 	at, depth := v.at, v.depth+1
 	switch v.t.Kind() {
 	case abi.Struct:
@@ -177,7 +186,7 @@ func (v raftStressValue) each(visit func(id uint64, key unsafe.Pointer, part raf
 		at = (*slice)(at).array
 		fallthrough
 	default:
-		for i, t, length := 0, v.t.Elem(), v.length(); i < length; i++ {
+		for i, t, length := first, v.t.Elem(), v.length(); i < length; i++ {
 			visit(uint64(i), nil, raftStressValue{t, add(at, uintptr(i)*t.Size_), depth})
 		}
 	}
@@ -192,12 +201,37 @@ func (v raftStressValue) hash() uint64 {
 	case raftStressBytes:
 		sum += uint64(v.length()) << 32
 	case raftStressNested:
+		if v.t.Kind() == abi.Slice || v.t.Kind() == abi.Map {
+			raftStressFields.references++
+		}
+		if v.t.Kind() == abi.Slice && v.isPlainList(v.length()) {
+			return v.hashOfFirst(v.length())
+		}
 		// A sum, because the order of a map is random.
-		v.each(func(id uint64, _ unsafe.Pointer, part raftStressValue) {
+		v.each(0, func(id uint64, _ unsafe.Pointer, part raftStressValue) {
 			sum += raftStressMix(part.hash() + id*0x9e3779b97f4a7c15)
 		})
 	default:
 		sum = uint64(memhash(v.at, uintptr(sum), v.t.Size_))
 	}
 	return sum
+}
+
+// By a hash of their type, whether slices have had an element that leads to memory that can change.
+var raftStressReferringTypes [1 << 12]bool
+
+func raftStressHasReferences(t *abi.Type) *bool {
+	types := &raftStressReferringTypes
+	return &types[uintptr(unsafe.Pointer(t))>>5%uintptr(len(types))]
+}
+
+// isPlainList reports whether a slice is long, and cannot change unless its own memory does. To
+// walk a log after every write would take far longer than the run.
+func (v raftStressValue) isPlainList(length int) bool {
+	return v.t.Kind() == abi.Slice && length > 8 && !*raftStressHasReferences(v.t)
+}
+
+func (v raftStressValue) hashOfFirst(length int) uint64 {
+	bytes := uintptr(length) * v.t.Elem().Size_
+	return uint64(memhash((*slice)(v.at).array, uintptr(unsafe.Pointer(v.t)), bytes))
 }

@@ -55,6 +55,8 @@ type raftStressSharedMemory struct {
 	notes       uint64
 	// How often a goroutine has got the processor since the latest report. Each time is an event.
 	turns int32
+	// The event of that report, and what raftStressWantedNotes was told last.
+	events, wantedNotes, wantedUntil int32
 	// Whether a process has used a socket.
 	hasSockets bool
 	// The numbers of programs that were started on the virtual clock, and of others.

@@ -17,7 +17,10 @@ const takeGlobal = (call: string) => `func raftStressTakeGlobal(pp *p) *g { retu
 
 export const loggingChanges: Changes = {
   runtime: {
-    gopanic: { begin: "raftStressStopLogging()" },
+    gopanic: [
+      { begin: "raftStressStopLogging()" },
+      { ...before("var p _panic", "raftStressNotePanic()"), since: 23 },
+    ],
     Goexit: { begin: "raftStressStopLogging()" },
 
     rand: seededSource,

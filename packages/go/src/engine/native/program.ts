@@ -50,6 +50,8 @@ const startCodes = { foreign: 0, built: 1, nothing: 2 } as const;
 const variablesQuery = "\x02";
 /** The query that waits for a debugger; see debugger_linux.go. */
 const debuggerQuery = "\x03";
+/** The query for the records that a timeline needs; see notes_linux.go. */
+const notesQuery = "\x05";
 /** The query that asks whether the verdict is already decided; see runtime/cluster/verdict.go. */
 const verdictQuery = "\x04";
 
@@ -168,6 +170,9 @@ class Program {
     } else if (query === verdictQuery) {
       // With the race detector the run continues, because a later data race takes precedence.
       this.#answer(Number(!this.#task.isRace && this.#reader.isDecided?.() === true));
+    } else if (query === notesQuery) {
+      const { classes = 0, until = 0 } = this.#reader.wantedNotes?.(this.#stream.event) ?? {};
+      this.#answer(classes, until);
     } else if (query === debuggerQuery) {
       this.#awaitDebugger(virtualMs);
     } else {

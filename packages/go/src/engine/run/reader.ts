@@ -15,6 +15,8 @@ export interface RunReader<Result extends ReaderFindings = ReaderFindings> {
   isDecided?(): boolean;
   /** Receives all or part of an execution record. */
   note?(part: Buffer, virtualMs: number, event?: number): void;
+  /** For a timeline: the classes of records that are needed from an event until another. */
+  wantedNotes?(event?: number): { readonly classes: number; readonly until: number } | undefined;
   /**
    * Whether a report can differ between identical runs, and must be excluded from the trace hash.
    */

@@ -57,6 +57,7 @@ async function execute(task: WasmTask, reader: RunReader) {
     const machine = new WasmMachine(request, {
       write: (bytes) => appendFileSync(output, bytes),
       note: (part, virtualMs) => reader.note?.(part, virtualMs),
+      wantedNotes: () => reader.wantedNotes?.()?.classes ?? 0,
       report(report, virtualMs) {
         collectReached(report, reached);
         return reader.take(report, virtualMs);

@@ -95,10 +95,14 @@ interface Fields {
   /** The tester checks these operations for linearizability. */
   history: { operations: Value };
   // The others are written only for a timeline; see hooks/timeline.go.
-  /** An object of a server has changed. The record of the statement that was reached follows. */
-  "+fields": { name: string; patch: Patch };
+  /**
+   * An object of a server has changed. The record of the statement that was reached follows, unless
+   * the changes are those of the events before a window.
+   */
+  "+fields": { name: string; isAfterGap: boolean; patch: Patch };
   "+wrote": unknown;
   "+kill": unknown;
+  "+panic": unknown;
   "+output": { text: string };
   /** The next statement sends to the channel `text`, or encodes that expression. */
   "+send": { text: string; value?: Value };
@@ -134,9 +138,10 @@ const fieldNames: { readonly [Each in Kind]: readonly string[] } = {
   go: ["child"],
   gap: ["isTruncated"],
   history: ["operations"],
-  "+fields": ["name", "patch"],
+  "+fields": ["name", "isAfterGap", "patch"],
   "+wrote": [],
   "+kill": [],
+  "+panic": [],
   "+output": ["text"],
   "+send": ["text", "value"],
   "+encode": ["text", "value"],

@@ -1,24 +1,20 @@
 // Matches the changes of a lab's fields with the statements that made them.
-import {
-  nameOf,
-  type Origin,
-  type Reading,
-  type TimelineBuilder,
-  type Value,
-  type Write,
-} from "@raft-stress/harness/timeline";
+import type { Origin, Reading, TimelineBuilder, Value, Write } from "@raft-stress/harness/timeline";
 import { ownFrames } from "../../verdict/frames.ts";
 import { Code } from "../records/code.ts";
 import type { ExecutionRecord } from "../records/records.ts";
-import { killedMark, writeOf } from "./record-texts.ts";
+import { writeOf } from "./record-contents.ts";
 import { patched } from "./values.ts";
 
-const idOf = (origin: Origin) => nameOf({ hasGroups: true }, origin);
+const idOf = ({ group, server }: Origin) => `${group}/${server}`;
+const isSameServer = (a: Origin, b: Origin) => a.server === b.server && a.group === b.group;
 
 export class FieldWrites {
   hasFields = false;
   readonly #builder: TimelineBuilder;
   readonly #code = new Code([]);
+  /** By the stack of a statement and its target. */
+  readonly #constants = new Map<ExecutionRecord["callers"], Record<string, string>>();
   /** By server, its objects. */
   readonly #fields = new Map<string, Record<string, Value>>();
   /** The changes that the next record explains. */
@@ -39,7 +35,10 @@ export class FieldWrites {
       const reading = { name, old: fields[name], value: patched(fields[name], patch) };
       fields[name] = reading.value;
       this.hasFields = true;
-      if (this.#isDecoding && open && idOf(open.origin) === idOf(origin))
+      if (record.isAfterGap) {
+        this.flush();
+        this.#builder.addState(origin, { [name]: reading.value });
+      } else if (this.#isDecoding && open && isSameServer(open.origin, origin))
         open.readings.push(reading);
       else this.#readings.push({ owner: origin, reading });
       return;
@@ -53,14 +52,16 @@ export class FieldWrites {
     if (record.kind === "boot") this.#fields.set(idOf(origin), {});
     // The goroutine of a timer has no server.
     const isTimer = record.kind === "set" && record.owner === "raft" && record.server === null;
-    const { server, group } = (isTimer && this.#readings[0]?.owner) || origin;
+    const owner = isTimer ? this.#readings[0]?.owner : undefined;
     if (record.kind === "set" || record.kind === "+wrote") {
-      this.#open ??= { origin: { ...origin, server, group }, readings: [], writes: [] };
+      const writer = owner ? { ...origin, server: owner.server, group: owner.group } : origin;
+      this.#open ??= { origin: writer, readings: [], writes: [] };
       this.#open.writes.push(record.kind === "set" ? this.#writeOf(record) : {});
     }
+    if (this.#readings.length === 0) return;
     const writer = isDecode || record.server?.[3] ? undefined : this.#open;
     for (const { owner, reading } of this.#readings.splice(0))
-      if (writer && idOf(owner) === idOf(writer.origin)) writer.readings.push(reading);
+      if (writer && isSameServer(owner, writer.origin)) writer.readings.push(reading);
       else this.#builder.addWrites(owner, [reading]);
   }
 
@@ -72,9 +73,11 @@ export class FieldWrites {
   }
 
   #writeOf(record: ExecutionRecord<"set">): Write {
-    const { target, text } = writeOf(record);
-    const { constant } = this.#code.withText(ownFrames(record.callers)[0], record.target) ?? {};
-    const isObvious = typeof record.value === "boolean" || record.value === constant;
-    return { target, text: text + killedMark(record), constant: isObvious ? undefined : constant };
+    const { callers, target, value } = record;
+    const known = this.#constants.get(callers) ?? Object.create(null);
+    this.#constants.set(callers, known);
+    known[target] ??= this.#code.withText(ownFrames(callers)[0], target)?.constant ?? "";
+    const isObvious = known[target] === "" || typeof value === "boolean" || value === known[target];
+    return isObvious ? writeOf(record) : { ...writeOf(record), constant: known[target] };
   }
 }

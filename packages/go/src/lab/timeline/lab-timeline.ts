@@ -1,13 +1,16 @@
 // Joins a lab's execution records and the traces of its Raft groups into one timeline.
 import { StringDecoder } from "node:string_decoder";
 import { type TraceEntry, testerEntry } from "@raft-stress/harness/explain";
+import type { RunFailure } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
 import {
-  nameOf,
+  type Actor,
+  entryAt,
+  entryOfLine,
+  type Message,
   type Origin,
-  type PackedTimeline,
-  pack,
-  type Query,
+  type Scope,
+  type Timeline,
   TimelineBuilder,
   type TimelineEntry,
 } from "@raft-stress/harness/timeline";
@@ -15,18 +18,23 @@ import { moduleFrames, ownFrames } from "../../verdict/frames.ts";
 import type { RaftGroup, RaftGroups } from "../raft-groups.ts";
 import { type ExecutionRecord, type GoFrame, recordParser } from "../records/records.ts";
 import { FieldWrites } from "./field-writes.ts";
-import { killedMark, RecordTexts } from "./record-texts.ts";
-import { show } from "./values.ts";
+import { RecordContents } from "./record-contents.ts";
+import { shortValue, wholeValue } from "./values.ts";
+import { type WantedRecords, wantedRecords } from "./wanted-records.ts";
 
 /** Entries are completed by later records, such as a request by its arrival. */
-type Entry = { -readonly [Key in keyof TimelineEntry]: TimelineEntry[Key] };
+type Mutable<Fields> = { -readonly [Key in keyof Fields]: Fields[Key] };
+type Entry = Mutable<TimelineEntry>;
 type RpcRecord = ExecutionRecord<"call" | "handle" | "answer" | "return">;
 
 interface Rpc {
-  readonly name: string;
-  readonly sent: Entry;
+  readonly caller: Origin;
+  readonly request: Mutable<Message>;
   readonly isWhole: boolean;
 }
+
+const topics = { request: "SEND", arrival: "RECV", answer: "ANSW", reply: "REPL", lost: "DROP" };
+const stages = { call: "request", handle: "arrival", answer: "answer", return: "reply" } as const;
 
 const logger = /(?:print|debug|\.d?log|\.info|\.warn|\.trace)(?:f|ln)?$/i;
 /** Older calls are rarely delivered again. */
@@ -37,26 +45,30 @@ export class LabTimeline {
   readonly #groups: RaftGroups;
   readonly #parse = recordParser();
   readonly #decoder = new StringDecoder();
-  readonly #texts = new RecordTexts();
+  readonly #contents = new RecordContents();
   readonly #writes: FieldWrites;
   readonly #stacks = new Map<readonly GoFrame[], number | undefined>();
   readonly #rpcs = new Map<number, Rpc>();
   /** A group's name is known only when its first server has been made. */
   readonly #known = new Map<RaftGroup, { name?: string; unnamed: Entry[]; links: string }>();
   readonly #steps = new Map<number, Entry>();
-  /** The latest trace entry of a message, which its record follows. */
-  #arrived: Entry | undefined;
+  /** The latest entry from a record, and the latest from a trace. */
+  #recorded: Entry | undefined;
+  #traced: Entry | undefined;
   #bootedGroup: string | undefined;
   #linksChanged: Origin | undefined;
+  #wanted: WantedRecords = { classes: 0, until: 0 };
+  /** The latest panic, and the number of entries before it. */
+  #panic: { readonly origin: Origin; readonly position: number } | undefined;
   #line = "";
   #records = 0;
   #event = 0;
   /** The timeline ends at the failure, as the explanation does. */
   #failedMs: number | undefined;
 
-  constructor(groups: RaftGroups, query: Query) {
+  constructor(groups: RaftGroups, scope: Scope) {
     this.#groups = groups;
-    this.#builder = new TimelineBuilder(query);
+    this.#builder = new TimelineBuilder(scope);
     this.#writes = new FieldWrites(this.#builder);
   }
 
@@ -76,7 +88,7 @@ export class LabTimeline {
     const [kind, second, position] = JSON.parse(report);
     if (kind === "enable") this.#linksChanged = origin;
     if (kind === "plan" && second === "step")
-      this.#steps.set(position, this.#add({ ...origin, topic: "TEST", text: "" }));
+      this.#steps.set(position, this.#add(origin, "TEST", ""));
     const known = kind === "made" && this.#known.get(all.at(-1)!);
     if (!known || this.#bootedGroup === undefined) return;
     known.name ??= this.#bootedGroup;
@@ -94,37 +106,60 @@ export class LabTimeline {
     this.#line = "";
   }
 
+  wantedAt(event: number): WantedRecords {
+    const scope = this.#failedMs === undefined ? this.#builder.scope : { windows: [] };
+    if (this.#wanted.until <= event || this.#failedMs !== undefined)
+      this.#wanted = wantedRecords(scope, event);
+    return this.#wanted;
+  }
+
   /** `steps` describes each step of the run's plan. */
-  finish(endMs: number, failure: string | undefined, steps: readonly string[]): PackedTimeline {
-    this.#failedMs ??= endMs;
+  finish(endMs: number, failure: RunFailure | undefined, steps: readonly string[]): Timeline {
     this.#writes.flush();
-    this.#builder.addEnd({ event: this.#event, atMs: this.#failedMs }, failure);
-    for (const [position, entry] of this.#steps) entry.text = steps[position] ?? "";
+    const { entries } = this.#builder;
+    // The deferred calls of a test that panics stop its servers.
+    const panic = failure?.kind === "panic" ? this.#panic : undefined;
+    if (panic !== undefined) entries.length = panic.position;
+    const end = panic?.origin ?? { event: this.#event, atMs: this.#failedMs ?? endMs };
+    this.#builder.addEnd(end, failure?.reason);
+    for (const [position, entry] of this.#steps) entry.content = steps[position] ?? "";
     const fieldsNote = this.#writes.hasFields
       ? undefined
       : "only assignments were recorded: to read the fields, raft-stress needs Go 1.23 or newer, " +
         "and a constructor that gets the peers and returns a pointer to a struct";
-    return pack({ ...this.#builder.result(), fieldsNote });
+    return { ...this.#builder.result(), fieldsNote };
   }
 
-  #add(entry: Entry): Entry {
+  #add(...parts: Parameters<typeof entryAt>): Entry {
+    const entry = entryAt(...parts);
     this.#writes.flush();
-    return this.#builder.add(entry);
+    // The peer of a request is known only later.
+    if (entry.topic === "SEND") this.#builder.addIncomplete(entry);
+    else this.#builder.add(entry);
+    this.#recorded = entry;
+    return entry;
   }
 
   /** A record has the lab's own fields and the stack, and a trace entry what a diagram needs. */
   #addTraced(group: RaftGroup, traced: TraceEntry): void {
     const { event, topic, server, detail } = traced;
     if (this.#failedMs !== undefined || detail === undefined) return;
-    const last = this.#builder.entries.at(-1) as Entry | undefined;
-    if (last?.topic === topic && last.server === server && last.record && !last.detail) {
-      Object.assign(last, { event, detail });
-      if ("peer" in detail) last.text = last.text.replace(/^-> \?/, `-> S${detail.peer}`);
+    const last = this.#recorded;
+    this.#recorded = undefined;
+    if (last?.topic === topic && last.server === server && last.record) {
+      last.event = event;
+      last.detail = detail;
+      if (detail.kind === "request")
+        (last.content as Mutable<Message>).peer = { server: detail.peer };
       return;
     }
     const known = this.#known.get(group)!;
-    this.#arrived = this.#add({ ...traced, group: known.name });
-    if (known.name === undefined) known.unnamed.push(this.#arrived);
+    const entry: Entry = entryOfLine(traced);
+    entry.group = known.name;
+    this.#writes.flush();
+    this.#traced = entry;
+    if (known.name === undefined) known.unnamed.push(entry);
+    this.#builder.addIncomplete(entry);
   }
 
   /** The traces say only whether a server has any link. */
@@ -145,77 +180,63 @@ export class LabTimeline {
       // Sides overlap while the tester is in the middle of a change.
       if (links === known.links || links.split("S").length - 1 > reached.length) continue;
       known.links = links;
-      this.#add({ ...origin, group: known.name, topic: "TEST", text: `the network is ${links}` });
+      this.#add({ ...origin, group: known.name }, "TEST", `the network is ${links}`);
     }
   }
 
   #addRecord(record: ExecutionRecord): void {
     const origin = this.#originOf(record);
     this.#writes.take(record, origin);
-    const mark = killedMark(record);
     if (record.kind === "boot" && record.server) {
       this.#builder.hasGroups ||= (this.#bootedGroup ?? origin.group) !== origin.group;
       this.#bootedGroup = origin.group;
       const { mu: _, ...saved } = record.persister ?? { "#type": "" };
-      const changes = [{ path: [], value: {} }];
-      this.#add({ ...origin, topic: "BOOT", text: `starts from ${show(saved)}`, changes });
-    } else if (record.kind === "+kill" && record.server && !mark)
-      this.#add({ ...origin, topic: "KILL", text: "Kill() is called", changes: [{ path: [] }] });
-    else if ("call" in record) this.#addRpc(record, origin, mark);
+      const content = { kind: "boot", persisted: wholeValue(saved) } as const;
+      this.#add(origin, "BOOT", content, [{ path: [], value: {} }]);
+    } else if (record.kind === "+kill" && record.server && !origin.isKilled)
+      this.#add(origin, "KILL", "Kill() is called", [{ path: [] }]);
+    else if (record.kind === "+panic")
+      this.#panic = { origin, position: this.#builder.entries.length };
+    else if ("call" in record) this.#addRpc(record, origin);
     else {
-      const [topic, text] = this.#texts.of(record) ?? [];
+      const found = this.#contents.of(record);
       // The tester prints too, and in 2026 has its own methods named Start.
-      const isTesters = (topic === "LOGS" || record.kind === "start") && origin.stack === undefined;
-      if (topic === undefined || isTesters) return;
-      this.#add({ ...origin, topic, text: text + mark });
+      const isTesters = record.kind === "+output" || record.kind === "start";
+      if (found && !(isTesters && origin.stack === undefined)) this.#add(origin, ...found);
     }
   }
 
-  #addRpc(record: RpcRecord, origin: Origin, mark: string): void {
-    const peer = (other: Origin | undefined) => {
-      // The tester's own calls to a process have no number.
-      if (other === undefined) return record.call === 0 ? "test" : "?";
-      if (other.server === testerEntry) return `g${other.goroutine}`;
-      return other.group === origin.group ? `S${other.server}` : nameOf(this.#builder, other);
-    };
+  #addRpc(record: RpcRecord, origin: Origin): void {
+    const { call, kind } = record;
     // These only carry messages and saves from the processes of servers to the tester.
-    if (record.call === 0 && origin.server === testerEntry) return;
-    if (record.kind === "call") {
-      const name = `${record.method.split(".").at(-1)}(${Math.abs(record.call)})`;
-      const isWhole = record.call < 0 && !record.method.startsWith("Raft.");
-      const text = `-> ? ${name} ${show(record.message, isWhole)}${mark}`;
-      const sent = this.#add({ ...origin, topic: "SEND", text });
-      this.#rpcs.set(record.call, { name, sent, isWhole });
-      for (const sign of [1, -1])
-        this.#rpcs.delete(sign * Math.max(Math.abs(record.call) - maxCalls, 0));
-      return;
+    if (call === 0 && origin.server === testerEntry) return;
+    const stage = kind === "return" && !record.hasReply ? "lost" : stages[kind];
+    const isWhole =
+      kind === "call"
+        ? call < 0 && !record.method.startsWith("Raft.")
+        : (this.#rpcs.get(call)?.isWhole ?? true);
+    const { caller, request } = (kind !== "call" && this.#rpcs.get(call)) || {};
+    const message: Mutable<Message> = {
+      kind: "message",
+      stage,
+      method: kind === "call" ? record.method.split(".").at(-1)! : (request?.method ?? "RPC"),
+      call,
+      peer: kind === "return" ? request?.peer : caller && seenFrom(origin, caller),
+      value: stage === "lost" ? undefined : (isWhole ? wholeValue : shortValue)(record.message),
+    };
+    // The tester's own calls to a process have no number.
+    if (call === 0 && kind !== "call") message.peer ??= { server: testerEntry };
+    if (kind === "handle" && request) request.peer = seenFrom(caller!, origin);
+    if (kind === "call") {
+      this.#rpcs.set(call, { caller: origin, request: message, isWhole });
+      for (const sign of [1, -1]) this.#rpcs.delete(sign * Math.max(Math.abs(call) - maxCalls, 0));
     }
-    const rpc = this.#rpcs.get(record.call);
-    const { name = "RPC", sent, isWhole = true } = rpc ?? {};
-    const content = `${name} ${show(record.message, isWhole)}${mark}`;
-    if (record.kind === "handle" && rpc) {
-      const callee =
-        sent!.group === origin.group ? `S${origin.server}` : nameOf(this.#builder, origin);
-      rpc.sent.text = rpc.sent.text.replace(/^-> \?/, `-> ${callee}`);
-    }
-    const callee = sent?.text.split(" ", 2)[1] ?? "?";
-    const [topic, text] =
-      record.kind === "return"
-        ? record.hasReply
-          ? ["REPL", `<- ${callee} ${content}`]
-          : ["DROP", `no reply from ${callee} ${name}${mark}`]
-        : record.kind === "handle"
-          ? ["RECV", `<- ${peer(sent)} ${content}`]
-          : ["ANSW", `-> ${peer(sent)} ${content}`];
-    const arrived = this.#arrived;
-    const isTraced =
-      arrived?.topic === topic &&
-      arrived.detail &&
-      "call" in arrived.detail &&
-      arrived.detail.call === record.call;
-    if (isTraced)
-      Object.assign(arrived, { text, stack: origin.stack, goroutine: origin.goroutine });
-    else this.#add({ ...origin, topic, text });
+    // A message arrives in the trace before its record is written.
+    const traced = this.#traced;
+    const isTraced = traced?.detail?.kind === stage && traced.detail.call === call;
+    if (!isTraced) return void this.#add(origin, topics[stage], message);
+    const { stack, goroutine, isKilled } = origin;
+    Object.assign(traced, { content: message, stack, goroutine, isKilled });
   }
 
   #originOf({ kind, event, atMs, server, goroutine, callers, position }: ExecutionRecord): Origin {
@@ -241,6 +262,13 @@ export class LabTimeline {
       goroutine,
       stack,
       record: position + 1,
+      isKilled: server?.[3] || undefined,
     };
   }
+}
+
+/** Leaves out what is not needed to name a peer. */
+function seenFrom({ group }: Actor, peer: Actor): Actor {
+  if (peer.server === testerEntry) return { server: testerEntry, goroutine: peer.goroutine };
+  return { server: peer.server, group: peer.group === group ? undefined : peer.group };
 }

@@ -20,14 +20,15 @@ function convert(value: GoValue, isWhole: boolean): Value {
   }
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map((element) => convert(element, isWhole));
-  const { "#type": type, ...parts } = value as Struct;
+  const parts = value as Struct;
+  const type = parts["#type"];
   if (type === "Time" && "wall" in parts) return described("<a time>");
-  // The requests of lab 4A differ only in their types.
-  if (type && Object.keys(parts).length === 0) return described(`${type}{}`);
-  if (type !== undefined)
-    return Object.fromEntries(
-      Object.entries(parts).map(([key, it]) => [key, convert(it, isWhole)]),
-    );
+  if (type !== undefined) {
+    const fields: Record<string, Value> = {};
+    for (const key in parts) if (key !== "#type") fields[key] = convert(parts[key]!, isWhole);
+    // The requests of lab 4A differ only in their types.
+    return type && Object.keys(fields).length === 0 ? described(`${type}{}`) : fields;
+  }
   const { "#int": digits, "#length": length, "#bytes": bytes, "#end": end, "#ms": ms } = parts;
   if (digits !== undefined) return described(String(digits));
   if (length !== undefined) return described(`<length ${length}>`);
@@ -40,14 +41,15 @@ function convert(value: GoValue, isWhole: boolean): Value {
   return Object.fromEntries(pairs.map(([key, it]) => [keyOf(key), convert(it, isWhole)]));
 }
 
-const keyOf = (key: GoValue) => `[${typeof key === "string" ? JSON.stringify(key) : show(key)}]`;
+export const wholeValue = (value: GoValue): Value => convert(value, true);
+/** For a record that has only the beginnings of strings. */
+export const shortValue = (value: GoValue): Value => convert(value, false);
 
-export const show = (value: GoValue, isWhole = true): string =>
-  formatValue(convert(value, isWhole));
+const keyOf = (key: GoValue) => `[${formatValue(wholeValue(key))}]`;
 
 /** Returns a new value, which shares its unchanged parts with the old one. */
 export function patched(old: Value | undefined, patch: Patch | GoValue): Value {
-  if (!Array.isArray(patch)) return convert(patch as GoValue, true);
+  if (!Array.isArray(patch)) return wholeValue(patch as GoValue);
   const [kind, isKnown, length, changed, keys] = patch as unknown as Patch;
   if (kind === "slice" || kind === "array") {
     const list = isKnown ? (old as readonly Value[]).slice(0, length) : [];

@@ -15,6 +15,8 @@ export interface RunObserver {
   report(report: Report, virtualMs: number): boolean;
   /** Called with all or part of each execution record. */
   note(bytes: Buffer, virtualMs: number): void;
+  /** Returns the classes of records that a timeline needs in the current event. */
+  wantedNotes(): number;
   /** Returns the program at a real path, or why a test that starts it needs real time. */
   programAt(path: string): InstancePool | string;
 }
@@ -112,8 +114,14 @@ export class HostCalls {
     return { ...this.#switches.result(), ...(this.#stacks !== "" && { stacks: this.#stacks }) };
   }
 
+  wantedNotes(): number {
+    return this.#observer.wantedNotes();
+  }
+
   #report(process: GoProcess, report: Report): void {
-    if (!this.#observer.report(report, this.#machine.clock.elapsedMs)) return;
+    const isViolation = this.#observer.report(report, this.#machine.clock.elapsedMs);
+    process.state.set("wantedNotes", this.wantedNotes());
+    if (!isViolation) return;
     this.isViolated = true;
     process.state.setFlag("isViolated", true);
   }

@@ -129,6 +129,7 @@ export class WasmMachine implements ProcessHost {
     }
     state.shared.set(this.#shared);
     state.set("turns", 0);
+    state.set("wantedNotes", this.#calls.wantedNotes());
     state.setTime("nowNs", clock.nowNs);
     const isAlone = this.#processes.length === 1;
     state.setTime("shareAtNs", isAlone ? Infinity : clock.nowNs + costs.longestTurnNs);

@@ -25,10 +25,10 @@ const offsets = {
   ...{ nowNs: 32, shareAtNs: 40 },
   ...{ turns: 48, number: 52, handle: 56, goroutine: 60, result: 64 },
   ...{ isViolated: 68, isFree: 69, hasPrograms: 70, printsStacks: 71, isPaused: 72 },
-  mayChooseProcess: 73,
+  ...{ mayChooseProcess: 73, wantedNotes: 76 },
 };
 type TimeField = "nowNs" | "shareAtNs";
-type NumberField = "turns" | "number" | "handle" | "goroutine" | "result";
+type NumberField = "turns" | "number" | "handle" | "goroutine" | "result" | "wantedNotes";
 type Flag = Exclude<keyof typeof offsets, TimeField | NumberField>;
 
 /** The length of the first fields, which all processes of a run share. */
