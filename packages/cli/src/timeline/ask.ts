@@ -2,6 +2,7 @@
 import type { Timeline } from "@raft-stress/harness/timeline";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { logRequest, readHeader } from "../replay/log-request.ts";
+import { checkReportFiles } from "../report/report-files.ts";
 import type { TraceLine } from "../results/log-file.ts";
 import { openRequest } from "../session/open-session.ts";
 import { UserError } from "../terminal/exit-codes.ts";
@@ -24,6 +25,7 @@ export async function ask(
   output: Output,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
+  checkReportFiles(log.chosen.options);
   const { state, around, topics, field } = question;
   const hasBoth = state !== undefined && (around ?? topics) !== undefined;
   const parts = hasBoth ? [{ ...question, state: undefined }, question] : [question];

@@ -1,5 +1,14 @@
 // Compares the answers of `raft-stress logs` with what the programs themselves print.
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { plainValue, stateAt, type Timeline, textOf, valueAt } from "@raft-stress/harness/timeline";
@@ -88,6 +97,13 @@ describe("a TypeScript run", { tags: "ci" }, () => {
 
   it("has the fields that it prints", () => expectPrinted(asked, ["Shaker", "#probe"]));
 
+  it("has the same entries as text and as JSON, whatever its log holds", async () => {
+    const { stdout } = await asked.ask("--topics", "SEND");
+    const events = [...stdout.matchAll(/^ *\S+ #(\d+)/gm)].map(([, event]) => Number(event));
+    expect(events.length).toBeGreaterThan(readFileSync(asked.log, "utf8").split(" SEND ").length);
+    expect(events).toEqual((await asked.json("--topics", "SEND")).map(({ event }) => event));
+  });
+
   it.each([
     [
       "--field nope",
@@ -108,21 +124,33 @@ describe("a TypeScript run", { tags: "ci" }, () => {
     expect(stdout).toMatch(/#\d+ +S2 INFO added {2}at probe.mjs:30/);
     expect(stderr).toContain("the code has changed");
     change(join(cwd, "probe.mjs"), "}, 40)", "}, 41)");
-    const refused = await asked.ask("--grep", "added");
-    expect([refused.stdout, refused.exitCode]).toEqual(["", 2]);
-    expect(refused.stderr).toContain("the replay differs from the run in the log");
+    for (const question of ["--grep added", "--field Count", "--state end"]) {
+      const refused = await asked.ask(...question.split(" "));
+      expect([refused.stdout, refused.exitCode]).toEqual(["", 2]);
+      expect(refused.stderr).toContain("the replay differs from the run in the log");
+    }
+    const partial = await asked.ask("--topics", "TEST");
+    expect(partial.stdout).toMatch(/#\d+ +test TEST disconnect S\d/);
+    expect(partial.stderr).toMatch(/the replay differs.*this answer is partial/s);
   });
 });
 
-it("records again if a variable is set, however the code reads it", async () => {
+it("caches only a slow run, and records it again if a variable is set", async () => {
   const raft = `import { makeRaft as make } from "@raft-stress/raft";
     const { CHATTY } = process.env;
     export const makeRaft = (env) => (CHATTY && console.log("chatty"), make(env));`;
   const cwd = project({ "raft.mjs": raft });
-  const { ask, log } = await run("--raft raft.mjs TestInitialElection2A -a", cwd);
+  const env = { XDG_CACHE_HOME: newDirectory() };
+  const { ask, log } = await run("--raft raft.mjs TestInitialElection2A -a", cwd, env);
   const question = ["--grep", "chatty", "--topics", "LOGS"];
-  expect((await ask(...question)).stdout).not.toContain("INFO chatty");
-  const { stdout } = await start(["logs", log, ...question], { cwd, env: { CHATTY: "1" } });
+  for (const ms of [1, 60_000]) {
+    const text = readFileSync(log, "utf8");
+    writeFileSync(log, text.replace(/^real milliseconds: .*/m, `real milliseconds: ${ms}`));
+    expect((await ask(...question)).stdout).not.toContain("INFO chatty");
+    expect(existsSync(join(env.XDG_CACHE_HOME, "raft-stress", "timelines"))).toBe(ms > 1);
+  }
+  const chatty = { cwd, env: { ...env, CHATTY: "1" } };
+  const { stdout } = await start(["logs", log, ...question], chatty);
   expect(stdout).toContain("INFO chatty");
 });
 
@@ -138,6 +166,17 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
   beforeAll(() => {
     cpSync(fileOf("examples/go-lab"), cwd, { recursive: true });
     cpSync(fileOf("packages/cli/test/fixtures/timeline/probe.go.txt"), join(cwd, "raft/probe.go"));
+    writeFileSync(
+      join(cwd, "raft/late_test.go"),
+      `package raft
+      import ("testing"; "time")
+      func TestPanicsLate(t *testing.T) {
+        c := makeCluster(t, 3, true, false)
+        defer func() { for i := 0; i < 3; i++ { c.crash(i); time.Sleep(time.Second) } }()
+        for i := 1; i <= 60; i++ { c.one(i, 3, false) }
+        panic("late")
+      }`,
+    );
     change(join(cwd, "raft/raft.go"), "	pending  *ApplyMsg", "	probe probe; pending *ApplyMsg");
     change(
       join(cwd, "raft/raft.go"),
@@ -180,6 +219,27 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
     expectPrintedInPage(join(log, ".."), ["Raft", "probe"]);
   });
 
+  it.each(["native", "wasm"])("ends at a panic, before a deferred cleanup: %s", async (engine) => {
+    const { json } = await run(`--go raft TestPanicsLate --engine ${engine}`, cwd);
+    const states = await json("--state", "end", "--field", "commitIndex");
+    expect(states.map(({ down, fields }) => [down, fields["Raft.commitIndex"]])).toEqual(
+      Array(3).fill([false, 60]),
+    );
+    const all = await json();
+    expect(all.at(-1)).toMatchObject({ topic: "FAIL", event: states[0].event });
+    expect(all.filter(({ topic }) => topic === "KILL")).toEqual([]);
+    // A question records only a part of the run.
+    const { event } = all[Math.floor(0.8 * all.length)];
+    const near = await json("--around", `${event}`, "--servers", "1");
+    const isNear = (it) => near[0].event <= it.event && it.event <= near.at(-1).event;
+    expect(near).toEqual(
+      all.filter((it) => isNear(it) && (it.server === "S1" || it.topic === "TEST")),
+    );
+    const entries = all.filter(({ changes }) => changes[0]?.field.startsWith("Raft.log.Entries["));
+    expect(entries).toHaveLength(3 * 60);
+    expect(await json("--field", "Entries")).toEqual(expect.arrayContaining(entries));
+  });
+
   it("follows an operation through a service with several groups", async () => {
     const { json } = await run("--go kv TestTwoGroups -a", faultyLab());
     const calls = await json("--topics", "CALL");
@@ -219,11 +279,12 @@ it("the cache is bounded, and a failed write leaves no file", () => {
   // A directory in place of the file makes the last step of a write fail.
   const cache = join(directory, "raft-stress", "timelines");
   const [name] = readdirSync(cache);
+  const bytes = statSync(join(cache, name!)).size;
   rmSync(join(cache, name!));
   mkdirSync(join(cache, name!));
   expect(() => writeCached("key", timeline)).toThrow();
   expect(readdirSync(cache)).toEqual([name]);
   rmSync(cache, { recursive: true });
-  for (let key = 0; key < 10; key++) writeCached(key, timeline, 350);
+  for (let key = 0; key < 10; key++) writeCached(key, timeline, 2.5 * bytes);
   expect(readdirSync(cache)).toHaveLength(2);
 });

@@ -27,6 +27,8 @@ export class Recording {
   /** Number and time of the current event. */
   readonly #moment = { events: 0, nowMs: 0 };
   readonly trace = new Trace("trace", this.#moment);
+  /** Says which packets the trace needs. To format them takes long. */
+  needsPacket = (_event: number): boolean => true;
   readonly #calls = new Map<number, RecordedCall>();
   /** All entries; undefined until the recording has ended. */
   #entries: readonly TraceEntry[] | undefined;
@@ -109,6 +111,7 @@ export class Recording {
     const known = this.#calls.get(call);
     if (known === undefined) return;
     if (event.type === "replySent") known.reply = event.message;
+    if (!this.needsPacket(this.#moment.events)) return;
     const { from, to, request, reply } = known;
     const kind = packetKinds[event.type];
     const isRequest = kind === "request" || kind === "arrival";

@@ -1,4 +1,6 @@
 // The fields of the servers at a position of a timeline.
+import { reportedName } from "./reported-state.ts";
+import { wholeRun, windowAt } from "./scope.ts";
 import { nameOf, type Timeline, type TimelineEntry } from "./timeline.ts";
 import {
   applyChange,
@@ -38,13 +40,17 @@ export function replayChanges(timeline: Timeline, position: number): readonly Se
     return states.get(name)!;
   };
   for (let i = 0; i <= position; i++) {
-    const { server, group, detail, changes } = timeline.entries[i]!;
+    const { event, server, group, detail, changes } = timeline.entries[i]!;
     if (detail?.kind === "crash" || detail?.kind === "start")
       for (const each of detail.servers) stateOf(each, group).isDown = detail.kind === "crash";
     for (const change of changes ?? []) {
       const state = stateOf(server, group);
-      if (change.path.length > 0) applyChange(state.fields, change);
-      else Object.assign(state, { fields: {}, isDown: change.value === undefined });
+      const [name] = change.path;
+      if (name === undefined)
+        Object.assign(state, { fields: {}, isDown: change.value === undefined });
+      // Outside of the windows, only some of the writes are recorded.
+      else if (name === reportedName || windowAt(timeline.scope ?? wholeRun, event))
+        applyChange(state.fields, change);
     }
   }
   return [...states.values()].sort(

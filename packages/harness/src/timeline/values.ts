@@ -64,7 +64,8 @@ export function formatPath(path: Path): string {
 const withoutBrackets = (key: string) => (key.startsWith("[") ? key.slice(1, -1) : key);
 
 /** Returns a key as a user may type it: `x` for `["x"]` and for `#x`. */
-export const bareKey = (key: string): string => withoutBrackets(key).replace(/^["'#]|["']$/g, "");
+export const bareKey = (key: string): string =>
+  key[0] === "[" || key[0] === "#" ? withoutBrackets(key).replace(/^["'#]|["']$/g, "") : key;
 
 /** Splits `rf.log[3].Term` into bare keys. */
 export function keysOf(name: string): Path {
@@ -73,10 +74,7 @@ export function keysOf(name: string): Path {
 
 /** Returns the variable and the fields in the target of a write, without its indices. */
 export const namesIn = (target = ""): Path =>
-  target
-    .replaceAll(/\[.*?\]/g, "")
-    .split(".")
-    .map(bareKey);
+  (target.includes("[") ? target.replaceAll(/\[.*?\]/g, "") : target).split(".").map(bareKey);
 
 /** Reports whether the target of a write names a path, whatever it calls the server's object. */
 export function isTargetOf(target: string | undefined, path: Path): boolean {

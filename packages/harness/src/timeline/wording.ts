@@ -74,8 +74,8 @@ function contentText(content: Content, entry: TimelineEntry): string {
 
 function writeText(write: Write, changes: readonly Change[]): string {
   const { target, operation, value, constant } = write;
-  const [receiver, field] = namesIn(target);
   const [first] = changes;
+  const [receiver, field] = first ? namesIn(target) : [];
   const changed = changesText(
     changes,
     field === bareKey(first?.path[1] ?? "") ? receiver : undefined,

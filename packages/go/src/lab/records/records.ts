@@ -183,9 +183,16 @@ export function parseRecords(text: string): readonly ExecutionRecord[] {
 
 type Moment = Pick<ExecutionRecord, "position" | "event" | "atMs">;
 
+/** The kind, process and goroutine, then the server and a stack of known addresses. */
+const usualHead = /^\["([^"]+)",(\d+),(\d+),((?:null|\[[^\]]*\]),\[[\d,]*\]),?/;
+
+type Source = Pick<ExecutionRecord, "server" | "callers">;
+
 /** Returns a function that parses the records of one run, in their order. */
 export function recordParser(): (json: string, moment: Moment) => ExecutionRecord {
   const framesByAddress = new Map<string, readonly GoFrame[]>();
+  /** By process, and by their text. To parse these again would take most of the time. */
+  const sources: Map<string, Source>[] = [];
   const callersOf = (process: number, places: readonly StackEntry[]): readonly GoFrame[] => {
     for (const place of places) {
       if (typeof place === "number") continue;
@@ -202,16 +209,42 @@ export function recordParser(): (json: string, moment: Moment) => ExecutionRecor
       );
     return framesByAddress.get(key)!;
   };
-  return (json, { position, event, atMs }) => {
+  return (json, moment) => {
+    const head = usualHead.exec(json);
+    const known = head && sources[Number(head[2])]?.get(head[4]!);
+    if (known) {
+      const values = JSON.parse(`[${json.slice(head[0].length)}`);
+      return recordOf(head[1]!, Number(head[2]), Number(head[3]), known, values, moment);
+    }
     const [tag, process, goroutine, server, places, ...values] = JSON.parse(json) as Line;
-    const kind = (tag === "true" || tag === "false" ? "test" : tag) as Kind;
-    const callers = callersOf(process, places);
-    const common = { kind, position, event, atMs, process, goroutine, server, callers };
-    const record: Record<string, unknown> = common;
-    if (kind === "test") record.isTrue = tag === "true";
-    for (const [i, name] of fieldNames[kind].entries())
-      if (name.startsWith("...")) record[name.slice(3)] = values.slice(i);
-      else record[name] = values[i];
-    return record as ExecutionRecord;
+    const source = { server, callers: callersOf(process, places) };
+    sources[process] ??= new Map();
+    if (head) sources[process].set(head[4]!, source);
+    return recordOf(tag, process, goroutine, source, values, moment);
   };
+}
+
+const namesByKind = new Map(
+  Object.entries(fieldNames).map(([kind, all]) => {
+    const rest = all.find((name) => name.startsWith("..."));
+    return [kind, { names: all.filter((name) => name !== rest), rest: rest?.slice(3) }];
+  }),
+);
+
+function recordOf(
+  tag: string,
+  process: number,
+  goroutine: number,
+  { server, callers }: Source,
+  values: readonly Value[],
+  { position, event, atMs }: Moment,
+): ExecutionRecord {
+  const kind = tag === "true" || tag === "false" ? "test" : tag;
+  const common = { kind, position, event, atMs, process, goroutine, server, callers };
+  const record: Record<string, unknown> = common;
+  if (kind === "test") record.isTrue = tag === "true";
+  const { names, rest } = namesByKind.get(kind)!;
+  for (let i = 0; i < names.length; i++) record[names[i]!] = values[i];
+  if (rest !== undefined) record[rest] = values.slice(names.length);
+  return record as ExecutionRecord;
 }

@@ -8,11 +8,13 @@ import {
   entryAt,
   entryOfLine,
   type Message,
+  needsTopic,
   type Origin,
   type Scope,
   type Timeline,
   TimelineBuilder,
   type TimelineEntry,
+  windowAt,
 } from "@raft-stress/harness/timeline";
 import { moduleFrames, ownFrames } from "../../verdict/frames.ts";
 import type { RaftGroup, RaftGroups } from "../raft-groups.ts";
@@ -43,6 +45,8 @@ const maxCalls = 100_000;
 export class LabTimeline {
   readonly #builder: TimelineBuilder;
   readonly #groups: RaftGroups;
+  /** Whether messages are needed outside of the windows. */
+  readonly #hasMessages: boolean;
   readonly #parse = recordParser();
   readonly #decoder = new StringDecoder();
   readonly #contents = new RecordContents();
@@ -69,6 +73,7 @@ export class LabTimeline {
   constructor(groups: RaftGroups, scope: Scope) {
     this.#groups = groups;
     this.#builder = new TimelineBuilder(scope);
+    this.#hasMessages = Object.values(topics).some((topic) => needsTopic(scope, topic));
     this.#writes = new FieldWrites(this.#builder);
   }
 
@@ -78,15 +83,19 @@ export class LabTimeline {
     const { all, events: event, nowMs: atMs } = this.#groups;
     this.#event = event;
     if (isViolated || report === '["failed"]') this.#failedMs = atMs;
+    const isLink = typeof report === "string" && report.startsWith('["enable"');
+    if (isLink) this.#linksChanged = { event, atMs, server: testerEntry };
+    else if (this.#linksChanged) this.#addPartitions();
     if (typeof report !== "string") return;
     for (const group of all.slice(this.#known.size)) {
       this.#known.set(group, { unnamed: [], links: "" });
       for (const entry of group.recording!.entries) this.#addTraced(group, entry);
+      group.recording!.needsPacket = (at) =>
+        this.#hasMessages || !!windowAt(this.#builder.scope, at);
       group.recording!.trace.listen((entry) => this.#addTraced(group, entry));
     }
     const origin = { event, atMs, server: testerEntry };
     const [kind, second, position] = JSON.parse(report);
-    if (kind === "enable") this.#linksChanged = origin;
     if (kind === "plan" && second === "step")
       this.#steps.set(position, this.#add(origin, "TEST", ""));
     const known = kind === "made" && this.#known.get(all.at(-1)!);
@@ -144,6 +153,8 @@ export class LabTimeline {
   #addTraced(group: RaftGroup, traced: TraceEntry): void {
     const { event, topic, server, detail } = traced;
     if (this.#failedMs !== undefined || detail === undefined) return;
+    const isLink = detail.kind === "connect" || detail.kind === "disconnect";
+    if (this.#linksChanged && !isLink) this.#addPartitions();
     const last = this.#recorded;
     this.#recorded = undefined;
     if (last?.topic === topic && last.server === server && last.record) {
@@ -164,11 +175,7 @@ export class LabTimeline {
 
   /** The traces say only whether a server has any link. */
   #addPartitions(): void {
-    const { event = 0, atMs = 0 } = this.#builder.entries.at(-1) ?? {};
-    const origin = {
-      ...this.#linksChanged!,
-      ...(event > this.#linksChanged!.event && { event, atMs }),
-    };
+    const origin = this.#linksChanged!;
     this.#linksChanged = undefined;
     for (const [group, known] of this.#known) {
       const reached = group.names.map((_, server) => new Set([server]));
