@@ -25,6 +25,8 @@ export interface GoRunnerOptions extends Omit<EngineOptions, "instrument"> {
 }
 
 export interface GoJob extends EngineJob {
+  /** Whether to return the trace of the servers, as `isRecorded` does, without any records. */
+  readonly isTraced?: boolean;
   /** With `hasTimeline`, how much of it to record. */
   readonly scope?: Scope;
   /** Overrides the runner's `skippedInvariants`. */

@@ -139,7 +139,7 @@ export class GoRunner {
   }
 
   #setupOf(job: Partial<GoJob> & Pick<GoJob, "test">): RunSetup {
-    const { test, variation = {}, timeoutMs = this.timeoutMs, isRecorded = false } = job;
+    const { test, variation = {}, timeoutMs = this.timeoutMs } = job;
     const { directory, names = "", args = [], selectsSubtests = false } = this.#options;
     const [kind, { plan }] = [this.kindOf(test), variation];
     const limit = this.#options.formatLimit?.(timeoutMs) ?? `${timeoutMs}ms`;
@@ -148,7 +148,7 @@ export class GoRunner {
       known: this.#known,
       directory,
       plan,
-      isRecorded,
+      isRecorded: !!(job.isRecorded || job.isTraced),
       scope: job.scope,
       assertionMode: this.#options.assertions ?? "auto",
       skippedInvariants: job.skippedInvariants ?? this.#options.skippedInvariants ?? [],

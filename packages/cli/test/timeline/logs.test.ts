@@ -231,7 +231,7 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
     // A question records only a part of the run.
     const { event } = all[Math.floor(0.8 * all.length)];
     const near = await json("--around", `${event}`, "--servers", "1");
-    const isNear = (it) => near[0].event <= it.event && it.event <= near.at(-1).event;
+    const isNear = (it: { event: number }) => near[0].event <= it.event && it.event <= near.at(-1).event;
     expect(near).toEqual(
       all.filter((it) => isNear(it) && (it.server === "S1" || it.topic === "TEST")),
     );

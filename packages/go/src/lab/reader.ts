@@ -21,10 +21,10 @@ export interface LabFindings extends KindFindings {
   /** Methods that are not checked, because their names or fields are not those of the paper. */
   readonly unreadable?: readonly string[];
   /**
-   * The execution records of a recorded run up to its failure, as text for `parseRecords`. Absent
+   * The execution records of a recorded run up to its failure, for `parseRecords`. Absent
    * if they were too large.
    */
-  readonly notes?: string;
+  readonly notes?: Uint8Array;
   /** Only if the job has a scope. */
   readonly timeline?: Timeline | undefined;
 }

@@ -4,7 +4,7 @@ import { explainFailure, explainInThread } from "../../src/lab/explain/index.ts"
 const reason = "one(1) failed to reach agreement";
 const failure = { kind: "failed", cause: reason, reason } as const;
 const verdict = { outcome: "fail", seconds: 9, failure } as const;
-const run = { notes: '1 1 ["wait",0,1,null,[]]\n'.repeat(130_000) };
+const run = { notes: Buffer.from('1 1 ["wait",0,1,null,[]]\n'.repeat(130_000)) };
 
 it("hears a signal while it explains a long run, and can explain another one then", async () => {
   const cancel = new AbortController();

@@ -58,7 +58,8 @@ function recordsOf(text: string): string {
   return [...code, ...records].join("");
 }
 
-export const recordedRunOf = (text: string) => new RecordedRun(parseRecords(recordsOf(text)), []);
+export const recordedRunOf = (text: string) =>
+  new RecordedRun(parseRecords(Buffer.from(recordsOf(text))), []);
 
 interface More extends Pick<GoRun, "stacks" | "entries" | "unreadable"> {
   readonly output?: string;
@@ -69,7 +70,7 @@ interface More extends Pick<GoRun, "stacks" | "entries" | "unreadable"> {
 /** Returns the sentence unless it is the test's own, the facts, and the steps with their lines. */
 export function explained(reason: string, text: string, more: More = {}): readonly string[] {
   const failure = { kind: "failed", cause: reason, reason, ...more.failure } as const;
-  const run = { ...more, ...(text && { notes: recordsOf(text) }) };
+  const run = { ...more, ...(text && { notes: Buffer.from(recordsOf(text)) }) };
   const verdict = { outcome: "fail", seconds: 99, failure } as const;
   const { explanation } = explainFailure(verdict, run, more.output ?? "", more.usual).failure!;
   const { sentence = reason, facts = [], steps = [] } = explanation ?? {};

@@ -1,6 +1,7 @@
 import type { Variation } from "@raft-stress/go";
 import type { Job } from "@raft-stress/harness";
 import type { RunResult } from "../../results/run-result.ts";
+import type { FailedRun } from "../../results/tally.ts";
 import type { TestedPackage } from "./lines/find-lines.ts";
 import type { RunTrial } from "./trials.ts";
 
@@ -10,6 +11,8 @@ export interface RecordOptions {
   /** The number of the report that revealed a violation in an earlier execution of the same run. */
   readonly violationAt?: number | undefined;
   readonly isRace: boolean;
+  /** An earlier execution of the same run. If it has an explanation, that is kept. */
+  readonly earlier?: FailedRun | undefined;
   readonly signal: AbortSignal;
 }
 

@@ -207,6 +207,7 @@ async function recordRun(
     variation: variation ?? {},
     violationAt,
     isRace: run.failure?.kind === "race",
+    earlier: isNew ? undefined : run,
     signal,
   };
   await Promise.race([

@@ -73,19 +73,32 @@ export class ExplainedRuns {
    * Repeats a run for a report, recording the messages between its servers. Returns undefined if it
    * was stopped. The caller must `discard` the result.
    */
-  async record(job: Job, { isRace, ...options }: RecordOptions): Promise<JudgedRun | undefined> {
+  async record(
+    job: Job,
+    { isRace, earlier, ...options }: RecordOptions,
+  ): Promise<JudgedRun | undefined> {
+    // To explain a long run takes many times as long as the run.
+    const explained = earlier?.failure?.explanation && earlier.failure;
     const judged = await this.#runs.runWithRetryIfOverloaded(job, {
       ...options,
-      isRecorded: !isRace,
+      isRecorded: !isRace && !explained,
+      isTraced: !isRace,
     });
     if (hasNoVerdict(judged)) return void discard(judged);
+    const { outcome, events } = judged.result;
+    if (explained && (outcome !== earlier.outcome || events !== earlier.length)) {
+      discard(judged);
+      return this.record(job, { ...options, isRace });
+    }
     // Collecting execution records changes the race detector's access history, and therefore which
     // races it reports.
     if (!isRace && judged.result.failure?.kind === "race") {
       discard(judged);
       return this.record(job, { ...options, isRace: true });
     }
-    const result = await this.#explain(judged, judged);
+    const result = explained
+      ? { ...judged.result, failure: explained }
+      : await this.#explain(judged, judged);
     if (this.#closing.signal.aborted) return void discard(judged);
     const { entries = [] } = judged.run;
     const servers = 1 + entries.reduce((highest, { server }) => Math.max(highest, server), -1);
@@ -94,7 +107,12 @@ export class ExplainedRuns {
       ...failure,
       notes: judged.run.cluster
         ? await this.#otherChecks(judged, options)
-        : [...(failure.notes ?? []), ...(await this.#testVerdict(job, options, failure.property))],
+        : [
+            ...new Set([
+              ...(failure.notes ?? []),
+              ...(await this.#testVerdict(job, options, failure.property)),
+            ]),
+          ],
     };
     return {
       ...judged,

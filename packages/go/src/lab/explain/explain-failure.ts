@@ -50,7 +50,7 @@ export function explainFailure(
   const labels = processes.flat().flatMap(({ server }) => (server ? [server] : []));
   // A run continues briefly after a violation, so ignore the later records.
   const last = failure.kind === "violation" ? failure.evidence?.at(-1)?.event : undefined;
-  const records = parseRecords(run.notes ?? "").filter(({ event }) => !last || event < last);
+  const records = parseRecords(run.notes).filter(({ event }) => !last || event < last);
   const hangs = failure.kind === "timeout" || failure.kind === "deadlock";
   const evidence = {
     failure,

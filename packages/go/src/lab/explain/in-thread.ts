@@ -5,8 +5,9 @@ import { explainFailure } from "./explain-failure.ts";
 /** A run below both limits is explained within about half a second, without a thread. */
 const [maxInlineBytes, maxInlineEntries] = [3 * 1024 ** 2, 10_000];
 const filename = fileURLToPath(new URL("../../explain-worker.mjs", import.meta.url));
-const resourceLimits = { maxYoungGenerationSizeMb: 128 };
-const onDemand = { minThreads: 0, maxThreads: 1, idleTimeout: 60_000 };
+const resourceLimits = { maxYoungGenerationSizeMb: 32 };
+/** An idle thread would hold on to the memory of its records. */
+const onDemand = { minThreads: 0, maxThreads: 1, idleTimeout: 200 };
 let thread: Piscina | undefined;
 
 /**
@@ -17,7 +18,7 @@ export async function explainInThread(
   signal: AbortSignal,
   ...task: Parameters<typeof explainFailure>
 ) {
-  const [, { notes = "", entries = [] }] = task;
+  const [, { notes = [], entries = [] }] = task;
   if (notes.length < maxInlineBytes && entries.length < maxInlineEntries)
     return explainFailure(...task);
   thread ??= new Piscina({ filename, resourceLimits, ...onDemand });

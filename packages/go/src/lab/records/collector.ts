@@ -21,9 +21,10 @@ const essential = /^\S+ \S+ \["(?:boot|code|set.*?\],"set","object)"/;
 
 /** Collects a run's execution records up to its failure. */
 export class RecordCollector {
-  // Decoded as Latin-1, because a chunk may end in the middle of a UTF-8 character.
-  #records = "";
-  /** The records before `#records`, without details. */
+  /** Outside of the heap, where small strings would take three times as much memory. */
+  #bytes = Buffer.alloc(0);
+  #length = 0;
+  /** The records before those in `#bytes`, without details. */
   #early = "";
   /** Whether `#early` grew so long that only essential records were added to it. */
   #isTruncated = false;
@@ -45,47 +46,49 @@ export class RecordCollector {
    */
   add(part: Buffer, virtualMs: number, event: number): void {
     if (this.#hasFailed || this.#early.length > 2 * this.#maxBytes) return;
-    if (this.#isAtLineStart) this.#records += `${event} ${virtualMs} `;
-    this.#records += part.toString("latin1");
+    const prefix = this.#isAtLineStart ? `${event} ${virtualMs} ` : "";
+    const needed = this.#length + prefix.length + part.length;
+    if (needed > this.#bytes.length)
+      this.#bytes = Buffer.concat([this.#bytes.subarray(0, this.#length)], 2 * needed);
+    this.#length += this.#bytes.write(prefix, this.#length, "latin1");
+    this.#length += part.copy(this.#bytes, this.#length);
     this.#isAtLineStart = part.at(-1) === newline;
-    if (this.#isAtLineStart && this.#records.length > this.#maxBytes) this.#dropDetails();
+    if (this.#isAtLineStart && this.#length > this.#maxBytes) this.#dropDetails();
+  }
+
+  /** Removes and returns the lines that begin before a position. */
+  #takeLines(position: number): readonly string[] {
+    const end = this.#bytes.subarray(0, this.#length).indexOf(newline, position) + 1;
+    const lines = this.#bytes.toString("utf8", 0, end).split("\n");
+    this.#length = this.#bytes.copy(this.#bytes, 0, end, this.#length);
+    return lines;
   }
 
   /** Drops the detail records from the older half. The newer half is closer to the failure. */
   #dropDetails(): void {
-    const middle = this.#records.indexOf("\n", this.#records.length / 2) + 1;
     this.#isTruncated = this.#early.length > this.#maxBytes;
     const isKept = (line: string) =>
       (this.#isTruncated ? essential.test(line) : !detail.test(line)) || definesAddress.test(line);
-    const lines = this.#records
-      .slice(0, middle)
-      .split("\n")
-      .filter((line) => line && isKept(line));
+    const lines = this.#takeLines(this.#length >> 1).filter((line) => line && isKept(line));
     this.#early += [...lines, ""].join("\n");
-    this.#records = this.#records.slice(middle);
   }
 
   /** Keeps the last `stormBytes` of a request storm, and only the essential records before them. */
   #dropStorm(): void {
-    const last = this.#records.indexOf("\n", this.#records.length - stormBytes) + 1;
-    const lines = (this.#early + this.#records.slice(0, last)).split("\n");
+    const lines = [...this.#early.split("\n"), ...this.#takeLines(this.#length - stormBytes)];
     const kept = lines.filter((line) => essential.test(line) || definesAddress.test(line));
-    [this.#early, this.#records, this.#isTruncated] = [
-      [...kept, ""].join("\n"),
-      this.#records.slice(last),
-      true,
-    ];
+    this.#early = [...kept, ""].join("\n");
+    this.#isTruncated = true;
   }
 
-  result(violation?: FoundViolation): { readonly notes?: string } {
-    if (violation?.symptom?.kind === "eventStorm" && this.#records.length > 3 * stormBytes)
+  result(violation?: FoundViolation): { readonly notes?: Uint8Array } {
+    if (violation?.symptom?.kind === "eventStorm" && this.#length > 3 * stormBytes)
       this.#dropStorm();
-    const decoded = (text: string) => Buffer.from(text, "latin1").toString();
-    const gap = this.#early === "" ? "" : `0 0 ["gap",0,0,null,[],${this.#isTruncated}]\n`;
-    return {
-      ...(this.#early.length <= 2 * this.#maxBytes && {
-        notes: decoded(this.#early + gap + this.#records),
-      }),
-    };
+    if (this.#length === 0 || this.#early.length > 2 * this.#maxBytes) return {};
+    const early = this.#early && `${this.#early}0 0 ["gap",0,0,null,[],${this.#isTruncated}]\n`;
+    // Shared memory passes from thread to thread without a copy.
+    const notes = Buffer.from(new SharedArrayBuffer(Buffer.byteLength(early) + this.#length));
+    this.#bytes.copy(notes, notes.write(early), 0, this.#length);
+    return { notes };
   }
 }

@@ -170,15 +170,21 @@ type StackEntry =
   | [address: number, ...frames: [name: string, file: string, line: number][]];
 type Line = [string, number, number, ServerLabel | null, StackEntry[], ...Value[]];
 
-export function parseRecords(text: string): readonly ExecutionRecord[] {
-  const parse = recordParser();
+export function parseRecords(notes: Uint8Array = new Uint8Array()): readonly ExecutionRecord[] {
+  const [parse, bytes] = [
+    recordParser(),
+    Buffer.from(notes.buffer, notes.byteOffset, notes.length),
+  ];
+  const records: ExecutionRecord[] = [];
   // A process that is killed may leave half a line.
-  const lines = text.split("\n").slice(0, -1);
-  return lines.map((line, position) => {
-    const jsonStart = line.indexOf("[");
-    const [event = 0, atMs = 0] = line.slice(0, jsonStart).split(" ").map(Number);
-    return parse(line.slice(jsonStart), { position, event, atMs });
-  });
+  for (let start = 0, end = bytes.indexOf(10); end !== -1; end = bytes.indexOf(10, start)) {
+    const line = bytes.toString("utf8", start, end);
+    const [space, jsonStart] = [line.indexOf(" "), line.indexOf("[")];
+    const [event, atMs] = [Number(line.slice(0, space)), Number(line.slice(space, jsonStart))];
+    records.push(parse(line.slice(jsonStart), { position: records.length, event, atMs }));
+    start = end + 1;
+  }
+  return records;
 }
 
 type Moment = Pick<ExecutionRecord, "position" | "event" | "atMs">;
