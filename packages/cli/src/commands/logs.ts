@@ -41,7 +41,8 @@ async function show(file: string, chosen: ChosenOptions, given: GivenFlags, sign
   const text = findLog(readText(file));
   if (text === undefined)
     throw new UserError(`logs: '${file}' is not the log of a run: it has no header`);
-  const question = questionOf(given);
+  const isWhole = given.topics?.toLowerCase() === "all";
+  const question = questionOf(given, isWhole);
   // A configured file is for the results of tests.
   const json = chosen.given.includes("json") ? chosen.options.json : undefined;
   const options = { ...chosen.options, json, accepted: "none" };
@@ -49,12 +50,13 @@ async function show(file: string, chosen: ChosenOptions, given: GivenFlags, sign
     throw new UserError(`logs: --json would overwrite the log '${file}'; for stdout, use --json -`);
   const output = createOutput(options);
   const [width, paint] = [output.columns ?? pipeColumns, createPaints(output.colour.print)];
-  const isAsked = json !== undefined || Object.values(question).some((it) => it !== undefined);
+  const isAsked =
+    isWhole || json !== undefined || Object.values(question).some((it) => it !== undefined);
   const logged = parseTrace(text);
   let lines = isAsked ? [] : formatColumns(logged, width, paint);
   if (lines.length === 0) {
     const { ask } = await import("../timeline/ask.ts");
-    const format = { isJson: json !== undefined, width, paint };
+    const format = { isJson: json !== undefined, isWhole, width, paint };
     const log = { file, lines: logged, chosen: { ...chosen, options, notices: [] } };
     lines = await ask(log, question, format, output, signal);
   }
@@ -70,7 +72,10 @@ async function show(file: string, chosen: ChosenOptions, given: GivenFlags, sign
   return 0;
 }
 
-function questionOf({ field, state, grep, around, servers, topics }: GivenFlags): Question {
+function questionOf(
+  { field, state, grep, around, servers, topics }: GivenFlags,
+  hasAllTopics: boolean,
+): Question {
   if (field?.trim() === "" || grep === "")
     throw new UserError(
       `logs: ${grep === "" ? "--grep needs a text" : "--field needs a name"}, got none`,
@@ -86,7 +91,9 @@ function questionOf({ field, state, grep, around, servers, topics }: GivenFlags)
     around: eventOf("--around", around),
     servers: servers?.split(",").map(serverChoice),
     // The console of a TypeScript server writes these topics.
-    topics: topics?.toUpperCase().replace("LOGS", "LOGS,INFO,WARN,ERRO").split(","),
+    topics: hasAllTopics
+      ? undefined
+      : topics?.toUpperCase().replace("LOGS", "LOGS,INFO,WARN,ERRO").split(","),
   };
 }
 

@@ -65,7 +65,7 @@ export const commands: readonly CommandSpec[] = [
       "--grep <TEXT>": "Show all that mentions this text, or a line such as raft.go:120.",
       "--around <EVENT>": "Show only the 20 events before and after this one.",
       "--servers <LIST>": "Show only these servers, such as 0,2.",
-      "--topics <LIST>": "Show only these topics, such as VOTE,LEAD.",
+      "--topics <LIST>": "Show only these topics, such as VOTE,LEAD; all leaves nothing out.",
     },
     options: { json: "Write the answer as JSON lines. If FILE is -, they go to stdout." },
   },

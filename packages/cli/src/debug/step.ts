@@ -18,7 +18,10 @@ export async function printSteps(run: DebuggedRun, first: number, output: Output
     failure?.explanation?.steps.filter(({ isCause }) => isCause).map(({ event }) => event),
   );
   const shown: EventText[] = [];
-  for (const [i, line] of entryLines(timeline, timeline.entries, paint).entries()) {
+  for (const [i, line] of entryLines(timeline, timeline.entries, {
+    paint,
+    isWhole: false,
+  }).entries()) {
     const { event } = timeline.entries[i]!;
     if (shown.at(-1)?.event === event) shown.at(-1)!.text += `\n${line}`;
     else

@@ -13,8 +13,9 @@ import { type Cause, causesOf, rowsOf, type Tally } from "../results/tally.ts";
 import type { Session } from "../suites/request.ts";
 import { markUnwritten } from "../terminal/output.ts";
 import { notesOf, otherRunTexts, sameFailureTexts } from "./cause-block.ts";
+import { logsCommand } from "./next-command.ts";
 import { pageRuns } from "./page-runs.ts";
-import { logsCommand, shownCause } from "./shown-cause.ts";
+import { shownCause } from "./shown-cause.ts";
 
 export interface ReportParts {
   readonly session: Session;

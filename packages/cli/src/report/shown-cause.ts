@@ -6,12 +6,11 @@ import { basename, isAbsolute, resolve } from "node:path";
 import type { ShownEvent } from "@raft-stress/harness";
 import type { RunFailure, Site } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
-import { programCommand } from "../options/invocation.ts";
-import { shellWord } from "../options/shell.ts";
 import type { Investigations } from "../reduce/reduction.ts";
 import { mergeCauseCounts } from "../results/cause-count.ts";
 import { type Cause, type FailedRun, failedRun } from "../results/tally.ts";
 import { rewordCause } from "./cause-wording.ts";
+import { nextCommand } from "./next-command.ts";
 
 export interface ShownCause {
   /** The run that represents the cause. */
@@ -77,28 +76,6 @@ export function shownCause(cause: Cause, { explained, packageDirectory }: Contex
     next: nextCommand(run, failure, steps),
   };
 }
-
-const nearEvents = 5;
-
-function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly ShownEvent[]) {
-  const { log, external, outcome, length } = run;
-  if (log === undefined || external || outcome === "nondeterministic" || length === 0) return;
-  const numbered = steps.filter(({ event }) => event > 0);
-  const step = numbered.find(({ isCause }) => isCause) ?? numbered.at(-1);
-  // A run that was stopped cannot be repeated, and plain Go tests have neither events nor plans.
-  const event =
-    step?.event ?? (outcome !== "timeout" && (failure.event ?? (failure.plan && "end")));
-  if (!event) return;
-  // The server that has just answered may be the one at fault.
-  const names = numbered
-    .filter((each) => each.server !== undefined && Math.abs(each.event - step!.event) <= nearEvents)
-    .map(({ group, server }) => `${group ? `${group}/S` : ""}${server}`);
-  const chosen = shellWord([...new Set(names)].sort().join());
-  const servers = step?.server === undefined ? "" : ` --servers ${chosen}`;
-  return `${logsCommand(log)} --around ${event}${servers}`;
-}
-
-export const logsCommand = (log: string): string => `${programCommand()} logs ${shellWord(log)}`;
 
 /**
  * Slow lines make a rare failure frequent. They are not needed if most runs fail anyway, or if the

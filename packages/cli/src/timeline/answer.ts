@@ -20,12 +20,15 @@ import {
 import { UserError } from "../terminal/exit-codes.ts";
 import type { Paints } from "../terminal/output.ts";
 import { entryJson, entryLines } from "./entry-lines.ts";
+import { fold } from "./folding.ts";
 import type { LoggedTimeline } from "./of-log.ts";
 import { eventOf, lastEventOf, type Question } from "./question.ts";
 import { matchingRows, stateTable } from "./state-table.ts";
 
 export interface Format {
   readonly isJson: boolean;
+  /** Whether the text leaves nothing out. */
+  readonly isWhole: boolean;
   readonly width: number;
   readonly paint: Paints;
 }
@@ -46,9 +49,11 @@ export function answer(timeline: Timeline, question: Question, format: Format): 
   if (state !== undefined) return stateLines(timeline, event!, query, format);
   const entries = select(timeline, { ...query, around: event });
   if (entries.length === 0) throw noMatch(timeline, query);
-  return format.isJson
-    ? entries.map((entry) => jsonLine(entryJson(timeline, entry)))
-    : entryLines(timeline, entries, format.paint, query.grep);
+  if (format.isJson) return entries.map((entry) => jsonLine(entryJson(timeline, entry)));
+  if (format.isWhole) return entryLines(timeline, entries, format, query.grep);
+  const { entries: shown, remark } = fold(timeline, entries, { ...query, around: event });
+  const lines = entryLines(timeline, shown, format, query.grep);
+  return remark === undefined ? lines : [...lines, format.paint.dim(remark)];
 }
 
 /** Returns what limits the answer to a question. */
@@ -96,14 +101,14 @@ function noMatch(timeline: Timeline, { field }: Query): UserError {
   );
 }
 
-function stateLines(timeline: Timeline, event: number, question: Query, { isJson, width }: Format) {
-  const { servers, field, grep } = question;
+function stateLines(timeline: Timeline, event: number, question: Query, format: Format) {
+  const [{ servers, field, grep }, { isJson, width }] = [question, format];
   const position = endOfEvent(timeline, event);
   const all = stateAt(timeline, position).filter((state) => isChosen(servers, state));
   if (all.length === 0) throw new UserError(`logs: no server has started at event ${event}`);
   // Clients have other fields than servers, and each group gets a table too.
   const kindOf = ({ name }: ServerState) => name.replace(/\d+$/, "");
-  const isWhole = (field ?? grep) !== undefined;
+  const isWhole = format.isWhole || (field ?? grep) !== undefined;
   const tables = [...new Set(all.map(kindOf))]
     .map((kind) => all.filter((state) => kindOf(state) === kind))
     .map((states) => ({ states, rows: matchingRows(timeline, states, question) }))

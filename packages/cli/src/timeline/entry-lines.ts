@@ -12,12 +12,12 @@ import {
 } from "@raft-stress/harness/timeline";
 import type { Paints } from "../terminal/output.ts";
 
-const maxTextLength = 320;
+const maxTextLength = 200;
 
 export function entryLines(
   timeline: Timeline,
   entries: readonly TimelineEntry[],
-  paint: Paints,
+  { paint, isWhole }: { readonly paint: Paints; readonly isWhole: boolean },
   grep?: string,
 ): readonly string[] {
   const actors = entries.map(
@@ -28,22 +28,31 @@ export function entryLines(
   return entries.map((entry, i) => {
     const time = (entry.atMs / 1000).toFixed(3).padStart(7);
     const when = `${time} #${`${entry.event}`.padEnd(eventWidth)}`;
-    const places = mainPlaces(placesOf(timeline, entry)).join(", from ");
+    const all = placesOf(timeline, entry);
+    const places = placesText(isWhole ? all : mainPlaces(all));
     return (
       `${paint.dim(when)} ${actors[i]!.padEnd(actorWidth)} ${paint.bold(entry.topic)} ` +
-      shorten(textOf(entry), maxTextLength, grep) +
+      shorten(textOf(entry), isWhole ? Infinity : maxTextLength, grep) +
       (places && paint.dim(`  at ${places}`))
     );
   });
 }
 
-/** Returns a line, its caller, and the next caller in another file, such as that of a transport. */
-function mainPlaces([line, caller, ...outer]: readonly string[]): readonly string[] {
-  if (line === undefined || caller === undefined) return line === undefined ? [] : [line];
-  const { file } = splitPlace(line);
-  const isLocal = (place: string) => splitPlace(place).file === file;
-  const last = (isLocal(caller) && outer.find((place) => !isLocal(place))) || outer[0];
-  return last === undefined ? [line, caller] : [line, caller, last];
+/**
+ * Returns a line and its caller. If both are in one file, such as that of a transport, the next
+ * caller in another file follows.
+ */
+function mainPlaces(places: readonly string[]): readonly string[] {
+  const other = places.findIndex((place) => !isInSameFile(place, places[0]!));
+  return places.filter((_, i) => i < 2 || i === other);
+}
+
+const isInSameFile = (a: string, b: string) => splitPlace(a).file === splitPlace(b).file;
+
+function placesText(places: readonly string[]): string {
+  const short = (place: string, i: number) =>
+    i > 0 && isInSameFile(place, places[i - 1]!) ? `line ${splitPlace(place).line}` : place;
+  return places.map(short).join(", from ");
 }
 
 /** docs/debugging.md describes these fields, which are stable. */

@@ -16,9 +16,11 @@ import {
   type Timeline,
   type Value,
 } from "@raft-stress/harness/timeline";
+import { listLine, wrap } from "../terminal/text.ts";
 
 const minCellWidth = 16;
 const labelWidth = 32;
+const maxRows = 30;
 /** Unless a query asks for them, the elements of a list or map are shown up to this number. */
 const maxElements = 10;
 
@@ -77,7 +79,15 @@ export function stateTable(
     return [[label, ...sizes], ...parts.filter((part) => shown.has(part)).flatMap(expand), rest];
   };
   const head = ["", ...states.map(({ name, isDown }) => (isDown ? `${name} (down)` : name))];
-  const table = [head, ...rows.filter((row) => !isUnreadRow(row)).flatMap(expand)];
+  const all = rows.filter((row) => !isUnreadRow(row)).flatMap(expand);
+  // In a long table, the differences between the servers matter most.
+  const isShared = (line: string | string[]): line is string[] =>
+    !isWhole &&
+    all.length > maxRows &&
+    typeof line !== "string" &&
+    new Set(line.slice(1)).size === 1;
+  const shared = all.filter(isShared).map(([label, value]) => `${label}=${value}`);
+  const table = [head, ...all.filter((line) => !isShared(line))];
   const cells = table.filter((line) => typeof line !== "string");
   const widths = head.map((_, i) => cells.reduce((max, line) => Math.max(max, line[i]!.length), 0));
   const aligned = (line: string[]) =>
@@ -88,6 +98,8 @@ export function stateTable(
   const unread = rows.filter(isUnreadRow).map(({ path }) => formatPath(path));
   return [
     ...table.map((line) => (typeof line === "string" ? line : aligned(line))),
-    ...(unread.length > 0 ? [`not read: ${unread.join(", ")}`] : []),
+    ...[...listLine("the same in all", shared), ...listLine("not read", unread)].flatMap((line) =>
+      wrap(line, width),
+    ),
   ];
 }

@@ -76,6 +76,8 @@ export type Content =
       readonly source: string;
       readonly isTrue: boolean;
       readonly operands: readonly Value[];
+      /** Whether a function returns it, so that the condition of its caller follows. */
+      readonly isResult: boolean;
     }
   | { readonly kind: "statement"; readonly source: string; readonly child?: number | undefined }
   | Message

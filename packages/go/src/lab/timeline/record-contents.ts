@@ -43,7 +43,10 @@ export class RecordContents {
     switch (record.kind) {
       case "test": {
         const [{ text: source, isTrue }, operands] = [record, record.operands.map(wholeValue)];
-        return ["COND", { kind: "condition", source, isTrue, operands }];
+        return [
+          "COND",
+          { kind: "condition", source, isTrue, operands, isResult: record.lastLine === 0 },
+        ];
       }
       case "begin":
         this.#pendingOf(record).operations.push(record);
