@@ -82,7 +82,12 @@ function workloadsOf({ facts }: Pick<Tally, "facts">): Readonly<Record<string, W
   return Object.fromEntries(names.map((name) => [name, countsOf(name)]));
 }
 
-export function coveredLines(tally: Pick<Tally, "facts">): readonly string[] {
+export function coveredLines(tally: Pick<Tally, "facts">, isWhole = true): readonly string[] {
+  const gaps = [
+    ...neverHappenedLines(tally),
+    ...listLine("Not covered", notCovered(tally, undefined), "; "),
+  ];
+  if (!isWhole) return gaps;
   const { counts = {} } = coveredSummary(tally) ?? {};
   const all = Object.entries(counts) as [CoveredEvent, number][];
   const seen = all
@@ -101,8 +106,7 @@ export function coveredLines(tally: Pick<Tally, "facts">): readonly string[] {
         `${formatNumber(duringFaults)} of them during faults; ` +
         `${formatNumber(incomplete)} more did not complete`,
     ),
-    ...neverHappenedLines(tally),
-    ...listLine("Not covered", notCovered(tally, undefined), "; "),
+    ...gaps,
   ];
 }
 

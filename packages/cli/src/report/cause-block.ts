@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import type { ShownEvent } from "@raft-stress/harness";
+import { replayOfLog } from "../options/invocation.ts";
 import { userShell } from "../options/shell.ts";
 import type { Investigation } from "../reduce/reduction.ts";
 import { mergeCauseCounts } from "../results/cause-count.ts";
@@ -8,6 +9,7 @@ import {
   cleanRunsToShowFix,
   formatInterval,
   runsForPartialFix,
+  runsToConfirm,
   wilsonInterval,
 } from "../results/statistics.ts";
 import type { Cause, FailedRun, TestTally } from "../results/tally.ts";
@@ -23,56 +25,69 @@ import { type ShownCause, shownCause } from "./shown-cause.ts";
  */
 export const blockWidth = ({ width }: Pick<ClosingOptions, "width">) => Math.min(width, 100);
 
-/**
- * Facts and events are omitted to keep a block within this many lines. The log and report.html have
- * all of them.
- */
-const targetLines = 16;
-/** At least this many facts and events are shown, however long the block is. */
-const minEvidence = 8;
+/** A brief block leaves out facts and events beyond these, unless it has room for them. */
+const brief = { lines: 12, evidence: 6 };
 
 /** The maximum number of a cause's tests that are listed by name. */
 const maxNamedTests = 3;
 
 /**
- * Returns lines that explain a cause: what happened, how often, and how to repeat it. The first is
- * the headline, which is not wrapped.
+ * Returns lines that explain a cause: what failed, the events that matter, its log, and what to do
+ * next. The first is the headline, which is not wrapped. A block that `isBrief` leaves the rest to
+ * report.html and `replay`. CI reports are never brief, because their readers may have neither.
  */
-export function causeBlock(cause: Cause, options: ClosingOptions): readonly string[] {
+export function causeBlock(
+  cause: Cause,
+  options: ClosingOptions,
+  isBrief = false,
+): readonly string[] {
   const shown = shownCause(cause, options);
-  const { run, failure, headline, sentences } = shown;
+  const { run, failure, sentences } = shown;
   const { proof, excerpt = [], timeline = [] } = failure;
   const width = blockWidth(options);
   const paragraph = (text: string) => hardWrap(`  ${text}`, width);
   const isProven = proof?.lines !== undefined || proof?.rate !== undefined;
+  const hasCount = isBrief && cause.count > 1;
+  const headline = hasCount ? `${shown.headline} [${cause.count} runs]` : shown.headline;
   const head = [
     ...excerpt.map((line) => `    ${truncate(line, width - 4)}`),
-    ...(isProven
+    // That a plan was shrunk is plain from the plan.
+    ...(isProven && !(isBrief && proof.type === "plan")
       ? [...wrapAtClause(`  ${proof.sentence}`, width), ...proofLines(shown, width)]
       : []),
-    ...paragraph(frequency(cause, options.goal.maxFailures)),
+    ...(isBrief ? [] : paragraph(frequency(cause, options.goal.maxFailures))),
     ...sentences.flatMap(paragraph),
     ...(failure.explanation ? [] : timeline.map((line) => `    ${line}`)),
   ];
-  const plan = abbreviatePlan(failure).flatMap((step, i) =>
-    labelledLines(i ? "" : "plan", step, width),
-  );
+  const steps = options.isReplay ? (failure.plan ?? []) : abbreviatePlan(failure);
+  const plan = steps.flatMap((step, i) => labelledLines(i ? "" : "plan", step, width));
   const { job, log, external } = run;
-  const replay = options.replayCommand(job.test, job.seed);
-  const fix = fixCheckText(cause, shown, options.goal.maxFailures, replay);
+  const bySeed = options.replayCommand(job.test, job.seed);
+  const fix = fixCheckText(cause, shown, options.goal.maxFailures, bySeed);
+  const replay = (isBrief && replayByLog(shown)) || proof?.command;
   const tail = [
     ...siteLines(shown, width),
-    ...remarks(cause, shown, options).flatMap(([label, text]) => labelledLines(label, text, width)),
-    ...otherRunTexts(cause, shown).map(({ text, log }) => `  other:  ${text} ${log}`),
-    ...(fix === undefined ? [] : labelledLines("fixed", fix, width)),
+    ...(isBrief ? mainRemarks(cause, shown) : allRemarks(cause, shown, options)).flatMap(
+      ([label, text]) => labelledLines(label, text, width),
+    ),
+    ...(isBrief ? [] : otherRunTexts(cause, shown).map((it) => `  other:  ${it.text} ${it.log}`)),
     ...(log === undefined ? [] : [`  log:    ${log}`, ...artifactLines(log)]),
-    `  replay: ${proof?.command ?? options.replayCommand(job.test, job.seed, log)}`,
-    ...(shown.resume ? [`  resume: ${shown.resume}`] : []),
-    ...(external && userShell() === "posix" ? [`  exact:  ${external.command}`] : []),
+    ...(shown.next ? [`  next:   ${shown.next}`] : []),
+    `  replay: ${replay ?? options.replayCommand(job.test, job.seed, log)}`,
+    ...(shown.resume && !(isBrief && isProven) ? [`  resume: ${shown.resume}`] : []),
+    ...(external && !isBrief && userShell() === "posix" ? [`  exact:  ${external.command}`] : []),
+    ...(fix === undefined ? [] : labelledLines("fixed", fix, width)),
   ];
-  const space = targetLines - hardWrap(headline, width).length - head.length - tail.length;
-  const next = shown.next ? [`  next:   ${shown.next}`] : [];
-  return [headline, ...head, ...evidenceLines(shown, plan, width, space), ...tail, ...next];
+  const space = brief.lines - hardWrap(headline, width).length - head.length - tail.length;
+  const evidence = evidenceLines(shown, plan, width, isBrief ? space : undefined);
+  return [headline, ...head, ...evidence, ...tail];
+}
+
+/** Returns undefined if the log is not that of the run that the experiments have found. */
+function replayByLog({ run: { log, variation }, failure: { proof } }: ShownCause) {
+  if (log === undefined || (proof?.rate !== undefined && variation === undefined)) return undefined;
+  const runs = runsToConfirm(proof?.rate);
+  return replayOfLog(log) + (runs > 1 ? ` -n ${runs}` : "");
 }
 
 /** A shrunk plan gets more room, because each of its steps matters. */
@@ -139,38 +154,45 @@ function proofLines({ failure: { proof }, run }: ShownCause, width: number): rea
   return rowLines(rows, width - 4).flatMap((lines) => lines.map((line) => `    ${line}`));
 }
 
-/** Returns as many facts and events as there is room for, with the plan between them. */
-function evidenceLines(shown: ShownCause, plan: readonly string[], width: number, space: number) {
+/** Returns the facts and the events, with the plan between them. Without `space`, all of them. */
+function evidenceLines(
+  shown: ShownCause,
+  plan: readonly string[],
+  width: number,
+  space: number | undefined,
+) {
   const all = evidenceByImportance(shown);
   const linesOf = (count: number) => {
     const kept = new Set(all.slice(0, count));
     const facts = shown.facts.filter((fact) => typeof fact === "string" && kept.has(fact));
     const steps = shown.steps.filter((step) => kept.has(step));
-    const more = count < all.length ? `(${all.length - count} more in the log)` : "";
+    const events = stepLines(steps, width - 2, space === undefined, shown.run.sources);
     return [
       ...facts.flatMap((fact) => hardWrap(`  - ${fact}`, width)),
       ...plan,
-      ...stepLines(steps, width - 2, more, shown.run.sources).map((line) => `  ${line}`),
+      ...events.map((line) => `  ${line}`),
     ];
   };
   let count = all.length;
-  while (count > minEvidence && linesOf(count).length > space) count--;
-  // If only one item would be omitted, show it instead: the note "1 more" would take up a line
-  // anyway.
-  return linesOf(
-    count === all.length - 1 && linesOf(all.length).length <= space + 1 ? count + 1 : count,
-  );
+  while (count > brief.evidence && linesOf(count).length - plan.length > (space ?? Infinity))
+    count--;
+  return linesOf(count);
 }
 
 /**
- * Orders the evidence: first the cause, then the events that are also facts, and two more facts.
- * Among the other events, the latest matter most. Later facts mostly describe the final state.
+ * Orders the evidence: first the cause, the events that are also facts, and the first fact. Then
+ * come the events that name another line of the user's code, because one of them is to be changed.
+ * Among equals, later events matter more, and later facts mostly describe the final state.
  */
 function evidenceByImportance({ facts, steps }: ShownCause): readonly (string | ShownEvent)[] {
   const sentences = facts.filter((fact) => typeof fact === "string");
-  const first = facts.filter((fact) => typeof fact !== "string" || sentences.indexOf(fact) < 2);
+  const first = facts.filter((fact) => typeof fact !== "string" || fact === sentences[0]);
   const causes = steps.filter(({ isCause }) => isCause);
-  return [...new Set([...causes, ...first, ...steps.toReversed(), ...sentences])];
+  const latest = steps.toReversed();
+  const placed = latest.filter((it) => it.place && it === latest.find((o) => o.place === it.place));
+  return [
+    ...new Set([...causes, ...first, ...placed, ...sentences.slice(1, 2), ...latest, ...facts]),
+  ];
 }
 
 /**
@@ -209,15 +231,26 @@ function siteLines(shown: ShownCause, width: number): readonly string[] {
 
 type Remark = readonly [label: string, text: string];
 
-function remarks(cause: Cause, shown: ShownCause, options: ClosingOptions): readonly Remark[] {
+/** Returns the remarks that change what the reader does next. */
+function mainRemarks(cause: Cause, shown: ShownCause): readonly Remark[] {
   const { proof } = shown.failure;
+  // An experiment that has found nothing matters only if it says why the search should go on.
+  const isShown = (text: string) => text !== proof?.sentence || shown.resume !== undefined;
+  return [
+    ...sameFailureTexts({ ...cause, otherLines: [] }, shown).map((text) => ["also", text] as const),
+    ...notesOf(cause, shown).flatMap((text) => (isShown(text) ? [["note", text] as const] : [])),
+    ...(proof?.withGoTest ? [["try", `with plain go test: ${proof.withGoTest}`] as const] : []),
+    ...(cause.underLoad > 0 ? [["load", loadLine(cause)] as const] : []),
+  ];
+}
+
+function allRemarks(cause: Cause, shown: ShownCause, options: ClosingOptions): readonly Remark[] {
   const size = sizeText(options.explained?.get(cause.key));
   return [
     ...sameFailureTexts(cause, shown).map((text) => ["also", text] as const),
     ...notesOf(cause, shown).map((text) => ["note", text] as const),
-    ...(proof?.withGoTest ? [["try", `with plain go test: ${proof.withGoTest}`] as const] : []),
+    ...mainRemarks(cause, shown).filter(([label]) => label !== "also" && label !== "note"),
     ...(size === undefined ? [] : [["size", size] as const]),
-    ...(cause.underLoad > 0 ? [["load", loadLine(cause)] as const] : []),
   ];
 }
 
@@ -375,7 +408,7 @@ function fixCheckText(
     .toSorted((a, b) => a.runs - b.runs);
   // Several bugs in Go code may produce the same message, and each test may hit a different one.
   const nameOf = ({ test }: TestTally) =>
-    tests.length > 1 && test.suite === "go" ? "each of these tests" : test.name;
+    tests.length > 1 && test.suite === "go" ? "each test that failed" : test.name;
   // The replay command triggers the failure in only one way, and a fix may prevent only that one.
   if (failure.proof?.rate?.failed) {
     const runs = pluralise(Math.max(all[0]!.runs, runsForPartialFix), "new run");

@@ -9,7 +9,7 @@ import type { Investigations } from "../reduce/reduction.ts";
 import { unreachedEvents } from "../results/goals.ts";
 import type { EndReason } from "../results/run-result.ts";
 import { confidence, formatPercent, rateBoundAfterCleanRuns } from "../results/statistics.ts";
-import { causesOf, explainedCauses, hasFailed, type Tally } from "../results/tally.ts";
+import { causesOf, hasFailed, type Tally } from "../results/tally.ts";
 import type { UnmetRequirement } from "../runner/conclusion.ts";
 import { type CommandGoal, isClaimShown, isSkipped, runsOnCurrentCode } from "../runner/goal.ts";
 import { exitCodes } from "../terminal/exit-codes.ts";
@@ -82,25 +82,21 @@ export function closingLines(
   const blocks = [...causeLines(tally, options, paint), ...accepted];
   const statistics = stats ? statsLines(tally, skippedInvariants).flatMap(wrapped) : [];
   const unreached = unreachedLines(options.unreachedCode, width);
-  // A real machine produces schedules that the simulation does not, and with different frequencies.
-  const isSimulated = options.clock === "virtual" && !tally.tests.some((t) => t.test.isRealTime);
-  const scope = isSimulated ? " on simulated schedules" : "";
   const lacksRuns = options.unmet?.some(({ status }) => status === exitCodes.noEvidence);
-  const shown = goal.evidence && (lacksRuns ? [] : evidenceLine(tally, goal.evidence, scope));
-  const proof = shown ?? rateBoundLine(tally, scope);
+  const claim = goal.evidence && !lacksRuns ? evidenceLine(tally, goal.evidence, options) : [];
   // Errors in the test selection go to stderr instead.
   const unmet = options.unmet?.filter(({ status }) => status !== exitCodes.noTest);
   const skipped = tally.skipped > 0 ? `, ${tally.skipped} skipped` : "";
   const count = `${tally.passed} passed, ${tally.failed} failed${skipped}`;
   return [
     ...blocks,
-    ...(options.report === undefined ? [] : ["", `Report: ${options.report}`]),
     ...(statistics.length > 0 ? ["", ...statistics] : []),
     ...(unreached.length > 0 ? ["", ...unreached] : []),
     ...(blocks.length + statistics.length + unreached.length > 0 ? [""] : []),
-    ...proof.flatMap(wrapped),
-    ...invariantsLine(tally, skippedInvariants).flatMap(wrapped),
-    ...remarks(tally).flatMap(wrapped),
+    ...(options.report === undefined ? [] : [`Report: ${options.report}`]),
+    ...wrapped(summaryLine(tally, options)),
+    ...claim.flatMap(wrapped),
+    ...remarks(tally, isWhole(options)).flatMap(wrapped),
     ...qualificationsOf(tally, skippedInvariants).flatMap(({ text, warned }) =>
       warned ? [] : text.split("\n").flatMap(wrapped),
     ),
@@ -108,11 +104,13 @@ export function closingLines(
       wrap(summarySentence(each), each.isLong ? blockWidth(options) : width),
     ),
     ...historySection(options, paint),
-    ...wrapped(speedLine(tally, options)),
     ...(options.isReplay ? [] : adviceLines(tally, options)),
     hasFailed(tally) || options.unmet?.length ? paint.red(count) : paint.green(count),
   ];
 }
+
+/** `replay` and --stats print what is otherwise left to report.html. */
+const isWhole = ({ isReplay, stats }: ClosingOptions) => !!(isReplay || stats);
 
 function historySection(
   { historyReport, width }: ClosingOptions,
@@ -123,57 +121,63 @@ function historySection(
   return historyReport.changes.length > 0 ? lines.map(paint.red) : lines;
 }
 
+/** So many of the most frequent causes get a block. The others get two lines. */
+const maxBlocks = 3;
+
 function causeLines(tally: Tally, options: ClosingOptions, paint: Paints): readonly string[] {
   const width = blockWidth(options);
   const causes = causesOf(tally);
-  const blocks = causes.slice(0, explainedCauses).flatMap((cause) => {
-    const [title, ...lines] = causeBlock(cause, options);
+  const frequent = causes.toSorted((a, b) => b.count - a.count);
+  const others = isWhole(options) ? [] : frequent.slice(maxBlocks);
+  const blocks = causes.flatMap((cause) => {
+    if (others.includes(cause)) return [];
+    const [title, ...lines] = causeBlock(cause, options, !isWhole(options));
     return ["", ...hardWrap(title!, width, "    ").map(paint.red), ...lines];
   });
-  const others = causes.slice(explainedCauses).flatMap((cause) => {
-    const { log, job, failure } = cause.shortest;
-    const where = log ?? options.replayCommand(job.test, job.seed);
-    const { headline } = shownCause(cause, options);
-    const { sentence, command } = failure?.proof ?? {};
+  const brief = others.flatMap((cause) => {
+    const { headline, run } = shownCause(cause, options);
     return [
       ...hardWrap(`  ${headline}: ${pluralise(cause.count, "run")}`, width),
-      `    ${where}`,
-      ...(command ? [...hardWrap(`    ${sentence}`, width), `    replay: ${command}`] : []),
+      `    ${run.log ?? options.replayCommand(run.job.test, run.job.seed)}`,
     ];
   });
   if (others.length === 0) return blocks;
-  return [...blocks, "", `${pluralise(causes.length - explainedCauses, "more cause")}:`, ...others];
+  return [...blocks, "", `${pluralise(others.length, "more cause")}:`, ...brief];
 }
 
-/**
- * Returns a line with an upper bound on the failure rate of the tests that never failed, based on
- * the test with the fewest runs. The line is omitted after a single run, which proves little.
- */
-function rateBoundLine(tally: Tally, scope: string): readonly string[] {
-  const { tests } = tally;
-  const clean = tests.filter((test) => test.failed === 0 && !test.flaky && test.total > 0);
-  const totals = clean.map((test) => runsOnCurrentCode(tally, test));
-  const minRuns = Math.min(...totals);
-  if (clean.length === 0 || minRuns <= 1) return [];
-  const others = clean.length < tests.length ? "The other" : "All";
-  const subject = clean.length === 1 ? clean[0]!.test.name : `${others} ${clean.length} tests`;
-  const runs = `${minRuns}${totals.some((total) => total > minRuns) ? " or more" : ""} runs`;
+/** A real machine produces schedules that the simulation does not, and with other frequencies. */
+const isSimulated = ({ tests }: Tally, { clock }: ClosingOptions) =>
+  clock === "virtual" && !tests.some(({ test }) => test.isRealTime);
+
+/** A higher bound on the failure rate says nothing. */
+const maxRateBound = 0.3;
+
+/** Returns an upper bound on the failure rate of each test, if no run has failed. */
+function rateBoundText(tally: Tally, options: ClosingOptions): readonly string[] {
+  const tests = tally.tests.filter(({ total }) => total > 0);
+  if (options.goal.evidence || tests.some(({ failed, flaky }) => failed > 0 || flaky)) return [];
+  const minRuns = Math.min(...tests.map((test) => runsOnCurrentCode(tally, test)));
   // Pool the runs of part X: each has a different plan, and a bug rarely affects only one of these
   // tests.
-  const isPartX =
-    clean.length > 1 && clean.every(({ test }) => test.suite === "go" && test.isBeyond);
-  const bound = formatPercent(rateBoundAfterCleanRuns(isPartX ? minRuns * clean.length : minRuns));
-  const rate = isPartX ? "their combined failure rate is" : "failure rate";
-  const claim = `${rate} below ${bound} (${confidence * 100}% confidence)${scope}`;
-  return [`${subject} passed ${runs}${clean.length === 1 ? "" : " each"}: ${claim}`];
+  const isPartX = tests.every(({ test }) => test.suite === "go" && test.isBeyond);
+  const bound = rateBoundAfterCleanRuns(isPartX ? minRuns * tests.length : minRuns);
+  if (tests.length === 0 || minRuns <= 1 || bound > maxRateBound) return [];
+  const rate = `${isSimulated(tally, options) ? "simulated " : ""}failure rate`;
+  const subject = tests.length === 1 ? rate : isPartX ? `combined ${rate}` : `each ${rate}`;
+  return [`${subject} below ${formatPercent(bound)} (${confidence * 100}% confidence)`];
 }
 
 /**
  * Returns a line stating that the claim of --until or --require holds. Otherwise the claim is
  * reported as an unmet requirement.
  */
-function evidenceLine(tally: Tally, evidence: RateClaim, scope: string): readonly string[] {
+function evidenceLine(
+  tally: Tally,
+  evidence: RateClaim,
+  options: ClosingOptions,
+): readonly string[] {
   if (!isClaimShown(tally, evidence)) return [];
+  const scope = isSimulated(tally, options) ? " on simulated schedules" : "";
   const [rate, confidence] = evidence.text.split("@");
   const subjectText = tally.tests.some(isSkipped) ? "every test that ran" : "every test";
   return [
@@ -181,28 +185,26 @@ function evidenceLine(tally: Tally, evidence: RateClaim, scope: string): readonl
   ];
 }
 
-function invariantsLine(tally: Tally, skipped?: readonly string[]): readonly string[] {
+/** Says how many runs there were, what was checked in them, and what that shows. */
+function summaryLine(tally: Tally, options: ClosingOptions): string {
+  const invariants = invariantsTexts(tally, options.skippedInvariants);
+  return [speedLine(tally, options), ...invariants, ...rateBoundText(tally, options)].join("; ");
+}
+
+function invariantsTexts(tally: Tally, skipped?: readonly string[]): readonly string[] {
   const usage = invariantUsage(tally, skipped);
   if (!usage || usage.checked.length === 0) return [];
-  const { checked, notVisible, missing } = usage;
-  const causes = tally.tests.flatMap(({ causes }) => [...causes.values()]);
-  const violated = new Set(causes.flatMap(({ shortest }) => shortest.failure?.property ?? []));
+  const { checked } = usage;
   const unchecked = new Set(tally.facts.of("unchecked").map(({ text }) => text));
   const partly = checked.filter(({ invariant }) => unchecked.has(invariant.name)).length;
-  const none = tally.failed === 0 ? "none violated" : "but no failure is due to a violation";
   return [
-    [
-      `${pluralise(checked.length - partly, "invariant")} checked at every event, ` +
-        (partly === 0 ? "" : `${partly} more only in some runs, `) +
-        (violated.size === 0 ? none : `${violated.size} violated`),
-      ...(notVisible.length > 0
-        ? [`${notVisible.length} not checked, because they need ${missing.join(" and ")}`]
-        : []),
-    ].join("; "),
+    `${pluralise(checked.length - partly, "invariant")} checked` +
+      (partly === 0 ? "" : `, ${partly} more only in some runs`),
   ];
 }
 
-function speedLine(tally: Tally, { clock, wallSeconds, reason, shards }: ClosingOptions): string {
+function speedLine(tally: Tally, options: ClosingOptions): string {
+  const { clock, wallSeconds, reason, shards, stats } = options;
   const runs = tally.passed + tally.failed + tally.skipped - tally.before;
   const ended =
     reason === "interrupted" ? " (interrupted)" : reason === "deadline" ? " (ended by --for)" : "";
@@ -218,7 +220,7 @@ function speedLine(tally: Tally, { clock, wallSeconds, reason, shards }: Closing
       : speed < 1
         ? ""
         : `, ${formatNumber(speed)} times as fast as real time`;
-  return `${pluralise(runs, "run")} in ${wallSeconds.toFixed(2)} s${earlier}${ended}${speedText}`;
+  return `${pluralise(runs, "run")} in ${wallSeconds.toFixed(2)} s${earlier}${ended}${stats ? speedText : ""}`;
 }
 
 /** After clean runs, suggests the next command. */

@@ -10,15 +10,15 @@ import { longRunLines } from "./long-runs.ts";
 
 /**
  * Describes what the runs did, what no run on such a subject checks, and what made them slow. None
- * of it qualifies the result.
+ * of it qualifies the result. Unless `isWhole`, what went as expected is left out.
  */
-export function remarks(tally: Tally): readonly string[] {
+export function remarks(tally: Tally, isWhole = true): readonly string[] {
   return [
     ...tally.facts
       .of("keptLog")
       .map(({ text }) => text)
       .toSorted(),
-    ...coveredLines(tally),
+    ...coveredLines(tally, isWhole),
     ...inherentGapLines(tally),
     ...assertionLines(tally),
     ...caseLines(tally),

@@ -75,7 +75,7 @@ export function startReporting(
       unused: options.shard ? [] : acceptance.unused(tally, deletedTestEntries),
     },
     isReplay: request.comment !== undefined,
-    next: reason === "done" ? suggestNextCommand(session) : undefined,
+    next: reason === "done" && !options.quiet ? suggestNextCommand(session) : undefined,
     replayCommand: backend.replayCommand,
   });
   return {

@@ -75,14 +75,14 @@ export function rowLines(rows: readonly Row[], width: number): readonly (readonl
 export { formatSeconds };
 
 /**
- * Formats events with their numbers and times, and a diagram of their servers if there is room.
- * `remark` is printed above the event texts. `sources` holds the code of the lines that experiments
+ * Formats events with their numbers and times and, if it `isDrawn` and there is room, a diagram of
+ * their servers. `sources` holds the code of the lines that experiments
  * identified.
  */
 export function stepLines(
   steps: readonly ShownEvent[],
   width: number,
-  remark: string,
+  isDrawn: boolean,
   sources: Readonly<Record<string, string>> = {},
 ): readonly string[] {
   const rows = steps.map(({ text, place, caller, isCause }) => {
@@ -95,7 +95,7 @@ export function stepLines(
   const times = alignRight(steps.map(({ atMs }) => formatSeconds(atMs)));
   const margins = steps.map((_, i) => `${numbers[i]} ${times[i]}${gap}`);
   const blank = " ".repeat(margins[0]?.length ?? 0);
-  const drawn = spaceTimeDiagram(steps);
+  const drawn = isDrawn ? spaceTimeDiagram(steps) : undefined;
   const lanesWidth = (drawn?.head.length ?? 0) + 1;
   const hasRoom = width - blank.length - lanesWidth - locationsWidth(rows) >= minTextWidth;
   const diagram = hasRoom ? drawn : undefined;
@@ -106,7 +106,7 @@ export function stepLines(
       ...others.map((line) => `${blank}${lanes(diagram?.gap)}${line}`),
     ],
   );
-  const head = `${blank}${lanes(diagram?.head)}${remark}`.trimEnd();
+  const head = `${blank}${lanes(diagram?.head)}`.trimEnd();
   // The no-break space was only needed to keep the marker on one line.
   return [...(head === "" ? [] : [head]), ...lines].map((line) => line.replace("\u00a0", " "));
 }

@@ -4,7 +4,7 @@ import type { Output } from "../terminal/output.ts";
 import { pluralise } from "../terminal/text.ts";
 import { progressKind } from "./progress.ts";
 
-/** Without a spinner, a line is printed when the stage has changed, but at most this often. */
+/** Without a spinner, one line is printed if the search takes this long. */
 const lineMs = 5000;
 
 /** Shows the progress of the experiments on a test's failure. */
@@ -16,9 +16,7 @@ export async function startSearchProgress(
 ) {
   const kind = progressKind(options, () => {});
   const startMs = performance.now();
-  let stage = "repeating the run";
-  let state = stage;
-  let printedStage = "";
+  let state = "repeating the run";
   const line = () => {
     const seconds = Math.floor((performance.now() - startMs) / 1000);
     if (seconds > budgetMs / 1000 + 1)
@@ -30,14 +28,13 @@ export async function startSearchProgress(
   const spinner = ora?.({ text: line(), discardStdin: false, isEnabled: true, color: false });
   const print = () => {
     if (spinner) spinner.text = line();
-    else if (kind !== "none" && stage !== printedStage) output.notify(`raft-stress: ${line()}`);
-    printedStage = stage;
+    else if (kind !== "none") output.notify(`raft-stress: ${line()}`);
+    if (!spinner) clearInterval(timer);
   };
   spinner?.start();
   const timer = setInterval(print, spinner ? 100 : lineMs);
   return {
-    update(current: string, runs: number) {
-      stage = current;
+    update(stage: string, runs: number) {
       state = `${stage}, ${pluralise(runs, "run")}`;
     },
     stop() {

@@ -160,3 +160,8 @@ export class TimeHistogram {
  * A partial fix only lowers the failure rate. This many runs detect a remaining rate of 3% or more.
  */
 export const runsForPartialFix = 100;
+
+/** Returns the runs of a replay command that confirm a fix, from how often experiments failed. */
+export function runsToConfirm(rate: { failed: number; runs: number } | undefined): number {
+  return rate?.failed ? Math.max(5, cleanRunsToShowFix(rate.failed, rate.runs)) : 1;
+}

@@ -1,5 +1,4 @@
 import { setMaxListeners } from "node:events";
-import { plainText } from "@raft-stress/harness/results";
 import {
   type Investigation,
   type Investigations,
@@ -9,7 +8,6 @@ import {
 } from "../reduce/reduction.ts";
 import { withTimeline } from "../report/page-runs.ts";
 import { startSearchProgress } from "../report/search-progress.ts";
-import { headlineOf } from "../report/shown-cause.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { cleanRunsToShowFix, runsForPartialFix } from "../results/statistics.ts";
 import {
@@ -22,7 +20,6 @@ import {
 } from "../results/tally.ts";
 import type { Session } from "../suites/request.ts";
 import type { Command } from "../suites/suite.ts";
-import { pluralise } from "../terminal/text.ts";
 
 /** A cause that is not explained in full is shrunk only if --for leaves at least this much time. */
 const minOtherShareMs = 5000;
@@ -112,20 +109,14 @@ function runsToShowFix({ tests }: Cause, { job, variation }: RunResult): number 
   return Math.max(runsForPartialFix, cleanRunsToShowFix(found.count, tally.total));
 }
 
-/** Shrinking plans may take minutes, during which the user can already read the logs. */
+/** Shrinking plans may take minutes, during which the user can read the logs of `Failed test`. */
 function announce(causes: readonly Cause[], { options, output, request }: Session): void {
   const isRepetition = options.plan || options.slowLines || request.replayedLog;
   const hasPlans = causes.some(({ shortest }) => shortest.failure?.plan);
   if (!hasPlans || isRepetition || options.quiet || options.explainBudget === 0) return;
   output.notify(
-    "raft-stress: all runs have finished; now shrinking these failures (Ctrl-C skips it):",
+    "raft-stress: all runs have finished; shrinking the failures (Ctrl-C skips it) ...",
   );
-  for (const { text, count, shortest } of causes) {
-    output.notify(
-      plainText(`  ${headlineOf({ cause: text, shortest })}: ${pluralise(count, "run")}`),
-    );
-    if (shortest.log !== undefined) output.notify(`    ${shortest.log}`);
-  }
 }
 
 function reducedRun(reduction: Reduction, run: FailedRun): FailedRun {

@@ -3,7 +3,7 @@
 import type { Variation } from "@raft-stress/go/variation";
 import type { Proof } from "@raft-stress/harness/failure";
 import type { RunResult } from "../../results/run-result.ts";
-import { cleanRunsToShowFix } from "../../results/statistics.ts";
+import { runsToConfirm } from "../../results/statistics.ts";
 import { failureFor, type ReduceRequest, type Reduction, type Refine } from "../reduction.ts";
 import type { Experiments } from "./experiments.ts";
 import { type ExperimentFinding, proofOf } from "./finding.ts";
@@ -26,8 +26,6 @@ export interface ProveOptions extends Pick<TrialsOptions, "budgetMs"> {
 
 /** No experiment can finish in less time. */
 const minBudgetMs = 100;
-/** The minimum number of runs in the command that a proof suggests. */
-const minRuns = 5;
 /** How many failed runs of a finding are explained before it is attributed to a different bug. */
 const maxShownRuns = 3;
 /** The real time allowed after Ctrl-C for recording the best run found so far. */
@@ -126,7 +124,7 @@ class Prover {
   #proofFor(finding: ExperimentFinding, seed: string, variation: Variation): Proof {
     const proof = proofOf(finding);
     const { rate, isUnfinished } = proof;
-    const runs = rate?.failed ? Math.max(minRuns, cleanRunsToShowFix(rate.failed, rate.runs)) : 1;
+    const runs = runsToConfirm(rate);
     const command = this.#experiments.command({ ...this.#request.run.job, seed }, variation, runs);
     return { ...proof, command, ...(isUnfinished && { goOn: this.#options.withMoreTime }) };
   }
