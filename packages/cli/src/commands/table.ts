@@ -37,7 +37,7 @@ export const commands: readonly CommandSpec[] = [
     flags: {
       "--break-at [EVENT]":
         "Stop in a debugger before this event. For Go, the default is to stop at the failure.",
-      "--step": "Print the run event by event, with what changed.",
+      "--step": "Print a TypeScript run event by event, with what changed.",
     },
     options: {
       raft: "Use this Raft instead of the one in the log.",

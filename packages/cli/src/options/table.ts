@@ -288,9 +288,9 @@ const stop = {
   ),
   strict: toggle(
     "Exit with status 5 if the runs pass but checked less than you would expect, on any kind " +
-      "of subject: a check was off, a test was skipped or flaky, its fault had no effect, a goal " +
-      "was not reached, a fallback was used, a process leaked, or an accepted failure may hide " +
-      "another.",
+      "of subject: a check was lost, a test was skipped or flaky, its fault had no effect, a " +
+      "goal was not reached, a fallback was used, a process leaked, or an accepted failure may " +
+      "hide another. A check that you turned off, or that cannot apply, does not count.",
   ),
 } as const;
 
@@ -327,7 +327,8 @@ const output = {
   ),
   stats: toggle(
     "Add failure rates with 95% intervals and percentiles of time to the table. Below the " +
-      "table, print how often each invariant was checked, and which events occurred.",
+      "table, print every cause of failures in full, how often each invariant was checked, and " +
+      "which events occurred.",
   ),
   coverage: toggle(
     "List the code that no run executed. Needs --raft, --kv or --go. For --raft and --kv, also " +
@@ -335,9 +336,9 @@ const output = {
   ),
   report: toggle("Do not write report.html next to the failure logs.", { default: true }),
   explainBudget: duration(
-    "Real time to spend on shrinking each of the five most frequent failures. The result is a " +
-      "shorter run, a shorter plan or, for Go, the lines at which a delay triggers the failure. " +
-      "0 disables shrinking.",
+    "Real time to spend on shrinking each of the five most frequent causes, and with --for " +
+      "any other that has a fault plan. The result is a shorter run, a shorter plan or, for Go, " +
+      "the lines at which a delay triggers the failure. 0 disables shrinking.",
     { defaultText: "2s; 20s with --go; 2m for real servers" },
     true,
   ),
@@ -378,7 +379,7 @@ const output = {
     ["auto", "always", "never"],
     "When to use colours. auto follows NO_COLOR, FORCE_COLOR and TERM=dumb.",
   ),
-  quiet: toggle("Print only the table and the lines below it.", { letter: "q" }),
+  quiet: toggle("Print only the table and the results below it.", { letter: "q" }),
   slow: duration("Report a run that takes longer than D, and again after each further D."),
 } as const;
 
