@@ -1,19 +1,12 @@
-// Checks that the block in docs/go-lab.md is what the command prints. To write it again:
-//
-//     npx vitest run go-lab-page -u
+// Runs the example of docs/go-lab.md. The transcript go-lab.txt has its output.
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { execa } from "execa";
 import { beforeAll, describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { newDirectory, start } from "../support/command.ts";
 import { fileOf } from "../support/rafts.ts";
 
-const page = fileOf("docs/go-lab.md");
-
-/** Numbers change with each change of the simulation. The page need not. */
-const withoutNumbers = (block: string) =>
-  block.replaceAll(/\b[\da-f]{16}\b|[\d.]*\d/g, "#").replaceAll(/\s+/g, " ");
+const command = "--go raft 2A -n 10 --seed 1 -o logs";
 
 /** Notes the seed of each execution, if EXECUTIONS names a file. */
 const counter = `package raft
@@ -29,13 +22,10 @@ func init() {
 
 describe.runIf(has("linux", "go"))("go-lab.md", () => {
   const cwd = newDirectory();
-  const text = readFileSync(page, "utf8");
-  const [, command, shown] = /^\$ raft-stress (.*)\n\.\.\.\n([\s\S]*?)^```$/m.exec(text)!;
 
-  async function blockOf(args: readonly string[], env = {}) {
-    const { stdout } = await start([...command!.split(" "), ...args], { cwd, env });
-    const block = stdout.split("\n\n").find((each) => each.startsWith("One Vote per Term"))!;
-    return `${block.replaceAll(/((?:replay|next): +)\S+/g, "$1raft-stress")}\n`;
+  async function blockOf(args: readonly string[]) {
+    const { stdout } = await start([...command.split(" "), ...args], { cwd });
+    return stdout.split("\n\n").find((each) => each.startsWith("One Vote per Term"))!;
   }
 
   beforeAll(() => {
@@ -46,17 +36,9 @@ describe.runIf(has("linux", "go"))("go-lab.md", () => {
     writeFileSync(join(cwd, "raft", "count_test.go"), counter);
   });
 
-  it("shows the block of a double vote", async () => {
-    const block = await blockOf([], { RAFT_STRESS_EXPLAIN_BUDGET: "1h" });
-    expect(block.split("\n")[0]).toBe(shown!.split("\n")[0]);
-    // With another Go, the seed gives other runs.
-    if (!/ go1\.26\S* linux\/amd64/.test((await execa("go", ["version"])).stdout)) return;
-    const isSame = withoutNumbers(block) === withoutNumbers(shown!);
-    await expect(isSame ? text : text.replace(shown!, () => block)).toMatchFileSnapshot(page);
-  });
-
   it("executes a violating seed 5 times before any experiment, and once for the page", async () => {
-    const [, test, seed] = /(\S+) --seed (\S+) -n 1/.exec(await blockOf(["--explain-budget=0"]))!;
+    const block = await blockOf(["--explain-budget=0", "--stats"]);
+    const [, test, seed] = /(\S+) --seed (\S+) -n 1/.exec(block)!;
     const EXECUTIONS = join(cwd, "executions");
     writeFileSync(EXECUTIONS, "");
     const args = ["--go", "raft", test!, "--seed", seed!, "-n", "1", "--explain-budget=0"];

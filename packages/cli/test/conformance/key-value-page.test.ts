@@ -80,8 +80,8 @@ it("the code has no type errors", async () => {
         types: ["node"],
         typeRoots: [fileOf("node_modules/@types")],
         paths: {
-          "@raft-stress/kv/api": [fileOf("packages/kv/dist/api.d.ts")],
-          "@raft-stress/raft/api": [fileOf("packages/raft/dist/api.d.ts")],
+          "raft-stress/kv/api": [fileOf("packages/kv/dist/api.d.ts")],
+          "raft-stress/raft/api": [fileOf("packages/raft/dist/api.d.ts")],
         },
       },
       files: ["my-kv.ts"],
