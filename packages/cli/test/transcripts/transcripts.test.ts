@@ -1,56 +1,83 @@
-import { cpSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
+import { cpSync, readFileSync, symlinkSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { execa } from "execa";
-import { it } from "vitest";
+import { it, type TestContext } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { bin, environment, newDirectory } from "../support/command.ts";
 import { fileOf } from "../support/rafts.ts";
+import { here, names, withoutDurations, withoutTableTimes } from "./transcripts.ts";
 
 /**
  * Each text file beside this one is the transcript of a terminal: the lines that begin with `$` are
- * commands or comments, and what follows is their output. To write the output again, or that of a
- * new command:
+ * commands or comments, and what follows is their output. `npm run samples` writes the output
+ * again, or that of a new command, and then the samples in the manual.
  *
- *     npx vitest run packages/cli/test/transcripts -u
+ * - `cd` and `export` apply to the commands after them. REPOSITORY is the root of this repository.
+ * - `$ #= TEMPLATE` writes the command on the line below it. Each `{PATTERN}` in it stands for the
+ *   pattern's group in the latest output that matches: `{next: +(.*)}` follows a report's advice.
+ * - A transcript named `go-*` begins with `go version`, and is skipped with any other Go, where a
+ *   seed gives a different run. To move it to another version, edit that line of output.
  */
-const here = fileURLToPath(new URL(".", import.meta.url));
-
 const commands = newDirectory();
 symlinkSync(bin, join(commands, "raft-stress"));
 
 const env = {
   ...environment,
   RAFT_STRESS_EXPLAIN_BUDGET: "0.001ms",
+  RAFT_STRESS_PROGRESS: "none",
+  REPOSITORY: fileOf("."),
   PATH: `${commands}${delimiter}${process.env.PATH}`,
 };
 
 /** Executes a line in a shell. Returns what it prints, without what differs between machines. */
 async function outputOf(line: string, cwd: string): Promise<string> {
   const { all, exitCode } = await execa("sh", ["-c", line], { cwd, env, all: true, reject: false });
-  const text = all
+  const text = withoutDurations(all)
     .replaceAll(cwd, "/project")
     .replaceAll(fileOf("."), "/repository")
-    .replaceAll(/^(\d+ runs? in ).*/gm, "$1# s")
     .replaceAll(/^(versions|code hash|real milliseconds): .*/gm, "$1: #")
-    .replaceAll(/^ {2}load: .*\n(?: {12}.*\n)?/gm, "");
-  const shown = line.includes("--exec") ? text.replaceAll(/\d\.\d\d(?= ± | │$)/gm, "#.##") : text;
+    .replaceAll(/^ {2}load: .*\n(?: {12}.*\n)?/gm, "")
+    // Whether a step is slow enough to be announced depends on the machine and its caches.
+    .replaceAll(/^raft-stress: .* \.\.\.\n/gm, "");
+  const shown = line.includes("--exec") ? withoutTableTimes(text) : text;
   return `${shown === "" ? "" : `${shown}\n`}${exitCode === 0 ? "" : `exit status ${exitCode}\n`}`;
+}
+
+function commandFrom(template: string, outputs: readonly string[]): string {
+  return template.replaceAll(/\{(.*?)\}/g, (_, pattern: string) => {
+    const found = outputs.map((output) => new RegExp(pattern, "m").exec(output)).findLast(Boolean);
+    if (!found) throw new Error(`no output matches ${pattern}:\n${outputs.join("")}`);
+    return found[1]!;
+  });
 }
 
 const isSource = (path: string) => !/(?:node_modules|tsconfig\.json)$/.test(path);
 
-const names = readdirSync(here).filter((name) => name.endsWith(".txt"));
-
-it.runIf(has("coreutils")).concurrent.for(names)("%s", async (name, { expect }) => {
+async function compare(name: string, { expect, skip }: TestContext): Promise<void> {
+  const recorded = readFileSync(join(here, name), "utf8");
   const cwd = newDirectory();
+  if (name.startsWith("go-")) {
+    const [version] = /^go version .*\n/m.exec(recorded)!;
+    skip((await outputOf("go version", cwd)) !== version, `recorded with ${version.trim()}`);
+  }
   // Behind a link, places would have the path of the repository.
   cpSync(fileOf("examples"), join(cwd, "examples"), { recursive: true, filter: isSource });
   symlinkSync(fileOf("packages/cli/test/fixtures"), join(cwd, "fixtures"));
-  const transcript: string[] = [];
-  for (const line of readFileSync(join(here, name), "utf8").match(/^\$.*$/gm) ?? []) {
-    const command = line.slice(1).trim();
-    transcript.push(`${line}\n${command === "" ? "" : await outputOf(command, cwd)}`);
+  const outputs: string[] = [];
+  let [transcript, setup, template] = ["", "", ""];
+  for (const line of recorded.match(/^\$.*$/gm) ?? []) {
+    const command = template ? commandFrom(template, outputs) : line.slice(1).trim();
+    template = /^#= (.*)/.exec(command)?.[1] ?? "";
+    const output = await outputOf(setup + command, cwd);
+    if (/^(?:cd|export) /.test(command)) setup += `${command}\n`;
+    outputs.push(output);
+    transcript += `${`$ ${command}`.trim()}\n${output}`;
   }
-  await expect(transcript.join("")).toMatchFileSnapshot(join(here, name));
-});
+  await expect(transcript).toMatchFileSnapshot(join(here, name));
+}
+
+const goNames = names.filter((name) => name.startsWith("go-"));
+const otherNames = names.filter((name) => !goNames.includes(name));
+
+it.runIf(has("coreutils")).concurrent.for(otherNames)("%s", compare);
+it.runIf(has("coreutils", "linux", "go")).concurrent.for(goNames)("%s", compare);
