@@ -20,7 +20,7 @@ export async function startSearchProgress(
   const line = () => {
     const seconds = Math.floor((performance.now() - startMs) / 1000);
     if (seconds > budgetMs / 1000 + 1)
-      return `shrinking ${plainText(test)}: recording the run for the report, ${seconds} s`;
+      return `explaining ${plainText(test)}, ${seconds} s`;
     const limit = budgetMs < 1000 ? "" : ` of ${Math.ceil(budgetMs / 1000)}`;
     return `shrinking ${plainText(test)}: ${state}, ${seconds}${limit} s`;
   };
