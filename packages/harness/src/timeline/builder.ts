@@ -1,6 +1,6 @@
 // Collects the entries of a timeline that a scope asks for.
 import { TESTER } from "../sim/sim-event.ts";
-import { matcher } from "./queries.ts";
+import { matcher, sourceLines } from "./queries.ts";
 import { needsTopic, type Scope, windowAt } from "./scope.ts";
 import type { Origin, Timeline, TimelineEntry, Write } from "./timeline.ts";
 import {
@@ -40,6 +40,7 @@ export class TimelineBuilder {
   /** The statements that have an entry without changes (even numbers), and one with them (odd). */
   readonly #knownWrites = new Set<number>();
   readonly #matches: ((entry: TimelineEntry) => boolean) | undefined;
+  readonly #asksForLines: boolean;
   readonly #maxEntries: number;
   #cutAt: number | undefined;
 
@@ -51,6 +52,7 @@ export class TimelineBuilder {
     const field = scope.query?.field?.replace(/^\w+\./, "");
     const growing = { entries: [], stacks: this.#stacks, hasGroups: true };
     this.#matches = scope.query && matcher(growing, { ...scope.query, field });
+    this.#asksForLines = sourceLines.test(scope.query?.grep ?? "");
   }
 
   stackOf(places: readonly string[]): number | undefined {
@@ -64,6 +66,11 @@ export class TimelineBuilder {
   #isWanted(entry: TimelineEntry): boolean {
     const isInWindow = windowAt(this.scope, entry.event) !== undefined;
     return isInWindow || landmarks.has(entry.topic) || this.#matches?.(entry) === true;
+  }
+
+  /** Reports whether it is worth finding the stack of an entry that has none yet. */
+  mayWant(entry: TimelineEntry): boolean {
+    return (this.#asksForLines && needsTopic(this.scope, entry.topic)) || this.#isWanted(entry);
   }
 
   add(entry: TimelineEntry): void {

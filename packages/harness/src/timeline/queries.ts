@@ -54,12 +54,13 @@ export function isChosen(choices: Query["servers"], { group, server }: ServerCho
   return choices?.some(matches) ?? true;
 }
 
+export const sourceLines = /^(.+\.(?:go|[cm]?[jt]sx?))(?::(\d+)(?:-(\d+))?)?$/i;
+
 function mentions(timeline: Timeline, text: string): Test {
   const wanted = text.toLowerCase();
   const hasText = (whole: string) => whole.toLowerCase().includes(wanted);
   const slashed = (path: string) => `/${path.toLowerCase().replaceAll("\\", "/")}`;
-  const [, name, from, to = from] =
-    /^(.+\.(?:go|[cm]?[jt]sx?))(?::(\d+)(?:-(\d+))?)?$/.exec(wanted) ?? [];
+  const [, name, from, to = from] = sourceLines.exec(wanted) ?? [];
   if (name !== undefined) {
     const isAt = (place: string) => {
       const { file, line } = splitPlace(place);

@@ -5,10 +5,14 @@ import { changesOf, type Parts } from "./values.ts";
 /** The name of the object that holds a reported state. */
 export const reportedName = "raft";
 
-/** For servers whose own fields are not observed. `hidden` names what is not really reported. */
+/**
+ * `hidden` names what is not really reported, or is observed in the servers' own fields. In that
+ * case the changes are only a part of the state, and an entry `keepsText`.
+ */
 export function withReportedState(
   entries: readonly TimelineEntry[],
   hidden: readonly string[] = [],
+  keepsText = false,
 ): TimelineEntry[] {
   const latest = new Map<number, Parts>();
   const omitted = ["kind", "terms", "commands", ...hidden];
@@ -26,6 +30,7 @@ export function withReportedState(
     const changes = changesOf(latest.get(server) ?? {}, state, [reportedName]);
     latest.set(server, state);
     if (changes.length === 0) return entry;
+    if (keepsText) return { ...entry, changes };
     return { ...entry, content: { kind: "change", cause: "reported" }, changes };
   });
 }

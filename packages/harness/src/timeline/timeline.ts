@@ -41,6 +41,8 @@ export interface Write {
   readonly target?: string | undefined;
   /** Undefined for a call that may change its target, such as `push`. */
   readonly operation?: "set" | "delete" | "decode" | undefined;
+  /** The source of such a call. */
+  readonly call?: string | undefined;
   /** What is assigned, if that is known. */
   readonly value?: Value | undefined;
   /** The name of the constant that is assigned. */

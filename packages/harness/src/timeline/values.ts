@@ -28,8 +28,9 @@ export const described = (text: string): Value => ({ "#": text });
 export const unread = (type: string): Value => described(`<${type}, not read>`);
 
 export function isUnread(value: Value | undefined): boolean {
-  if (Array.isArray(value)) return value.length > 0 && value.every(isUnread);
-  return !!value && !hasParts(value) && formatValue(value).endsWith(", not read>");
+  if (!hasParts(value)) return !!value && formatValue(value).endsWith(", not read>");
+  const parts = Object.values(value);
+  return parts.length > 0 && parts.every(isUnread);
 }
 
 export function hasParts(value: Value | undefined): value is Parts | readonly Value[] {

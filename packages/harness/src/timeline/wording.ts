@@ -84,7 +84,12 @@ function writeText(write: Write, changes: readonly Change[]): string {
   const isImplied = operation === undefined || changes.some(({ path }) => isTargetOf(target, path));
   const statement =
     value === undefined ? `${operation ?? "set"} ${target}` : `${target} = ${formatValue(value)}`;
-  const text = first === undefined ? statement : isImplied ? changed : `${statement}: ${changed}`;
+  const text =
+    first === undefined
+      ? (write.call ?? statement)
+      : isImplied
+        ? changed
+        : `${statement}: ${changed}`;
   return constant ? `${text} // ${constant}` : text;
 }
 
