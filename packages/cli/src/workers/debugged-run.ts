@@ -13,7 +13,7 @@ const debuggedFile = fileURLToPath(new URL("../debugged.mjs", import.meta.url));
 export interface DebuggedRun {
   readonly setup: WorkerSetup;
   readonly job: Job;
-  readonly recorder?: DebugRequest["recorder"];
+  readonly scope?: DebugRequest["scope"];
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -26,7 +26,7 @@ type ProgressMessage = Extract<DebugMessage, { readonly type: "waits" | "stopped
  * or if it ends the process.
  */
 export async function runDebugged(
-  { setup, job, recorder, signal }: DebuggedRun,
+  { setup, job, scope, signal }: DebuggedRun,
   event: number | undefined,
   onMessage: (message: ProgressMessage) => void = () => {},
 ): Promise<Ended> {
@@ -55,7 +55,7 @@ export async function runDebugged(
     },
     job,
     event,
-    recorder,
+    scope,
   };
   debugged.send(request);
   await new Promise((resolve) => debugged.on("close", resolve));

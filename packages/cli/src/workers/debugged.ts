@@ -4,11 +4,12 @@ import { type Debugger, open, Session, url, waitForDebugger } from "node:inspect
 import {
   type IterationResult,
   type Job,
-  type RecorderSetup,
   type RunSettings,
   TimelineRecorder,
+  type WriteSite,
 } from "@raft-stress/harness";
-import type { Timeline } from "@raft-stress/harness/timeline";
+import type { Scope, Timeline } from "@raft-stress/harness/timeline";
+import { Instrumenter, recorderName } from "../user-raft/instrument.ts";
 import { checkService, isNotLoaded, loadSubject } from "./subject.ts";
 import { bundlesOf, type WorkerSetup } from "./task.ts";
 
@@ -17,8 +18,8 @@ export interface DebugRequest {
   readonly job: Job;
   /** The event before which the run waits for a debugger. If undefined, the run is recorded. */
   readonly event: number | undefined;
-  /** Records a timeline. The instrumented code finds the recorder in the global `name`. */
-  readonly recorder?: (RecorderSetup & { readonly name: string }) | undefined;
+  /** Records this part of the run's timeline. */
+  readonly scope?: Scope | undefined;
 }
 
 export type DebugMessage =
@@ -41,10 +42,11 @@ function send(message: DebugMessage): void {
 
 // The parent kills this process after the last message, because on a normal exit Node would wait
 // for the debugger to disconnect.
-process.once("message", ({ setup, job, event, recorder }: DebugRequest) => {
-  (recorder ? record(setup, job, recorder) : debug(setup, job, event)).catch((error: unknown) => {
-    if (!isNotLoaded(error)) throw error;
-    send({ type: "notLoaded", why: error.message });
+process.once("message", ({ setup, job, event, scope }: DebugRequest) => {
+  (scope ? record(setup, job, scope) : debug(setup, job, event)).catch((error: unknown) => {
+    if (isNotLoaded(error)) return send({ type: "notLoaded", why: error.message });
+    if (!(error instanceof SyntaxError)) throw error;
+    send({ type: "notLoaded", why: `has syntax that cannot be recorded: ${error.message}` });
   });
 });
 
@@ -58,10 +60,18 @@ async function debug(setup: WorkerSetup, job: Job, event: number | undefined): P
   send({ type: "ended", result });
 }
 
-async function record(setup: WorkerSetup, job: Job, given: NonNullable<DebugRequest["recorder"]>) {
-  const recorder = new TimelineRecorder(given);
-  Reflect.defineProperty(globalThis, given.name, { value: recorder });
-  const subject = await loadSubject(setup);
+async function record(setup: WorkerSetup, job: Job, scope: Scope): Promise<void> {
+  const sites: WriteSite[] = [];
+  const scripts = new Map(
+    bundlesOf(setup).map((it) => [it.scriptName, new Instrumenter(it, sites)]),
+  );
+  const [raft, kv] = [setup.raft, setup.kv].map(
+    (it) => it && scripts.get(it.scriptName)!.instrument(),
+  );
+  const placeOf = (frame: NodeJS.CallSite) => scripts.get(frame.getFileName()!)?.placeOf(frame);
+  const recorder = new TimelineRecorder({ scope, sites, placeOf });
+  Reflect.defineProperty(globalThis, recorderName, { value: recorder });
+  const subject = await loadSubject({ ...setup, raft, kv });
   checkService([job.test], subject);
   const { entries: _, ...result } = await subject.run(job, {
     ...setup.settings,

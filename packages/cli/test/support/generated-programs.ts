@@ -84,7 +84,7 @@ const statements = [
   "Promise.resolve().then(() => {\nS\n});",
   "(async () => {\nW;\nawait sleep(N);\nS\n})();",
   "(async () => {\n«$a = await sleep(N)¦a»;\n})();",
-  "(async () => {\n«$table['k ' + (N % 2)] = await sleep(N)¦table»;\n})();",
+  "(async () => {\n«$table.inner['k ' + (N % 2)] = await sleep(N)¦table»;\n})();",
   "{ const in_@table = $table.inner;\n«in_@table.z = N¦table»; }",
   "{ const { inner: in_@table } = $table; «in_@table.deep.pop()¦table»; }",
   // These variables only have the names of fields.

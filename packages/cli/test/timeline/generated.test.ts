@@ -37,8 +37,8 @@ function printedIn(log: string): Write[] {
 }
 
 /** Adds up the changes of the entries, and returns each write with its field's value after it. */
-function writesIn(entries: readonly any[]): Write[] {
-  const states: Record<string, any> = {};
+function writesIn(entries): Write[] {
+  const states = {};
   return entries.flatMap(({ event, server, topic, text, stack, changes, atMs }) => {
     states[server] ??= {};
     for (const { field, value, length, deleted } of changes) {
@@ -46,7 +46,10 @@ function writesIn(entries: readonly any[]): Write[] {
       if (start < 0 && value?.constructor === Object) Object.assign(states[server], value);
       if (start < 0) continue;
       const keys = field.slice(start).match(/[^.[\]"]+/g);
-      const [key, owner] = [keys.pop(), keys.reduce((it: any, key: string) => it[key], states[server])];
+      const [key, owner] = [
+        keys.pop(),
+        keys.reduce((it, key) => it[key], states[server]),
+      ];
       if (deleted) delete owner[key];
       else if (length !== undefined) owner[key].length = length;
       else owner[key] = structuredClone(value);
@@ -61,7 +64,7 @@ describe.each(batches)("generated programs, batch %i", { tags: "ci" }, (batch) =
   const seeds = Array.from({ length: programsPerRun }, (_, i) => batch * programsPerRun + i);
   let asked: Awaited<ReturnType<typeof runToAsk>>;
   let printed: Write[];
-  let entries: any[];
+  let entries: Awaited<ReturnType<typeof asked.json>>;
   beforeAll(async () => {
     printed = printedIn(readFileSync((await runToAsk(projectOf(seeds, "printing"))).log, "utf8"));
     expect(printed.length).toBeGreaterThan(50 * programsPerRun);

@@ -1,43 +1,61 @@
-// Records the timeline of a TypeScript run. The user's code has been instrumented to call
-// `declare`, `created`, `scope`, `on`, `at` and `wrote`; see cli/src/user-raft/instrument.ts.
+// Records the timeline of a TypeScript run. cli/src/user-raft/instrument.ts has inserted the calls
+// of the hooks into the user's code.
+import { types } from "node:util";
 import { callSites } from "../explain/statements.ts";
 import type { Host } from "../sim/sandbox.ts";
 import type { Simulation } from "../sim/simulation.ts";
-import { entryAt, type Reading, TimelineBuilder } from "../timeline/builder.ts";
-import { withReportedState } from "../timeline/reported-state.ts";
-import { type EventWindow, type Scope, windowAt } from "../timeline/scope.ts";
-import { entryOfLine, type Origin, type Timeline } from "../timeline/timeline.ts";
-import { formatValue } from "../timeline/values.ts";
-import { type Accessors, ObjectReader, type Snapshot } from "./object-reader.ts";
+import type { TraceEntry } from "../sim/trace.ts";
+import { entryAt, TimelineBuilder } from "../timeline/builder.ts";
+import { matcher } from "../timeline/queries.ts";
+import { reportedName, withReportedState } from "../timeline/reported-state.ts";
+import { type EventWindow, needsTopic, type Scope, windowAt } from "../timeline/scope.ts";
+import {
+  entryOfLine,
+  type Origin,
+  type Timeline,
+  type TimelineEntry,
+} from "../timeline/timeline.ts";
+import { bareKey, type Change, formatValue, hasParts, type Value } from "../timeline/values.ts";
+import { Mirror } from "./mirror.ts";
+import { type Accessors, absent, Closure, isCollection, ObjectReader } from "./object-reader.ts";
 
-/** An expression that writes. */
+/** One target of an expression that writes. */
 export interface WriteSite {
-  /** What it writes. A last key that is computed is left out, and passed to `at`. */
-  readonly target?: string;
-  /** Whether its result is the value that it has written. */
-  readonly isAssignment: boolean;
+  /** As in the source. A last key that is computed is left out, and passed to `at`. */
+  readonly target: string;
+  /** The property or variable, unless it is computed. */
+  readonly key?: string | undefined;
+  /** `method` calls one such as `push`, and `function` passes the target to `Object.assign`. */
+  readonly kind: "set" | "setIf" | "delete" | "method" | "function";
+  /** The source of a call. */
+  readonly call?: string;
 }
 
 export interface RecorderSetup {
   readonly scope: Scope;
   readonly sites: readonly WriteSite[];
-  /** For each line of each script, its line in the user's sources. */
-  readonly places: Readonly<Record<string, readonly (string | undefined)[]>>;
+  /** Returns the line in the user's sources, if a frame has one. */
+  placeOf(frame: NodeJS.CallSite): string | undefined;
 }
 
-/** An instance of a class or a closure, which a server has created when it started. */
-interface Root {
-  readonly name: string;
-  readonly object: object;
-  snapshot?: Snapshot;
+/** One execution of a site. Other servers may execute the site while it awaits its value. */
+interface PendingWrite {
+  readonly site: number;
+  /** These are `absent` if they are unknown. */
+  owner: unknown;
+  key: unknown;
+  happens: boolean;
 }
+
+/** An instance or a closure that a server has created when it started. */
+type Root = readonly [name: string, object: object];
 
 interface Incarnation {
   readonly host: Host;
   readonly instances: Root[];
   readonly closures: Root[];
   /** Undefined until the end of the event in which it has created its first object. */
-  roots?: Root[];
+  mirror?: Mirror;
 }
 
 /** A server may have an object of a class for each peer. More are its data, not its parts. */
@@ -49,108 +67,191 @@ export class TimelineRecorder {
   readonly #incarnations = new WeakMap<Host, Incarnation>();
   /** Those whose code has run in the current event. */
   readonly #active = new Set<Incarnation>();
-  /** The names of the roots that have changed. The others are mostly temporary objects. */
-  readonly #changed = new Set<string>();
-  /** By site, the object and the key that it is about to write. */
-  readonly #owners: unknown[] = [];
-  readonly #keys: unknown[] = [];
+  /** The names of the roots that `--state` shows: all but closures that never change. */
+  readonly #shown = new Set<string>([reportedName]);
+  /** By site, its latest execution. */
+  readonly #pending: PendingWrite[] = [];
+  /** By site, whether the query names it. */
+  readonly #isAsked: boolean[] = [];
+  /** The sites that have an entry with changes. */
+  readonly #knownSites = new Set<number>();
+  #firstMirror: Mirror | undefined;
   #builder: TimelineBuilder;
   #simulation: Simulation | undefined;
   #now = { event: 0, atMs: 0 };
   #window: EventWindow | undefined;
+  #needsWrites = false;
 
   constructor(setup: RecorderSetup) {
     this.#setup = setup;
     this.#builder = new TimelineBuilder(setup.scope);
   }
 
+  beforePass(simulation: Simulation): void {
+    this.#active.clear();
+    this.#knownSites.clear();
+    this.#simulation = simulation;
+    this.#builder = new TimelineBuilder(this.#setup.scope);
+    this.#moveTo(0, 0);
+    simulation.trace.listen((line) => this.#addLine(line));
+  }
+
   beforeEvent(event: number, timeUs: number, owner: number): void {
     this.#endEvent();
-    this.#now = { event, atMs: timeUs / 1000 };
-    const window = windowAt(this.#setup.scope, event);
-    if (window !== this.#window && window !== undefined && window[0] > 0) this.#addStates();
-    this.#window = window;
+    this.#moveTo(event, timeUs / 1000);
     const incarnation = this.#incarnations.get(this.#simulation!.hosts[owner]!);
     if (incarnation !== undefined) this.#active.add(incarnation);
   }
 
-  #addStates(): void {
+  #moveTo(event: number, atMs: number): void {
+    const [{ scope }, previous] = [this.#setup, this.#window];
+    this.#now = { event, atMs };
+    this.#window = windowAt(scope, event);
+    this.#needsWrites = this.#window !== undefined || needsTopic(scope, "SETS");
+    if (this.#window === undefined || this.#window === previous) return;
     for (const host of this.#simulation!.hosts) {
-      const incarnation = host?.incarnation.alive ? this.#incarnations.get(host) : undefined;
-      const objects = incarnation?.roots?.map(({ name, snapshot }) => [name, snapshot!.value]);
-      if (objects)
-        this.#builder.addState(this.#originOf(incarnation!), Object.fromEntries(objects));
+      const mirror = host?.incarnation.alive ? this.#incarnations.get(host)?.mirror : undefined;
+      if (mirror === undefined) continue;
+      this.#show(mirror.sweep(true));
+      this.#builder.addState(this.#originOf(host!), mirror.state());
     }
   }
 
-  beforePass(simulation: Simulation): void {
-    this.#active.clear();
-    this.#now = { event: 0, atMs: 0 };
-    this.#simulation = simulation;
-    this.#builder = new TimelineBuilder(this.#setup.scope);
-    simulation.trace.listen((entry) =>
-      this.#builder.add({ ...entryOfLine(entry), stack: this.#stack() }),
-    );
+  #addLine(line: TraceEntry): void {
+    if (line.detail?.kind === "state") {
+      // The entry of a start discards all fields, so it must precede the first reported state.
+      this.#incarnationOf(this.#simulation!.hosts[line.server]);
+      this.#builder.add(entryOfLine(line));
+    } else this.#add(entryOfLine(line));
+  }
+
+  /** A stack costs more than all the rest of an entry, so it is captured last. */
+  #add(entry: TimelineEntry, isKept = false): void {
+    if (!isKept && !this.#builder.mayWant(entry)) return;
+    const complete = { ...entry, stack: this.#builder.stackOf(this.#places()) };
+    if (isKept) this.#builder.addIncomplete(complete);
+    else this.#builder.add(complete);
+  }
+
+  #places(): readonly string[] {
+    return callSites().flatMap((frame) => this.#setup.placeOf(frame) ?? []);
   }
 
   declare({ prototype }: { prototype: object }, accessors: Accessors): void {
-    this.#reader.accessors.set(prototype, accessors);
+    this.#reader.declare(prototype, accessors);
   }
 
-  created(object: object): void {
-    this.#starting()?.instances.push({ name: object.constructor.name || "object", object });
+  created(object: object, { name }: { name: string }): void {
+    if (!this.#reader.isDeclared(object)) this.#reader.declare(Object.getPrototypeOf(object));
+    this.#starting()?.instances.push([name || "object", object]);
   }
 
-  scope(name: string, accessors: () => Accessors): void {
-    const [incarnation, prototype] = [this.#starting(), {}];
-    if (incarnation === undefined) return;
-    this.declare({ prototype }, accessors());
-    incarnation.closures.push({ name, object: Object.create(prototype) });
+  closure(name: string, variables: () => Accessors): Closure {
+    const closure = new Closure(variables);
+    this.#starting()?.closures.push([name, closure]);
+    return closure;
+  }
+
+  /** Treats what a WeakMap holds for the user's instances as a field of theirs. */
+  privateField(site: number, map: WeakMap<object, unknown>): WeakMap<object, unknown> {
+    const name = this.#setup.sites[site]!.key!;
+    const accessors = { [name]: (owner: object) => (map.has(owner) ? map.get(owner) : absent) };
+    const set = (owner: object, value: unknown) => {
+      WeakMap.prototype.set.call(map, owner, value);
+      if (types.isProxy(owner) || !this.#reader.isDeclared(owner)) return map;
+      this.#reader.declare(Object.getPrototypeOf(owner), accessors);
+      return this.wrote([this.begin(site, owner)], map);
+    };
+    return Object.defineProperty(map, "set", { value: set });
+  }
+
+  begin(site: number, owner: unknown = absent): PendingWrite {
+    const { key = absent, kind } = this.#setup.sites[site]!;
+    this.#pending[site] = { site, owner, key, happens: kind !== "setIf" };
+    return this.#pending[site];
   }
 
   on<T>(site: number, owner: T): T {
-    this.#owners[site] = owner;
+    this.#pending[site]!.owner = owner;
     return owner;
   }
 
   at<T>(site: number, key: T): T {
-    this.#keys[site] = key;
+    this.#pending[site]!.key = key;
     return key;
   }
 
-  wrote<T>(site: number, result: T): T {
+  assigns(site: number): void {
+    this.#pending[site]!.happens = true;
+  }
+
+  wrote<T>(writes: readonly PendingWrite[], result: T): T {
     const incarnation = this.#current();
     if (incarnation === undefined) return result;
-    const [owner, key] = [this.#owners[site] as object | undefined, this.#keys[site]];
-    const isState = incarnation.roots
-      ? owner === undefined || this.#reader.seen.has(owner)
-      : owner === incarnation.instances[0]?.object;
-    if (!isState) return result;
-    const { target: written, isAssignment } = this.#setup.sites[site]!;
-    const readings = this.#read(incarnation, owner);
-    const isSimple = isAssignment && Object(result) !== result;
-    if (readings.length === 0 && !isSimple) return result;
-    const show = (value: unknown) => formatValue(this.#reader.read(value).value ?? null);
-    const target = key === undefined ? written : `${written}[${show(key)}]`;
-    const assigned = isSimple && {
-      operation: "set" as const,
-      value: this.#reader.read(result).value,
-    };
-    const origin = { ...this.#originOf(incarnation), stack: this.#stack() };
-    this.#builder.addWrites(origin, readings, { target, ...assigned });
+    for (const write of writes) {
+      if (!write.happens) continue;
+      const roots = incarnation.mirror?.rootsOf(write.owner) ?? [];
+      for (const root of roots) this.#shown.add(root);
+      if (this.#needsWrites) this.#addWrite(incarnation, write, roots.length > 0);
+    }
     return result;
   }
 
+  #addWrite({ host, mirror }: Incarnation, write: PendingWrite, isState: boolean): void {
+    const { site, owner, key } = write;
+    const { target: written, key: name, kind, call } = this.#setup.sites[site]!;
+    // The writes within a method of the user, such as a `set` of their own, have their own hooks.
+    if (kind === "method" && !isCollection(owner) && !this.#reader.leafOf(owner)) return;
+    let changes: readonly Change[] = [];
+    if (isState) changes = mirror!.afterWrite(owner as object, key);
+    else if (owner === absent) changes = mirror?.sweep(false) ?? [];
+    if (!isState && changes.length === 0 && (Object(owner) !== owner || !this.#isAskedFor(site)))
+      return;
+    const peek = (source: unknown) => (mirror ?? new Mirror(this.#reader)).peek(source);
+    const isIndexed = !call && name === undefined && key !== absent;
+    const target = isIndexed ? `${written}[${formatValue(peek(key))}]` : written;
+    const source = call || owner === absent ? absent : this.#reader.read(owner as object, key);
+    // The changes say what a new object holds.
+    const read = changes.length > 0 ? (it: unknown) => this.#reader.leafOf(it) : peek;
+    const value = source === absent ? undefined : read(source);
+    const isTold = !call && (changes.length === 0 || value !== undefined);
+    const operation = !isTold ? undefined : kind === "delete" ? kind : "set";
+    const content = { kind: "write", target, operation, value, call } as const;
+    // The first changes of each site tell which names a question may use.
+    const isFirst = changes.length > 0 && !this.#knownSites.has(site);
+    if (isFirst) this.#knownSites.add(site);
+    const origin = this.#originOf(host);
+    this.#add(entryAt(origin, "SETS", content, changes[0] && changes), isFirst);
+  }
+
+  /** Writes to temporary objects, as in an encoder, would crowd out all else unless asked for. */
+  #isAskedFor(site: number): boolean {
+    if (this.#isAsked[site] === undefined) {
+      const { field, grep } = this.#setup.scope.query ?? {};
+      const { target, call } = this.#setup.sites[site]!;
+      const stacks = [this.#places()];
+      const origin = { ...this.#now, server: 0, stack: 0 };
+      const entry = entryAt(origin, "SETS", { kind: "write", target, call });
+      const query = field === undefined ? { grep } : { field };
+      const matches = matcher({ entries: [], stacks, hasGroups: false }, query);
+      this.#isAsked[site] = (field ?? grep) !== undefined && matches(entry);
+    }
+    return this.#isAsked[site];
+  }
+
   #current(): Incarnation | undefined {
-    const host = this.#simulation?.hosts[this.#simulation.currentServer];
     // To check a disk, the invariants start a second Raft on it.
-    if (!host?.incarnation.alive || this.#simulation!.isReadingDisk) return undefined;
+    if (this.#simulation === undefined || this.#simulation.isReadingDisk) return undefined;
+    return this.#incarnationOf(this.#simulation.hosts[this.#simulation.currentServer]);
+  }
+
+  #incarnationOf(host: Host | undefined): Incarnation | undefined {
+    if (!host?.incarnation.alive) return undefined;
     let incarnation = this.#incarnations.get(host);
     if (incarnation === undefined) {
       incarnation = { host, instances: [], closures: [] };
       this.#incarnations.set(host, incarnation);
-      const changes = [{ path: [], value: {} }];
-      this.#builder.add(entryAt(this.#originOf(incarnation), "BOOT", "starts", changes));
+      this.#builder.add(entryAt(this.#originOf(host), "BOOT", "starts", [{ path: [], value: {} }]));
     }
     this.#active.add(incarnation);
     return incarnation;
@@ -158,62 +259,77 @@ export class TimelineRecorder {
 
   #starting(): Incarnation | undefined {
     const incarnation = this.#current();
-    return incarnation?.roots ? undefined : incarnation;
+    return incarnation?.mirror ? undefined : incarnation;
   }
 
-  /** Finds the changes that no hook has seen, such as those by libraries. */
   #endEvent(): void {
     for (const incarnation of this.#active) {
-      if (!incarnation.host.incarnation.alive) continue;
-      if (incarnation.roots === undefined) this.#chooseRoots(incarnation);
-      this.#builder.addWrites(this.#originOf(incarnation), this.#read(incarnation));
+      const { host, mirror } = incarnation;
+      if (!host.incarnation.alive) continue;
+      if (mirror === undefined) this.#chooseRoots(incarnation);
+      const changes = this.#needsWrites ? (mirror?.sweep(false) ?? []) : [];
+      if (changes.length === 0) continue;
+      this.#show(changes);
+      const content = { kind: "change", cause: "unknown" } as const;
+      this.#builder.add(entryAt(this.#originOf(host), "SETS", content, changes));
     }
     this.#active.clear();
   }
 
+  #show(changes: readonly Change[]): void {
+    for (const { path } of changes) this.#shown.add(path[0]!);
+  }
+
   #chooseRoots(incarnation: Incarnation): void {
-    for (const root of [...incarnation.instances, ...incarnation.closures]) {
-      if (this.#reader.seen.has(root.object)) continue;
-      incarnation.roots ??= [];
-      const twins = incarnation.roots.filter(({ name }) => name.split("~")[0] === root.name).length;
-      if (twins >= maxTwins) continue;
-      incarnation.roots.push(twins === 0 ? root : { ...root, name: `${root.name}~${twins + 1}` });
-      this.#reader.roots.add(root.object);
-      this.#reader.read(root.object);
+    const { host, instances, closures } = incarnation;
+    if (instances.length + closures.length === 0) return;
+    const [mirror, counts] = [new Mirror(this.#reader), new Map([[reportedName, 1]])];
+    for (const [name, object] of [...instances.splice(0), ...closures.splice(0)]) {
+      const count = (counts.get(name) ?? 0) + 1;
+      if (count > maxTwins || mirror.rootsOf(object).length > 0) continue;
+      counts.set(name, count);
+      const unique = count === 1 ? name : `${name}#${count}`;
+      mirror.addRoot(unique, object);
+      if (!(object instanceof Closure)) this.#shown.add(unique);
     }
+    incarnation.mirror = mirror;
+    this.#firstMirror ??= mirror;
+    const values = Object.entries(mirror.state());
+    const readings = values.map(([name, value]) => ({ name, old: undefined, value }));
+    this.#builder.addWrites(this.#originOf(host), readings);
   }
 
-  #read({ roots = [] }: Incarnation, written?: object): readonly Reading[] {
-    return roots.flatMap((root) => {
-      const old = root.snapshot;
-      root.snapshot = this.#reader.readAfterWrite(written, root.object, old);
-      if (root.snapshot === old) return [];
-      if (old !== undefined) this.#changed.add(root.name);
-      return { name: root.name, old: old?.value, value: root.snapshot.value! };
-    });
-  }
-
-  #originOf({ host }: Incarnation): Origin {
-    return { ...this.#now, server: host.incarnation.server };
-  }
-
-  #stack(): number | undefined {
-    const { places } = this.#setup;
-    const placeOf = (site: NodeJS.CallSite) =>
-      places[site.getFileName() ?? ""]?.[site.getLineNumber()! - 1] ?? [];
-    return this.#builder.stackOf(callSites().flatMap(placeOf));
+  #originOf({ incarnation }: Host): Origin {
+    return { event: this.#now.event, atMs: this.#now.atMs, server: incarnation.server };
   }
 
   finish(failure: string | undefined): Timeline {
     this.#endEvent();
     this.#builder.addEnd(this.#now, failure);
     const timeline = this.#builder.result();
-    const entries = timeline.entries.filter(({ changes }) => {
-      const name = changes?.[0]?.path[0];
-      return name === undefined || this.#changed.has(name) || this.#changed.size === 0;
+    const isShown = ({ path: [root] }: Change) =>
+      root === undefined || this.#shown.has(root) || this.#setup.scope.query?.field !== undefined;
+    const entries = timeline.entries.flatMap((entry) => {
+      const changes = entry.changes?.filter(isShown);
+      if (changes?.length === entry.changes?.length) return entry;
+      return changes!.length > 0 ? { ...entry, changes } : [];
     });
-    if (entries.some(({ changes }) => changes?.[0]?.path.length)) return { ...timeline, entries };
-    const fieldsNote = "no class or closure of yours holds the state, so it is that of inspect()";
-    return { ...timeline, entries: withReportedState(entries), fieldsNote };
+    const own = this.#ownFields();
+    const holdsRaft = own.includes("commitIndex");
+    const fieldsNote = holdsRaft
+      ? undefined
+      : `the fields of '${reportedName}' are what inspect() or state() reports after each event`;
+    return { ...timeline, entries: withReportedState(entries, own, holdsRaft), fieldsNote };
+  }
+
+  /** Returns the names of the fields that the user's objects have, and that their code assigns. */
+  #ownFields(): readonly string[] {
+    const assigned = new Set(this.#setup.sites.map(({ key = "" }) => bareKey(key)));
+    const namesIn = (value: Value): readonly string[] =>
+      hasParts(value) && !Array.isArray(value)
+        ? Object.entries(value).flatMap(([key, part]) => [bareKey(key), ...namesIn(part)])
+        : [];
+    this.#firstMirror?.sweep(true);
+    return namesIn(this.#firstMirror?.state() ?? {}).filter((name) => assigned.has(name));
   }
 }

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { Mirror } from "../../src/fields/mirror.ts";
 import { ObjectReader } from "../../src/fields/object-reader.ts";
 import {
   applyChange,
-  changesOf,
   endOfEvent,
   excerptOf,
   formatValue,
@@ -33,13 +33,11 @@ const { value } = fc.letrec<{ value: Value }>((tie) => ({
 
 it("the changes between readings of an object rebuild each of them", () => {
   const property = fc.property(fc.array(value), (values) => {
-    const [reader, object, rebuilt] = [new ObjectReader(), { field: null as Value }, {}];
-    let snapshot = reader.read({});
-    for (const next of values) {
-      object.field = next;
-      const old = snapshot;
-      snapshot = reader.read(object, old);
-      for (const change of changesOf(old.value, snapshot.value, ["Raft"]))
+    const [mirror, object, rebuilt] = [new Mirror(new ObjectReader()), {}, {}];
+    mirror.addRoot("Raft", object);
+    for (const [i, next] of values.entries()) {
+      Object.assign(object, { field: next });
+      for (const change of i % 2 ? mirror.sweep(false) : mirror.afterWrite(object, "field"))
         applyChange(rebuilt, change);
       expect(plainValue(rebuilt)).toEqual({ Raft: { field: next } });
     }
@@ -51,7 +49,7 @@ it("reading an object runs none of its code, and ends at a circle", () => {
   const fail = () => expect.unreachable();
   const object = { self: {}, proxy: new Proxy({}, { ownKeys: fail, has: fail }), date: new Date() };
   object.self = Object.defineProperty(object, "lazy", { get: fail, enumerable: true });
-  expect(formatValue(new ObjectReader().read(object).value!)).toBe(
+  expect(formatValue(new Mirror(new ObjectReader()).peek(object))).toBe(
     "{self:<circular reference, not read> proxy:<Proxy, not read> date:<Date, not read> " +
       "lazy:<getter, not read>}",
   );
