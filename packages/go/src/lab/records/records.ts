@@ -170,22 +170,35 @@ type StackEntry =
   | [address: number, ...frames: [name: string, file: string, line: number][]];
 type Line = [string, number, number, ServerLabel | null, StackEntry[], ...Value[]];
 
-export function parseRecords(text: string): readonly ExecutionRecord[] {
-  const parse = recordParser();
+export function parseRecords(notes: Uint8Array = new Uint8Array()): readonly ExecutionRecord[] {
+  const [parse, bytes] = [
+    recordParser(),
+    Buffer.from(notes.buffer, notes.byteOffset, notes.length),
+  ];
+  const records: ExecutionRecord[] = [];
   // A process that is killed may leave half a line.
-  const lines = text.split("\n").slice(0, -1);
-  return lines.map((line, position) => {
-    const jsonStart = line.indexOf("[");
-    const [event = 0, atMs = 0] = line.slice(0, jsonStart).split(" ").map(Number);
-    return parse(line.slice(jsonStart), { position, event, atMs });
-  });
+  for (let start = 0, end = bytes.indexOf(10); end !== -1; end = bytes.indexOf(10, start)) {
+    const line = bytes.toString("utf8", start, end);
+    const [space, jsonStart] = [line.indexOf(" "), line.indexOf("[")];
+    const [event, atMs] = [Number(line.slice(0, space)), Number(line.slice(space, jsonStart))];
+    records.push(parse(line.slice(jsonStart), { position: records.length, event, atMs }));
+    start = end + 1;
+  }
+  return records;
 }
 
 type Moment = Pick<ExecutionRecord, "position" | "event" | "atMs">;
 
+/** The kind, process and goroutine, then the server and a stack of known addresses. */
+const usualHead = /^\["([^"]+)",(\d+),(\d+),((?:null|\[[^\]]*\]),\[[\d,]*\]),?/;
+
+type Source = Pick<ExecutionRecord, "server" | "callers">;
+
 /** Returns a function that parses the records of one run, in their order. */
 export function recordParser(): (json: string, moment: Moment) => ExecutionRecord {
   const framesByAddress = new Map<string, readonly GoFrame[]>();
+  /** By process, and by their text. To parse these again would take most of the time. */
+  const sources: Map<string, Source>[] = [];
   const callersOf = (process: number, places: readonly StackEntry[]): readonly GoFrame[] => {
     for (const place of places) {
       if (typeof place === "number") continue;
@@ -202,16 +215,42 @@ export function recordParser(): (json: string, moment: Moment) => ExecutionRecor
       );
     return framesByAddress.get(key)!;
   };
-  return (json, { position, event, atMs }) => {
+  return (json, moment) => {
+    const head = usualHead.exec(json);
+    const known = head && sources[Number(head[2])]?.get(head[4]!);
+    if (known) {
+      const values = JSON.parse(`[${json.slice(head[0].length)}`);
+      return recordOf(head[1]!, Number(head[2]), Number(head[3]), known, values, moment);
+    }
     const [tag, process, goroutine, server, places, ...values] = JSON.parse(json) as Line;
-    const kind = (tag === "true" || tag === "false" ? "test" : tag) as Kind;
-    const callers = callersOf(process, places);
-    const common = { kind, position, event, atMs, process, goroutine, server, callers };
-    const record: Record<string, unknown> = common;
-    if (kind === "test") record.isTrue = tag === "true";
-    for (const [i, name] of fieldNames[kind].entries())
-      if (name.startsWith("...")) record[name.slice(3)] = values.slice(i);
-      else record[name] = values[i];
-    return record as ExecutionRecord;
+    const source = { server, callers: callersOf(process, places) };
+    sources[process] ??= new Map();
+    if (head) sources[process].set(head[4]!, source);
+    return recordOf(tag, process, goroutine, source, values, moment);
   };
+}
+
+const namesByKind = new Map(
+  Object.entries(fieldNames).map(([kind, all]) => {
+    const rest = all.find((name) => name.startsWith("..."));
+    return [kind, { names: all.filter((name) => name !== rest), rest: rest?.slice(3) }];
+  }),
+);
+
+function recordOf(
+  tag: string,
+  process: number,
+  goroutine: number,
+  { server, callers }: Source,
+  values: readonly Value[],
+  { position, event, atMs }: Moment,
+): ExecutionRecord {
+  const kind = tag === "true" || tag === "false" ? "test" : tag;
+  const common = { kind, position, event, atMs, process, goroutine, server, callers };
+  const record: Record<string, unknown> = common;
+  if (kind === "test") record.isTrue = tag === "true";
+  const { names, rest } = namesByKind.get(kind)!;
+  for (let i = 0; i < names.length; i++) record[names[i]!] = values[i];
+  if (rest !== undefined) record[rest] = values.slice(names.length);
+  return record as ExecutionRecord;
 }
