@@ -55,6 +55,8 @@ export async function loggedRun(
   const subject = opened.options.go
     ? goSubject(header, opened, signal)
     : await scriptSubject(header, opened, signal);
+  // A whole TypeScript recording lacks the writes to temporary objects that a question asks for.
+  if (!opened.options.go) return subject;
   if (realMs < cached.minRunMs || events > realMs * cached.maxEventsPerMs) return subject;
   const build = statSync(builtFile("cli", "command.cjs")).mtimeMs;
   // Any variable may turn on the output of a run.
