@@ -46,10 +46,7 @@ function writesIn(entries): Write[] {
       if (start < 0 && value?.constructor === Object) Object.assign(states[server], value);
       if (start < 0) continue;
       const keys = field.slice(start).match(/[^.[\]"]+/g);
-      const [key, owner] = [
-        keys.pop(),
-        keys.reduce((it, key) => it[key], states[server]),
-      ];
+      const [key, owner] = [keys.pop(), keys.reduce((it, key) => it[key], states[server])];
       if (deleted) delete owner[key];
       else if (length !== undefined) owner[key].length = length;
       else owner[key] = structuredClone(value);

@@ -118,7 +118,11 @@ export class Mirror {
     if (Object.is(old ? old.source : absent, source)) return [];
     const before = old && valueIn(old);
     const part = this.#set(owner, key, source);
-    return changesOf(before, part && valueIn(part), pathOf((part ?? old)!));
+    const [value, path] = [part && valueIn(part), pathOf((part ?? old)!)];
+    const changes = changesOf(before, value, path);
+    // Another timer is another value, although it looks the same.
+    const isOther = changes.length === 0 && !part!.parts && Object(source) === source;
+    return isOther ? [{ path, value: value! }] : changes;
   }
 
   #replace(part: Part, source: unknown): Change[] {

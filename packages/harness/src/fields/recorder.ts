@@ -118,23 +118,26 @@ export class TimelineRecorder {
   }
 
   #addLine(line: TraceEntry): void {
-    if (line.detail?.kind === "state") {
-      // The entry of a start discards all fields, so it must precede the first reported state.
-      this.#incarnationOf(this.#simulation!.hosts[line.server]);
-      this.#builder.add(entryOfLine(line));
-    } else this.#add(entryOfLine(line));
+    const kind = line.detail?.kind;
+    // The entry of a start discards all fields, so it must precede the first reported state.
+    if (kind === "state") this.#incarnationOf(this.#simulation!.hosts[line.server]);
+    const hasNoCaller = kind === "state" || kind === "arrival" || kind === "reply";
+    if (hasNoCaller) this.#builder.add(entryOfLine(line));
+    else this.#add(entryOfLine(line));
   }
 
   /** A stack costs more than all the rest of an entry, so it is captured last. */
   #add(entry: TimelineEntry, isKept = false): void {
     if (!isKept && !this.#builder.mayWant(entry)) return;
-    const complete = { ...entry, stack: this.#builder.stackOf(this.#places()) };
-    if (isKept) this.#builder.addIncomplete(complete);
-    else this.#builder.add(complete);
+    Object.assign(entry, { stack: this.#builder.stackOf(this.#places()) });
+    if (isKept) this.#builder.addIncomplete(entry);
+    else this.#builder.add(entry);
   }
 
   #places(): readonly string[] {
-    return callSites().flatMap((frame) => this.#setup.placeOf(frame) ?? []);
+    return callSites()
+      .map(this.#setup.placeOf)
+      .filter((place) => place !== undefined);
   }
 
   declare({ prototype }: { prototype: object }, accessors: Accessors): void {
