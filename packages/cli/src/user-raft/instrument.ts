@@ -95,7 +95,7 @@ export class Instrumenter {
     this.#ancestors.pop();
   }
 
-  /** Exposes the variables of a block that can outlive an event, which are the state of a closure. */
+  /** Exposes the variables of a block that can outlive an event: the state of a closure. */
   #declare(node: AnyNode, outer: Variables): Variables {
     if (!/Function|Program|Block|^For|Catch|SwitchCase/.test(node.type)) return outer;
     const parent = this.#ancestors.at(-1);

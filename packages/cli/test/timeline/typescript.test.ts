@@ -38,7 +38,7 @@ export class Stub {
 }`;
 
 /** The output of tsc without a source map, with its helper shortened. */
-const compiled = `var __classPrivateFieldSet = (this && this.__classPrivateFieldSet) || function (receiver, state, value) {
+const compiled = `var __classPrivateFieldSet = function (receiver, state, value) {
     return state.set(receiver, value), value;
 };
 var _Vault_secret;
