@@ -30,13 +30,8 @@ export interface LoggedTimeline extends Timeline {
   readonly isEdited?: boolean;
 }
 
-interface Subject extends LoggedRun {
-  /** Changes whenever the code does. */
-  code(): unknown;
-}
-
 /**
- * A run that is slow although it has few events is recorded whole, and cached. That takes a few
+ * A Go run that is slow although it has few events is recorded whole, and cached. That takes a few
  * times as long as the run. For other runs, a replay for each question is quicker.
  */
 const cached = { minRunMs: 2000, maxEventsPerMs: 20 };
@@ -52,15 +47,15 @@ export async function loggedRun(
       "logs: the run cannot be repeated exactly, because it was in real time or did not end by " +
         "itself; the log has its output",
     );
-  const subject = opened.options.go
-    ? goSubject(header, opened, signal)
-    : await scriptSubject(header, opened, signal);
-  // A whole TypeScript recording lacks the writes to temporary objects that a question asks for.
-  if (!opened.options.go) return subject;
+  const { go } = opened.options;
+  // A whole TypeScript recording would lack the writes to temporary objects that a question names.
+  if (go === undefined) return scriptRun(header, opened, signal);
+  const subject = goRun(header, opened, signal);
   if (realMs < cached.minRunMs || events > realMs * cached.maxEventsPerMs) return subject;
   const build = statSync(builtFile("cli", "command.cjs")).mtimeMs;
+  const code = existsSync(go) && hashesOf(".", sourcesOfModule(resolve(go)));
   // Any variable may turn on the output of a run.
-  const inputs = [subject.code(), settingsOf(opened.options), userVariables()];
+  const inputs = [code, settingsOf(opened.options), userVariables()];
   const key = [header, inputs, process.cwd(), build];
   let whole = readCached(key);
   return {
@@ -94,17 +89,16 @@ function compare(...compared: Parameters<typeof compareWithLog>): boolean {
   );
 }
 
-async function scriptSubject(
+async function scriptRun(
   header: LogHeader,
   opened: OpenRequest,
   signal: AbortSignal,
-): Promise<Subject> {
+): Promise<LoggedRun> {
   const setup = {
     ...(await bundle(implementationFiles(opened), opened)),
     settings: opened.settings,
   };
   return {
-    code: () => setup,
     async record(scope) {
       const { recordScript } = await import("../suites/built-in/record-timeline.ts");
       const { result, timeline } = await recordScript(setup, jobOf(header), scope, signal);
@@ -115,11 +109,10 @@ async function scriptSubject(
 
 const jobOf = ({ test, iteration, seed }: LogHeader) => ({ test, iteration, seed });
 
-function goSubject(header: LogHeader, opened: OpenRequest, signal: AbortSignal): Subject {
+function goRun(header: LogHeader, opened: OpenRequest, signal: AbortSignal): LoggedRun {
   const [go, job] = [opened.options.go!, jobOf(header)];
   let suite: Suite | undefined;
   return {
-    code: () => existsSync(go) && hashesOf(".", sourcesOfModule(resolve(go))),
     close: async () => suite?.close(),
     async record(scope) {
       const isNew = suite === undefined;

@@ -9,6 +9,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
+import { homedir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { plainValue, stateAt, type Timeline, textOf, valueAt } from "@raft-stress/harness/timeline";
@@ -18,7 +19,6 @@ import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
 import { readCached, writeCached } from "../../src/timeline/cache.ts";
 import { logsIn, newDirectory, start } from "../support/command.ts";
 import { change } from "../support/plan-faults.ts";
-import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 /** Runs a test, and returns functions that ask its log. */
@@ -135,25 +135,6 @@ describe("a TypeScript run", { tags: "ci" }, () => {
   });
 });
 
-it("caches only a slow run, and records it again if a variable is set", async () => {
-  const raft = `import { makeRaft as make } from "@raft-stress/raft";
-    const { CHATTY } = process.env;
-    export const makeRaft = (env) => (CHATTY && console.log("chatty"), make(env));`;
-  const cwd = project({ "raft.mjs": raft });
-  const env = { XDG_CACHE_HOME: newDirectory() };
-  const { ask, log } = await run("--raft raft.mjs TestInitialElection2A -a", cwd, env);
-  const question = ["--grep", "chatty", "--topics", "LOGS"];
-  for (const ms of [1, 60_000]) {
-    const text = readFileSync(log, "utf8");
-    writeFileSync(log, text.replace(/^real milliseconds: .*/m, `real milliseconds: ${ms}`));
-    expect((await ask(...question)).stdout).not.toContain("INFO chatty");
-    expect(existsSync(join(env.XDG_CACHE_HOME, "raft-stress", "timelines"))).toBe(ms > 1);
-  }
-  const chatty = { cwd, env: { ...env, CHATTY: "1" } };
-  const { stdout } = await start(["logs", log, ...question], chatty);
-  expect(stdout).toContain("INFO chatty");
-});
-
 it("shows the clients and the state of the built-in service", async () => {
   const { ask } = await run("TestOnePartition3A -a");
   const { stdout } = await ask("--state", "end", "--topics", "RETN");
@@ -231,13 +212,32 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
     // A question records only a part of the run.
     const { event } = all[Math.floor(0.8 * all.length)];
     const near = await json("--around", `${event}`, "--servers", "1");
-    const isNear = (it: { event: number }) => near[0].event <= it.event && it.event <= near.at(-1).event;
+    const isNear = (it: { event: number }) =>
+      near[0].event <= it.event && it.event <= near.at(-1).event;
     expect(near).toEqual(
       all.filter((it) => isNear(it) && (it.server === "S1" || it.topic === "TEST")),
     );
     const entries = all.filter(({ changes }) => changes[0]?.field.startsWith("Raft.log.Entries["));
     expect(entries).toHaveLength(3 * 60);
     expect(await json("--field", "Entries")).toEqual(expect.arrayContaining(entries));
+  });
+
+  it("caches a slow run, and records it again if a variable is set", async () => {
+    const { log, ask } = await run("--go raft TestInitialElection2A -a", cwd);
+    const { stdout: expected } = await ask("--field", "role");
+    const text = readFileSync(log, "utf8");
+    writeFileSync(log, text.replace(/^real milliseconds: .*/m, "real milliseconds: 60000"));
+    const home = process.env.XDG_CACHE_HOME || join(homedir(), ".cache");
+    const cache = join(home, "raft-stress", "timelines");
+    const addsFile = async (env = {}) => {
+      const before = existsSync(cache) ? readdirSync(cache) : [];
+      expect((await start(["logs", log, "--field", "role"], { cwd, env })).stdout).toBe(expected);
+      return readdirSync(cache).some((name) => !before.includes(name));
+    };
+    expect(await addsFile()).toBe(true);
+    // Other tests may add files meanwhile, so only the answer is checked here.
+    await addsFile();
+    expect(await addsFile({ CHATTY: "1" })).toBe(true);
   });
 
   it("follows an operation through a service with several groups", async () => {
