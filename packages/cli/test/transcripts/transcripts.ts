@@ -9,7 +9,7 @@ export const names = readdirSync(here).filter((name) => name.endsWith(".txt"));
 export const duration = /(?<=^\d+ runs? in )[\d.#]+(?= s)/gm;
 
 export const withoutDurations = (text: string) =>
-  text.replaceAll(duration, "#").replaceAll(/, [\d,]+ times as fast as real time/g, "");
+  text.replaceAll(duration, "#").replaceAll(/, \S+ times as fast as real time/g, "");
 
 /** For runs in real time. The times of simulated runs are the same on every machine. */
 export const withoutTableTimes = (text: string) => text.replaceAll(/\d\.\d\d(?= ± | │$)/gm, "#.##");
