@@ -6,7 +6,6 @@
 package raftStressCluster
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"syscall"
@@ -190,11 +189,11 @@ func (c *cluster) setMark(key mark, isOn bool) {
 	if slices.Contains(c.marks, key) == isOn {
 		return
 	}
-	label := key.fault
+	values := []any{key.server, key.fault, isOn}
 	if key.peer != noPeer {
-		label = fmt.Sprint(label, " to S", key.peer)
+		values = append(values, key.peer)
 	}
-	if c.tell("fault", key.server, label, isOn); isOn {
+	if c.tell("fault", values...); isOn {
 		c.marks, c.marksBegun = append(c.marks, key), c.marksBegun+1
 	} else {
 		c.marks = slices.DeleteFunc(c.marks, func(other mark) bool { return other == key })
