@@ -1,10 +1,10 @@
 // The invariants of real servers, on made-up reports of the hooks in Raft libraries.
 import { describe, expect, it } from "vitest";
 import { faultCounts } from "../src/servers/coverage.ts";
+import { EventSequence } from "../src/servers/event-sequence.ts";
 import { LibraryReports, reportKinds } from "../src/servers/libraries/reports.ts";
 import { LibraryRunChecks } from "../src/servers/libraries/run-checks.ts";
 import { ClusterRecorder } from "../src/servers/record.ts";
-import { Timeline } from "../src/servers/timeline.ts";
 
 const [hashicorp, etcd] = [0, 1];
 const [follower, candidate, leader] = [0, 1, 2];
@@ -114,7 +114,9 @@ class Run {
 
   check(skipped: string[] = []) {
     const driver = { record: new ClusterRecorder().record, steps: [], plan: "cluster:3", endMs: 0 };
-    const result = new LibraryRunChecks(this.reports, skipped).finish(new Timeline(driver, false))!;
+    const result = new LibraryRunChecks(this.reports, skipped).finish(
+      new EventSequence(driver, false),
+    )!;
     expect(result.internalError).toBeUndefined();
     return result;
   }

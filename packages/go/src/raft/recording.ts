@@ -1,6 +1,13 @@
 import { Trace, type TraceEntry, testerEntry, tracePacket } from "@raft-stress/harness/explain";
 import { membersText } from "@raft-stress/harness/invariants";
-import type { CallEvent, ObservedReply, ObservedRequest, RaftEvent } from "./event.ts";
+import type {
+  CallEvent,
+  HardState,
+  LogPosition,
+  ObservedReply,
+  ObservedRequest,
+  RaftEvent,
+} from "./event.ts";
 
 interface RecordedCall {
   readonly from: number;
@@ -54,18 +61,31 @@ export class Recording {
   take(event: RaftEvent): void {
     const { server } = event;
     if ("call" in event) this.#recordPacket(event);
-    else if (event.type === "started") {
+    else if (event.type === "started" && event.state !== undefined) {
+      // The driver of real servers has already reported the start of the process.
+      const { snapshot, entries } = event.state;
+      const last = snapshot.index + entries.length;
+      this.trace.line("BOOT", server, `reads ${termAndVote(event.state)}, log up to index ${last}`);
+      if (snapshot.index > 0) this.trace.line("SNAP", server, `reads ${snapshotText(snapshot)}`);
+    } else if (event.type === "started") {
       this.#running.add(server);
       this.trace.test(`start S${server}`, { kind: "start", servers: [server] });
     } else if (event.type === "crashed") {
       // The tester also stops servers that have not started yet.
       if (this.#running.delete(server))
         this.trace.test(`crash S${server}`, { kind: "crash", servers: [server] });
-    } else if (event.type === "saved" && event.state !== undefined) {
-      const { term, votedFor } = event.state;
-      const vote = votedFor === undefined ? "no vote" : `vote for S${votedFor}`;
-      this.trace.line("SAVE", server, `term ${term}, ${vote}`);
-    } else if (event.type === "members")
+    } else if (event.type === "saved" && event.state !== undefined)
+      this.trace.line("SAVE", server, termAndVote(event.state));
+    else if (event.type === "log") {
+      const { from, entries } = event;
+      const last = from + entries.length - 1;
+      const text = last < from ? `log ends at index ${last}` : `log entries ${from}..${last}`;
+      this.trace.line("SAVE", server, text);
+    } else if (event.type === "snapshot")
+      this.trace.line("SNAP", server, `has ${snapshotText(event)}`);
+    else if (event.type === "committed")
+      this.trace.line("CMIT", server, `commits up to index ${event.index}`);
+    else if (event.type === "members")
       this.trace.line("CONF", server, `uses the configuration ${membersText(event.members)}`);
     else if (event.type === "storageFailed")
       this.trace.line("DISK", server, "a write to the log has failed");
@@ -117,6 +137,13 @@ export class Recording {
     tracePacket(this.trace, packet, kind === "lost" ? undefined : value);
   }
 }
+
+function termAndVote({ term, votedFor }: HardState): string {
+  return `term ${term}, ${votedFor === undefined ? "no vote" : `vote for S${votedFor}`}`;
+}
+
+const snapshotText = ({ index, term }: LogPosition) =>
+  `a snapshot up to index ${index}, term ${term}`;
 
 function requestValue({ type: _, unreadable, ...fields }: ObservedRequest): object {
   if (unreadable === "logEnd") return { term: fields.term };

@@ -32,14 +32,13 @@ export function divergenceFailure(record: ClusterRecord): ClusterFailure {
 /** Matches log lines about events that replace or rewrite a server's state. */
 const stateRewritePattern = /snapshot|restor|truncat|conflict|compact|suffix/i;
 
-const faultName = (fault: string) =>
-  fault.replace(/^cut to .*/, "partitioned").replace(/^slow to .*/, "slow links");
+const faultNames: Readonly<Record<string, string>> = { cut: "partitioned", slow: "slow links" };
 
 /** Describes when a server last matched another one, and what has happened to it since. */
 function describeReplica({ server, agreedMs, agreedPosition }: Replica, record: ClusterRecord) {
   const spans = record.faults
     .filter((each) => each.server === server && (each.toMs ?? Infinity) > agreedMs)
-    .map(({ fault, fromMs }) => `${faultName(fault)} at ${formatSeconds(fromMs)}`);
+    .map(({ fault, fromMs }) => `${faultNames[fault] ?? fault} at ${formatSeconds(fromMs)}`);
   const faults = [...new Set(spans)].slice(-4).join(", ") || "none";
   const agreed =
     agreedMs === 0

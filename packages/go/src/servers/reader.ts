@@ -12,13 +12,13 @@ import { type Checker, type FinishedRun, judge } from "../verdict/checker.ts";
 import { checkRace, endCheckers, stopCheckers } from "../verdict/checkers.ts";
 import { type ClusterRun, clusterCheckers, isTestFileError } from "./checkers.ts";
 import { type EventCoverage, eventCoverage, faultCounts } from "./coverage.ts";
+import { EventSequence } from "./event-sequence.ts";
 import type { FailureHints } from "./failure.ts";
 import { isFrameReport, LibraryReports } from "./libraries/reports.ts";
 import { type LibraryRun, LibraryRunChecks } from "./libraries/run-checks.ts";
 import { withDamageNotes, withLossNotes } from "./losses.ts";
 import { type ClusterRecord, ClusterRecorder, type System } from "./record.ts";
 import { clusterLanguage, trialPlan } from "./steps.ts";
-import { Timeline } from "./timeline.ts";
 
 /** What the build and the fault-free trial have found out about the user's servers. */
 export interface ServerFacts {
@@ -109,15 +109,15 @@ export function serversReader(
         const verdict = judge(trialCheckers, evidence);
         // A trial has no steps to describe.
         const driven = { record, steps: [], plan: "cluster:3", endMs: run.virtualMs ?? 0 };
-        const entries = new Timeline(driven, isRecorded).finish(verdict.failure) ?? [];
+        const entries = new EventSequence(driven, isRecorded).finish(verdict.failure) ?? [];
         return { verdict, planRun, cluster: record, entries };
       }
       const blackBox = judge(blackBoxCheckers, evidence);
       // A run with a data race is never repeated to record it.
       const isRace = blackBox.failure?.kind === "race";
       const endMs = record.end?.atMs ?? run.virtualMs ?? 0;
-      const timeline = new Timeline({ ...evidence, plan, endMs }, isRecorded || isRace);
-      const libraryRun = invariants.finish(timeline);
+      const sequence = new EventSequence({ ...evidence, plan, endMs }, isRecorded || isRace);
+      const libraryRun = invariants.finish(sequence);
       if (record.end?.kind === "decided" && libraryRun?.failure === undefined)
         throw new Error(
           `a run was ended for a violation that is not found again ${libraryRun?.internalError}`,
@@ -149,9 +149,9 @@ export function serversReader(
           whyIncomplete: libraryRun.whyIncomplete,
         },
         checkCounts: libraryRun?.checkCounts ?? [],
-        events: timeline.driverEvents + (libraryRun?.events ?? 0),
+        events: sequence.driverEvents + (libraryRun?.events ?? 0),
         fault: libraryRun?.internalError,
-        entries: timeline.finish(found.failure) ?? [],
+        entries: sequence.finish(found.failure) ?? [],
       };
     },
   };

@@ -30,7 +30,7 @@ type Outcome = "done" | "refused" | "unknown";
 export type ClusterReport =
   | readonly ["cluster", "system", System]
   | readonly ["cluster", "process", server: number, process: number]
-  | readonly ["cluster", "fault", server: number, fault: string, isOn: boolean]
+  | readonly ["cluster", "fault", server: number, fault: string, isOn: boolean, peer?: number]
   | readonly [
       "cluster",
       "log" | "lost" | "remark" | "damaged" | "intervention",
@@ -81,8 +81,9 @@ export interface LogLine {
 
 interface FaultSpan {
   readonly server: number;
-  /** Such as `down` or `cut to S1`. */
+  /** Such as `down`, or `cut` for the link to `peer`. */
   readonly fault: string;
+  readonly peer: number | undefined;
   readonly fromMs: number;
   toMs?: number;
 }
@@ -229,11 +230,11 @@ function addReport(record: ClusterRecord, report: ClusterReport, atMs: number): 
       record.promotions = [...(record.promotions ?? []), { server: report[2], atMs }];
       break;
     case "fault": {
-      const [, , server, fault, isOn] = report;
-      if (isOn) record.faults.push({ server, fault, fromMs: atMs });
-      else
-        record.faults.findLast((each) => each.server === server && each.fault === fault)!.toMs =
-          atMs;
+      const [, , server, fault, isOn, peer] = report;
+      const isSame = (it: FaultSpan) =>
+        it.server === server && it.fault === fault && it.peer === peer;
+      if (isOn) record.faults.push({ server, fault, peer, fromMs: atMs });
+      else record.faults.findLast(isSame)!.toMs = atMs;
       break;
     }
     case "log":

@@ -2,7 +2,7 @@
 
 import type { RunFailure } from "@raft-stress/harness/failure";
 import { LibraryChecks } from "../../raft/library-checks.ts";
-import type { Timeline } from "../timeline.ts";
+import type { EventSequence } from "../event-sequence.ts";
 import { failureOf, isTornVote } from "./failure.ts";
 import { libraries } from "./instrumentation.ts";
 import type { Library } from "./library.ts";
@@ -38,7 +38,7 @@ class CheckPass {
   readonly translation: ReportTranslation;
   readonly #checks: LibraryChecks;
   readonly #library: Library;
-  readonly #timeline: Timeline | undefined;
+  readonly #sequence: EventSequence | undefined;
   readonly #byNumber = new Map<number, ReportedEvent>();
   failure: RunFailure | undefined;
   tornVote: RunFailure | undefined;
@@ -47,10 +47,10 @@ class CheckPass {
     library: Library,
     reports: LibraryReports,
     skippedInvariants: readonly string[],
-    timeline?: Timeline,
+    sequence?: EventSequence,
   ) {
     this.#library = library;
-    this.#timeline = timeline;
+    this.#sequence = sequence;
     this.translation = new ReportTranslation(reports.all);
     const { servers, storeFaults } = this.translation;
     this.#checks = new LibraryChecks(servers, library.traits, (found) => {
@@ -60,7 +60,7 @@ class CheckPass {
       if (isTornVote(found)) this.tornVote ??= failureOf(found, context);
       else this.failure ??= failureOf(found, context);
     });
-    if (timeline?.recording) this.#checks.trace = timeline.recording.trace;
+    if (sequence?.recording) this.#checks.trace = sequence.recording.trace;
   }
 
   checkNewEvents(): void {
@@ -68,7 +68,8 @@ class CheckPass {
     for (const reported of this.translation.events.slice(this.#byNumber.size)) {
       if (this.failure !== undefined) return;
       const { event, report } = reported;
-      checks.events = this.#timeline?.add(event, report.atMs) ?? checks.events + 1;
+      checks.events =
+        this.#sequence?.add(event, report.atMs, this.#library.traits) ?? checks.events + 1;
       checks.nowUs = report.atMs * 1000;
       this.#byNumber.set(checks.events, reported);
       checks.take(event);
@@ -113,13 +114,13 @@ export class LibraryRunChecks {
     return this.#reports.isClosed;
   }
 
-  /** Returns undefined if no server has hooks. Advances `timeline` up to the first violation. */
-  finish(timeline: Timeline): LibraryRun | undefined {
+  /** Returns undefined if no server has hooks. Advances `sequence` up to the first violation. */
+  finish(sequence: EventSequence): LibraryRun | undefined {
     const library = this.#library();
     if (library === undefined) return undefined;
-    if (!timeline.recording) this.#check();
-    // Events that are shown need the numbers of the timeline, which exists only now.
-    if (timeline.recording || this.#pass?.failure || this.#pass?.tornVote) this.#check(timeline);
+    if (!sequence.recording) this.#check();
+    // Events that are shown need the numbers of the sequence, which exists only now.
+    if (sequence.recording || this.#pass?.failure || this.#pass?.tornVote) this.#check(sequence);
     const internalError = this.#internalError;
     if (internalError !== undefined) return { library, internalError, startedMs: [] };
     return this.#pass!.result(this.#reports.isFull);
@@ -130,12 +131,12 @@ export class LibraryRunChecks {
     return boot && libraries[boot.values[0]!];
   }
 
-  #check(timeline?: Timeline): void {
+  #check(sequence?: EventSequence): void {
     const library = this.#library();
     if (library === undefined || this.#internalError !== undefined) return;
     try {
-      if (timeline || !this.#pass?.translation.extend(this.#reports.all))
-        this.#pass = new CheckPass(library, this.#reports, this.#skipped, timeline);
+      if (sequence || !this.#pass?.translation.extend(this.#reports.all))
+        this.#pass = new CheckPass(library, this.#reports, this.#skipped, sequence);
       this.#pass.checkNewEvents();
     } catch (error) {
       // An error of ours must not be blamed on the servers.

@@ -1,10 +1,11 @@
 // Puts everything that happened in a run of real servers into one numbered sequence, and records it
-// as the trace that report.html draws.
+// as the trace from which its timeline is made.
 import { type TraceEntry, testerEntry } from "@raft-stress/harness/explain";
 import type { RunFailure } from "@raft-stress/harness/failure";
 import { describePlan } from "../plans/describe.ts";
 import type { ExecutedStep } from "../plans/executed.ts";
 import type { RaftEvent } from "../raft/event.ts";
+import type { LibraryTraits } from "../raft/library-invariants.ts";
 import { Recording } from "../raft/recording.ts";
 import { shownLine } from "./log-lines.ts";
 import type { ClusterRecord, DriverCall } from "./record.ts";
@@ -19,7 +20,7 @@ export interface DriverRun {
   readonly endMs: number;
 }
 
-export class Timeline {
+export class EventSequence {
   readonly recording: Recording | undefined;
   readonly driverEvents: number;
   readonly #run: DriverRun;
@@ -37,11 +38,11 @@ export class Timeline {
   }
 
   /** Adds an event of a Raft library, after all that came before it. Returns its number. */
-  add(event: RaftEvent, atMs: number): number {
+  add(event: RaftEvent, atMs: number, { doesIo }: LibraryTraits): number {
     this.#advanceTo(atMs);
     this.recording?.begin(this.#events + 1, atMs);
-    // The driver has already reported the start of the process.
-    if (event.type !== "started") this.recording?.take(event);
+    // The log of a library without I/O is only in memory.
+    if (event.type !== "log" || doesIo) this.recording?.take(event);
     return ++this.#events;
   }
 
@@ -78,9 +79,10 @@ function entriesOf({ record, steps, plan, endMs }: DriverRun): Entry[] {
   const descriptions = describePlan(clusterLanguage, plan, steps);
   return [
     ...steps.map(({ position, atMs }) => testEntry(atMs, descriptions[position] ?? "")),
-    ...(record.starts ?? []).flatMap(({ server, atMs }) =>
-      (["start", "connect"] as const).map((kind) => changeEntry(kind, server, atMs)),
-    ),
+    ...(record.starts ?? []).flatMap(({ server, atMs }) => [
+      changeEntry("start", server, atMs),
+      changeEntry("connect", server, atMs),
+    ]),
     ...record.interventions.map(({ atMs, text }) => testEntry(atMs, `raft-stress ${text}`)),
     ...faultEntries(record, endMs),
     ...[...record.calls.values()].flatMap(({ key, value, ...call }) =>
@@ -100,6 +102,7 @@ function entriesOf({ record, steps, plan, endMs }: DriverRun): Entry[] {
     ),
     ...[...record.losses, ...record.damages].map((loss) => ({ ...loss, topic: "DISK" })),
     ...record.lines.map((line) => ({ ...line, topic: "LOGS" })),
+    ...(record.end ? [testEntry(record.end.atMs, "the run ends")] : []),
   ];
 }
 
@@ -107,24 +110,35 @@ function testEntry(atMs: number, text: string): Entry {
   return { atMs, server: testerEntry, topic: "TEST", text };
 }
 
-type Change = "start" | "connect" | "crash" | "pause" | "resume";
+const changes = {
+  start: { topic: "BOOT", text: "its process starts" },
+  connect: { topic: "BOOT", text: "joins the network" },
+  crash: { topic: "KILL", text: "its process has ended" },
+  pause: { topic: "FALT", text: "paused" },
+  resume: { topic: "HEAL", text: "ends: paused" },
+};
 
-function changeEntry(kind: Change, server: number, atMs: number): Entry {
-  return { ...testEntry(atMs, `${kind} S${server}`), detail: { kind, servers: [server] } };
+function changeEntry(kind: keyof typeof changes, server: number, atMs: number): Entry {
+  return { atMs, server, ...changes[kind], detail: { kind, servers: [server] } };
 }
 
 function faultEntries({ faults, processes }: ClusterRecord, endMs: number): Entry[] {
   const servers = new Set(processes.values());
-  return faults.flatMap(({ server, fault, fromMs, toMs = endMs }): Entry[] => {
+  return faults.flatMap(({ server, peer = server, fault, fromMs, toMs }): Entry[] => {
     // The engine also cuts the links of the server that may be added next.
-    if (!servers.has(server) || !servers.has(Number(/\d+/.exec(fault) ?? server))) return [];
+    if (!servers.has(server) || !servers.has(peer)) return [];
     if (fault === "down") return [changeEntry("crash", server, fromMs)];
+    const ends = toMs === undefined ? [] : [toMs];
     if (fault === "paused")
-      return [changeEntry("pause", server, fromMs), changeEntry("resume", server, toMs)];
-    const detail = { kind: "span", type: "fault", toMs } as const;
+      return [
+        changeEntry("pause", server, fromMs),
+        ...ends.map((atMs) => changeEntry("resume", server, atMs)),
+      ];
+    const text = peer === server ? fault : `${fault} to S${peer}`;
+    const detail = { kind: "span", type: "fault", toMs: toMs ?? endMs } as const;
     return [
-      { atMs: fromMs, server, topic: "FALT", text: fault, detail },
-      { atMs: toMs, server, topic: "HEAL", text: `ends: ${fault}` },
+      { atMs: fromMs, server, topic: "FALT", text, detail },
+      ...ends.map((atMs) => ({ atMs, server, topic: "HEAL", text: `ends: ${text}` })),
     ];
   });
 }
@@ -132,8 +146,7 @@ function faultEntries({ faults, processes }: ClusterRecord, endMs: number): Entr
 function callEntries(call: string, { server, callMs, end }: DriverCall, endMs: number): Entry[] {
   const { atMs = endMs, outcome = "unknown", text = "" } = end ?? {};
   const detail = { kind: "span", type: outcome, toMs: atMs } as const;
-  return [
-    { atMs: callMs, server, topic: "CALL", text: call, detail },
-    { atMs, server, topic: "RETN", text: `${call}: ${outcome}${text && `, ${text}`}` },
-  ];
+  const called = { atMs: callMs, server, topic: "CALL", text: call, detail };
+  const result = `${call}: ${outcome}${text && `, ${text}`}`;
+  return end ? [called, { atMs, server, topic: "RETN", text: result }] : [called];
 }
