@@ -6,10 +6,7 @@ export type Report = string | Int32Array;
 
 /** Reads the reports of one run in its worker thread, and judges the run when it has ended. */
 export interface RunReader<Result extends ReaderFindings = ReaderFindings> {
-  /**
-   * Returns true once the reports have shown a violation. The engine then ends the run.
-   * WebAssembly gives no `event`: there, only reports are events.
-   */
+  /** Returns true once the reports have shown a violation. The engine then ends the run. */
   take(report: Report, virtualMs: number, event?: number): boolean;
   /** Whether the reports so far decide the verdict. A run that queries this may then end early. */
   isDecided?(): boolean;

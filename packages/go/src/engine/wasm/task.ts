@@ -56,10 +56,10 @@ async function execute(task: WasmTask, reader: RunReader) {
   try {
     const machine = new WasmMachine(request, {
       write: (bytes) => appendFileSync(output, bytes),
-      note: (part, virtualMs) => reader.note?.(part, virtualMs),
-      report(report, virtualMs) {
+      note: (part, virtualMs, event) => reader.note?.(part, virtualMs, event),
+      report(report, virtualMs, event) {
         collectReached(report, reached);
-        return reader.take(report, virtualMs);
+        return reader.take(report, virtualMs, event);
       },
       programAt(path) {
         const askedMs = performance.now();

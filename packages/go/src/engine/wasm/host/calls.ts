@@ -12,9 +12,9 @@ export interface RunObserver {
   /** Called with the output of all processes. The bytes are valid only during the call. */
   write(bytes: Uint8Array): void;
   /** Called with each report. If it returns true, the process panics at that place. */
-  report(report: Report, virtualMs: number): boolean;
+  report(report: Report, virtualMs: number, event: number): boolean;
   /** Called with all or part of each execution record. */
-  note(bytes: Buffer, virtualMs: number): void;
+  note(bytes: Buffer, virtualMs: number, event: number): void;
   /** Returns the program at a real path, or why a test that starts it needs real time. */
   programAt(path: string): InstancePool | string;
 }
@@ -35,6 +35,11 @@ export class StopRun extends Error {
 export class HostCalls {
   /** Whether a report has shown that an invariant is violated. */
   isViolated = false;
+  /**
+   * An event begins with each report, and when a goroutine gets the processor. The turns of the
+   * running process are added when it returns to the host.
+   */
+  events = 0;
   readonly #machine: WasmMachine;
   readonly #perEncodedByteNs: number;
   readonly #observer: RunObserver;
@@ -69,7 +74,11 @@ export class HostCalls {
       case "spend":
         return void process.spend(handle);
       case "note":
-        return void this.#observer.note(Buffer.from(bytes), clock.elapsedMs);
+        return void this.#observer.note(
+          Buffer.from(bytes),
+          clock.elapsedMs,
+          this.#eventOf(process),
+        );
       case "switch":
         return void this.#switches.add(bytes.toString());
       case "realTime":
@@ -108,12 +117,19 @@ export class HostCalls {
     }
   }
 
-  result(): Pick<RunEnd, "switches" | "stacks"> {
-    return { ...this.#switches.result(), ...(this.#stacks !== "" && { stacks: this.#stacks }) };
+  result(): Pick<RunEnd, "switches" | "stacks" | "lastEvent"> {
+    const stacks = this.#stacks !== "" && { stacks: this.#stacks };
+    return { ...this.#switches.result(), ...stacks, lastEvent: this.events };
+  }
+
+  #eventOf({ state }: GoProcess): number {
+    return this.events + state.get("turns");
   }
 
   #report(process: GoProcess, report: Report): void {
-    if (!this.#observer.report(report, this.#machine.clock.elapsedMs)) return;
+    this.events++;
+    const { elapsedMs } = this.#machine.clock;
+    if (!this.#observer.report(report, elapsedMs, this.#eventOf(process))) return;
     this.isViolated = true;
     process.state.setFlag("isViolated", true);
   }

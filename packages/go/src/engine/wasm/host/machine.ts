@@ -150,6 +150,8 @@ export class WasmMachine implements ProcessHost {
   #endTurn(process: GoProcess): void {
     const { state, exitCode } = process;
     this.#shared.set(state.shared);
+    // The clock may jump before the next turn, also for a goroutine that has only yielded.
+    this.#calls.events += state.get("turns") + 1;
     this.#mayChooseProcess = state.is("mayChooseProcess");
     // Otherwise, processes could exchange messages forever while no time passes.
     if (this.#children.size > 0) this.clock.spend(state.get("turns") * costs.goroutineTurnNs);
