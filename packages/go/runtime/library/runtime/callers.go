@@ -93,3 +93,12 @@ func raftStressHasPrefix(text, prefix string) bool {
 func raftStressHasSuffix(text, suffix string) bool {
 	return len(text) >= len(suffix) && text[len(text)-len(suffix):] == suffix
 }
+
+// RaftStressUnwinding counts the goroutine's panics and calls of Goexit. A deferred hook knows that
+// its function returns if there are as many as when the function began.
+func RaftStressUnwinding() (depth int) {
+	for each := getg()._panic; each != nil; each = each.link {
+		depth++
+	}
+	return depth
+}

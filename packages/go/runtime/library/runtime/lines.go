@@ -148,6 +148,7 @@ func raftStressVisit(line uint16) raftStressPosition {
 // raftStressParking is called before a goroutine waits. When it can run again and others go first,
 // it is late after this line. One that waits for a lock is still late before that.
 func raftStressParking() {
+	raftStressNoteWait()
 	if own := &getg().raftStress; !own.isLate {
 		own.freeSteps = 0
 	}

@@ -82,6 +82,16 @@ func raftStressUse(c *hchan, isSend bool) {
 	}
 }
 
+// raftStressNoteWait notes that a lab's own code blocks, other than in time.Sleep or in an RPC.
+func raftStressNoteWait() {
+	if raftStressTesterFiles == "" || getg().raftStress.isLate {
+		return
+	}
+	if code, _ := raftStressCaller(raftStressQuietCode); code == raftStressUserCode {
+		RaftStressNote("wait", false, nil)
+	}
+}
+
 // raftStressShowWait is called after the stack of a goroutine is printed. The stacks that programs
 // get from runtime.Stack stay as they are, because some parse them.
 func raftStressShowWait(gp *g) {

@@ -63,14 +63,15 @@ export function stuckGoroutines(
     .filter(([chain], i) => i === 0 || !chains[0]!.links.includes(chain!.links[0]!));
   const endMs = Math.max(run.endMs, ...chains.map(({ links }) => links[0]!.waitedMs));
   const stepOf = (each: Goroutine, text: string): ShownEvent => {
-    const atMs = endMs - each.waitedMs;
-    const { server } = each;
+    const { server, id, waitedMs } = each;
+    const last = run.ofServer(server ?? null).findLast(({ goroutine }) => goroutine === id);
+    // A very long run drops its early waits, so the nearest record stands in for one.
+    const { event = 0, atMs = endMs - waitedMs } =
+      (last?.kind === "wait" && last.position >= run.detailsFrom
+        ? last
+        : run.records.findLast((record) => record.atMs <= endMs - waitedMs + 1)) ?? {};
     return {
-      event:
-        (
-          run.ofServer(server ?? null).findLast((record) => record.goroutine === each.id) ??
-          run.records.findLast((record) => record.atMs <= atMs + 1)
-        )?.event ?? 0,
+      event,
       atMs,
       text: `${server ? run.name(server) : "a goroutine"} ${text}`,
       ...(server && { server: server[2], ...(run.hasGroups && { group: server[1] }) }),
