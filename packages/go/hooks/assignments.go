@@ -62,52 +62,50 @@ func (set typeSet) add(t types.Type, in *types.Package) {
 	}
 }
 
-// noteAssignments notes what the statements in a node assign or delete, and what a call decodes.
-func noteAssignments(f *File, node ast.Node, raft typeSet) {
-	for _, statement := range statementsIn(node) {
-		how, targets := "set", targetsOf(statement)
-		call := callIn(statement)
-		if call != nil && isBuiltIn(f, call, "delete") && len(call.Args) == 2 {
-			how, targets = "delete", []ast.Expr{&ast.IndexExpr{X: call.Args[0], Index: call.Args[1]}}
-		}
-		if target, value := storedBy(call); target != nil {
-			// To read it again would be a data race.
-			if owner := ownerOf(f, target, raft); owner != "" && isPure(f, target) {
-				text, indices := withoutIndices(target)
-				known := "nil"
-				if value != nil && isPure(f, value) && isState(f.pkg.info.TypeOf(value)) {
-					known = types.ExprString(value)
-				}
-				f.placed("noteSet", statement)
-				f.insert(statement.End(), `; raftStressNote("set", "set", %q, %q, %s)`,
-					owner, text, strings.Join(append([]string{known}, indices...), ", "))
+// assignmentNotes returns the hooks for the fields that a statement assigns or deletes.
+func assignmentNotes(f *File, statement ast.Stmt, raft typeSet) (hooks string) {
+	how, targets := "set", targetsOf(statement)
+	call := callIn(statement)
+	if call != nil && isBuiltIn(f, call, "delete") && len(call.Args) == 2 {
+		how, targets = "delete", []ast.Expr{&ast.IndexExpr{X: call.Args[0], Index: call.Args[1]}}
+	}
+	if target, value := storedBy(call); target != nil {
+		// To read it again would be a data race.
+		if owner := ownerOf(f, target, raft); owner != "" && isPure(f, target) {
+			text, indices := withoutIndices(target)
+			known := "nil"
+			if value != nil && isPure(f, value) && isState(f.pkg.info.TypeOf(value)) {
+				known = types.ExprString(value)
 			}
-		}
-		if list, field := appendedArray(f.pkg, statement); list != nil && isPure(f, list) {
-			if owner, text := ownerOf(f, list, raft), types.ExprString(list); owner == "object" {
-				f.insert(statement.End(), `; raftStressNoteWhole("set", "set", %q, %q, `,
-					owner, text+"[]."+field)
-				f.insert(statement.End(), "%[1]s[len(%[1]s)-1].%[2]s, len(%[1]s)-1)", text, field)
-			}
-		}
-		for _, target := range targets {
-			if owner := ownerOf(f, target, raft); owner != "" {
-				f.placed("noteSet", statement)
-				f.insert(statement.End(), `; raftStressNote%s("set", %q, %q, %s)`,
-					wholeIfShort(f.pkg.info.TypeOf(target)), how, owner, described(f, target, targets))
-			}
+			hooks += fmt.Sprintf(`; raftStressNote("set", "set", %q, %q, %s)`,
+				owner, text, strings.Join(append([]string{known}, indices...), ", "))
 		}
 	}
-	if call, ok := node.(*ast.CallExpr); ok && isDecode(f, call) {
-		field := call.Args[0]
-		if address, ok := field.(*ast.UnaryExpr); ok {
-			field = address.X
+	if list, field := appendedArray(f.pkg, statement); list != nil && isPure(f, list) {
+		if owner, text := ownerOf(f, list, raft), types.ExprString(list); owner == "object" {
+			hooks += fmt.Sprintf(`; raftStressNoteWhole("set", "set", %q, %q, `, owner, text+"[]."+field)
+			hooks += fmt.Sprintf("%[1]s[len(%[1]s)-1].%[2]s, len(%[1]s)-1)", text, field)
 		}
-		if owner := ownerOf(f, field, raft); owner != "" {
-			f.placed("noteDecode", call)
-			f.insert(call.Args[0].Pos(), "raftStressDecoded(%q, %q, ", owner, types.ExprString(field))
-			f.insert(call.Args[0].End(), ")")
+	}
+	for _, target := range targets {
+		if owner := ownerOf(f, target, raft); owner != "" {
+			hooks += fmt.Sprintf(`; raftStressNote%s("set", %q, %q, %s)`,
+				wholeIfShort(f.pkg.info.TypeOf(target)), how, owner, described(f, target, targets))
 		}
+	}
+	return hooks
+}
+
+// noteDecode notes the field that a call decodes.
+func noteDecode(f *File, call *ast.CallExpr, raft typeSet) {
+	if !isDecode(f, call) {
+		return
+	}
+	field := withoutAddress(call.Args[0])
+	if owner := ownerOf(f, field, raft); owner != "" {
+		f.placed("noteDecode", call)
+		f.insert(call.Args[0].Pos(), "raftStressDecoded(%q, %q, ", owner, types.ExprString(field))
+		f.insert(call.Args[0].End(), ")")
 	}
 }
 

@@ -5,7 +5,6 @@ package main
 import (
 	"fmt"
 	"go/ast"
-	"go/token"
 	"go/types"
 	"regexp"
 	"strconv"
@@ -24,6 +23,17 @@ func placeNotes(p *Package) {
 		return
 	}
 	raft, tables := raftTypes(p), tablesIn(p)
+	noteDeclaration := func(f *File, declaration ast.Decl, isTrifle bool) {
+		ast.Inspect(declaration, func(node ast.Node) bool {
+			notePath(f, node)
+			noteStatements(f, node)
+			noteElements(f, node, tables)
+			noteForTimeline(f, node)
+			labelTimer(f, node)
+			return !isTrifle
+		})
+		noteWrites(f, declaration, raft, isTrifle)
+	}
 	p.functions(func(f *File, function *ast.FuncDecl) {
 		if signature := p.signatureOf(function); signature != nil {
 			labelConstructor(f, function, signature)
@@ -35,19 +45,18 @@ func placeNotes(p *Package) {
 		}
 		if f.IsTester {
 			noteTesterWrites(f, function)
+		} else {
+			noteDeclaration(f, function, trifle.MatchString(function.Name.Name))
 		}
-		if f.IsTester || trifle.MatchString(function.Name.Name) {
-			return
-		}
-		ast.Inspect(function, func(node ast.Node) bool {
-			noteAssignments(f, node, raft)
-			notePath(f, node)
-			noteStatements(f, node)
-			noteElements(f, node, tables)
-			noteForTimeline(f, node, raft)
-			return true
-		})
 	})
+	for _, f := range p.files {
+		for _, declaration := range f.tree.Decls {
+			// The value of a variable may contain functions.
+			if !f.IsTester && is[*ast.GenDecl](declaration) {
+				noteDeclaration(f, declaration, false)
+			}
+		}
+	}
 	p.nodes(func(f *File, node ast.Node) {
 		for _, statement := range statementsIn(node) {
 			noteHistory(f, statement)
@@ -65,22 +74,16 @@ func isNoted(t types.Type) bool {
 	return name != "" && !entryName.MatchString(name)
 }
 
-// noteStatements notes the statements in a node that make a struct, start a goroutine or wait.
+// noteStatements notes the statements in a node that make a struct or start a goroutine.
 func noteStatements(f *File, node ast.Node) {
 	for _, statement := range statementsIn(node) {
 		if !canPrecede(node, statement) {
 			continue
 		}
-		makes, waits := false, false
+		makes := false
 		inspectOwn(statement, func(part ast.Node) {
-			switch n := part.(type) {
-			case *ast.CompositeLit:
-				makes = makes || isNoted(f.pkg.info.TypeOf(n))
-			case *ast.SelectorExpr:
-				waits = waits || n.Sel.Name == "Wait"
-			case *ast.UnaryExpr:
-				waits = waits || n.Op == token.ARROW
-			}
+			literal, ok := part.(*ast.CompositeLit)
+			makes = makes || ok && isNoted(f.pkg.info.TypeOf(literal))
 		})
 		note := func(does bool, call string) {
 			if does {
@@ -89,7 +92,6 @@ func noteStatements(f *File, node ast.Node) {
 			}
 		}
 		note(is[*ast.GoStmt](statement), "raftStressNoteGo()")
-		note(waits && !is[*ast.DeferStmt](statement), `raftStressNote("wait")`)
 		note(makes, `raftStressNote("make")`)
 	}
 }
@@ -134,6 +136,16 @@ func labelConstructor(f *File, function *ast.FuncDecl, signature *types.Signatur
 	watchServer(f, function)
 }
 
+// labelTimer lets the function of a timer work for the server that has created it.
+func labelTimer(f *File, node ast.Node) {
+	call, ok := node.(*ast.CallExpr)
+	if ok && types.ExprString(call.Fun) == "time.AfterFunc" && len(call.Args) == 2 {
+		f.placed("label", call)
+		f.insert(call.Args[1].Pos(), "raftStressLabelled(")
+		f.insert(call.Args[1].End(), ")")
+	}
+}
+
 // noteMethod notes the calls of Raft's interface, and labels the goroutines that enter a server
 // through it or through any other method that the tester calls.
 func noteMethod(f *File, function *ast.FuncDecl, signature *types.Signature, raft typeSet) {
@@ -158,11 +170,12 @@ func noteMethod(f *File, function *ast.FuncDecl, signature *types.Signature, raf
 	case pointsTo(receiver, "Clerk") && function.Name.IsExported() && !trifle.MatchString(name):
 		values := append([]string{strconv.Quote(name)}, f.names(parameters)...)
 		f.begin("noteOperation", function.Body,
-			`raftStressNoteWhole("begin", %s); defer raftStressNoteWhole(%s)`, strings.Join(values, ", "),
-			strings.Join(append([]string{`"end"`}, f.names(results)...), ", &"))
+			`raftStressNoteWhole("begin", %s); defer raftStressNoteReturn(raftStressUnwinding(), %s)`,
+			strings.Join(values, ", "), strings.Join(append([]string{`"end"`}, f.names(results)...), ", &"))
 	case raft.has(receiver) && isStart(name) && count == 1 && results.NumFields() == 3:
 		enter()
-		f.begin("noteStart", function.Body, `defer raftStressNoteWhole("start", %s, &%s)`,
+		f.begin("noteStart", function.Body,
+			`defer raftStressNoteReturn(raftStressUnwinding(), "start", %s, &%s)`,
 			f.names(parameters)[0], strings.Join(f.names(results), ", &"))
 	case raft.has(receiver) && name == "Snapshot" && count == 2:
 		enter()

@@ -5,13 +5,9 @@ package main
 import (
 	"go/ast"
 	"go/types"
-	"regexp"
 	"strconv"
 	"strings"
 )
-
-// The runtime compares the server's fields here, and so learns which line has changed them.
-const wrote = `raftStressNote("+wrote")`
 
 // watchServer passes the struct that a constructor returns to the runtime, as early as possible.
 func watchServer(f *File, function *ast.FuncDecl) {
@@ -44,35 +40,15 @@ func watchServer(f *File, function *ast.FuncDecl) {
 	}
 }
 
-// The functions of Go and its library that write through an argument or their receiver.
-var writer = regexp.MustCompile(`^(copy|clear|Copy|Decode|Unmarshal|Ints|Strings|Reverse|Shuffle|` +
-	`Stable|Add|(Sort|Slice|Delete|Swap|CompareAndSwap)\w*)$`)
-
-// noteForTimeline notes sends, encoded values, and the writes that noteAssignments leaves out.
-func noteForTimeline(f *File, node ast.Node, raft typeSet) {
-	var header ast.Stmt
-	switch n := node.(type) {
-	case *ast.ForStmt:
-		header = n.Post
-	case *ast.IfStmt:
-		header = n.Init
-	case *ast.CommClause:
+// noteForTimeline notes sends and encoded values.
+func noteForTimeline(f *File, node ast.Node) {
+	if n, ok := node.(*ast.CommClause); ok {
 		if send, ok := n.Comm.(*ast.SendStmt); ok && !isApplied(f, send) {
 			f.begin("noteSend", &ast.BlockStmt{Lbrace: n.Colon}, `raftStressNote("+send", %q)`,
 				types.ExprString(send.Chan))
 		}
 	}
-	if targets := targetsOf(header); len(targets) > 0 && ownerOf(f, targets[0], raft) != "" {
-		f.placed("noteWrite", header)
-		f.insertFirst(header.Pos(), "func() { ")
-		f.insert(header.End(), "; %s }()", wrote)
-	}
 	for _, statement := range statementsIn(node) {
-		call := callIn(statement)
-		if call != nil && writer.MatchString(lastName(call.Fun)) || writesThroughCall(statement) {
-			f.placed("noteWrite", statement)
-			f.insert(statement.End(), "; %s", wrote)
-		}
 		if !canPrecede(node, statement) {
 			continue
 		}
@@ -110,29 +86,9 @@ func noteTesterWrites(f *File, function *ast.FuncDecl) {
 	for _, source := range f.pkg.Sources {
 		isBesideLab = isBesideLab || !source.IsTester
 	}
-	if !isBesideLab || strings.HasPrefix(fullName(function), "Persister.") {
-		return
+	if isBesideLab && !strings.HasPrefix(fullName(function), "Persister.") {
+		noteWrites(f, function, nil, true)
 	}
-	if function.Recv != nil {
-		// For the writes that are no statements, such as a call of Decode in a condition.
-		f.begin("noteWrite", function.Body, "defer %s", wrote)
-	}
-	ast.Inspect(function, func(node ast.Node) bool {
-		for _, statement := range statementsIn(node) {
-			call := callIn(statement)
-			stored, _ := storedBy(call)
-			writes := stored != nil ||
-				call != nil && (writer.MatchString(lastName(call.Fun)) || isBuiltIn(f, call, "delete"))
-			for _, target := range targetsOf(statement) {
-				writes = writes || !is[*ast.Ident](target)
-			}
-			if writes {
-				f.placed("noteWrite", statement)
-				f.insert(statement.End(), "; %s", wrote)
-			}
-		}
-		return true
-	})
 }
 
 // isShallow accepts a and a.b, which can be read before the conditions that guard them.
@@ -145,14 +101,4 @@ func isShallow(expression ast.Expr) bool {
 func isApplied(f *File, send *ast.SendStmt) bool {
 	t := f.pkg.info.TypeOf(send.Chan)
 	return t != nil && messageOf(t) != nil
-}
-
-// writesThroughCall reports whether a statement assigns to a target such as rf.entry(i).Term.
-func writesThroughCall(statement ast.Stmt) bool {
-	for _, target := range targetsOf(statement) {
-		if root, _ := rootOf(target); root == nil {
-			return true
-		}
-	}
-	return false
 }

@@ -14,6 +14,15 @@ func raftStressNoteWhole(kind string, values ...interface{}) {
 	runtime.RaftStressNote(kind, true, values)
 }
 
+func raftStressUnwinding() int { return runtime.RaftStressUnwinding() }
+
+// raftStressNoteReturn is deferred. A function that panics or ends its goroutine has no results.
+func raftStressNoteReturn(unwinding int, kind string, values ...interface{}) {
+	if unwinding == runtime.RaftStressUnwinding() {
+		runtime.RaftStressNote(kind, true, values)
+	}
+}
+
 // raftStressTest notes the result of a condition, and returns it. The statement that the
 // condition governs ends in lastLine.
 func raftStressTest(text string, lastLine int, result bool) bool {
@@ -47,6 +56,12 @@ func raftStressDecoded(owner, field string, address interface{}) interface{} {
 	return address
 }
 
+// raftStressWrote follows a condition that may have changed a field, and returns its result.
+func raftStressWrote(result bool) bool {
+	raftStressNote("+wrote")
+	return result
+}
+
 // raftStressNoteGo notes the goroutine that the next statement starts.
 func raftStressNoteGo() {
 	if runtime.RaftStressHasNotes() {
@@ -62,3 +77,12 @@ func raftStressEnter(object interface{}) int32 { return runtime.RaftStressEnter(
 func raftStressLeave(before int32)             { runtime.RaftStressLeave(before) }
 func raftStressKilled(object interface{})      { runtime.RaftStressKill(object) }
 func raftStressWatch(object interface{})       { runtime.RaftStressWatch(object) }
+
+// raftStressLabelled returns a function that runs another one for the caller's server.
+func raftStressLabelled(function func()) func() {
+	label := runtime.RaftStressEnter(nil)
+	return func() {
+		runtime.RaftStressLeave(label)
+		function()
+	}
+}
