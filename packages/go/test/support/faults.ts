@@ -47,6 +47,29 @@ export const faults: Readonly<Record<string, readonly Change[]>> = {
       "if BUG { return early, rf.currentTerm, true }; $&",
     ],
   ],
+  // Calls that never return.
+  "start-panics": [
+    ["raft/raft.go", "rf.currentTerm, command})", '$&; if BUG { panic("bad index") }'],
+  ],
+  "get-state-panics": [
+    [
+      "raft/raft.go",
+      "return rf.currentTerm, rf.role",
+      'if BUG && rf.currentTerm > 0 { panic("bad state") }; $&',
+    ],
+  ],
+  "clerk-exits": [
+    ["kv/client.go", '"math/rand"', '"math/rand"; "runtime"'],
+    ["kv/client.go", "ck.seq++", "$&; if BUG && ck.seq == 2 { runtime.Goexit() }"],
+  ],
+  // A voter blocks with its lock.
+  "blocked-voter": [
+    [
+      "raft/election.go",
+      "reply.VoteGranted = true",
+      "if BUG && args.Term > 1 { make(chan bool) <- true }; $&",
+    ],
+  ],
   "slow-start": [
     [
       "raft/raft.go",
