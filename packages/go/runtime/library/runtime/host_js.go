@@ -12,6 +12,7 @@ const (
 	raftStressCallSpend
 	raftStressCallJoin
 	raftStressCallNote
+	raftStressCallWantedNotes
 	raftStressCallSwitch
 	raftStressCallRealTime
 	raftStressCallHeading

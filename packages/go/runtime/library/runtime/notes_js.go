@@ -34,6 +34,11 @@ func raftStressSendNote(text unsafe.Pointer, length int) {
 
 func raftStressHasTimeline() bool { return raftStressIsTimeline }
 
+func raftStressWantedNotes() int32 {
+	wasmWrite(raftStressCallWantedNotes, nil, 0)
+	return raftStressState.result
+}
+
 // Only native programs can be debugged.
 func raftStressCountNote()   {}
 func raftStressBreakAtNote() {}

@@ -57,6 +57,7 @@ async function execute(task: WasmTask, reader: RunReader) {
     const machine = new WasmMachine(request, {
       write: (bytes) => appendFileSync(output, bytes),
       note: (part, virtualMs, event) => reader.note?.(part, virtualMs, event),
+      wantedNotes: (event) => reader.wantedNotes?.(event)?.classes ?? 0,
       report(report, virtualMs, event) {
         collectReached(report, reached);
         return reader.take(report, virtualMs, event);

@@ -15,6 +15,8 @@ export interface RunObserver {
   report(report: Report, virtualMs: number, event: number): boolean;
   /** Called with all or part of each execution record. */
   note(bytes: Buffer, virtualMs: number, event: number): void;
+  /** Returns the classes of records that a timeline needs in an event. */
+  wantedNotes(event: number): number;
   /** Returns the program at a real path, or why a test that starts it needs real time. */
   programAt(path: string): InstancePool | string;
 }
@@ -79,6 +81,8 @@ export class HostCalls {
           clock.elapsedMs,
           this.#eventOf(process),
         );
+      case "wantedNotes":
+        return this.#observer.wantedNotes(this.#eventOf(process));
       case "switch":
         return void this.#switches.add(bytes.toString());
       case "realTime":
