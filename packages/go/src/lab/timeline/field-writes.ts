@@ -50,12 +50,8 @@ export class FieldWrites {
     this.#isDecoding = isDecode;
     if (record.kind === "code") this.#code.add(record);
     if (record.kind === "boot") this.#fields.set(idOf(origin), {});
-    // The goroutine of a timer has no server.
-    const isTimer = record.kind === "set" && record.owner === "raft" && record.server === null;
-    const owner = isTimer ? this.#readings[0]?.owner : undefined;
     if (record.kind === "set" || record.kind === "+wrote") {
-      const writer = owner ? { ...origin, server: owner.server, group: owner.group } : origin;
-      this.#open ??= { origin: writer, readings: [], writes: [] };
+      this.#open ??= { origin, readings: [], writes: [] };
       this.#open.writes.push(record.kind === "set" ? this.#writeOf(record) : {});
     }
     if (this.#readings.length === 0) return;
