@@ -109,7 +109,8 @@ function stateLines(timeline: Timeline, event: number, question: Query, { isJson
     .map((states) => ({ states, rows: matchingRows(timeline, states, question) }))
     .filter(({ rows }) => rows.length > 0 || !isWhole);
   if (tables.length === 0) throw noMatch(timeline, question);
-  const { atMs } = timeline.entries[position]!;
+  // The output of real servers has the number of the event before it, and a later time.
+  const { atMs } = timeline.entries.find((it) => it.event === event) ?? timeline.entries[position]!;
   if (!isJson)
     return [
       `After event ${event}, at ${formatSeconds(atMs)}`,

@@ -120,7 +120,7 @@ export function labReader(request: ReadRequest, { hooks }: LabFacts): RunReader<
         gaps: reports.gaps(),
         fault: reports.fault,
         timeline: timeline?.finish(
-          run.virtualMs ?? 0,
+          run,
           verdict.failure,
           plan === undefined ? [] : describePlan(labLanguage, plan, planRun.steps),
         ),

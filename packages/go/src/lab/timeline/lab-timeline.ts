@@ -16,6 +16,7 @@ import {
   type TimelineEntry,
   windowAt,
 } from "@raft-stress/harness/timeline";
+import type { RunEnd } from "../../engine/run/runner.ts";
 import { moduleFrames, ownFrames } from "../../verdict/frames.ts";
 import type { RaftGroup, RaftGroups } from "../raft-groups.ts";
 import { type ExecutionRecord, type GoFrame, recordParser } from "../records/records.ts";
@@ -123,14 +124,17 @@ export class LabTimeline {
   }
 
   /** `steps` describes each step of the run's plan. */
-  finish(endMs: number, failure: RunFailure | undefined, steps: readonly string[]): Timeline {
+  finish(run: RunEnd, failure: RunFailure | undefined, steps: readonly string[]): Timeline {
     this.#writes.flush();
     const { entries } = this.#builder;
     // The deferred calls of a test that panics stop its servers.
     const panic = failure?.kind === "panic" ? this.#panic : undefined;
     if (panic !== undefined) entries.length = panic.position;
-    const end = panic?.origin ?? { event: this.#event, atMs: this.#failedMs ?? endMs };
-    this.#builder.addEnd(end, failure?.reason);
+    const end =
+      this.#failedMs === undefined
+        ? { event: run.lastEvent ?? this.#event, atMs: run.virtualMs ?? 0 }
+        : { event: this.#event, atMs: this.#failedMs };
+    this.#builder.addEnd(panic?.origin ?? end, failure?.reason);
     for (const [position, entry] of this.#steps) entry.content = steps[position] ?? "";
     const fieldsNote = this.#writes.hasFields
       ? undefined
