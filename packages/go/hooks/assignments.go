@@ -247,6 +247,10 @@ func withoutIndices(expression ast.Expr) (text string, indices []string) {
 	case *ast.IndexExpr:
 		text, indices = withoutIndices(e.X)
 		return text + "[]", append(indices, types.ExprString(e.Index))
+	case *ast.ParenExpr:
+		if !is[*ast.StarExpr](e.X) {
+			return withoutIndices(e.X)
+		}
 	}
 	return types.ExprString(expression), nil
 }

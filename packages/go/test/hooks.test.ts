@@ -90,11 +90,25 @@ describe.runIf(has("go"))("hooks", () => {
       "r.log.base, r.log = 1, nil",
       '"set", "raft", "r.log.base", nil and "set", "raft", "r.log", nil',
     ],
-    ["if r.n = 1; true {}", ""],
+    ["if r.n = 1; true {}", '"set", "raft", "r.n", r.n'],
     ["m[1] = 1", ""],
     ["atomic.StoreInt32(&r.n, 4)", '"set", "raft", "r.n", 4'],
   ])("note the assignment %s", async (statement, values) => {
     expect(assignmentsIn(await noted(statement))).toBe(values);
+  });
+
+  it.each([
+    ["m[1] = 1", true],
+    ["s := r.next; s[0] = 1", true],
+    ["s := append(r.next[:1], 1)", true],
+    ["s := make([]int, 1); r.next = s; s[0] = 1", true],
+    ["if r.hits.Add(1) > 2 {}", true],
+    // Comparing the fields after these would only take time.
+    ["s := make([]int, 1); s[0] = 1", false],
+    ["var s []int; s = append(s, 1)", false],
+    ["if r.heard.Add(time.Second).Before(time.Now()) {}", false],
+  ])("compare the fields after %s: %s", async (statement, isCompared) => {
+    expect(/"\+wrote"|raftStressWrote/.test(await noted(statement))).toBe(isCompared);
   });
 
   /** Returns the sites of some statements, each as `TEXT: WRITES <- READS ! SKIPS`. */

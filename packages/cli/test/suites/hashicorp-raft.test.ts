@@ -70,6 +70,28 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     expect(texts.some((text) => text.includes("before AddMember succeeded"))).toBe(true);
   });
 
+  it("shows starts, crashes, commits and snapshots under their topics", async () => {
+    const plan = "cluster:3 kill:F write:L:60 wait:300 do:snapshot:L wait:100 start:F wait:1000";
+    const [logs, test] = [newDirectory(), "TestClusterCatchUp"];
+    await start([...example, test, "--plan", plan, "-n", "1", "--archive", "-o", logs]);
+    const ask = async (...question: string[]) => {
+      const log = join(logs, `${test}_0.log`);
+      const { stdout, stderr } = await start(["logs", log, ...question, "--json", "-"]);
+      expect(stdout, stderr).not.toBe("");
+      return stdout.split("\n").map((line) => JSON.parse(line));
+    };
+    const all = await ask();
+    const kill = all.findIndex(({ topic }) => topic === "KILL");
+    const later = all.slice(kill).filter(({ server }) => server === all[kill].server);
+    expect(later.map(({ topic, text }) => `${topic} ${text}`).join("\n")).toMatch(
+      /^BOOT reads term \d.*^SNAP has a snapshot up to index 6\d.*^CMIT /ms,
+    );
+    expect(later.some(({ text }) => text.startsWith("log entries"))).toBe(true);
+    const printed = all.findLast(({ topic }) => topic === "LOGS");
+    const [state] = await ask("--state", `${printed.event}`);
+    expect(state.atMs).toBe(all.find(({ event }) => event === printed.event).atMs);
+  });
+
   it.runIf(has("chromium"))("has a report that opens at the failure", async () => {
     // A defect of v1.8.0: the follower's own snapshot ends just before the leader's entries.
     const plan =

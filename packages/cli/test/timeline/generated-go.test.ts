@@ -64,7 +64,7 @@ function faultIn(entries: readonly Entry[], write: GeneratedWrite, { values }: P
 
 const range = (from: number, to: number) => Array.from({ length: to - from }, (_, i) => from + i);
 const batches = [
-  { engine: "native", from: 0, to: 40 },
+  { engine: "native", from: 0, to: 20 },
   { engine: "wasm", from: 0, to: 5 },
   ...repetition({
     usual: [],

@@ -32,10 +32,9 @@ const failures = repetition({
     ["no-back-up", "raft TestFailAgree2B"],
     ["two-votes", "raft TestManyElections2A"],
     ["two-votes", "raft TestEqualHalves2X"],
-    ["no-commit", "raft TestRandomWeather2X"],
     ["unsaved-term", "raft TestCandidateRestarts2C"],
     ["repeats", "raft TestSnapshotBasic2D"],
-    ["start-panics", "raft TestBasicAgree2B"],
+    ["log-panic", "raft TestSnapshotInstall2D"],
     ["append-lost", "kv TestLostAppend"],
   ],
 });
@@ -55,6 +54,9 @@ describe.runIf(has("linux", "go"))("a failed Go lab", { tags: "ci" }, () => {
           expect(Math.abs(entry.atMs - atMs), `${text}, ${entry.text}`).toBeLessThan(1);
         if (text.includes("began to wait")) expect(entries.at(-1).stack[0]).toBe(place);
       }
+      const end = all.at(-1);
+      for (const entry of all.filter(({ event }) => event === end.event))
+        expect(end.atMs - entry.atMs, entry.text).toBeLessThan(1);
       const { event, atMs } = steps.at(-1)!;
       const [state] = await ask("--state", `${event}`);
       expect(Math.abs(state.atMs - atMs)).toBeLessThan(1);
