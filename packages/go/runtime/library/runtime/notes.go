@@ -150,7 +150,12 @@ func (note *raftStressNote) isRepeated() bool {
 
 func (note *raftStressNote) write() {
 	mp := acquirem()
-	note.writeHead(8)
+	callers := 8
+	if note.kind == "wait" {
+		// The frames of the scheduler and of package sync come first.
+		callers = 16
+	}
+	note.writeHead(callers)
 	for i := range note.values {
 		raftStressPut(",")
 		raftStressPutAny(efaceOf(&note.values[i]), note.isWhole, 0)

@@ -79,12 +79,10 @@ interface Fields {
   pick: { field: string; index: Value };
   /** A branch ends with return, break, continue or goto. */
   leave: unknown;
-  /**
-   * The next statement builds a struct literal (`make`), blocks (`wait`), or starts the goroutine
-   * `child` (`go`).
-   */
-  make: unknown;
+  /** The goroutine blocks, other than in `time.Sleep` or in an RPC. */
   wait: unknown;
+  /** The next statement builds a struct literal (`make`) or starts the goroutine `child` (`go`). */
+  make: unknown;
   go: { child: number };
   /**
    * Marks that the run was so long that earlier control flow records and assignments to temporary
