@@ -51,7 +51,7 @@ function foldReasons(timeline: Timeline, around: number | undefined) {
     /^(?:this\.|[\w$]+$)/.test(target) || objects.has(resolve(target)[0]);
   return ({ event, content, changes }: TimelineEntry): string | undefined => {
     if (typeof content === "string") return undefined;
-    if (content.kind === "statement") return "plain statement";
+    if (content.kind === "statement") return event === around ? undefined : "plain statement";
     if (content.kind === "condition")
       return content.isResult && event !== around ? "helper condition" : undefined;
     const isUnchanged = content.kind === "write" && !changes && isField(content.target ?? "");
