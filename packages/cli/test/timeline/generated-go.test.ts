@@ -163,7 +163,7 @@ describe.runIf(has("linux", "go")).each(batches)(
       const shown = new Set(events.slice(Math.max(middle - 20, 0), middle + 21));
       const expected = all.filter(({ event }) => shown.has(event));
       expect(await ask("--around", `${events[middle]}`)).toEqual(expected);
-      const lines = await logs("--around", `${events[middle]}`);
+      const lines = await logs("--around", `${events[middle]}`, "--topics", "all");
       expect(lines).toHaveLength(expected.length);
       for (const [i, { event, server, topic, text, stack }] of expected.entries()) {
         expect(lines[i]).toMatch(
