@@ -1,4 +1,5 @@
 // Tests what `logs` says about the failures of a Go lab, and that it agrees with their reports.
+import type { ShownEvent } from "@raft-stress/harness/explain";
 import type { RunFailure } from "@raft-stress/harness/failure";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
@@ -43,7 +44,7 @@ describe.runIf(has("linux", "go"))("a failed Go lab", { tags: "ci" }, () => {
   describe.each(["native", "wasm"])("on the engine %s", (engine) => {
     it.each(failures)("has one time for each event of %s in %s", async (fault, command) => {
       const { failure, ask } = await fail(fault, `${command} --engine ${engine}`);
-      const steps = failure.explanation?.steps ?? failure.evidence ?? [];
+      const steps: readonly ShownEvent[] = failure.explanation?.steps ?? failure.evidence ?? [];
       expect(steps).not.toEqual([]);
       const all = await ask();
       for (const { event, atMs, text, place } of steps) {

@@ -39,8 +39,8 @@ const fields = `
 
 /**
  * In the templates below, `«...»` is an assignment to a field by name, and `‹...›` any other write.
- * Each `¶` prints the first write that has not been printed, and `¶(rf.a)` also the integers that it
- * has assigned. Words in capitals stand for random parts; see `Generator.#partOf`.
+ * Each `¶` prints the first write that has not been printed, and `¶(rf.a)` also the integers that
+ * it has assigned. Words in capitals stand for random parts; see `Generator.#partOf`.
  */
 const assignments = [
   "«rf.a = INT»; ¶(rf.a)",
@@ -198,7 +198,8 @@ const controlFlow = [
   'func() {\ndefer func() { recover() }()\nBLOCK\npanic("stop")\n}()',
   "{\nstep := func() {\nBLOCK\n}\nstep()\nstep()\n}",
   "{\ndone := make(chan bool)\ngo func() {\nBLOCK\ndone <- true\n}()\n<-done\n}",
-  "{\ndone := make(chan bool)\ntime.AfterFunc(time.Millisecond, func() {\nBLOCK\nclose(done)\n})\n<-done\n}",
+  "{\ndone := make(chan bool)\ntime.AfterFunc(time.Millisecond, func() {\n" +
+    "BLOCK\nclose(done)\n})\n<-done\n}",
   "time.Sleep(20 * time.Millisecond)\nBLOCK",
 ];
 
