@@ -44,6 +44,8 @@ export function recording(scope: Scope): Partial<GoJob> {
   return { isRecorded: true, hasTimeline: true, scope };
 }
 
+const libraryTopics = "SEND RECV ANSW REPL DROP STAT CMIT SAVE SNAP CONF".split(" ");
+
 /** Returns undefined for a test that is neither part of a lab nor one of real servers. */
 export function timelineOf({
   timeline,
@@ -58,5 +60,11 @@ export function timelineOf({
     : "the fields of real servers are not observed, and these have no Raft library with hooks";
   // The hooks do not report what has been applied.
   const withState = withReportedState(entries.map(entryOfLine), ["lastApplied"]);
-  return { entries: withState, stacks: [], hasGroups: false, fieldsNote };
+  const unobservedTopics = [
+    ...["SETS", "COND", "CHAN", "LINE", "PROP", "APPL", "PERS"],
+    ...(hooks ? [] : libraryTopics),
+    // The application of this library persists its state.
+    ...(hooks?.library === "etcd-io/raft" ? ["SAVE"] : []),
+  ];
+  return { entries: withState, stacks: [], hasGroups: false, fieldsNote, unobservedTopics };
 }

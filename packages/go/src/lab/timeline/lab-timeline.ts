@@ -39,6 +39,9 @@ interface Rpc {
 const topics = { request: "SEND", arrival: "RECV", answer: "ANSW", reply: "REPL", lost: "DROP" };
 const stages = { call: "request", handle: "arrival", answer: "answer", return: "reply" } as const;
 
+/** A lab has SETS, SAVE and TEST instead. */
+const unobservedTopics = ["STAT", "CMIT", "PERS", "DISK", "FALT", "HEAL"];
+
 const logger = /(?:print|debug|\.d?log|\.info|\.warn|\.trace)(?:f|ln)?$/i;
 /** Older calls are rarely delivered again. */
 const maxCalls = 100_000;
@@ -140,7 +143,7 @@ export class LabTimeline {
       ? undefined
       : "only assignments were recorded: to read the fields, raft-stress needs Go 1.23 or newer, " +
         "and a constructor that gets the peers and returns a pointer to a struct";
-    return { ...this.#builder.result(), fieldsNote };
+    return { ...this.#builder.result(), fieldsNote, unobservedTopics };
   }
 
   #add(...parts: Parameters<typeof entryAt>): Entry {
