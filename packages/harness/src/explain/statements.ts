@@ -2,6 +2,7 @@ import type { Debugger, Session } from "node:inspector";
 import { createRequire } from "node:module";
 import process from "node:process";
 import { isLibrary, isUserScript, withScriptPositions } from "../failure/source-positions.ts";
+import { callSites } from "../sim/call-sites.ts";
 
 /** A position in the user's code. */
 export interface Frame {
@@ -38,7 +39,6 @@ Reflect.defineProperty(globalThis, Symbol.for(hookName), { value: hook });
 const maxBreakpoints = 5000;
 /** V8 returns this many possible breakpoints at a time. */
 const locationsPerBatch = 1000;
-const maxFrames = 40;
 
 /**
  * Calls a function before each statement in the user's scripts, using conditional breakpoints.
@@ -166,21 +166,4 @@ export class Statements {
 function placeOf(script: string, line: number, column: number): string | undefined {
   const place = withScriptPositions(`${script}:${line}:${column}`).replace(/:\d+$/, "");
   return place.startsWith(script) || isLibrary(place) ? undefined : place;
-}
-
-const unformatted = (_: Error, sites: NodeJS.CallSite[]) => sites;
-
-export function callSites(): readonly NodeJS.CallSite[] {
-  const { stackTraceLimit } = Error;
-  const prepare = Reflect.getOwnPropertyDescriptor(Error, "prepareStackTrace");
-  try {
-    Error.stackTraceLimit = maxFrames;
-    Error.prepareStackTrace = unformatted;
-    return new Error().stack as unknown as NodeJS.CallSite[];
-  } finally {
-    Error.stackTraceLimit = stackTraceLimit;
-    // Remove the property again, or the sandbox would attribute it to a server.
-    if (prepare === undefined) Reflect.deleteProperty(Error, "prepareStackTrace");
-    else Reflect.set(Error, "prepareStackTrace", prepare.value);
-  }
 }

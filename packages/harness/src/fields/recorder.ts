@@ -1,6 +1,6 @@
 // Records the timeline of a TypeScript run. The user's code has been instrumented to call
 // `declare`, `created`, `scope`, `on`, `at` and `wrote`; see cli/src/user-raft/instrument.ts.
-import { callSites } from "../explain/statements.ts";
+import { callSites } from "../sim/call-sites.ts";
 import type { Host } from "../sim/sandbox.ts";
 import type { Simulation } from "../sim/simulation.ts";
 import {
