@@ -27,9 +27,13 @@ interface Script {
 /** Scripts by name. */
 const scripts = new Map<string, Script>();
 
+/** The results of `blamedCallSite`, by the positions of a stack's frames. */
+const blamedByStack = new Map<string, string | undefined>();
+
 /** Registers the source map of a script. The map must name its sources by absolute paths. */
 export function registerSourceMap(scriptName: string, mapJson: string): void {
   scripts.set(scriptName, { mapJson, map: undefined });
+  blamedByStack.clear();
 }
 
 /** Replaces all positions in registered scripts by the positions in their sources. */
@@ -104,6 +108,21 @@ export function blamedPosition(stack: string): string | undefined {
   const positions = stack.split("\n").flatMap((line) => positionOfFrame(line) ?? []);
   const userPositions = positions.filter((found) => !isLibrary(found));
   return userPositions.find((found) => !accessor.test(found)) ?? userPositions[0] ?? positions[0];
+}
+
+/**
+ * Like `blamedPosition`, for a stack that is not formatted yet. A user's test needs the line of
+ * each fault that it injects, and formatting all those stacks would take a seventh of a run.
+ */
+export function blamedCallSite(sites: readonly NodeJS.CallSite[]): string | undefined {
+  const key = sites.map((site) => `${site.getFileName()}:${site.getPosition()}`).join();
+  if (!blamedByStack.has(key))
+    blamedByStack.set(key, blamedPosition(withSourcePositions(formatCallSites(sites))));
+  return blamedByStack.get(key);
+}
+
+export function formatCallSites(sites: readonly NodeJS.CallSite[]): string {
+  return sites.map((site) => `    at ${site}`).join("\n");
 }
 
 /** Returns the outermost frame of a stack in the user's own code, in the same form. */

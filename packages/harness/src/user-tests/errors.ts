@@ -5,10 +5,13 @@ import { type FailureId, testMistakeCheck } from "../failure/id.ts";
 import { normalised } from "../failure/mask.ts";
 import type { Aspect } from "../failure/run-failure.ts";
 import {
+  blamedCallSite,
   blamedPosition,
+  formatCallSites,
   outermostUserPosition,
   withSourcePositions,
 } from "../failure/source-positions.ts";
+import { captureCallSites } from "../sim/call-sites.ts";
 import {
   type ErrorDetails,
   ImplementationError,
@@ -16,27 +19,26 @@ import {
   TestFailure,
 } from "../sim/errors.ts";
 
-// Saved here because the code under test may replace it.
-const { captureStackTrace } = Error;
+type Stack = { readonly stack?: string | undefined } | (() => readonly NodeJS.CallSite[]);
 
 /** A position in the test's code, with its callers. */
 export class CallSite {
-  /** V8 formats a stack when it is first read, and most are never read. */
-  readonly #holder: { readonly stack?: string | undefined };
+  /** An error or a captured stack. It is read on demand, and most are never read. */
+  readonly #source: Stack;
 
-  constructor(holder: { readonly stack?: string | undefined }) {
-    this.#holder = holder;
+  constructor(source: Stack) {
+    this.#source = source;
   }
 
   /** Returns the call site of `callee`. */
   static of(callee: (...args: never[]) => unknown): CallSite {
-    const holder = {};
-    captureStackTrace(holder, callee);
-    return new CallSite(holder);
+    return new CallSite(captureCallSites(callee));
   }
 
   get frames(): string {
-    const lines = String(this.#holder.stack).split("\n");
+    const source = this.#source;
+    if (typeof source === "function") return formatCallSites(source());
+    const lines = String(source.stack).split("\n");
     return lines.filter((line) => /^ {4}at /.test(line)).join("\n");
   }
 
@@ -50,6 +52,8 @@ export class CallSite {
    * machines.
    */
   get line(): string | undefined {
+    const source = this.#source;
+    if (typeof source === "function") return lineOf(blamedCallSite(source()));
     return lineOf(blamedPosition(withSourcePositions(this.frames)));
   }
 
