@@ -86,7 +86,10 @@ export interface RunFailure {
   /** The server whose code was running, if any. */
   readonly server?: number | undefined;
   readonly stack?: string | undefined;
-  /** A diagram of the client operations that contradict each other, one line each. */
+  /**
+   * A diagram of the client operations that contradict each other, one line each. It is unrelated
+   * to the `Timeline` of a run, but its name is part of the JSON format.
+   */
   readonly timeline?: readonly string[] | undefined;
   /** Other unusual facts at the end of the run, one sentence each, such as blocked handlers. */
   readonly notes?: readonly string[] | undefined;

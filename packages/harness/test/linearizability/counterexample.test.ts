@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type Counterexample,
-  drawTimeline,
+  drawHistory,
   explainViolation,
   findViolations,
   type Operation,
@@ -205,7 +205,7 @@ describe("a timeline", () => {
       [1, put("v2"), null, 3000, 3100],
       [2, get, "v1", 3150, 3200],
     ]);
-    expect(`\n${drawTimeline(counterexample, 100).join("\n")}\n`).toBe(`
+    expect(`\n${drawHistory(counterexample, 100).join("\n")}\n`).toBe(`
 client 0  ├─ Put(k, v1) ─┤
 client 1                   ├─ Put(k, v2) ─┤
 client 2                                    ├─ Get(k) = v1 ─┤
@@ -216,7 +216,7 @@ client 2                                    ├─ Get(k) = v1 ─┤
   it("is at most as wide as requested", () => {
     const counterexample = explainStrings(staleRead);
     for (let width = 20; width < 120; width++) {
-      for (const line of drawTimeline(counterexample, width)) {
+      for (const line of drawHistory(counterexample, width)) {
         expect(line.length).toBeLessThanOrEqual(width);
       }
     }

@@ -10,7 +10,7 @@ import { formatSeconds } from "./format.ts";
  *     client 2                                    ├─ Get(k) = v1 ─┤
  *               2.0 s          2.1 s            3.1 s            3.2 s
  */
-export function drawTimeline({ operations }: Counterexample, width: number): string[] {
+export function drawHistory({ operations }: Counterexample, width: number): string[] {
   const rows = rowsOf(operations);
   const names = rows.map(([first]) => `client ${first!.client}`);
   const indent = Math.max(...names.map((name) => name.length)) + 2;
@@ -30,7 +30,7 @@ export function drawTimeline({ operations }: Counterexample, width: number): str
     }
     return line;
   });
-  return [...lines, timeLine(columns, indent, width)].map((line) => line.slice(0, width).trimEnd());
+  return [...lines, timeAxis(columns, indent, width)].map((line) => line.slice(0, width).trimEnd());
 }
 
 /**
@@ -85,7 +85,7 @@ function bar({ text, returnMs }: ShownOperation, longest: number, length: number
 }
 
 /** Returns the times, aligned with their columns. Omits those that do not fit. */
-function timeLine(columns: ReadonlyMap<number, number>, indent: number, width: number): string {
+function timeAxis(columns: ReadonlyMap<number, number>, indent: number, width: number): string {
   const times = [...columns.keys()].filter((time) => time !== Infinity);
   const seconds = formatSeconds(times);
   let line = "";
