@@ -1,6 +1,6 @@
 // Checks the client history of real servers with the harness's linearizability checker.
 import {
-  drawTimeline,
+  drawHistory,
   explainViolation,
   findViolations,
   isLinearizable,
@@ -57,7 +57,7 @@ export function historyFailure(record: ClusterRecord): ClusterFailure | undefine
     }),
     // A disk can only have lost a write that had been sent.
     suspectDisks: [{ sinceMs: Math.min(...writes.map(({ callMs }) => callMs)) }],
-    timeline: drawTimeline(example, 96).map((row) => row.replace(/^client (\d)/, "  via S$1")),
+    timeline: drawHistory(example, 96).map((row) => row.replace(/^client (\d)/, "  via S$1")),
   };
 }
 

@@ -198,7 +198,7 @@ describe("the operations of a counterexample", () => {
   });
 });
 
-describe("a timeline", () => {
+describe("the diagram of a history", () => {
   it("has a row for each client, and shows the order of calls and returns", () => {
     const counterexample = explainStrings([
       [0, put("v1"), null, 2000, 2100],

@@ -1,6 +1,6 @@
 import type { Clerk, KvModule, VersionedClerk, VersionedValue } from "@raft-stress/kv/api";
 import {
-  drawTimeline,
+  drawHistory,
   explainViolation,
   findViolations,
   History,
@@ -41,8 +41,8 @@ export interface Clients<C> {
   checkHistory(): void;
 }
 
-/** The timeline's width: 100 columns minus its indentation. */
-const timelineWidth = 92;
+/** The diagram's width: 100 columns minus its indentation. */
+const diagramWidth = 92;
 
 /** Creates the clients of a test. `add` creates one that records its operations in `history`. */
 function newClients<C, State, Input extends StoreInput, Output>(
@@ -60,7 +60,7 @@ function newClients<C, State, Input extends StoreInput, Output>(
       throw new TestFailure(`not linearizable: ${counterexample.sentence}`, {
         cause: "the clients' operations are not linearizable",
         aspect: "safety",
-        timeline: drawTimeline(counterexample, timelineWidth),
+        timeline: drawHistory(counterexample, diagramWidth),
       });
     },
   };
