@@ -98,7 +98,7 @@ export class MessageRules implements Interceptor {
     const isWrapped = call.method.name === "Call" && "message" in Object(value);
     const payload = isWrapped ? (value as { readonly message: unknown }).message : value;
     const meaning = this.#meaningOf(call) ?? { type: "Unknown" };
-    return readOnlyCopy({ ...meaning, from, to, payload }) as Message;
+    return readOnlyCopy(Object.assign({}, meaning, { from, to, payload })) as Message;
   }
 
   #meaningOf(call: Call): RaftMessage | undefined {

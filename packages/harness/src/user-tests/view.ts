@@ -104,7 +104,8 @@ export class ClusterView {
     const isActive = (other: number) =>
       cluster.isAlive(other) && cluster.isConnected(other) && !cluster.isPaused(other);
     if (!isActive(server)) return [];
-    return [...new Set([...voterSets.flat(), ...learners])].filter(
+    // Waits call this after every event, and flat() is slow.
+    return [...new Set(([] as number[]).concat(...voterSets, learners))].filter(
       (other) => isActive(other) && network.isOpen(server, other) && network.isOpen(other, server),
     );
   }
