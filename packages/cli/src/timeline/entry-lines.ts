@@ -4,28 +4,20 @@ import {
   nameOf,
   placesOf,
   plainValue,
+  shorten,
+  splitPlace,
   type Timeline,
   type TimelineEntry,
+  textOf,
 } from "@raft-stress/harness/timeline";
 import type { Paints } from "../terminal/output.ts";
 
-const maxTextLength = 320;
-
-/** Leaves out the middle of a long text, except for what surrounds `wanted`. */
-export function shorten(text: string, maxLength: number, wanted?: string): string {
-  if (text.length <= maxLength) return text;
-  const half = Math.floor((maxLength - 1) / 2);
-  const at = wanted === undefined ? -1 : text.toLowerCase().indexOf(wanted.toLowerCase());
-  const end = at + (wanted?.length ?? 0);
-  const isCutOut = at !== -1 && end > half && at < text.length - half;
-  const middle = isCutOut ? `…${text.slice(Math.max(at - 40, 0), end + 40)}…` : "…";
-  return text.slice(0, half) + middle + text.slice(-half);
-}
+const maxTextLength = 200;
 
 export function entryLines(
   timeline: Timeline,
   entries: readonly TimelineEntry[],
-  paint: Paints,
+  { paint, isWhole }: { readonly paint: Paints; readonly isWhole: boolean },
   grep?: string,
 ): readonly string[] {
   const actors = entries.map(
@@ -36,18 +28,36 @@ export function entryLines(
   return entries.map((entry, i) => {
     const time = (entry.atMs / 1000).toFixed(3).padStart(7);
     const when = `${time} #${`${entry.event}`.padEnd(eventWidth)}`;
-    const places = placesOf(timeline, entry).join(", from ");
+    const all = placesOf(timeline, entry);
+    const places = placesText(isWhole ? all : mainPlaces(all));
     return (
       `${paint.dim(when)} ${actors[i]!.padEnd(actorWidth)} ${paint.bold(entry.topic)} ` +
-      shorten(entry.text, maxTextLength, grep) +
+      shorten(textOf(entry), isWhole ? Infinity : maxTextLength, grep) +
       (places && paint.dim(`  at ${places}`))
     );
   });
 }
 
+/**
+ * Returns a line and its caller. If both are in one file, such as that of a transport, the next
+ * caller in another file follows.
+ */
+function mainPlaces(places: readonly string[]): readonly string[] {
+  const other = places.findIndex((place) => !isInSameFile(place, places[0]!));
+  return places.filter((_, i) => i < 2 || i === other);
+}
+
+const isInSameFile = (a: string, b: string) => splitPlace(a).file === splitPlace(b).file;
+
+function placesText(places: readonly string[]): string {
+  const short = (place: string, i: number) =>
+    i > 0 && isInSameFile(place, places[i - 1]!) ? `line ${splitPlace(place).line}` : place;
+  return places.map(short).join(", from ");
+}
+
 /** docs/debugging.md describes these fields, which are stable. */
 export function entryJson(timeline: Timeline, entry: TimelineEntry): object {
-  const { event, atMs, goroutine, topic, text } = entry;
+  const { event, atMs, goroutine, topic } = entry;
   const changes = (entry.changes ?? [])
     .filter(({ path }) => path.length > 0)
     .map(({ path, value, length }) => ({
@@ -59,5 +69,5 @@ export function entryJson(timeline: Timeline, entry: TimelineEntry): object {
           : { deleted: true }),
     }));
   const [server, stack] = [nameOf(timeline, entry), placesOf(timeline, entry)];
-  return { event, atMs, server, goroutine, topic, text, stack, changes };
+  return { event, atMs, server, goroutine, topic, text: textOf(entry), stack, changes };
 }
