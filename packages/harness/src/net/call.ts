@@ -116,7 +116,7 @@ export class Call implements EventAction, Packet {
   /** Sends the request. If `mayArrive` is false, the request is lost. */
   send(mayArrive: boolean): void {
     const { network, end } = this;
-    if (network.isTraced) this.trace("request", this.args);
+    if (network.simulation.trace.traceOn) this.trace("request", this.args);
     const isReachable =
       end.enabled && this.server !== undefined && network.isOpen(end.from, end.to);
     let transit = isReachable ? this.decideTransit() : failToReach(this);
@@ -248,7 +248,7 @@ export class Call implements EventAction, Packet {
     const digest = copiedDigest;
     const { network, observed } = this;
     this.translation?.handled(this.reply);
-    if (network.isTraced) this.trace("answer", this.reply);
+    if (network.simulation.trace.traceOn) this.trace("answer", this.reply);
     if (observed !== undefined) network.observer!.replySent(this.end.to, observed, this.reply);
     if (network.links !== undefined && !network.isOpen(this.end.to, this.end.from)) {
       this.failAfterTimeout();
@@ -322,7 +322,7 @@ export class Call implements EventAction, Packet {
     if (caller !== undefined && !caller.alive) return;
     if (hasReply && this.observed !== undefined) network.observer!.replyArrived(this.observed);
     else if (hasReply) this.translation?.resultArrived();
-    if (network.isTraced) this.trace(hasReply ? "reply" : "lost", reply);
+    if (network.simulation.trace.traceOn) this.trace(hasReply ? "reply" : "lost", reply);
     try {
       this.onReply(reply);
     } catch (thrown) {

@@ -70,8 +70,6 @@ export class Network {
   /** Encoded size of the arguments of all calls and of the delivered replies. */
   totalBytes = 0;
   readonly simulation: Simulation;
-  /** Whether messages are written to the trace. */
-  readonly isTraced: boolean;
   /** Observes the messages between servers, if set. */
   readonly observer: MessageObserver | undefined;
   readonly reader: MessageReader;
@@ -85,7 +83,6 @@ export class Network {
 
   constructor(simulation: Simulation, observer?: MessageObserver) {
     this.simulation = simulation;
-    this.isTraced = simulation.trace.traceOn;
     this.observer = observer;
     this.reader = new MessageReader(simulation);
     this.methods = new Methods(simulation.methods, observer);
@@ -204,7 +201,7 @@ export class Network {
     const packetKind = translation?.isReply && translation.isTargeted ? "reply" : "request";
     if (incarnation.alive) deliveries?.before(to, packetKind, method.name);
     if (!incarnation.alive) return crashed;
-    if (this.isTraced) {
+    if (this.simulation.trace.traceOn) {
       const packet = { kind: "arrival", from, to, call: number, method: method.name } as const;
       if (translation === undefined) tracePacket(this.simulation.trace, packet, args);
       else translation.trace("arrival", number, args);

@@ -169,9 +169,9 @@ export class Trace {
   /** The lines that the MIT lab's tests print. */
   readonly labLines: string[] = [];
   /** Whether entries are recorded. Check it before formatting one. */
-  readonly debugOn: boolean;
+  debugOn = false;
   /** Whether packets, saves and states are recorded. Check it before formatting one. */
-  readonly traceOn: boolean;
+  traceOn = false;
   readonly #current: CurrentEvent;
   #entries: TraceEntry[] = [];
   #characters = 0;
@@ -179,9 +179,13 @@ export class Trace {
   #listener: ((entry: TraceEntry) => void) | undefined;
 
   constructor(level: TraceLevel, current: CurrentEvent) {
+    this.setLevel(level);
+    this.#current = current;
+  }
+
+  setLevel(level: TraceLevel): void {
     this.debugOn = level !== "none";
     this.traceOn = level === "trace";
-    this.#current = current;
   }
 
   get entries(): readonly TraceEntry[] {
