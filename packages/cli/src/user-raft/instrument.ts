@@ -28,6 +28,8 @@ export class Instrumenter {
   readonly #bundle: BundledRaft;
   readonly #map: SourceMap;
   readonly #sites: WriteSite[];
+  /** Whether each `if` and `return` gets a hook too. */
+  readonly #hooksBranches: boolean;
   readonly #insertions = new Map<number, string>();
   readonly #places = new Map<number, string | undefined>();
   readonly #helperLines = new Set<number>();
@@ -36,7 +38,8 @@ export class Instrumenter {
   readonly #lineStarts: readonly number[];
 
   /** The expressions that write are appended to `sites`. */
-  constructor(bundle: BundledRaft, sites: WriteSite[]) {
+  constructor(bundle: BundledRaft, sites: WriteSite[], hooksBranches = false) {
+    this.#hooksBranches = hooksBranches;
     this.#bundle = bundle;
     this.#map = new SourceMap(JSON.parse(bundle.map));
     this.#sites = sites;
@@ -164,6 +167,8 @@ export class Instrumenter {
       this.#hookTargets(node, node.argument, variables, "set");
     else if (node.type === "UnaryExpression" && node.operator === "delete")
       this.#hookTargets(node, node.argument, variables, "delete");
+    else if (node.type === "IfStatement") this.#hookBranch("condition", node.test, node.test);
+    else if (node.type === "ReturnStatement") this.#hookBranch("statement", node, node.argument);
     else this.#hookCall(node);
   }
 
@@ -178,6 +183,13 @@ export class Instrumenter {
     const key = privateName(this.#originalName(holder));
     const site = this.#sites.push({ target: `this.${key}`, key, kind: "set" }) - 1;
     this.#wrap(node, "privateField", `${site}`);
+  }
+
+  #hookBranch(kind: string, node: AnyNode, result: AnyNode | null | undefined): void {
+    if (!this.#hooksBranches) return;
+    const first = `"${kind}", ${JSON.stringify(this.#textOf(node))}`;
+    if (result) this.#wrap(result, "branch", first);
+    else this.#insert(node.start + "return".length, ` void ${recorderName}.branch(${first})`);
   }
 
   #exposeFields({ body, start }: ClassBody): void {

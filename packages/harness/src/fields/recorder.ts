@@ -60,6 +60,8 @@ interface Incarnation {
 
 /** A server may have an object of a class for each peer. More are its data, not its parts. */
 const maxTwins = 9;
+/** In one event. Most have a few dozen, but a loop over the log may have any number. */
+const maxBranches = 2000;
 
 export class TimelineRecorder {
   readonly #setup: RecorderSetup;
@@ -81,6 +83,7 @@ export class TimelineRecorder {
   #now = { event: 0, atMs: 0 };
   #window: EventWindow | undefined;
   #needsWrites = false;
+  #branchesLeft = 0;
 
   constructor(setup: RecorderSetup) {
     this.#setup = setup;
@@ -106,6 +109,7 @@ export class TimelineRecorder {
   #moveTo(event: number, atMs: number): void {
     const [{ scope }, previous] = [this.#setup, this.#window];
     this.#now = { event, atMs };
+    this.#branchesLeft = maxBranches;
     this.#window = windowAt(scope, event);
     this.#needsWrites = this.#window !== undefined || needsTopic(scope, "SETS");
     if (this.#window === undefined || this.#window === previous) return;
@@ -194,6 +198,15 @@ export class TimelineRecorder {
       for (const root of roots) this.#shown.add(root);
       if (this.#needsWrites) this.#addWrite(incarnation, write, roots.length > 0);
     }
+    return result;
+  }
+
+  /** Records the outcome of an `if`, or a `return`. */
+  branch<T>(kind: "condition" | "statement", source: string, result: T): T {
+    const host = this.#window && this.#branchesLeft-- > 0 ? this.#current()?.host : undefined;
+    if (host === undefined) return result;
+    const content = { kind, source, isTrue: Boolean(result), operands: [], isResult: true };
+    this.#add(entryAt(this.#originOf(host), kind === "condition" ? "COND" : "LINE", content));
     return result;
   }
 
