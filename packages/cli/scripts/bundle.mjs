@@ -89,6 +89,12 @@ const bundles = await Promise.all([
   }),
   build({
     ...shared,
+    entryPoints: [`${dist}workers/recording.js`],
+    outfile: `${dist}recording.cjs`,
+    format: "cjs",
+  }),
+  build({
+    ...shared,
     entryPoints: {
       "cli/dist/checkout": `${dist}remote/checkout-child.js`,
       "cli/dist/child": `${dist}workers/child.js`,

@@ -1,5 +1,6 @@
 // `Step` is an alias that earlier releases exported.
 
+export type { SourceLine } from "./explain/event-lines.ts";
 export type { Evidence } from "./failure/evidence.ts";
 export type { Explanation, ShownEvent, ShownEvent as Step } from "./failure/explanation.ts";
 export type { Failure } from "./failure/run-failure.ts";

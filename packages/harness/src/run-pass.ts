@@ -59,7 +59,7 @@ export interface PassOptions {
   readonly isReplay?: boolean;
   /** A step to omit, for an experiment. */
   readonly without?: Omission;
-  /** Whether to continue the run regardless of invariant violations and test failures. */
+  /** Defaults to `settings.isUnchecked`. */
   readonly isUnchecked?: boolean;
   /** Defaults to `settings.stopAtEvent`. */
   readonly stopAtEvent?: number;
@@ -80,6 +80,7 @@ export async function runPass(
 ): Promise<Pass> {
   const { progress } = settings;
   const { observer, diskAt = [], without, stopAtEvent = settings.stopAtEvent } = options;
+  const isUnchecked = options.isUnchecked ?? settings.isUnchecked ?? false;
   const seed = without === undefined ? runSeed : { ...runSeed, without };
   if (progress !== undefined) Atomics.add(progress, progressCells.pass, 1);
   // Observed passes and replays always wait for promises. If a Raft is wrongly declared
@@ -101,7 +102,7 @@ export async function runPass(
     adversary: schedule === undefined ? undefined : new Adversary(seed, schedule),
     synchronous: synchronousRaft && test.service === undefined,
     synchronousRaft,
-    ignoresTestFailures: options.isUnchecked === true,
+    ignoresTestFailures: isUnchecked,
   });
   settings.beforePass?.(simulation);
   const { snapshots, initialVoters, writesTakeTime = false } = test;
@@ -110,7 +111,7 @@ export async function runPass(
   const thorough = settings.checks === "race" || writesTakeTime;
   const { skippedInvariants } = settings;
   const monitor =
-    settings.checks === "off" || options.isUnchecked
+    settings.checks === "off" || isUnchecked
       ? undefined
       : new Monitor(simulation, { ...setup, thorough, diskAt, skippedInvariants });
 

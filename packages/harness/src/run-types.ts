@@ -1,3 +1,4 @@
+import type { RecordRun } from "./explain/source-lines.ts";
 import type { Failure, Outcome } from "./failure/run-failure.ts";
 import type { Goal } from "./scenarios/lab/lab.ts";
 import type { BeforeEvent } from "./sim/run-observer.ts";
@@ -20,6 +21,8 @@ export interface RunSettings {
   readonly checkDeterminism: boolean;
   /** Stop the run before this event, to get the log of a run that would not end. */
   readonly stopAtEvent?: number;
+  /** Continue the run regardless of invariant violations and test failures. */
+  readonly isUnchecked?: boolean;
   /** Return the whole trace as data, for explanations and diagrams. */
   readonly record?: boolean;
   /** Replay a failed run to confirm, explain and log the failure. Default: true. */
@@ -49,6 +52,8 @@ export interface RunSettings {
   readonly beforeEvent?: BeforeEvent;
   /** Called before each pass. */
   readonly beforePass?: (simulation: Simulation) => void;
+  /** Without it, the steps of an explanation have no source lines. */
+  readonly recordTimeline?: RecordRun;
 }
 
 export interface IterationResult {

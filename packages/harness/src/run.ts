@@ -170,7 +170,8 @@ async function conclude(
   if (settings.record) {
     const repeat: Repeat = ({ isRecorded, ...options }) =>
       pass(isRecorded ? "trace" : "none", options);
-    const explanation = await explainRun(failure, simulation.trace.entries, repeat);
+    const { entries } = simulation.trace;
+    const explanation = await explainRun(failure, entries, repeat, settings.recordTimeline);
     const explained = withExplanation(failure, simulation, explanation);
     return { outcome, failure: explained, log: logText(simulation.trace, settings.traceLevel) };
   }

@@ -1,15 +1,9 @@
 // The main module of a process in which one run waits for a debugger or is recorded. The run is in
 // the main thread, because `node inspect` cannot debug worker threads.
 import { type Debugger, open, Session, url, waitForDebugger } from "node:inspector";
-import {
-  type IterationResult,
-  type Job,
-  type RunSettings,
-  TimelineRecorder,
-  type WriteSite,
-} from "@raft-stress/harness";
+import type { IterationResult, Job, RunSettings } from "@raft-stress/harness";
 import type { Scope, Timeline } from "@raft-stress/harness/timeline";
-import { Instrumenter, recorderName } from "../user-raft/instrument.ts";
+import { loadRecording } from "../bundles.ts";
 import { checkService, isNotLoaded, loadSubject } from "./subject.ts";
 import { bundlesOf, type WorkerSetup } from "./task.ts";
 
@@ -61,17 +55,8 @@ async function debug(setup: WorkerSetup, job: Job, event: number | undefined): P
 }
 
 async function record(setup: WorkerSetup, job: Job, scope: Scope): Promise<void> {
-  const sites: WriteSite[] = [];
-  const scripts = new Map(
-    bundlesOf(setup).map((it) => [it.scriptName, new Instrumenter(it, sites)]),
-  );
-  const [raft, kv] = [setup.raft, setup.kv].map(
-    (it) => it && scripts.get(it.scriptName)!.instrument(),
-  );
-  const placeOf = (frame: NodeJS.CallSite) => scripts.get(frame.getFileName()!)?.placeOf(frame);
-  const recorder = new TimelineRecorder({ scope, sites, placeOf });
-  Reflect.defineProperty(globalThis, recorderName, { value: recorder });
-  const subject = await loadSubject({ ...setup, raft, kv });
+  const { instrumented, recorder } = loadRecording().prepareRecording(setup, scope);
+  const subject = await loadSubject(instrumented);
   checkService([job.test], subject);
   const { entries: _, ...result } = await subject.run(job, {
     ...setup.settings,

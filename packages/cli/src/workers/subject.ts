@@ -1,5 +1,6 @@
 import type { IterationResult, Job, RunSettings } from "@raft-stress/harness";
-import { loadEngine } from "../bundles.ts";
+import type { Scope } from "@raft-stress/harness/timeline";
+import { loadEngine, loadRecording } from "../bundles.ts";
 import { describeUserTest } from "../jobs/describe-tests.ts";
 import type { TestInfo } from "../jobs/select.ts";
 import type { Implementation } from "../user-raft/load.ts";
@@ -26,13 +27,11 @@ class ServiceNotLoaded extends Error {
 }
 
 /** Loads the engine and the implementation. Throws NotLoaded if the user's code cannot be used. */
-export async function loadSubject({
-  raft,
-  kv,
-  tests = [],
-  settings,
-}: WorkerSetup): Promise<LoadedSubject> {
-  const engine = loadEngine();
+export async function loadSubject(
+  setup: WorkerSetup,
+  engine = loadEngine(),
+): Promise<LoadedSubject> {
+  const { raft, kv, tests = [], settings } = setup;
   const { runIteration, runTest, makeRaft, makeServiceRaft } = engine;
   const { clock } = settings;
   tuneEngine();
@@ -48,8 +47,13 @@ export async function loadSubject({
         });
   const services = { ...service, ...(raft === undefined && { makeRaft: makeServiceRaft }) };
   const userTests = await engine.loadTests(tests, clock);
+  const load = (instrumented: WorkerSetup) => loadSubject(instrumented, engine);
+  const isUsers = raft !== undefined || kv !== undefined;
   return {
-    run(job, given) {
+    run(job, plain) {
+      const recordTimeline = (scope: Scope) =>
+        loadRecording().recordWindows({ ...setup, settings: plain }, job, scope, load);
+      const given = isUsers && plain.record ? { ...plain, recordTimeline } : plain;
       const userTest = userTests.find(({ name }) => name === job.test);
       return userTest === undefined
         ? runIteration(job, implementation.makeRaft, given, services)

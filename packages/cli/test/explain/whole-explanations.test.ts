@@ -7,12 +7,10 @@ import { newDirectory } from "../support/command.ts";
 import { fileOf, jobsOf, runAll } from "../support/rafts.ts";
 import { clues, earlier, type Fault, misblamed, misplaced } from "./faults.ts";
 
-/** A thread that has loaded the Rafts of other tests has too many statements to watch. */
-const ownThread = "explanations";
 const seeds = Array.from({ length: 40 }, (_, i) => i + 1);
 
 /** Runs the test of a fault until it fails, and explains that run. */
-async function failureOf(fault: Fault) {
+async function failureOf(fault: Fault, change = (code: string) => code) {
   const { test, edits, file = "examples/lab-style/raft.ts" } = fault;
   const directory = newDirectory();
   cpSync(dirname(fileOf(file)), directory, { recursive: true });
@@ -22,12 +20,13 @@ async function failureOf(fault: Fault) {
     expect(code).toContain(before);
     code = code.replace(before, after);
   }
+  code = change(code);
   writeFileSync(path, fault.hidesMatchIndex ? code.replaceAll("matchIndex", "known") : code);
   const raft = await bundle(path);
   for (const job of jobsOf(test, seeds)) {
-    const [quick] = await runAll(raft, [job], { confirmFailures: false }, ownThread);
+    const [quick] = await runAll(raft, [job], { confirmFailures: false });
     if (quick!.failure !== undefined)
-      return (await runAll(raft, [job], { record: true }, ownThread))[0]!.failure;
+      return (await runAll(raft, [job], { record: true }))[0]!.failure;
   }
   return undefined;
 }
@@ -71,10 +70,37 @@ it.each(Object.entries({ misplaced, misblamed, earlier, clues }))(
   },
 );
 
+it.each([
+  ["unusual names", { currentTerm: "epoch", commitIndex: "decided", role: "mode", log: "journal" }],
+  ["#private names", { currentTerm: "#currentTerm", commitIndex: "#commitIndex", log: "#log" }],
+])("finds the same lines if the fields have %s", async (_, names) => {
+  const rename = (code: string) =>
+    Object.entries(names).reduce(
+      (text, [name, other]) =>
+        text
+          .replaceAll(RegExp(`this\\.${name}\\b`, "g"), `this.${other}`)
+          .replace(RegExp(`^  (?:private|protected) ${name}\\b`, "m"), `  ${other}`),
+      code.replaceAll("const { log } = this", "const log = this.log"),
+    );
+  const placesOf = (failure: Failure | undefined) =>
+    failure!.explanation!.steps.map(({ place }) => basename(place!));
+  for (const fault of Object.values(misplaced).slice(0, 2))
+    expect(placesOf(await failureOf(fault, rename))).toEqual(placesOf(await failureOf(fault)));
+});
+
+it("keeps the explanation, and says why it has no lines, if recording fails", async () => {
+  const fault = Object.values(misplaced)[0]!;
+  // Only the instrumented code has the recorder's name in its functions.
+  const refusal = 'if (String(() => { return 0; }).includes("__raft")) throw new Error("edited");';
+  const { explanation } = (await failureOf(fault, (code) => `${code}\n${refusal}\n`))!;
+  expect(explanation!.steps.map(({ place }) => place)).toEqual(Array(4).fill(undefined));
+  expect(explanation!.facts.at(-1)).toMatch(/could not find the source lines.*edited/);
+});
+
 it("shows the line of a vote that is counted before the majority is complete", async () => {
   const raft = await bundle(fileOf("examples/lab-style-buggy/raft.ts"));
   const job = { test: "TestFigure8Unreliable2C", iteration: 0, seed: "ce8ccae489d3257f" };
-  const [result] = await runAll(raft, [job], { record: true }, ownThread);
+  const [result] = await runAll(raft, [job], { record: true });
   const { steps } = result!.failure!.explanation!;
   const cause = steps.find(({ isCause }) => isCause)!;
   expect(cause.event).toBeLessThan(steps.at(-1)!.event);

@@ -1,11 +1,11 @@
 // The worker thread of `runAll` in rafts.ts.
 import { loadEngine } from "../../dist/bundles.js";
-import { tuneEngine } from "../../dist/workers/thread-settings.js";
+import { loadSubject } from "../../dist/workers/subject.js";
 
-const { loadImplementation, makeRaft, runIteration } = loadEngine();
-tuneEngine();
+const engine = loadEngine();
+const settings = { clock: "virtual" };
 
-const builtIn = { makeRaft };
+const builtIn = loadSubject({ settings }, engine);
 let last = {};
 
 /**
@@ -15,13 +15,13 @@ let last = {};
 function load(raft) {
   if (raft === undefined) return builtIn;
   const key = JSON.stringify(raft);
-  if (last.key !== key) last = { key, implementation: loadImplementation(raft, "virtual") };
-  return last.implementation;
+  if (last.key !== key) last = { key, subject: loadSubject({ raft, settings }, engine) };
+  return last.subject;
 }
 
-export default async function run({ raft, jobs, settings }) {
+export default async function run({ raft, jobs, settings: given }) {
   const subject = await load(raft);
   const results = [];
-  for (const job of jobs) results.push(await runIteration(job, subject.makeRaft, settings));
+  for (const job of jobs) results.push(await subject.run(job, given));
   return results;
 }

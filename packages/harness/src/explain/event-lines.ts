@@ -1,13 +1,25 @@
-import type { Raft } from "@raft-stress/raft/api";
-import type { Action } from "../failure/action.ts";
+import type { Action, StatePart } from "../failure/action.ts";
 import { type RpcKind, rpcKindOf, rpcKinds } from "../invariants/facts/figure2.ts";
-import { termRuns } from "../sim/trace.ts";
-import { methodOf, type PacketEntry } from "./packets.ts";
-import type { Frame } from "./statements.ts";
-import { readVariables } from "./variables.ts";
+import type { StateDetail } from "../sim/trace.ts";
+import { splitPlace, type TimelineEntry, targetOf } from "../timeline/timeline.ts";
+import { bareKey, type Change, hasParts } from "../timeline/values.ts";
+import type { StateChange, TraceHistory } from "./history.ts";
+import { methodOf } from "./packets.ts";
+import { isPathOf } from "./variables.ts";
 
-/** A call stack, innermost frame first. */
-type Stack = readonly Frame[];
+export interface SourceLine {
+  /** For example, `raft.ts:238`. */
+  readonly place: string;
+  /** The line without types and comments. */
+  readonly code: string;
+  /** The name of the function that it is in, and where that starts. */
+  readonly functionId: string;
+}
+
+/** A call stack, innermost line first. */
+type Stack = readonly SourceLine[];
+
+type Entry = TimelineEntry & { readonly lines: Stack };
 
 /** Matches the fields that identify code as handling one kind of RPC, except after `this.`. */
 const rpcFieldPatterns: Readonly<Record<RpcKind, RegExp>> = {
@@ -16,194 +28,149 @@ const rpcFieldPatterns: Readonly<Record<RpcKind, RegExp>> = {
   [rpcKinds.installSnapshot]: /(?<!this\.#?)\blastIncludedIndex\b(?!\()/i,
 };
 
-const savePattern = /\bpersister\.(?:save|write)\(/i;
-const replyPattern = /\breturn\b|\b(?:reply|respond|resolve)\w*\(/;
+/** The usual names of the fields that inspect() reports. */
+const fieldPatterns: Readonly<Record<StatePart, RegExp>> = {
+  role: /role|^_?stat(?:e|us)$|^_?isLeader$/i,
+  currentTerm: /^_?(?:cur(?:rent)?_?)?term$/i,
+  votedFor: /^_?vote(?:d_?for)?$/i,
+  commitIndex: /commit(?:ted)?(?:_?Index|Idx)?$/i,
+  lastApplied: /applied/i,
+  log: /log$|entries|^_?(?:snapshot|lastIncluded)_?(?:Index|Term)$/i,
+};
 
-/**
- * Only this many entries at the end of the log are checked for changes, because the check runs at
- * every statement.
- */
-const comparedEntries = 8;
+const isIndex = (key: string) => key.startsWith("[");
 
-/**
- * Traces the statements that one server executes in one event, to find the one that performed an
- * action.
- */
+const isOfEntries = ({ path, value, length }: Change) =>
+  length !== undefined || (path.some(isIndex) && hasParts(value));
+
+const logText = (state: StateDetail | undefined) =>
+  state && `${state.firstIndex} ${state.lastIndex} ${state.terms}`;
+
+/** Finds the line that performed an action, among the timeline's entries of one event. */
 export class EventLines {
-  readonly #packet: PacketEntry | undefined;
+  readonly #entries: readonly Entry[];
+  readonly #stateChange: StateChange | undefined;
+  readonly #handlesReply: boolean;
   /**
-   * The statements that each function has executed, with functions in the order they were entered.
+   * The handler of the event's message is the first function that uses the message's fields.
+   * Earlier functions only dispatch it, and later ones are helpers or loops that the handler woke.
    */
-  readonly #statementsByFunction = new Map<string, Frame[]>();
-  readonly #requests: { readonly call: number; readonly method: string; readonly stack: Stack }[] =
-    [];
-  readonly #unfinished = new Set<string>();
-  readonly #changes = new Map<string, Stack>();
-  /** The stack at each statement. */
-  readonly #stacks: Stack[] = [];
-  #state: ReadonlyMap<string, unknown> | undefined;
-  #parts: ReadonlyMap<string, unknown> = new Map();
-  #running: Stack = [];
-  /** Where the server first sent a stand-alone reply. */
-  #reply: Stack | undefined;
+  readonly #handlerId: string | undefined;
+  /** The entries of the handler and of the functions that it calls. */
+  readonly #handled: readonly Entry[];
 
-  /** `packet` is the message that the server receives or answers in the event. */
-  constructor(packet: PacketEntry | undefined) {
-    this.#packet = packet;
+  constructor(entries: Entry[], history: TraceHistory, at: Pick<Entry, "event" | "server">) {
+    const packet = history.handledIn(at);
+    const rpc = packet && rpcKindOf(methodOf(packet));
+    this.#entries = entries;
+    this.#stateChange = history.changesOf(at.server).find(({ entry }) => entry.event === at.event);
+    this.#handlesReply = packet?.detail.kind === "reply";
+    this.#handlerId = entries
+      .flatMap(({ lines }) => lines.toReversed())
+      .find(({ code }) => rpc && rpcFieldPatterns[rpc].test(code))?.functionId;
+    this.#handled = entries.filter(({ lines }) => this.#lineInHandler(lines));
   }
 
-  /** Called before each statement. Any change in `raft` was made by the previous statement. */
-  reached(stack: Stack, isReturn: boolean, raft: Raft | undefined): void {
-    this.#parts = (raft && partsOf(raft)) ?? this.#parts;
-    const state = raft && new Map([...this.#parts, ...readVariables(raft)]);
-    for (const [part, value] of state ?? []) {
-      if (this.#state === undefined || Object.is(this.#state.get(part), value)) continue;
-      // For the log, keep the first change, because it is truncated before it is appended to. For
-      // other state, keep the last.
-      if (part !== "log" || !this.#changes.has(part)) this.#changes.set(part, this.#running);
-    }
-    this.#state = state ?? this.#state;
-    // After a return, the caller's statement continues.
-    this.#running = isReturn ? stack.slice(1) : stack;
-    const [top] = stack;
-    if (top === undefined) return;
-    if (isReturn) {
-      this.#unfinished.delete(top.functionId);
-      return;
-    }
-    this.#stacks.push(stack);
-    this.#unfinished.add(top.functionId);
-    if (!this.#statementsByFunction.has(top.functionId))
-      this.#statementsByFunction.set(top.functionId, []);
-    this.#statementsByFunction.get(top.functionId)!.push(top);
-  }
-
-  /**
-   * Called when no more statements will be reported, so that later changes are not attributed to a
-   * line.
-   */
-  stopTracking(): void {
-    this.#running = [];
-  }
-
-  replied(stack: Stack): void {
-    this.#reply ??= stack;
-  }
-
-  sent(call: number, method: string, stack: Stack): void {
-    this.#requests.push({ call, method, stack });
-  }
-
-  /**
-   * Returns the statement that performed an action, followed by its caller if the decision may have
-   * been made there. The result is empty or undefined if the statement is unknown.
-   */
-  framesOf(action: Action): readonly (Frame | undefined)[] {
-    if (action.kind === "send") return [this.#sendStatement(action)];
-    if (action.kind === "answer") return [this.#replyStatement()];
-    if (action.kind === "write") return this.#changes.get(action.name) ?? [];
-    if (action.kind === "keep") return this.#statementThatKept(action.name);
+  /** Returns the line, followed by its caller if the decision may have been made there. */
+  linesOf(action: Action): readonly (SourceLine | undefined)[] {
+    if (action.kind === "send") return [this.#sendLine(action)];
+    if (action.kind === "answer") return [this.#replyLine()];
+    if (action.kind === "write") return this.#writeOf(action.name) ?? [];
+    if (action.kind === "keep") return this.#linesThatKept(action.name);
     if (action.kind === "save")
-      return this.#stacks.findLast(([top]) => savePattern.test(top!.code)) ?? [];
-    const stack = this.#changes.get(action.part);
+      return this.#entries.findLast(({ topic }) => topic === "PERS")?.lines ?? [];
+    const stack = this.#writeOf(action.part);
     if (action.kind === "set") return [stack?.[0]];
-    if (stack === undefined) return [this.#replyStatement() ?? this.#voteCountStatement()];
-    const receiver = this.#handlerStatements()?.[0]?.functionId;
-    const handling = stack.find(({ functionId }) => functionId === receiver);
+    if (stack === undefined) return [this.#replyLine() ?? this.#voteCountLine()];
+    const handling = this.#lineInHandler(stack);
     // A call into the log's module is more informative than a line inside that module.
-    const fileOf = ({ place }: Frame) => place.slice(0, place.lastIndexOf(":"));
-    const inner = stack.find((frame) => fileOf(frame) === fileOf(handling ?? stack.at(-1)!));
+    const { file } = splitPlace((handling ?? stack.at(-1)!).place);
+    const inner = stack.find(({ place }) => splitPlace(place).file === file);
     return action.part === "log" ? [inner, handling] : [handling ?? inner];
   }
 
+  #writeOf(name: string): Stack | undefined {
+    if (name in fieldPatterns) return this.#writeOfPart(name as StatePart);
+    const changed = this.#entriesWith(({ path }) => isPathOf(name, path)).at(-1);
+    // The timeline does not read timers, so a new one is no change.
+    return (changed ?? this.#entries.findLast((it) => targetOf(it)?.endsWith(`.${name}`)))?.lines;
+  }
+
+  /** Recognizes the field by its name, or else by the value that inspect() reports. */
+  #writeOfPart(part: StatePart): Stack | undefined {
+    const isNamed = (key: string) => fieldPatterns[part].test(bareKey(key));
+    const { before, after } = this.#stateChange ?? {};
+    // The first write to the log matters, because it is truncated before it is appended to.
+    if (part === "log") {
+      const [named] = this.#entriesWith(({ path }) => path.slice(1).some(isNamed));
+      if (named || logText(before) === logText(after)) return named?.lines;
+      return this.#entriesWith(isOfEntries)[0]?.lines;
+    }
+    const isField = ({ path }: Change) => !path.some(isIndex);
+    const named = this.#entriesWith((it) => isField(it) && isNamed(it.path.at(-1)!));
+    if (before?.[part] === after?.[part]) return after ? undefined : named.at(-1)?.lines;
+    const equal = this.#entriesWith((it) => isField(it) && it.value === after?.[part]);
+    const both = named.findLast((entry) => equal.includes(entry));
+    return (both ?? named.at(-1) ?? (equal.length === 1 ? equal[0] : undefined))?.lines;
+  }
+
+  #entriesWith(test: (change: Change) => boolean): readonly Entry[] {
+    return this.#entries.filter(({ changes }) => changes?.some(test));
+  }
+
   /**
-   * Returns the statement responsible for leaving a value unchanged: the last one that assigns it
-   * while the message is handled, else the last one that tests it, else the handler's final
-   * statement.
+   * Returns the line responsible for leaving a value unchanged: the last one that assigns it while
+   * the message is handled, else the last one that tests it, else the handler's final line.
    */
-  #statementThatKept(name: string): readonly (Frame | undefined)[] {
-    const handler = this.#handlerStatements();
-    const executed = this.#stacks.filter((stack) =>
-      stack.some(({ functionId }) => functionId === handler?.[0]?.functionId),
-    );
+  #linesThatKept(name: string): readonly (SourceLine | undefined)[] {
     const field = name.replace(/\[.*/, "");
     const last = (pattern: string) =>
-      executed.findLast(([top]) => RegExp(pattern, "i").test(top!.code));
+      this.#handled.findLast(({ lines }) => RegExp(pattern, "i").test(lines[0]!.code))?.lines;
     // A condition may guard a helper, such as `commitUpTo`.
     const stem = field.replace(/(?<=commit)Index/, "");
     const stack = last(`\\b${field}(?:\\[.*?\\])? [-+]?= `) ?? last(`\\bif \\(.*\\b${stem}`);
-    if (stack === undefined) return [handler?.at(-1)];
-    return stack[0]!.functionId === handler![0]!.functionId ? stack.slice(0, 1) : stack;
+    if (stack === undefined) return [this.#handlerLines().at(-1)];
+    return this.#lineInHandler(stack) === stack[0] ? stack.slice(0, 1) : stack;
   }
 
   /** Prefers a line that names the RPC to a generic helper that sends all kinds of requests. */
-  #sendStatement({ call, rpc }: Action & { readonly kind: "send" }): Frame | undefined {
-    const request = this.#requests.find((sent) =>
-      call === undefined ? rpcKindOf(sent.method) === rpcKindOf(rpc!) : sent.call === call,
-    );
-    if (request === undefined) return undefined;
-    const name = request.method.split(".").at(-1)!.toLowerCase();
-    const frameMentioning = (word: string) =>
-      request.stack.find(({ functionName, code }) =>
-        `${functionName} ${code}`.toLowerCase().includes(word),
-      );
-    // The Raft may have its own name for it, such as `vote_request` or `sendEntries`.
-    const stem = /vote|entries|snapshot/.exec(name)?.[0] ?? name;
-    return frameMentioning(name) ?? frameMentioning(stem) ?? request.stack[0];
-  }
-
-  #replyStatement(): Frame | undefined {
-    if (this.#reply !== undefined) {
-      // The innermost frames belong to the transport layer.
-      const handler = this.#handlerStatements()?.[0]?.functionId;
-      const sender = this.#reply.find(({ functionId }) => functionId === handler);
-      return (
-        sender ?? this.#reply.find(({ code }) => /repl[yi]|respon/i.test(code)) ?? this.#reply[0]
-      );
+  #sendLine({ call, rpc }: Action & { readonly kind: "send" }): SourceLine | undefined {
+    for (const { detail, lines } of this.#entries) {
+      if (detail?.kind !== "request") continue;
+      const method = detail.readAs ?? detail.method;
+      if (call === undefined ? rpcKindOf(method) !== rpcKindOf(rpc!) : detail.call !== call)
+        continue;
+      const name = method.split(".").at(-1)!.toLowerCase();
+      const mentioning = (word: string) =>
+        lines.find(({ functionId, code }) => `${functionId} ${code}`.toLowerCase().includes(word));
+      // The Raft may have its own name for it, such as `vote_request` or `sendEntries`.
+      const stem = /vote|entries|snapshot/.exec(name)?.[0] ?? name;
+      return mentioning(name) ?? mentioning(stem) ?? lines[0];
     }
-    const frame = this.#handlerStatements()?.findLast(({ code }) => replyPattern.test(code));
-    const hasAnswered =
-      frame && !this.#unfinished.has(frame.functionId) && this.#packet?.detail.kind !== "reply";
-    return hasAnswered ? frame : undefined;
-  }
-
-  /**
-   * Finds the statement by its text, because counting a vote is invisible to inspect() unless it
-   * completes a majority.
-   */
-  #voteCountStatement(): Frame | undefined {
-    if (this.#packet?.detail.kind !== "reply") return undefined;
-    return this.#handlerStatements()?.findLast(({ code }) => /\bvoteGranted\b/i.test(code));
-  }
-
-  /**
-   * Returns the statements of the message's handler, which is the first function that uses the
-   * message's fields. Earlier functions only dispatch the message, and later ones are helpers or
-   * loops that the handler woke up.
-   */
-  #handlerStatements(): readonly Frame[] | undefined {
-    const rpc = this.#packet && rpcKindOf(methodOf(this.#packet));
-    return (
-      rpc &&
-      [...this.#statementsByFunction.values()].find((executed) =>
-        executed.some(({ code }) => rpcFieldPatterns[rpc].test(code)),
-      )
-    );
-  }
-}
-
-/** Returns undefined if inspect() is missing or throws, as it may in the middle of an event. */
-function partsOf(raft: Raft): ReadonlyMap<string, unknown> | undefined {
-  try {
-    const view = raft.inspect?.();
-    if (view === undefined) return undefined;
-    const { role, currentTerm, votedFor, commitIndex, lastApplied, firstIndex, lastIndex } = view;
-    const first = Math.max(firstIndex, lastIndex - comparedEntries);
-    const terms = termRuns(first, lastIndex, (index) => view.termAt(index));
-    const log = `${firstIndex} ${lastIndex} ${terms}`;
-    const parts = { role, currentTerm, votedFor, commitIndex, lastApplied, log };
-    return new Map(Object.entries(parts));
-  } catch {
     return undefined;
+  }
+
+  #replyLine(): SourceLine | undefined {
+    const sent = this.#entries.find(({ detail }) => detail?.kind === "answer")?.lines;
+    // The innermost lines of a stand-alone reply belong to the transport layer.
+    const isReply = ({ code }: SourceLine) => /repl[yi]|respon/i.test(code);
+    if (sent !== undefined) return this.#lineInHandler(sent) ?? sent.find(isReply) ?? sent[0];
+    const answers = ({ code }: SourceLine) =>
+      /\breturn\b|\b(?:reply|respond|resolve)\w*\(/.test(code);
+    return this.#handlesReply ? undefined : this.#handlerLines().findLast(answers);
+  }
+
+  /** Counting a vote changes nothing that inspect() reports, unless it completes a majority. */
+  #voteCountLine(): SourceLine | undefined {
+    if (!this.#handlesReply) return undefined;
+    return this.#handlerLines().findLast(({ code }) => /\bvoteGranted\b/i.test(code));
+  }
+
+  #handlerLines(): Stack {
+    return this.#handled.map(({ lines }) => this.#lineInHandler(lines)!);
+  }
+
+  #lineInHandler(stack: Stack): SourceLine | undefined {
+    return stack.find(({ functionId }) => functionId === this.#handlerId);
   }
 }

@@ -8,7 +8,7 @@ import type { TraceEntry } from "../sim/trace.ts";
 import { type Experiment, explainByExperiments } from "./explain.ts";
 import { TraceHistory } from "./history.ts";
 import { isPacket } from "./packets.ts";
-import { withSourceLines } from "./source-lines.ts";
+import { type RecordRun, withSourceLines } from "./source-lines.ts";
 import { WriteLog } from "./variables.ts";
 import { mayHappenLater } from "./violations/late.ts";
 
@@ -35,6 +35,7 @@ export async function explainRun(
   failure: Failure,
   entries: readonly TraceEntry[],
   repeat: Repeat,
+  record: RecordRun | undefined,
 ): Promise<Explanation | undefined> {
   // Omitting a message may add a few events before the time of the failure.
   const stopAtEvent = Math.ceil(1.2 * failure.event) + 100;
@@ -61,13 +62,15 @@ export async function explainRun(
     continuation,
     hasUserScripts() ? watch : undefined,
   );
-  if (explanation === undefined) return undefined;
-  const steps = await withSourceLines(
-    explanation.steps,
-    new TraceHistory(entries),
-    (observer, lastEvent) => repeat({ observer, stopAtEvent: lastEvent + 1, isUnchecked: true }),
-  );
-  return { ...explanation, steps };
+  if (explanation === undefined || record === undefined) return explanation;
+  try {
+    const steps = await withSourceLines(explanation.steps, new TraceHistory(entries), record);
+    return { ...explanation, steps };
+  } catch (error) {
+    // The code may have syntax that only V8 can parse. The failure matters more than its lines.
+    const note = `raft-stress could not find the source lines of these events: ${error}`;
+    return { ...explanation, facts: [...explanation.facts, note] };
+  }
 }
 
 /** How many events to run past a failure, to see whether a missing action merely came late. */

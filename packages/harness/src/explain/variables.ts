@@ -34,6 +34,15 @@ export function readVariables(raft: object | undefined): Variables {
   return found;
 }
 
+/** Reports whether a change at a path of the timeline affects a variable. */
+export function isPathOf(name: string, path: readonly string[]): boolean {
+  const [, index, peer] = /^(next|match)Index\[(\d+)\]$/.exec(name) ?? [];
+  if (index === undefined) return path.includes(name);
+  const peers = path.flatMap((key) => /^\["?(\d+)"?\]$/.exec(key)?.[1] ?? []);
+  const isNamed = path.some((key) => indexName.exec(key)?.[1]?.toLowerCase() === index);
+  return isNamed && (peers.length === 0 || peers.includes(peer!));
+}
+
 /** Does not call getters, because they could change the run. */
 function fieldsOf(owner: object): readonly (readonly [string, unknown])[] {
   if (owner instanceof Map)

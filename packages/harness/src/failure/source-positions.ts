@@ -172,10 +172,6 @@ export function hasUserScripts(): boolean {
   return scripts.size > 0;
 }
 
-export function isUserScript(name: string): boolean {
-  return scripts.has(name);
-}
-
 function isInScript(stack: string): boolean {
   return [...scripts.keys()].some((name) => stack.includes(`${name}:`));
 }
