@@ -205,7 +205,7 @@ export class TimelineRecorder {
   branch<T>(kind: "condition" | "statement", source: string, result: T): T {
     const host = this.#window && this.#branchesLeft-- > 0 ? this.#current()?.host : undefined;
     if (host === undefined) return result;
-    const content = { kind, source, isTrue: Boolean(result), operands: [], isResult: true };
+    const content = { kind, source, isTrue: Boolean(result), operands: [], isResult: false };
     this.#add(entryAt(this.#originOf(host), kind === "condition" ? "COND" : "LINE", content));
     return result;
   }
