@@ -34,11 +34,6 @@ export function loadEngine(): Engine {
   return runBundle("engine", readCodeCache("engine")).exports as Engine;
 }
 
-/** Loads the code that records timelines. */
-export function loadRecording(): typeof import("./workers/recording.ts") {
-  return createRequire(import.meta.url)("./recording.cjs");
-}
-
 /** Runs the command line of this process. */
 export function startCommand(): void {
   runBundle("command", readCodeCache("command"));

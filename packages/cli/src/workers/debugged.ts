@@ -3,8 +3,7 @@
 import { type Debugger, open, Session, url, waitForDebugger } from "node:inspector";
 import type { IterationResult, Job, RunSettings } from "@raft-stress/harness";
 import type { Scope, Timeline } from "@raft-stress/harness/timeline";
-import { loadRecording } from "../bundles.ts";
-import { checkService, isNotLoaded, loadSubject } from "./subject.ts";
+import { checkService, isNotLoaded, loadRecording, loadSubject } from "./subject.ts";
 import { bundlesOf, type WorkerSetup } from "./task.ts";
 
 export interface DebugRequest {

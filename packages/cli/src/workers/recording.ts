@@ -3,6 +3,7 @@
 import { runInThisContext } from "node:vm";
 import {
   type Job,
+  type RunSettings,
   type SourceLine,
   TimelineRecorder,
   type TraceLevel,
@@ -10,7 +11,6 @@ import {
 } from "@raft-stress/harness";
 import { type Scope, windowAt } from "@raft-stress/harness/timeline";
 import { Instrumenter, recorderName } from "../user-raft/instrument.ts";
-import type { LoadedSubject } from "./subject.ts";
 import { bundlesOf, type WorkerSetup } from "./task.ts";
 
 // Not a property of the global object, which the sandbox would attribute to a server.
@@ -51,7 +51,7 @@ export async function recordWindows(
   setup: WorkerSetup,
   job: Job,
   scope: Scope,
-  load: (setup: WorkerSetup) => Promise<LoadedSubject>,
+  load: (setup: WorkerSetup) => Promise<{ run(job: Job, settings: RunSettings): Promise<unknown> }>,
 ) {
   const { instrumented, recorder, lines } = prepareRecording(setup, scope, true);
   const subject = await load(instrumented);

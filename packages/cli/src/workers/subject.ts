@@ -1,6 +1,7 @@
+import { createRequire } from "node:module";
 import type { IterationResult, Job, RunSettings } from "@raft-stress/harness";
 import type { Scope } from "@raft-stress/harness/timeline";
-import { loadEngine, loadRecording } from "../bundles.ts";
+import { loadEngine } from "../bundles.ts";
 import { describeUserTest } from "../jobs/describe-tests.ts";
 import type { TestInfo } from "../jobs/select.ts";
 import type { Implementation } from "../user-raft/load.ts";
@@ -66,6 +67,11 @@ export async function loadSubject(
         .find((test) => test.name === name)
         ?.service?.needs.find((part) => !(part in service)),
   };
+}
+
+/** Loads the bundle that records timelines. */
+export function loadRecording(): typeof import("./recording.ts") {
+  return createRequire(import.meta.url)("../recording.cjs");
 }
 
 /** Throws ServiceNotLoaded if a test needs a function that the service does not export. */
