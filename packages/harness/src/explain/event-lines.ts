@@ -65,9 +65,10 @@ export class EventLines {
     this.#entries = entries;
     this.#stateChange = history.changesOf(at.server).find(({ entry }) => entry.event === at.event);
     this.#handlesReply = packet?.detail.kind === "reply";
-    this.#handlerId = entries
-      .flatMap(({ lines }) => lines.toReversed())
-      .find(({ code }) => rpc && rpcFieldPatterns[rpc].test(code))?.functionId;
+    const entered = entries.flatMap(({ lines }) => lines.toReversed());
+    const uses = entered.filter(({ code }) => rpc && rpcFieldPatterns[rpc].test(code));
+    const users = new Set(uses.map(({ functionId }) => functionId));
+    this.#handlerId = entered.find(({ functionId }) => users.has(functionId))?.functionId;
     this.#handled = entries.filter(({ lines }) => this.#lineInHandler(lines));
   }
 
