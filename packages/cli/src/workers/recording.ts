@@ -2,6 +2,7 @@
 // that passing runs do not need.
 import { runInThisContext } from "node:vm";
 import {
+  type IterationResult,
   type Job,
   type RunSettings,
   type SourceLine,
@@ -12,6 +13,10 @@ import {
 import { type Scope, windowAt } from "@raft-stress/harness/timeline";
 import { Instrumenter, recorderName } from "../user-raft/instrument.ts";
 import { bundlesOf, type WorkerSetup } from "./task.ts";
+
+interface Subject {
+  run(job: Job, settings: RunSettings): Promise<IterationResult>;
+}
 
 // Not a property of the global object, which the sandbox would attribute to a server.
 const setRecorder = runInThisContext(`let ${recorderName}; (it) => { ${recorderName} = it; }`);
@@ -51,12 +56,13 @@ export async function recordWindows(
   setup: WorkerSetup,
   job: Job,
   scope: Scope,
-  load: (setup: WorkerSetup) => Promise<{ run(job: Job, settings: RunSettings): Promise<unknown> }>,
+  load: (setup: WorkerSetup) => Promise<Subject>,
 ) {
   const { instrumented, recorder, lines } = prepareRecording(setup, scope, true);
   const subject = await load(instrumented);
   let setLevel: (level: TraceLevel) => void;
-  await subject.run(job, {
+  const lastEvent = scope.windows.at(-1)![1];
+  const { events, failure } = await subject.run(job, {
     ...setup.settings,
     record: false,
     archive: false,
@@ -64,7 +70,7 @@ export async function recordWindows(
     isUnchecked: true,
     confirmFailures: false,
     checkDeterminism: false,
-    stopAtEvent: scope.windows.at(-1)![1] + 1,
+    stopAtEvent: lastEvent + 1,
     beforePass(simulation) {
       setLevel = (level) => simulation.trace.setLevel(level);
       recorder.beforePass(simulation);
@@ -74,5 +80,6 @@ export async function recordWindows(
       recorder.beforeEvent(event, timeUs, owner);
     },
   });
+  if (events < lastEvent) throw new Error(`the replay ended early: ${failure?.reason}`);
   return { timeline: recorder.finish(undefined), lines };
 }

@@ -110,7 +110,11 @@ export class EventLines {
     const isField = ({ path }: Change) => !path.some(isIndex);
     const named = this.#entriesWith((it) => isField(it) && isNamed(it.path.at(-1)!));
     if (before?.[part] === after?.[part]) return after ? undefined : named.at(-1)?.lines;
-    const equal = this.#entriesWith((it) => isField(it) && it.value === after?.[part]);
+    // lastApplied often gets the value of commitIndex in the same event.
+    const isOther = (key: string) => !isNamed(key) && fieldPatterns.lastApplied.test(key);
+    const equal = this.#entriesWith(
+      (it) => isField(it) && it.value === after?.[part] && !isOther(it.path.at(-1)!),
+    );
     const both = named.findLast((entry) => equal.includes(entry));
     return (both ?? named.at(-1) ?? (equal.length === 1 ? equal[0] : undefined))?.lines;
   }
