@@ -220,7 +220,8 @@ function speedLine(tally: Tally, options: ClosingOptions): string {
       : speed < 1
         ? ""
         : `, ${formatNumber(speed)} times as fast as real time`;
-  return `${pluralise(runs, "run")} in ${wallSeconds.toFixed(2)} s${earlier}${ended}${stats ? speedText : ""}`;
+  const time = `${pluralise(runs, "run")} in ${wallSeconds.toFixed(2)} s${earlier}${ended}`;
+  return stats ? time + speedText : time;
 }
 
 /** After clean runs, suggests the next command. */

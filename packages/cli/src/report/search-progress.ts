@@ -19,8 +19,7 @@ export async function startSearchProgress(
   let state = "repeating the run";
   const line = () => {
     const seconds = Math.floor((performance.now() - startMs) / 1000);
-    if (seconds > budgetMs / 1000 + 1)
-      return `explaining ${plainText(test)}, ${seconds} s`;
+    if (seconds > budgetMs / 1000 + 1) return `explaining ${plainText(test)}, ${seconds} s`;
     const limit = budgetMs < 1000 ? "" : ` of ${Math.ceil(budgetMs / 1000)}`;
     return `shrinking ${plainText(test)}: ${state}, ${seconds}${limit} s`;
   };

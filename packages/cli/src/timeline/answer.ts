@@ -74,7 +74,8 @@ export function caveats(timeline: LoggedTimeline, question: Question): readonly 
       state === undefined &&
       isUnreadField() &&
       `assignments to '${field}' are shown, but what happens within its value is not observed`,
-    unobserved.length > 0 && `this kind of run has no ${unobserved.join(" or ")} entries, whatever happened in it`,
+    unobserved.length > 0 &&
+      `this kind of run has no ${unobserved.join(" or ")} entries, whatever happened in it`,
     /\.go:\d/.test(grep) &&
       "assignments to local variables are not recorded, and a condition that a loop repeats with " +
         "the same result is shown once",

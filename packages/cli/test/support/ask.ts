@@ -2,7 +2,19 @@ import { join } from "node:path";
 import { expect } from "vitest";
 import { logsIn, newDirectory, start } from "./command.ts";
 
-/** Runs a test of `raft.mjs` in a directory, and returns functions that ask its log. */
+/** An entry, or a server's state. */
+export interface Line {
+  readonly event: number;
+  readonly atMs: number;
+  readonly server: string;
+  readonly topic: string;
+  readonly text: string;
+  readonly stack: readonly string[];
+  readonly changes: readonly { field: string; value?: unknown; length?: number; deleted?: true }[];
+  readonly fields: object;
+}
+
+/** Runs a test of the Raft in a directory, and returns functions that ask its log. */
 export async function runToAsk(cwd: string, test = "TestInitialElection2A") {
   const out = newDirectory();
   const args = ["--raft", "raft.mjs", test, "-n1", "--seed=1", "-a", "-o", out, "--no-report"];
@@ -14,7 +26,7 @@ export async function runToAsk(cwd: string, test = "TestInitialElection2A") {
     expect(exitCode, stderr).toBe(0);
     return stdout.trimEnd().split("\n");
   };
-  const json = async (...question: string[]) =>
+  const json = async (...question: string[]): Promise<Line[]> =>
     (await lines(...question, "--json", "-")).map((line) => JSON.parse(line));
   return { log, lines, json };
 }

@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
 import { repetition } from "../../../../scripts/tiers.mjs";
-import { runToAsk } from "../support/ask.ts";
+import { type Line, runToAsk } from "../support/ask.ts";
 import { fieldPattern, generateProgram, raftWith, support } from "../support/generated-programs.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
@@ -37,23 +37,25 @@ function printedIn(log: string): Write[] {
 }
 
 /** Adds up the changes of the entries, and returns each write with its field's value after it. */
-function writesIn(entries): Write[] {
-  const states = {};
+function writesIn(entries: readonly Line[]): Write[] {
+  type Parts = Record<string, unknown>;
+  const states: Record<string, Parts> = {};
   return entries.flatMap(({ event, server, topic, text, stack, changes, atMs }) => {
     states[server] ??= {};
+    const state = states[server];
     for (const { field, value, length, deleted } of changes) {
       const start = field.search(fieldPattern);
-      if (start < 0 && value?.constructor === Object) Object.assign(states[server], value);
+      if (start < 0 && value?.constructor === Object) Object.assign(state, value);
       if (start < 0) continue;
-      const keys = field.slice(start).match(/[^.[\]"]+/g);
-      const [key, owner] = [keys.pop(), keys.reduce((it, key) => it[key], states[server])];
+      const keys = field.slice(start).match(/[^.[\]"]+/g)!;
+      const [key, owner] = [keys.pop()!, keys.reduce((it, key) => it[key] as Parts, state)];
       if (deleted) delete owner[key];
-      else if (length !== undefined) owner[key].length = length;
+      else if (length !== undefined) (owner[key] as unknown[]).length = length;
       else owner[key] = structuredClone(value);
     }
     const [field] = fieldPattern.exec(text) ?? [];
     if (topic !== "SETS" || field === undefined || atMs === 0) return [];
-    return { event, server, place: stack[0], field, value: structuredClone(states[server][field]) };
+    return { event, server, place: stack[0]!, field, value: structuredClone(state[field]) };
   });
 }
 

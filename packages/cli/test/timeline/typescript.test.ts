@@ -1,7 +1,7 @@
 // What `logs` shows of TypeScript code. generated.test.ts covers the statements that write.
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
-import { runToAsk } from "../support/ask.ts";
+import { type Line, runToAsk } from "../support/ask.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
@@ -107,13 +107,13 @@ describe("a Raft of the user", { tags: "ci" }, () => {
   });
 
   it("shows the caller of a stub", async () => {
-    const [{ stack }] = await asked.json("--topics", "SEND");
+    const { stack } = (await asked.json("--topics", "SEND"))[0]!;
     expect(stack.slice(0, 3)).toEqual(["parts.mjs:30", "parts.mjs:29", "parts.mjs:28"]);
     expect(stack).toContain("src/node.ts:129");
   });
 
   it("takes from state() only what its objects do not hold", async () => {
-    const [{ fields }] = await asked.json("--state", "end");
+    const { fields } = (await asked.json("--state", "end"))[0]!;
     expect(fields).toHaveProperty(["raft.lastIndex"]);
     expect(fields).not.toHaveProperty(["raft.commitIndex"]);
     expect(fields).not.toHaveProperty(["constant.ceiling"]);
@@ -123,7 +123,9 @@ describe("a Raft of the user", { tags: "ci" }, () => {
     const commitsOf = async ({ json }: typeof asked) => {
       const commits = (await json("--field", "commitIndex")).flatMap(({ event, server, changes }) =>
         changes.flatMap(({ field, value }) =>
-          field.endsWith(".commitIndex") && value > 0 ? [[`${event} ${server}`, value]] : [],
+          field.endsWith(".commitIndex") && value !== 0
+            ? [[`${event} ${server}`, value] as const]
+            : [],
         ),
       );
       return new Map(commits);
@@ -136,10 +138,10 @@ describe("a Raft of the user", { tags: "ci" }, () => {
 
   it("answers each question as a recording of the whole run does", async () => {
     const all = await asked.json();
-    const { event } = all[Math.floor(0.8 * all.length)];
+    const { event } = all[Math.floor(0.8 * all.length)]!;
     expect(event).toBeGreaterThan(450);
     const around = await asked.json("--around", `${event}`);
-    const isNear = (it) => around[0].event <= it.event && it.event <= around.at(-1).event;
+    const isNear = (it: Line) => around[0]!.event <= it.event && it.event <= around.at(-1)!.event;
     expect(around).toEqual(all.filter(isNear));
     expect(await asked.json("--topics", "SEND")).toEqual(all.filter((it) => it.topic === "SEND"));
     expect(await asked.json("--grep", "(was 1)")).toEqual(
@@ -148,7 +150,8 @@ describe("a Raft of the user", { tags: "ci" }, () => {
     expect(await asked.json("--grep", "store.ts:57")).toEqual(
       all.filter(({ stack }) => stack.includes("src/store.ts:57")),
     );
-    const writesTerm = ({ changes }) => changes.some(({ field }) => field === "FileStore.term");
+    const writesTerm = ({ changes }: Line) =>
+      changes.some(({ field }) => field === "FileStore.term");
     expect((await asked.json("--field", "FileStore.term")).filter(writesTerm)).toEqual(
       all.filter(writesTerm),
     );

@@ -14,7 +14,7 @@ const maxDepth = 3;
 /** A longer list is probably a log rather than a list with one element per server. */
 const maxElements = 16;
 
-export function readVariables(raft: object | undefined): Variables {
+function readVariables(raft: object | undefined): Variables {
   const found = new Map<string, unknown>();
   const visit = (owner: object, depth: number, outerIndex?: string, outerPeer?: string) => {
     for (const [key, value] of fieldsOf(owner)) {

@@ -1,25 +1,8 @@
 // Selects entries of a timeline.
+import type { Query, ServerChoice } from "./scope.ts";
 import { nameOf, splitPlace, type Timeline, type TimelineEntry, targetOf } from "./timeline.ts";
 import { bareKey, type Change, formatPath, keysOf, type Path, partsOf, valueAt } from "./values.ts";
 import { textOf } from "./wording.ts";
-
-/** An entry must meet every condition that is given. */
-export interface Query {
-  /** A field such as `votedFor`, `rf.log` or `nextIndex[2]`. */
-  readonly field?: string | undefined;
-  /** A text in any case, or source lines: `raft.go:12` or `raft.go:12-40`. */
-  readonly grep?: string | undefined;
-  readonly servers?: readonly ServerChoice[] | undefined;
-  readonly topics?: readonly string[] | undefined;
-  /** Keeps this event, and the nearest others that meet the conditions. */
-  readonly around?: number | undefined;
-}
-
-/** What is undefined matches all. */
-export interface ServerChoice {
-  readonly group?: string | undefined;
-  readonly server?: number | undefined;
-}
 
 /** Number of events shown before and after `around`. */
 export const eventsAround = 20;

@@ -1,5 +1,22 @@
 // Says how much of a run to record. To record everything would take many times as long as the run.
-import type { Query } from "./queries.ts";
+
+/** An entry must meet every condition that is given. */
+export interface Query {
+  /** A field such as `votedFor`, `rf.log` or `nextIndex[2]`. */
+  readonly field?: string | undefined;
+  /** A text in any case, or source lines: `raft.go:12` or `raft.go:12-40`. */
+  readonly grep?: string | undefined;
+  readonly servers?: readonly ServerChoice[] | undefined;
+  readonly topics?: readonly string[] | undefined;
+  /** Keeps this event, and the nearest others that meet the conditions. */
+  readonly around?: number | undefined;
+}
+
+/** What is undefined matches all. */
+export interface ServerChoice {
+  readonly group?: string | undefined;
+  readonly server?: number | undefined;
+}
 
 export type EventWindow = readonly [first: number, last: number];
 
