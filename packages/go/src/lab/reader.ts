@@ -96,7 +96,7 @@ export function labReader(request: ReadRequest, { hooks }: LabFacts): RunReader<
     },
     note: (part, virtualMs, event = reports.events) =>
       (timeline ?? records).add(part, virtualMs, event),
-    wantedNotes: (event = reports.events) => timeline?.wantedAt(event),
+    wantedNotes: (event) => timeline?.wantedAt(event),
     isVolatile: (report) => addressReports.test(report),
     handlerOf(report) {
       const [stage, id = 0] = typeof report === "string" ? [] : report;
@@ -120,7 +120,7 @@ export function labReader(request: ReadRequest, { hooks }: LabFacts): RunReader<
         gaps: reports.gaps(),
         fault: reports.fault,
         timeline: timeline?.finish(
-          run.virtualMs ?? 0,
+          run,
           verdict.failure,
           plan === undefined ? [] : describePlan(labLanguage, plan, planRun.steps),
         ),

@@ -14,7 +14,7 @@ const maxDepth = 3;
 /** A longer list is probably a log rather than a list with one element per server. */
 const maxElements = 16;
 
-export function readVariables(raft: object | undefined): Variables {
+function readVariables(raft: object | undefined): Variables {
   const found = new Map<string, unknown>();
   const visit = (owner: object, depth: number, outerIndex?: string, outerPeer?: string) => {
     for (const [key, value] of fieldsOf(owner)) {
@@ -32,6 +32,15 @@ export function readVariables(raft: object | undefined): Variables {
     // A proxy may throw.
   }
   return found;
+}
+
+/** Reports whether a change at a path of the timeline affects a variable. */
+export function isPathOf(name: string, path: readonly string[]): boolean {
+  const [, index, peer] = /^(next|match)Index\[(\d+)\]$/.exec(name) ?? [];
+  if (index === undefined) return path.includes(name);
+  const peers = path.flatMap((key) => /^\["?(\d+)"?\]$/.exec(key)?.[1] ?? []);
+  const isNamed = path.some((key) => indexName.exec(key)?.[1]?.toLowerCase() === index);
+  return isNamed && (peers.length === 0 || peers.includes(peer!));
 }
 
 /** Does not call getters, because they could change the run. */

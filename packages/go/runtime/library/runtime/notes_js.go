@@ -34,7 +34,10 @@ func raftStressSendNote(text unsafe.Pointer, length int) {
 
 func raftStressHasTimeline() bool { return raftStressIsTimeline }
 
-func raftStressWantedNotes() int32 { return raftStressState.wantedNotes }
+func raftStressWantedNotes() int32 {
+	wasmWrite(raftStressCallWantedNotes, nil, 0)
+	return raftStressState.result
+}
 
 // Only native programs can be debugged.
 func raftStressCountNote()   {}
