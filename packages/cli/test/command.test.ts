@@ -67,9 +67,10 @@ describe("a command that passes", () => {
       "8",
       "--clock",
       "real",
+      "--stats",
     ]);
     expect(exitCode).toBe(0);
-    expect(stdout).toMatch(/\n8 runs in \d+\.\d\d s, \d+\.\d at a time\n8 passed, 0 failed$/);
+    expect(stdout).toMatch(/\n8 runs in \d+\.\d\d s, \d+\.\d at a time; .*\n8 passed, 0 failed$/);
   });
 });
 
@@ -155,12 +156,9 @@ describe("a command that finds failures", () => {
     expect(logsIn(join(cwd, "logs"))).toHaveLength(failures);
     for (const [, test, log] of named)
       expect(readFileSync(join(cwd, log!), "utf8")).toContain(`\ntest: ${test}\n`);
-    expect(stdout).toMatch(/\n\nexpected one leader.*\n {2}\d+ (of 20 )?runs of /);
+    expect(stdout).toMatch(/\n\nexpected one leader.* \[\d+ runs\]\n/);
     expect(stdout).toMatch(
-      new RegExp(
-        `\n {2}replay: ${commandStart} TestReElection2A --seed [0-9a-f@.]+ -n 1 ` +
-          /--raft .+sometimes-deaf\.mjs["']?\n/.source,
-      ),
+      new RegExp(`\n {2}log: +(\\S+)\n {2}next: .*\n {2}replay: ${commandStart} replay "?\\1"?\n`),
     );
   });
 
@@ -206,7 +204,7 @@ describe("a command that finds failures", () => {
 
   it("stops a test at its first failure with -x", async () => {
     const args = ["TestReElection2A", "-n", "500", "-x", "--raft", fixtures.sometimesDeaf];
-    const { stdout, exitCode } = await start(args);
+    const { stdout, exitCode } = await start([...args, "--stats"]);
     expect(exitCode).toBe(1);
     expect(stdout).toMatch(/\n {2}\d+ runs? of TestReElection2A(, first in run \d+)?\n/);
     expect(Number(/(\d+) passed/.exec(stdout)?.[1])).toBeLessThan(400);

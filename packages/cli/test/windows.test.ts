@@ -4,7 +4,7 @@ import { asOnWindows, runLines, start } from "./support/command.ts";
 
 it("--exec keeps the backslashes of paths, and replay commands have double quotes", async () => {
   const command = String.raw`.\bin\test.exe "\\host\my files" a\"b`;
-  const args = ["--exec", command, "my test", "-n", "1", "--json", "-"];
+  const args = ["--exec", command, "my test", "-n", "1", "--json", "-", "--stats"];
   const { stdout, stderr } = await start(args, {
     env: { ...asOnWindows, MSYSTEM: "", PSModulePath: "" },
   });

@@ -58,7 +58,9 @@ function headline(status: number, result: StressResult | undefined): string {
   if (failure !== undefined) {
     const { passed, failed } = result!;
     const name = failure.case ?? failure.test;
-    return `${failed} of ${passed + failed} runs failed; ${name}: ${failure.cause}`;
+    // The report replays a log, which the reader of a CI job may not have.
+    const replay = `\n  replay: ${failure.replay}`;
+    return `${failed} of ${passed + failed} runs failed; ${name}: ${failure.cause}${replay}`;
   }
   return result?.shortfalls[0]?.split("\n")[0] ?? `raft-stress ended with status ${status}`;
 }

@@ -419,7 +419,8 @@ function fixCheckText(
     const isOrderingBug = ["slowLines", "inTurn"].includes(failure.proof.type ?? "");
     return isOrderingBug ? `${passes}, and the fix adds no delay` : passes;
   }
-  const best = all.find(({ tally }) => tally.total > 1 && !stoppedByFailures(tally, maxFailures));
+  // A single run may have been chosen by its seed, so it says nothing about the rate.
+  const best = all.find(({ tally }) => tally.total > 1 || stoppedByFailures(tally, maxFailures));
   if (best === undefined) return undefined;
   const { tally } = best;
   const runs = Math.max(best.runs, Math.min(tally.total, runsForPartialFix));

@@ -28,6 +28,27 @@ function tallyOf(failures: readonly Partial<RunFailure>[], checkCounts?: readonl
 const blocksOf = (tally: Tally) =>
   causesOf(tally).map((cause) => causeBlock(cause, ending).join("\n"));
 
+it("a brief block has 12 lines, names one log, and prefers events at other lines", () => {
+  const steps = Array.from({ length: 12 }, (_, i) => ({
+    ...{ event: i + 1, atMs: i, server: 0, text: `step ${i}` },
+    place: `raft.ts:${Math.min(i, 3)}`,
+  }));
+  const explanation = { sentence: "S0 forgot its vote.", facts: ["a", "b", "c"], steps };
+  const tally = emptyTally(someTests.slice(0, 1));
+  for (const iteration of [0, 1]) {
+    const run = finished({ outcome: "fail", iteration, failure: { explanation } });
+    count(tally, { ...run, log: `${iteration}.log` });
+  }
+  const [cause] = causesOf(tally);
+  const brief = causeBlock(cause!, ending, true);
+  expect(brief).toHaveLength(12);
+  expect(new Set(brief.join(" ").match(/\d\.log/g)).size).toBe(1);
+  expect(new Set(brief.join(" ").match(/raft\.ts:\d/g)).size).toBe(4);
+  expect(causeBlock(cause!, ending).filter((line) => /step \d|- [abc]/.test(line))).toHaveLength(
+    15,
+  );
+});
+
 it("a block has at most 100 columns in a pipe, and few lines, whatever its texts are", () => {
   const word = fc.oneof(
     fc.stringMatching(/^[a-z]{1,9}$/),
@@ -89,8 +110,8 @@ it("a proof stands first, with the code of its line, in every report and after m
   plan:  S0 crashes
           wait
   try:  with plain go test: ${proof.withGoTest}
-  fixed:  when the replay command and 100 new runs of TestInitialElection2A pass
-  replay: ${proof.command}`,
+  replay: ${proof.command}
+  fixed:  when the replay command and 100 new runs of TestInitialElection2A pass`,
   );
   for (const report of [junitReport(tally, ending), markdownSummary(tally, ending)])
     for (const part of [proof.sentence, "saved.Add(1)", "S0 crashes", proof.command])

@@ -31,7 +31,7 @@ const read = (name: string) => readFileSync(join(cwd, name), "utf8");
 beforeAll(async () => {
   const reports = ["--junit", "junit.xml", "--summary", "summary.md", "--json", "runs.jsonl"];
   const exec = ["--exec", `${process.execPath} print.mjs {test}`, "-n", "1", ...reports];
-  found = await start([...exec, "--", ...Object.keys(texts)], {
+  found = await start([...exec, "--stats", "--", ...Object.keys(texts)], {
     cwd,
     env: { GITHUB_ACTIONS: "true", GITHUB_STEP_SUMMARY: undefined },
   });

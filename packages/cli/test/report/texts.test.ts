@@ -33,7 +33,7 @@ async function compare(name: string, texts: Readonly<Record<string, string>>): P
   const sections = Object.entries(texts).map(([title, text]) => `==== ${title}\n${text}\n`);
   // The name of the program depends on how the tests were started.
   await expect(
-    sections.join("\n").replaceAll(/(?<=next: {3}).* logs /g, "raft-stress logs "),
+    sections.join("\n").replaceAll(/(?<=next: {3}|replay: ).* (logs|replay) /g, "raft-stress $1 "),
   ).toMatchFileSnapshot(fileOf(name));
 }
 
@@ -74,9 +74,9 @@ it("the lines below the table", async () => {
     "clean runs": lines(tallyOf(1, many(50, { seconds: 12 })), { next }),
     "40 columns": lines(tallyOf(1, many(50, {})), { next, width: 40 }),
     "the test with the fewest runs determines the bound": lines(
-      tallyOf(2, [{}, {}, { test: 1 }, { test: 1 }, { test: 1 }]),
+      tallyOf(2, [...many(20, {}), ...many(30, { test: 1 })]),
     ),
-    "a single run shows little": lines(tallyOf(1, [{}])),
+    "a few runs show little": lines(tallyOf(1, many(5, {}))),
     "--until and --require": lines(tallyOf(1, many(59, {})), claimed),
     "--until and --require, one run short": lines(tallyOf(1, many(58, {})), claimed),
     "a replay that is interrupted": lines(tallyOf(1, []), {
@@ -166,7 +166,7 @@ it("causes of failures", async () => {
       { test: 1, outcome: "fail", cause: "no leader", log: "out/d.log", events: 80 },
       { test: 1 },
     ]),
-    "causes after the fifth are short": lines(
+    "causes after the third are short": lines(
       Array.from({ length: 7 }, (_, i) => {
         return { outcome: "fail", cause: `cause ${i}`, events: 100 + i, log: `${i}.log` };
       }),
@@ -186,12 +186,12 @@ it("causes of failures", async () => {
     "an explanation in place of reason and evidence": lines([
       { outcome: "fail", failure: { explanation } },
     ]),
-    "a diagram of servers and messages": lines([exchange], { width: 70 }),
-    "no room for a diagram": lines([exchange], { width: 50 }),
+    "a replay has a diagram of servers and messages": lines([exchange], { width: 70, isReplay: true }),
+    "no room for a diagram": lines([exchange], { width: 50, isReplay: true }),
     "the position of an error": lines([{ outcome: "crash", place: "raft.ts:8:11 (vote)" }]),
     "no failure rate after --fail-fast, because it would be biased": lines(
       [...many(36, {}), { outcome: "fail" }, {}],
-      { goal: { ...goal, maxFailures: 1 } },
+      { goal: { ...goal, maxFailures: 1 }, isReplay: true },
     ),
   });
 });

@@ -84,6 +84,8 @@ describe("a log", () => {
     expect(parseLogHeader(text)).toEqual({
       test: "TestInitialElection2A",
       iteration: 31,
+      events: 100,
+      realMs: 1,
       seed: "000000000000001f",
       options: { raft: "./my raft.mjs", clock: "virtual" },
       lacksBefore: false,

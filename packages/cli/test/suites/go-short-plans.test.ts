@@ -50,7 +50,7 @@ describe.runIf(has("go"))("part X", () => {
     expect(stdout).toMatch(/just before save 3 of a follower \(S\d\)/);
     expect(stdout).toMatch(/note: +at its last start, S\d had no snapshot in its Persister/);
     expect(log()).toMatch(/^=== PLAN 0\.000 s: step 3, elect:all$/m);
-    expect(stdout).toContain("but no failure is due to a violation");
+    expect(stdout).not.toContain("is violated");
     expect(exitCode).toBe(1);
     expect((await run(plan)).exitCode).toBe(0);
   });
