@@ -62,7 +62,8 @@ function identityOf(test: NamedTest, found: CauseCount) {
     package: test.package,
     target: test.target,
     test: testNameOf(test),
-    code: found.code?.text,
+    // A file of the user's may have the name of the dependency's.
+    code: found.shortest.failure?.dependencyLines ? undefined : found.code?.text,
     ...fingerprintOf(occurrenceOf(test, found)),
   };
 }

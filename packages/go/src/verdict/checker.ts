@@ -1,5 +1,6 @@
 import type { Verdict } from "@raft-stress/harness/failure";
 import type { RunEnd } from "../engine/run/runner.ts";
+import { withDependencyLines } from "./dependency-lines.ts";
 import type { VerdictContext } from "./outcome.ts";
 
 /** The input of every checker. A test kind adds what it has read from the reports. */
@@ -13,12 +14,14 @@ export interface FinishedRun {
 export type Checker<Evidence = FinishedRun> = (evidence: Evidence) => Verdict | undefined;
 
 /** Returns the verdict of the first checker that has one, so their order is their precedence. */
-export function judge<Evidence>(
+export function judge<Evidence extends object>(
   checkers: readonly Checker<Evidence>[],
   evidence: Evidence,
 ): Verdict {
   for (const check of checkers) {
     const found = check(evidence);
+    if (found?.failure && "output" in evidence)
+      return { ...found, failure: withDependencyLines(found.failure, `${evidence.output}`) };
     if (found !== undefined) return found;
   }
   throw new Error("no checker has judged the run");

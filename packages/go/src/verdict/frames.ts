@@ -49,6 +49,9 @@ const standardLibrary = new Set(
   ).split(" "),
 );
 
+/** Matches what precedes the module in the path of a dependency's file. */
+const dependencyRoot = /^.*\/(?:pkg\/mod\/(?:github\.com\/)?|(?=vendor\/))/;
+
 /**
  * Who wrote a frame's code. `go` includes code that the Go tool generates or raft-stress adds.
  * `tester` means that the file would be a test or part of the course's tester if the package were a
@@ -71,7 +74,7 @@ function findAuthor({ name, file }: GoFrame): Author {
   const isGenerated =
     !file.endsWith(".go") || /^(?:_testmain\.go$|zz_raft_stress)/.test(basename(file));
   if (isInLibrary || isGenerated || /[.*]raftStress/.test(name)) return "go";
-  if (/\/(?:pkg\/mod|vendor)\//.test(file)) return "dependency";
+  if (dependencyRoot.test(file)) return "dependency";
   return isTesterFile(file) ? "tester" : "user";
 }
 
@@ -105,6 +108,16 @@ export function ownFrames<Each extends GoFrame>(
 /** Formats a frame's location, such as `raft.go:12`. */
 export const lineOf = ({ file, line }: Pick<GoFrame, "file" | "line">): string =>
   `${basename(file)}:${line}`;
+
+/**
+ * Like `lineOf`, but a file that is not the user's has its module or package, because names
+ * such as raft.go are common: `hashicorp/raft@v1.7.1/raft.go:12`, `net/http/server.go:12`.
+ */
+export function qualifiedLineOf({ file, line }: Pick<GoFrame, "file" | "line">): string {
+  const [, path, top = ""] = /^.*\/src\/((\w+)\/.*)/.exec(file) ?? [];
+  if (standardLibrary.has(top)) return `${path}:${line}`;
+  return `${dependencyRoot.test(file) ? file.replace(dependencyRoot, "") : basename(file)}:${line}`;
+}
 
 export const positionOf = (frame: GoFrame): CodePosition => ({
   name: basename(frame.name),

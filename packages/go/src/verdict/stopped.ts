@@ -13,6 +13,7 @@ import {
   isGoFrame,
   lineOf,
   moduleFrames,
+  qualifiedLineOf,
 } from "./frames.ts";
 import { parseGoroutines } from "./goroutines.ts";
 import { processStacks } from "./processes.ts";
@@ -182,7 +183,6 @@ export function withPlace(report: string): string {
   const reason = report.split("\n", 1)[0]!;
   if (first === undefined) return reason;
   if (first === userCall) return `${reason} (${lineOf(userCall)})`;
-  const library = `${first.file.replace(/^.*\/(?:pkg\/mod|vendor)\//, "")}:${first.line}`;
   const caller = userCall === undefined ? "" : `, called from ${lineOf(userCall)}`;
-  return `${reason} (${library}${caller})`;
+  return `${reason} (${qualifiedLineOf(first)}${caller})`;
 }

@@ -61,6 +61,8 @@ export interface RunFailure {
   readonly reason: string;
   /** Displayed instead of the cause, in which all values are masked. */
   readonly headline?: string;
+  /** The lines in `id.location` that are in a dependency, whatever their files are called. */
+  readonly dependencyLines?: readonly string[];
   readonly kind?: FailureKind;
   /** The other failures of the run, such as data races. Each counts as a separate cause. */
   readonly further?: readonly RunFailure[];

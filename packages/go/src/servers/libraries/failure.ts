@@ -1,7 +1,7 @@
 // Describes a violated invariant: what happened, at which lines, and whose code is at fault.
-import { basename } from "node:path";
 import type { InvariantViolation } from "@raft-stress/harness/invariants";
 import type { RaftEvent } from "../../raft/event.ts";
+import { qualifiedLineOf } from "../../verdict/frames.ts";
 import type { ClusterFailure } from "../failure.ts";
 import { type BlameContext, blame, blameSeparateBootstrap, lossIn } from "./blame.ts";
 import { framesOf, functionOf, shownFrames } from "./sites.ts";
@@ -44,7 +44,7 @@ export function failureOf(violation: InvariantViolation, context: BlameContext):
     const [frame] = shownFrames(byNumber.get(step.event)?.report, context.library);
     // Only a Raft in TypeScript has inspect().
     const text = step.text.replace(" (inspect())", "");
-    return { ...step, text, ...(frame && { place: `${basename(frame.file)}:${frame.line}` }) };
+    return { ...step, text, ...(frame && { place: qualifiedLineOf(frame) }) };
   });
   return {
     ...details,

@@ -1,6 +1,6 @@
 // Describes the lines at which goroutines are delayed.
 import { readFileSync } from "node:fs";
-import { basename } from "node:path";
+import { qualifiedLineOf } from "@raft-stress/go/diagnose";
 import type { Line, SlowLine } from "@raft-stress/go/variation";
 import type { Proof } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
@@ -8,7 +8,6 @@ import type { TunedLine } from "./tuning.ts";
 
 export type Row = NonNullable<Proof["lines"]>[number];
 
-export const shortPlace = ({ file, line }: Line) => `${basename(file)}:${line}`;
 export const placeOf = ({ file, line }: Line) => `${shownPath(file)}:${line}`;
 
 function linesUpTo({ file, line }: Line): readonly string[] {
@@ -38,7 +37,9 @@ function delayText({ delayMs }: SlowLine): string {
 
 /** Returns a clause such as `the goroutine at raft.go:534 is 5 ms late`. */
 export function clauseOf(slow: TunedLine): string {
-  const place = `${slow.file}:${slow.line}`;
+  // Either may have directories that the other lacks.
+  const [named, qualified] = [`${slow.file}:${slow.line}`, qualifiedLineOf(slow.found)];
+  const place = qualified.length > named.length ? qualified : named;
   if (slow.isGo) return `the goroutine from ${place} runs before its parent continues`;
   const clause = {
     before: `the goroutine at ${place} is ${delayText(slow)}`,
@@ -84,7 +85,7 @@ function actionAt(line: Line): string {
  */
 export function sleepAdvice({ found, phase }: TunedLine, delayMs: number): string | undefined {
   const sleep = `time.Sleep(${delayMs === 1 ? "" : `${delayMs} * `}time.Millisecond)`;
-  const [place, source] = [shortPlace(found), sourceOf(found)];
+  const [place, source] = [qualifiedLineOf(found), sourceOf(found)];
   if (phase === "start") return `put ${sleep} at the start of the goroutine from ${place}`;
   // No advice is possible for a lock taken implicitly, as in Cond.Wait. Deferred calls run in
   // reverse order, so "before" and "after" are swapped for them.

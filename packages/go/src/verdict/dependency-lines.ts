@@ -1,0 +1,27 @@
+// Tells the lines of dependencies from the user's. Ids and causes are stored, and have only the
+// names of files.
+import { locationsOf, type RunFailure } from "@raft-stress/harness/failure";
+import { callsIn, isDependencyFrame, lineOf, qualifiedLineOf } from "./frames.ts";
+
+/** Adds their modules to the lines in a failure's sentences. `output` has the run's stacks. */
+export function withDependencyLines(failure: RunFailure, output: string): RunFailure {
+  const { id = {}, cause, reason, headline, further } = failure;
+  if (!output.includes("/pkg/mod/") && !output.includes("/vendor/")) return failure;
+  const calls = callsIn(output);
+  const qualify = (text: string) =>
+    text.replaceAll(/(?<![\w./-])[\w.-]+\.go:\d+/g, (line) => {
+      const frames = calls.filter((call) => lineOf(call) === line);
+      return frames[0] && frames.every(isDependencyFrame) ? qualifiedLineOf(frames[0]) : line;
+    });
+  const dependencyLines = locationsOf(id).filter((each) => qualify(each) !== each);
+  const [first = ""] = reason.split("\n");
+  return {
+    ...failure,
+    reason: qualify(reason),
+    ...(further && { further: further.map((each) => withDependencyLines(each, output)) }),
+    ...(dependencyLines[0] && {
+      dependencyLines,
+      headline: qualify(headline ?? (first.includes(dependencyLines[0]) ? first : cause)),
+    }),
+  };
+}
