@@ -21,6 +21,8 @@ const maxMessageLength = 4096;
 /** GitHub discards a step summary that is larger than this. */
 const maxSummaryBytes = 1024 ** 2;
 
+const dependencyFile = /(?:^|\/)(?:vendor|node_modules|[^/]+@v\d[^/]*)\//;
+
 type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Returns a workflow command that annotates the line of the user's code for a cause. */
@@ -57,7 +59,9 @@ function annotationLocation(
     ...[failure, ...(failure.sites ?? [])],
     // Results from 1.3.0 have no id, so the location is parsed from their cause.
     ...(failure.id
-      ? locationsOf(failure.id).map((place) => ({ place }))
+      ? locationsOf(failure.id).flatMap((place) =>
+          failure.dependencyLines?.includes(place) ? [] : { place },
+        )
       : sourceLocationsIn(cause.text).map(({ file, line }) => ({ place: `${file}:${line}` }))),
     ...steps.toReversed(),
   ];
@@ -68,7 +72,7 @@ function annotationLocation(
 
 function parseLocation(place: string, root: string, { packageDirectory = "." }: ClosingOptions) {
   const [, file, line, col] = /^(.+?):(\d+)(?::(\d+))?/.exec(place) ?? [];
-  if (file === undefined) return undefined;
+  if (file === undefined || dependencyFile.test(file)) return undefined;
   const existing = [resolve(packageDirectory, file), file].find((path) => existsSync(path));
   const path = /[\\/]/.test(file) ? file : (existing ?? findInRepository(file, root));
   if (path === undefined) return undefined;

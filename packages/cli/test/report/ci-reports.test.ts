@@ -50,6 +50,23 @@ it.runIf(has("git"))("the GitHub report finds the file of a Go failure in the re
   );
 });
 
+it.runIf(has("git"))("the GitHub report annotates no line of a dependency", () => {
+  const failed = emptyTally(someTests.slice(0, 1));
+  const location = "agreement_test.go:20";
+  const sites = ["a@v1.0.0/b.go:3", "vendor/a/b.go:3", "node_modules/a/b.js:3", "main.go:4"].map(
+    (place) => ({ role: "at", place: `./${place}` }),
+  );
+  const failure = { id: { location }, dependencyLines: [location] };
+  count(failed, finished({ outcome: "fail", cause: "one", failure }));
+  count(failed, finished({ outcome: "fail", cause: "two", failure: { sites } }));
+  const lines: string[] = [];
+  reportToGithub(failed, ending, (line) => void lines.push(line), {});
+  expect(lines.slice(0, 2).map((line) => line.split("::")[1])).toEqual([
+    "error title=one",
+    "error file=main.go,line=4,title=two",
+  ]);
+});
+
 it("the job summary stays below GitHub's limit, and says what it leaves out", async () => {
   const earlier = "x".repeat(1024 ** 2 - 4000);
   const cwd = project({ summary: earlier });

@@ -8,6 +8,7 @@ import {
 } from "@raft-stress/harness/failure";
 import { bubbleDeadlock } from "./bubble.ts";
 import { guessedDeadlock } from "./deadlock.ts";
+import { withDependencyLines } from "./dependency-lines.ts";
 import { failingCall } from "./failing-call.ts";
 import { goPanicOffset, raceReport, timeoutPanic } from "./failure.ts";
 import { goTestFailure } from "./messages.ts";
@@ -56,6 +57,11 @@ export function judgeFailure(
   output: string,
   context: VerdictContext,
 ): Verdict {
+  const found = findFailure(exitCode, output, context);
+  return found.failure ? { ...found, failure: withDependencyLines(found.failure, output) } : found;
+}
+
+function findFailure(exitCode: number | undefined, output: string, context: VerdictContext) {
   if (timeoutPanic.test(output)) {
     const all = lastGoroutines(output);
     const goroutine = testGoroutine(all, context.test);

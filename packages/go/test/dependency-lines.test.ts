@@ -1,0 +1,33 @@
+import { expect, it } from "vitest";
+import { anyCause, judgeFailure, qualifiedLineOf } from "../src/verdict/index.ts";
+
+const cached = "/home/u/go/pkg/mod/github.com/hashicorp/raft@v1.7.1/raft.go";
+
+it.each([
+  [cached, "hashicorp/raft@v1.7.1/raft.go:9"],
+  ["/src/app/vendor/go.etcd.io/raft/v3/raft.go", "vendor/go.etcd.io/raft/v3/raft.go:9"],
+  ["/usr/local/go/src/net/http/server.go", "net/http/server.go:9"],
+  ["/home/u/lab/src/raft/raft.go", "raft.go:9"],
+])("names the line of %s", (file, line) => {
+  expect(qualifiedLineOf({ file, line: 9 })).toBe(line);
+});
+
+function panicIn(file: string) {
+  const output =
+    "panic: no log\n\ngoroutine 7 [running]:\n" +
+    `example.org/raft.(*Raft).run(0x1)\n\t${file}:123 +0x1d\n` +
+    `example.org/other.Start()\n\t${cached}:7 +0x1d\n`;
+  return judgeFailure(2, output, { test: "TestA", limit: "1m", causeIn: anyCause }).failure!;
+}
+
+it("shows the module of a panic in a dependency, and keeps its identity", () => {
+  const [foreign, own] = [panicIn(cached), panicIn("/app/raft.go")];
+  expect(foreign).toMatchObject({
+    headline: "panic: no log in raft.(*Raft).run (hashicorp/raft@v1.7.1/raft.go:123)",
+    dependencyLines: ["raft.go:123"],
+    id: own.id,
+    cause: own.cause,
+  });
+  expect(own.reason).toBe("panic: no log in raft.(*Raft).run (raft.go:123)");
+  expect(own.dependencyLines).toBeUndefined();
+});
