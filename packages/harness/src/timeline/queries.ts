@@ -56,7 +56,10 @@ export function isChosen(choices: Query["servers"], { group, server }: ServerCho
 
 function mentions(timeline: Timeline, text: string): Test {
   const wanted = text.toLowerCase();
-  const hasText = (whole: string) => whole.toLowerCase().includes(wanted);
+  // A name such as k3 is not part of k30.
+  const numbered = /^[a-z]+\d+$/.test(wanted) && new RegExp(`${wanted}(?!\\d)`, "i");
+  const hasText = (whole: string) =>
+    numbered ? numbered.test(whole) : whole.toLowerCase().includes(wanted);
   const slashed = (path: string) => `/${path.toLowerCase().replaceAll("\\", "/")}`;
   const [, name, from, to = from] =
     /^(.+\.(?:go|[cm]?[jt]sx?))(?::(\d+)(?:-(\d+))?)?$/.exec(wanted) ?? [];
