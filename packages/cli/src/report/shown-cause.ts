@@ -3,7 +3,7 @@
 
 import { existsSync } from "node:fs";
 import { basename, isAbsolute, resolve } from "node:path";
-import type { ShownEvent } from "@raft-stress/harness";
+import type { ClockKind, ShownEvent } from "@raft-stress/harness";
 import type { RunFailure, Site } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
 import type { Investigations } from "../reduce/reduction.ts";
@@ -36,12 +36,14 @@ export interface ShownCause {
 }
 
 interface Context {
+  readonly clock?: ClockKind;
   readonly explained?: Investigations | undefined;
   /** The directory of the tested Go package. */
   readonly packageDirectory?: string | undefined;
 }
 
-export function shownCause(cause: Cause, { explained, packageDirectory }: Context): ShownCause {
+export function shownCause(cause: Cause, context: Context): ShownCause {
+  const { explained, packageDirectory, clock } = context;
   const investigation = explained?.get(cause.key);
   const [recorded] = investigation?.failing ?? [];
   const run = recorded?.failure ? failedRun(recorded, investigation!.log) : cause.shortest;
@@ -73,7 +75,7 @@ export function shownCause(cause: Cause, { explained, packageDirectory }: Contex
     sites: sites.filter(({ place, source }) => source || !headline.startsWith(`${place}:`)),
     subtests: subtests.length > 1 ? subtests : [],
     resume: needsSearch(cause, failure) ? failure.proof?.goOn : undefined,
-    next: nextCommand(run, failure, steps),
+    next: clock === "real" ? undefined : nextCommand(run, failure, steps),
   };
 }
 
