@@ -23,12 +23,14 @@ import { entryJson, entryLines } from "./entry-lines.ts";
 import { fold } from "./folding.ts";
 import type { LoggedTimeline } from "./of-log.ts";
 import { eventOf, lastEventOf, type Question } from "./question.ts";
-import { matchingRows, stateTable } from "./state-table.ts";
+import { firstLines, lastRequests, matchingRows, stateTable } from "./state-table.ts";
 
 export interface Format {
   readonly isJson: boolean;
   /** Whether the text leaves nothing out. */
   readonly isWhole: boolean;
+  /** Whether both events and a state are shown. */
+  readonly sharesScreen?: boolean;
   readonly width: number;
   readonly paint: Paints;
 }
@@ -51,7 +53,12 @@ export function answer(timeline: Timeline, question: Question, format: Format): 
   if (entries.length === 0) throw noMatch(timeline, query);
   if (format.isJson) return entries.map((entry) => jsonLine(entryJson(timeline, entry)));
   if (format.isWhole) return entryLines(timeline, entries, format, query.grep);
-  const { entries: shown, remark } = fold(timeline, entries, { ...query, around: event });
+  const { entries: shown, remark } = fold(
+    timeline,
+    entries,
+    { ...query, around: event },
+    format.sharesScreen,
+  );
   const lines = entryLines(timeline, shown, format, query.grep);
   return remark === undefined ? lines : [...lines, format.paint.dim(remark)];
 }
@@ -115,11 +122,15 @@ function stateLines(timeline: Timeline, event: number, question: Query, format: 
     .filter(({ rows }) => rows.length > 0 || !isWhole);
   if (tables.length === 0) throw noMatch(timeline, question);
   const { atMs } = timeline.entries[position]!;
-  if (!isJson)
-    return [
-      `After event ${event}, at ${formatSeconds(atMs)}`,
-      ...tables.flatMap(({ states, rows }) => ["", ...stateTable(states, rows, width, isWhole)]),
-    ];
+  if (!isJson) {
+    const size = isWhole ? "whole" : format.sharesScreen ? "brief" : "usual";
+    const lines = tables.flatMap(({ states, rows }) => [
+      "",
+      ...stateTable(states, rows, width, size, lastRequests(timeline, states, position)),
+    ]);
+    const head = `After event ${event}, at ${formatSeconds(atMs)}`;
+    return [head, ...(size === "brief" ? firstLines(lines) : lines)];
+  }
   return tables.flatMap(({ states, rows }) =>
     states.map(({ name, isDown }, i) => {
       const own = rows.filter(({ values }) => values[i] !== undefined);

@@ -40,7 +40,7 @@ export async function ask(
     output.notify(`raft-stress: ${caveat}`);
   return parts.flatMap((part, i) => [
     ...(i > 0 && !format.isJson ? [""] : []),
-    ...answer(timelines[i]!, part, format),
+    ...answer(timelines[i]!, part, { ...format, sharesScreen: hasBoth }),
   ]);
 }
 

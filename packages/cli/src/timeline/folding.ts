@@ -1,6 +1,7 @@
 // Chooses the entries that a text answer shows. JSON and `--topics all` have all of them.
 import {
   nameResolver,
+  placesOf,
   type Query,
   type Timeline,
   type TimelineEntry,
@@ -14,47 +15,86 @@ export interface Folded {
 }
 
 /** The entries around an event that fit on a screen, and how many of them may follow the event. */
-const screen = { entries: 40, later: 8 };
+const screen = { entries: 44, besideState: 28, later: 8 };
+
+/** Says why an entry is left out, if it is. */
+type Reason = (entry: TimelineEntry) => string | undefined;
 
 /** `found` are the entries that the query selects. What it names by topic or by line is shown. */
-export function fold(timeline: Timeline, found: readonly TimelineEntry[], query: Query): Folded {
-  const { topics, grep = "", around } = query;
+export function fold(
+  timeline: Timeline,
+  found: readonly TimelineEntry[],
+  { topics, field, grep, around }: Query,
+  isBesideState = false,
+): Folded {
+  const room = isBesideState ? screen.besideState : screen.entries;
   const counts = new Map<string, number>();
-  const reasonFor =
-    topics || /\.\w+:\d/.test(grep) ? () => undefined : foldReasons(timeline, around);
-  const unfolded = found.filter((entry) => {
-    const reason = reasonFor(entry);
-    if (reason !== undefined) counts.set(reason, (counts.get(reason) ?? 0) + 1);
-    return reason === undefined;
-  });
-  if (unfolded.length === 0) return { entries: found, remark: undefined };
-  let [start, end] = [0, unfolded.length];
+  let shown = found;
+  const leaveOut = (reasonFor: Reason) => {
+    const reasons = shown.map(reasonFor);
+    if (!reasons.includes(undefined)) return;
+    for (const reason of reasons) if (reason) counts.set(reason, (counts.get(reason) ?? 0) + 1);
+    shown = shown.filter((_, i) => reasons[i] === undefined);
+  };
+  const focus = found.findLast(
+    ({ event, stack }) => event <= (around ?? -1) && stack !== undefined,
+  );
+  if (!topics && !/\.\w+:\d/.test(grep ?? "")) leaveOut(routine(timeline, focus?.goroutine));
   if (around !== undefined && topics === undefined) {
-    const next = 1 + unfolded.findLastIndex(({ event }) => event <= around);
-    end = Math.min(Math.max(next + screen.later, screen.entries), end);
-    start = Math.max(end - screen.entries, 0);
+    const isCrowded = () => shown.length > room && (field ?? grep) === undefined;
+    if (isCrowded() && focus) leaveOut(belowService(timeline, found, focus));
+    if (isCrowded()) leaveOut(repeats(shown, around));
+    const next = 1 + shown.findLastIndex(({ event }) => event <= around);
+    const end = Math.min(Math.max(next + screen.later, room), shown.length);
+    const start = Math.max(end - room, 0);
+    counts.set("earlier line", start).set("later line", shown.length - end);
+    shown = shown.slice(start, end);
   }
-  const all = [...counts, ["earlier line", start], ["later line", unfolded.length - end]] as const;
-  const parts = all.flatMap(([what, count]) => (count > 0 ? pluralise(count, what) : []));
+  const parts = [...counts].flatMap(([what, count]) => (count > 0 ? pluralise(count, what) : []));
   return {
-    entries: unfolded.slice(start, end),
+    entries: shown,
     remark: parts[0] && `Left out: ${parts.join(", ")}. To see them, add --topics all`,
   };
 }
 
-/** Returns a function that says why an entry is rarely wanted, if it is. */
-function foldReasons(timeline: Timeline, around: number | undefined) {
+/** What is rarely wanted, unless the goroutine is the one that the question is about. */
+function routine(timeline: Timeline, focus: number | undefined): Reason {
   const resolve = nameResolver(timeline);
   const objects = new Set(timeline.entries.map(({ changes }) => changes?.[0]?.path[0]));
   // A write to a reply changes no field either, but is news.
   const isField = (target: string) =>
     /^(?:this\.|[\w$]+$)/.test(target) || objects.has(resolve(target)[0]);
-  return ({ event, content, changes }: TimelineEntry): string | undefined => {
-    if (typeof content === "string") return undefined;
+  return ({ goroutine, content, changes }) => {
+    if (typeof content === "string" || (goroutine && goroutine === focus)) return undefined;
     if (content.kind === "statement") return "plain statement";
-    if (content.kind === "condition")
-      return content.isResult && event !== around ? "helper condition" : undefined;
+    if (content.kind === "condition") return content.isResult ? "helper condition" : undefined;
     const isUnchanged = content.kind === "write" && !changes && isField(content.target ?? "");
     return isUnchanged ? "unchanged write" : undefined;
   };
+}
+
+/** The work of Raft's own goroutines, if the question is about an event of a lab's service. */
+function belowService(timeline: Timeline, all: readonly TimelineEntry[], focus: TimelineEntry) {
+  const isOfRaft = (entry: TimelineEntry) =>
+    /(?:^|[\\/])raft1?[\\/][^\\/]+\.go:/.test(placesOf(timeline, entry).at(-1) ?? "");
+  const goroutines = new Set(isOfRaft(focus) ? [] : all.filter(isOfRaft).map((it) => it.goroutine));
+  return ({ goroutine }: TimelineEntry) =>
+    goroutine && goroutines.has(goroutine) ? "Raft line" : undefined;
+}
+
+/** Of the entries in which a line does the same and changes nothing, the nearest one stays. */
+function repeats(all: readonly TimelineEntry[], around: number): Reason {
+  const keyOf = ({ content, stack, server, changes }: TimelineEntry) => {
+    if (typeof content === "string" || changes) return undefined;
+    const ignored = { call: 0, operands: 0, child: 0, encoded: 0 };
+    return JSON.stringify([
+      stack,
+      content.kind === "message" && server,
+      { ...content, ...ignored },
+    ]);
+  };
+  const nearest = new Map<string | undefined, TimelineEntry>();
+  for (const entry of all)
+    if (entry.event <= around || !nearest.has(keyOf(entry))) nearest.set(keyOf(entry), entry);
+  return (entry) => (keyOf(entry) && nearest.get(keyOf(entry)) !== entry ? "repeat" : undefined);
 }

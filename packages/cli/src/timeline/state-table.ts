@@ -1,4 +1,5 @@
 // Formats the fields of servers side by side.
+import { formatSeconds } from "@raft-stress/harness/results";
 import {
   bareKey,
   containsKeys,
@@ -6,6 +7,7 @@ import {
   formatValue,
   hasParts,
   isUnreadRow,
+  nameOf,
   nameResolver,
   type Path,
   type Query,
@@ -20,7 +22,8 @@ import { listLine, wrap } from "../terminal/text.ts";
 
 const minCellWidth = 16;
 const labelWidth = 32;
-const maxRows = 30;
+const maxRows = { whole: Infinity, usual: 30, brief: 16 };
+const maxBriefLines = 24;
 /** Unless a query asks for them, the elements of a list or map are shown up to this number. */
 const maxElements = 10;
 
@@ -47,13 +50,35 @@ export function matchingRows(
 const isElement = (path: Path) => path.at(-1)!.startsWith("[");
 const textOf = (value: Value | undefined) => (value === undefined ? "-" : formatValue(value));
 
-/** `isWhole`: whether to show all elements, and values in full. */
+/** Returns when each server last sent a request, which shows who does nothing in a stall. */
+export function lastRequests(timeline: Timeline, states: readonly ServerState[], position: number) {
+  const { entries, scope } = timeline;
+  const sends = entries.filter(({ topic }, i) => topic === "SEND" && i <= position);
+  const first = scope?.windows[0]?.[0];
+  const start = first ? entries.find(({ event }) => event >= first) : undefined;
+  const timeOf = ({ name }: ServerState) => {
+    const last = sends.findLast((entry) => nameOf(timeline, entry) === name);
+    if (last) return formatSeconds(last.atMs);
+    return start ? `none since ${formatSeconds(start.atMs)}` : "none";
+  };
+  return sends[0] ? [["(last request sent)", ...states.map(timeOf)]] : [];
+}
+
+export function firstLines(lines: readonly string[]): readonly string[] {
+  const more = lines.length - maxBriefLines;
+  if (more <= 1) return lines;
+  return [...lines.slice(0, maxBriefLines), `Left out: ${more} lines. To see them, omit --around`];
+}
+
+/** A `whole` table has all elements and values in full, and a `brief` one no elements. */
 export function stateTable(
   states: readonly ServerState[],
   rows: readonly StateRow[],
   width: number,
-  isWhole: boolean,
+  size: keyof typeof maxRows,
+  activity: readonly string[][],
 ): readonly string[] {
+  const isWhole = size === "whole";
   const cellWidth = Math.max(minCellWidth, Math.floor((width - labelWidth) / states.length) - 2);
   /** A string is a line outside of the columns. */
   const expand = ({ path, values }: StateRow): (string | string[])[] => {
@@ -70,6 +95,7 @@ export function stateTable(
     const sizes = values.map((it) =>
       hasParts(it) ? `<length ${Object.keys(it).length}>` : textOf(it),
     );
+    if (size === "brief") return [[label, ...sizes]];
     if (isWhole || parts.length <= maxElements)
       return [[label, ...sizes], ...parts.flatMap(expand)];
     const differs = (part: StateRow) =>
@@ -82,12 +108,9 @@ export function stateTable(
   const all = rows.filter((row) => !isUnreadRow(row)).flatMap(expand);
   // In a long table, the differences between the servers matter most.
   const isShared = (line: string | string[]): line is string[] =>
-    !isWhole &&
-    all.length > maxRows &&
-    typeof line !== "string" &&
-    new Set(line.slice(1)).size === 1;
+    all.length > maxRows[size] && typeof line !== "string" && new Set(line.slice(1)).size === 1;
   const shared = all.filter(isShared).map(([label, value]) => `${label}=${value}`);
-  const table = [head, ...all.filter((line) => !isShared(line))];
+  const table = [head, ...(isWhole ? [] : activity), ...all.filter((line) => !isShared(line))];
   const cells = table.filter((line) => typeof line !== "string");
   const widths = head.map((_, i) => cells.reduce((max, line) => Math.max(max, line[i]!.length), 0));
   const aligned = (line: string[]) =>
