@@ -25,7 +25,7 @@ export function describeFailure(
   simulation: Simulation,
   monitor: Monitor | undefined,
 ): Failure {
-  const { id, cause, expected, seen, server, timeline, symptom } = error.details;
+  const { id, cause, expected, seen, server, timeline, symptom, observed } = error.details;
   const stack = error.stack === undefined ? undefined : withSourcePositions(error.stack);
   const place = stack ? blamedPosition(stack) : undefined;
   return {
@@ -41,6 +41,7 @@ export function describeFailure(
     server,
     timeline,
     ...(symptom && { symptom }),
+    ...(observed && { observed }),
     stack,
     place,
     ...(place !== undefined && id?.location !== undefined && { excerpt: sourceAt(place) }),

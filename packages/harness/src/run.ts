@@ -7,6 +7,7 @@ import { explain, explanationLines } from "./explain/explain.ts";
 import { explainRun, type Repeat } from "./explain/explain-run.ts";
 import type { Explanation } from "./failure/explanation.ts";
 import type { Failure } from "./failure/run-failure.ts";
+import { checkedFields } from "./failure/symptom.ts";
 import { logText } from "./failure-text.ts";
 import { type Pass, type PassOptions, runPass } from "./run-pass.ts";
 import type { IterationResult, Outcome, RunSettings } from "./run-types.ts";
@@ -208,7 +209,10 @@ function withExplanation(
 ): Failure {
   if (explanation === undefined) return failure;
   trace.labLines.push(...explanationLines(explanation).map((line) => `      ${line}`));
-  return { ...failure, explanation };
+  // With inspect(), a timeline has these fields whatever the Raft calls its own.
+  const isInspected = trace.entries.some(({ detail }) => detail?.kind === "state");
+  const field = isInspected && failure.symptom && checkedFields[failure.symptom.kind]?.name;
+  return { ...failure, explanation, ...(field && { observed: { field } }) };
 }
 
 function nondeterministic(first: Pass, explanation: readonly string[]): Conclusion {

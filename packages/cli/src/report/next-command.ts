@@ -1,28 +1,46 @@
 // Chooses the question of `logs` that a report suggests.
+import { isTesterFile } from "@raft-stress/go/diagnose";
 import type { ShownEvent } from "@raft-stress/harness";
-import type { RunFailure } from "@raft-stress/harness/failure";
+import type { RunFailure, Site } from "@raft-stress/harness/failure";
 import { programCommand } from "../options/invocation.ts";
 import { shellWord } from "../options/shell.ts";
 import type { FailedRun } from "../results/tally.ts";
 
 const nearEvents = 5;
 
+/** Returns undefined for a run without a timeline: one in real time, stopped, or of a plain test. */
 export function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly ShownEvent[]) {
   const { log, external, outcome, length } = run;
   if (log === undefined || external || outcome === "nondeterministic" || length === 0) return;
   const numbered = steps.filter(({ event }) => event > 0);
   const step = numbered.find(({ isCause }) => isCause) ?? numbered.at(-1);
-  // A run that was stopped cannot be repeated, and plain Go tests have neither events nor plans.
-  const event =
-    step?.event ?? (outcome !== "timeout" && (failure.event ?? (failure.plan && "end")));
-  if (!event) return;
+  const { observed, plan, aspect, explanation } = failure;
+  const isRepeatable = observed || (outcome !== "timeout" && (failure.event ?? plan));
+  if (!step && !isRepeatable) return;
+  const command = (options: string, servers: readonly string[] = []) =>
+    `${logsCommand(log)} ${options}--around ${step?.event ?? (failure.event || "end")}` +
+    (servers[0] ? ` --servers ${shellWord([...new Set(servers)].sort().join())}` : "");
+  const { field, value = racingWrite(failure), isStall } = observed ?? {};
+  if (value !== undefined) return command(`--grep ${shellWord(value)} `);
+  if (isStall ?? (outcome === "stuck" || (aspect === "progress" && explanation)))
+    return command("--state end ", step?.group ? [`${step.group}/`] : []);
+  if (step?.server === undefined) return command("");
+  if (field !== undefined) return command(`--field ${shellWord(field)} `, [serverOf(step)]);
   // The server that has just answered may be the one at fault.
-  const names = numbered
-    .filter((each) => each.server !== undefined && Math.abs(each.event - step!.event) <= nearEvents)
-    .map(({ group, server }) => `${group ? `${group}/S` : ""}${server}`);
-  const chosen = shellWord([...new Set(names)].sort().join());
-  const servers = step?.server === undefined ? "" : ` --servers ${chosen}`;
-  return `${logsCommand(log)} --around ${event}${servers}`;
+  const isNear = ({ server, event }: ShownEvent) =>
+    server !== undefined && Math.abs(event - step.event) <= nearEvents;
+  return command("", numbered.filter(isNear).map(serverOf));
+}
+
+const serverOf = ({ group, server }: ShownEvent) => `${group ? `${group}/S` : ""}${server}`;
+
+/** Returns the line of a data race in a lab, if it assigns a field, because others have no entry. */
+function racingWrite({ sites = [], plan }: RunFailure): string | undefined {
+  const isRecorded = ({ role, place, source = "" }: Site) =>
+    role === "write" &&
+    /^\w+\.[^(]+(?:[^=!<>:]= |\+\+)/.test(source) &&
+    !isTesterFile(place.replace(/:\d+$/, ""));
+  return plan ? undefined : sites.find(isRecorded)?.place;
 }
 
 export const logsCommand = (log: string): string => `${programCommand()} logs ${shellWord(log)}`;

@@ -110,8 +110,10 @@ export function labReader(request: ReadRequest, { hooks }: LabFacts): RunReader<
         ...evidence,
         violation: late,
       });
+      const hasTimeline = reports.events > 0 && run.stopped === undefined;
+      const failure = hasTimeline && verdict.failure && { ...verdict.failure, observed: {} };
       return {
-        verdict: withPlan(labLanguage, verdict, plan, planRun),
+        verdict: withPlan(labLanguage, failure ? { ...verdict, failure } : verdict, plan, planRun),
         violation,
         planRun,
         events: run.lastEvent ?? reports.events,

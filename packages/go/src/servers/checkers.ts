@@ -89,6 +89,7 @@ function idleFailure({ end, system }: ClusterRecord): NewFailure {
     id: { check: "liveness/idle" },
     cause: "a server stays behind its leader until the next write",
     reason: `S${end!.server} ${idle}: ${end!.details[0]}`,
+    observed: { isStall: true },
   };
 }
 
@@ -168,6 +169,7 @@ function livenessFailure(run: ClusterRun): ClusterFailure {
         : []),
       ...waits.map(({ sentence }) => sentence),
     ].join("\n"),
+    observed: { isStall: true },
     sites: waits.map(({ frame }) => siteOf("waits", frame)),
     beganMs: waits.length > 0 ? Math.min(...waits.map(({ sinceMs }) => sinceMs)) : firstLine?.atMs,
   };

@@ -51,6 +51,7 @@ export function historyFailure(record: ClusterRecord): ClusterFailure | undefine
       ? "an acknowledged write is missing after the faults"
       : "the history of the clients is not linearizable",
     reason: example.sentence,
+    observed: { value: (lost ?? first)[0]!.input.key },
     atMs,
     ...(promoted && {
       notes: [`this was read in the final check, with S${promoted.server} as the new leader`],
@@ -76,16 +77,16 @@ function findInvalidRead(calls: readonly ClientCall[]): ClusterFailure | undefin
     if (value !== undefined || end?.outcome !== "done" || end.text === "") continue;
     const write = writes.get(end.text);
     const readText = `S${server} returned ${JSON.stringify(end.text.slice(0, 80))} for ${key}`;
-    const { atMs } = end;
+    const seen = { atMs: end.atMs, observed: { value: key } };
     const unwrittenCause = "a read returns a value that nobody has written to its key";
     if (write?.key !== key)
-      return { id: { check: "unwritten-value" }, cause: unwrittenCause, reason: readText, atMs };
+      return { id: { check: "unwritten-value" }, cause: unwrittenCause, reason: readText, ...seen };
     if (write.end?.outcome === "refused")
       return {
         id: { check: "refused-write" },
         cause: "a write takes effect although it was refused",
         reason: `${readText}, but S${write.server} had answered that write with: ${write.end.text}`,
-        atMs,
+        ...seen,
         notes: [
           "if the write may still take effect after this error, Refused must return false for it",
         ],

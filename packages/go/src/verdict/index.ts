@@ -20,3 +20,4 @@ export {
   unreadableReports,
   wasOverloaded,
 } from "./stopped.ts";
+export { isTesterFile } from "./tester-files.ts";

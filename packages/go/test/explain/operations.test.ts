@@ -1,7 +1,7 @@
 // Failures that concern many operations; ../support/records.ts has the format of the texts.
 import { Trace, tracePacket } from "@raft-stress/harness/explain";
 import { expect, it } from "vitest";
-import { explained } from "../support/records.ts";
+import { explained, explainedFailure } from "../support/records.ts";
 import { apply, attempt, get, op, write, wrongValue } from "../support/requests.ts";
 
 it("finds the operations that a history cannot order, and follows them", () => {
@@ -89,6 +89,10 @@ it("shows why another group has answered for a shard that it lacks", () => {
     clerk 0 end
     ${apply("2:S0/a", 2, '"config"')}
     2:S0/a 30 set "kv.shards[]", true, 3 | KV.shards <-${read}`;
+  const output = "Get(k): expected:\n        (one)\n        received:\n        \n";
+  const more = { output, failure: { observed: {} } };
+  const reason = "Get returned a value in which a part is missing";
+  expect(explainedFailure(reason, records, more).observed!.value).toBe('"k"');
   expect(wrongValue("(one)", "", "is missing", records)).toMatchInlineSnapshot(`
     [
       ""(one)" is missing.",
@@ -158,4 +162,24 @@ it("finds a service that has gone back to an old snapshot", () => {
   );
   expect(first(restore, 8)).toBeUndefined();
   expect(first("leave", 10)).toBeUndefined();
+});
+
+it("explains the result that the test has rejected, while another clerk waits", () => {
+  const waits = `S0/a 0 boot null
+    clerk/other 0 begin "Put", "plum"
+    clerk/other 1 call -1, "KV.Put", ${op("plum")}`;
+  const read = get("S0", "wrong").replace("clerk", "@5000 clerk");
+  const lines = explained("Get has failed", waits + read);
+  expect(lines).toContain('S0 answered Get with {Value:"wrong"} at kv.go:9');
+  expect(lines.join()).not.toContain("plum");
+  expect(explained("no result", `${waits}${read}\n@5500 S0/a 3 true "x"`).join()).toContain("plum");
+});
+
+it("leaves the election out of the failure of a service", () => {
+  const records = (field: string) => `S0/a 0 boot null
+    S0/t 201 set "rf.${field}", 1 | Raft.${field} <-
+    ${get("S0", "wrong").replace("<- KV.data", `<- Raft.${field}`)}`;
+  const text = (field: string) => explained("Get has failed", records(field)).join();
+  expect(text("commitIndex")).toContain("set rf.commitIndex");
+  expect(text("role")).not.toContain("set rf.role");
 });

@@ -67,12 +67,16 @@ interface More extends Pick<GoRun, "stacks" | "entries" | "unreadable"> {
   readonly failure?: Partial<RunFailure>;
 }
 
-/** Returns the sentence unless it is the test's own, the facts, and the steps with their lines. */
-export function explained(reason: string, text: string, more: More = {}): readonly string[] {
+export function explainedFailure(reason: string, text: string, more: More = {}): RunFailure {
   const failure = { kind: "failed", cause: reason, reason, ...more.failure } as const;
   const run = { ...more, ...(text && { notes: Buffer.from(recordsOf(text)) }) };
   const verdict = { outcome: "fail", seconds: 99, failure } as const;
-  const { explanation } = explainFailure(verdict, run, more.output ?? "", more.usual).failure!;
+  return explainFailure(verdict, run, more.output ?? "", more.usual).failure!;
+}
+
+/** Returns the sentence unless it is the test's own, the facts, and the steps with their lines. */
+export function explained(reason: string, text: string, more: More = {}): readonly string[] {
+  const { explanation } = explainedFailure(reason, text, more);
   const { sentence = reason, facts = [], steps = [] } = explanation ?? {};
   return [
     ...(sentence === reason ? [] : [sentence]),

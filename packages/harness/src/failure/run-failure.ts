@@ -49,6 +49,16 @@ export interface Site {
   readonly source?: string;
 }
 
+/** What a failed check observed. It decides which question about the run a report suggests. */
+export interface Observation {
+  /** A field as the user's code names it, which the server of the last step has written. */
+  readonly field?: string | undefined;
+  /** A key or a value of a client's operation, as the run's timeline has it. */
+  readonly value?: string | undefined;
+  /** Whether nothing made progress. */
+  readonly isStall?: boolean | undefined;
+}
+
 /** Why a run did not pass, for every kind of test. Plain data, which runs.json stores. */
 export interface RunFailure {
   /** Absent in results that were stored before 1.4.0. */
@@ -76,6 +86,8 @@ export interface RunFailure {
   readonly aspect?: Aspect;
   /** The failure as data, for its explanation. */
   readonly symptom?: Symptom;
+  /** A lab's failure has it even if it is empty, provided that the run has a timeline. */
+  readonly observed?: Observation | undefined;
   /** The step of the test that was running. */
   readonly step?: string;
   /**

@@ -1,3 +1,4 @@
+import type { StatePart } from "./action.ts";
 import type { InvariantKey } from "./invariant-catalogue.ts";
 
 /** Kinds of failure, other than invariant violations, that have a dedicated explanation. */
@@ -16,6 +17,13 @@ type OtherKind =
   | "noMemberChange";
 
 export type SymptomKind = InvariantKey | OtherKind;
+
+/** The invariants that only a wrong write to one field can violate. */
+export const checkedFields: Partial<Record<SymptomKind, { name: StatePart; alias: RegExp }>> = {
+  oneVote: { name: "votedFor", alias: /vote\w*(?:for|to)$/i },
+  monotoneTerm: { name: "currentTerm", alias: /^(?:cur\w*)?term$/i },
+  monotoneCommit: { name: "commitIndex", alias: /^commit/i },
+};
 
 /**
  * The server, index and other values that a failure concerns. Fields that do not apply are absent.

@@ -2,7 +2,7 @@ import { inspect } from "node:util";
 import type { Evidence } from "../failure/evidence.ts";
 import type { FailureId } from "../failure/id.ts";
 import { normalised } from "../failure/mask.ts";
-import type { Aspect } from "../failure/run-failure.ts";
+import type { Aspect, Observation } from "../failure/run-failure.ts";
 import type { Symptom } from "../failure/symptom.ts";
 import { machineName } from "./sim-event.ts";
 
@@ -26,6 +26,7 @@ export interface ErrorDetails {
   /** A diagram of the operations that contradict each other, one line each. */
   readonly timeline?: readonly string[];
   readonly symptom?: Symptom;
+  readonly observed?: Observation;
 }
 
 /** What a test expected and what it saw instead. */

@@ -1,7 +1,7 @@
 // Explains the failure of a lab from its trace, records and stacks. The category of the failure
 // determines where to start, and backward-slice.ts chooses the events from there.
 import { basename } from "node:path";
-import type { RunFailure, TimedVerdict } from "@raft-stress/harness/failure";
+import { checkedFields, type RunFailure, type TimedVerdict } from "@raft-stress/harness/failure";
 import type { RunEnd } from "../../engine/run/runner.ts";
 import { lineOf } from "../../verdict/frames.ts";
 import { crashIn, goroutinesOf } from "../../verdict/processes.ts";
@@ -20,8 +20,22 @@ import { cluesFor } from "./rules/starting-points.ts";
 import { backwardSlice, type Slice, type SliceNode } from "./slice/backward-slice.ts";
 import { type Clues, mergeClues, type RunEvidence } from "./slice/clues.ts";
 import { siteFor } from "./slice/dependences.ts";
-import { frameOf, groupOf, isSameServer, RecordedRun } from "./slice/recorded-run.ts";
-import { covers, isStateWrite, keysOf, savedFields } from "./slice/state.ts";
+import {
+  frameOf,
+  groupOf,
+  isInRaftPackage,
+  isRaftCall,
+  isSameServer,
+  RecordedRun,
+} from "./slice/recorded-run.ts";
+import {
+  type AssignmentRecord,
+  covers,
+  isRaftWrite,
+  isStateWrite,
+  keysOf,
+  savedFields,
+} from "./slice/state.ts";
 import { lengthOf } from "./slice/values.ts";
 
 /**
@@ -110,8 +124,15 @@ function addExplanation(
   const texts = [clues.sentence ?? "", ...(clues.facts ?? []), ...steps.map(({ text }) => text)];
   const locks = failure.kind === "failed" || isStall ? heldLocks(evidence, texts) : [];
   const facts = [...locks, ...(clues.facts ?? []), ...remarks.slice(0, 1), ...labgobErrors];
-  if (!clues.sentence && facts.length + steps.length === 0) return failure;
-  const { place: reported, ...rest } = failure;
+  const observation = failure.observed && {
+    field: checkedField(evidence, added, steps.at(-1)?.server),
+    value: clues.key,
+    // If a request or a goroutine is stuck, its own events say more than the servers' states.
+    isStall: isStall && !failure.symptom && (category.kind === "noProgress" || !steps[0]),
+  };
+  const annotated = { ...failure, ...(observation && { observed: observation }) };
+  if (!clues.sentence && facts.length + steps.length === 0) return annotated;
+  const { place: reported, ...rest } = annotated;
   const [headline, ...others] = failure.statements ?? [failure.reason];
   const known = failure.explanation ?? { sentence: headline!, facts: others };
   const group = label && run.hasGroups ? `In ${groupOf(label)}, ` : "";
@@ -128,6 +149,20 @@ function addExplanation(
       ? deliveryOf(observed, 0)
       : failure.plan && failure.kind === "failed" && deliveryOf(observed, run.endMs - 1000);
   return { ...rest, ...(place && { place }), ...(delivery && { delivery }), explanation };
+}
+
+/**
+ * Returns the lab's name for the field that an invariant is about. If the report already has its
+ * writes, the open question is rather which conditions allowed the last one.
+ */
+function checkedField({ run, failure }: RunEvidence, added: readonly SliceNode[], me?: number) {
+  const { alias } = (failure.symptom && checkedFields[failure.symptom.kind]) ?? {};
+  const fieldOf = ({ target }: AssignmentRecord) => target.split(".").at(-1)!;
+  const writes = run
+    .all("set")
+    .filter((it) => alias && isRaftWrite(it) && it.server?.[2] === me && alias.test(fieldOf(it)));
+  const isShown = writes.filter((it) => added.some(({ record }) => record === it)).length > 1;
+  return isShown ? undefined : writes.map(fieldOf).at(-1);
 }
 
 /**
@@ -182,8 +217,12 @@ function chooseSteps(run: RecordedRun, clues: Clues, { reached, ranked }: Slice)
     })),
   ];
   const added: SliceNode[] = [];
+  const calls = shown.flatMap(({ record }) => run.rpcOf(record)?.call ?? []);
+  const isInService = calls.length > 0 && !calls.some(isRaftCall);
   for (const each of ranked) {
     const { record, keys } = each;
+    // Every request depends on who leads, but how that came about is no fault of a service.
+    if (isInService && isInRaftPackage(record) && isOfElection(run, record)) continue;
     const used = rows.reduce((sum, { step }) => sum + (step.text.length > shortStep ? 2 : 1), 0);
     // Take at least two steps from the slice, even if the clues already use all the space.
     const isFull = rows.length >= maxSteps || used + (clues.facts?.length ?? 0) >= maxLines;
@@ -205,6 +244,15 @@ function chooseSteps(run: RecordedRun, clues: Clues, { reached, ranked }: Slice)
   // A message's record precedes its trace event.
   rows.sort((a, b) => a.step.atMs - b.step.atMs || a.position - b.position);
   return { steps: rows.map(({ step }) => step), added };
+}
+
+function isOfElection(run: RecordedRun, record: ExecutionRecord): boolean {
+  const { reads = [], writes = [] } = siteFor(run, record, undefined) ?? {};
+  const { method = "" } = (run.rpcOf(record) ?? run.rpcOf(run.triggerOf(record)))?.call ?? {};
+  const names = [method, ...(record.kind === "set" ? writes : reads)];
+  return names.some((it) =>
+    /vote|elect|deadline|timeout|\.(?:role|state|(?:cur\w*)?term)$/i.test(it),
+  );
 }
 
 /** Reports whether a record duplicates `other`. An append is recorded together with its element. */

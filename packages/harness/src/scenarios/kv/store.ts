@@ -60,6 +60,7 @@ function newClients<C, State, Input extends StoreInput, Output>(
       throw new TestFailure(`not linearizable: ${counterexample.sentence}`, {
         cause: "the clients' operations are not linearizable",
         aspect: "safety",
+        observed: { value: `"${violation[0]!.input.key}"` },
         timeline: drawTimeline(counterexample, timelineWidth),
       });
     },

@@ -99,6 +99,7 @@ function wrongAppend(problem: string, text: string, seen: string): TestFailure {
     cause: `an append ${problem}`,
     expected: `"${text}" once in the value, after the client's earlier appends`,
     seen,
+    observed: { value: `"${text}"` },
     aspect: "safety",
   });
 }

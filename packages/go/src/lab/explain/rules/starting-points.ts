@@ -22,6 +22,9 @@ import { stuckGoroutines } from "./stuck.ts";
 import { ineffectiveChange } from "./writes.ts";
 import { wrongValue } from "./wrong-values.ts";
 
+/** A test that rejects a result fails within this time. */
+const maxCheckMs = 5;
+
 export function cluesFor(category: FailureCategory, evidence: RunEvidence): Clues {
   const { run, entries, crash } = evidence;
   const requests = requestsIn(run);
@@ -98,7 +101,10 @@ export function cluesFor(category: FailureCategory, evidence: RunEvidence): Clue
       (record.kind === "start" && record.callers.some(({ file }) => file.endsWith("_test.go"))),
   );
   const pending = pendingRequest(run, requests);
-  if (pending.facts?.length || last === undefined || last.atMs < run.endMs - 1000) return pending;
+  if (last === undefined || last.atMs < run.endMs - 1000) return pending;
+  // Another clerk may be waiting meanwhile, for a partition to heal or for a lock.
+  const isChecked = last.kind === "end" && last.atMs > run.endMs - maxCheckMs;
+  if (pending.facts?.length && !isChecked) return pending;
   if (last.kind === "start") return last.isLeader ? showAndSlice(last) : {};
   const operation = requests.operations.findLast(({ end }) => end === last);
   const change = requests.operations.findLast(({ end }) => end?.results.length === 0);

@@ -141,7 +141,13 @@ function missingFromReply(
   const checks = [...run.pathTo(record), ...(applied ? run.pathFrom(applied) : [])].filter(
     (it) => it.kind === "test" && run.siteOf(it)?.reads.some(isShardState),
   );
-  return mergeClues({ starts }, sliceFrom(checks.slice(0, 2), startDistance.close));
+  const [key] = read!.begin.args.filter(
+    (it) => typeof it === "string" && /^[\w -]{1,40}$/.test(it),
+  );
+  return mergeClues(
+    { starts, key: key ? `"${key}"` : undefined },
+    sliceFrom(checks.slice(0, 2), startDistance.close),
+  );
 }
 
 /** Detects a server that read its local state, bypassing Raft, before a write had reached it. */

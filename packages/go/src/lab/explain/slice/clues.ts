@@ -39,6 +39,8 @@ export interface Clues {
   readonly values?: readonly Value[];
   /** The results that the test received. Statements that merely copy them are not shown. */
   readonly results?: readonly Value[];
+  /** A key whose history says more than the events around the last step. */
+  readonly key?: string | undefined;
 }
 
 interface ShownRecord {
@@ -56,6 +58,7 @@ export function mergeClues(...parts: readonly (Clues | string | false | undefine
   const sentence = all.find((each) => each.sentence)?.sentence;
   return {
     ...(sentence && { sentence }),
+    key: all.find((each) => each.key)?.key,
     facts: all.flatMap((each) => each.facts ?? []),
     shown: all.flatMap((each) => each.shown ?? []),
     steps: all.flatMap((each) => each.steps ?? []),

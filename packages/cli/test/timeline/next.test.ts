@@ -1,0 +1,112 @@
+// Runs the `next:` command of a failure of each kind of subject.
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { has } from "../../../../scripts/programs.mjs";
+import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
+import { newDirectory, start } from "../support/command.ts";
+import { change } from "../support/plan-faults.ts";
+import { fileOf } from "../support/rafts.ts";
+
+const words = (text: string) => text.match(/'.*?'|\S+/g)!.map((it) => it.replaceAll("'", ""));
+const usual = "-x -p 1 --seed 1 --no-report --explain-budget 0";
+
+async function failure(command: string, cwd: string, env = {}) {
+  const args = [...words(`${command} ${usual}`), "-o", newDirectory()];
+  const { stdout, stderr, exitCode } = await start(args, { cwd, env });
+  expect(exitCode, stdout + stderr).toBe(1);
+  return stdout;
+}
+
+/** Checks that the command succeeds and fits a screen. */
+async function next(command: string, cwd: string, env = {}) {
+  const report = await failure(command, cwd, env);
+  const [, log, question] = /^ {2}next: .* logs (\S+) (.*)/m.exec(report) ?? [];
+  expect(question, report).toBeDefined();
+  const args = ["logs", log!, ...words(question!)];
+  const { stdout, stderr, exitCode } = await start(args, { cwd, env });
+  expect(exitCode, `${question}\n${stderr}`).toBe(0);
+  expect(`${stderr}\n${stdout}`.trim().split("\n").length, stdout).toBeLessThanOrEqual(60);
+  return { report, question: question!, answer: stdout };
+}
+
+function copyOf(directory: string, file: string, from: string, to: string) {
+  const cwd = newDirectory();
+  cpSync(fileOf(directory), cwd, { recursive: true });
+  change(join(cwd, file), from, to);
+  return cwd;
+}
+
+describe("the next command for TypeScript", { tags: "ci" }, () => {
+  it.each(["votedFor", "ballot"])("shows the votes in a field called %s", async (name) => {
+    const cwd = copyOf("examples/lab-style", "raft.ts", "= this.votedFor ===", "= true || 0 ===");
+    const code = readFileSync(join(cwd, "raft.ts"), "utf8");
+    writeFileSync(join(cwd, "raft.ts"), code.replaceAll(/(?<=this\.|private )votedFor/g, name));
+    const { question, answer } = await next("--raft raft.ts TestManyElections2A -n 99", cwd);
+    expect(question).toMatch(/^--field votedFor --around \d+ --servers \d$/);
+    expect(answer).toMatch(/votedFor\W+\d/);
+  });
+
+  it("shows the states if no leader is elected", async () => {
+    const cwd = copyOf("examples/lab-style", "raft.ts", "Index >= lastIndex", "Index > lastIndex");
+    const { answer } = await next("--raft raft.ts TestInitialElection2A -n 1", cwd);
+    expect(answer).toMatch(/^\(last request sent\)(?: +\d\.\d+ s){3}$/m);
+  });
+
+  it("begins the lines of a single server at the left margin", async () => {
+    const cwd = copyOf("examples/existing", "node.ts", "[matches.length >> 1]", "[0]");
+    const { answer } = await next("--raft raft.ts TestBasicAgree2B -n 1", cwd);
+    expect(answer).toMatch(/^.{10,24} S\d \w{4} /m);
+    expect(answer).not.toMatch(/ {20}/);
+  });
+
+  it("shows the value that a service has appended twice", async () => {
+    const cwd = copyOf("packages/kv/src", "store.ts", "number <= (", "number < (");
+    const { question, answer } = await next("--kv index.ts TestUnreliableOneKey3A -n 9", cwd);
+    const [, value] = /^--grep '(".*")' --around \d+$/.exec(question)!;
+    expect(answer).toMatch(new RegExp(`CALL .*${value}`));
+  });
+
+  it("is missing in real time", async () => {
+    const cwd = copyOf("examples/existing", "node.ts", "[matches.length >> 1]", "[0]");
+    const report = await failure("--raft raft.ts TestBasicAgree2B -n 1 --clock real", cwd);
+    expect(report).toMatch(/^ {2}log: /m);
+    expect(report).not.toContain("next:");
+  });
+});
+
+describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, () => {
+  it.each([
+    ["two-votes", "raft TestManyElections2A -n 30", /^--around /, /"two-votes" is true/],
+    ["no-commit", "raft TestBasicAgree2B", /^--state end /, /^Raft.commitIndex +0 +0 +0$/m],
+    ["no-commit", "raft TestBasicAgree2B --engine wasm", /^--state end /, /^Raft.log/m],
+    ["append-lost", "kv TestLostAppend", /^--around /, /result.op != op is true/],
+    ["append-lost", "kv TestLostAppend --engine wasm", /^--around /, /result.op != op is true/],
+    ["blocked-applier", "kv TestLateApply -T 15s", /^--around /, /kv\/server.go:1\d\d/],
+    ["", "kv TestStateAfterRestart -T 100ms", /--around /, /./],
+  ])("of %s in %s", async (BUG, command, wanted, shown) => {
+    const { question, answer } = await next(`-n 2 --go ${command}`, faultyLab(), { BUG });
+    expect(question).toMatch(wanted);
+    expect(answer).toMatch(shown);
+  });
+
+  it("shows what led to a panic, and the rest on request", async () => {
+    const line = "rf.lastApplied = index\n";
+    const panics = `${line}if index == 30 { panic("thirty") }\n`;
+    const cwd = copyOf("examples/go-lab", "raft/raft.go", line, panics);
+    const { answer } = await next("--go raft TestUnreliableAgree2C -n 1", cwd);
+    expect(answer).toContain("index == 30 is true");
+    expect(answer).toMatch(/^Left out: .* add --topics all$/m);
+  });
+
+  it("shows the write that real servers have lost", async () => {
+    const waits = "\t\tif err := future.Error(); err != nil {";
+    const early = 'if r.PathValue("value") != "" && node.State() == raft.Leader { return "", nil }';
+    const cwd = copyOf("examples/hashicorp-raft", "main.go", waits, `${early}\n${waits}`);
+    const plan = "--plan 'cluster:3 isolate:L write:L:1 wait:1000'";
+    const { report, answer } = await next(`--go . TestClusterPartitions -n 5 ${plan}`, cwd);
+    const [, key, value] = /but Put\((k\d+), (v\d+)\)/.exec(report)!;
+    expect(answer).toContain(`write ${key} ${value}`);
+    expect(new Set(answer.match(/\bk\d+/g))).toEqual(new Set([key]));
+  });
+});
