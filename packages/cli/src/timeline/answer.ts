@@ -81,7 +81,7 @@ export function caveats(timeline: LoggedTimeline, question: Question): readonly 
       state === undefined &&
       isUnreadField() &&
       `assignments to '${field}' are shown, but what happens within its value is not observed`,
-    unobserved.length > 0 && `${unobserved.join(", ")} cannot be observed in this kind of run`,
+    unobserved.length > 0 && `this kind of run has no ${unobserved.join(" or ")} entries, whatever happened in it`,
     /\.go:\d/.test(grep) &&
       "assignments to local variables are not recorded, and a condition that a loop repeats with " +
         "the same result is shown once",
@@ -121,7 +121,8 @@ function stateLines(timeline: Timeline, event: number, question: Query, format: 
     .map((states) => ({ states, rows: matchingRows(timeline, states, question) }))
     .filter(({ rows }) => rows.length > 0 || !isWhole);
   if (tables.length === 0) throw noMatch(timeline, question);
-  const { atMs } = timeline.entries[position]!;
+  // The output of real servers has the number of the event before it, and a later time.
+  const { atMs } = timeline.entries.find((it) => it.event === event) ?? timeline.entries[position]!;
   if (!isJson) {
     const size = isWhole ? "whole" : format.sharesScreen ? "brief" : "usual";
     const lines = tables.flatMap(({ states, rows }) => [

@@ -39,7 +39,7 @@ export function fold(
   const focus = found.findLast(
     ({ event, stack }) => event <= (around ?? -1) && stack !== undefined,
   );
-  if (!topics && !/\.\w+:\d/.test(grep ?? "")) leaveOut(routine(timeline, focus?.goroutine));
+  if (!topics && !/\.\w+:\d/.test(grep ?? "")) leaveOut(routine(timeline, focus));
   if (around !== undefined && topics === undefined) {
     const isCrowded = () => shown.length > room && (field ?? grep) === undefined;
     if (isCrowded() && focus) leaveOut(belowService(timeline, found, focus));
@@ -57,15 +57,16 @@ export function fold(
   };
 }
 
-/** What is rarely wanted, unless the goroutine is the one that the question is about. */
-function routine(timeline: Timeline, focus: number | undefined): Reason {
+/** What is rarely wanted, except in the goroutine or the event that the question is about. */
+function routine(timeline: Timeline, focus: TimelineEntry | undefined): Reason {
   const resolve = nameResolver(timeline);
   const objects = new Set(timeline.entries.map(({ changes }) => changes?.[0]?.path[0]));
   // A write to a reply changes no field either, but is news.
   const isField = (target: string) =>
     /^(?:this\.|[\w$]+$)/.test(target) || objects.has(resolve(target)[0]);
-  return ({ goroutine, content, changes }) => {
-    if (typeof content === "string" || (goroutine && goroutine === focus)) return undefined;
+  return ({ event, goroutine, content, changes }) => {
+    const isInFocus = goroutine ? goroutine === focus?.goroutine : event === focus?.event;
+    if (typeof content === "string" || isInFocus) return undefined;
     if (content.kind === "statement") return "plain statement";
     if (content.kind === "condition") return content.isResult ? "helper condition" : undefined;
     const isUnchanged = content.kind === "write" && !changes && isField(content.target ?? "");

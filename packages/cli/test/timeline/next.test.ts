@@ -44,7 +44,7 @@ describe("the next command for TypeScript", { tags: "ci" }, () => {
     writeFileSync(join(cwd, "raft.ts"), code.replaceAll(/(?<=this\.|private )votedFor/g, name));
     const { question, answer } = await next("--raft raft.ts TestManyElections2A -n 99", cwd);
     expect(question).toMatch(/^--field votedFor --around \d+ --servers \d$/);
-    expect(answer).toMatch(/votedFor\W+\d/);
+    expect(answer).toMatch(/votedFor = \d|vote for S\d/);
   });
 
   it("shows the states if no leader is elected", async () => {
@@ -56,7 +56,7 @@ describe("the next command for TypeScript", { tags: "ci" }, () => {
   it("begins the lines of a single server at the left margin", async () => {
     const cwd = copyOf("examples/existing", "node.ts", "[matches.length >> 1]", "[0]");
     const { answer } = await next("--raft raft.ts TestBasicAgree2B -n 1", cwd);
-    expect(answer).toMatch(/^.{10,24} S\d \w{4} /m);
+    expect(answer).toMatch(/^.{10,24} S\d +\w{4} /m);
     expect(answer).not.toMatch(/ {20}/);
   });
 
@@ -68,8 +68,8 @@ describe("the next command for TypeScript", { tags: "ci" }, () => {
   });
 
   it("is missing in real time", async () => {
-    const cwd = copyOf("examples/existing", "node.ts", "[matches.length >> 1]", "[0]");
-    const report = await failure("--raft raft.ts TestBasicAgree2B -n 1 --clock real", cwd);
+    const cwd = copyOf("examples/lab-style", "raft.ts", "Index >= lastIndex", "Index > lastIndex");
+    const report = await failure("--raft raft.ts TestInitialElection2A -n 1 --clock real", cwd);
     expect(report).toMatch(/^ {2}log: /m);
     expect(report).not.toContain("next:");
   });

@@ -56,11 +56,11 @@ async function execute(task: WasmTask, reader: RunReader) {
   try {
     const machine = new WasmMachine(request, {
       write: (bytes) => appendFileSync(output, bytes),
-      note: (part, virtualMs) => reader.note?.(part, virtualMs),
-      wantedNotes: () => reader.wantedNotes?.()?.classes ?? 0,
-      report(report, virtualMs) {
+      note: (part, virtualMs, event) => reader.note?.(part, virtualMs, event),
+      wantedNotes: (event) => reader.wantedNotes?.(event)?.classes ?? 0,
+      report(report, virtualMs, event) {
         collectReached(report, reached);
-        return reader.take(report, virtualMs);
+        return reader.take(report, virtualMs, event);
       },
       programAt(path) {
         const askedMs = performance.now();

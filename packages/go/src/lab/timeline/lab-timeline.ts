@@ -16,6 +16,7 @@ import {
   type TimelineEntry,
   windowAt,
 } from "@raft-stress/harness/timeline";
+import type { RunEnd } from "../../engine/run/runner.ts";
 import { moduleFrames, ownFrames } from "../../verdict/frames.ts";
 import type { RaftGroup, RaftGroups } from "../raft-groups.ts";
 import { type ExecutionRecord, type GoFrame, recordParser } from "../records/records.ts";
@@ -37,6 +38,9 @@ interface Rpc {
 
 const topics = { request: "SEND", arrival: "RECV", answer: "ANSW", reply: "REPL", lost: "DROP" };
 const stages = { call: "request", handle: "arrival", answer: "answer", return: "reply" } as const;
+
+/** A lab has SETS, SAVE and TEST instead. */
+const unobservedTopics = ["STAT", "CMIT", "PERS", "DISK", "FALT", "HEAL"];
 
 const logger = /(?:print|debug|\.d?log|\.info|\.warn|\.trace)(?:f|ln)?$/i;
 /** Older calls are rarely delivered again. */
@@ -123,20 +127,23 @@ export class LabTimeline {
   }
 
   /** `steps` describes each step of the run's plan. */
-  finish(endMs: number, failure: RunFailure | undefined, steps: readonly string[]): Timeline {
+  finish(run: RunEnd, failure: RunFailure | undefined, steps: readonly string[]): Timeline {
     this.#writes.flush();
     const { entries } = this.#builder;
     // The deferred calls of a test that panics stop its servers.
     const panic = failure?.kind === "panic" ? this.#panic : undefined;
     if (panic !== undefined) entries.length = panic.position;
-    const end = panic?.origin ?? { event: this.#event, atMs: this.#failedMs ?? endMs };
-    this.#builder.addEnd(end, failure?.reason);
+    const end =
+      this.#failedMs === undefined
+        ? { event: run.lastEvent ?? this.#event, atMs: run.virtualMs ?? 0 }
+        : { event: this.#event, atMs: this.#failedMs };
+    this.#builder.addEnd(panic?.origin ?? end, failure?.reason);
     for (const [position, entry] of this.#steps) entry.content = steps[position] ?? "";
     const fieldsNote = this.#writes.hasFields
       ? undefined
       : "only assignments were recorded: to read the fields, raft-stress needs Go 1.23 or newer, " +
         "and a constructor that gets the peers and returns a pointer to a struct";
-    return { ...this.#builder.result(), fieldsNote };
+    return { ...this.#builder.result(), fieldsNote, unobservedTopics };
   }
 
   #add(...parts: Parameters<typeof entryAt>): Entry {
