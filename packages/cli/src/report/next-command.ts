@@ -8,7 +8,7 @@ import type { FailedRun } from "../results/tally.ts";
 
 const nearEvents = 5;
 
-/** Returns undefined for a run without a timeline: one in real time, stopped, or of a plain test. */
+/** Returns undefined for a run that has no timeline, such as a stopped one or a plain test's. */
 export function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly ShownEvent[]) {
   const { log, external, outcome, length } = run;
   if (log === undefined || external || outcome === "nondeterministic" || length === 0) return;
@@ -34,7 +34,7 @@ export function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly
 
 const serverOf = ({ group, server }: ShownEvent) => `${group ? `${group}/S` : ""}${server}`;
 
-/** Returns the line of a data race in a lab, if it assigns a field, because others have no entry. */
+/** Returns the line of a data race in a lab if it assigns a field. Others have no entries. */
 function racingWrite({ sites = [], plan }: RunFailure): string | undefined {
   const isRecorded = ({ role, place, source = "" }: Site) =>
     role === "write" &&

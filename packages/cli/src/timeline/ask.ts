@@ -28,6 +28,7 @@ export async function ask(
   checkReportFiles(log.chosen.options);
   const { state, around, topics, field } = question;
   const hasBoth = state !== undefined && (around ?? topics) !== undefined;
+  const sharesScreen = hasBoth && around !== undefined;
   const parts = hasBoth ? [{ ...question, state: undefined }, question] : [question];
   const timelines = await record(log, parts, signal).catch((error: unknown) => {
     const hasLines = log.lines.length > 0 && (state ?? field) === undefined;
@@ -40,7 +41,7 @@ export async function ask(
     output.notify(`raft-stress: ${caveat}`);
   return parts.flatMap((part, i) => [
     ...(i > 0 && !format.isJson ? [""] : []),
-    ...answer(timelines[i]!, part, { ...format, sharesScreen: hasBoth }),
+    ...answer(timelines[i]!, part, { ...format, sharesScreen }),
   ]);
 }
 

@@ -83,7 +83,8 @@ describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, ()
     ["append-lost", "kv TestLostAppend", /^--around /, /result.op != op is true/],
     ["append-lost", "kv TestLostAppend --engine wasm", /^--around /, /result.op != op is true/],
     ["blocked-applier", "kv TestLateApply -T 15s", /^--around /, /kv\/server.go:1\d\d/],
-    ["", "kv TestStateAfterRestart -T 100ms", /--around /, /./],
+    ["no fault", "kv TestStateAfterRestart -T 100ms", /--around /, /FAIL still running/],
+    ["no-commit", "raft TestPartitions2X", /--around /, /replication.go:\d/],
   ])("of %s in %s", async (BUG, command, wanted, shown) => {
     const { question, answer } = await next(`-n 2 --go ${command}`, faultyLab(), { BUG });
     expect(question).toMatch(wanted);
@@ -97,6 +98,25 @@ describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, ()
     const { answer } = await next("--go raft TestUnreliableAgree2C -n 1", cwd);
     expect(answer).toContain("index == 30 is true");
     expect(answer).toMatch(/^Left out: .* add --topics all$/m);
+  });
+
+  it("shows the writes of a data race", async () => {
+    const line = "rf.campaign()\n";
+    const races = `${line}go func() { rf.role = rf.role }()\n`;
+    const cwd = copyOf("examples/go-lab", "raft/raft.go", line, races);
+    const { question, answer } = await next("--go raft TestInitialElection2A -n 9 -r", cwd);
+    expect(question).toMatch(/^--grep raft\/\w+.go:\d+ --around end$/);
+    expect(answer).toContain("SETS rf.role");
+  });
+
+  it("shows the states of real servers that make no progress", async () => {
+    const waits = "\t\tif err := future.Error(); err != nil {";
+    const hangs = 'if node.Stats()["term"] > "2" { select {} }';
+    const cwd = copyOf("examples/hashicorp-raft", "main.go", waits, `${hangs}\n${waits}`);
+    const plan = "--plan 'cluster:3 isolate:L wait:3000'";
+    const { question, answer } = await next(`--go . TestClusterPartitions -n 1 ${plan}`, cwd);
+    expect(question).toBe("--state end --around end");
+    expect(answer).toMatch(/^raft.role .*leader/m);
   });
 
   it("shows the write that real servers have lost", async () => {
