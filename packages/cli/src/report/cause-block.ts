@@ -48,7 +48,7 @@ export function causeBlock(
   const paragraph = (text: string) => hardWrap(`  ${text}`, width);
   const isProven = proof?.lines !== undefined || proof?.rate !== undefined;
   const hasCount = isBrief && cause.count > 1;
-  const headline = hasCount ? `${shown.headline} [${cause.count} runs]` : shown.headline;
+  const headline = hasCount ? `${shown.headline} [${cause.count}\u00a0runs]` : shown.headline;
   const head = [
     ...excerpt.map((line) => `    ${truncate(line, width - 4)}`),
     // That a plan was shrunk is plain from the plan.
@@ -206,8 +206,11 @@ function siteLines(shown: ShownCause, width: number): readonly string[] {
     (steps.length > 0 && headline.startsWith(`${location}:`)) ||
     facts.some((fact) => typeof fact === "string" && `${fact} `.includes(` ${location} `));
   const unmentioned = shown.sites
-    // Keep this site even if an event has the same line: only the site says who closed the channel.
-    .filter((site) => site.role === "closed" || !isMentioned(site.place))
+    // An event at the same line shows neither the code that panicked nor who closed the channel.
+    .filter(
+      ({ role, place }, i) =>
+        role === "closed" || (i === 0 && failure.kind === "panic") || !isMentioned(place),
+    )
     // The label "from" makes sense only directly below the callee's line.
     .map((site, i) =>
       i === 0 && site.role === "from" && !place ? { ...site, role: "caller" } : site,

@@ -132,7 +132,9 @@ function causeLines(tally: Tally, options: ClosingOptions, paint: Paints): reado
   const blocks = causes.flatMap((cause) => {
     if (others.includes(cause)) return [];
     const [title, ...lines] = causeBlock(cause, options, !isWhole(options));
-    return ["", ...hardWrap(title!, width, "    ").map(paint.red), ...lines];
+    // The no-break space only keeps the count of runs on one line.
+    const head = hardWrap(title!, width, "    ").map((line) => line.replace("\u00a0", " "));
+    return ["", ...head.map(paint.red), ...lines];
   });
   const brief = others.flatMap((cause) => {
     const { headline, run } = shownCause(cause, options);
