@@ -4,7 +4,8 @@ import { fold } from "../../src/timeline/folding.ts";
 
 const stacks = [["raft/raft.go:1"], ["kv/server.go:1"]];
 const timelineOf = (entries: TimelineEntry[]): Timeline => ({ entries, stacks, hasGroups: false });
-const entry = (event: number, content: TimelineEntry["content"], stack = 0, goroutine = stack + 1) =>
+type Content = TimelineEntry["content"];
+const entry = (event: number, content: Content, stack = 0, goroutine = stack + 1) =>
   ({ event, atMs: 0, server: 0, topic: "COND", content, stack, goroutine }) as TimelineEntry;
 const condition = (source: string) =>
   ({ kind: "condition", source, isTrue: true, operands: [], isResult: false }) as const;
