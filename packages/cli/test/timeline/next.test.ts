@@ -111,9 +111,11 @@ describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, ()
 
   it("shows the states of real servers that make no progress", async () => {
     const waits = "\t\tif err := future.Error(); err != nil {";
-    const hangs = 'if node.Stats()["term"] > "2" { select {} }';
+    // The trial run ends earlier.
+    const hangs = "if time.Since(began) > 30*time.Second { select {} }";
     const cwd = copyOf("examples/hashicorp-raft", "main.go", waits, `${hangs}\n${waits}`);
-    const plan = "--plan 'cluster:3 isolate:L wait:3000'";
+    change(join(cwd, "main.go"), "func main(", "var began = time.Now()\n\nfunc main(");
+    const plan = "--plan 'cluster:3 wait:31000'";
     const { question, answer } = await next(`--go . TestClusterPartitions -n 1 ${plan}`, cwd);
     expect(question).toBe("--state end --around end");
     expect(answer).toMatch(/^raft.role .*leader/m);
