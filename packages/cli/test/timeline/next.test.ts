@@ -100,7 +100,7 @@ describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, ()
     expect(answer).toMatch(/^Left out: .* add --topics all$/m);
   });
 
-  it("shows the writes of a data race", async () => {
+  it.runIf(has("cc"))("shows the writes of a data race", async () => {
     const line = "rf.campaign()\n";
     const races = `${line}go func() { rf.role = rf.role }()\n`;
     const cwd = copyOf("examples/go-lab", "raft/raft.go", line, races);
