@@ -102,7 +102,7 @@ describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, ()
 
   it.runIf(has("cc"))("shows the writes of a data race", async () => {
     const line = "rf.campaign()\n";
-    const races = `${line}go func() { rf.role = rf.role }()\n`;
+    const races = `${line}go func() {\nrf.role = rf.role\n}()\n`;
     const cwd = copyOf("examples/go-lab", "raft/raft.go", line, races);
     const { question, answer } = await next("--go raft TestInitialElection2A -n 9 -r", cwd);
     expect(question).toMatch(/^--grep raft\/\w+.go:\d+ --around end$/);
