@@ -47,7 +47,7 @@ it.each(commits)("continues and repeats the runs of %s", async (commit) => {
 it("reads the failures in a record of version 1", async () => {
   const command = ["--exec", 'sh -c "exit {iter}"', "A", "B", "-n", "3", "--resume", "exec"];
   const { stdout } = await start(command, { cwd: copyOf("a6089d0"), env });
-  expect(stdout).toMatch(/\nexit status 2\n(.*\n)*2 passed, 4 failed$/);
+  expect(stdout).toMatch(/\nexit status 2 \[2 runs\]\n(.*\n)*2 passed, 4 failed$/);
 });
 
 it("runs a Raft and a configuration of a6089d0", async () => {
@@ -86,7 +86,7 @@ it.runIf(has("go"))("continues the Go runs and the history of 130dbe55", async (
   const { stdout, exitCode } = await start([...args, "--resume", "go", "-n", "12"], { cwd, env });
   expect(stdout).toMatch(/\n6 runs in .* after 6 earlier ones/);
   // Old and new failures have one cause, and the history knows it.
-  expect(stdout.match(/^(?:\S+\/)?flaky_test.go:12: unlucky$/gm)).toHaveLength(1);
+  expect(stdout.match(/^(?:\S+\/)?flaky_test.go:12: unlucky \[\d+ runs\]$/gm)).toHaveLength(1);
   expect(exitCode).toBe(1);
   expect((await start(["history", "history.jsonl"], { cwd })).stdout).toContain("TestUnlucky");
 });
@@ -102,7 +102,7 @@ it.runIf(has("go"))(
 
 it("merges the shards of 2983c356", async () => {
   const cwd = copyOf("2983c356");
-  const { stdout } = await start(["merge", "shard1", "shard2"], { cwd });
+  const { stdout } = await start(["merge", "shard1", "shard2", "--stats"], { cwd });
   expect(stdout).toMatch(/replay: .* --go flaky TestUnlucky --seed (.*\n)+2 passed, 2 failed$/);
 });
 
@@ -111,7 +111,7 @@ it.runIf(has("go"))("continues and repeats the Go runs of 2983c356", async () =>
   const args = ["--config", "config.json", "--history", "history.jsonl", "--resume", "go"];
   const { stdout } = await start([...args, "-n", "12"], options);
   expect(stdout).toMatch(/\n6 runs in .* after 6 earlier ones/);
-  expect(stdout.match(/^(?:\S+\/)?flaky_test.go:12: unlucky$/gm)).toHaveLength(1);
+  expect(stdout.match(/^(?:\S+\/)?flaky_test.go:12: unlucky \[\d+ runs\]$/gm)).toHaveLength(1);
   for (const log of ["go/TestUnlucky_0.log", "wasm.log"]) {
     const replayed = await start(["replay", log], options);
     expect(replayed.stdout).toMatch(/\n(?:The same run as|Not the same run .* version \w+ of )/);
@@ -122,7 +122,7 @@ it.runIf(has("go"))("continues and repeats the Go runs of 2983c356", async () =>
 it.runIf(has("go"))("keeps a violation of 2983c356 whose seed now passes", async () => {
   const cwd = copyOf("2983c356");
   const args = ["--go", fileOf("examples/go-lab/raft"), "TestReElection2A", "-n", "6"];
-  const { stdout } = await start([...args, "--resume", "violation"], { cwd, env });
+  const { stdout } = await start([...args, "--resume", "violation", "--stats"], { cwd, env });
   expect(stdout).toMatch(/\nOne Vote per Term is violated(.*\n)+.* its seed no longer reproduces/);
   expect(stdout).toContain(" 1 violated");
 });
@@ -134,7 +134,7 @@ describe.runIf(has("linux", "go"))("2fae477f", () => {
     const args = ["--config", "config.json", "--history", "history.jsonl", "--resume", "go"];
     const { stdout, exitCode } = await start([...args, "-n", "24"], options);
     expect(stdout).toMatch(/\n12 runs in .* after 12 earlier ones/);
-    expect(stdout.match(/^\S*flaky_test.go:17: not finished$/gm)).toHaveLength(1);
+    expect(stdout.match(/^\S*flaky_test.go:17: not finished \[\d+ runs\]$/gm)).toHaveLength(1);
     expect(exitCode).toBe(1);
   });
 

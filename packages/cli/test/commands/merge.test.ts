@@ -39,7 +39,7 @@ describe("merge", () => {
     expect(merged.stderr).toBe("");
     expect(merged.exitCode).toBe(1);
     expect(results(merged.stdout)).toEqual(results(whole.stdout));
-    expect(merged.stdout).toContain("\n14 runs in 3 shards\n");
+    expect(merged.stdout).toContain("\n14 runs in 3 shards; ");
     // Explained with positions in the source code, as the shard was.
     expect(merged.stdout).toMatch(/ starts an election in term \d+\s+[\w./-]+:\d+\n/);
     expect(readFileSync(join(cwd, "junit.xml"), "utf8")).toContain("<failure ");

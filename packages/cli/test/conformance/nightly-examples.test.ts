@@ -86,7 +86,7 @@ describe("the examples for nightly runs", () => {
     }
     const merged = await shell(cwd, commandOf("merge", "merge"), given);
     expect(merged).toMatchObject({ stderr: "", exitCode: 0 });
-    expect(merged.stdout).toMatch(/\n16 runs in 4 shards\n16 passed, 0 failed$/);
+    expect(merged.stdout).toMatch(/\n16 runs in 4 shards[^\n]*\n(.*\n)*16 passed, 0 failed$/);
     expect(readFileSync(join(cwd, "history.jsonl"), "utf8").trim().split("\n")).toHaveLength(2);
 
     const command = commandOf("shard", "run").replace(/\$\{\{.*\}\}/, "1");

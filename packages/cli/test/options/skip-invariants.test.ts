@@ -17,9 +17,12 @@ describe("--skip-invariants", () => {
   it("lets runs go on to other violations, also in replays", async () => {
     expect(violated((await start([...buggy, "--json", "-"])).stdout)).toContain("Election Quorum");
     const cwd = newDirectory();
-    const { stdout, stderr } = await start([...buggy, ...skip, "--json", "-", "-o", "logs"], {
-      cwd,
-    });
+    const { stdout, stderr } = await start(
+      [...buggy, ...skip, "--json", "-", "-o", "logs", "--stats"],
+      {
+        cwd,
+      },
+    );
     expect(violated(stdout)).not.toEqual([]);
     expect(violated(stdout)).not.toContain("Election Quorum");
     expect(JSON.parse(stdout.split("\n").at(-1)!)).toMatchObject({

@@ -20,7 +20,7 @@ describe.runIf(has("linux", "go"))("a proof", () => {
 
   beforeAll(async () => {
     const args = ["TestTickets", "-n", "100", "-x", "-o", "out", "--report", "--json", "runs"];
-    tickets = await runFlaky(args, { cwd });
+    tickets = await runFlaky([...args, "--stats"], { cwd });
   });
 
   it("names the line, and who acts in the gap", () => {
@@ -85,7 +85,7 @@ describe.runIf(has("linux", "go"))("a proof", () => {
     ],
     ["TestDice", /also fails if no goroutine is ever preempted \(\d+ of 20 new runs\)/],
   ])("is found for %s", async (test, sentence) => {
-    expect((await runFlaky([test, "-n", "400", "-x"])).text).toMatch(sentence);
+    expect((await runFlaky([test, "-n", "400", "-x", "--stats"])).text).toMatch(sentence);
   });
 
   it("can be found later from a log", async () => {

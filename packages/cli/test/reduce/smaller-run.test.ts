@@ -6,7 +6,7 @@ it("removes all steps that a failure does not need", async () => {
   const cwd = newDirectory();
   const raft = ["--raft", fileOf("examples/lab-style-buggy/raft.ts")];
   const search = ["TestSlowDisks2X", "-n", "200", "-x", "--seed", "1", "--explain-budget", "1h"];
-  const { stdout } = await start([...search, ...raft], { cwd });
+  const { stdout } = await start([...search, ...raft, "--stats"], { cwd });
   const size = / {2}size: {3}\d+ events; (\d+) RPCs?.* \((it is|all are) needed for the failure/;
   const count = Number(size.exec(stdout)?.[1]);
   expect(count).toBeGreaterThan(0);

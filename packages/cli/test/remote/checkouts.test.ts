@@ -155,9 +155,8 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
       const failing = 'package top\nimport "testing"\nfunc TestTop(t *testing.T) { t.Fail() }\n';
       const cwd = project({ "go.mod": goModule["go.mod"], "top_test.go": failing });
       worker(["--go", "."], { cwd: copyOf(cwd) });
-      const { stdout } = await serve(["--go", ".", "-n", "1", "--clock", "real", "-o", "logs"], {
-        cwd,
-      });
+      const args = ["--go", ".", "-n", "1", "--clock", "real", "-o", "logs", "--stats"];
+      const { stdout } = await serve(args, { cwd });
       const kept = readdirSync(join(cwd, "logs")).find((name) => name.endsWith(".test"));
       expect(stdout).toContain(`logs/${kept}`);
     },
@@ -239,7 +238,7 @@ describe.runIf(has("redis", "coreutils"))("workers with their own checkouts", ()
     const served = await serve(args, { cwd });
     const local = await start([...subject, "-n", "60", "-p", "8"], { cwd });
     const counts = ({ stdout }: { stdout: string }) => [
-      /\n\n(.*\n.*?\))/.exec(stdout)![1],
+      /\n\n(.* \[\d+ runs\])/.exec(stdout)![1],
       stdout.split("\n").at(-1),
     ];
     expect(counts(served)).toEqual(counts(local));

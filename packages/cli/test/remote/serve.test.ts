@@ -107,7 +107,7 @@ describe.runIf(has("redis"))("serve and worker", () => {
     const redis = await startRedis("--requirepass", "secret");
     const url = redis.url.replace("//", "//:secret@");
     const worker = startWorker(url, "-p", "2");
-    const args = ["TestInitialElection2A", "-n", "12", "--seed", "4", "--raft"];
+    const args = ["TestInitialElection2A", "-n", "12", "--seed", "4", "--stats", "--raft"];
     const cwd = newDirectory();
     const [serve, alone] = [
       await start(["serve", ...args, fixtures.sometimesDeaf, "--redis", url, "-o", "logs"], {

@@ -186,7 +186,10 @@ it("causes of failures", async () => {
     "an explanation in place of reason and evidence": lines([
       { outcome: "fail", failure: { explanation } },
     ]),
-    "a replay has a diagram of servers and messages": lines([exchange], { width: 70, isReplay: true }),
+    "a replay has a diagram of servers and messages": lines([exchange], {
+      width: 70,
+      isReplay: true,
+    }),
     "no room for a diagram": lines([exchange], { width: 50, isReplay: true }),
     "the position of an error": lines([{ outcome: "crash", place: "raft.ts:8:11 (vote)" }]),
     "no failure rate after --fail-fast, because it would be biased": lines(

@@ -359,7 +359,7 @@ describe("the command", { tags: "ci" }, () => {
     const resumed = await start(["--exec", copy, "-n", "3", "--resume", "logs"], { cwd });
     expect(resumed.stdout).toContain("3 of 3 runs");
 
-    const strict = await start(["--exec", copy, "-n", "1", "--fail-on-flaky"], { cwd });
+    const strict = await start(["--exec", copy, "-n", "1", "--fail-on-flaky", "--stats"], { cwd });
     expect([strict.exitCode, strict.stdout]).toEqual([1, expect.stringMatching(/replay:.*flaky/)]);
   });
 });

@@ -15,7 +15,7 @@ describe.runIf(has("go"))("the engines of --go", () => {
   it("finds a deadlock as WebAssembly, and replays it on that engine", async () => {
     const cwd = newDirectory();
     const args = ["--go", outcomes, "--engine", "wasm", "TestDeadlock", "-n", "1", "-o", "logs"];
-    const { stdout } = await start(args, { cwd });
+    const { stdout } = await start([...args, "--stats"], { cwd });
     expect(stdout).toMatch(/\ndeadlock: .* in\s+outcomes\.TestDeadlock\s/);
     expect(stdout).toMatch(/replay: .* --engine wasm /);
     const log = join(cwd, "logs", logsIn(join(cwd, "logs"))[0]!);

@@ -42,7 +42,7 @@ async function go(args: readonly string[], options: CommandOptions = {}) {
 describe.runIf(has("go"))("--go, as go test", () => {
   it.each(["virtual", "real"])("passes flags on, also in replays (%s clock)", async (clock) => {
     const flags = ["-short", "-run", "Flags|Roles/^l", "-args", "-name=a b"];
-    const { results, runs, stderr } = await go([".", "--clock", clock, ...flags]);
+    const { results, runs, stderr } = await go([".", "--clock", clock, "--stats", ...flags]);
     const seen = "short true, name a b, version unknown";
     expect(results).toEqual({ TestFlags: expect.stringContaining(seen), TestRoles: "pass" });
     expect(stderr).toMatch(/replay: .* --test-args '-test\.short .* "-name=a b"' /);

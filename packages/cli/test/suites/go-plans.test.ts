@@ -29,9 +29,7 @@ describe.runIf(has("go"))("a lab with one-line faults", () => {
   it("passes all of part X without them, under the name of either year", async () => {
     const { stdout, stderr, exitCode } = await run(["--go", lab, "3X", "-n", "2", "--json", "-"]);
     expect(runLines(stdout).map(({ outcome }) => outcome)).toEqual(Array(48).fill("pass"));
-    expect(stderr).toMatch(
-      /All 24 tests passed 2 runs each: their combined failure rate is below 6.1%/,
-    );
+    expect(stderr).toMatch(/combined\s+simulated\s+failure\s+rate\s+below\s+6.1%/);
     expect(exitCode).toBe(0);
   });
 

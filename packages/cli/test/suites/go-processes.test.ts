@@ -117,7 +117,7 @@ describe.runIf(has("linux", "go"))("processes", () => {
     const runLab = (BUG: string, ...args: string[]) =>
       start(["--go", lab, "-p", "2", ...args], { env: { BUG } });
     const correct = await runLab("none", "-n", "2", "--check-determinism");
-    expect(correct.stdout).toMatch(/\n15 invariants checked .*\n.*\n6 passed, 0 failed$/);
+    expect(correct.stdout).toMatch(/; 15 invariants checked\n(.*\n)*6 passed, 0 failed$/);
     const { stdout } = await runLab("two-votes", "3A", "-n", "100", "-x");
     expect(stdout).toMatch(
       /\nOne Vote per Term is violated.*granted its vote.*\s+\S*election\.go:\d+\n/s,

@@ -57,7 +57,7 @@ describe.runIf(has("go"))("--go", () => {
       const args = ["--go", "./...", "-n", "2", "--shard", `${i + 1}/2`, "-o", folder];
       expect((await start(args, { cwd: module })).exitCode).toBeLessThan(2);
     }
-    const { stdout } = await start(["merge", ...shards]);
+    const { stdout } = await start(["merge", ...shards, "--stats"]);
     expect(stdout).toMatch(/\n8 passed, 4 failed$/);
     const [, words] = /replay: \S+ .*?(--go a TestPut2 .*)/.exec(stdout)!;
     const again = await start([...words!.split(" "), "-o", newDirectory()], { cwd: module });

@@ -13,7 +13,7 @@ const server = ["--go", fileOf("packages/go/test/fixtures/cluster"), "-p", "1"];
 async function run(args: readonly string[], FAULT = "") {
   const cwd = newDirectory();
   const { stdout, stderr, exitCode } = await start(
-    [...server, ...args, "--json", "lines.json", "-o", "logs", "--archive"],
+    [...server, ...args, "--json", "lines.json", "-o", "logs", "--archive", "--stats"],
     { env: { FAULT }, cwd },
   );
   const read = (...path: string[]) => readFileSync(join(cwd, ...path), "utf8");

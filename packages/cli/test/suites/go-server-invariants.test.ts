@@ -87,8 +87,8 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
 
   it("passes with correct stores, and says what the run covered", async () => {
     const plan = "write:L:40 wait:500 do:snapshot:L wait:500 add wait:1000";
-    const { text, summary } = await run(folder, plan, "", "--check-determinism");
-    expect(text).toMatch(/\d\d invariants checked at every event, none violated/);
+    const { text, summary } = await run(folder, plan, "", "--check-determinism", "--stats");
+    expect(text).toMatch(/\d\d invariants checked(?!,)/);
     expect(text).toMatch(
       /Never happened in the passing runs: .*disk writes lost to power failures \(run/,
     );
@@ -122,7 +122,7 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
 
   it("checks a node that a process starts again, but not two at once", async () => {
     const again = await run(folder, "kill:F", "starts-twice");
-    expect(again.text).toMatch(/\d\d invariants checked at every event, none violated/);
+    expect(again.text).toMatch(/\d\d invariants checked(?!,)/);
     expect(again.summary.covered.limits).toEqual([]);
     const { text } = await run(folder, "kill:F", "two-groups", "--strict");
     expect(text).toMatch(/Not checked: .*a process starts more than one Raft node/);
@@ -169,13 +169,13 @@ describe.runIf(has("linux", "go"))("etcd-io/raft", () => {
 
   it("passes a joint change and restarts, and names the checks that are off", async () => {
     const { text } = await run(folder, "add wait:1000 kill:all");
-    expect(text).toMatch(/\d\d invariants checked at every event, none violated/);
+    expect(text).toMatch(/\d\d invariants checked(?!,)/);
     expect(text).toMatch(/Not covered: .*Write-Ahead Rule, Member Changes, Log Members/);
   });
 
   it("checks a node that a process stops and starts again", async () => {
     const { text } = await run(folder, "kill:F", "starts-twice");
-    expect(text).toMatch(/\d\d invariants checked at every event, none violated/);
+    expect(text).toMatch(/\d\d invariants checked(?!,)/);
     expect(text).not.toContain("more than one Raft node");
   });
 
@@ -183,7 +183,7 @@ describe.runIf(has("linux", "go"))("etcd-io/raft", () => {
     const plan =
       "load:20 duplicate:all:all:all:700 reorder:AppendEntries:L:F:50 delay:Heartbeat:L:G:30 " +
       "drop:AppendEntriesReply:G:L:50 wait:500 isolate:L successor wait:500 heal";
-    const { summary } = await run(folder, plan, "", "--check-determinism");
+    const { summary } = await run(folder, plan, "", "--check-determinism", "--stats");
     expect(summary.passed).toBe(1);
     for (const verb of ["duplicate", "reorder", "delay", "drop"])
       expect(summary.covered.faults[verb], verb).toBeGreaterThan(3);

@@ -87,7 +87,7 @@ describe.skipIf(!has("go"))("a Go lab in another style", () => {
   it("passes without a term in its replies, and with any state after Kill", async () => {
     const tests = ["TestPersist12C", "TestStateAfterKill"];
     const { text, exitCode } = await restyled("", ...tests, "-n", "2", "--stats");
-    expect(text).toContain("15 invariants checked at every event, none violated");
+    expect(text).toMatch(/15 invariants checked(?!,)/);
     expect(text).toMatch(/Not checked in Go: .*Entry Origin, .*Start Contract/);
     expect(text).not.toMatch(/not checked:|Not exercised/);
     expect(exitCode).toBe(0);

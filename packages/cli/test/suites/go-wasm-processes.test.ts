@@ -75,7 +75,7 @@ describe.runIf(has("linux", "go"))("a lab with processes, on a Mac", () => {
   it("is simulated by default, and gets the command for the race detector", async () => {
     const args = [...lab(), "3A", "3C", "-n", "1", "-r", "--check-determinism"];
     const { stdout, stderr } = await runLab("none", args);
-    expect(stdout).toMatch(/\n\d+ invariants checked (?:.*\n)+2 passed, 0 failed/);
+    expect(stdout).toMatch(/; \d+ invariants checked\n(?:.*\n)*2 passed, 0 failed/);
     expect(stderr).toContain("the tests run as WebAssembly");
     expect(stderr).toMatch(/not detected: .* compiler: .* --go \S+ 3A 3C -n 1 -p 2 .*--clock real/);
   });

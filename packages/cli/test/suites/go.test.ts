@@ -232,7 +232,8 @@ describe.runIf(has("go", "ps"))("--go", () => {
 
   it("prints a failure's exact command line, and replays it from its log", async () => {
     const cwd = newDirectory();
-    const { stdout } = await go(["--go", lab, "TestPanic2C", "-n", "3", "-o", "logs"], { cwd });
+    const args = ["--go", lab, "TestPanic2C", "-n", "3", "-o", "logs", "--stats"];
+    const { stdout } = await go(args, { cwd });
     const exactly = /\n {2}exact: {2}(.*)\n/.exec(stdout)![1]!;
     expect(exactly).toContain("RAFT_STRESS_ITERATION=0");
     expect(exactly).toContain(

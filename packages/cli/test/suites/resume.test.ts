@@ -44,8 +44,8 @@ describe("--resume", () => {
     expect(lastLine(first.stdout)).toBe("18 passed, 2 failed");
     const second = await start([...args, "-n", "50"], { cwd });
     expect(lastLine(second.stdout)).toBe("45 passed, 5 failed");
-    expect(second.stdout).toMatch(/\nError: no leader in term 4 .*\n {2}5 of 50 runs of T /);
-    expect(second.stdout).toMatch(/\n30 runs in \d+\.\d\d s after 20 earlier ones, /);
+    expect(second.stdout).toMatch(/\nError: no leader in term 4 .*\[5 runs\]\n/);
+    expect(second.stdout).toMatch(/\n30 runs in \d+\.\d\d s after 20 earlier ones\n/);
     expect(second.stdout).toContain("\n  log:    night/T_4.log\n");
     // The second command appends its lines.
     const lines = readFileSync(join(cwd, "runs.jsonl"), "utf8");

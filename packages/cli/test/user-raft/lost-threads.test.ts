@@ -96,7 +96,7 @@ describe("an implementation", () => {
 
   it("that throws fails its runs", async () => {
     const { stdout } = await start(["TestBasicAgree2B", "-n", "2", "--raft", fixtures.throws]);
-    expect(stdout).toMatch(/\nS0 threw in MakeRaft: Error: no such Raft\n {2}2 of 2 runs of /);
+    expect(stdout).toMatch(/\nS0 threw in MakeRaft: Error: no such Raft \[2 runs\]\n/);
   });
 
   it("that was compiled has the positions of its source in stacks", async () => {

@@ -103,14 +103,16 @@ describe("a failed assertion", () => {
     const { stdout, exitCode } = await run("--tests", "t.ts", "-n", "2", "-o", "out", "--report");
     expect(stdout).toMatch(/│ two commands │ +2 │ +2 │/);
     expect(stdout).toContain(
-      "\nt.ts:4: Expected values to be strictly equal: expected 2, got 1\n" +
+      "\nt.ts:4: Expected values to be strictly equal: expected 2, got 1 [2 runs]\n" +
         "    assert.equal(c.applied(0).length, 2);\n",
     );
-    expect(stdout).toMatch(/replay: \S+ 'two commands' --seed \S+ -n 1 --tests t\.ts\n/);
+    expect(stdout).toMatch(/replay: \S+ replay out\/two_commands_\d\.log\n/);
     expect(exitCode).toBe(1);
     expect(read("out/report.html")).toContain("Expected values to be strictly equal");
     const log = join("out", logsIn(join(cwd, "out"))[0]!);
-    expect((await run("replay", log)).stdout).toContain("The same run as in the log");
+    const replayed = (await run("replay", log)).stdout;
+    expect(replayed).toContain("The same run as in the log");
+    expect(replayed).toMatch(/replay: \S+ 'two commands' --seed \S+ -n 1 --tests t\.ts\n/);
     expect((await run("logs", log)).stdout).toContain("Test: two commands");
     expect((await run("replay", log, "--step")).stdout).toContain("t.ts:4");
   });
@@ -166,7 +168,7 @@ describe("a failed assertion", () => {
 it("a violation is shrunk and explained", async () => {
   const { run } = withTests(staleVote);
   const args = ["--tests", "t.ts", "--raft", buggy];
-  const { stdout } = await run(...args, "-n", "1", "--explain-budget", "1h");
+  const { stdout } = await run(...args, "-n", "1", "--explain-budget", "1h", "--stats");
   expect(stdout).toContain("^ cause: if (this.role === ");
   expect(stdout).toMatch(/size: +\d+ events; \d RPCs? \((all are|it is) needed/);
   const [, seed] = /--seed (\S+:\S+)/.exec(stdout)!;
