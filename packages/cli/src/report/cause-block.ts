@@ -335,7 +335,7 @@ function timeoutHint(tests: Cause["tests"], sinceSeconds: number): readonly stri
 }
 
 /** If a shorter run was found, returns its size, and whether it is minimal. */
-function sizeText(investigation: Investigation | undefined): string | undefined {
+export function sizeText(investigation: Investigation | undefined): string | undefined {
   const { failing: [shortest, original] = [], steps } = investigation ?? {};
   if (shortest === undefined || original === undefined) return undefined;
   const size = pluralise(shortest.events!, "event");
