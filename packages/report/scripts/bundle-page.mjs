@@ -16,7 +16,9 @@ const { outputFiles } = await build({
   logLevel: "warning",
 });
 const textOf = (extension) => outputFiles.find(({ path }) => path.endsWith(extension)).text.trim();
+const licence = readFileSync(at("node_modules/preact/LICENSE"), "utf8");
 const page = readFileSync(at("src/page/page.html"), "utf8")
+  .replace("<!-- licence -->", () => `<!--\nThis page contains Preact.\n\n${licence}-->`)
   .replace("/* style */", () => textOf(".css"))
   .replace("/* code */", () => textOf(".js").replaceAll("</script", "<\\/script"));
 writeFileSync(at("dist/page.html"), page);

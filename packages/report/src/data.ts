@@ -15,6 +15,8 @@ export interface ReportData {
   readonly causes: readonly CauseReport[];
   /** What the runs did not check or did differently. A text may have several lines. */
   readonly qualifications: readonly { readonly title: string; readonly text: string }[];
+  /** What the runs covered, and what made them slow. None of it qualifies the result. */
+  readonly remarks?: readonly string[];
   /** The tests that failed in this or an earlier nightly run. */
   readonly history?: readonly TestHistory[];
 }
@@ -73,15 +75,13 @@ export interface CauseReport {
   readonly tests: readonly TestRow[];
   /** The events that led to the failure, oldest first. */
   readonly keyEvents: readonly (Explanation["steps"][number] & { readonly source?: string })[];
-  /** Whether the runs failed because an expected event did not happen. */
-  readonly isAboutProgress?: boolean;
   /** Command lines to copy. */
   readonly commands: readonly { readonly label: string; readonly line: string }[];
-  /** Recorded runs. The first one is shown when the cause is opened, and has the key events. */
-  readonly runs: readonly RunData[];
+  /** The recorded run that has the key events. */
+  readonly run?: RunData;
   /** Why there is no diagram, if the run had servers. */
   readonly whyNoRun?: string;
-  /** `raft-stress logs LOG` for the first run. */
+  /** `raft-stress logs LOG` for that run. */
   readonly logsCommand?: string;
   /** The test's output, if no run has recorded events. */
   readonly output?: string;
@@ -89,16 +89,8 @@ export interface CauseReport {
 
 /** A recorded run. */
 export interface RunData extends Partial<Timeline> {
-  /** The title of the run, such as `failing run`. */
-  readonly label: string;
-  readonly test: string;
-  readonly seed: string;
   readonly servers: number;
   readonly entries: Timeline["entries"];
   /** The files that `stacks` name. */
   readonly sources?: Readonly<Record<string, string>>;
-  /**
-   * For selected events, the failure rate of runs that are identical to this one up to that event.
-   */
-  readonly failureRates: readonly { readonly event: number; readonly rate: number }[];
 }

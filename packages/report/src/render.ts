@@ -10,13 +10,11 @@ const template = new URL("../dist/page.html", import.meta.url);
  * a run when it is shown.
  */
 export function renderReport(data: ReportData): string {
-  const causes = data.causes.map((cause) => ({
-    ...cause,
-    runs: cause.runs.map(({ entries, ...run }) => ({
-      ...run,
-      packed: gzipSync(JSON.stringify(entries)).toString("base64"),
-    })),
-  }));
+  const causes = data.causes.map(({ run, ...cause }) => {
+    if (run === undefined) return cause;
+    const packed = gzipSync(JSON.stringify(run.entries)).toString("base64");
+    return { ...cause, run: { ...run, entries: undefined, packed } };
+  });
   // Without this, `</script>` in the data would end the script element.
   const json = JSON.stringify({ ...data, causes }).replaceAll("<", "\\u003c");
   const element = `<script type="application/json" id="report">${json}</script>`;

@@ -24,7 +24,7 @@ const directory = mkdtempSync(join(tmpdir(), "raft-report-"));
 const file = join(directory, "report.html");
 let browser: Browser;
 
-async function recordedRun(label: string, seed: string): Promise<RunData> {
+async function recordedRun(seed: string): Promise<RunData> {
   const test = "TestReElection2A";
   const { entries, servers } = await runIteration({ test, iteration: 0, seed }, makeRaft, {
     clock: "virtual",
@@ -33,19 +33,15 @@ async function recordedRun(label: string, seed: string): Promise<RunData> {
     checkDeterminism: false,
     record: true,
   });
-  const failureRates = [
-    { event: 1, rate: 0 },
-    { event: 100, rate: 1 },
-  ];
-  return { label, test, seed, servers, entries: entries!.map(entryOfLine), failureRates };
+  return { servers, entries: entries!.map(entryOfLine) };
 }
 
 const isElection = ({ detail }: TimelineEntry) =>
   detail?.kind === "state" && detail.role === "leader";
 
 beforeAll(async () => {
-  const runs = [await recordedRun("failing run", "a1"), await recordedRun("passing run", "a2")];
-  const keyEvents = runs[0]!.entries
+  const run = await recordedRun("a1");
+  const keyEvents = run.entries
     .filter(isElection)
     .slice(0, 3)
     .map((entry, i) => {
@@ -60,6 +56,7 @@ beforeAll(async () => {
     subject: "my-raft.ts",
     createdAtMs: 0,
     qualifications: [{ title: "checks that were off", text: "Log Matching was off" }],
+    remarks: ["Not covered: snapshots"],
     tests,
     causes: [
       {
@@ -73,9 +70,9 @@ beforeAll(async () => {
         tests,
         keyEvents,
         commands: [{ label: "replay", line: "raft-stress TestReElection2A --seed a1 -n 1" }],
-        runs,
+        run,
       },
-      { sentence: "another", facts: [], tests, keyEvents: [], commands: [], runs: [], output },
+      { sentence: "another", facts: [], tests, keyEvents: [], commands: [], output },
     ],
     history: [
       {
@@ -107,7 +104,7 @@ async function open(hash = "", size = { width: 1200, height: 900 }): Promise<Pag
     if (!/^(file|data|blob):/.test(request.url())) throw new Error(`loads ${request.url()}`);
   });
   await page.goto(`${pathToFileURL(file)}${hash}`);
-  await page.locator("canvas").first().waitFor();
+  await page.locator(".diagram").waitFor();
   return page;
 }
 
@@ -139,17 +136,8 @@ describe.runIf(has("chromium"))("the report", () => {
       atMs: 1000 * event,
       topic: "TEST",
     }));
-    const runs = [
-      {
-        label: "run",
-        test: "T",
-        seed: "1",
-        servers: 2,
-        entries: entries.map(entryOfLine),
-        failureRates: [],
-      },
-    ];
-    const causes = [{ sentence: "", facts: [], tests: [], keyEvents: [], commands: [], runs }];
+    const run = { servers: 2, entries: entries.map(entryOfLine) };
+    const causes = [{ sentence: "", facts: [], tests: [], keyEvents: [], commands: [], run }];
     const head = {
       command: "",
       version: "",
@@ -164,7 +152,7 @@ describe.runIf(has("chromium"))("the report", () => {
     await page.goto(`${pathToFileURL(own)}`);
     expect(await selected(page)).toContain("a stale read");
     expect(await page.locator("tr.leader").textContent()).toBe("S0leader, cut to S1");
-    expect(await page.locator(".legend").textContent()).toContain("Client calls");
+    expect(await page.locator(".legend").textContent()).toContain("call done");
   });
 
   it("shows a proof before the facts, and a plan before the events", async () => {
@@ -206,13 +194,43 @@ describe.runIf(has("chromium"))("the report", () => {
     const page = await open();
     await page.locator("nav").getByText("another").click();
     await expect.poll(() => page.locator("article pre").textContent()).toBe("--- FAIL: TestQueue");
-    expect(await page.locator("canvas").count()).toBe(0);
+    expect(await page.locator(".diagram").count()).toBe(0);
   });
 
-  it("draws another run below the first", async () => {
+  it("spreads the key events over the diagram, with labels that do not overlap", async () => {
     const page = await open();
-    await page.getByLabel("compare with").selectOption("passing run");
-    await expect.poll(() => page.locator("canvas").count()).toBe(2);
+    const boxes = await page
+      .locator(".labels button")
+      .evaluateAll((all) => all.map((label) => label.getBoundingClientRect().toJSON()));
+    expect(boxes).toHaveLength(3);
+    for (const i of [1, 2]) expect(boxes[i].left).toBeGreaterThan(boxes[i - 1].right);
+    await page.locator(".labels button").first().click();
+    const [event] = (await page.locator(".labels b").allTextContents()) as [string];
+    expect(await selected(page)).toContain(`${event} `);
+  });
+
+  it("reaches the rest of the run through a fold, the overview and the keyboard", async () => {
+    const page = await open();
+    const dots = () => page.locator("g:has(> circle) > title").allTextContents();
+    const first = await dots();
+    await page
+      .locator(".folded rect")
+      .last()
+      .click({ position: { x: 3, y: 3 } });
+    await expect.poll(dots).not.toEqual(first);
+    await page.keyboard.press("0");
+    await expect.poll(dots).toEqual(first);
+    await page.keyboard.press("l");
+    await expect.poll(dots).not.toEqual(first);
+    await page.locator(".overview svg").click({ position: { x: 0, y: 5 } });
+    await expect.poll(() => selected(page)).toMatch(/^0.0/);
+    await expect.poll(async () => (await dots())[0]).toContain("at 0.000 s");
+  });
+
+  it("has the remarks on the runs, and the licence of Preact", async () => {
+    const page = await open();
+    expect(await page.locator("header").textContent()).toContain("Not covered: snapshots");
+    expect(await page.content()).toMatch(/contains Preact.*Permission is hereby granted/s);
   });
 
   it("draws the failure rate of each commit", async () => {
@@ -237,7 +255,7 @@ describe.runIf(has("chromium"))("the report", () => {
 
 const markup = "</script><img src=x onerror=alert(1)>";
 
-/** Opens the report of a lab in which S1 has a snapshot, and other entries than S0. */
+/** Opens a lab's report, in which S1 has a snapshot and other entries than S0. S2 is late. */
 async function openLab(scope = wholeRun, size = { width: 1280, height: 680 }): Promise<Page> {
   const builder = new TimelineBuilder(scope);
   const states: Record<string, Value>[] = [];
@@ -253,15 +271,12 @@ async function openLab(scope = wholeRun, size = { width: 1280, height: 680 }): P
     );
   };
   const logOf = (...terms: number[]) => terms.map((Term) => ({ Term }));
-  builder.add({
-    ...at(1, -1),
-    topic: "TEST",
-    content: "",
-    detail: { kind: "start", servers: [0, 1] },
-  });
+  for (const kind of ["start", "connect"] as const)
+    builder.add({ ...at(1, -1), topic: "TEST", content: "", detail: { kind, servers: [0, 1] } });
   for (const server of [0, 1])
     set(2, server, { log: logOf(0), lastIncludedIndex: 0, commitIndex: 0, votedFor: -1, markup });
-  const request = { kind: "request", call: 1, peer: 1, method: "RequestVote", fields: {} } as const;
+  const fields = { CandidateId: 0, Term: 7 };
+  const request = { kind: "request", call: 1, peer: 2, method: "RequestVote", fields } as const;
   builder.add({ ...at(3, 0), topic: "SEND", content: markup, detail: request });
   set(4, 1, { votedFor: 0 });
   for (let i = 0; i < 500; i++) builder.add({ ...at(5, 0), topic: "COND", content: "waits" });
@@ -273,7 +288,7 @@ async function openLab(scope = wholeRun, size = { width: 1280, height: 680 }): P
   const sources = {
     "raft.go": Array.from({ length: 99 }, (_, i) => `line ${i + 1} ${markup}`).join("\n"),
   };
-  const run = { label: "", test: "T", seed: "1", servers: 2, failureRates: [], sources };
+  const run = { servers: 2, sources };
   const cause = {
     sentence: "a long sentence ".repeat(60),
     facts: Array.from({ length: 60 }, (_, i) => `fact ${i}`),
@@ -281,7 +296,7 @@ async function openLab(scope = wholeRun, size = { width: 1280, height: 680 }): P
     commands: [],
     keyEvents: [6, 8].map((event) => ({ event, atMs: event, text: "key" })),
     logsCommand: "raft-stress logs T.log",
-    runs: [{ ...run, ...excerptOf(builder.result(), scope) }],
+    run: { ...run, ...excerptOf(builder.result(), scope) },
   };
   const head = { command: "", version: "", subject: "", qualifications: [], createdAtMs: 0 };
   const own = join(directory, "lab.html");
@@ -295,12 +310,41 @@ async function openLab(scope = wholeRun, size = { width: 1280, height: 680 }): P
 describe.runIf(has("chromium"))("the report of a lab", { tags: "ci" }, () => {
   it("shows the diagram and all panes on a laptop, and keeps text as text", async () => {
     const page = await openLab();
-    for (const part of ["canvas", ".events", ".code .current", ".servers", ".fields"]) {
+    for (const part of [".diagram", ".events", ".code .current", ".servers", ".fields"]) {
       const { y, height } = (await page.locator(part).boundingBox())!;
       expect(y + height, part).toBeLessThanOrEqual(680);
     }
     expect(await page.locator(".code .current").textContent()).toBe(`8line 8 ${markup}`);
     expect(await page.locator("img").count()).toBe(0);
+  });
+
+  it("has a row for a server that has not started, and a message in flight to it", async () => {
+    const page = await openLab();
+    expect(await page.locator(".name:not(.key)").allTextContents()).toEqual([
+      "S0",
+      "S1",
+      "S2",
+      "test",
+    ]);
+    expect(await page.locator(".fields thead th").allTextContents()).toEqual([
+      "",
+      "S0",
+      "S1",
+      "S2",
+    ]);
+    expect(await page.locator(".diagram > svg .arrow").getAttribute("class")).toBe(
+      "arrow in-flight",
+    );
+    expect(await page.locator(".legend").textContent()).toContain("in flight");
+    await page.getByLabel("search events").fill("SEND");
+    await expect.poll(() => page.locator(".events").textContent()).toContain("SEND term 7");
+  });
+
+  it("lists the fields of the key events first, and those that never change last", async () => {
+    const names = await (await openLab()).locator(".fields tbody th").allTextContents();
+    expect(names.join()).toBe(
+      "Raft,log,commitIndex,lastIncludedIndex,votedFor,Raft, unchanged,markup",
+    );
   });
 
   it("goes from a value to its write and the caller, with the keyboard", async () => {

@@ -12,9 +12,10 @@ import { qualificationKinds } from "../results/qualification.ts";
 import { type Cause, causesOf, rowsOf, type Tally } from "../results/tally.ts";
 import type { Session } from "../suites/request.ts";
 import { markUnwritten } from "../terminal/output.ts";
-import { notesOf, otherRunTexts, sameFailureTexts } from "./cause-block.ts";
+import { notesOf, otherRunTexts, sameFailureTexts, sizeText } from "./cause-block.ts";
 import { logsCommand } from "./next-command.ts";
-import { pageRuns } from "./page-runs.ts";
+import { landmarkEvents, pageRun } from "./page-runs.ts";
+import { remarks } from "./remarks.ts";
 import { shownCause } from "./shown-cause.ts";
 
 export interface ReportParts {
@@ -54,6 +55,7 @@ export function reportData(parts: ReportParts): ReportData {
     qualifications: qualificationsOf(tally, session.options.skipInvariants).map(
       ({ kind, text }) => ({ title: qualificationKinds[kind].title, text }),
     ),
+    remarks: remarks(tally),
     ...(parts.history && { history: parts.history }),
   };
 }
@@ -68,8 +70,9 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
   const { failure, run, headline, sentences, steps, place } = shown;
   const { proof, plan, excerpt, timeline, property } = failure;
   const { job, log: path, sources = {} } = run;
-  const runs = investigation ? pageRuns(investigation, parts.investigations.size) : [];
-  const output = runs.length === 0 && path !== undefined && endOfLog(path);
+  const recorded = investigation && pageRun(investigation, parts.investigations.size);
+  const size = sizeText(investigation);
+  const output = !recorded && path !== undefined && endOfLog(path);
   const log = path === undefined ? [] : [{ label: "log", line: path }];
   // A headline such as "a server stays behind" comes first, because the sentences only add details
   // to it.
@@ -92,6 +95,7 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
       ...sameFailureTexts(cause, shown).map((text) => `also: ${text}`),
       ...otherRunTexts(cause, shown).map(({ text, log }) => `${text} ${log}`),
       ...notesOf(cause, shown),
+      ...(size === undefined ? [] : [`size: ${size}`]),
     ],
     ...((proof?.lines || proof?.rate) && {
       proof: {
@@ -109,17 +113,19 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
       failed: found.count,
       total: tally.total,
     })),
-    keyEvents: steps.map((step) => (step.isCause ? withSource(step) : step)),
-    isAboutProgress: failure.aspect === "progress",
+    keyEvents:
+      recorded && steps.length === 0
+        ? landmarkEvents(recorded, undefined)
+        : steps.map((step) => (step.isCause ? withSource(step) : step)),
     commands: [
       { label: "replay", line: proof?.command ?? parts.replayCommand(job.test, job.seed) },
       ...(shown.resume ? [{ label: "resume", line: shown.resume }] : []),
       ...(shown.next ? [{ label: "next", line: shown.next }] : []),
       ...log,
     ],
-    runs,
+    ...(recorded && { run: recorded }),
     ...(path && { logsCommand: logsCommand(path) }),
-    ...(runs.length === 0 && (plan || steps.length > 0) && { whyNoRun }),
+    ...(!recorded && (plan || steps.length > 0) && { whyNoRun }),
     ...(output && { output }),
   };
 }

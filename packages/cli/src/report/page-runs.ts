@@ -1,10 +1,13 @@
 // The recorded runs that report.html holds.
 import { existsSync, readFileSync } from "node:fs";
+import type { ShownEvent } from "@raft-stress/harness";
 import {
   entryOfLine,
   excerptOf,
   type Scope,
+  select,
   splitPlace,
+  textOf,
   wholeRun,
   windowsAround,
   withReportedState,
@@ -62,49 +65,43 @@ export async function withTimeline(
   }
 }
 
-/** The shortest run comes first, because the key events refer to it. */
-export function pageRuns(investigation: Investigation, causes: number): readonly RunData[] {
-  const {
-    failing: [shortest, original],
-    passing,
-    failureRates = [],
-    whyNoTimeline,
-  } = investigation;
-  const dataOf = (label: string, run: RunResult | undefined): RunData[] => {
-    // A run that ends its process cannot be recorded, and one without events has no diagram.
-    if (!run?.entries?.length) return [];
-    const { job, servers = 0 } = run;
-    const isShown = run === shortest;
-    const traced = () => ({
-      entries: withReportedState(run.entries!.map(entryOfLine), ["lastApplied"]),
-      stacks: [],
-      hasGroups: false,
-      fieldsNote:
-        isShown && whyNoTimeline
-          ? `your fields and source lines were not recorded: ${whyNoTimeline}`
-          : "this run has only the state that inspect() or a Raft library reports",
+/** Returns the shortest failing run, to which the key events refer. */
+export function pageRun(investigation: Investigation, causes: number): RunData | undefined {
+  const { failing, whyNoTimeline } = investigation;
+  const [run] = failing;
+  // A run that ends its process cannot be recorded, and one without events has no diagram.
+  if (!run?.entries?.length) return undefined;
+  const traced = () => ({
+    entries: withReportedState(run.entries!.map(entryOfLine), ["lastApplied"]),
+    stacks: [],
+    hasGroups: false,
+    fieldsNote: whyNoTimeline
+      ? `your fields and source lines were not recorded: ${whyNoTimeline}`
+      : "this run has only the state that inspect() or a Raft library reports",
+  });
+  const timeline = investigation.timeline ?? excerptOf(traced(), scopeOf(run, causes));
+  const files = new Set(timeline.stacks.flat().map((place) => splitPlace(place).file));
+  const sources = [...files].filter(existsSync).map((file) => [file, readFileSync(file, "utf8")]);
+  return { servers: run.servers ?? 0, ...timeline, sources: Object.fromEntries(sources) };
+}
+
+/**
+ * Returns key events for a failure that has none: the last steps of the test, the last client
+ * operations that mention `value`, and the failure.
+ */
+export function landmarkEvents(run: RunData, value: string | undefined): readonly ShownEvent[] {
+  const end = run.entries.findLastIndex(({ topic }) => topic === "FAIL");
+  const entries = run.entries.slice(0, end + 1);
+  const timeline = { stacks: [], hasGroups: false, ...run, entries };
+  const operations = value === undefined ? [] : select(timeline, { grep: value, topics: ["RETN"] });
+  const steps = entries.filter(
+    ({ topic, detail, event }) => topic === "TEST" && !detail && event < entries[end]!.event,
+  );
+  const chosen = new Set([...steps.slice(-4), ...operations.slice(-4), entries.at(-1)]);
+  return entries
+    .filter((entry) => chosen.has(entry))
+    .map((entry) => {
+      const { event, atMs, server } = entry;
+      return { event, atMs, text: textOf(entry), ...(server >= 0 && { server }) };
     });
-    const timeline =
-      (isShown && investigation.timeline) ||
-      excerptOf(traced(), scopeOf(run, isShown ? causes : 2 * causes));
-    const files = new Set(timeline.stacks.flat().map((place) => splitPlace(place).file));
-    const sources = [...files].filter(existsSync).map((file) => [file, readFileSync(file, "utf8")]);
-    const rates = run === (original ?? shortest) ? failureRates : [];
-    return [
-      {
-        label,
-        test: job.test,
-        seed: job.seed,
-        servers,
-        ...timeline,
-        sources: Object.fromEntries(sources),
-        failureRates: rates,
-      },
-    ];
-  };
-  return [
-    ...dataOf(original === undefined ? "failing run" : "shortest failing run", shortest),
-    ...dataOf("original failing run", original),
-    ...dataOf("most similar passing run", passing),
-  ];
 }

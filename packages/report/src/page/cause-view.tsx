@@ -1,10 +1,9 @@
-import { useLayoutEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import type { CodeRow } from "../data.ts";
 import type { Route } from "./location.ts";
-import type { PackedRun, PageCause } from "./run-model.ts";
+import type { KeyEvent, PageCause } from "./run-model.ts";
 import { RunView } from "./run-view.tsx";
-
-type KeyEvent = PageCause["keyEvents"][number];
+import { useKeys } from "./use-keys.ts";
 
 interface CauseProps {
   readonly cause: PageCause;
@@ -12,11 +11,9 @@ interface CauseProps {
   goTo(changed: Partial<Route>): void;
 }
 
-/** Shows a cause of failures: what went wrong, the key events, and the runs as diagrams. */
+/** Shows a cause of failures: what went wrong, the key events, and the run as a diagram. */
 export function CauseView({ cause, route, goTo }: CauseProps) {
-  const run = cause.runs[route.run - 1] ?? cause.runs[0];
-  const [other, setOther] = useState<PackedRun | undefined>(undefined);
-  const keyEvents = run === cause.runs[0] ? cause.keyEvents : [];
+  const { run, keyEvents } = cause;
   // Without a selected event, select the cause.
   const [chosen, setChosen] = useState(
     keyEvents.find(({ isCause }) => isCause) ?? keyEvents.at(-1),
@@ -25,18 +22,13 @@ export function CauseView({ cause, route, goTo }: CauseProps) {
   const choose = (next: KeyEvent | undefined) => {
     if (next === undefined) return;
     setChosen(next);
-    goTo({ event: next.event, run: 1 });
+    goTo({ event: next.event });
   };
-  useLayoutEffect(() => {
-    const onKey = ({ key, target, ctrlKey, metaKey }: KeyboardEvent) => {
-      if (target instanceof HTMLInputElement || ctrlKey || metaKey) return;
-      const offset = (it: KeyEvent, i: number) =>
-        keyEvent ? i - keyEvents.indexOf(keyEvent) : it.event - (route.event ?? 0);
-      if (key === "n") choose(keyEvents.find((it, i) => offset(it, i) > 0));
-      if (key === "p") choose(keyEvents.findLast((it, i) => offset(it, i) < 0));
-    };
-    addEventListener("keydown", onKey);
-    return () => removeEventListener("keydown", onKey);
+  const offset = (it: KeyEvent, i: number) =>
+    keyEvent ? i - keyEvents.indexOf(keyEvent) : it.event - (route.event ?? 0);
+  useKeys({
+    n: () => choose(keyEvents.find((it, i) => offset(it, i) > 0)),
+    p: () => choose(keyEvents.findLast((it, i) => offset(it, i) < 0)),
   });
   return (
     <article class={run && "has-run"}>
@@ -68,35 +60,6 @@ export function CauseView({ cause, route, goTo }: CauseProps) {
           </figure>
         )}
         <KeyEvents cause={cause} selected={keyEvent} select={choose} />
-        {cause.runs.length > 1 && (
-          <div class="bar">
-            {cause.runs.map((each, position) => (
-              <button
-                type="button"
-                key={each.label}
-                aria-current={each === run}
-                onClick={() => goTo({ run: position + 1, event: undefined })}
-              >
-                {each.label}
-              </button>
-            ))}
-            <label>
-              compare with{" "}
-              <select
-                onChange={({ currentTarget }) =>
-                  setOther(cause.runs.find(({ label }) => label === currentTarget.value))
-                }
-              >
-                <option value="">no other run</option>
-                {cause.runs
-                  .filter((each) => each !== run)
-                  .map(({ label }) => (
-                    <option key={label}>{label}</option>
-                  ))}
-              </select>
-            </label>
-          </div>
-        )}
         <Commands commands={cause.commands} />
         {cause.output !== undefined && (
           <figure class="plan">
@@ -107,15 +70,13 @@ export function CauseView({ cause, route, goTo }: CauseProps) {
       </aside>
       {run !== undefined && (
         <RunView
-          key={route.run}
           run={run}
-          otherRun={other === run ? undefined : other}
           keyEvents={keyEvents}
           keyEvent={keyEvent}
-          logsCommand={run === cause.runs[0] ? cause.logsCommand : undefined}
-          startsWhole={cause.isAboutProgress === true}
+          logsCommand={cause.logsCommand}
           event={route.event ?? keyEvent?.event}
           select={(event) => {
+            if (typeof event !== "number") return choose(event);
             setChosen(undefined);
             goTo({ event });
           }}

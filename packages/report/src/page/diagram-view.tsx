@@ -1,146 +1,129 @@
-import { useEffect, useRef } from "preact/hooks";
-import type { RunData } from "../data.ts";
-import { type Drawing, draw, entryAt, timeAt } from "./diagram.ts";
-import { messageKinds, spanColors } from "./run-model.ts";
-import { pan, type View, zoom } from "./view.ts";
+import { nameOf, shorten, textOf } from "@raft-stress/harness/timeline";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { axisOf, indexAt, xOf } from "./axis.ts";
+import { Arrow, Lane, Legend, Overview, secondsText, TimeAxis } from "./diagram-parts.tsx";
+import type { Filter } from "./filter.tsx";
+import type { DiagramMessage } from "./messages.ts";
+import type { KeyEvent, RunModel } from "./run-model.ts";
+import { useKeys } from "./use-keys.ts";
 
-interface DiagramProps extends Drawing {
-  readonly failureRates: RunData["failureRates"];
-  setView(view: View): void;
-  choose(position: number): void;
+interface DiagramProps {
+  readonly model: RunModel;
+  /** The selected event, and the key event if it is one. */
+  readonly event: number;
+  readonly keyEvent: KeyEvent | undefined;
+  readonly hidden: Filter["hidden"];
+  select(event: number | KeyEvent): void;
 }
 
-/** The space-time diagram. Drag to move, scroll or pinch to zoom, click to select an event. */
-export function DiagramView({ failureRates, setView, choose, ...drawing }: DiagramProps) {
-  const canvas = useRef<HTMLCanvasElement>(null);
-  const { view, model } = drawing;
-  const pointers = useRef(new Map<number, number>());
-  const hasMoved = useRef(false);
+const [nameWidth, minWidth] = [36, 640];
 
-  useEffect(() => {
-    const redraw = () => draw(canvas.current!, drawing);
-    const frame = requestAnimationFrame(redraw);
-    addEventListener("resize", redraw);
-    return () => {
-      cancelAnimationFrame(frame);
-      removeEventListener("resize", redraw);
-    };
-  });
+/** The space-time diagram: a row for each server, and one for the test and its clients. */
+export function DiagramView({ model, event, keyEvent: chosen, hidden, select }: DiagramProps) {
+  const { moments, messages, servers, keyEvents, failedAt } = model;
+  const box = useRef<HTMLElement>(null);
+  const [width, setWidth] = useState(minWidth);
+  useLayoutEffect(() => {
+    const measure = () => setWidth(Math.max(box.current!.clientWidth - nameWidth - 6, minWidth));
+    measure();
+    addEventListener("resize", measure);
+    return () => removeEventListener("resize", measure);
+  }, []);
+  /** The event whose surroundings are shown instead of the key events. */
+  const [focus, setFocus] = useState<number | undefined>(undefined);
+  const keys = [...keyEvents.map((it) => it.event), failedAt];
+  const axis = useMemo(() => {
+    const causes = messages.filter(({ arrival }) => arrival && keys.includes(arrival.event));
+    const anchors = [...keys, ...causes.map(({ sent }) => sent.event)];
+    return axisOf(model, focus === undefined ? anchors : [focus], width);
+  }, [model, width, focus]);
+  const x = (at: number) => xOf(axis, at);
+  useLayoutEffect(() => {
+    if (chosen) setFocus(undefined);
+    else if (axis.folds.some((fold) => fold.hidden[0] && fold.x === x(event))) setFocus(event);
+  }, [event, chosen]);
+  const move = (by: number) =>
+    setFocus(moments.slice(0, Math.max(indexAt(moments, focus ?? event) + by, 1)).at(-1)!.event);
+  const toggle = () => setFocus(focus === undefined ? event : undefined);
+  useKeys({ h: () => move(-15), l: () => move(15), 0: toggle });
 
-  // `passive: false` allows the listener to prevent the browser from scrolling the page.
-  useEffect(() => {
-    const element = canvas.current!;
-    const onWheel = (event: WheelEvent) => {
-      event.preventDefault();
-      const { offsetX, deltaX, deltaY, shiftKey } = event;
-      const isSideways = shiftKey || Math.abs(deltaX) > Math.abs(deltaY);
-      const span = view.toMs - view.fromMs;
-      setView(
-        isSideways
-          ? pan(view, ((deltaX || deltaY) / element.clientWidth) * span, model.endMs)
-          : zoom(view, timeAt(offsetX, element.clientWidth, view), 1.002 ** deltaY, model.endMs),
-      );
-    };
-    element.addEventListener("wheel", onWheel, { passive: false });
-    return () => element.removeEventListener("wheel", onWheel);
-  });
+  const rowHeight = Math.max(Math.min(170 / (servers + 1), 40), 24);
+  const height = (servers + 1) * rowHeight;
+  const y = (server = -1) => ((server < 0 ? servers : Math.min(server, servers)) + 0.6) * rowHeight;
+  const shown = new Set(axis.columns.map((column) => column.event));
+  const keyColumns = axis.columns.flatMap(({ keyEvent, x }) => (keyEvent ? { keyEvent, x } : []));
+  const cursor = keyColumns.find((it) => it.keyEvent === chosen)?.x ?? x(event);
 
-  const onMove = ({ pointerId, offsetX, currentTarget }: PointerEvent) => {
-    const before = pointers.current.get(pointerId);
-    if (before === undefined || offsetX === before) return;
-    hasMoved.current = true;
-    const width = (currentTarget as HTMLCanvasElement).clientWidth;
-    const others = [...pointers.current].filter(([id]) => id !== pointerId);
-    pointers.current.set(pointerId, offsetX);
-    const other = others[0]?.[1];
-    if (other === undefined) {
-      const span = view.toMs - view.fromMs;
-      setView(pan(view, ((before - offsetX) / width) * span, model.endMs));
-    } else {
-      const factor = Math.max(Math.abs(before - other), 8) / Math.max(Math.abs(offsetX - other), 8);
-      setView(zoom(view, timeAt(other, width, view), factor, model.endMs));
-    }
+  const arrow = ({ sent, to, arrival, kind, fate }: DiagramMessage) => {
+    const ends = [sent.event, (arrival ?? sent).event];
+    const shownEnds = ends.filter((end) => shown.has(end)).length;
+    if (shownEnds === 0 || [kind, sent.server, to].some((it) => hidden.has(it))) return null;
+    const [fromX, fromY] = [x(sent.event), y(sent.server)];
+    // A message that has not arrived ends before the row of its recipient, and a lost one sooner.
+    const rest = fate === "lost" ? 0.6 * (y(to) - fromY) : Math.sign(y(to) - fromY) * 12;
+    const [toX, toY] = arrival
+      ? [xOf(axis, arrival.event, "begin"), y(to)]
+      : [Math.min(fromX + 14, width), y(to) - rest];
+    const opacity = ends.some((end) => end === event || keys.includes(end)) ? 1 : 0.33 * shownEnds;
+    return (
+      <g style={{ color: `var(--${kind})`, opacity, strokeWidth: ends.includes(event) ? 2 : 1 }}>
+        <title>{`#${sent.event} ${textOf(sent)}`}</title>
+        <Arrow fate={fate} from={[fromX, fromY]} to={[toX, toY]} />
+      </g>
+    );
   };
-
   return (
-    <figure>
-      <canvas
-        ref={canvas}
-        style={{ height: `max(${22 + model.servers * 26}px, 22vh)` }}
-        aria-label="Space-time diagram: a lane for each server, time from left to right"
-        onPointerDown={(event) => {
-          event.currentTarget.setPointerCapture(event.pointerId);
-          pointers.current.set(event.pointerId, event.offsetX);
-          hasMoved.current = false;
-        }}
-        onPointerMove={onMove}
-        onPointerCancel={({ pointerId }) => pointers.current.delete(pointerId)}
-        onPointerUp={(event) => {
-          pointers.current.delete(event.pointerId);
-          const found = hasMoved.current ? undefined : entryAt(event.currentTarget, event, drawing);
-          if (found !== undefined) choose(found);
-        }}
-      />
-      {failureRates.length > 1 && (
-        <FailureRates model={model} failureRates={failureRates} view={view} />
-      )}
-    </figure>
-  );
-}
-
-/**
- * Draws the failure rate of runs that diverge from this one only after an event. The event at which
- * the rate rises is the one that determines the failure.
- */
-function FailureRates({
-  model,
-  failureRates,
-  view,
-}: Pick<DiagramProps, "model" | "failureRates" | "view">) {
-  const span = view.toMs - view.fromMs;
-  const xOf = (atMs: number) => ((atMs - view.fromMs) / span) * 1000;
-  const points = failureRates.map(({ event, rate }) => {
-    const entry = model.entries.find((each) => each.event >= event);
-    return { x: xOf(entry?.atMs ?? model.endMs), y: 40 - rate * 38 };
-  });
-  const steps = points.map(({ x, y }, i) => (i === 0 ? `M${x} ${y}` : `H${x} V${y}`));
-  const path = `${steps.join(" ")} H${xOf(model.endMs)}`;
-  return (
-    <figcaption>
-      <svg viewBox="0 0 1000 42" preserveAspectRatio="none" aria-hidden="true">
-        <path d={path} />
-      </svg>
-      Failure rate of runs that are the same up to this point
-    </figcaption>
-  );
-}
-
-const roles = ["leader", "candidate", "follower", "down"];
-
-/** Explains the colours and the lines of the diagram. */
-export function Legend({ hasSpans }: { readonly hasSpans: boolean }) {
-  return (
-    <p class="legend faint">
-      Servers:{" "}
-      {roles.map((role) => (
-        <span key={role} style={{ borderColor: `var(--${role})` }}>
-          {role}
-        </span>
-      ))}{" "}
-      dashed: disconnected or paused. Messages:{" "}
-      {messageKinds.map((kind) => (
-        <span key={kind} style={{ borderColor: `var(--${kind})` }}>
-          {kind}
-        </span>
-      ))}{" "}
-      pale: replies; with a cross: lost. Dots: key events.
-      {hasSpans && " Shaded: faults. Client calls, below a lane: "}
-      {hasSpans &&
-        (["done", "refused", "unknown"] as const).map((outcome) => (
-          <span key={outcome} style={{ borderColor: `var(--${spanColors[outcome]})` }}>
-            {outcome}
-          </span>
+    <figure class="diagram" ref={box} aria-label="Space-time diagram">
+      <div class="labels">
+        {keyColumns.map(({ keyEvent, x }, i) => (
+          <button
+            type="button"
+            key={i}
+            title={keyEvent.text}
+            class={keyEvent.isCause ? "cause" : ""}
+            aria-current={keyEvent === chosen}
+            style={{ width: `${axis.labelWidth - 3}px`, left: `${nameWidth + x}px` }}
+            onClick={() => select(keyEvent)}
+          >
+            <b class="key">#{keyEvent.event}</b>{" "}
+            {shorten(keyEvent.text, 0.8 * axis.labelWidth, "term")}
+          </button>
         ))}
-    </p>
+      </div>
+      <svg aria-hidden="true" width={width + nameWidth} height={height + 28}>
+        <g transform={`translate(${nameWidth})`}>
+          {keyColumns.map(({ keyEvent, x }, i) => (
+            <path key={i} class="key" opacity={0.3} d={`M${x} 0V${y(keyEvent.server)}`} />
+          ))}
+          <TimeAxis axis={axis} height={height} open={setFocus} />
+          {messages.map(arrow)}
+          {[...model.lanes.keys(), -1].map((server) => (
+            <g key={server} transform={`translate(0 ${y(server)})`}>
+              <text class="name" x={6 - nameWidth} y={4}>
+                {nameOf({ hasGroups: false }, { server })}
+              </text>
+              <Lane {...{ model, server, width }} x={(at) => x(at.event)} hasLabels />
+            </g>
+          ))}
+          <text class="key name" x={x(failedAt) + 3} y={y() - 5} text-anchor="end">
+            {shown.has(failedAt) && "fails ▾"}
+          </text>
+          <path class="cursor" d={`M${cursor} 0V${height}`} />
+          {axis.columns.map(({ keyEvent, x, event, atMs, server, text }, i) => (
+            <g key={i} onPointerDown={() => select(keyEvent ?? event)}>
+              <title>{`#${event} at ${secondsText(atMs)}: ${text}`}</title>
+              <circle class={keyEvent && "key"} cx={x} cy={y(server)} r={keyEvent ? 5 : 2} />
+            </g>
+          ))}
+        </g>
+      </svg>
+      <div class="overview">
+        <Overview model={model} axis={axis} width={width - 250} select={select} />
+        <button type="button" onClick={toggle}>
+          {focus === undefined ? `show all around #${event}` : "show the key events"}
+        </button>
+      </div>
+      <Legend model={model} />
+    </figure>
   );
 }

@@ -1,5 +1,6 @@
 import { nameOf, textOf } from "@raft-stress/harness/timeline";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { packetOf } from "./messages.ts";
 import type { RunModel } from "./run-model.ts";
 
 const rowHeight = 20;
@@ -37,6 +38,11 @@ export function EventList({ entries, shown, selected, choose }: ListProps) {
         <div style={{ transform: `translateY(${first * rowHeight}px)` }}>
           {shown.slice(first, last).map((position) => {
             const entry = entries[position]!;
+            // A row is cut at its end, so it repeats a term that is not the first field.
+            const fields = Object.entries(packetOf(entry)?.fields ?? {});
+            const at = fields.findIndex(([name]) =>
+              /^(?:current|leader|candidate)?_?term$/i.test(name),
+            );
             return (
               <button
                 type="button"
@@ -49,7 +55,8 @@ export function EventList({ entries, shown, selected, choose }: ListProps) {
               >
                 <span class="faint">{(entry.atMs / 1000).toFixed(3)}</span>{" "}
                 <span class="faint">#{entry.event}</span> {nameOf({ hasGroups: false }, entry)}{" "}
-                <b>{entry.topic}</b> {textOf(entry)}
+                <b>{entry.topic}</b> {at > 0 && `term ${fields[at]![1]} `}
+                {textOf(entry)}
               </button>
             );
           })}

@@ -8,25 +8,37 @@ import {
   rowsBelow,
   type ServerState,
   type StateRow,
-  type Timeline,
 } from "@raft-stress/harness/timeline";
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import type { JSX } from "preact";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import type { RunModel } from "./run-model.ts";
 
 interface FieldProps {
-  readonly timeline: Timeline;
+  readonly model: RunModel;
   readonly states: readonly ServerState[];
   /** The index of the selected entry. */
   readonly position: number;
   choose(position: number): void;
 }
 
+/**
+ * Ranks the fields that change: 2 if they do so in a key event, else 1. The selected event has no
+ * say, so that a row stays under the pointer while the reader follows its writes.
+ */
+function ranksOf({ entries, keyEvents }: RunModel) {
+  const ranks = new Map<string, number>();
+  for (const { event, changes = [] } of entries)
+    for (const { path, old, length } of changes) {
+      const field = formatPath(path.slice(0, 2));
+      if (old === undefined && length === undefined && path.length <= 2) continue;
+      ranks.set(field, keyEvents.some((it) => it.event === event) ? 2 : (ranks.get(field) ?? 1));
+    }
+  return ranks;
+}
+
 /** The servers' fields side by side. Those that the selected event has changed are marked. */
-export function FieldTable({
-  timeline: { entries, fieldsNote },
-  states,
-  position,
-  choose,
-}: FieldProps) {
+export function FieldTable({ model, states, position, choose }: FieldProps) {
+  const { entries, fieldsNote } = model;
   const [open, setOpen] = useState<ReadonlySet<string>>(new Set());
   const box = useRef<HTMLElement>(null);
   useLayoutEffect(() => {
@@ -42,17 +54,46 @@ export function FieldTable({
     const found = entries.findLastIndex((it, i) => i < position && changesValue(it, state, path));
     if (found !== -1) choose(found);
   };
-  // Objects are open at first, and their fields are closed.
-  const isOpen = (path: Path) => open.has(formatPath(path)) !== (path.length === 1);
+  const isOpen = (path: Path) => open.has(formatPath(path));
   const toggle = (path: Path) => {
     const next = new Set(open);
     if (!next.delete(formatPath(path))) next.add(formatPath(path));
     setOpen(next);
   };
-  const rowsOf = (path: Path): readonly StateRow[] =>
-    rowsBelow(states, path)
-      .toSorted((a, b) => Number(isUnreadRow(a)) - Number(isUnreadRow(b)))
-      .flatMap((row) => [row, ...(isOpen(row.path) ? rowsOf(row.path) : [])]);
+  const lines = (row: StateRow): JSX.Element[] => {
+    const { path, values } = row;
+    const line = (
+      <tr key={formatPath(path)} class={isUnreadRow(row) ? "faint" : ""}>
+        <th title={formatPath(path)} style={{ paddingLeft: `${path.length - 0.5}em` }}>
+          {values.some(hasParts) ? (
+            <button type="button" aria-expanded={isOpen(path)} onClick={() => toggle(path)}>
+              {path.at(-1)}
+            </button>
+          ) : (
+            path.at(-1)
+          )}
+        </th>
+        {states.map((state, i) => {
+          const text = values[i] === undefined ? "-" : formatValue(values[i]).slice(0, 1000);
+          const isChanged = ofEvent.some((entry) => changesValue(entry, state, path));
+          return (
+            <td key={state.name} class={isChanged ? "changed" : ""}>
+              <button type="button" title={text} onClick={() => goToWrite(state, path)}>
+                {text}
+              </button>
+            </td>
+          );
+        })}
+      </tr>
+    );
+    return [line, ...(isOpen(path) ? rowsBelow(states, path).flatMap(lines) : [])];
+  };
+  const ranks = useMemo(() => ranksOf(model), [model]);
+  const rankOf = (row: StateRow) => ranks.get(formatPath(row.path)) ?? 0;
+  const fields = rowsBelow(states, []).flatMap(({ path }) => rowsBelow(states, path));
+  const rows = fields.filter((row) => !isUnreadRow(row)).sort((a, b) => rankOf(b) - rankOf(a));
+  const unread = fields.filter(isUnreadRow).map(({ path }) => path[1]);
+  const titleOf = (row: StateRow) => `${row.path[0]}${rankOf(row) > 0 ? "" : ", unchanged"}`;
   return (
     <section class="fields" aria-label="Fields" ref={box}>
       <table>
@@ -64,38 +105,16 @@ export function FieldTable({
             ))}
           </tr>
         </thead>
-        <tbody>
-          {rowsOf([]).map((row) => {
-            const { path, values } = row;
-            return (
-              <tr key={formatPath(path)} class={isUnreadRow(row) ? "faint" : ""}>
-                <th title={formatPath(path)} style={{ paddingLeft: `${path.length}em` }}>
-                  {values.some(hasParts) ? (
-                    <button type="button" aria-expanded={isOpen(path)} onClick={() => toggle(path)}>
-                      {path.at(-1)}
-                    </button>
-                  ) : (
-                    path.at(-1)
-                  )}
-                </th>
-                {states.map((state, i) => {
-                  if (path.length === 1) return <td key={state.name} />;
-                  const text =
-                    values[i] === undefined ? "-" : formatValue(values[i]).slice(0, 1000);
-                  const isChanged = ofEvent.some((entry) => changesValue(entry, state, path));
-                  return (
-                    <td key={state.name} class={isChanged ? "changed" : ""}>
-                      <button type="button" title={text} onClick={() => goToWrite(state, path)}>
-                        {text}
-                      </button>
-                    </td>
-                  );
-                })}
-              </tr>
-            );
-          })}
-        </tbody>
+        {[...new Set(rows.map(titleOf))].map((title) => (
+          <tbody key={title}>
+            <tr class="faint">
+              <th colSpan={states.length + 1}>{title}</th>
+            </tr>
+            {rows.filter((row) => titleOf(row) === title).flatMap(lines)}
+          </tbody>
+        ))}
       </table>
+      {unread.length > 0 && <p class="faint">Not read: {[...new Set(unread)].join(", ")}.</p>}
       {fieldsNote && <p class="faint">Note: {fieldsNote}.</p>}
     </section>
   );

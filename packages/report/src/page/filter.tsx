@@ -1,6 +1,6 @@
 import { select, type Timeline } from "@raft-stress/harness/timeline";
 import type { ComponentChildren } from "preact";
-import { messageKinds } from "./run-model.ts";
+import { messageKinds } from "./messages.ts";
 
 /** Selects the part of a run that is shown. */
 export interface Filter {

@@ -2,26 +2,23 @@
 export interface Route {
   /** The 1-based number of the cause. */
   readonly cause: number;
-  /** The 1-based number of the run. */
-  readonly run: number;
   /** Number of the selected event; undefined if there is none. */
   readonly event: number | undefined;
 }
 
-/** Parses `#cause=2&run=1&ev=310`. */
+/** Parses `#cause=2&ev=310`. */
 export function parseRoute(hash: string): Route {
   const parameters = new URLSearchParams(hash.replace(/^#/, ""));
   const numberOf = (name: string) => {
     const value = Number(parameters.get(name));
     return Number.isSafeInteger(value) && value > 0 ? value : undefined;
   };
-  return { cause: numberOf("cause") ?? 1, run: numberOf("run") ?? 1, event: numberOf("ev") };
+  return { cause: numberOf("cause") ?? 1, event: numberOf("ev") };
 }
 
-export function formatRoute({ cause, run, event }: Route): string {
+export function formatRoute({ cause, event }: Route): string {
   const parameters = new URLSearchParams();
   if (cause !== 1) parameters.set("cause", String(cause));
-  if (run !== 1) parameters.set("run", String(run));
   if (event !== undefined) parameters.set("ev", String(event));
   return `#${parameters}`;
 }

@@ -3,9 +3,12 @@ import { useEffect, useState } from "preact/hooks";
 import { CauseView } from "./cause-view.tsx";
 import { HistoryView } from "./history-view.tsx";
 import { formatRoute, parseRoute, type Route } from "./location.ts";
-import { type PageCause, type PageData, readPage } from "./run-model.ts";
+import { type PageData, readPage } from "./run-model.ts";
 
 const data = readPage();
+
+const sum = (tests: PageData["tests"], count: "failed" | "total") =>
+  tests.reduce((total, row) => total + row[count], 0);
 
 function App() {
   const [route, setRoute] = useState<Route>(parseRoute(location.hash));
@@ -27,12 +30,15 @@ function App() {
         {data.causes.length > 1 && (
           <nav aria-label="Causes">
             {data.causes.map((each, position) => (
-              <CauseTab
+              <button
+                type="button"
                 key={position}
-                cause={each}
-                isOpen={each === cause}
-                open={() => goTo({ cause: position + 1, run: 1, event: undefined })}
-              />
+                title={each.title ?? each.sentence}
+                aria-current={each === cause}
+                onClick={() => goTo({ cause: position + 1, event: undefined })}
+              >
+                <strong>{sum(each.tests, "failed")} ×</strong> {each.title ?? each.sentence}
+              </button>
             ))}
           </nav>
         )}
@@ -50,13 +56,11 @@ function App() {
 }
 
 function Header({ data }: { data: PageData }) {
-  const { command, version, subject, createdAtMs, tests, qualifications } = data;
-  const failed = tests.reduce((sum, row) => sum + row.failed, 0);
-  const total = tests.reduce((sum, row) => sum + row.total, 0);
+  const { command, version, subject, createdAtMs, tests, qualifications, remarks = [] } = data;
   return (
     <header>
       <h1>
-        {failed} of {total} runs failed
+        {sum(tests, "failed")} of {sum(tests, "total")} runs failed
       </h1>
       <p>
         <code>{command}</code>
@@ -64,41 +68,22 @@ function Header({ data }: { data: PageData }) {
       <p class="faint">
         {subject} · {version} · {new Date(createdAtMs).toLocaleString()}
       </p>
-      {qualifications.length > 0 && (
-        <details>
-          <summary>
-            Qualifications: {[...new Set(qualifications.map(({ title }) => title))].join(", ")}
-          </summary>
-          <ul>
-            {qualifications.map(({ text }) => (
-              <li key={text} style="white-space: pre-line">
-                {text}
-              </li>
-            ))}
-          </ul>
-        </details>
-      )}
+      <Notes
+        title={`Qualifications: ${[...new Set(qualifications.map(({ title }) => title))].join(", ")}`}
+        texts={qualifications.map(({ text }) => text)}
+      />
+      <Notes title="About these runs" texts={remarks} />
     </header>
   );
 }
 
-interface CauseTabProps {
-  readonly cause: PageCause;
-  readonly isOpen: boolean;
-  open(): void;
-}
-
-function CauseTab({ cause, isOpen, open }: CauseTabProps) {
-  const failed = cause.tests.reduce((sum, row) => sum + row.failed, 0);
+function Notes({ title, texts }: { readonly title: string; readonly texts: readonly string[] }) {
+  if (texts.length === 0) return null;
   return (
-    <button
-      type="button"
-      title={cause.title ?? cause.sentence}
-      aria-current={isOpen}
-      onClick={open}
-    >
-      <strong>{failed} ×</strong> {cause.title ?? cause.sentence}
-    </button>
+    <details>
+      <summary>{title}</summary>
+      <p style="white-space: pre-wrap">{texts.join("\n")}</p>
+    </details>
   );
 }
 

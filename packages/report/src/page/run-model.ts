@@ -1,24 +1,37 @@
-import type { PacketDetail, StateDetail } from "@raft-stress/harness";
+import type { StateDetail } from "@raft-stress/harness";
 import { ImpliedTrace } from "@raft-stress/harness/implied";
 import {
+  nameOf,
   type Parts,
+  type Scope,
   stateAt,
   type Timeline,
   type TimelineEntry,
   textOf,
+  wholeRun,
 } from "@raft-stress/harness/timeline";
 import type { CauseReport, ReportData, RunData } from "../data.ts";
+import { type DiagramMessage, messagesOf, packetOf } from "./messages.ts";
 
 /** The state of a server, as far as it is known. */
 export type ShownState = Partial<StateDetail>;
 
-/** Kinds of messages. Each has its own colour. */
-export const messageKinds = ["vote", "heartbeat", "entries", "snapshot", "other"] as const;
+export type KeyEvent = CauseReport["keyEvents"][number];
+
+export type Instant = Pick<TimelineEntry, "event" | "atMs">;
+
+/** An event that the diagram has a place for, with its first entry there. */
+export type Moment = Instant & { readonly server?: number; readonly text: string };
 
 /** One Raft group of a run, with its clients. */
 export interface RunModel extends Timeline {
+  readonly scope: Scope;
   readonly servers: number;
+  readonly keyEvents: readonly KeyEvent[];
   readonly endMs: number;
+  /** The event of the failure, or else the last one. */
+  readonly failedAt: number;
+  readonly moments: readonly Moment[];
   /** The fields of a server before the first election. */
   readonly initialFields: Parts | undefined;
   /** Whether the states of the servers are inferred from their messages. */
@@ -30,33 +43,17 @@ export interface RunModel extends Timeline {
   readonly lanes: readonly (readonly LaneState[])[];
 }
 
-/** The colours of faults, and of client calls by their outcome. */
-export const spanColors = { fault: "failed", done: "leader", refused: "faint", unknown: "vote" };
-
 /** The interval of a fault on a server, or of a client call to it. */
 export interface Span {
   readonly server: number;
-  readonly type: keyof typeof spanColors;
-  readonly fromMs: number;
-  readonly toMs: number;
+  readonly type: "fault" | "done" | "refused" | "unknown";
+  readonly from: Instant;
+  readonly to: Instant;
   readonly text: string;
 }
 
-export interface DiagramMessage {
-  readonly from: number;
-  readonly to: number;
-  readonly startMs: number;
-  /** Undefined for a lost message. */
-  readonly endMs: number | undefined;
-  readonly isRequest: boolean;
-  readonly kind: (typeof messageKinds)[number];
-}
-
-/** A server's state, starting at a given trace entry. */
-export interface LaneState {
-  /** The index of the entry. */
-  readonly entry: number;
-  readonly atMs: number;
+/** A server's state, from an event on. */
+export interface LaneState extends Instant {
   readonly isUp: boolean;
   readonly isConnected: boolean;
   readonly isPaused: boolean;
@@ -66,7 +63,7 @@ export interface LaneState {
 /** A run whose entries are still compressed. */
 export type PackedRun = Omit<RunData, "entries"> & { readonly packed: string };
 
-export type PageCause = Omit<CauseReport, "runs"> & { readonly runs: readonly PackedRun[] };
+export type PageCause = Omit<CauseReport, "run"> & { readonly run?: PackedRun };
 
 export type PageData = Omit<ReportData, "causes"> & { readonly causes: readonly PageCause[] };
 
@@ -80,13 +77,47 @@ export async function loadRun({ packed, ...run }: PackedRun): Promise<Timeline> 
   return { stacks: [], hasGroups: false, ...run, entries: await new Response(stream).json() };
 }
 
-export function modelOf(timeline: Timeline, size: number, group?: string): RunModel {
+export const failedEventOf = (entries: Timeline["entries"]) =>
+  (
+    entries.findLast(({ topic, detail }) => topic === "FAIL" || detail?.kind === "failure") ??
+    entries.at(-1)
+  )?.event ?? 0;
+
+const drawnTopics = new Set(["TEST", "FAIL", "CALL", "RETN", "HEAL"]);
+
+export function modelOf(
+  timeline: Timeline,
+  size: number,
+  allKeyEvents: readonly KeyEvent[],
+  group: string | undefined,
+): RunModel {
   const entries = timeline.entries.filter((entry) => (entry.group ?? group) === group);
-  const servers = timeline.hasGroups
-    ? 1 + entries.reduce((highest, { server }) => Math.max(highest, server), 0)
-    : size;
+  // `size` lacks a server that has done nothing yet, but the test or a message names it.
+  const named = entries.flatMap(({ server, detail }) => {
+    if (detail?.kind === "start") return detail.servers;
+    return detail && "peer" in detail ? [server, detail.peer] : server;
+  });
+  const isServer = (server: number) => nameOf({ hasGroups: false }, { server }).startsWith("S");
+  const highest = Math.max(-1, ...[...new Set(named)].filter(isServer));
+  const servers = Math.max(timeline.hasGroups ? 0 : size, highest + 1);
+  const keyEvents = allKeyEvents.filter((it) => it.event && (!it.group || `${it.group}` === group));
+  const [scope, failedAt] = [timeline.scope ?? wholeRun, failedEventOf(entries)];
   const isImplied = !entries.some(({ detail }) => detail?.kind === "state");
   const firstRequest = timeline.entries.findIndex(({ detail }) => detail?.kind === "request");
+  const lanes = lanesOf(entries, servers, isImplied);
+  // The servers of other groups have no rows for an arrow to end at.
+  const inGroup = entries.filter(({ content }) => {
+    const peer = typeof content === "object" && "peer" in content ? content.peer : undefined;
+    return !timeline.hasGroups || (peer?.group ?? group) === group;
+  });
+  const moments = new Map<number, Moment>(keyEvents.map((it) => [it.event, it]));
+  for (const entry of inGroup) {
+    const { event, atMs, server, topic, detail } = entry;
+    // The arrow of a lost message already says that its call will fail.
+    const isDrawn = topic !== "DROP" && (detail || packetOf(entry) || drawnTopics.has(topic));
+    if ((isDrawn || event === failedAt) && !moments.has(event))
+      moments.set(event, { event, atMs, server, text: textOf(entry) });
+  }
   return {
     ...timeline,
     initialFields: stateAt(timeline, firstRequest)[0]?.fields,
@@ -94,22 +125,28 @@ export function modelOf(timeline: Timeline, size: number, group?: string): RunMo
     isImplied,
     servers,
     endMs: entries.at(-1)?.atMs ?? 0,
-    messages: messagesOf(entries),
-    spans: entries.flatMap((entry) => {
-      const { server, atMs, detail } = entry;
+    scope,
+    keyEvents,
+    failedAt,
+    moments: [...moments.values()].sort((a, b) => a.event - b.event),
+    messages: messagesOf({ entries: inGroup, scope, lanes }),
+    spans: entries.flatMap((entry, position) => {
+      const { server, detail } = entry;
       if (detail?.kind !== "span") return [];
-      return { server, type: detail.type, fromMs: atMs, toMs: detail.toMs, text: textOf(entry) };
+      let end = position;
+      while (entries[end + 1] && entries[end]!.atMs < detail.toMs) end++;
+      const to = { event: entries[end]!.event, atMs: detail.toMs };
+      return { server, type: detail.type, from: entry, to, text: textOf(entry) };
     }),
-    lanes: lanesOf(entries, servers, isImplied),
+    lanes,
   };
 }
 
 /** Returns the faults that a server has at a time, such as `cut to S1, disk stalled`. */
 export function faultsAt(spans: readonly Span[], server: number, atMs: number): string {
   return spans
-    .filter(
-      (it) => it.type === "fault" && it.server === server && it.fromMs <= atMs && atMs < it.toMs,
-    )
+    .filter((it) => it.type === "fault" && it.server === server)
+    .filter(({ from, to }) => from.atMs <= atMs && atMs < to.atMs)
     .map(({ text }) => text)
     .join(", ");
 }
@@ -132,10 +169,10 @@ function lanesOf(entries: readonly TimelineEntry[], servers: number, isImplied: 
   const implied = isImplied ? new ImpliedTrace(trace, servers) : undefined;
   const lanes = Array.from({ length: servers }, (): LaneState[] => []);
   const down = { isUp: false, isConnected: false, isPaused: false, shown: undefined };
-  for (const [position, entry] of trace.entries()) {
-    const { atMs, detail, server } = entry;
+  for (const entry of trace) {
+    const { event, atMs, detail, server } = entry;
     const change = (each: number, changed: Partial<LaneState> | undefined) =>
-      lanes[each]?.push({ ...(lanes[each].at(-1) ?? down), ...changed, entry: position, atMs });
+      lanes[each]?.push({ ...(lanes[each].at(-1) ?? down), ...changed, event, atMs });
     implied?.read(entry);
     if (detail?.kind === "state") change(server, { shown: detail });
     else if (entry.topic === "SKIP") change(server, { shown: undefined });
@@ -151,36 +188,4 @@ function lanesOf(entries: readonly TimelineEntry[], servers: number, isImplied: 
     }
   }
   return lanes;
-}
-
-function messagesOf(entries: readonly TimelineEntry[]): readonly DiagramMessage[] {
-  const messages: DiagramMessage[] = [];
-  // Map a call's number to the indices of its request and its reply in `messages`.
-  const requests = new Map<number, number>();
-  const replies = new Map<number, number>();
-  for (const { atMs, server, detail } of entries) {
-    if (detail === undefined || !("call" in detail)) continue;
-    const { kind, call, peer } = detail;
-    const isRequest = kind === "request" || kind === "arrival";
-    const sent = isRequest ? requests : replies;
-    if (kind === "request" || kind === "answer") {
-      sent.set(call, messages.length);
-      const message = { from: server, to: peer, startMs: atMs, endMs: undefined, isRequest };
-      messages.push({ ...message, kind: kindOf(detail, isRequest) });
-    } else if (kind !== "lost" && sent.has(call)) {
-      const position = sent.get(call)!;
-      const message = messages[position]!;
-      // A duplicate delivery of a request is drawn as a separate message.
-      const target = message.endMs === undefined ? position : messages.length;
-      messages[target] = { ...message, endMs: atMs };
-    }
-  }
-  return messages;
-}
-
-function kindOf({ method, fields }: PacketDetail, isRequest: boolean): DiagramMessage["kind"] {
-  if (/vote/i.test(method)) return "vote";
-  if (/snapshot/i.test(method)) return "snapshot";
-  if (!/append|heartbeat/i.test(method)) return "other";
-  return isRequest && Number(fields.entries ?? fields.Entries ?? 0) > 0 ? "entries" : "heartbeat";
 }

@@ -14,8 +14,7 @@ interface TableProps {
 export function ServerTable({ model, states, position }: TableProps) {
   const { entries, lanes, isImplied, spans } = model;
   const { event = 0, atMs = 0 } = entries[position] ?? {};
-  const end = entries.findLastIndex((entry) => entry.event <= event);
-  const current = lanes.map((lane) => lane.findLast(({ entry }) => entry <= end));
+  const current = lanes.map((lane) => lane.findLast((state) => state.event <= event));
   const logs = current.map((state, server) =>
     isImplied
       ? logInFields(
@@ -29,7 +28,7 @@ export function ServerTable({ model, states, position }: TableProps) {
   useLayoutEffect(() => {
     const { clientWidth } = box.current!;
     const first = box.current!.querySelector<HTMLElement>(".differs");
-    box.current!.scrollLeft = (first?.offsetLeft ?? 0) - 0.75 * clientWidth;
+    box.current!.scrollLeft = (first?.offsetLeft ?? 0) - 0.88 * clientWidth;
   }, [position]);
   return (
     <section class="servers" aria-label="Logs">
@@ -96,7 +95,7 @@ function logText({ lastIndex, lastTerm, commitIndex }: ShownState): string {
 }
 
 function conditionOf(state: LaneState | undefined): string | undefined {
-  if (!state?.isUp) return "down";
+  if (!state?.isUp) return state ? "down" : "not started";
   if (state.isPaused) return "paused";
   return state.isConnected ? undefined : "disconnected";
 }
