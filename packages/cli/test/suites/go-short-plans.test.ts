@@ -138,7 +138,8 @@ describe.runIf(has("go"))("part X", () => {
     await start(["--go", lab, "TestPartitions2X", "-n", "1", "-o", logs, "--report"]);
     const page = readFileSync(join(logs, "report.html"), "utf8");
     const { causes } = JSON.parse(/id="report">(.*?)<\/script>/.exec(page)![1]!);
-    expect(causes).toMatchObject([{ runs: [], output: expect.stringContaining("--- FAIL") }]);
+    expect(causes).toMatchObject([{ output: expect.stringContaining("--- FAIL") }]);
+    expect(causes[0]).not.toHaveProperty("run");
   });
 
   const listed = async (...words: string[]) => {

@@ -110,12 +110,12 @@ describe.runIf(has("linux", "go"))("hashicorp/raft", () => {
     page.on("pageerror", (error) => errors.push(error));
     await page.goto(pathToFileURL(join(logs, "report.html")).href);
     expect(errors).toEqual([]);
-    await page.locator("canvas").first().waitFor();
+    await page.locator(".diagram").waitFor();
     const text = (selector: string) => page.locator(selector).textContent();
     expect(await text('.events [aria-current="true"]')).toContain("a server stays behind");
     expect(await page.getByRole("heading", { name: /^a server stays behind/ }).count()).toBe(1);
     expect(await text("tr.leader")).toMatch(/^S\dleader/);
-    expect(await text(".legend")).toContain("Client calls");
+    expect(await text(".legend")).toContain("call done");
     expect(await text("article")).toContain("isolate L");
     expect(errors).toEqual([]);
   });
