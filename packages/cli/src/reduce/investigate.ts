@@ -18,11 +18,11 @@ const forkPoints = 10;
 const forksPerPoint = 6;
 
 /**
- * Fractions of the budget at which the search phases end: measuring failure rates, finding a run
- * with fewer events, and the search as a whole. For a safety failure, the time after `shortenEnd`
- * is used to remove steps. The remainder is for recording the runs and for the report.
+ * Fractions of the budget at which the search phases end: forking the run at many events, finding
+ * one with fewer events, and the search as a whole. For a safety failure, the time after
+ * `shortenEnd` is used to remove steps. The remainder is for recording the runs and for the report.
  */
-const ratesEnd = 0.25;
+const forksEnd = 0.25;
 const shortenEnd = 0.35;
 const searchEnd = 0.65;
 
@@ -89,14 +89,12 @@ export async function investigate(
   const startMs = performance.now();
   const searchMs = Math.max(budgetMs / 4, budgetMs - recordingMsPerEvent * failed.events);
   const search = new Search(executor, failed, startMs + searchEnd * searchMs);
-  await search.measureFailureRates(startMs + ratesEnd * searchMs);
+  await search.forkThroughout(startMs + forksEnd * searchMs);
   await search.shorten(startMs + (failed.isSafety ? shortenEnd : searchEnd) * searchMs);
   const steps = failed.isSafety && budgetMs > 0 ? await search.removeSteps() : undefined;
-  const [shortest, original, passing] = await search.record();
+  const [shortest, original] = await search.record();
   return {
     failing: [shortest, original].filter((run) => run !== undefined),
-    passing,
-    failureRates: search.failureRates(),
     ...(steps && {
       steps: {
         count: steps.kept.length,
@@ -121,10 +119,7 @@ class Search {
   private readonly executor: RunExecutor;
   private readonly failed: InvestigatedRun;
   private readonly deadlineMs: number;
-  /** The counts of the forked runs, by the event at which they diverge from the original. */
-  private readonly counts = new Map<number, { failed: number; total: number }>();
   private shortest: { readonly job: Job; readonly events: number };
-  private passing: { readonly job: Job; readonly sameUntil: number } | undefined;
   private variant = forksPerPoint;
 
   constructor(executor: RunExecutor, failed: Search["failed"], deadlineMs: number) {
@@ -138,7 +133,7 @@ class Search {
    * Forks the run at several of its events. The fork points are tried round-robin, so that all have
    * about the same number of runs when time runs out.
    */
-  async measureFailureRates(untilMs: number): Promise<void> {
+  async forkThroughout(untilMs: number): Promise<void> {
     const { job, events } = this.failed;
     const starts = Array.from(
       { length: forkPoints },
@@ -147,20 +142,9 @@ class Search {
     const forks = [...new Set(starts)];
     for (let variant = 1; variant <= forksPerPoint && performance.now() < untilMs; variant++) {
       const jobs = forks.map((event) => fork(job, event, variant));
-      const results = await this.run(jobs, {}, untilMs);
-      for (const [i, result] of results.entries())
-        if (result !== undefined) this.count(forks[i]!, result);
+      for (const result of await this.run(jobs, {}, untilMs))
+        if (result) this.keepIfShorter(result);
     }
-  }
-
-  private count(event: number, result: RunResult): void {
-    this.keepIfShorter(result);
-    const counts = this.counts.get(event) ?? { failed: 0, total: 0 };
-    counts.total++;
-    if (result.failure?.cause === this.failed.cause) counts.failed++;
-    this.counts.set(event, counts);
-    if (result.outcome === "pass" && event > (this.passing?.sameUntil ?? 0))
-      this.passing = { job: result.job, sameUntil: event };
   }
 
   /** Searches for a run that fails for the same cause after fewer events. */
@@ -211,16 +195,12 @@ class Search {
     return hasCopies ? { kept: happened, isMinimal: false } : reduced;
   }
 
-  failureRates(): NonNullable<Investigation["failureRates"]> {
-    return [...this.counts].map(([event, { failed, total }]) => ({ event, rate: failed / total }));
-  }
-
-  /** Records the shortest run, the original run if it differs, and the passing run. */
+  /** Records the shortest run, and the original run if it differs. */
   async record(): Promise<readonly (RunResult | undefined)[]> {
-    const { failed, shortest, passing } = this;
+    const { failed, shortest } = this;
     const original = shortest === failed ? undefined : failed.job;
     const explained = await this.run([shortest.job], explaining);
-    return [...explained, ...(await this.run([original, passing?.job], recording))];
+    return [...explained, ...(await this.run([original], recording))];
   }
 
   /** Executes jobs on all workers. Jobs not started by `untilMs` have an undefined result. */

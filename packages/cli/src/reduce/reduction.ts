@@ -30,13 +30,6 @@ export interface Investigation {
   /** The first of them with the user's fields and source lines, or the reason why that failed. */
   readonly timeline?: Timeline;
   readonly whyNoTimeline?: string;
-  /** A recording of the passing run that diverges latest from the original run. */
-  readonly passing?: RunResult | undefined;
-  /**
-   * For selected events of the original run, the failure rate of runs that diverge after that
-   * event.
-   */
-  readonly failureRates?: readonly { readonly event: number; readonly rate: number }[];
   /**
    * For a safety failure, the remaining steps of the shortest run. `isMinimal`: whether the failure
    * needs each of them.
