@@ -48,6 +48,8 @@ export function replayChanges(timeline: Timeline, position: number): readonly Se
       const [name] = change.path;
       if (name === undefined)
         Object.assign(state, { fields: {}, isDown: change.value === undefined });
+      // A server that is being stopped may still write to the fields that it has lost.
+      else if (state.isDown && Object.keys(state.fields).length === 0) continue;
       // Outside of the windows, only some of the writes are recorded.
       else if (name === reportedName || windowAt(timeline.scope ?? wholeRun, event))
         applyChange(state.fields, change);
