@@ -8,7 +8,8 @@ import { chromium } from "playwright-core";
 const root = fileURLToPath(new URL("..", import.meta.url));
 const logs = "logs-for-picture";
 const options = ["--explain-budget", "20s", "-o", logs];
-const command = "--raft examples/lab-style-buggy/raft.ts TestFigure8Unreliable2C -n 20 --seed 1";
+const tests = "TestFigure8Unreliable2C TestSlowDisks2X";
+const command = `--raft examples/lab-style-buggy/raft.ts ${tests} -n 20 --seed 1`;
 spawnSync(process.execPath, ["scripts/launch.mjs", ...command.split(" "), ...options], {
   cwd: root,
 });
@@ -17,8 +18,8 @@ const executablePath = spawnSync("sh", ["-c", findBrowser]).stdout.toString().tr
 const browser = await chromium.launch({ executablePath });
 const page = await browser.newPage({ viewport: { width: 1400, height: 820 } });
 await page.goto(pathToFileURL(join(root, logs, "report.html")).href);
-await page.locator("canvas").first().waitFor();
-// The diagram is drawn, and the lists are scrolled, in later frames.
+await page.locator(".diagram").waitFor();
+// The lists are scrolled in later frames.
 await page.waitForTimeout(500);
 await page.screenshot({ path: join(root, "docs", "report.png") });
 await browser.close();
