@@ -115,7 +115,7 @@ function causeData(cause: Cause, parts: ReportParts): ReportData["causes"][numbe
     })),
     keyEvents:
       recorded && steps.length === 0
-        ? landmarkEvents(recorded, undefined)
+        ? landmarkEvents(recorded, failure.observed?.value)
         : steps.map((step) => (step.isCause ? withSource(step) : step)),
     commands: [
       { label: "replay", line: proof?.command ?? parts.replayCommand(job.test, job.seed) },
