@@ -17,7 +17,8 @@ function panicIn(file: string) {
     "panic: no log\n\ngoroutine 7 [running]:\n" +
     `example.org/raft.(*Raft).run(0x1)\n\t${file}:123 +0x1d\n` +
     `example.org/other.Start()\n\t${cached}:7 +0x1d\n`;
-  return judgeFailure(2, output, { test: "TestA", limit: "1m", causeIn: anyCause }).failure!;
+  const context = { test: "TestA", limit: "1m", causeIn: anyCause, isGo: true };
+  return judgeFailure(2, output, context).failure!;
 }
 
 it("shows the module of a panic in a dependency, and keeps its identity", () => {

@@ -9,7 +9,7 @@ import {
 } from "./failure/source-positions.ts";
 import type { Monitor } from "./invariants/monitor/monitor.ts";
 import type { Lab } from "./scenarios/lab/lab.ts";
-import { InvariantViolation, type RunError } from "./sim/errors.ts";
+import { ImplementationError, InvariantViolation, type RunError } from "./sim/errors.ts";
 import type { Simulation } from "./sim/simulation.ts";
 import type { Trace, TraceLevel } from "./sim/trace.ts";
 
@@ -28,6 +28,7 @@ export function describeFailure(
   const { id, cause, expected, seen, server, timeline, symptom, observed } = error.details;
   const stack = error.stack === undefined ? undefined : withSourcePositions(error.stack);
   const place = stack ? blamedPosition(stack) : undefined;
+  const isAtLine = id?.location !== undefined || error instanceof ImplementationError;
   return {
     id: id ?? { message: cause },
     cause,
@@ -44,7 +45,7 @@ export function describeFailure(
     ...(observed && { observed }),
     stack,
     place,
-    ...(place !== undefined && id?.location !== undefined && { excerpt: sourceAt(place) }),
+    ...(place !== undefined && isAtLine && { excerpt: sourceAt(place) }),
     ...(error instanceof InvariantViolation ? describeViolation(error, monitor) : {}),
   };
 }

@@ -20,7 +20,7 @@ const forksPerPoint = 6;
 /**
  * Fractions of the budget at which the search phases end: forking the run at many events, finding
  * one with fewer events, and the search as a whole. For a safety failure, the time after
- * `shortenEnd` is used to remove steps. The remainder is for recording the runs and for the report.
+ * `shortenEnd` is used to remove steps. The remainder is for recording the run and for the report.
  */
 const forksEnd = 0.25;
 const shortenEnd = 0.35;
@@ -28,9 +28,6 @@ const searchEnd = 0.65;
 
 /** The estimated cost of recording. Long runs leave less time for the search. */
 const recordingMsPerEvent = 0.05;
-
-/** Above this many events, a second run is worth recording only if it is much shorter. */
-const longRunEvents = 10_000;
 
 /** The search for a shorter run ends after this many consecutive batches without progress. */
 const maxBatchesWithoutProgress = 40;
@@ -58,10 +55,9 @@ export async function reduceBuiltIn(
   if (failure.id?.check === testMistakeCheck) return { type: "unrecorded" };
   const failed = { job, events, cause, isSafety: failure.aspect === "safety" };
   const found = await investigate(untilCancelled(executor, cancelSignal), failed, budgetMs);
-  const [shortest, original] = found.failing;
-  if (shortest === undefined || cancelSignal.aborted) return { type: "unrecorded" };
-  if (failureFor(shortest, cause) === undefined) return { type: "notRepeated" };
-  return { type: "recorded", ...found, log: original === undefined ? run.log : saveLog(shortest) };
+  if (found === undefined || cancelSignal.aborted) return { type: "unrecorded" };
+  if (failureFor(found.run, cause) === undefined) return { type: "notRepeated" };
+  return { type: "recorded", ...found, log: found.isShrunk ? saveLog(found.run) : run.log };
 }
 
 /** Returns an executor whose runs end without a result when the signal is aborted. */
@@ -85,16 +81,18 @@ export async function investigate(
   executor: RunExecutor,
   failed: InvestigatedRun,
   budgetMs: number,
-): Promise<Investigation> {
+): Promise<Investigation | undefined> {
   const startMs = performance.now();
   const searchMs = Math.max(budgetMs / 4, budgetMs - recordingMsPerEvent * failed.events);
   const search = new Search(executor, failed, startMs + searchEnd * searchMs);
   await search.forkThroughout(startMs + forksEnd * searchMs);
   await search.shorten(startMs + (failed.isSafety ? shortenEnd : searchEnd) * searchMs);
   const steps = failed.isSafety && budgetMs > 0 ? await search.removeSteps() : undefined;
-  const [shortest, original] = await search.record();
+  const { run, isShrunk } = await search.record();
+  if (run === undefined) return undefined;
   return {
-    failing: [shortest, original].filter((run) => run !== undefined),
+    run,
+    isShrunk,
     ...(steps && {
       steps: {
         count: steps.kept.length,
@@ -195,17 +193,15 @@ class Search {
     return hasCopies ? { kept: happened, isMinimal: false } : reduced;
   }
 
-  /** Records the shortest run, and the original run if it differs. */
-  async record(): Promise<readonly (RunResult | undefined)[]> {
-    const { failed, shortest } = this;
-    const original = shortest === failed ? undefined : failed.job;
-    const explained = await this.run([shortest.job], explaining);
-    return [...explained, ...(await this.run([original], recording))];
+  /** Records and explains the shortest run. */
+  async record() {
+    const [run] = await this.run([this.shortest.job], explaining);
+    return { run, isShrunk: this.shortest !== this.failed };
   }
 
   /** Executes jobs on all workers. Jobs not started by `untilMs` have an undefined result. */
   private async run(
-    jobs: readonly (Job | undefined)[],
+    jobs: readonly Job[],
     settings: Partial<RunSettings>,
     untilMs = Number.POSITIVE_INFINITY,
   ): Promise<readonly (RunResult | undefined)[]> {
@@ -214,7 +210,6 @@ class Search {
     const work = async () => {
       for (const [index, job] of waiting) {
         if (performance.now() >= untilMs) return;
-        if (job === undefined) continue;
         const batch = { jobs: [job], settings: { confirmFailures: false, ...settings } };
         await this.executor.run(batch, (found) => {
           for (const [, result] of found) results[index] = result;
@@ -226,7 +221,6 @@ class Search {
   }
 
   private keepIfShorter({ job, failure, events = Number.POSITIVE_INFINITY }: RunResult): void {
-    if (events > Math.max(longRunEvents, 0.8 * this.failed.events)) return;
     if (failure?.cause === this.failed.cause && events < this.shortest.events)
       this.shortest = { job, events };
   }

@@ -23,11 +23,13 @@ export interface ReduceRequest {
   saveLog(result: RunResult): string | undefined;
 }
 
-/** The runs that the terminal output and report.html show for a cause. */
+/** The run that the terminal output and report.html show for a cause. */
 export interface Investigation {
-  /** Recordings of the shortest failing run, and of the original run if it differs. */
-  readonly failing: readonly RunResult[];
-  /** The first of them with the user's fields and source lines, or the reason why that failed. */
+  /** A recording of the shortest failing run. */
+  readonly run: RunResult;
+  /** Whether the search in a TypeScript run has found a shorter one. */
+  readonly isShrunk?: boolean;
+  /** The run with the user's fields and source lines, or the reason why they were not recorded. */
   readonly timeline?: Timeline;
   readonly whyNoTimeline?: string;
   /**

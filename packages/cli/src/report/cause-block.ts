@@ -339,9 +339,9 @@ function timeoutHint(tests: Cause["tests"], sinceSeconds: number): readonly stri
 
 /** If a shorter run was found, returns its size, and whether it is minimal. */
 export function sizeText(investigation: Investigation | undefined): string | undefined {
-  const { failing: [shortest, original] = [], steps } = investigation ?? {};
-  if (shortest === undefined || original === undefined) return undefined;
-  const size = pluralise(shortest.events!, "event");
+  if (!investigation?.isShrunk) return undefined;
+  const { run, steps } = investigation;
+  const size = pluralise(run.events!, "event");
   if (steps === undefined) return `${size}; there may be a shorter run`;
   if (steps.count === 0) return `${size}; the failure needs no RPC, command or crash`;
   const needed =

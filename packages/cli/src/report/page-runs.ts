@@ -43,8 +43,8 @@ export async function withTimeline(
   causes: number,
   signal: AbortSignal,
 ): Promise<Investigation> {
-  const [run] = found.failing;
-  if (!run?.entries?.length) return found;
+  const { run } = found;
+  if (!run.entries?.length) return found;
   const { backend: owner = backend, test = run.job.test } = backend.partOf?.(run.job.test) ?? {};
   if (owner.recordTimeline === undefined) return found;
   const scope = scopeOf(run, causes);
@@ -67,10 +67,9 @@ export async function withTimeline(
 
 /** Returns the shortest failing run, to which the key events refer. */
 export function pageRun(investigation: Investigation, causes: number): RunData | undefined {
-  const { failing, whyNoTimeline } = investigation;
-  const [run] = failing;
+  const { run, whyNoTimeline } = investigation;
   // A run that ends its process cannot be recorded, and one without events has no diagram.
-  if (!run?.entries?.length) return undefined;
+  if (!run.entries?.length) return undefined;
   const traced = () => ({
     entries: withReportedState(run.entries!.map(entryOfLine), ["lastApplied"]),
     stacks: [],

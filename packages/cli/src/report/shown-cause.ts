@@ -45,7 +45,7 @@ interface Context {
 export function shownCause(cause: Cause, context: Context): ShownCause {
   const { explained, packageDirectory, clock } = context;
   const investigation = explained?.get(cause.key);
-  const [recorded] = investigation?.failing ?? [];
+  const recorded = investigation?.run;
   const run = recorded?.failure ? failedRun(recorded, investigation!.log) : cause.shortest;
   const failure = failureOf(run, cause.text);
   const { explanation, evidence = [], sites = [], source } = failure;

@@ -120,7 +120,7 @@ function announce(causes: readonly Cause[], { options, output, request }: Sessio
 }
 
 function reducedRun(reduction: Reduction, run: FailedRun): FailedRun {
-  if (reduction.type === "recorded") return failedRun(reduction.failing[0]!, reduction.log);
+  if (reduction.type === "recorded") return failedRun(reduction.run, reduction.log);
   const { failure } = run;
   if (failure === undefined) return run;
   if (reduction.type === "unrecorded")

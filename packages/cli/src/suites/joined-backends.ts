@@ -51,10 +51,10 @@ export function joinBackends(parts: readonly Part[], partOf: PartOf): Backend {
 
 function withResults(reduction: Reduction, change: (result: RunResult) => RunResult): Reduction {
   if (reduction.type !== "recorded") return reduction;
-  const { failing, refine } = reduction;
+  const { run, refine } = reduction;
   return {
     ...reduction,
-    failing: failing.map(change),
+    run: change(run),
     refine: refine && ((ms) => refine(ms).then((better) => better && withResults(better, change))),
   };
 }

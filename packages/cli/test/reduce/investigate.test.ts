@@ -46,20 +46,20 @@ const failed = { job, cause: "wrong", events: 1200, isSafety: true };
 
 it("finds the calls that a safety failure needs", async () => {
   const found = await investigate(failsWith([7, 8, 150]), failed, 3_600_000);
-  expect(found.steps).toEqual({ count: 3, text: "3 RPCs", isMinimal: true });
-  expect(found.failing[0]!.job.seed).toMatch(/:0-1\.7-8,0-1\.150$/);
+  expect(found!.steps).toEqual({ count: 3, text: "3 RPCs", isMinimal: true });
+  expect(found!.run.job.seed).toMatch(/:0-1\.7-8,0-1\.150$/);
 });
 
 it("keeps the run as it is when the seed would be too long", async () => {
   const odd = calls.filter((call) => call % 2 === 1);
-  const { steps: none, failing } = await investigate(failsWith(odd), failed, 3_600_000);
+  const { steps: none, run } = (await investigate(failsWith(odd), failed, 3_600_000))!;
   expect(none).toBeUndefined();
-  for (const run of failing) expect(run.job.seed).not.toContain(":");
+  expect(run.job.seed).not.toContain(":");
 });
 
 it("counts the copies that arrive of calls which were left out", async () => {
-  const { steps } = await investigate(failsWith([7], 24), failed, 3_600_000);
+  const { steps } = (await investigate(failsWith([7], 24), failed, 3_600_000))!;
   expect(steps).toEqual({ count: 24, text: "24 RPCs", isMinimal: false });
   const longer = await investigate(failsWith([7], 150), failed, 3_600_000);
-  expect(longer.failing.map((run) => run.job)).toEqual([job]);
+  expect(longer!.run.job).toEqual(job);
 });

@@ -198,7 +198,7 @@ async function recordRun(
     }
     const failure = { ...rerun.failure!, ...(isNew && same), ...(proof && { proof }) };
     const result = { ...rerun, failure, ...(variation && { variation }) };
-    reduction = { type: "recorded", failing: [result], log: isNew ? saveLog(result) : run.log };
+    reduction = { type: "recorded", run: result, log: isNew ? saveLog(result) : run.log };
   };
   if (signal.aborted) return reduction;
   const options = {
