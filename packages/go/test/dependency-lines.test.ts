@@ -17,17 +17,18 @@ function panicIn(file: string) {
     "panic: no log\n\ngoroutine 7 [running]:\n" +
     `example.org/raft.(*Raft).run(0x1)\n\t${file}:123 +0x1d\n` +
     `example.org/other.Start()\n\t${cached}:7 +0x1d\n`;
-  return judgeFailure(2, output, { test: "TestA", limit: "1m", causeIn: anyCause }).failure!;
+  const context = { test: "TestA", limit: "1m", causeIn: anyCause, isGo: true };
+  return judgeFailure(2, output, context).failure!;
 }
 
 it("shows the module of a panic in a dependency, and keeps its identity", () => {
   const [foreign, own] = [panicIn(cached), panicIn("/app/raft.go")];
   expect(foreign).toMatchObject({
-    headline: "panic: no log in raft.(*Raft).run (hashicorp/raft@v1.7.1/raft.go:123)",
+    headline: own.reason.replace("raft.go:123", "hashicorp/raft@v1.7.1/raft.go:123"),
     dependencyLines: ["raft.go:123"],
     id: own.id,
     cause: own.cause,
   });
-  expect(own.reason).toBe("panic: no log in raft.(*Raft).run (raft.go:123)");
+  expect(own.reason).toContain("panic: no log in raft.(*Raft).run (raft.go:123)");
   expect(own.dependencyLines).toBeUndefined();
 });

@@ -48,7 +48,7 @@ export function causeBlock(
   const paragraph = (text: string) => hardWrap(`  ${text}`, width);
   const isProven = proof?.lines !== undefined || proof?.rate !== undefined;
   const hasCount = isBrief && cause.count > 1;
-  const headline = hasCount ? `${shown.headline} [${cause.count} runs]` : shown.headline;
+  const headline = hasCount ? `${shown.headline} [${cause.count}\u00a0runs]` : shown.headline;
   const head = [
     ...excerpt.map((line) => `    ${truncate(line, width - 4)}`),
     // That a plan was shrunk is plain from the plan.
@@ -206,8 +206,11 @@ function siteLines(shown: ShownCause, width: number): readonly string[] {
     (steps.length > 0 && headline.startsWith(`${location}:`)) ||
     facts.some((fact) => typeof fact === "string" && `${fact} `.includes(` ${location} `));
   const unmentioned = shown.sites
-    // Keep this site even if an event has the same line: only the site says who closed the channel.
-    .filter((site) => site.role === "closed" || !isMentioned(site.place))
+    // An event at the same line shows neither the code that panicked nor who closed the channel.
+    .filter(
+      ({ role, place }, i) =>
+        role === "closed" || (i === 0 && failure.kind === "panic") || !isMentioned(place),
+    )
     // The label "from" makes sense only directly below the callee's line.
     .map((site, i) =>
       i === 0 && site.role === "from" && !place ? { ...site, role: "caller" } : site,
@@ -335,10 +338,10 @@ function timeoutHint(tests: Cause["tests"], sinceSeconds: number): readonly stri
 }
 
 /** If a shorter run was found, returns its size, and whether it is minimal. */
-function sizeText(investigation: Investigation | undefined): string | undefined {
-  const { failing: [shortest, original] = [], steps } = investigation ?? {};
-  if (shortest === undefined || original === undefined) return undefined;
-  const size = pluralise(shortest.events!, "event");
+export function sizeText(investigation: Investigation | undefined): string | undefined {
+  if (!investigation?.isShrunk) return undefined;
+  const { run, steps } = investigation;
+  const size = pluralise(run.events!, "event");
   if (steps === undefined) return `${size}; there may be a shorter run`;
   if (steps.count === 0) return `${size}; the failure needs no RPC, command or crash`;
   const needed =

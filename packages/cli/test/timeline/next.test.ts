@@ -100,9 +100,9 @@ describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, ()
     expect(answer).toMatch(/^Left out: .* add --topics all$/m);
   });
 
-  it("shows the writes of a data race", async () => {
+  it.runIf(has("cc"))("shows the writes of a data race", async () => {
     const line = "rf.campaign()\n";
-    const races = `${line}go func() { rf.role = rf.role }()\n`;
+    const races = `${line}go func() {\nrf.role = rf.role\n}()\n`;
     const cwd = copyOf("examples/go-lab", "raft/raft.go", line, races);
     const { question, answer } = await next("--go raft TestInitialElection2A -n 9 -r", cwd);
     expect(question).toMatch(/^--grep raft\/\w+.go:\d+ --around end$/);
@@ -111,9 +111,11 @@ describe.runIf(has("linux", "go"))("the next command for Go", { tags: "ci" }, ()
 
   it("shows the states of real servers that make no progress", async () => {
     const waits = "\t\tif err := future.Error(); err != nil {";
-    const hangs = 'if node.Stats()["term"] > "2" { select {} }';
+    // The trial run ends earlier.
+    const hangs = "if time.Since(began) > 30*time.Second { select {} }";
     const cwd = copyOf("examples/hashicorp-raft", "main.go", waits, `${hangs}\n${waits}`);
-    const plan = "--plan 'cluster:3 isolate:L wait:3000'";
+    change(join(cwd, "main.go"), "func main(", "var began = time.Now()\n\nfunc main(");
+    const plan = "--plan 'cluster:3 wait:31000'";
     const { question, answer } = await next(`--go . TestClusterPartitions -n 1 ${plan}`, cwd);
     expect(question).toBe("--state end --around end");
     expect(answer).toMatch(/^raft.role .*leader/m);
