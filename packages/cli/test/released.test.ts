@@ -86,7 +86,7 @@ it.runIf(has("go"))("continues the Go runs and the history of 130dbe55", async (
   const { stdout, exitCode } = await start([...args, "--resume", "go", "-n", "12"], { cwd, env });
   expect(stdout).toMatch(/\n6 runs in .* after 6 earlier ones/);
   // Old and new failures have one cause, and the history knows it.
-  expect(stdout.match(/^(?:\S+\/)?flaky_test.go:12: unlucky \[\d+ runs\]$/gm)).toHaveLength(1);
+  expect(stdout.match(/^(?:\S+\/)?flaky_test.go:12: unlucky$/gm)).toHaveLength(1);
   expect(exitCode).toBe(1);
   expect((await start(["history", "history.jsonl"], { cwd })).stdout).toContain("TestUnlucky");
 });
@@ -122,9 +122,9 @@ it.runIf(has("go"))("continues and repeats the Go runs of 2983c356", async () =>
 it.runIf(has("go"))("keeps a violation of 2983c356 whose seed now passes", async () => {
   const cwd = copyOf("2983c356");
   const args = ["--go", fileOf("examples/go-lab/raft"), "TestReElection2A", "-n", "6"];
-  const { stdout } = await start([...args, "--resume", "violation", "--stats"], { cwd, env });
+  const { stdout } = await start([...args, "--resume", "violation"], { cwd, env });
   expect(stdout).toMatch(/\nOne Vote per Term is violated(.*\n)+.* its seed no longer reproduces/);
-  expect(stdout).toContain(" 1 violated");
+  expect(stdout).toContain("S2 voted for S2 and for S0 in term 7.");
 });
 
 describe.runIf(has("linux", "go"))("2fae477f", () => {

@@ -237,8 +237,10 @@ type Remark = readonly [label: string, text: string];
 /** Returns the remarks that change what the reader does next. */
 function mainRemarks(cause: Cause, shown: ShownCause): readonly Remark[] {
   const { proof } = shown.failure;
-  // An experiment that has found nothing matters only if it says why the search should go on.
-  const isShown = (text: string) => text !== proof?.sentence || shown.resume !== undefined;
+  // An experiment that has found no line matters only if it is the only hint, or if it says why the
+  // search should go on.
+  const isShown = (text: string) =>
+    text !== proof?.sentence || shown.steps.length === 0 || shown.resume !== undefined;
   return [
     ...sameFailureTexts({ ...cause, otherLines: [] }, shown).map((text) => ["also", text] as const),
     ...notesOf(cause, shown).flatMap((text) => (isShown(text) ? [["note", text] as const] : [])),

@@ -43,7 +43,8 @@ function namesOf(list: readonly Invariant[]): string {
 }
 
 function coverageLines({ tests }: Tally): readonly string[] {
-  if (tests.every(({ coverage }) => coverage.length === 0)) return [];
+  // Go runs do not count events. Those of early releases have stored zeros.
+  if (tests.every(({ coverage }) => coverage.every((count) => count === 0))) return [];
   const sums = coverageKeys.map((key, i) => ({
     name: camelCaseToWords(key),
     isGap: key in gapTexts,

@@ -85,7 +85,7 @@ describe.runIf(has("linux", "go"))("a proof", () => {
     ],
     ["TestDice", /also fails if no goroutine is ever preempted \(\d+ of 20 new runs\)/],
   ])("is found for %s", async (test, sentence) => {
-    expect((await runFlaky([test, "-n", "400", "-x", "--stats"])).text).toMatch(sentence);
+    expect((await runFlaky([test, "-n", "400", "-x"])).text).toMatch(sentence);
   });
 
   it("can be found later from a log", async () => {

@@ -179,7 +179,9 @@ func TestTerminated(t *testing.T) {
 `,
     });
     const run = (name: string, env = {}) => start(["--go", ".", name, "-n", "2"], { cwd, env });
-    expect((await run("TestKilled")).stdout).toMatch(/\nkilled by SIGKILL\n[\s\S]*, 2 failed$/);
+    expect((await run("TestKilled")).stdout).toMatch(
+      /\nkilled by SIGKILL \[2 runs\]\n[\s\S]*, 2 failed$/,
+    );
     const interrupted = await run("TestTerminated", signalAfterRun);
     expect(interrupted.exitCode).toBe(143);
     expect(lastLine(interrupted.stdout)).toBe("0 passed, 0 failed");

@@ -193,7 +193,7 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
       );
     const [, events] = /^events: (\d+)/m.exec(readFileSync(log, "utf8"))!;
     expect(Number(events)).toBeGreaterThanOrEqual(all.at(-1).event);
-    const [, next] = /^ {2}next: .*\.log (.*)\n\n/m.exec(report)!;
+    const [, next] = /^ {2}next: .*\.log (.*)$/m.exec(report)!;
     expect((await ask(...next!.split(" "))).stdout).toMatch(
       /ANSW .* RequestVote.*VoteGranted:true/,
     );

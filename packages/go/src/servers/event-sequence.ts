@@ -86,7 +86,9 @@ function entriesOf({ record, steps, plan, endMs }: DriverRun): Entry[] {
     ...record.interventions.map(({ atMs, text }) => testEntry(atMs, `raft-stress ${text}`)),
     ...faultEntries(record, endMs),
     ...[...record.calls.values()].flatMap(({ key, value, ...call }) =>
-      callEntries(value === undefined ? `read ${key}` : `write ${key} ${value}`, call, endMs),
+      value === undefined
+        ? callEntries(`read ${key}`, call, endMs, '""')
+        : callEntries(`write ${key} ${value}`, call, endMs),
     ),
     ...[...record.invocations.values()].flatMap((call) => callEntries(call.workload, call, endMs)),
     ...record.workloadLogs.map(({ server, atMs, text }) =>
@@ -143,8 +145,11 @@ function faultEntries({ faults, processes }: ClusterRecord, endMs: number): Entr
   });
 }
 
-function callEntries(call: string, { server, callMs, end }: DriverCall, endMs: number): Entry[] {
-  const { atMs = endMs, outcome = "unknown", text = "" } = end ?? {};
+/** `empty`: what to show if the call succeeds without a value. */
+function callEntries(call: string, driverCall: DriverCall, endMs: number, empty = ""): Entry[] {
+  const { server, callMs, end } = driverCall;
+  const { atMs = endMs, outcome = "unknown" } = end ?? {};
+  const text = end?.text || (outcome === "done" ? empty : "");
   const detail = { kind: "span", type: outcome, toMs: atMs } as const;
   const called = { atMs: callMs, server, topic: "CALL", text: call, detail };
   const result = `${call}: ${outcome}${text && `, ${text}`}`;
