@@ -42,6 +42,7 @@ export function fold(
   if (!topics && !/\.\w+:\d/.test(grep ?? "")) leaveOut(routine(timeline, focus));
   if (around !== undefined && topics === undefined) {
     const isCrowded = () => shown.length > room && (field ?? grep) === undefined;
+    if (isCrowded()) leaveOut(initialValue);
     if (isCrowded() && focus) leaveOut(belowService(timeline, found, focus));
     if (isCrowded()) leaveOut(repeats(shown, around));
     const next = 1 + shown.findLastIndex(({ event }) => event <= around);
@@ -73,6 +74,11 @@ function routine(timeline: Timeline, focus: TimelineEntry | undefined): Reason {
     return isUnchanged ? "unchanged write" : undefined;
   };
 }
+
+const initialValue: Reason = ({ content }) =>
+  typeof content === "object" && content.kind === "change" && content.cause === "start"
+    ? "initial value"
+    : undefined;
 
 /** The work of Raft's own goroutines, if the question is about an event of a lab's service. */
 function belowService(timeline: Timeline, all: readonly TimelineEntry[], focus: TimelineEntry) {

@@ -80,9 +80,14 @@ export function stateTable(
 ): readonly string[] {
   const isWhole = size === "whole";
   const cellWidth = Math.max(minCellWidth, Math.floor((width - labelWidth) / states.length) - 2);
+  const unread: string[] = [];
   /** A string is a line outside of the columns. */
   const expand = ({ path, values }: StateRow): (string | string[])[] => {
     const [label, texts] = [formatPath(path), values.map(textOf)];
+    if (isUnreadRow({ path, values }) && !isElement(path)) {
+      unread.push(label);
+      return [];
+    }
     if (texts.every(({ length }) => length <= cellWidth)) return [[label, ...texts]];
     if (isElement(path) || !values.some(hasParts)) {
       if (!isWhole) return [[label, ...texts.map((text) => shorten(text, cellWidth))]];
@@ -105,7 +110,7 @@ export function stateTable(
     return [[label, ...sizes], ...parts.filter((part) => shown.has(part)).flatMap(expand), rest];
   };
   const head = ["", ...states.map(({ name, isDown }) => (isDown ? `${name} (down)` : name))];
-  const all = rows.filter((row) => !isUnreadRow(row)).flatMap(expand);
+  const all = rows.flatMap(expand);
   // In a long table, the differences between the servers matter most.
   const isShared = (line: string | string[]): line is string[] =>
     all.length > maxRows[size] && typeof line !== "string" && new Set(line.slice(1)).size === 1;
@@ -118,7 +123,6 @@ export function stateTable(
       .map((cell, i) => cell.padEnd(widths[i]!))
       .join("  ")
       .trimEnd();
-  const unread = rows.filter(isUnreadRow).map(({ path }) => formatPath(path));
   return [
     ...table.map((line) => (typeof line === "string" ? line : aligned(line))),
     ...[...listLine("the same in all", shared), ...listLine("not read", unread)].flatMap((line) =>

@@ -30,6 +30,12 @@ it("leaves out Raft's goroutines around an event of its service, but not the rev
   expect(folded(all, 60)[1]).toBe("Left out: 18 earlier lines");
 });
 
+it("leaves out the initial values of fields, if the answer would not fit", () => {
+  const all = [...many((event) => entry(event, { kind: "change", cause: "start" })), entry(61, "")];
+  expect(folded(all, 61)).toEqual([[61], "Left out: 60 initial values"]);
+  expect(folded(all.slice(-2), 61)).toEqual([[60, 61], undefined]);
+});
+
 it("shows the plain statements of the event's goroutine only", () => {
   const statement = { kind: "statement", source: "return" } as const;
   const all = [entry(1, statement, 0, 7), entry(2, statement, 0, 8), entry(3, "sent", 0, 8)];
