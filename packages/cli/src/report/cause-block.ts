@@ -413,7 +413,9 @@ function fixCheckText(
     .toSorted((a, b) => a.runs - b.runs);
   // Several bugs in Go code may produce the same message, and each test may hit a different one.
   const nameOf = ({ test }: TestTally) =>
-    tests.length > 1 && test.suite === "go" ? "each test that failed" : test.name;
+    tests.length > 1 && test.suite === "go"
+      ? "each test that failed"
+      : (test.loggedName ?? test.name);
   // The replay command triggers the failure in only one way, and a fix may prevent only that one.
   if (failure.proof?.rate?.failed) {
     const runs = pluralise(Math.max(all[0]!.runs, runsForPartialFix), "new run");

@@ -126,9 +126,11 @@ function stateLines(timeline: Timeline, event: number, question: Query, format: 
   const { atMs } = timeline.entries.find((it) => it.event === event) ?? timeline.entries[position]!;
   if (!isJson) {
     const size = isWhole ? "whole" : format.sharesScreen ? "brief" : "usual";
+    const activityOf = (states: readonly ServerState[]) =>
+      format.sharesScreen ? lastRequests(timeline, states, position) : [];
     const lines = tables.flatMap(({ states, rows }) => [
       "",
-      ...stateTable(states, rows, width, size, lastRequests(timeline, states, position)),
+      ...stateTable(states, rows, width, size, activityOf(states)),
     ]);
     const head = `After event ${event}, at ${formatSeconds(atMs)}`;
     return [head, ...(size === "brief" ? firstLines(lines) : lines)];

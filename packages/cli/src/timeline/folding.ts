@@ -1,5 +1,6 @@
 // Chooses the entries that a text answer shows. JSON and `--topics all` have all of them.
 import {
+  type Change,
   nameResolver,
   placesOf,
   type Query,
@@ -48,8 +49,9 @@ export function fold(
     const next = 1 + shown.findLastIndex(({ event }) => event <= around);
     const end = Math.min(Math.max(next + screen.later, room), shown.length);
     const start = Math.max(end - room, 0);
-    counts.set("earlier line", start).set("later line", shown.length - end);
-    shown = shown.slice(start, end);
+    const failure = shown.slice(end).filter(({ topic }) => topic === "FAIL");
+    counts.set("earlier line", start).set("later line", shown.length - end - failure.length);
+    shown = [...shown.slice(start, end), ...failure];
   }
   const parts = [...counts].flatMap(([what, count]) => (count > 0 ? pluralise(count, what) : []));
   return {
@@ -75,10 +77,11 @@ function routine(timeline: Timeline, focus: TimelineEntry | undefined): Reason {
   };
 }
 
-const initialValue: Reason = ({ content }) =>
-  typeof content === "object" && content.kind === "change" && content.cause === "start"
-    ? "initial value"
-    : undefined;
+const initialValue: Reason = ({ topic, changes }) =>
+  topic === "SETS" && changes?.every(isFirstValue) ? "initial value" : undefined;
+
+const isFirstValue = ({ path, value, old }: Change) =>
+  path.length === 2 && value !== undefined && old === undefined;
 
 /** The work of Raft's own goroutines, if the question is about an event of a lab's service. */
 function belowService(timeline: Timeline, all: readonly TimelineEntry[], focus: TimelineEntry) {

@@ -33,11 +33,13 @@ export async function timelineFor<Recorded extends Timeline>(
   const isSearch = state === undefined && (query.field ?? query.grep ?? query.topics) !== undefined;
   if (isSearch || (moment === undefined && query.servers)) return record({ windows: [], query });
   if (moment === undefined) return record(wholeRun);
+  // Beside events, a state says when each server last sent a request, which may be long ago.
+  const outside = state !== undefined && around !== undefined ? { topics: ["SEND"] } : undefined;
   let centre = moment === "end" ? events : moment;
   for (let margin = firstMargin; ; margin *= 16) {
     const first = Math.max(centre - margin, 0);
     const last = moment === "end" ? endless : Math.min(centre + margin, endless);
-    const timeline = await record({ windows: [[first, last]] });
+    const timeline = await record({ windows: [[first, last]], query: outside });
     centre = eventOf(timeline, moment);
     const isEnough = state === undefined ? hasEventsAround : hasStateAt;
     if (timeline.cutAt !== undefined || isEnough(timeline, centre, query)) return timeline;

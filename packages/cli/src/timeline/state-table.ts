@@ -52,14 +52,10 @@ const textOf = (value: Value | undefined) => (value === undefined ? "-" : format
 
 /** Returns when each server last sent a request, which shows who does nothing in a stall. */
 export function lastRequests(timeline: Timeline, states: readonly ServerState[], position: number) {
-  const { entries, scope } = timeline;
-  const sends = entries.filter(({ topic }, i) => topic === "SEND" && i <= position);
-  const first = scope?.windows[0]?.[0];
-  const start = first ? entries.find(({ event }) => event >= first) : undefined;
+  const sends = timeline.entries.filter(({ topic }, i) => topic === "SEND" && i <= position);
   const timeOf = ({ name }: ServerState) => {
     const last = sends.findLast((entry) => nameOf(timeline, entry) === name);
-    if (last) return formatSeconds(last.atMs);
-    return start ? `none since ${formatSeconds(start.atMs)}` : "none";
+    return last ? formatSeconds(last.atMs) : "none";
   };
   return sends[0] ? [["(last request sent)", ...states.map(timeOf)]] : [];
 }
@@ -115,7 +111,7 @@ export function stateTable(
   const isShared = (line: string | string[]): line is string[] =>
     all.length > maxRows[size] && typeof line !== "string" && new Set(line.slice(1)).size === 1;
   const shared = all.filter(isShared).map(([label, value]) => `${label}=${value}`);
-  const table = [head, ...(isWhole ? [] : activity), ...all.filter((line) => !isShared(line))];
+  const table = [head, ...activity, ...all.filter((line) => !isShared(line))];
   const cells = table.filter((line) => typeof line !== "string");
   const widths = head.map((_, i) => cells.reduce((max, line) => Math.max(max, line[i]!.length), 0));
   const aligned = (line: string[]) =>

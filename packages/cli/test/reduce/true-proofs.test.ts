@@ -63,7 +63,7 @@ describe.runIf(isNative())("a proof", () => {
   });
 
   it("is checked at its line after an edit has moved that, and not after its removal", async () => {
-    const { text } = await run("something", ["TestSlowAndFrequent", ...first]);
+    const { text } = await run("something", ["TestSlowAndFrequent", ...first, "--stats"]);
     const [, slow] = /--slow-lines (\S+)/.exec(text)!;
     const cwd = newDirectory();
     cpSync(fixtures, cwd, { recursive: true });

@@ -45,7 +45,8 @@ describe.runIf(has("go"))("a lab with one-line faults", () => {
   });
 
   it.each(shrunk)("$name is shrunk", async ({ name, test, cause }) => {
-    const { stdout } = await run([...search(test), "--explain-budget", "1h"], { BUG: name });
+    const args = [...search(test), "--explain-budget", "1h", "--stats"];
+    const { stdout } = await run(args, { BUG: name });
     expect(stdout).toMatch(cause);
     expect(stdout).toMatch(/plan: +0\.000 s {2}start \d servers/);
     const plan = /--plan '([^']*)'/.exec(stdout)![1]!;

@@ -37,7 +37,7 @@ describe.runIf(has("linux", "go"))("a test file", () => {
 
   describe("with workloads", () => {
     it("has them in generated plans, logs and the summary, and its runs repeat", async () => {
-      const args = ["TestClusterPartitions", "--check-determinism", "--archive"];
+      const args = ["TestClusterPartitions", "--check-determinism", "--archive", "--stats"];
       const { text, stderr, exitCode, summary, cwd } = await run("", args);
       expect(exitCode, text + stderr).toBe(0);
       expect(text).toMatch(/The workload names completed \d+ operations, \d+ of them during/);
@@ -67,7 +67,7 @@ describe.runIf(has("linux", "go"))("a test file", () => {
       const steps = "reset:L:F workload:idle:50 invoke:names:L:4 wait:100 kill:all";
       const { text, exitCode, cwd } = await run("forgets-names", [
         ...plan(steps),
-        ...["--explain-budget", "1h"],
+        ...["--explain-budget", "1h", "--stats"],
       ]);
       expect(text).toMatch(/the workload names fails: name\d has vanished/);
       expect(text).toMatch(/at: \S*workloads_test\.go:\d+ t\.Errorf\("%s has vanished"/);

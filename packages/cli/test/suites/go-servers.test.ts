@@ -55,7 +55,7 @@ describe.runIf(has("go"))("a small server", () => {
   const stepsIn = (stdout: string) => /--plan '([^']*)'/.exec(stdout)![1]!.split(" ");
   const search = (test: string) => ["--go", small, `TestCluster${test}`, "-n", "60", "-x"];
 
-  const shrink = ["--explain-budget", "1h"];
+  const shrink = ["--explain-budget", "1h", "--stats"];
 
   describe.each([
     ["exit", "Kills", /a server exits: the file state exists already .* log\.Fatal\("the file/],
@@ -86,7 +86,7 @@ describe.runIf(has("go"))("a small server", () => {
       fault: "stale-read",
       test: "StaleLeaders",
       plan: "reset:L:F isolate:L successor write:FG:1 wait:60 read:L wait:20",
-      block: /not linearizable .* Get\(k\d+\) returned .* had returned (?:v\d+ )?at/,
+      block: /not linearizable .*Get\(k\d+\) returned .* had returned (?:v\d+ )?at/,
     },
     {
       fault: "no-sync",

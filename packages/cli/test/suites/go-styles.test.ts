@@ -120,7 +120,7 @@ describe.skipIf(!has("go"))("a Go lab in another style", () => {
     expect(text).toMatch(
       /the vote\. - S\d has not saved since it set rf\.votedFor - after a crash/,
     );
-    expect(text).toMatch(/rf\.votedFor - after a crash it could vote again in that term S\d S\d #/);
+    expect(text).toMatch(/rf\.votedFor - after a crash it could vote again in that term #/);
   });
 
   it("names the invariants that need a field with another name", async () => {

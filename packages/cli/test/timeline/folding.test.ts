@@ -31,7 +31,12 @@ it("leaves out Raft's goroutines around an event of its service, but not the rev
 });
 
 it("leaves out the initial values of fields, if the answer would not fit", () => {
-  const all = [...many((event) => entry(event, { kind: "change", cause: "start" })), entry(61, "")];
+  const write = (event: number, change: object) => ({
+    ...entry(event, { kind: "change", cause: "unknown" }),
+    topic: "SETS",
+    changes: [{ path: ["Raft", "term"], value: 1, ...change }],
+  });
+  const all = [...many((event) => write(event, {})), write(61, { old: 0 })];
   expect(folded(all, 61)).toEqual([[61], "Left out: 60 initial values"]);
   expect(folded(all.slice(-2), 61)).toEqual([[60, 61], undefined]);
 });

@@ -200,6 +200,13 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
     expectPrintedInPage(join(log, ".."), ["Raft", "probe"]);
   });
 
+  it("names the peer of a failed RPC that was sent long before the question's events", async () => {
+    const { json } = await run("--go raft TestBackup2B -a", fileOf("examples/go-lab"));
+    const drops = await json("--topics", "DROP");
+    const near = await json("--around", `${drops.at(-1).event}`);
+    expect(drops).toEqual(expect.arrayContaining(near.filter(({ topic }) => topic === "DROP")));
+  });
+
   it.each(["native", "wasm"])("ends at a panic, before a deferred cleanup: %s", async (engine) => {
     const { json } = await run(`--go raft TestPanicsLate --engine ${engine}`, cwd);
     const states = await json("--state", "end", "--field", "commitIndex");

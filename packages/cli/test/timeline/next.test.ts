@@ -51,6 +51,7 @@ describe("the next command for TypeScript", { tags: "ci" }, () => {
     const cwd = copyOf("examples/lab-style", "raft.ts", "Index >= lastIndex", "Index > lastIndex");
     const { answer } = await next("--raft raft.ts TestInitialElection2A -n 1", cwd);
     expect(answer).toMatch(/^\(last request sent\)(?: +\d\.\d+ s){3}$/m);
+    expect(answer).not.toContain("inspect.");
   });
 
   it("begins the lines of a single server at the left margin", async () => {

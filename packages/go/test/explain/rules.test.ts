@@ -40,6 +40,23 @@ describe("a value that occurs twice", () => {
     `);
   });
 
+  it("belongs to the clerk that passes it on to the clerk of a group", () => {
+    const records = `
+      S0/a 0 boot null
+      clerk 1 begin "Append", "k", "(one)"
+      clerk 100 begin "Append", "k", "(one)"
+      ${attempt(1, op("(one)"), write("(one)"), false)}
+      clerk 100 end
+      clerk 100 begin "Append", "k", "(one)"
+      ${attempt(2, op("(one)", 2), write("(one)(one)"))}
+      clerk 100 end
+      clerk 1 end
+      ${get("S0", "(one)(one)")}`;
+    expect(wrongValue("(one)", "(one)(one)", "occurs twice", records)).toContain(
+      '- Append("k", "(one)") was committed at index 1 and 2',
+    );
+  });
+
   it("goes back through a restart to what the snapshot lacks", () => {
     const restart = `
       S0/a 8 snapshot 1 | Snapshot$1 <- KV.data

@@ -155,7 +155,8 @@ export class TimelineRecorder {
 
   closure(name: string, variables: () => Accessors): Closure {
     const closure = new Closure(variables);
-    this.#starting()?.closures.push([name, closure]);
+    // The harness calls these methods, and drops their results after the event.
+    if (name !== "inspect" && name !== "state") this.#starting()?.closures.push([name, closure]);
     return closure;
   }
 

@@ -152,8 +152,8 @@ function addExplanation(
 }
 
 /**
- * Returns the lab's name for the field that an invariant is about. If the report already has its
- * writes, the open question is rather which conditions allowed the last one.
+ * Returns the lab's name for the field that an invariant is about. If the report already has both
+ * votes, the open question is rather which conditions allowed the second one.
  */
 function checkedField({ run, failure }: RunEvidence, added: readonly SliceNode[], me?: number) {
   const { alias } = (failure.symptom && checkedFields[failure.symptom.kind]) ?? {};
@@ -162,7 +162,7 @@ function checkedField({ run, failure }: RunEvidence, added: readonly SliceNode[]
     .all("set")
     .filter((it) => alias && isRaftWrite(it) && it.server?.[2] === me && alias.test(fieldOf(it)));
   const isShown = writes.filter((it) => added.some(({ record }) => record === it)).length > 1;
-  return isShown ? undefined : writes.map(fieldOf).at(-1);
+  return isShown && failure.symptom?.kind === "oneVote" ? undefined : writes.map(fieldOf).at(-1);
 }
 
 /**

@@ -167,8 +167,8 @@ export class LabTimeline {
     if (last?.topic === topic && last.server === server && last.record) {
       last.event = event;
       last.detail = detail;
-      if (detail.kind === "request")
-        (last.content as Mutable<Message>).peer = { server: detail.peer };
+      // The request of a reply may be outside of the scope.
+      if ("call" in detail) (last.content as Mutable<Message>).peer ??= { server: detail.peer };
       return;
     }
     const known = this.#known.get(group)!;
@@ -247,8 +247,9 @@ export class LabTimeline {
     }
     // A message arrives in the trace before its record is written.
     const traced = this.#traced;
-    const isTraced = traced?.detail?.kind === stage && traced.detail.call === call;
-    if (!isTraced) return void this.#add(origin, topics[stage], message);
+    if (traced?.detail?.kind !== stage || traced.detail.call !== call)
+      return void this.#add(origin, topics[stage], message);
+    message.peer ??= { server: traced.detail.peer };
     const { stack, goroutine, isKilled } = origin;
     Object.assign(traced, { content: message, stack, goroutine, isKilled });
   }

@@ -91,7 +91,8 @@ export class RecordContents {
       case "wait":
       case "make": {
         const child = record.kind === "go" ? record.child : undefined;
-        return ["LINE", { kind: "statement", source: this.#sourceOf(record), child }];
+        const source = this.#sourceOf(record);
+        return source === "" ? undefined : ["LINE", { kind: "statement", source, child }];
       }
       default:
         return undefined;
