@@ -16,7 +16,10 @@ const { outputFiles } = await build({
   logLevel: "warning",
 });
 const textOf = (extension) => outputFiles.find(({ path }) => path.endsWith(extension)).text.trim();
-const licence = readFileSync(at("node_modules/preact/LICENSE"), "utf8");
+const licence = readFileSync(
+  new URL("LICENSE", import.meta.resolve("preact/package.json")),
+  "utf8",
+);
 const page = readFileSync(at("src/page/page.html"), "utf8")
   .replace("<!-- licence -->", () => `<!--\nThis page contains Preact.\n\n${licence}-->`)
   .replace("/* style */", () => textOf(".css"))
