@@ -75,7 +75,7 @@ describe.runIf(has("go"))("an accepted failure", () => {
   });
 
   it.each([
-    ["the same message at another line", dice, "new", "dice_test.go:15: bad luck\n"],
+    ["the same message at another line", dice, "new", "dice_test.go:15: bad luck ["],
     ["a far higher rate", dice, "more often", "it is accepted in up to"],
     ["the same test of another package", ["--go", "twin", "-n", "30"], "", "replay:"],
     ["a command that checks a fix", [...dice, "--start-time", "9:05"], "", "replay:"],

@@ -145,7 +145,7 @@ describe("the file that init writes", () => {
     expect({ stderr, exitCode }).toEqual({ stderr: "", exitCode: 1 });
     expect(stdout).toMatch(
       new RegExp(
-        /\nexpected one leader, got none\n {2}10 of 10 runs of TestInitialElection2A .*/.source +
+        /\nexpected one leader, got none \[10 runs\]/.source +
           /\n {2}no connected server has sent a request for \d\.\d s\n/.source,
       ),
     );

@@ -49,7 +49,7 @@ describe("merge", () => {
     cpSync(join(cwd, "2"), join(cwd, "copy"), { recursive: true });
     const { stderr, stdout, exitCode } = await start(["merge", "1", "2", "copy"], { cwd });
     expect(exitCode).not.toBe(0);
-    expect(stdout).toMatch(/\n\d+ runs in 2 shards\n/);
+    expect(stdout).toMatch(/\n\d+ runs in 2 shards; /);
     expect(stderr.split("\n")).toEqual([
       "raft-stress: merge: 'copy' is ignored: '2' is also shard 2/3",
       "raft-stress: merge: shard 3/3 is missing",
