@@ -31,10 +31,11 @@ export interface LoggedTimeline extends Timeline {
 }
 
 /**
- * A Go run that is slow although it has few events is recorded whole, and cached. That takes a few
- * times as long as the run. For other runs, a replay for each question is quicker.
+ * A Go run that is slow although it has few events is recorded whole, and cached. That takes about
+ * 0.25 ms for each event, and reading it 0.08 ms. For other runs, a replay for each question is
+ * quicker, even if a busy machine has doubled the time in the log.
  */
-const cached = { minRunMs: 2000, maxEventsPerMs: 20 };
+const cached = { minRunMs: 2000, maxEventsPerMs: 4 };
 
 export async function loggedRun(
   header: LogHeader,
