@@ -41,7 +41,7 @@ describe("--coverage", () => {
     const cwd = project({ "raft.ts": raft });
     const args = ["TestInitialElection2A", "-n", "3", "-p", "2", "--raft", "raft.ts", "--coverage"];
     const { stdout } = await start(args, { cwd });
-    const end = stdout.indexOf("\n\nTestInitial");
+    const end = stdout.indexOf("\n\n3 runs in");
     const places = stdout.slice(stdout.indexOf("Code that no run"), end).split("\n").slice(1);
     expect(places[0]).toMatch(/^ {2}raft\.ts:8-10, in AppendEntries; Test\w+2X executes it$/);
     expect(places[1]).toBe("    if (args.term < latestTerm) {");
