@@ -47,9 +47,9 @@ export function requestsIn(run: RecordedRun): Requests {
       open.set(child, open.get(id)?.slice(-1) ?? []);
       handled.set(child, handled.get(id));
     } else if (record.kind === "begin") {
-      // Nested calls in one file, such as Put calling PutAppend, are one operation, and so is a call
-      // that is passed on to the clerk of a shard group. Any other call to another clerk, such as
-      // the shard controller's Query, is a separate operation.
+      // Nested calls in one file, such as Put calling PutAppend, are one operation, and so is a
+      // call that is passed on to the clerk of a shard group. Any other call to another clerk, such
+      // as the shard controller's Query, is a separate operation.
       const outer = open.get(id)?.at(-1);
       const isNested =
         outer &&
