@@ -120,7 +120,7 @@ main.run()
   const exit = ["failure", "exit", 1, ["exit status 2"]];
   const { cause, headline, sites } = failureOf([exit], output);
   expect(cause).toBe("panic: out of range in v3.(*DefaultLogger).Panicf (logger.go:137)");
-  expect(headline).toBe("panic: out of range in v3.(*raftLog).commitTo (log.go:324)");
+  expect(headline).toBe("panic: out of range in v3.(*raftLog).commitTo (raft/log.go:324)");
   expect(sites!.map(({ place }) => /\w+\.go:\d+/.exec(place)![0])).toEqual([
     "log.go:324",
     "main.go:9",
