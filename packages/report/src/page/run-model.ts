@@ -104,7 +104,9 @@ export function modelOf(
   const [scope, failedAt] = [timeline.scope ?? wholeRun, failedEventOf(entries)];
   const isImplied = !entries.some(({ detail }) => detail?.kind === "state");
   const firstRequest = timeline.entries.findIndex(({ detail }) => detail?.kind === "request");
-  const lanes = lanesOf(entries, servers, isImplied);
+  // With a query, the page has the entries of the diagram outside of its windows too.
+  const drawn = scope.query ? entries.filter(({ topic }) => topic !== "SKIP") : entries;
+  const lanes = lanesOf(drawn, servers, isImplied);
   // The servers of other groups have no rows for an arrow to end at.
   const inGroup = entries.filter(({ content }) => {
     const peer = typeof content === "object" && "peer" in content ? content.peer : undefined;
