@@ -55,7 +55,11 @@ jobs:
         run: tar -cf "shard-${{ matrix.shard }}.tar" -C results .
       - uses: actions/upload-artifact@v7
         if: always()
-        with: { name: "shard-${{ matrix.shard }}", path: "shard-${{ matrix.shard }}.tar" }
+        with:
+          name: shard-${{ matrix.shard }}
+          path: shard-${{ matrix.shard }}.tar
+          # A job that is started again replaces its artifact.
+          overwrite: true
   merge:
     needs: shard
     if: always() && github.event_name != 'pull_request'
@@ -80,7 +84,7 @@ jobs:
         run: node_modules/.bin/raft-stress merge shards/* --history history.jsonl --junit junit.xml
       - uses: actions/upload-artifact@v7
         if: always()
-        with: { name: junit, path: junit.xml }
+        with: { name: junit, path: junit.xml, overwrite: true }
       - uses: actions/cache/save@v6
         if: always()
         with: { path: history.jsonl, key: "raft-${{ github.run_id }}" }
