@@ -16,7 +16,8 @@ export function addonProblem(message: string): string | undefined {
   const missing = /^Cannot find module '(.+)'/.exec(message)?.[1];
   if (missing === undefined || !addonLoaders.includes(missing)) return undefined;
   return (
-    "a package needs a native addon, which cannot run in the simulator: remove its import, or " +
-    'map it to a stub with "paths" in tsconfig.json'
+    "a package needs a native addon, which cannot run in the simulator: remove the import in " +
+    'your code that leads to it, or map that import to a stub with "paths" in tsconfig.json, ' +
+    "which has no effect on imports within node_modules"
   );
 }

@@ -1,6 +1,6 @@
 import { basename, dirname, extname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { shownPath } from "@raft-stress/harness/results";
+import { isLibrary, shownPath } from "@raft-stress/harness/results";
 import type { BuildFailure, BuildOptions, Message, Metafile, Plugin } from "esbuild";
 import { builtFile } from "../bundles.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
@@ -42,8 +42,13 @@ let currentBuilds = 0;
 async function runEsbuild(file: string, given: string, option: CodeOption) {
   const esbuild = await import("esbuild");
   currentBuilds += 1;
+  const options = optionsFor(file, option === "--tests" ? [testImports] : []);
   try {
-    return await esbuild.build(optionsFor(file, option === "--tests" ? [testImports] : []));
+    return await esbuild.build(options).catch((error: unknown) => {
+      const missing = optionalPackages(error);
+      if (missing.length === 0) throw error;
+      return esbuild.build({ ...options, external: [...options.external, ...missing] });
+    });
   } catch (error) {
     const why = whyNotBundled(error, dirname(file), option);
     throw new UserError(`${option}: '${given}' cannot be loaded: ${why}`, exitCodes.notLoaded);
@@ -52,6 +57,21 @@ async function runEsbuild(file: string, given: string, option: CodeOption) {
     // Stop esbuild only when it is idle, because `stop` makes any build in progress hang.
     if (currentBuilds === 0) await esbuild.stop();
   }
+}
+
+const errorsOf = (error: unknown) =>
+  error instanceof Error && "errors" in error ? (error as BuildFailure).errors : [];
+
+/**
+ * Returns what dependencies `require` although it is not installed, such as the plugins of a
+ * logger. As in Node, that is an error only if the call is executed.
+ */
+function optionalPackages(error: unknown): readonly string[] {
+  return errorsOf(error).flatMap(({ text, location }) => {
+    const isOptional =
+      location && isLibrary(location.file) && /\brequire\(/.test(location.lineText);
+    return (isOptional && /^Could not resolve "([^.].*)"/.exec(text)?.[1]) || [];
+  });
 }
 
 function optionsFor(file: string, plugins: readonly Plugin[]) {
@@ -145,7 +165,7 @@ function withAbsoluteSources(text: string, directory: string): string {
 
 /** Formats the first build error as a clause to append to a sentence. */
 function whyNotBundled(error: unknown, directory: string, option: CodeOption): string {
-  const errors = error instanceof Error && "errors" in error ? (error as BuildFailure).errors : [];
+  const errors = errorsOf(error);
   const [first] = errors;
   if (first === undefined) return describeEsbuildFailure(String(error));
   const suffix = errors.length > 1 ? ` (and ${errors.length - 1} more errors)` : "";

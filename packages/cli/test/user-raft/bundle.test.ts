@@ -100,6 +100,21 @@ describe("a Raft that cannot be bundled is reported with the position of the fir
     expect(code).not.toContain("arch()");
   });
 
+  it("a package that a dependency requires but lacks is missed only when it is used", async () => {
+    const cwd = project({
+      "raft.js": 'require("logger").use("console");',
+      "node_modules/logger/index.js":
+        'exports.use = (name) => require("./plugins/" + name + ".js");',
+      "node_modules/logger/plugins/console.js": "",
+      "node_modules/logger/plugins/chat.js": 'require("chat-client");',
+    });
+    const { code } = await bundleRaft(join(cwd, "raft.js"), "raft.js");
+    const required: string[] = [];
+    new Function("require", code)((name: string) => required.push(name));
+    expect(code).toContain('require("chat-client")');
+    expect(required).toEqual([]);
+  });
+
   it("a package that needs its addon is reported with advice", () => {
     const missing = (name: string) => evaluationError(new Error(`Cannot find module '${name}'`));
     expect(missing("@mapbox/node-pre-gyp").message).toMatch(/needs a native addon.*tsconfig\.json/);
