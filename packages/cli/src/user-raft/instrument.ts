@@ -19,6 +19,7 @@ const mutatingFunction = /^(?:Object|Reflect)\.(?:assign|set|(?:define|delete)Pr
 /** The functions that tsc, esbuild and Babel add to a file. Their lines mean nothing to a user. */
 const helperName = /^(?:__[a-z]\w*|_class(?:Private|Apply|Static)\w+)$/;
 const privateRead = /(?:__classPrivateFieldGet|__privateGet)\d*\((\w+), (\w+)(?:, "f")?\)/g;
+const numberedName = /(?<![\w$.])[\w$]+\d(?![\w$])/g;
 const privateName = (weakMap: string) => `#${weakMap.replace(/^_(?:[A-Z][^_]*_)?/, "")}`;
 
 /** By the name of each visible variable, the name of its `Closure`; undefined if it has none. */
@@ -32,6 +33,8 @@ export class Instrumenter {
   readonly #hooksBranches: boolean;
   readonly #insertions = new Map<number, string>();
   readonly #places = new Map<number, string | undefined>();
+  /** esbuild renames a variable or class if another file has one of the same name. */
+  readonly originalNames = new Map<string, string>();
   readonly #helperLines = new Set<number>();
   /** The nodes around the one that is being visited, innermost last. */
   readonly #ancestors: AnyNode[] = [];
@@ -90,6 +93,7 @@ export class Instrumenter {
       for (let line = start.line; line <= end.line; line++) this.#helperLines.add(line);
       return;
     }
+    if ("id" in node && node.id?.type === "Identifier") this.#noteName(node.id);
     const variables = this.#declare(node, outer);
     if (node.type === "NewExpression") this.#hookWeakMap(node);
     else if (this.#sourceOf(start)) this.#hook(node, variables);
@@ -107,6 +111,7 @@ export class Instrumenter {
     if (declared.length === 0) return outer;
     const variables = new Map(outer);
     for (const { name } of declared) variables.set(name, undefined);
+    for (const id of declared) this.#noteName(id);
     if (node.type !== "BlockStatement" && node.type !== "Program") return variables;
     let exposed = declared.filter(
       ({ name, loc }) => this.#sourceOf(loc!.start) && !/^import_|_exports$|^_[a-z]\d*$/.test(name),
@@ -122,17 +127,16 @@ export class Instrumenter {
     if (exposed.length === 0 || first === undefined) return variables;
     const closure = `${recorderName}${node.start}`;
     for (const { name } of exposed) variables.set(name, closure);
-    const accessors = exposed.map((id) => `${this.#originalName(id)}: () => ${id.name}`);
+    const accessors = exposed.map((id) => `${this.#textOf(id)}: () => ${id.name}`);
     const name = JSON.stringify(this.#functionName());
     const call = `${recorderName}.closure(${name}, () => ({${accessors}}))`;
     this.#insert(first.start, `const ${closure} = ${call};`);
     return variables;
   }
 
-  /** esbuild renames a variable if another file has one of the same name. */
-  #originalName({ name, loc }: Identifier): string {
-    const original = this.#sourceOf(loc!.start)?.name;
-    return original && name.startsWith(original) ? original : name;
+  #noteName({ name, loc }: Identifier): void {
+    const original = /\d$/.test(name) && this.#sourceOf(loc!.start)?.name;
+    if (original && name.startsWith(original)) this.originalNames.set(name, original);
   }
 
   /** Returns the name of the innermost function, or else its file and line. */
@@ -180,7 +184,7 @@ export class Instrumenter {
     if (holder?.type !== "Identifier") return;
     // The source map of tsc leaves its WeakMaps out.
     if (!this.#sourceOf(node.loc!.start) && !/^_[A-Z]\w*_/.test(holder.name)) return;
-    const key = privateName(this.#originalName(holder));
+    const key = privateName(this.#textOf(holder));
     const site = this.#sites.push({ target: `this.${key}`, key, kind: "set" }) - 1;
     this.#wrap(node, "privateField", `${site}`);
   }
@@ -209,7 +213,7 @@ export class Instrumenter {
     if (sites.length > 0) this.#wrapWrite(node, sites, targets.map(closureOf));
     for (const [i, it] of targets.entries()) {
       if (it.type === "Identifier") {
-        const name = this.#originalName(it);
+        const name = this.#textOf(it);
         this.#sites.push({ target: name, key: name, kind });
       } else if (it.type === "MemberExpression") {
         const key = it.computed ? undefined : this.#textOf(it.property);
@@ -254,6 +258,7 @@ export class Instrumenter {
   #textOf({ start, end }: AnyNode): string {
     return this.#bundle.code
       .slice(start, end)
+      .replaceAll(numberedName, (name) => this.originalNames.get(name) ?? name)
       .replaceAll(privateRead, (_, owner, map) => `${owner}.${privateName(map)}`);
   }
 

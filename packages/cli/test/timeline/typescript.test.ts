@@ -17,7 +17,7 @@ const parts = `export class Tally {
   }
 }
 export function Classic() { this.beats = 0; }
-Classic.prototype.step = function () { this.beats += 1; };
+Classic.prototype.step = function () { var self = this; this.beats += 1; self.steps = 1; };
 export class Settings { limit = 5; }
 class Draft {
   finish() { this.isFinished = true; }
@@ -64,10 +64,12 @@ const projectWith = (directory: string) =>
       .replace(/^.*/, 'import { Stub } from "./parts.mjs";'),
     "raft.mjs": `import { merge } from "merge";
       import { makeRaft as make } from "./adapter.ts";
-      import { Classic, constant, counters, Settings, Tally } from "./parts.mjs";
+      import { Classic as Old, constant, counters, Settings, Tally } from "./parts.mjs";
       import { Vault } from "./vault.mjs";
       export function makeRaft(env) {
-        const [tally, classic, vault] = [new Tally(), new Classic(), new Vault()];
+        const [tally, classic, vault] = [new Tally(), new Old(), new Vault()];
+        // With globals of these names, the bundler renames the function and the variable.
+        env.log("TEST", typeof Classic + typeof self);
         const count = counters.map((create) => create());
         new Settings(), constant();
         setTimeout(() => (tally.count(false), classic.step(), vault.hide(), count[1]()), 50);
@@ -89,6 +91,7 @@ describe("a Raft of the user", { tags: "ci" }, () => {
   it.each([
     ["side", ['this.side = "odd" (was "none") parts.mjs:6']],
     ["beats", ["this.beats = 1 (was 0) parts.mjs:13"]],
+    ["self.steps", ["self.steps = 1 parts.mjs:13"]],
     ["limit", ["Settings.limit = 5, after its start"]],
     ["ceiling", ["constant.ceiling = 7, after its start"]],
     ["isFinished", ["this.isFinished = true parts.mjs:16"]],

@@ -34,6 +34,8 @@ export interface WriteSite {
 export interface RecorderSetup {
   readonly scope: Scope;
   readonly sites: readonly WriteSite[];
+  /** The names in the source of the classes that the bundler has renamed. */
+  readonly classNames?: ReadonlyMap<string, string>;
   /** Returns the line in the user's sources, if a frame has one. */
   placeOf(frame: NodeJS.CallSite): string | undefined;
 }
@@ -150,7 +152,8 @@ export class TimelineRecorder {
 
   created(object: object, { name }: { name: string }): void {
     if (!this.#reader.isDeclared(object)) this.#reader.declare(Object.getPrototypeOf(object));
-    this.#starting()?.instances.push([name || "object", object]);
+    const shown = this.#setup.classNames?.get(name) ?? name;
+    this.#starting()?.instances.push([shown || "object", object]);
   }
 
   closure(name: string, variables: () => Accessors): Closure {
