@@ -54,9 +54,11 @@ export function junitReport(tally: Tally, options: ClosingOptions): string {
   ];
   const count = (kind: TestCase["kind"]) => cases.filter((each) => each.kind === kind).length;
   const output = qualifications.map(({ text }) => text).join("\n");
+  // Shards have no common wall time.
+  const seconds = options.wallSeconds || tally.tests.reduce((sum, { real }) => sum + real.sum, 0);
   const totals =
     `tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}" ` +
-    `time="${options.wallSeconds.toFixed(3)}"`;
+    `time="${seconds.toFixed(3)}"`;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="raft-stress" ${totals}>`,

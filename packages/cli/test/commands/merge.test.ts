@@ -42,7 +42,9 @@ describe("merge", () => {
     expect(merged.stdout).toContain("\n14 runs in 3 shards; ");
     // Explained with positions in the source code, as the shard was.
     expect(merged.stdout).toMatch(/ starts an election in term \d+\s+[\w./-]+:\d+\n/);
-    expect(readFileSync(join(cwd, "junit.xml"), "utf8")).toContain("<failure ");
+    const junit = readFileSync(join(cwd, "junit.xml"), "utf8");
+    expect(junit).toContain("<failure ");
+    expect(junit).not.toMatch(/<testsuite .*time="0\.000"/);
   });
 
   it("prints the existing results and fails if a shard is missing or duplicated", async () => {
