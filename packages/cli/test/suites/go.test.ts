@@ -8,7 +8,8 @@ import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { newDirectory, runLines, start } from "../support/command.ts";
+import { newDirectory, printed, runLines, start } from "../support/command.ts";
+import { project } from "../support/project.ts";
 
 const lab = fileURLToPath(new URL("../fixtures/go-lab", import.meta.url));
 const lastLine = (stdout: string) => stdout.split("\n").at(-1);
@@ -269,6 +270,29 @@ describe.runIf(has("go", "ps"))("--go", () => {
     expect(processes).not.toContain("-test.run ^TestHang2B$");
   });
 });
+
+it.runIf(has("go", "linux"))(
+  "counts a failure that Ctrl-C keeps from being explained",
+  async () => {
+    const cwd = project({
+      "go.mod": "module once\n\ngo 1.21\n",
+      "once_test.go": `package once
+      import ("os"; "testing")
+      func TestOnce(t *testing.T) {
+        if os.Mkdir(os.Getenv("MARK"), 0o700) == nil { t.Fatal("the first execution fails") }
+        for { os.Stat(".") }
+      }`,
+    });
+    const env = { MARK: join(newDirectory(), "mark") };
+    const child = start(["--go", ".", "-n", "1", "--slow", "1s", "-o", "logs"], { cwd, env });
+    await printed(child, /explaining a failure/);
+    child.kill("SIGINT");
+    const { exitCode, stdout } = await child;
+    expect(exitCode).toBe(130);
+    expect(stdout).toMatch(/the first execution fails.*\n0 passed, 1 failed$/s);
+    expect(readdirSync(join(cwd, "logs"))).toContain("TestOnce_0.log");
+  },
+);
 
 // The race detector needs a C compiler. Without one, Go turns cgo off.
 const hasRaceDetector = has("go", "cc");

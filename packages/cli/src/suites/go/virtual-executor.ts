@@ -52,10 +52,8 @@ export class VirtualExecutor implements Executor {
   readonly #dependencies: VirtualExecutorDependencies;
   readonly #explained: ExplainedRuns;
   readonly #active = new Map<Job, number>();
-  /**
-   * The active runs whose first execution has finished, and that are being repeated or explained.
-   */
-  readonly #ended = new Map<Job, RunResult>();
+  /** The active runs that are being repeated or explained, with their first execution. */
+  readonly #ended = new Map<Job, { readonly judged: JudgedRun; readonly onResult: OnResult }>();
   /** The active runs whose first execution has failed. */
   readonly #failed = new Set<Job>();
   /** The runs stopped by an interrupt, each with the callback that receives its source location. */
@@ -103,7 +101,7 @@ export class VirtualExecutor implements Executor {
       const reportPosition = this.#locating.get(job);
       reportPosition?.(describeStopPosition(job.test, judged.run));
       if (reportPosition !== undefined) return true;
-      this.#ended.set(job, judged.result);
+      this.#ended.set(job, { judged, onResult });
       if (whyRealTime !== undefined) this.#dependencies.realTime.add(job.test, whyRealTime);
       if (!hasNoVerdict(judged)) await this.#finish(judged, onResult);
       else if (judged.run.stopped === "unreadable")
@@ -196,11 +194,15 @@ export class VirtualExecutor implements Executor {
   }
 
   stopAndLocate(): Promise<readonly CurrentRun[]> {
+    // A failure counts without its explanation, which a replay of its log gives.
+    for (const [job, { judged, onResult }] of this.#ended) {
+      if (judged.result.failure === undefined) continue;
+      this.runs.withFiles(judged, judged.result, onResult);
+      this.#active.delete(job);
+    }
     const located = this.currentRuns().map(async (run) => {
       if (!this.#active.has(run.job)) return { job: run.job, runMs: run.runMs };
-      const ended = this.#ended.get(run.job);
-      if (ended?.failure) return { ...run, where: `it had failed: ${ended.failure.cause}` };
-      if (ended) return run;
+      if (this.#ended.has(run.job)) return run;
       const position = new Promise<string>((resolve) => this.#locating.set(run.job, resolve));
       const where = await Promise.race([position, sleep(stacksTimeoutMs, "", { ref: false })]);
       return where === "" ? run : { ...run, where };
