@@ -75,11 +75,21 @@ export function replayComment(
 }
 
 /** Line numbers are ignored, and an earlier version may have masked the message differently. */
-export function hasSameFailure({ cause }: LogHeader, { failure }: RunResult): boolean {
-  if (cause === undefined || failure === undefined) return false;
-  return [failure, ...(failure.further ?? [])].some(
-    (each) => isSameMessage(cause, each.cause) || cause.startsWith(each.cause),
-  );
+export function hasSameFailure(header: LogHeader, result: RunResult): boolean {
+  return sameCauses(header, result).length > 0;
+}
+
+/** An edit may have moved the line, or the test may use one message for several assertions. */
+export function failsAtOtherLine(header: LogHeader, result: RunResult): boolean {
+  const linesOf = (cause = "") => cause.match(/\.\w+:\d+/g)?.join();
+  return !sameCauses(header, result).some((cause) => linesOf(cause) === linesOf(header.cause));
+}
+
+function sameCauses({ cause }: LogHeader, { failure }: RunResult): readonly string[] {
+  if (cause === undefined || failure === undefined) return [];
+  return [failure, ...(failure.further ?? [])]
+    .map((each) => each.cause)
+    .filter((each) => isSameMessage(cause, each) || cause.startsWith(each));
 }
 
 /** Returns what is known to have changed since the log was written. */

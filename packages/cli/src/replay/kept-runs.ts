@@ -6,14 +6,14 @@ import type { LogHeader, LogOrigin } from "../results/log-file.ts";
 import type { QualificationKind } from "../results/qualification.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { pluralise } from "../terminal/text.ts";
-import { compareWithLog, hasSameFailure, reasonsToDiffer } from "./comparison.ts";
+import { compareWithLog, failsAtOtherLine, hasSameFailure, reasonsToDiffer } from "./comparison.ts";
 
 export class KeptRuns {
   readonly #name: string;
   readonly #header: LogHeader;
   readonly #options: Options;
   readonly #origin: LogOrigin;
-  readonly #counts = { passed: 0, sameFailure: 0, otherFailure: 0, skipped: 0 };
+  readonly #counts = { passed: 0, sameFailure: 0, otherLine: 0, otherFailure: 0, skipped: 0 };
   /** How the run with the log's own seed compares with the logged one. */
   #ownSeed: string | undefined;
   #wasSlowed = false;
@@ -48,7 +48,8 @@ export class KeptRuns {
   }
 
   add(result: RunResult): void {
-    const failure = hasSameFailure(this.#header, result) ? "sameFailure" : "otherFailure";
+    const same = failsAtOtherLine(this.#header, result) ? "otherLine" : "sameFailure";
+    const failure = hasSameFailure(this.#header, result) ? same : "otherFailure";
     this.#counts[result.isSkipped ? "skipped" : result.outcome === "pass" ? "passed" : failure]++;
     this.#wasSlowed ||= result.facts?.some(({ kind }) => kind === "slowed") ?? false;
     if (result.job.iteration > 0 || this.#isOrdinary) return;
@@ -61,8 +62,8 @@ export class KeptRuns {
   }
 
   facts(): readonly CommandFact[] {
-    const { passed, sameFailure, otherFailure, skipped } = this.#counts;
-    const [test, runs] = [this.#name, passed + sameFailure + otherFailure];
+    const { passed, sameFailure, otherLine, otherFailure, skipped } = this.#counts;
+    const [test, runs] = [this.#name, passed + sameFailure + otherLine + otherFailure];
     if (runs === 0)
       return skipped > 0 ? [{ kind: "omission", test, text: `${test}: its test was skipped` }] : [];
     const { plan, slowLines, skipInvariants = [] } = this.#options;
@@ -70,6 +71,7 @@ export class KeptRuns {
     const subject = `${pluralise(runs, "run")} of its ${repeated.join(" and ") || "test"}`;
     const failed = [
       sameFailure > 0 && `${sameFailure} as in the log`,
+      otherLine > 0 && `${otherLine} with its message at another line`,
       otherFailure > 0 && `${otherFailure} with another cause`,
     ];
     const text = [
