@@ -80,6 +80,22 @@ export class OneVote extends Check {
     );
   }
 
+  /** Reports a server whose first votedFor in a term is not the vote that it has sent. */
+  contradicted(server: number, term: number, votedFor: number): void {
+    this.checked++;
+    const sent = this.find(server, term)!;
+    const { candidate } = sent;
+    this.violated(
+      server,
+      `S${server} voted for S${candidate} in term ${term}, but its votedFor is S${votedFor}`,
+      [
+        evidence(sent, server, voteText(server, term, candidate), voteAction(server, candidate)),
+        this.now(server, `S${server} has votedFor S${votedFor} in term ${term}`, sets("votedFor")),
+      ],
+      { term, votes: [candidate, votedFor] },
+    );
+  }
+
   /**
    * Called when the server restarts in `term`. Its votes for itself in later terms were never
    * persisted.

@@ -293,6 +293,16 @@ describe("votes", () => {
     }),
   );
 
+  it("a candidate's votedFor changes in the event in which it requests votes", () =>
+    cleanUnless((world, wrong) => {
+      changes(world, 1, { currentTerm: 1, votedFor: 2 });
+      world.event(1, (shown) => {
+        Object.assign(shown, { currentTerm: 2, role: "candidate", votedFor: wrong ? 2 : 1 });
+        world.save(1);
+        world.send(1, "RequestVote", { term: 2, ...asking, candidateId: 1 });
+      });
+    }, /One Vote per Term: S1 voted for S1 in term 2, but its votedFor is S2/));
+
   it("votedFor is set to the term's leader after the election, also across a restart", () =>
     cleanUnless((world, wrong) => {
       changes(world, 0, { currentTerm: 1, role: "candidate", votedFor: 0 });

@@ -214,7 +214,8 @@ export class StateMonitor {
     const former = voteInTerm ?? oneVote.of(server, term);
     // Some implementations set votedFor to the term's leader. The election is over then.
     if (former === undefined || former === votedFor || electionSafety.of(term) === votedFor) return;
-    oneVote.changed(server, term, former, votedFor);
+    if (voteInTerm === undefined) oneVote.contradicted(server, term, votedFor);
+    else oneVote.changed(server, term, former, votedFor);
   }
 
   /** The server raised its commitIndex. */
