@@ -3,6 +3,7 @@ import { makeRaft } from "@raft-stress/raft";
 import { expect, it } from "vitest";
 import { TraceHistory } from "../../src/explain/history.ts";
 import { ImpliedTrace } from "../../src/explain/implied-trace.ts";
+import { electionOf } from "../../src/explain/violations/elections.ts";
 import { runIteration } from "../../src/index.ts";
 
 async function recorded(test: string) {
@@ -39,6 +40,16 @@ it.each(["TestFailAgree2B", "TestBackup2B", "TestPersist22C", "TestSnapshotInsta
     expect(logsFound).toBeGreaterThan(history.calls.length / 2);
   },
 );
+
+it("counts the votes of an election only if the replies can be read", async () => {
+  const { entries, history } = await recorded("TestInitialElection2A");
+  const { server, event } = entries.find(
+    ({ detail }) => detail?.kind === "state" && detail.role === "leader",
+  )!;
+  expect(electionOf(history, server, event)!.votes.length).toBeGreaterThan(1);
+  const renamed = JSON.parse(JSON.stringify(entries).replaceAll("voteGranted", "ballot"));
+  expect(electionOf(new TraceHistory(renamed), server, event)).toBeUndefined();
+});
 
 it("bounds what a leader commits by the replies that have arrived", async () => {
   const { entries, trace } = await recorded("TestFigure8Unreliable2C");

@@ -26,7 +26,8 @@ interface VoteReply {
   readonly packet: PacketEntry;
   readonly voter: number;
   readonly term: number;
-  readonly isGranted: boolean;
+  /** Undefined if the reply has no boolean `voteGranted`. */
+  readonly isGranted: boolean | undefined;
 }
 
 /**
@@ -56,6 +57,7 @@ export function electionOf(
   );
   if (!isReadable) return undefined;
   const replies = repliesOf(history, server, entry.event);
+  if (replies.some(({ isGranted }) => isGranted === undefined)) return undefined;
   const valid = replies.filter((reply) => reply.isGranted && reply.term === term);
   const votes = [...new Set([server, ...valid.map(({ voter }) => voter)])];
   const refusals = replies.filter((reply) => !reply.isGranted && reply.term === term);
@@ -131,8 +133,9 @@ function repliesOf(history: TraceHistory, server: number, event: number): VoteRe
     if (!isPacket(entry) || entry.detail.kind !== "reply") return [];
     const call = history.callOf(entry);
     const term = call && voteTermOf(call);
-    const isGranted = fieldOf(entry, "voteGranted");
-    if (term === undefined || typeof isGranted !== "boolean") return [];
+    if (term === undefined) return [];
+    const field = fieldOf(entry, "voteGranted");
+    const isGranted = typeof field === "boolean" ? field : undefined;
     return [{ packet: entry, voter: entry.detail.peer, term, isGranted }];
   });
 }
