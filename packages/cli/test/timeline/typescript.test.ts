@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
 import { type Line, runToAsk } from "../support/ask.ts";
+import { start } from "../support/command.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
@@ -159,4 +160,19 @@ describe("a Raft of the user", { tags: "ci" }, () => {
       all.filter(writesTerm),
     );
   });
+});
+
+it("shows the line of an exception", { tags: "ci" }, async () => {
+  const cwd = project({
+    "raft.mjs": `import { makeRaft as make } from "raft-stress/raft";
+      export function makeRaft(env) {
+        setTimeout(() => env.missing.field, 50);
+        return make(env);
+      }`,
+  });
+  await start(["--raft", "raft.mjs", "TestInitialElection2A", "-n", "1", "-o", "logs"], { cwd });
+  const { stdout } = await start(["logs", "logs/TestInitialElection2A_0.log", "--topics", "ERRO"], {
+    cwd,
+  });
+  expect(stdout).toMatch(/ERRO .*TypeError.* at raft\.mjs:3$/m);
 });

@@ -1,6 +1,7 @@
 // Records the timeline of a TypeScript run. cli/src/user-raft/instrument.ts has inserted the calls
 // of the hooks into the user's code.
 import { types } from "node:util";
+import type { RunFailure } from "../failure/run-failure.ts";
 import { callSites } from "../sim/call-sites.ts";
 import type { Host } from "../sim/sandbox.ts";
 import type { Simulation } from "../sim/simulation.ts";
@@ -323,10 +324,16 @@ export class TimelineRecorder {
     return { event: this.#now.event, atMs: this.#now.atMs, server: incarnation.server };
   }
 
-  finish(failure: string | undefined): Timeline {
+  finish(failure: RunFailure | undefined): Timeline {
     this.#endEvent();
-    this.#builder.addEnd(this.#now, failure);
+    this.#builder.addEnd(this.#now, failure?.reason);
     const timeline = this.#builder.result();
+    // An exception is traced after its stack has unwound.
+    const error = timeline.entries.find(
+      (it) => it.topic === "ERRO" && it.content === failure?.reason,
+    );
+    if (error && failure?.excerpt)
+      Object.assign(error, { stack: this.#builder.stackOf([failure.place!]) });
     const isShown = ({ path: [root] }: Change) =>
       root === undefined || this.#shown.has(root) || this.#setup.scope.query?.field !== undefined;
     const entries = timeline.entries.flatMap((entry) => {
