@@ -44,7 +44,8 @@ export async function run(
   const [first] = shards;
   for (const shard of shards) checkSamePlan(first!, shard, shards);
   const { distinct, problems } = withoutDuplicates(shards);
-  problems.push(...missingRuns(distinct));
+  const missing = missingRuns(distinct);
+  problems.push(...missing);
   const tally = mergeTallies(distinct.map((shard) => shard.tally));
   acceptance?.mark(tally);
   const { facts } = tally;
@@ -78,7 +79,7 @@ export async function run(
           options.history,
           { subject, commit, code, seed },
           tally,
-          isIncomplete(unmet),
+          isIncomplete(unmet) || missing.length > 0,
         );
   const status = exitStatus(tally, unmet, historyReport);
   for (const line of [...warningLines(tally, "atOnce"), ...warningLines(tally, "afterRuns")])

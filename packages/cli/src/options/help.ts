@@ -38,7 +38,7 @@ export const exitStatuses = [
   ["4", "no test matched"],
   [
     "5",
-    "a test has no finished run, all were skipped, or --until, --require or --strict is not met",
+    "a test or shard lacks runs, all were skipped, or --until, --require or --strict is not met",
   ],
   ["6", "--history or compare: a new cause, or a higher failure rate"],
   ["70", "a bug in raft-stress"],

@@ -1,4 +1,4 @@
-import { appendFileSync, cpSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { fixtures, newDirectory, runLines, start } from "../support/command.ts";
@@ -49,8 +49,10 @@ describe("merge", () => {
 
   it("prints the existing results and fails if a shard is missing or duplicated", async () => {
     cpSync(join(cwd, "2"), join(cwd, "copy"), { recursive: true });
-    const { stderr, stdout, exitCode } = await start(["merge", "1", "2", "copy"], { cwd });
+    const args = ["merge", "1", "2", "copy", "--history", "partial.jsonl"];
+    const { stderr, stdout, exitCode } = await start(args, { cwd });
     expect(exitCode).not.toBe(0);
+    expect(existsSync(join(cwd, "partial.jsonl"))).toBe(false);
     expect(stdout).toMatch(/\n\d+ runs in 2 shards; /);
     expect(stderr.split("\n")).toEqual([
       "raft-stress: merge: 'copy' is ignored: '2' is also shard 2/3",
