@@ -59,7 +59,12 @@ function addCommand(program: Command, spec: CommandSpec, perform: Perform): void
   const command = program.command(spec.syntax).description(spec.description);
   command.action(() => perform(command, spec.isHelp));
   if (spec.usage !== undefined) command.usage(spec.usage);
-  for (const [flags, text] of Object.entries(spec.flags ?? {})) command.option(flags, text);
+  for (const [flags, text] of Object.entries(spec.flags ?? {}))
+    command.option(flags, text, (value: string | undefined, before: unknown) => {
+      if (value !== undefined && before !== undefined)
+        warn(`${flags.split(" ")[0]} takes one value, so '${value}' replaces '${before}'`);
+      return value;
+    });
   const generalOptions = () =>
     optionNames
       .filter((name) => scopes[name].commands.some((each) => each === nameOf(spec)))

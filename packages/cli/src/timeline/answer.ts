@@ -35,6 +35,12 @@ export interface Format {
   readonly paint: Paints;
 }
 
+/** A TypeScript Raft may have others, which it passes to `env.log`. */
+const usualTopics = (
+  "SETS COND CHAN LINE SEND RECV ANSW REPL DROP CALL RETN PROP APPL CMIT SAVE PERS DISK SNAP " +
+  "STAT TEST BOOT KILL FALT HEAL LOGS INFO WARN ERRO FAIL"
+).split(" ");
+
 /** Returns the lines of the answer. Throws UserError if there is none. */
 export function answer(timeline: Timeline, question: Question, format: Format): readonly string[] {
   const { state, around, ...query } = question;
@@ -68,6 +74,9 @@ export function caveats(timeline: LoggedTimeline, question: Question): readonly 
   const { fieldsNote, unobservedTopics = [], cutAt, entries, isEdited } = timeline;
   const { field, state, grep = "", topics } = question;
   const unobserved = unobservedTopics.filter((topic) => topics?.includes(topic));
+  const unknown = topics?.filter(
+    (name) => !usualTopics.includes(name) && !entries.some(({ topic }) => topic === name),
+  );
   const isUnreadField = () =>
     select(timeline, { field }).some(({ changes }) =>
       changes?.every(({ value }) => isUnread(value)),
@@ -83,6 +92,8 @@ export function caveats(timeline: LoggedTimeline, question: Question): readonly 
       `assignments to '${field}' are shown, but what happens within its value is not observed`,
     unobserved.length > 0 &&
       `this kind of run has no ${unobserved.join(" or ")} entries, whatever happened in it`,
+    unknown?.[0] !== undefined &&
+      `no entry has the topic ${unknown.join(" or ")}; the usual ones are ${usualTopics.join(" ")}`,
     /\.go:\d/.test(grep) &&
       "assignments to local variables are not recorded, and a condition that a loop repeats with " +
         "the same result is shown once",

@@ -102,6 +102,10 @@ describe("a TypeScript run", { tags: "ci" }, () => {
     const events = [...stdout.matchAll(/^ *\S+ #(\d+)/gm)].map(([, event]) => Number(event));
     expect(events.length).toBeGreaterThan(readFileSync(asked.log, "utf8").split(" SEND ").length);
     expect(events).toEqual((await asked.json("--topics", "SEND")).map(({ event }) => event));
+    const misspelt = await asked.ask("--topics", "SEND,RCV");
+    expect(misspelt.stderr).toContain("no entry has the topic RCV; the usual ones are SETS");
+    const twice = await asked.ask("--topics", "RECV", "--topics", "SEND");
+    expect(twice.stderr).toContain("--topics takes one value, so 'SEND' replaces 'RECV'");
   });
 
   it.each([
