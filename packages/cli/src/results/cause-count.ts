@@ -95,7 +95,8 @@ export function mergeCauseCounts(first: CauseCount, second: CauseCount): CauseCo
       subtests.set(name, (subtests.get(name) ?? 0) + count);
   return {
     ...first,
-    ...(first.id === undefined && first.cause === second.cause && { id: second.id }),
+    ...(first.id === undefined &&
+      first.cause === second.cause && { id: second.id, idVersion: second.idVersion }),
     count: first.count + second.count,
     underLoad: first.underLoad + second.underLoad,
     shortest: runToShow(first.shortest, second.shortest),
