@@ -171,6 +171,7 @@ function header(
     // Only an unusual clock is shown: external tests normally use the real one.
     ...(isExternal(options) === (clock === "virtual") ? [`${clock} clock`] : []),
     ...(isAdversarial(options) ? ["adversarial scheduling"] : []),
+    ...(options.race && options.go !== undefined ? ["race detector"] : []),
     ...(forMs === undefined ? [] : [`for ${formatDuration(forMs)}`]),
     `seed ${seed}`,
   ].join(" · ");
