@@ -59,7 +59,7 @@ export class FailureAcceptance {
     if (entry && !isTooFrequent(entry, countsOf(entry, [row])))
       return { acceptedFor: entry.reason, isAcceptedBroadly: isBroad(entry, test, found) };
     const limit = entry ? `up to ${entry.maxRate} of the runs` : "other subtests";
-    return { nearMiss: `it is accepted in ${limit} of ${test.name}` };
+    return { nearMiss: `it is accepted only in ${limit} of ${test.name}` };
   }
 
   /**

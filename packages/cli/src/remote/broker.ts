@@ -134,21 +134,21 @@ async function tryToConnect(
     maxRetriesPerRequest: null,
     retryStrategy: (attempts) => (connected ? Math.min(100 * attempts, 1000) : null),
   });
-  let isLost = false;
+  let isDisconnected = false;
   let lastError: NodeJS.ErrnoException | undefined;
   redis.on("error", (error) => {
     lastError = error;
     // The local Redis shuts down with the last command, so losing that connection is not reported.
-    if (connected && !isLost && url !== localSocket)
+    if (connected && !isDisconnected && url !== localSocket)
       notify(`raft-stress: the connection to ${shown} is lost; waiting`);
-    isLost = true;
+    isDisconnected = true;
   });
   let wasAccepted = false;
   redis.once("connect", () => (wasAccepted = true));
   redis.on("ready", () => {
-    if (connected && isLost && url !== localSocket)
+    if (connected && isDisconnected && url !== localSocket)
       notify(`raft-stress: connected to ${shown} again`);
-    isLost = false;
+    isDisconnected = false;
   });
   const shown = withoutPassword(url);
   const refused = watchForRefusal(redis, shown);

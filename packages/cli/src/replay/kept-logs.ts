@@ -213,15 +213,15 @@ class KeptSuite implements Suite {
     if (slowLines === undefined || go === undefined) return {};
     const { followAnchors } = await import("../suites/go/anchors.ts");
     const { sourcesOfModule } = await import("../suites/go/go-suite.ts");
-    let isLost = false;
+    let hasChangedLine = false;
     const followed = followAnchors(
       slowLines,
       () => sourcesOfModule(resolve(go)),
       (_, kind) => {
-        isLost ||= kind === "omission";
+        hasChangedLine ||= kind === "omission";
       },
     );
-    if (!isLost) return { slowLines: followed };
+    if (!hasChangedLine) return { slowLines: followed };
     this.#opened.warn(
       `${file}: a slow line of ${slowLines} has changed, so the test runs with random schedules`,
       "limits",

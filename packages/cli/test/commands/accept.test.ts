@@ -76,7 +76,7 @@ describe.runIf(has("go"))("an accepted failure", () => {
 
   it.each([
     ["the same message at another line", dice, "new", "dice_test.go:15: bad luck ["],
-    ["a far higher rate", dice, "more often", "it is accepted in up to"],
+    ["a far higher rate", dice, "more often", "it is accepted only in up to"],
     ["the same test of another package", ["--go", "twin", "-n", "30"], "", "replay:"],
     ["a command that checks a fix", [...dice, "--start-time", "9:05"], "", "replay:"],
     ["a command without the file", [...dice, "--accepted", "none"], "", "replay:"],
@@ -95,7 +95,7 @@ describe.runIf(has("go"))("an accepted failure", () => {
     await run(["accept", "a", ...own]);
     expect((await run([...command, ...own], { FAULT: "a" })).exitCode).toBe(0);
     const { stdout, exitCode } = await run([...command, ...own, "-o", "b"], { FAULT: "b" });
-    expect(stdout).toContain("it is accepted in other subtests of TestTable");
+    expect(stdout).toContain("it is accepted only in other subtests of TestTable");
     expect(exitCode).toBe(1);
     await run(["accept", "b", ...own]);
     await run([...command, "-run", "Table/fine", "-o", "c"], { FAULT: "a" });
