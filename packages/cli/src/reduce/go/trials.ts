@@ -6,7 +6,6 @@ import type { Switches, Variation } from "@raft-stress/go";
 import type { ExecutedStep } from "@raft-stress/go/plans";
 import type { Job } from "@raft-stress/harness";
 import { formatSeed, parseSeed, runSeed } from "@raft-stress/harness/seed";
-import { leaveOut, type Reduced } from "../leave-out.ts";
 
 /** The result of a run that is neither explained nor logged. Stored in LOG.trials. */
 export interface Trial {
@@ -92,7 +91,6 @@ interface Budget {
 
 export class Trials {
   readonly job: Job;
-  readonly capacity: number;
   /** The trial that repeats the original failed run. Set by `begin`. */
   first!: Trial;
   /** The current activity, for the progress line: `removing steps, 12 remain`. */
@@ -111,7 +109,6 @@ export class Trials {
     this.#options = options;
     this.job = options.job;
     this.#cause = options.cause;
-    this.capacity = options.capacity;
     this.#budget = this.#newBudget(options.budgetMs);
   }
 
@@ -228,7 +225,7 @@ export class Trials {
     let rate = noRuns;
     const started: Promise<Trial | undefined>[] = [];
     for (const [i, seed] of seeds.entries()) {
-      for (const next of seeds.slice(started.length, i + this.capacity))
+      for (const next of seeds.slice(started.length, i + this.#options.capacity))
         started.push(this.run(variation, next));
       const trial = await started[i];
       if (trial === undefined) break;
@@ -257,37 +254,4 @@ export class Trials {
   async firstFailing(variation: Variation, seeds: readonly string[]): Promise<string | undefined> {
     return (await this.count(variation, seeds, ({ failed }) => failed > 0)).seeds[0];
   }
-}
-
-export interface ShrinkOptions<T> {
-  variationOf(items: readonly T[]): Variation;
-  /** A seed that fails when all items are present. */
-  readonly seed: string;
-  /** The number of seeds that must pass with a subset before that subset is rejected. */
-  readonly tries: number;
-  /** The plural noun for the items in the progress line, such as `steps`. */
-  readonly noun: string;
-}
-
-/** Removes items as long as some seed still fails. Returns the rest, with a failing seed. */
-export async function shrink<T>(
-  trials: Trials,
-  items: readonly T[],
-  { variationOf, tries, noun, seed: first }: ShrinkOptions<T>,
-): Promise<Reduced<T> & { readonly seed: string }> {
-  let seed = first;
-  const reduced = await leaveOut(items, {
-    width: 1,
-    isOver: () => trials.isSearchOver,
-    async isEnough([fewer]) {
-      // The seed that failed last is the most likely to fail again.
-      const seeds = [seed, ...trials.newSeeds(tries - 1)];
-      const failing = await trials.firstFailing(variationOf(fewer!), seeds);
-      if (failing === undefined) return [false];
-      seed = failing;
-      trials.stage = `removing ${noun}, ${fewer!.length} remain`;
-      return [true];
-    },
-  });
-  return { ...reduced, isMinimal: reduced.isMinimal && !trials.isOver, seed };
 }

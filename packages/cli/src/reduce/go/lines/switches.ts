@@ -1,7 +1,9 @@
 // Finds the switches (preemptions) that one failed run needs.
+
 import type { Switches } from "@raft-stress/go";
 import { isLine, type Variation } from "@raft-stress/go/variation";
-import { type FailingRun, shrink, type Trials } from "../trials.ts";
+import { leaveOut } from "../../leave-out.ts";
+import type { FailingRun, Trials } from "../trials.ts";
 
 /**
  * Returns the shortest prefix of a failed run's switches that still fails. A run is unchanged up to
@@ -42,10 +44,22 @@ export async function neededLines(
   tries: number,
 ): Promise<Switches["lines"]> {
   const variationOf = (only: typeof lines) => ({ ...variation, probe: { only } });
+  let lastFailing = seed;
   // The oldest lines are removed first.
-  const all = lines.toReversed();
-  const { kept, ...last } = await shrink(trials, all, { variationOf, seed, tries, noun: "lines" });
-  const listed = await neededSwitches(trials, variationOf(kept), last.seed);
+  const { kept } = await leaveOut(lines.toReversed(), {
+    width: 1,
+    isOver: () => trials.isSearchOver,
+    async isEnough([fewer]) {
+      // The seed that failed last is the most likely to fail again.
+      const seeds = [lastFailing, ...trials.newSeeds(tries - 1)];
+      const failing = await trials.firstFailing(variationOf(fewer!), seeds);
+      if (failing === undefined) return [false];
+      lastFailing = failing;
+      trials.stage = `removing lines, ${fewer!.length} remain`;
+      return [true];
+    },
+  });
+  const listed = await neededSwitches(trials, variationOf(kept), lastFailing);
   return listed?.lines.length ? listed.lines : kept;
 }
 
