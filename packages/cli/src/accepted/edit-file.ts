@@ -1,6 +1,6 @@
 // Edits the accepted-failures file in place, preserving its comments and its order.
 
-import { existsSync, realpathSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import { idFields } from "@raft-stress/harness/failure";
 import {
   applyEdits,
@@ -10,7 +10,7 @@ import {
   type Node,
   parseTree,
 } from "jsonc-parser";
-import { writeOrRemove } from "../results/log-store.ts";
+import { replaceFile } from "../results/log-store.ts";
 import { errorReason, UserError } from "../terminal/exit-codes.ts";
 import { readText, withoutQuotation } from "../terminal/text-file.ts";
 import { type AcceptedFailure, fields, version } from "./file.ts";
@@ -33,8 +33,7 @@ export function writeAccepted(
   const text = editedText(exists ? withoutQuotation(readText(file)) : emptyFile, before, after);
   const path = exists ? realpathSync(file) : file;
   try {
-    writeOrRemove(`${path}.new`, () => writeFileSync(`${path}.new`, text));
-    renameSync(`${path}.new`, path);
+    replaceFile(path, text);
   } catch (error) {
     throw new UserError(`accept: '${file}' cannot be written: ${errorReason(error)}`);
   }

@@ -4,9 +4,9 @@
 // both.
 
 import { createHash } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { locationsOf } from "@raft-stress/harness/failure";
+import { readLines } from "../terminal/text-file.ts";
 import { sourceLocationsIn } from "./message.ts";
 
 /** The code at the source locations of a cause. */
@@ -24,15 +24,6 @@ export interface FailingCode {
 
 export const anchorHash = (text: string) =>
   createHash("sha256").update(text).digest("hex").slice(0, 6);
-
-/** Returns no lines if the file cannot be read. */
-export function readLines(file: string): readonly string[] {
-  try {
-    return readFileSync(file, "utf8").split("\n");
-  } catch {
-    return [];
-  }
-}
 
 const declaration = /\b(?:def|fn|function|fun|void|class) \w+|\b(?:it|test)\((["'`]).*?\1/;
 

@@ -95,7 +95,8 @@ function filesBelow(root: string): readonly string[] {
   return files;
 }
 
-function entriesOf(directory: string): readonly Dirent[] {
+/** Returns no entries if the directory is unreadable, as a database's data directory may be. */
+export function entriesOf(directory: string): readonly Dirent[] {
   try {
     return readdirSync(directory, { withFileTypes: true });
   } catch {

@@ -1,18 +1,11 @@
-import {
-  appendFileSync,
-  existsSync,
-  readFileSync,
-  renameSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { appendFileSync, existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { remasked } from "@raft-stress/harness/failure";
 import { execa } from "execa";
 import type { Occurrence } from "../fingerprint/fingerprint.ts";
 import type { Options } from "../options/table.ts";
 import { fullName } from "../results/cases.ts";
-import { writeOrRemove } from "../results/log-store.ts";
+import { replaceFile } from "../results/log-store.ts";
 import { occurrenceOf } from "../results/occurrence.ts";
 import { rowsOf, type Tally, unacceptedRuns } from "../results/tally.ts";
 import { errorReason, UserError } from "../terminal/exit-codes.ts";
@@ -160,10 +153,7 @@ function endLastLine(file: string): void {
   if (start === text.length && encodingOf(bytes) === "utf-8") return;
   const last = text.slice(start);
   const isKept = last !== "" && !isIncomplete(last);
-  writeOrRemove(`${file}.new`, () =>
-    writeFileSync(`${file}.new`, isKept ? `${text}\n` : text.slice(0, start)),
-  );
-  renameSync(`${file}.new`, file);
+  replaceFile(file, isKept ? `${text}\n` : text.slice(0, start));
 }
 
 /** Adds a line for each test. */

@@ -96,14 +96,12 @@ export function runLine({
 
 function failedCases({ reported }: RunResult): readonly object[] | undefined {
   const failed = reported?.cases.filter(({ failure }) => failure !== undefined) ?? [];
-  if (failed.length === 0) return undefined;
-  return failed.map((each) => ({ test: caseName(each), ...failureFields(each.failure) }));
+  return nonEmpty(failed.map((each) => ({ test: caseName(each), ...failureFields(each.failure) })));
 }
 
 function retriedCases(result: RunResult): readonly object[] | undefined {
   const flaky = flakyCases(result);
-  if (flaky.length === 0) return undefined;
-  return flaky.map((each) => ({ test: caseName(each), ...failureFields(each.retried) }));
+  return nonEmpty(flaky.map((each) => ({ test: caseName(each), ...failureFields(each.retried) })));
 }
 
 function failureFields(failure: RunFailure | undefined): object {
@@ -166,7 +164,7 @@ export function summaryLine(tally: Tally, ending: ClosingOptions): string {
     skippedTests: nonEmpty(declaredSkips(tally)),
     unsupported: nonEmpty(unsupportedTests(tally)),
     assertions: assertionSummary(tally),
-    ...proofsOf(tally),
+    proofs: nonEmpty(proofsOf(tally)),
     ...(ending.accepted && { accepted: acceptedFailures(tally) }),
     tests: tally.tests.map(({ test, failed, total, skipped, seconds, coverage, cases }, i) => ({
       test: test.name,
@@ -229,13 +227,12 @@ function acceptedFailures(totals: Tally): readonly object[] {
 }
 
 /** Proofs go into the summary, because the experiments start after the run lines are written. */
-function proofsOf(tally: Tally): object {
-  const proofs = causesOf(tally).flatMap(({ text, shortest: { job, failure, log } }) => {
+function proofsOf(tally: Tally): readonly object[] {
+  return causesOf(tally).flatMap(({ text, shortest: { job, failure, log } }) => {
     const { test, seed } = job;
     const { proof, plan } = failure ?? {};
     return proof === undefined ? [] : { cause: text, test, seed, log, ...proof, plan };
   });
-  return proofs.length === 0 ? {} : { proofs };
 }
 
 /** `looks` is the former name of `checks`. */

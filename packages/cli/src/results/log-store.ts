@@ -8,6 +8,7 @@ import {
   mkdirSync,
   openSync,
   readSync,
+  renameSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -179,4 +180,11 @@ export function writeOrRemove(path: string, write: () => void): void {
     if (statSync(path, { throwIfNoEntry: false })?.isFile()) rmSync(path);
     throw error;
   }
+}
+
+/** Replaces a file atomically, so that an interrupt or a full disk leaves a complete one. */
+export function replaceFile(path: string, text: string): void {
+  const draft = `${path}.new`;
+  writeOrRemove(draft, () => writeFileSync(draft, text));
+  renameSync(draft, path);
 }

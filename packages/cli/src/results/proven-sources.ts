@@ -1,5 +1,5 @@
-import { readFileSync } from "node:fs";
 import type { RunFailure } from "@raft-stress/harness/failure";
+import { readLines } from "../terminal/text-file.ts";
 
 /**
  * Returns the source text of the lines that experiments identified, keyed by location; undefined if
@@ -16,9 +16,5 @@ export function provenSources({ proof, explanation }: RunFailure) {
 
 function sourceAt(place: string): string | undefined {
   const [, file = "", line] = /^(.*):(\d+)$/.exec(place) ?? [];
-  try {
-    return readFileSync(file, "utf8").split("\n")[Number(line) - 1]?.trim().slice(0, 200);
-  } catch {
-    return undefined;
-  }
+  return readLines(file)[Number(line) - 1]?.trim().slice(0, 200);
 }

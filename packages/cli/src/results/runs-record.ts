@@ -1,4 +1,4 @@
-import { existsSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { coverageKeys, invariantKeys } from "@raft-stress/harness/results";
 import type { RunsBefore } from "../jobs/order.ts";
@@ -18,7 +18,7 @@ import {
   withShortestRuns,
 } from "./earlier-record.ts";
 import type { CommandFact } from "./facts.ts";
-import { writeOrRemove } from "./log-store.ts";
+import { replaceFile } from "./log-store.ts";
 import { relocated, type ShardPlace } from "./relocate.ts";
 import { Moments, type MomentsState } from "./statistics.ts";
 import { countsByName, emptyTestTally, momentsOf, type TestTally, tallyOf } from "./tally.ts";
@@ -231,16 +231,11 @@ function restoreTest(test: TestInfo, record: TestRecord | undefined): TestTally 
   };
 }
 
-/**
- * Replaces the file atomically, so that an interrupt leaves a complete one. Returns the error if
- * this fails.
- */
+/** Returns the error if the file cannot be written. */
 export function writeRecord(directory: string, record: Omit<RunsRecordFile, "v">): unknown {
-  const file = join(directory, recordFileName);
   const text = JSON.stringify({ v: version, ...record });
   try {
-    writeOrRemove(`${file}.new`, () => writeFileSync(`${file}.new`, text));
-    renameSync(`${file}.new`, file);
+    replaceFile(join(directory, recordFileName), text);
     return undefined;
   } catch (error) {
     return error;

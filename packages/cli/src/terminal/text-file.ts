@@ -19,6 +19,15 @@ export function readText(file: string, maxBytes?: number): string {
   }
 }
 
+/** Returns no lines if the file cannot be read. */
+export function readLines(file: string): readonly string[] {
+  try {
+    return readFileSync(file, "utf8").split("\n");
+  } catch {
+    return [];
+  }
+}
+
 /** Matches Markdown quotation and code block markers at the start of a line. */
 const markers = /^[> \t]*(?:(?:```|~~~).*)?/gm;
 /**

@@ -1,11 +1,13 @@
 // Hashes the files of a subject, so that two checkouts can be compared regardless of their paths.
+
 import { createHash } from "node:crypto";
-import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
+import { existsSync, lstatSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { basename, dirname, extname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { moduleFile } from "@raft-stress/go/arguments";
 import { type GoSettings, go } from "@raft-stress/go/go-tool";
 import { variableHashesOf } from "@raft-stress/go/variables";
 import { execa } from "execa";
+import { entriesOf } from "../fingerprint/project.ts";
 import { recordFileName } from "../results/runs-record.ts";
 import { differingKeys, type Hashes } from "../results/tested-files.ts";
 import { withoutRepository } from "../terminal/git.ts";
@@ -38,17 +40,13 @@ function contentOf(path: string): Buffer | undefined {
   }
 }
 
-/** Omits hidden directories and dependencies. An unreadable directory has no entries. */
-function entriesOf(dir: string) {
-  try {
-    return readdirSync(dir, { withFileTypes: true }).filter((entry) =>
-      entry.isDirectory()
-        ? !/^[._]|^(?:vendor|node_modules)$/.test(entry.name)
-        : entry.name !== ".git",
-    );
-  } catch {
-    return [];
-  }
+/** Omits hidden directories and dependencies. */
+function ownEntriesOf(dir: string) {
+  return entriesOf(dir).filter((entry) =>
+    entry.isDirectory()
+      ? !/^[._]|^(?:vendor|node_modules)$/.test(entry.name)
+      : entry.name !== ".git",
+  );
 }
 
 export function hashesOf(root: string, paths: readonly string[]): Hashes {
@@ -100,7 +98,7 @@ function variablesIn(texts: readonly (string | Buffer | undefined)[]): Hashes {
 
 /** Returns the files and links below a directory, excluding the output directories of commands. */
 function filesBelow(dir: string): readonly string[] {
-  return entriesOf(dir).flatMap((entry) => {
+  return ownEntriesOf(dir).flatMap((entry) => {
     const path = join(dir, entry.name);
     if (!entry.isDirectory()) return [path];
     const isResult = entry.name.endsWith(".artifacts") || existsSync(join(path, recordFileName));
@@ -236,7 +234,7 @@ export function programsOf(command: string, directory: string): Hashes {
   const expanded = (name: string) => {
     const [start, end] = basename(name).split("{test}") as [string, string?];
     if (end === undefined) return name;
-    return entriesOf(resolve(directory, dirname(name)))
+    return ownEntriesOf(resolve(directory, dirname(name)))
       .filter((entry) => entry.name.startsWith(start) && entry.name.endsWith(end))
       .map((entry) => join(dirname(name), entry.name));
   };

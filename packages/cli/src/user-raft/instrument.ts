@@ -5,8 +5,8 @@ import type { WriteSite } from "@raft-stress/harness";
 import { isLibrary, shownPath } from "@raft-stress/harness/results";
 import { type AnyNode, type ClassBody, type Identifier, type NewExpression, parse } from "acorn";
 import type { BundledRaft } from "./load.ts";
-import { childrenOf } from "./stateless.ts";
-import { capturedIn, declaredBy, isFunction, targetsIn } from "./variables.ts";
+import { childrenOf, isFunction } from "./stateless.ts";
+import { capturedIn, declaredBy, targetsIn } from "./variables.ts";
 
 /** The global variable that holds the recorder. */
 export const recorderName = "__raftStressTimeline";

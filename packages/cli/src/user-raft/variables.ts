@@ -1,8 +1,6 @@
 // Finds what the nodes of a syntax tree declare and assign.
 import type { AnyNode, Identifier } from "acorn";
-import { childrenOf } from "./stateless.ts";
-
-export const isFunction = (node: AnyNode) => node.type.includes("Function");
+import { childrenOf, isFunction } from "./stateless.ts";
 
 /** Returns the variables and properties in a pattern such as `[a, { b = 1 }, ...this.c]`. */
 export function targetsIn(node: AnyNode): readonly AnyNode[] {

@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import type { CodeRow } from "../data.ts";
+import { secondsText } from "./diagram-parts.tsx";
 import type { Route } from "./location.ts";
 import type { KeyEvent, PageCause } from "./run-model.ts";
 import { RunView } from "./run-view.tsx";
@@ -119,7 +120,7 @@ function KeyEvents({ cause, selected, select }: KeyEventsProps) {
               aria-current={all[position] === selected}
               onClick={() => select(all[position])}
             >
-              <span class="faint">{(atMs / 1000).toFixed(3)} s</span>
+              <span class="faint">{secondsText(atMs)}</span>
               {event > 0 && <span class="faint">#{event}</span>}
               <span>{text}</span>
               {place !== undefined && <code>{caller ? `${place}, from ${caller}` : place}</code>}

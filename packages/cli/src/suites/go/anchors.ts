@@ -15,8 +15,8 @@ import {
   failingCode,
   findSource,
   keysOf,
-  readLines,
 } from "../../fingerprint/anchor.ts";
+import { readLines } from "../../terminal/text-file.ts";
 
 /**
  * Returns the anchor of each line of a file; none if it cannot be read. An edit that adds one

@@ -10,11 +10,13 @@ export function loadError(sentence: string): UserError {
   return new UserError(sentence, exitCodes.notLoaded);
 }
 
-/** Returns the error message for a go tool that is missing or unusable. */
-export function whyNoGo({ message }: CannotCompile): string {
-  return message.includes("no 'go' on")
-    ? `--go needs the Go tool, and ${message}`
-    : `--go: ${message}`;
+/** Rethrows an error, as UserError if it says that the go tool is missing or unusable. */
+export function rethrowGoError(error: unknown): never {
+  if (!(error instanceof CannotCompile)) throw error;
+  const { message } = error;
+  throw loadError(
+    message.includes("no 'go' on") ? `--go needs the Go tool, and ${message}` : `--go: ${message}`,
+  );
 }
 
 /**
@@ -77,10 +79,7 @@ export async function compile(build: GoBuild, notify: (line: string) => void): P
     const compiled = other === undefined ? first : await attempt(other);
     const { builtPrograms, whyNotFresh } = compiled;
     if (compiled.exitCode !== 0)
-      throw new UserError(
-        `--go: '${build.directory}' cannot be compiled:\n${compiled.all}`,
-        exitCodes.notLoaded,
-      );
+      throw loadError(`--go: '${build.directory}' cannot be compiled:\n${compiled.all}`);
     if (!existsSync(build.binary))
       throw loadError(
         `--go: the tests in '${build.directory}' are excluded by their build constraints: pass ` +
@@ -94,8 +93,7 @@ export async function compile(build: GoBuild, notify: (line: string) => void): P
     );
     return { findings: vetted.exitCode === 0 ? "" : vetted.all, builtPrograms, whyNotFresh };
   } catch (error) {
-    if (error instanceof CannotCompile) throw loadError(whyNoGo(error));
-    throw error;
+    rethrowGoError(error);
   } finally {
     clearTimeout(timer);
   }

@@ -1,9 +1,11 @@
 // Finds the packages that a command line names.
-import { type Dirent, readdirSync, readFileSync, statSync } from "node:fs";
+
+import { readFileSync, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
-import { CannotCompile, go } from "@raft-stress/go/go-tool";
+import { go } from "@raft-stress/go/go-tool";
+import { entriesOf } from "../../fingerprint/project.ts";
 import type { PackageNames, SessionRequest } from "../request.ts";
-import { loadError, whyNoGo } from "./go-package.ts";
+import { loadError, rethrowGoError } from "./go-package.ts";
 
 export interface NamedPackage extends PackageNames {
   /** The directory as the user typed it, or would type it, for --go. */
@@ -94,8 +96,7 @@ async function listPackages(pattern: string, directory: string, tags: string | u
     if (exitCode !== 0 && pattern.includes("...")) throw loadError(`--go: ${all}`);
     return stdout.split("\n").filter((line) => line !== "");
   } catch (error) {
-    if (!(error instanceof CannotCompile)) throw error;
-    throw loadError(whyNoGo(error));
+    rethrowGoError(error);
   }
 }
 
@@ -136,15 +137,6 @@ function testFiles(directory: string): readonly string[] {
   return entriesOf(directory).flatMap((entry) =>
     /^[^._].*_test\.go$/.test(entry.name) && !entry.isDirectory() ? entry.name : [],
   );
-}
-
-/** Returns no entries if the directory is unreadable, as a database's data directory may be. */
-function entriesOf(directory: string): readonly Dirent[] {
-  try {
-    return readdirSync(directory, { withFileTypes: true });
-  } catch {
-    return [];
-  }
 }
 
 /** Returns the packages below a directory, without those that the go tool ignores. */

@@ -6,7 +6,7 @@ import {
   splitFlags,
   withoutFlag,
 } from "@raft-stress/go/arguments";
-import { CannotCompile, type GoSettings, goSettings } from "@raft-stress/go/go-tool";
+import { type GoSettings, goSettings } from "@raft-stress/go/go-tool";
 import type { TestInfo } from "../../jobs/select.ts";
 import { noEffect } from "../../options/applicable.ts";
 import { fromGoFlags } from "../../options/go-test-flags.ts";
@@ -29,7 +29,7 @@ import {
   loadError,
   NoTests,
   rebuiltLine,
-  whyNoGo,
+  rethrowGoError,
   withProgress,
 } from "./go-package.ts";
 import { findPackages, type NamedPackage } from "./go-packages.ts";
@@ -66,9 +66,7 @@ async function openPackages(request: OpenRequest, given: string): Promise<Suite>
         `${pluralise(untested, "package")} without tests`,
     );
   const [first] = packages as readonly [NamedPackage];
-  const settings = await goSettings(first.directory).catch((error) => {
-    throw error instanceof CannotCompile ? loadError(whyNoGo(error)) : error;
-  });
+  const settings = await goSettings(first.directory).catch(rethrowGoError);
   const directories = packages.map(({ directory }) => directory);
   maskModulePaths(directories);
   const withFlags = withMovedLines(withGoFlags(request, settings), directories);

@@ -1,26 +1,19 @@
 // Describes the lines at which goroutines are delayed.
-import { readFileSync } from "node:fs";
+
 import { qualifiedLineOf } from "@raft-stress/go/diagnose";
 import type { Line, SlowLine } from "@raft-stress/go/variation";
 import type { Proof } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
+import { readLines } from "../../../terminal/text-file.ts";
 import type { TunedLine } from "./tuning.ts";
 
 export type Row = NonNullable<Proof["lines"]>[number];
 
 export const placeOf = ({ file, line }: Line) => `${shownPath(file)}:${line}`;
 
-function linesUpTo({ file, line }: Line): readonly string[] {
-  try {
-    return readFileSync(file, "utf8").split("\n").slice(0, line);
-  } catch {
-    return [];
-  }
-}
-
 /** Returns the text of a line; empty if its file cannot be read. */
-export function sourceOf(line: Line): string {
-  return linesUpTo(line)[line.line - 1]?.trim() ?? "";
+export function sourceOf({ file, line }: Line): string {
+  return readLines(file)[line - 1]?.trim() ?? "";
 }
 
 const ordinals = new Intl.PluralRules("en", { type: "ordinal" });
@@ -69,7 +62,7 @@ const maxActionLength = 44;
 
 /** Describes a line. A bare call of Lock is not informative, so its function is named too. */
 function actionAt(line: Line): string {
-  const lines = linesUpTo(line);
+  const lines = readLines(line.file).slice(0, line.line);
   const source = sourceOf(line).replace(/\s+\/\/.*| \{$/, "");
   const [, name] =
     /^func (?:\(.*?\) )?(\w+)/.exec(lines.findLast((text) => /^func /.test(text)) ?? "") ?? [];

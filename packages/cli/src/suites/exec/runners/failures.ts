@@ -1,4 +1,5 @@
 // Creates the failures of one test from the text that its runner printed for it.
+
 import {
   causeOf,
   foundBy,
@@ -7,9 +8,9 @@ import {
   type RunFailure,
 } from "@raft-stress/harness/failure";
 import { shownPath } from "@raft-stress/harness/results";
-import { readLines } from "../../../fingerprint/anchor.ts";
 import type { Project } from "../../../fingerprint/project.ts";
 import { noMessage } from "../../../results/cause-count.ts";
+import { readLines } from "../../../terminal/text-file.ts";
 import { goExit, goFailure, knownFailure } from "./go-output.ts";
 import {
   exceptionGroup,
