@@ -9,7 +9,7 @@ import type { OpenRequest } from "../suites/request.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import type { Output } from "../terminal/output.ts";
 import type { DebugMessage } from "../workers/debugged.ts";
-import { type DebuggedRun, runDebugged } from "../workers/debugged-run.ts";
+import { type DebuggedRun, type Ended, runDebugged } from "../workers/debugged-run.ts";
 import { type DebugOptions, parseBreakAt, sourceLines } from "./break-at.ts";
 import { printSteps } from "./step.ts";
 
@@ -89,10 +89,7 @@ function stoppedText(
   return [`Stopped in event ${event}${skipped} ${location}`, ...lines].join("\n");
 }
 
-function endText(
-  { result: { events, failure } }: Extract<DebugMessage, { readonly type: "ended" }>,
-  event: number,
-): string {
+function endText({ result: { events, failure } }: Ended, event: number): string {
   const early = events < event ? `, before event ${event}` : "";
   return failure === undefined
     ? `The run passed after ${events} events${early}.`

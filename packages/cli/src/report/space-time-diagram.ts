@@ -1,7 +1,5 @@
-import type { Explanation } from "@raft-stress/harness";
+import type { ShownEvent } from "@raft-stress/harness";
 import { machineName } from "@raft-stress/harness/results";
-
-type ShownEvent = Explanation["steps"][number];
 
 /**
  * Draws a diagram with a column for each server and a row for each step. `●` marks the step's

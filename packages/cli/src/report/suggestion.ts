@@ -8,6 +8,8 @@ import { isExternal, type Options, variationOf } from "../options/table.ts";
 import type { Session } from "../suites/request.ts";
 import type { Suggestion } from "./closing.ts";
 
+type FinishedCommand = Pick<Session, "options" | "request" | "tests">;
+
 const optInClusterTests = ["Liveness", "IOErrors", "Damage", "ClockJumps"].map(
   (name) => `TestCluster${name}`,
 );
@@ -37,11 +39,7 @@ function nextPart(tests: readonly TestInfo[], catalogue: readonly TestInfo[]): s
 }
 
 /** Suggests part X after one or more whole parts of a lab's own tests. */
-function suggestPartX({
-  options,
-  request,
-  tests,
-}: Pick<Session, "options" | "request" | "tests">): Suggestion | undefined {
+function suggestPartX({ options, request, tests }: FinishedCommand): Suggestion | undefined {
   const { go } = options;
   const isWhole = request.patterns.every((pattern) => /^[23][A-D]$/i.test(pattern));
   if (go === undefined || !isWhole || tests.some(({ isBeyond }) => isBeyond)) return undefined;
@@ -57,9 +55,7 @@ function suggestPartX({
  * Long stalls cause elections, which fail a correct lab in the tests that never retry a command. So
  * they are no default, and are suggested only for the tests that expect leaders to change.
  */
-function suggestForLab(
-  session: Pick<Session, "options" | "request" | "tests">,
-): Suggestion | undefined {
+function suggestForLab(session: FinishedCommand): Suggestion | undefined {
   const { options, tests } = session;
   const { go, schedules, maxStall } = options;
   const partX = suggestPartX(session);
@@ -77,7 +73,7 @@ function suggestOtherSchedules({
   options,
   request,
   tests,
-}: Pick<Session, "options" | "request" | "tests">): Suggestion | undefined {
+}: FinishedCommand): Suggestion | undefined {
   const { plan, slowLines, schedules, startTime, maxStall, iter } = options;
   const command = (changes: Partial<Options>) =>
     runCommand(request.patterns, { ...options, ...changes });
@@ -103,19 +99,12 @@ function suggestOtherSchedules({
  * Returns the command that is most likely to find a failure after clean runs: for a user's Raft the
  * next part of the lab, then the additional fault tests, adversarial scheduling, and more runs.
  */
-export function suggestNextCommand({
-  options,
-  request,
-  tests,
-}: Pick<Session, "options" | "request" | "tests">): Suggestion | undefined {
+export function suggestNextCommand(session: FinishedCommand): Suggestion | undefined {
+  const { options, request, tests } = session;
   const { iter, race, clock, loop, seed, shard } = options;
   const isReplay = seed !== undefined && iter === 1;
   if (clock === "real" || loop || shard || isReplay) return undefined;
-  if (isExternal(options))
-    return (
-      suggestOtherSchedules({ options, request, tests }) ??
-      suggestForLab({ options, request, tests })
-    );
+  if (isExternal(options)) return suggestOtherSchedules(session) ?? suggestForLab(session);
   const part = options.raft === undefined ? undefined : nextPart(tests, catalogue);
   if (part !== undefined)
     return { why: "the remaining lab tests", command: runCommand([part], options) };

@@ -19,13 +19,10 @@ export class Batches {
   /** Runs that were returned without a result. */
   #returned: OrderedRun[] = [];
 
-  constructor(options: {
-    readonly order: RunSource;
-    readonly executor: Pick<Executor, "capacity" | "batchSize">;
-  }) {
-    this.#order = options.order;
-    this.#executor = options.executor;
-    this.#size = options.executor.batchSize ?? threadBatches;
+  constructor(order: RunSource, executor: Pick<Executor, "capacity" | "batchSize">) {
+    this.#order = order;
+    this.#executor = executor;
+    this.#size = executor.batchSize ?? threadBatches;
   }
 
   /** Updates the cost estimate of a test. */

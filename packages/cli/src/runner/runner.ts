@@ -69,7 +69,7 @@ export class Runner {
     const { order, executor, tests, seed } = options;
     this.#seed = parseSeed(seed)!;
     if (options.options.loadLimit !== undefined) this.#load = new LoadMonitor();
-    this.#batches = new Batches({ order, executor });
+    this.#batches = new Batches(order, executor);
     this.#failures = Float64Array.from(options.failedBefore);
     for (const test of tests.keys()) this.#dropIfAtMaxFailures(test);
   }

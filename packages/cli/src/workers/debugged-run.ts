@@ -17,7 +17,7 @@ export interface DebuggedRun {
   readonly signal?: AbortSignal | undefined;
 }
 
-type Ended = Extract<DebugMessage, { readonly type: "ended" }>;
+export type Ended = Extract<DebugMessage, { readonly type: "ended" }>;
 type ProgressMessage = Extract<DebugMessage, { readonly type: "waits" | "stopped" }>;
 
 /**

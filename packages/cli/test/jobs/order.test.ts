@@ -76,8 +76,7 @@ describe("the order", () => {
 });
 
 describe("batches", () => {
-  const batchesOf = (order: RunOrder, capacity: number) =>
-    new Batches({ order, executor: { capacity } });
+  const batchesOf = (order: RunOrder, capacity: number) => new Batches(order, { capacity });
 
   it("take about the same time for short and long runs", () => {
     const batches = batchesOf(
@@ -107,7 +106,7 @@ describe("batches", () => {
 
   it("start with the runs that were put back, except those of a dropped test", () => {
     const order = new RunOrder({ tests: 2, iterations: 3, sequential: false, growth: 1 });
-    const batches = new Batches({ order, executor: { capacity: 1, batchSize: oneRun } });
+    const batches = new Batches(order, { capacity: 1, batchSize: oneRun });
     const [first, second] = [batches.take(), batches.take()];
     for (const run of [...first, ...second]) batches.requeue(run);
     order.drop(0);

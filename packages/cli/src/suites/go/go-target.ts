@@ -4,14 +4,11 @@ import { judgeGoPass, logCallsIn, resultsOffset } from "@raft-stress/go/diagnose
 import type { TestInfo } from "../../jobs/select.ts";
 import { judgeProcess, type RunOutput } from "../output/outcome.ts";
 import { namedTest, type ProcessTarget } from "../process/target.ts";
+import type { GoBuild } from "./go-package.ts";
 
-export interface GoTargetOptions {
+export interface GoTargetOptions extends GoBuild {
   /** The directory as the user gave it. */
   readonly go: string;
-  readonly directory: string;
-  readonly binary: string;
-  readonly race: boolean;
-  readonly tags: string | undefined;
   readonly testArgs: string | undefined;
   /** The test binary's arguments, taken from a `GoSelection`. */
   readonly args: readonly string[];

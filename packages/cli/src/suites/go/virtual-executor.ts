@@ -33,7 +33,7 @@ import {
 /** A run that --for stops after less CPU time than this is never reported as endless. */
 const minEndlessCpuMs = 5000;
 
-interface VirtualExecutorDependencies extends VirtualRunsDependencies {
+export interface VirtualExecutorDependencies extends VirtualRunsDependencies {
   readonly realTime: RealTimeTests;
 }
 

@@ -33,7 +33,7 @@ import { rebuiltLine, withProgress } from "./go-package.ts";
 import { selectWithPlans } from "./plans/select-plans.ts";
 import { RealTimeTests } from "./real-time-tests.ts";
 import { recording, timelineOf } from "./record-timeline.ts";
-import { VirtualExecutor } from "./virtual-executor.ts";
+import { VirtualExecutor, type VirtualExecutorDependencies } from "./virtual-executor.ts";
 
 /** A Go package whose tests are to be run on the virtual clock. */
 interface VirtualPackage {
@@ -138,7 +138,9 @@ export async function openVirtual(
       subject: `--go ${basename(directory)}${tags === undefined ? "" : `, tags ${tags}`}`,
       findings: tests.findings,
       goRuns: {
-        ...{ runner, tests, scratch },
+        runner,
+        tests,
+        scratch,
         async planOf(job) {
           if (cluster?.has(job.test) && !isTrialPlan(options.plan)) await cluster.prepare(job.test);
           return runner.planOf(job);
@@ -154,7 +156,7 @@ export async function openVirtual(
         });
         // Use the session's --for, because a worker deducts its compilation time from it.
         const session = { ...started[0], options: { ...options, for: started[0].options.for } };
-        return backend(session, tested, { runner, realTime, pending, tests, cluster });
+        return backend(session, tested, tests, { runner, realTime, scratch, pending, cluster });
       },
       async close() {
         await Promise.all([runner.close(), realTime?.close()]);
@@ -187,31 +189,17 @@ function originOf(options: Options, go: string, tests: CompiledTests): LogOrigin
   return { options: settingsOf({ ...options, go, engine }), codeHash, sourceHash, simulation };
 }
 
-interface Runs {
-  readonly runner: GoRunner;
-  readonly realTime: RealTimeTests;
-  readonly pending: CommandFact[];
-  readonly cluster: ClusterRuns | undefined;
-  readonly tests: CompiledTests;
-}
-
 function backend(
   session: Session,
-  { go, scratch, sources }: VirtualPackage,
-  { runner, realTime, pending, tests, cluster }: Runs,
+  { go, sources }: VirtualPackage,
+  tests: CompiledTests,
+  parts: Omit<VirtualExecutorDependencies, "options" | "loggedHash">,
 ): Backend {
   const { options } = session;
+  const { runner, realTime } = parts;
   const origin = originOf(options, go, tests);
-  const parts = {
-    runner,
-    realTime,
-    scratch,
-    options,
-    pending,
-    cluster,
-    loggedHash: session.request.loggedHash,
-  };
-  const executor = new VirtualExecutor(parts);
+  const { loggedHash } = session.request;
+  const executor = new VirtualExecutor({ ...parts, options, loggedHash });
   const experiments: Experiments = {
     capacity: executor.capacity,
     isLab: tests.isLab,
