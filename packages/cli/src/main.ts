@@ -110,14 +110,13 @@ async function readOptions(values: RawOptions, command?: CommandKind): Promise<C
   const sources = [commandLineSource(values), environmentSource(process.env)];
   // --config and --profile are needed before the configuration file can be read.
   const { config, profile } = completeOptions(
-    sources.map((source) => ({ ...source, values: pick(source.values, "config", "profile") })),
+    sources.map((source) => {
+      const { config, profile } = source.values;
+      return { ...source, values: { config, profile } };
+    }),
   ).options;
   const configured = await configSources(config, profile, process.cwd(), warn);
   return completeOptions([...sources, ...configured], command);
-}
-
-function pick(values: RawOptions, ...names: readonly OptionName[]): RawOptions {
-  return Object.fromEntries(names.map((name) => [name, values[name]]));
 }
 
 async function main(): Promise<number> {

@@ -177,7 +177,7 @@ export function recordNightlyRun(
   file: string,
   nightlyRun: Omit<NightlyRun, "at">,
   tally: Tally,
-  isOmitted = false,
+  isOmitted: boolean,
 ): HistoryReport {
   const history = readHistory(file);
   const current = historyEntries({ at: new Date().toISOString(), ...nightlyRun }, tally);

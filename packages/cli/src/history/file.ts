@@ -169,7 +169,7 @@ export function appendHistory(file: string, entries: readonly HistoryEntry[]): v
 export async function testedCommit(
   { raft, kv, go }: Pick<Options, "raft" | "kv" | "go">,
   directory: string,
-  warn: (line: string) => void = () => {},
+  warn: (line: string) => void,
 ): Promise<string | undefined> {
   const path = resolve(directory, raft ?? kv ?? go ?? ".");
   const isDirectory = statSync(path, { throwIfNoEntry: false })?.isDirectory();

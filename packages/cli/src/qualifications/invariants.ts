@@ -70,10 +70,7 @@ export function inherentGapLines(tally: Tally): readonly string[] {
 }
 
 /** Names the invariants that could not have failed. */
-export function invariantsOffLines(
-  tally: Tally,
-  skipped: readonly string[] = [],
-): readonly string[] {
+export function invariantsOffLines(tally: Tally, skipped: readonly string[]): readonly string[] {
   const { checked = [], notVisible = [], missing = [] } = invariantUsage(tally, skipped) ?? {};
   if (checked.length === 0) return [];
   const names = notVisible.map(({ name }) => name).join(", ");

@@ -194,9 +194,8 @@ function summaryLine(tally: Tally, options: ClosingOptions): string {
 }
 
 function invariantsTexts(tally: Tally, skipped?: readonly string[]): readonly string[] {
-  const usage = invariantUsage(tally, skipped);
-  if (!usage || usage.checked.length === 0) return [];
-  const { checked } = usage;
+  const checked = invariantUsage(tally, skipped)?.checked ?? [];
+  if (checked.length === 0) return [];
   const unchecked = new Set(tally.facts.of("unchecked").map(({ text }) => text));
   const partly = checked.filter(({ invariant }) => unchecked.has(invariant.name)).length;
   return [

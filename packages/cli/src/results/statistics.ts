@@ -21,8 +21,8 @@ export function wilsonInterval(failed: number, total: number): Interval {
 }
 
 /** Returns the exact one-sided upper bound of the failure rate after `total` clean runs. */
-export function rateBoundAfterCleanRuns(total: number, atConfidence = confidence): number {
-  return -Math.expm1(Math.log1p(-atConfidence) / total);
+export function rateBoundAfterCleanRuns(total: number): number {
+  return -Math.expm1(Math.log1p(-confidence) / total);
 }
 
 /** Returns the number of clean runs needed to show that the failure rate is below `rate`. */

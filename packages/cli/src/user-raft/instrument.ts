@@ -38,7 +38,7 @@ export class Instrumenter {
   readonly #lineStarts: readonly number[];
 
   /** The expressions that write are appended to `sites`. */
-  constructor(bundle: BundledRaft, sites: WriteSite[], hooksBranches = false) {
+  constructor(bundle: BundledRaft, sites: WriteSite[], hooksBranches: boolean) {
     this.#hooksBranches = hooksBranches;
     this.#bundle = bundle;
     this.#map = new SourceMap(JSON.parse(bundle.map));

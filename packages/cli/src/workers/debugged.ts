@@ -27,11 +27,7 @@ export type DebugMessage =
 const defaultPort = 9229;
 
 // Saved now, because the simulation replaces the global during a run.
-const sendMessage = process.send!.bind(process);
-
-function send(message: DebugMessage): void {
-  sendMessage(message);
-}
+const send: (message: DebugMessage) => void = process.send!.bind(process);
 
 // The parent kills this process after the last message, because on a normal exit Node would wait
 // for the debugger to disconnect.

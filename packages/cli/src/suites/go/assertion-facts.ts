@@ -9,6 +9,7 @@ export function assertionFacts(
 ): readonly CommandFact[] {
   if (seen === undefined) return [];
   const declared = binaries.flatMap(({ assertions = [] }) => assertions);
+  const reasons = binaries.flatMap(({ whyNoAssertions }) => whyNoAssertions || []);
   return [
     ...[...declared.map((each) => ({ ...each, isSatisfied: false })), ...seen].map(
       ({ type, message, file, line, isSatisfied }, at): CommandFact => ({
@@ -19,16 +20,12 @@ export function assertionFacts(
         runs: Number(isSatisfied),
       }),
     ),
-    ...binaries.flatMap(({ whyNoAssertions: why }): CommandFact[] =>
-      why
-        ? [
-            {
-              kind: "warning",
-              qualifies: "checksOff",
-              text: `assertions are not checked, because ${why}`,
-            },
-          ]
-        : [],
+    ...reasons.map(
+      (why): CommandFact => ({
+        kind: "warning",
+        qualifies: "checksOff",
+        text: `assertions are not checked, because ${why}`,
+      }),
     ),
   ];
 }

@@ -84,7 +84,7 @@ export class VirtualRuns {
   }
 
   /** Executes one run. The caller must `discard` it. */
-  async runOnce(job: Job, options: RunOptions = {}): Promise<JudgedRun> {
+  async runOnce(job: Job, options: RunOptions): Promise<JudgedRun> {
     const { test, seed } = job;
     const startMs = performance.now();
     const outputFile = join(this.#scratch.path, `output-${++this.#lastNumber}`);
@@ -136,7 +136,7 @@ export class VirtualRuns {
    */
   async runWithRetryIfOverloaded(
     job: Job,
-    options: RunOptions = {},
+    options: RunOptions,
     onFirstRun?: (first: JudgedRun) => void,
   ): Promise<JudgedRun> {
     const first = await this.runOnce(job, options);

@@ -80,7 +80,7 @@ export class RunProcesses {
   }
 
   /** Returns the id for a new run. */
-  newRun(label = ""): number {
+  newRun(label: string): number {
     this.#labels.set(this.#number, label);
     return this.#number++;
   }

@@ -131,9 +131,7 @@ async function withShortDelay(best: LineCandidate, context: SearchContext, tries
   const [line, other] = best.lines;
   if (other !== undefined || best.score < goodScore) return best;
   let shortest = best;
-  for (const delayMs of roundDelaysMs
-    .filter((ms) => ms >= 1 && ms < (line!.delayMs ?? 0))
-    .reverse()) {
+  for (const delayMs of roundDelaysMs.filter((ms) => ms < (line!.delayMs ?? 0)).reverse()) {
     if (context.trials.runsLeft < 100) break;
     const shorter = await score([{ ...line!, delayMs }], context, tries);
     if (shorter.score < goodScore) break;

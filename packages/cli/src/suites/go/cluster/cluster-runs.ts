@@ -98,16 +98,16 @@ export class ClusterRuns {
     const sharedPlan = plan === this.#runner.planOf(result.job) ? undefined : plan;
     if (run.stopped === undefined && !(failure ? stopsLivelockEarly : skipsFinalChecks))
       this.#logComparison.add(record, sharedPlan, failure?.cause, result.job.seed);
-    const keptDataWarnings = record.losses
-      .filter(({ text }) => text.startsWith("kept"))
-      .map(({ text }) => ({
-        kind: "warning" as const,
-        qualifies: "limits" as const,
+    const facts = [...(result.facts ?? [])];
+    const kept = record.losses.find(({ text }) => text.startsWith("kept"))?.text;
+    if (kept)
+      facts.push({
+        kind: "warning",
+        qualifies: "limits",
         key: "kept",
         needsReplay: true,
-        text: `the simulated power loss kept unsynced data that a real one could lose: ${text}`,
-      }));
-    const facts = [...(result.facts ?? []), ...keptDataWarnings.slice(0, 1)];
+        text: `the simulated power loss kept unsynced data that a real one could lose: ${kept}`,
+      });
     if (record.unstopped)
       facts.push({
         kind: "warning",

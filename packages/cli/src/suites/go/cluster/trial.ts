@@ -175,11 +175,11 @@ function describeTrialFailure({ path }: ClusterFile, failure: RunFailure, run: G
       "If reads may be stale, add a method StaleReads that returns true.",
     ].join("\n");
   const hint =
-    run.cluster?.end?.kind === "form"
+    end === "form"
       ? ["If the servers must be joined or bootstrapped, add a method AfterFirstStart."]
       : [];
   const problem =
-    run.cluster?.end?.kind === "majority"
+    end === "majority"
       ? "the cluster accepts no write while a minority with S0 is isolated, so no test was run. " +
         "Check that all servers are voters, and that a write needs only a majority of them."
       : "the cluster does not work even without any fault, so no test was run. Either a server " +
