@@ -28,7 +28,7 @@ export const anchorHash = (text: string) =>
 const declaration = /\b(?:def|fn|function|fun|void|class) \w+|\b(?:it|test)\((["'`]).*?\1/;
 
 /** Returns each line as `FUNCTION\nCODE`, without comments and white space. */
-export function keysOf(file: string, lines: readonly string[]): readonly string[] {
+export function scopedLinesOf(file: string, lines: readonly string[]): readonly string[] {
   const isGo = file.endsWith(".go");
   const comment = isGo ? /\s\/\/.*/ : /(?:^|\s)(?:\/\/|#(?:\s|$)).*/;
   let scopes: readonly { readonly name: string; readonly indent: number }[] = [];
@@ -47,27 +47,28 @@ export function keysOf(file: string, lines: readonly string[]): readonly string[
  * Returns the code above a line, back to the nearest call, because `if err != nil {` alone is not
  * distinctive.
  */
-function contextOf(keys: readonly string[], index: number): string {
-  const above = keys.slice(0, index).filter((key) => !/\n(?:$|\/\/)/.test(key));
-  return above.slice(above.findLastIndex((key) => /\n.*\(/.test(key))).join();
+function contextOf(scopedLines: readonly string[], index: number): string {
+  const above = scopedLines.slice(0, index).filter((line) => !/\n(?:$|\/\/)/.test(line));
+  return above.slice(above.findLastIndex((line) => /\n.*\(/.test(line))).join();
 }
 
 function codeAt(file: string, line: number): Required<FailingCode> | undefined {
   const lines = readLines(file);
-  const keys = keysOf(file, lines);
-  const key = keys[line - 1];
-  if (key === undefined) return undefined;
-  const equal = [...keys.keys()].filter((index) => keys[index] === key);
-  const contexts = equal
-    .map((index) => contextOf(keys, index))
+  const scopedLines = scopedLinesOf(file, lines);
+  const scopedLine = scopedLines[line - 1];
+  if (scopedLine === undefined) return undefined;
+  const identical = [...scopedLines.keys()].filter((index) => scopedLines[index] === scopedLine);
+  const contexts = identical
+    .map((index) => contextOf(scopedLines, index))
     .map((context, i, all) => {
       const repeats = all.slice(0, i).filter((each) => each === context).length;
-      return anchorHash(`${key} ${context} ${repeats}`);
+      return anchorHash(`${scopedLine} ${context} ${repeats}`);
     });
-  const ownIndex = equal.indexOf(line - 1);
+  const ownIndex = identical.indexOf(line - 1);
+  const position = anchorHash(`${scopedLine} ${ownIndex + 1}/${identical.length}`);
   return {
     text: lines[line - 1]!.trim().slice(0, 200),
-    anchor: `${anchorHash(`${key} ${ownIndex + 1}/${equal.length}`)}.${contexts[ownIndex]}`,
+    anchor: `${position}.${contexts[ownIndex]}`,
     twins: contexts.toSpliced(ownIndex, 1),
   };
 }

@@ -13,7 +13,7 @@ export interface OrderOptions {
   readonly tests: number;
   /** Runs of each test in the first round. */
   readonly iterations: number;
-  /** For each test, its own number instead. */
+  /** For each test, a number of runs that replaces `iterations`. */
   readonly runs?: readonly (number | undefined)[];
   /** Whether to finish all runs of a test before starting the next; otherwise tests take turns. */
   readonly sequential: boolean;

@@ -50,7 +50,7 @@ export type Investigations = ReadonlyMap<string, Investigation>;
 export type Refine = (shareMs: number) => Promise<Reduction | undefined>;
 
 export type Reduction =
-  /** The first run in `failing` carries the cause, and the proof if there is one. */
+  /** The failure of `run` carries the cause, and the proof if there is one. */
   | ({ readonly type: "recorded"; readonly refine?: Refine | undefined } & Investigation)
   /** The run cannot be recorded, or the time ran out. */
   | { readonly type: "unrecorded"; readonly proof?: Proof | undefined }

@@ -53,9 +53,7 @@ const nouns = [
   [/^p/, "pause", "pauses"],
 ] as const;
 
-/**
- * Summarises steps by kind: `2 calls between servers, 1 command, 1 crash`. Empty if there are none.
- */
+/** Summarises steps by kind: `2 RPCs, 1 command, 1 crash`. Empty if there are none. */
 export function describeSteps(steps: readonly SeedStep[]): string {
   const parts = nouns.flatMap(([pattern, singular, plural]) => {
     const count = steps.filter(({ kind }) => pattern.test(kind)).length;

@@ -121,7 +121,7 @@ function historySection(
   return historyReport.changes.length > 0 ? lines.map(paint.red) : lines;
 }
 
-/** So many of the most frequent causes get a block. The others get two lines. */
+/** The number of causes that get a block, by frequency. The others get two lines each. */
 const maxBlocks = 3;
 
 function causeLines(tally: Tally, options: ClosingOptions, paint: Paints): readonly string[] {
@@ -151,7 +151,7 @@ function causeLines(tally: Tally, options: ClosingOptions, paint: Paints): reado
 const isSimulated = ({ tests }: Tally, { clock }: ClosingOptions) =>
   clock === "virtual" && !tests.some(({ test }) => test.isRealTime);
 
-/** A higher bound on the failure rate says nothing. */
+/** A bound on the failure rate above this is too weak to be worth printing. */
 const maxRateBound = 0.3;
 
 /** Returns an upper bound on the failure rate of each test, if no run has failed. */

@@ -135,7 +135,8 @@ function testCase(
     return { kind: "pass", xml: `${start}/>` };
   // Surefire and nextest use this element for a test that eventually passes.
   const accepted = acceptedCauses(tally).map((found) => {
-    const [{ count, acceptedFor }, cause] = [found, headlineOf(found)];
+    const { count, acceptedFor } = found;
+    const cause = headlineOf(found);
     const message = escapeAttribute(`${count} of ${total} runs failed: ${cause} (${acceptedFor})`);
     return `      <flakyFailure message="${message}" type="accepted"/>`;
   });

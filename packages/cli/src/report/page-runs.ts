@@ -19,7 +19,8 @@ import type { Backend } from "../suites/suite.ts";
 
 /** The events that a page holds in full, and the entries of its diagrams, for all of its runs. */
 const maxSize = { events: 6000, diagram: 60_000 };
-const diagram = { topics: ["SEND", "RECV", "ANSW", "REPL", "DROP", "LEAD", "CALL"] };
+/** Selects the entries that a diagram draws. */
+const diagramQuery = { topics: ["SEND", "RECV", "ANSW", "REPL", "DROP", "LEAD", "CALL"] };
 
 /** Of a long run, the page has the first election and what surrounds the key events and the end. */
 function scopeOf({ failure, entries = [] }: RunResult, runs: number): Scope {
@@ -33,10 +34,10 @@ function scopeOf({ failure, entries = [] }: RunResult, runs: number): Scope {
   // What leads to an event matters more than what follows it.
   const share = events / windowsAround(centres, 100, 0).length;
   const windows = windowsAround(centres, Math.ceil(0.8 * share), Math.ceil(0.2 * share));
-  return { windows, query: entries.length <= maxSize.diagram / runs ? diagram : undefined };
+  return { windows, query: entries.length <= maxSize.diagram / runs ? diagramQuery : undefined };
 }
 
-/** Records the fields and source lines of the run that is shown for one of `causes` causes. */
+/** Records the fields and source lines of a cause's run. `causes` is how many share the page. */
 export async function withTimeline(
   found: Investigation,
   backend: Backend,
@@ -70,7 +71,7 @@ export function pageRun(investigation: Investigation, causes: number): RunData |
   const { run, whyNoTimeline } = investigation;
   // A run that ends its process cannot be recorded, and one without events has no diagram.
   if (!run.entries?.length) return undefined;
-  const traced = () => ({
+  const timelineFromTrace = () => ({
     entries: withReportedState(run.entries!.map(entryOfLine), ["lastApplied"]),
     stacks: [],
     hasGroups: false,
@@ -78,7 +79,7 @@ export function pageRun(investigation: Investigation, causes: number): RunData |
       ? `your fields and source lines were not recorded: ${whyNoTimeline}`
       : "this run has only the state that inspect() or a Raft library reports",
   });
-  const timeline = investigation.timeline ?? excerptOf(traced(), scopeOf(run, causes));
+  const timeline = investigation.timeline ?? excerptOf(timelineFromTrace(), scopeOf(run, causes));
   const files = new Set(timeline.stacks.flat().map((place) => splitPlace(place).file));
   const sources = [...files].filter(existsSync).map((file) => [file, readFileSync(file, "utf8")]);
   return { servers: run.servers ?? 0, ...timeline, sources: Object.fromEntries(sources) };

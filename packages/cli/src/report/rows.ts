@@ -76,8 +76,7 @@ export { formatSeconds };
 
 /**
  * Formats events with their numbers and times and, if it `isDrawn` and there is room, a diagram of
- * their servers. `sources` holds the code of the lines that experiments
- * identified.
+ * their servers. `sources` holds the code of the lines that experiments identified.
  */
 export function stepLines(
   steps: readonly ShownEvent[],

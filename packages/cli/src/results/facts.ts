@@ -75,8 +75,8 @@ export interface CommandFact {
   readonly kind: FactKind;
   readonly text: string;
   /**
-   * The kind of qualification that it is. The default is `warnings` for a warning or note, and none
-   * for `notCovered`.
+   * The kind of qualification under which reports list the fact. The default is `warnings` for a
+   * warning or note. Without one, a `notCovered` fact is only a remark.
    */
   readonly qualifies?: QualificationKind;
   /** Facts with the same kind, test and key are merged. The default is `text`. */

@@ -28,19 +28,26 @@ export function relocated<T extends { plan: ShardPlace & { replay: string } }>(
   const text = JSON.stringify(record);
   const { program = programPattern.exec(record.plan.replay)?.[0], cwd = "." } = record.plan;
   const anyLog = /"log":("(?:[^"\\]|\\.)*")/.exec(text)?.[1] ?? '""';
-  const earlier = record.plan.directory ?? dirname(JSON.parse(anyLog));
-  const words = new Map<string, string>();
+  const shardDirectory = record.plan.directory ?? dirname(JSON.parse(anyLog));
+  const movedPaths = new Map<string, string>();
   for (const name of readdirSync(directory)) {
-    words.set(shellWord(join(earlier, name)), shellWord(join(directory, name)));
-    words.set(shellWord(resolve(cwd, earlier, name)), shellWord(resolve(directory, name)));
+    movedPaths.set(shellWord(join(shardDirectory, name)), shellWord(join(directory, name)));
+    movedPaths.set(
+      shellWord(resolve(cwd, shardDirectory, name)),
+      shellWord(resolve(directory, name)),
+    );
   }
-  const [local, isHere] = [programCommand(), existsSync(cwd)];
+  const localProgram = programCommand();
+  const hasCheckout = existsSync(cwd);
   // The shard's checkout corresponds to the current directory, unless it exists here too.
   const movedWord = (word: string) =>
-    words.get(word) ?? (isHere ? word : word.replace(cwd + sep, () => process.cwd() + sep));
+    movedPaths.get(word) ??
+    (hasCheckout ? word : word.replace(cwd + sep, () => process.cwd() + sep));
   const moved = (line: string) => {
     const [, label = "", rest = ""] = /^( *replay: )?(.*)/.exec(line)!;
-    const command = rest.startsWith(`${program} `) ? local + rest.slice(program!.length) : rest;
+    const command = rest.startsWith(`${program} `)
+      ? localProgram + rest.slice(program!.length)
+      : rest;
     return label + command.replaceAll(wordPattern, movedWord);
   };
   return JSON.parse(text, (field, value) => {

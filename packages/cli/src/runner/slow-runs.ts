@@ -83,10 +83,11 @@ function unfinishedRunLines(
   others: string,
   formatLocation?: typeof onNextLine,
 ) {
-  const [running, failed] = [false, true].map((has) => runs.filter((it) => !!it.hasFailed === has));
+  const running = runs.filter(({ hasFailed }) => !hasFailed);
+  const failed = runs.filter(({ hasFailed }) => hasFailed);
   return [
-    ...runLines(running!, "still running", others, formatLocation),
-    ...runLines(failed!, "explaining a failure", others, formatLocation),
+    ...runLines(running, "still running", others, formatLocation),
+    ...runLines(failed, "explaining a failure", others, formatLocation),
   ];
 }
 

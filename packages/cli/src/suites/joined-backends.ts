@@ -9,7 +9,7 @@ import type { Backend } from "./suite.ts";
 
 interface Part {
   readonly backend: Backend;
-  /** Precedes its warnings. */
+  /** The prefix of the part's warnings, such as the name of its package. */
   readonly label?: string;
   /** Returns the name that one of its tests has in the table. */
   fullName(test: string): string;

@@ -33,7 +33,7 @@ export interface SessionRequest extends Partial<ChosenOptions> {
   readonly loggedCommands?: string | undefined;
   /** Whether the command of --before must not be executed. */
   readonly skipsBefore?: boolean;
-  /** The trace hash of the run in that log. */
+  /** The trace hash of the run in `replayedLog`. */
   readonly loggedHash?: string | undefined;
   /** Whether Go tests are built with debug information. */
   readonly isDebugged?: boolean;

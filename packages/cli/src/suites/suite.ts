@@ -70,7 +70,7 @@ export interface Backend {
     readonly test: string;
     readonly session?: Session;
   };
-  /** Returns the seed to use instead of the one that a job has from the command's seed. */
+  /** Returns a job's seed, if the backend does not derive it from the command's seed. */
   seedOf?(job: Job): string;
   /** Returns the command line that repeats a run. */
   replayCommand(test: string, seed: string, log?: string): string;

@@ -1,5 +1,4 @@
 // Hashes the files of a subject, so that two checkouts can be compared regardless of their paths.
-
 import { createHash } from "node:crypto";
 import { existsSync, lstatSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { basename, dirname, extname, isAbsolute, join, relative, resolve, sep } from "node:path";

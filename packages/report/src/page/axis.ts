@@ -3,7 +3,7 @@
 import { isRecorded } from "./messages.ts";
 import type { KeyEvent, Moment, RunModel } from "./run-model.ts";
 
-/** One event. An event has a column for each of its key events. */
+/** The position of an event. Key events that share an event number get a column each. */
 export interface Column extends Moment {
   readonly keyEvent?: KeyEvent;
   x: number;

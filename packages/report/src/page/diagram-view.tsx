@@ -31,10 +31,10 @@ export function DiagramView({ model, event, keyEvent: chosen, hidden, select }: 
   }, []);
   /** The event whose surroundings are shown instead of the key events. */
   const [focus, setFocus] = useState<number | undefined>(undefined);
-  const keys = [...keyEvents.map((it) => it.event), failedAt];
+  const mainEvents = [...keyEvents.map((it) => it.event), failedAt];
   const axis = useMemo(() => {
-    const causes = messages.filter(({ arrival }) => arrival && keys.includes(arrival.event));
-    const anchors = [...keys, ...causes.map(({ sent }) => sent.event)];
+    const causes = messages.filter(({ arrival }) => arrival && mainEvents.includes(arrival.event));
+    const anchors = [...mainEvents, ...causes.map(({ sent }) => sent.event)];
     return axisOf(model, focus === undefined ? anchors : [focus], width);
   }, [model, width, focus]);
   const x = (at: number) => xOf(axis, at);
@@ -64,7 +64,8 @@ export function DiagramView({ model, event, keyEvent: chosen, hidden, select }: 
     const [toX, toY] = arrival
       ? [xOf(axis, arrival.event, "begin"), y(to)]
       : [Math.min(fromX + 14, width), y(to) - rest];
-    const opacity = ends.some((end) => end === event || keys.includes(end)) ? 1 : 0.33 * shownEnds;
+    const isMain = ends.some((end) => end === event || mainEvents.includes(end));
+    const opacity = isMain ? 1 : 0.33 * shownEnds;
     return (
       <g style={{ color: `var(--${kind})`, opacity, strokeWidth: ends.includes(event) ? 2 : 1 }}>
         <title>{`#${sent.event} ${textOf(sent)}`}</title>

@@ -49,7 +49,7 @@ export function FieldTable({ model, states, position, choose }: FieldProps) {
   }, [position]);
   const start = entries.findIndex(({ event }) => event === entries[position]?.event);
   const ofEvent = entries.slice(start, position + 1).filter(({ changes }) => changes);
-  // From the write itself, it goes on to the one before.
+  // If the selected entry is the write itself, this goes to the previous write.
   const goToWrite = (state: ServerState, path: Path) => {
     const found = entries.findLastIndex((it, i) => i < position && changesValue(it, state, path));
     if (found !== -1) choose(found);

@@ -20,7 +20,7 @@ export type KeyEvent = CauseReport["keyEvents"][number];
 
 export type Instant = Pick<TimelineEntry, "event" | "atMs">;
 
-/** An event that the diagram has a place for, with its first entry there. */
+/** An event that the diagram can draw, with the server and text of its first drawn entry. */
 export type Moment = Instant & { readonly server?: number; readonly text: string };
 
 /** One Raft group of a run, with its clients. */

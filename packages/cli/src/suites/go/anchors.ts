@@ -14,7 +14,7 @@ import {
   endsWithPath,
   failingCode,
   findSource,
-  keysOf,
+  scopedLinesOf,
 } from "../../fingerprint/anchor.ts";
 import { readLines } from "../../terminal/text-file.ts";
 
@@ -26,7 +26,7 @@ import { readLines } from "../../terminal/text-file.ts";
 function anchorsIn(file: string): readonly string[] {
   let latest = "";
   const totals = new Map<string, number>();
-  const places = keysOf(file, readLines(file)).map((text) => {
+  const places = scopedLinesOf(file, readLines(file)).map((text) => {
     totals.set(text, (totals.get(text) ?? 0) + 1);
     const above = latest;
     if (!text.endsWith("\n")) latest = text;

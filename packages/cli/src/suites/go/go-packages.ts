@@ -1,5 +1,4 @@
 // Finds the packages that a command line names.
-
 import { readFileSync, statSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { go } from "@raft-stress/go/go-tool";

@@ -1,5 +1,4 @@
 // Finds the switches (preemptions) that one failed run needs.
-
 import type { Switches } from "@raft-stress/go";
 import { isLine, type Variation } from "@raft-stress/go/variation";
 import { leaveOut } from "../../leave-out.ts";
@@ -35,7 +34,7 @@ const noSwitches: Switches = { count: 0, lines: [], slowed: [], meanwhile: [], c
 
 /**
  * Returns a minimal set of lines at which goroutines must be preempted for the run to fail.
- * `switches` are the failed run's preemptions.
+ * `switches` are the failed run's preemptions. A subset is rejected if `tries` seeds pass with it.
  */
 export async function neededLines(
   trials: Trials,

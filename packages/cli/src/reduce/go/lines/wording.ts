@@ -1,5 +1,4 @@
 // Describes the lines at which goroutines are delayed.
-
 import { qualifiedLineOf } from "@raft-stress/go/diagnose";
 import type { Line, SlowLine } from "@raft-stress/go/variation";
 import type { Proof } from "@raft-stress/harness/failure";

@@ -1,5 +1,4 @@
 // Creates the failures of one test from the text that its runner printed for it.
-
 import {
   causeOf,
   foundBy,

@@ -1,6 +1,5 @@
 // By default, pytest and vitest do not print the names of passing tests. These extra arguments and
 // variables enable that, and change nothing else. They appear in a failure's `exact:` line.
-
 import { join } from "node:path";
 import { directoriesUpToRoot } from "../../../fingerprint/project.ts";
 import { readLines } from "../../../terminal/text-file.ts";
