@@ -14,9 +14,9 @@ import {
   endsWithPath,
   failingCode,
   findSource,
-  keysOf,
-  readLines,
+  scopedLinesOf,
 } from "../../fingerprint/anchor.ts";
+import { readLines } from "../../terminal/text-file.ts";
 
 /**
  * Returns the anchor of each line of a file; none if it cannot be read. An edit that adds one
@@ -26,7 +26,7 @@ import {
 function anchorsIn(file: string): readonly string[] {
   let latest = "";
   const totals = new Map<string, number>();
-  const places = keysOf(file, readLines(file)).map((text) => {
+  const places = scopedLinesOf(file, readLines(file)).map((text) => {
     totals.set(text, (totals.get(text) ?? 0) + 1);
     const above = latest;
     if (!text.endsWith("\n")) latest = text;
