@@ -1,5 +1,6 @@
 import { FailureAcceptance } from "../accepted/acceptance.ts";
 import { recordNightlyRun } from "../history/changes.ts";
+import { raceOf } from "../history/file.ts";
 import { patternFor } from "../jobs/select.ts";
 import type { ChosenOptions } from "../options/applicable.ts";
 import { formatOptions, replayOfLog, withTest } from "../options/invocation.ts";
@@ -77,7 +78,7 @@ export async function run(
       ? undefined
       : recordNightlyRun(
           options.history,
-          { subject, commit, code, seed },
+          { subject, race: raceOf(first!.options), commit, code, seed },
           tally,
           isIncomplete(unmet) || missing.length > 0,
         );

@@ -7,6 +7,7 @@ import {
   appendHistory,
   type HistoryEntry,
   historyEntries,
+  isComparable,
   type NightlyRun,
   readHistory,
   runsKey,
@@ -49,10 +50,9 @@ export function changesOf(
   current: readonly HistoryEntry[],
 ): readonly Change[] {
   const repeated = new Set(current.map(runsKey));
-  const subjects = new Set(current.map(({ subject }) => subject));
   const earlier = new Baseline();
   for (const entry of history)
-    if (subjects.has(entry.subject) && !repeated.has(runsKey(entry))) earlier.add(entry);
+    if (current[0] && isComparable(entry, current[0]) && !repeated.has(runsKey(entry))) earlier.add(entry);
   return earlier.changes(current);
 }
 
@@ -187,7 +187,7 @@ export function recordNightlyRun(
     markUnwritten(file, error);
   }
   const repeated = new Set(current.map(runsKey));
-  const earlier = history.filter(({ subject }) => subject === nightlyRun.subject);
+  const earlier = history.filter((entry) => isComparable(entry, nightlyRun));
   return {
     isFirst: earlier.length === 0,
     ...(earlier.length > 0 &&

@@ -23,6 +23,8 @@ export interface HistoryEntry {
   readonly at: string;
   /** What was tested, and in which mode. Only entries with the same subject are compared. */
   readonly subject: string;
+  /** Whether Go tests had the race detector. Entries from before 1.6.0 do not say. */
+  readonly race?: boolean | undefined;
   /** Undefined outside a Git repository. Ends with `-dirty` if tracked files had changes. */
   readonly commit?: string | undefined;
   /** The hash of the code under test; undefined if it is unknown. */
@@ -44,7 +46,14 @@ export interface HistoryEntry {
 
 const version = 1;
 
-export type NightlyRun = Pick<HistoryEntry, "at" | "subject" | "commit" | "code" | "seed">;
+export type NightlyRun = Pick<HistoryEntry, "at" | "subject" | "race" | "commit" | "code" | "seed">;
+
+export const raceOf = ({ go, race = false }: Partial<Options> = {}) => (go ? race : undefined);
+
+/** Reports whether an entry has the subject and the mode of a nightly run. */
+export function isComparable(entry: HistoryEntry, run: Pick<NightlyRun, "subject" | "race">) {
+  return entry.subject === run.subject && (entry.race ?? run.race) === (run.race ?? entry.race);
+}
 
 /** Returns a line for each test that has runs. */
 export function historyEntries(
@@ -102,9 +111,9 @@ export function readHistory(file: string): readonly HistoryEntry[] {
  * Returns a key that is equal for entries that describe the same runs of a test. Uncommitted code
  * may change between nightly runs, so without a code hash the key also includes the time.
  */
-export function runsKey({ subject, test, commit, code, seed, at }: HistoryEntry): string {
+export function runsKey({ subject, race = false, test, commit, code, seed, at }: HistoryEntry): string {
   const isCommitted = commit !== undefined && !commit.endsWith("-dirty");
-  return JSON.stringify([subject, test, commit, code ?? (isCommitted ? "" : at), seed]);
+  return JSON.stringify([subject, race, test, commit, code ?? (isCommitted ? "" : at), seed]);
 }
 
 /** Returns undefined for a line without data, such as a comment. */

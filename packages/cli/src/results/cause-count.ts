@@ -105,10 +105,12 @@ export function mergeCauseCounts(first: CauseCount, second: CauseCount): CauseCo
   };
 }
 
-/** Prefers the run whose failure can be reproduced on demand, and otherwise the shorter one. */
+/** Prefers a run whose failure can be reproduced on demand, then one with a log, then the shorter. */
 function runToShow(first: FailedRun, second: FailedRun): FailedRun {
   const rank = ({ failure }: FailedRun) => (failure?.proof?.rate ? 2 : failure?.proof ? 1 : 0);
-  return (rank(second) - rank(first) || first.length - second.length) > 0 ? second : first;
+  const logs = ({ log }: FailedRun) => Number(log !== undefined);
+  const order = rank(second) - rank(first) || logs(second) - logs(first) || first.length - second.length;
+  return order > 0 ? second : first;
 }
 
 /**

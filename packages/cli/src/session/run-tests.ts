@@ -241,7 +241,8 @@ async function recordHistory(
   if (options.history === undefined) return undefined;
   const history = await import("../history/changes.ts");
   const { codeHash: code } = backend.origin;
-  const tested = { subject: testedAs, commit, code, seed };
+  const { raceOf } = await import("../history/file.ts");
+  const tested = { subject: testedAs, race: raceOf(options), commit, code, seed };
   return history.recordNightlyRun(options.history, tested, tally, isIncomplete(unmet));
 }
 
@@ -265,9 +266,9 @@ async function writeReport(
 /** Reads the failure rates over commits from --history, for the tests that have failed. */
 async function failureRates({ options, testedAs }: Session) {
   if (options.history === undefined) return undefined;
-  const { readHistory } = await import("../history/file.ts");
+  const { isComparable, raceOf, readHistory } = await import("../history/file.ts");
   const { ratesOf } = await import("../history/rates.ts");
-  return ratesOf(readHistory(options.history))
-    .find(({ subject }) => subject === testedAs)
-    ?.tests.filter(({ commits }) => commits.some(({ failed }) => failed > 0));
+  const tested = { subject: testedAs, race: raceOf(options) };
+  const [series] = ratesOf(readHistory(options.history).filter((it) => isComparable(it, tested)));
+  return series?.tests.filter(({ commits }) => commits.some(({ failed }) => failed > 0));
 }

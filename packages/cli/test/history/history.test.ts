@@ -49,6 +49,19 @@ describe("changes since earlier nights", () => {
     expect(changesOf(before, [{ ...failing, subject: "other.ts" }])).toEqual([]);
   });
 
+  it("are not found between nights with and without the race detector", () => {
+    const racy = night(15, { race: true, failed: 1, causes: ["data race"] });
+    const plain = before.map((entry) => ({ ...entry, race: false }));
+    expect(changesOf(plain, [racy])).toEqual([]);
+    expect(ratesOf([...plain, racy]).map(({ subject }) => subject)).toEqual([
+      "raft.ts",
+      "raft.ts, race detector",
+    ]);
+    // The entries of earlier releases may have had it.
+    expect(changesOf(before, [racy])).toHaveLength(1);
+    expect(ratesOf([...before, racy])).toHaveLength(1);
+  });
+
   it("are also found in uncommitted code with the same seed", () => {
     for (const commit of [undefined, "c1-dirty"]) {
       const before = night(1, { commit, seed: "7" });
