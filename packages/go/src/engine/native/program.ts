@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { constants } from "node:os";
 import type { MessagePort } from "node:worker_threads";
+import type { LaunchOptions } from "../run/base-runner.ts";
 import { hashOfOutput, takeOutput, wholeOutput } from "../run/output.ts";
 import { type CreateReader, collectReached, type Report, type RunReader } from "../run/reader.ts";
 import { filesLeftIn, type RunLayout, removeRunDirectory } from "../run/run-layout.ts";
@@ -29,9 +30,7 @@ export interface NativeTask {
   readonly outputLimitBytes: number;
   /** The path of the program that starts the binary. */
   readonly launcher: string;
-  /** Whether to return the trace of the servers. */
-  readonly isRecorded: boolean;
-  readonly hasTimeline: boolean;
+  readonly notesLevel: LaunchOptions["notesLevel"];
   readonly isTrial: boolean;
   readonly reading: unknown;
   /** Whether the binary was built with the race detector. */
@@ -332,7 +331,7 @@ class Program {
       PWD: `${virtualRunDirectory}/${layout.directory}`,
       RAFT_STRESS_HOST: "1",
       RAFT_STRESS_DEBUG: this.#debugged ? "1" : "0",
-      RAFT_STRESS_NOTES: this.#task.hasTimeline ? "2" : this.#task.isRecorded ? "1" : "0",
+      RAFT_STRESS_NOTES: String(this.#task.notesLevel),
       RAFT_STRESS_BREAK_AT: String(this.#debugged?.record ?? 0).padStart(12, "0"),
       RAFT_STRESS_PANIC_AT: String(this.#panicAt).padStart(12, "0"),
     };

@@ -31,7 +31,7 @@ export class NativeRunner extends BaseRunner {
   }
 
   protected async start(
-    { args, schedule, costPercent, environment, variables, reading }: LaunchOptions,
+    { args, schedule, costPercent, environment, variables, notesLevel, reading }: LaunchOptions,
     job: EngineJob,
   ): Promise<EngineRun> {
     const { tests } = this.options;
@@ -52,8 +52,7 @@ export class NativeRunner extends BaseRunner {
       outputFile: job.outputFile,
       outputLimitBytes: this.outputLimitBytes,
       launcher: tests.launcher!,
-      isRecorded: job.isRecorded ?? false,
-      hasTimeline: job.hasTimeline ?? false,
+      notesLevel,
       reading,
       isTrial: job.isTrial ?? false,
       violationAt: job.violationAt,

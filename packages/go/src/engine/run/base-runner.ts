@@ -23,6 +23,8 @@ export interface LaunchOptions {
   readonly environment: EnvVariables;
   /** The user's environment variables, which the run can query. */
   readonly variables: EnvVariables;
+  /** What the run records: nothing (0), execution records (1), or also those for a timeline (2). */
+  readonly notesLevel: number;
   readonly reading: unknown;
 }
 
@@ -85,7 +87,8 @@ export abstract class BaseRunner {
       ...scheduleVariables(seed, schedule, profile, variation),
     };
     const costPercent = costPercents[job.machine ?? "usual"];
-    const launch = { args, schedule, costPercent, environment, variables, reading };
+    const notesLevel = job.hasTimeline ? 2 : job.isRecorded ? 1 : 0;
+    const launch = { args, schedule, costPercent, environment, variables, notesLevel, reading };
     const run = await this.start(launch, job);
     const variableHashes = variableHashesOf(run.readVariables ?? [], "", variables);
     return { ...run, variableHashes, startMs: Number(environment.RAFT_STRESS_START_MS) };

@@ -56,16 +56,21 @@ export class WasmRunner extends BaseRunner {
   }
 
   protected async start(
-    { args, schedule, costPercent, environment, variables, reading }: LaunchOptions,
+    { args, schedule, costPercent, environment, variables, notesLevel, reading }: LaunchOptions,
     job: EngineJob,
   ): Promise<EngineRun> {
-    const { seed, outputFile, isRecorded = false } = job;
+    const { seed, outputFile } = job;
     const runDirectory = `${outputFile}.files`;
     const directory = `${virtualRunDirectory}/${this.layout.directory}`;
     const { root, startsPrograms } = this.options.tests;
     const task: Omit<WasmTask, "programs"> = {
       args: ["go.test", ...args],
-      environment: { ...environment, TMPDIR: `${virtualRunDirectory}/tmp`, PWD: directory },
+      environment: {
+        ...environment,
+        TMPDIR: `${virtualRunDirectory}/tmp`,
+        PWD: directory,
+        RAFT_STRESS_NOTES: String(notesLevel),
+      },
       variables,
       runDirectory,
       directory,
@@ -75,8 +80,6 @@ export class WasmRunner extends BaseRunner {
       hasPrograms: startsPrograms,
       limitMs: job.timeoutMs ?? this.timeoutMs,
       outputFile,
-      isRecorded,
-      hasTimeline: job.hasTimeline ?? false,
       reading,
     };
     const abort = new AbortController();

@@ -21,9 +21,6 @@ export interface WasmWorkerData extends WasmBinary, Pick<RunRequest, "wasmExec">
 /** A run on a worker thread. */
 export interface WasmTask extends Omit<RunRequest, "program" | "wasmExec"> {
   readonly outputFile: string;
-  /** Whether to return the trace of the servers. */
-  readonly isRecorded: boolean;
-  readonly hasTimeline: boolean;
   readonly reading: unknown;
   readonly programs: ProgramChannel;
 }
@@ -44,15 +41,13 @@ export async function runProgram(task: WasmTask, reader: RunReader): Promise<Run
 }
 
 async function execute(task: WasmTask, reader: RunReader) {
-  const { isRecorded, hasTimeline, outputFile, programs } = task;
+  const { outputFile, programs } = task;
   const beganMs = performance.now();
   let waitedMs = 0;
   const reached = new Set<number>();
   const output = openSync(outputFile, "a");
-  const RAFT_STRESS_NOTES = hasTimeline ? "2" : isRecorded ? "1" : "0";
-  const environment = { ...task.environment, RAFT_STRESS_NOTES };
   const tests = workerData as WasmWorkerData;
-  const request = { ...task, environment, wasmExec: tests.wasmExec, program: poolOf(tests) };
+  const request = { ...task, wasmExec: tests.wasmExec, program: poolOf(tests) };
   try {
     const machine = new WasmMachine(request, {
       write: (bytes) => appendFileSync(output, bytes),
