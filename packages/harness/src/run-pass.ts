@@ -10,8 +10,7 @@ import { Monitor } from "./invariants/monitor/monitor.ts";
 import { unansweredCalls } from "./net/unanswered.ts";
 import type { Outcome, RunSettings } from "./run-types.ts";
 import { layerNotes } from "./scenarios/kv/layers.ts";
-import type { Goal } from "./scenarios/lab/lab.ts";
-import { Lab, type LabCounts } from "./scenarios/lab/lab.ts";
+import { type Goal, Lab, type LabCounts } from "./scenarios/lab/lab.ts";
 import { clusterSize, type LabTest } from "./scenarios/lab/lab-test.ts";
 import { slowTimerNotes } from "./scenarios/lab/slow-timers.ts";
 import {
@@ -119,7 +118,8 @@ export async function runPass(
   const cluster = new SimCluster(simulation, makeRaft, { ...setup, monitor, service });
   observer?.attach?.((server) => cluster.raft(server));
   const lab = new Lab(simulation, cluster, test);
-  const script = runScript(lab, test, kv);
+  // If the run fails, the script never settles and is garbage-collected.
+  void runScript(lab, test, kv);
   let notes: readonly string[] = [];
   const shutDown = () => {
     const { error } = simulation;
@@ -137,8 +137,6 @@ export async function runPass(
   await (settings.clock === "real"
     ? runReal(simulation, shutDown)
     : runVirtual(simulation, shutDown));
-  // If the run failed, the script never settles and is garbage-collected.
-  void script;
   const counts = lab.counts();
   const sharedChanges = sandbox.endRun?.() ?? false;
   const { error } = simulation;

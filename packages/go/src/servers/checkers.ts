@@ -2,7 +2,6 @@
 
 import { idAt, type NewFailure, type RunFailure } from "@raft-stress/harness/failure";
 import { formatSeconds } from "@raft-stress/harness/results";
-import type { ExecutedStep } from "../plans/executed.ts";
 import type { Checker } from "../verdict/checker.ts";
 import { callsIn, innermostText, positionOf } from "../verdict/frames.ts";
 import { siteOf, stackSites } from "../verdict/sites.ts";
@@ -21,7 +20,6 @@ import {
 
 export interface ClusterRun {
   readonly record: ClusterRecord;
-  readonly steps: readonly ExecutedStep[];
   readonly output: string;
   /** The source locations at which goroutines of healthy servers wait. */
   readonly usualWaits: ReadonlySet<string>;

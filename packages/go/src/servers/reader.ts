@@ -104,7 +104,7 @@ export function serversReader(
     hasSourcePaths: (report) => isFrameReport(report) || report.startsWith(workloadFailurePrefix),
     finish(run, output) {
       const [{ record }, planRun] = [recorder, steps.result()];
-      const evidence = { run, output, context, record, steps: planRun.steps, usualWaits };
+      const evidence = { run, output, context, record, usualWaits };
       if (plan === undefined || plan.startsWith(trialPlan)) {
         const verdict = judge(trialCheckers, evidence);
         // A trial has no steps to describe.
@@ -116,7 +116,8 @@ export function serversReader(
       // A run with a data race is never repeated to record it.
       const isRace = blackBox.failure?.kind === "race";
       const endMs = record.end?.atMs ?? run.virtualMs ?? 0;
-      const sequence = new EventSequence({ ...evidence, plan, endMs }, isRecorded || isRace);
+      const driven = { record, steps: planRun.steps, plan, endMs };
+      const sequence = new EventSequence(driven, isRecorded || isRace);
       const libraryRun = invariants.finish(sequence);
       if (record.end?.kind === "decided" && libraryRun?.failure === undefined)
         throw new Error(

@@ -164,17 +164,17 @@ const minReportGapMs = 2 ** -20;
 
 export class ClusterRecorder {
   readonly record: ClusterRecord = {
-    ...{ calls: new Map(), invocations: new Map(), processes: new Map() },
-    ...{
-      workloads: [],
-      workloadLogs: [],
-      lines: [],
-      losses: [],
-      damages: [],
-      interventions: [],
-      faults: [],
-      checkStartMs: 0,
-    },
+    calls: new Map(),
+    invocations: new Map(),
+    processes: new Map(),
+    workloads: [],
+    workloadLogs: [],
+    lines: [],
+    losses: [],
+    damages: [],
+    interventions: [],
+    faults: [],
+    checkStartMs: 0,
   };
   #lastMs = 0;
 

@@ -1,9 +1,9 @@
 // Guesses who holds a lock from stacks and sources. The holder is not recorded in real time.
 
-import { readFileSync } from "node:fs";
 import type { NewFailure } from "@raft-stress/harness/failure";
 import { callText, isGoFrame, positionOf, type StackCall } from "./frames.ts";
 import type { Goroutine } from "./goroutines.ts";
+import { sourceLines } from "./sites.ts";
 import { deadlockOf } from "./waits.ts";
 
 /** Reports whether a goroutine has waited for a lock for a minute or longer. */
@@ -84,11 +84,8 @@ function mayAcquire(call: StackCall, mutex: string | undefined): boolean {
 /**
  * Returns a function's source lines up to the current line; undefined if the file cannot be read.
  */
-function linesUpTo({ file, line }: StackCall): readonly string[] | undefined {
-  try {
-    const lines = readFileSync(file, "utf8").split("\n").slice(0, line);
-    return lines.slice(lines.findLastIndex((text) => text.startsWith("func ")));
-  } catch {
-    return undefined;
-  }
+function linesUpTo(call: StackCall): readonly string[] | undefined {
+  const lines = sourceLines(call).slice(0, call.line);
+  if (lines.length === 0) return undefined;
+  return lines.slice(lines.findLastIndex((text) => text.startsWith("func ")));
 }

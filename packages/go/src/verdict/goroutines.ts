@@ -1,7 +1,6 @@
 // Parses the goroutine stacks that Go prints at a panic or a signal. The simulated runtime adds
 // which goroutine each one waits for; see waits.go in runtime/library/runtime.
-import type { GoFrame, ServerLabel } from "./frames.ts";
-import { callsIn, type StackCall } from "./frames.ts";
+import { callsIn, type GoFrame, type ServerLabel, type StackCall } from "./frames.ts";
 
 export interface Goroutine {
   readonly id: number;

@@ -20,8 +20,8 @@ export function causeOf(message: string, position?: CodePosition): NewFailure {
 }
 
 /** Like `causeOf`, for a message from raft-stress or a test runner, which is left out of the id. */
-export function unspecificCause(sentence: string, position?: CodePosition): NewFailure {
-  return { ...causeOf(sentence, position), id: idAt(undefined, position) };
+export function unspecificCause(sentence: string): NewFailure {
+  return { ...causeOf(sentence), id: {} };
 }
 
 /** Prefixes the cause and the reason of a failure with a phrase. The id does not change. */

@@ -83,11 +83,7 @@ export function perServer<T>(make: () => T): () => T {
  * `action`: what it did, e.g. `called fs.readFileSync()`. `why`: the reason it is forbidden.
  * `caller`: the harness function that the server called; the stack begins at its caller.
  */
-export function refuse(
-  action: string,
-  why: string,
-  caller: (...args: never[]) => unknown = refuse,
-): never {
+export function refuse(action: string, why: string, caller: (...args: never[]) => unknown): never {
   const error = new Error(`${action}: ${why}`);
   captureStackTrace(error, caller);
   const server = currentHost()?.incarnation.server;

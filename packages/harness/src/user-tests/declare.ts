@@ -28,8 +28,6 @@ export interface TestFile {
 }
 
 export interface UserTest extends LabTest {
-  /** Where the test is declared, e.g. `figure8.ts:6`. */
-  readonly line: string;
   /** The optional Raft methods that the test needs. It is skipped if one is missing. */
   readonly methods: readonly OptionalMethod[];
   readonly isSkipped: boolean;
@@ -57,7 +55,6 @@ export function declaredTests(file: TestFile): readonly UserTest[] {
       alias: name,
       part: "",
       title: isSkipped ? `${line} (skipped)` : line,
-      line,
       isSkipped,
       servers: typeof servers === "number" ? servers : servers.toSorted((a, b) => a - b),
       initialVoters: voters && [...voters],

@@ -297,7 +297,7 @@ class Program {
       signal: status.signal,
       stopped: whyRealTime === undefined ? stopped : "unsimulated",
       whyRealTime,
-      ...(corruption !== undefined && { corruption: corruption }),
+      ...(corruption !== undefined && { corruption }),
       memoryLimitBytes,
       ...(this.#firstViolationAt > 0 && { violationAt: this.#firstViolationAt }),
       output: withRealPaths(output, layout),

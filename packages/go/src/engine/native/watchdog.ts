@@ -46,10 +46,9 @@ export class Watchdog {
   isPaused = false;
 
   constructor(firstPid: number, options: WatchdogOptions) {
-    const { isRace } = options;
     this.#options = options;
     this.#firstPid = firstPid;
-    this.memoryLimitBytes = memoryBytes * (isRace ? 4 : 1);
+    this.memoryLimitBytes = memoryBytes * (options.isRace ? 4 : 1);
     this.#timer = setInterval(() => this.#check(), intervalMs);
   }
 

@@ -55,7 +55,7 @@ export function hashOfOutput(output: Uint8Array, hasFailed: boolean, isTail: boo
  * may depend on threads, the directories of sources, and the thread stacks that follow a fatal
  * runtime error. `isTail` is whether the beginning remains in the file.
  */
-function deterministicPart(output: Uint8Array, hasFailed: boolean, isTail = false): Uint8Array {
+function deterministicPart(output: Uint8Array, hasFailed: boolean, isTail: boolean): Uint8Array {
   // A server may panic after an injected I/O error without failing the test.
   if (!hasFailed && !Buffer.from(output).includes("--- CRASH: ")) return output;
   const text = Buffer.from(output).toString("latin1");

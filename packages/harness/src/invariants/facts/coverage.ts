@@ -46,8 +46,8 @@ export const coverageKeys: readonly CoverageCounter[] = Object.keys(
 export class Coverage {
   private readonly counts = new Map<CoverageCounter, number>();
 
-  count(counter: CoverageCounter, times = 1): void {
-    this.counts.set(counter, (this.counts.get(counter) ?? 0) + times);
+  count(counter: CoverageCounter): void {
+    this.counts.set(counter, (this.counts.get(counter) ?? 0) + 1);
   }
 
   /** Counts a condition at most once per run. */

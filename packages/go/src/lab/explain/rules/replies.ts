@@ -45,7 +45,7 @@ export function replyClues(
       !it.server && it.position > begin.position && it.position < end.position;
     return run.all("return").some(isWithin) ? {} : showAndSlice(operation.end, [], distance, text);
   }
-  const results = (operation.end?.results ?? []).map(contentOf);
+  const results = operation.end.results.map(contentOf);
   const keys = keysIn(answer.message, (name, value) =>
     results.length === 0 ? isStatus(name) : results.includes(contentOf(value)),
   );
@@ -60,8 +60,7 @@ export function replyClues(
       `${read}: gob omits fields with zero values`,
     );
   const premature = prematureReply(run, attempt);
-  const received =
-    operation.end?.results.filter((it) => typeof it === "string" || isStruct(it)) ?? [];
+  const received = operation.end.results.filter((it) => typeof it === "string" || isStruct(it));
   const error = acceptedError(run, answer, operation.end);
   return mergeClues(
     { results: received },
