@@ -52,10 +52,8 @@ export function createReader(reading: unknown): RunReader<KindFindings> {
   const { known, directory, checkouts, context, assertionMode, ...rest } = reading as ReaderConfig;
   setCheckouts(checkouts);
   const causeIn = (output: string) => anyCause(output, logCallsIn(directory));
-  const [kind, request] = [
-    kindOf(context.test, known),
-    { ...rest, context: { ...context, causeIn } },
-  ];
+  const kind = kindOf(context.test, known);
+  const request = { ...rest, context: { ...context, causeIn } };
   return known.observesAssertions
     ? readerWithAssertions(kind, assertionMode, request, known)
     : kind.reader(request, known);

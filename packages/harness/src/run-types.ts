@@ -1,3 +1,4 @@
+// The input and the result of a run. Plain data, since both are sent between threads.
 import type { RecordRun } from "./explain/source-lines.ts";
 import type { Failure, Outcome } from "./failure/run-failure.ts";
 import type { Goal } from "./scenarios/lab/lab.ts";
@@ -7,8 +8,6 @@ import type { Simulation } from "./sim/simulation.ts";
 import type { TraceEntry, TraceLevel } from "./sim/trace.ts";
 
 export type { Outcome };
-
-/** The input and the result of a run. Plain data, since both are sent between threads. */
 
 export type ClockKind = "virtual" | "real";
 

@@ -25,11 +25,11 @@ export function simulationOf({ engine, settings }: BuildTarget): SimulationIdent
     // Computed on demand, because a command that saves no log does not need it.
     get version() {
       const directory = fileURLToPath(new URL("../../runtime", import.meta.url));
-      const texts = readdirSync(directory, { encoding: "utf8", recursive: true })
+      const runtime = readdirSync(directory, { encoding: "utf8", recursive: true })
         .filter((name) => name.endsWith(".go"))
         .map((name) => readFileSync(join(directory, name), "utf8"));
       const changes = [orderChanges, commonChanges, libraryChanges, networkChanges, wasmChanges];
-      return hashOf([revision, texts.toSorted(), hookSources(), changes, loggingChanges]);
+      return hashOf([revision, runtime.toSorted(), hookSources(), changes, loggingChanges]);
     },
   };
 }

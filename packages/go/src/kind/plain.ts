@@ -27,11 +27,11 @@ export const scheduleHooks: Instrument = ({ packages }) => {
   const hooked = packages
     .filter(({ isOwn }) => isOwn)
     .map((own) => hookedPackage(own, ["schedule"]));
-  const texts = { schedule: helperFiles("schedule") };
+  const filesByHelper = { schedule: helperFiles("schedule") };
   return {
-    identity: [hooked.map(({ importPath }) => importPath), texts],
+    identity: [hooked.map(({ importPath }) => importPath), filesByHelper],
     apply: async (place) => ({
-      overlay: withHelpers(await place({ folders: hooked }), hooked, texts),
+      overlay: withHelpers(await place({ folders: hooked }), hooked, filesByHelper),
       placed: {},
     }),
   };

@@ -62,7 +62,7 @@ export function labHooks({ packages, isRace, tested }: Build): Instrumentation |
       ...directory,
       sources: directory.sources.map((each) => ({ ...each, isTester: isTesterFile(each.path) })),
     }));
-  const texts = Object.fromEntries([
+  const filesByHelper = Object.fromEntries([
     ...["codec", "network", "server"].map((name) => [name, helperFiles(name, isRace)]),
     ...["notes", "schedule"].map((name) => [name, helperFiles(name)]),
   ]);
@@ -80,7 +80,7 @@ export function labHooks({ packages, isRace, tested }: Build): Instrumentation |
     const files = found.filter(
       ({ hooks }) => missing.length === 0 || hooks[0]?.helper !== "network",
     );
-    const overlay = withHelpers(files, directories, texts);
+    const overlay = withHelpers(files, directories, filesByHelper);
     if (hasPlans) for (const [path, text] of plans.interpreter) overlay.set(path, text);
     const none = { ...noLab.plans, ...(whyNoPlans && { whyNone: whyNoPlans }) };
     const placed: LabFacts = {
@@ -93,7 +93,7 @@ export function labHooks({ packages, isRace, tested }: Build): Instrumentation |
   }
 
   return {
-    identity: [directories, texts, plans],
+    identity: [directories, filesByHelper, plans],
     apply: (place) => apply(place),
     // If part X does not compile, the lab's own tests must still run.
     ...(plans && { fallback: apply }),

@@ -74,11 +74,11 @@ export function labReader(request: ReadRequest, { hooks }: LabFacts): RunReader<
   const { context, plan, isRecorded, skippedInvariants } = request;
   const records = new RecordCollector();
   let violation: FoundViolation | undefined;
-  let late: FoundViolation | undefined;
+  let lateViolation: FoundViolation | undefined;
   const reports: RaftReports = new RaftReports((found) => {
     if (skippedInvariants.includes(found.details.property)) return;
     if (found.details.symptom?.kind === "applyOrder" && reports.isTesterReceiving)
-      late ??= foundViolation(found, Infinity);
+      lateViolation ??= foundViolation(found, Infinity);
     else violation ??= foundViolation(found, reports.events);
   }, isRecorded);
   reports.groups.applyOrder = {
@@ -108,7 +108,7 @@ export function labReader(request: ReadRequest, { hooks }: LabFacts): RunReader<
       const evidence = { run, output, context, violation, planRun };
       const verdict = withLateViolation(judge(checkers, evidence), {
         ...evidence,
-        violation: late,
+        violation: lateViolation,
       });
       const hasTimeline = reports.events > 0 && run.stopped === undefined;
       const failure = hasTimeline && verdict.failure && { ...verdict.failure, observed: {} };

@@ -69,11 +69,10 @@ export class RaftGroupChecks implements CheckedRun {
   /** Disables the checks that need any of these inputs. */
   markMissing(inputs: readonly GoInput[]): void {
     for (const input of inputs) if (!this.#missing.includes(input)) this.#missing.push(input);
-    if (inputs.includes("allRequests"))
-      this.#checks.hasOtherRequests =
-        this.#checks.hasOtherEntries =
-        this.applyOrder.hasOtherRequests =
-          true;
+    if (!inputs.includes("allRequests")) return;
+    this.#checks.hasOtherRequests = true;
+    this.#checks.hasOtherEntries = true;
+    this.applyOrder.hasOtherRequests = true;
   }
 
   /** Returns how often each invariant was checked, in the order of `invariantKeys`. */

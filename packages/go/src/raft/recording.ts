@@ -34,7 +34,7 @@ export class Recording {
   /** Number and time of the current event. */
   readonly #moment = { events: 0, nowMs: 0 };
   readonly trace = new Trace("trace", this.#moment);
-  /** Says which packets the trace needs. To format them takes long. */
+  /** Whether to record the packets of an event. Formatting them is slow. */
   needsPacket = (_event: number): boolean => true;
   readonly #calls = new Map<number, RecordedCall>();
   /** All entries; undefined until the recording has ended. */

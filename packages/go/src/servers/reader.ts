@@ -164,11 +164,11 @@ const freeTextReportPattern = /^\["cluster",(?:"log"|"remark"|"failure","workloa
 /** Says what the driver did before a failure. A repeated action is given with its last time. */
 function withInterventions(failure: RunFailure, { interventions }: ClusterRecord): RunFailure {
   const before = interventions.filter(({ atMs }) => atMs <= (failure.atMs ?? Infinity));
-  const texts = before
+  const actions = before
     .filter(({ text }, i) => before.findLastIndex((other) => other.text === text) === i)
     .map(({ text, atMs }) => `${text} (${formatSeconds(atMs)})`);
-  if (texts.length === 0) return failure;
-  const note = `raft-stress also ${texts.join(", ")}`;
+  if (actions.length === 0) return failure;
+  const note = `raft-stress also ${actions.join(", ")}`;
   return { ...failure, notes: [...(failure.notes ?? []), note] };
 }
 

@@ -143,7 +143,7 @@ export interface ClusterRecord {
   /** When the driver began to wait in vain for an idle cluster to catch up. */
   laggingSinceMs?: number;
   /** What the driver did to the servers besides the steps of the plan. */
-  readonly interventions: ClusterRecord["lines"];
+  readonly interventions: LogLine[];
   /** The workloads whose Check could not be repeated under other leaders. */
   checkedOnce?: readonly string[];
   /** Whether State had returned any hash by then. */

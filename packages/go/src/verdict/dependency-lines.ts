@@ -1,9 +1,9 @@
-// Tells the lines of dependencies from the user's. Ids and causes are stored, and have only the
-// names of files.
+// Names the module of each line that is in a dependency. Ids and causes keep their bare file names,
+// because they are stored.
 import { locationsOf, type RunFailure } from "@raft-stress/harness/failure";
 import { callsIn, isDependencyFrame, lineOf, qualifiedLineOf } from "./frames.ts";
 
-/** Adds their modules to the lines in a failure's sentences. `output` has the run's stacks. */
+/** Qualifies the lines in a failure's reason and headline. `output` has the run's stacks. */
 export function withDependencyLines(failure: RunFailure, output: string): RunFailure {
   const { id = {}, cause, reason, headline, further } = failure;
   if (!output.includes("/pkg/mod/") && !output.includes("/vendor/")) return failure;

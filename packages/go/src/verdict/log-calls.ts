@@ -18,7 +18,7 @@ export function logCallsAmong(pathsOf: (name: string) => readonly string[]): IsL
     const [name, line] = place.split(":") as [string, string];
     const sources = files.get(name) ?? pathsOf(name).map((file) => sourceLines({ file }));
     files.set(name, sources);
-    const texts = sources.flatMap((lines) => lines[Number(line) - 1] ?? []);
-    return texts.length === 0 ? undefined : texts.some((text) => /\.Logf?\(/.test(text));
+    const candidates = sources.flatMap((lines) => lines[Number(line) - 1] ?? []);
+    return candidates.length === 0 ? undefined : candidates.some((text) => /\.Logf?\(/.test(text));
   };
 }

@@ -11,7 +11,7 @@ export interface WrongValue {
   readonly part?: string;
 }
 
-const texts: Readonly<Record<Difference, string>> = {
+const descriptions: Readonly<Record<Difference, string>> = {
   twice: "a value in which a part occurs twice",
   missing: "a value in which a part is missing",
   order: "a value whose parts are out of order",
@@ -19,7 +19,7 @@ const texts: Readonly<Record<Difference, string>> = {
 };
 
 export const differenceText = ({ difference }: WrongValue): string =>
-  `Get returned ${texts[difference]}`;
+  `Get returned ${descriptions[difference]}`;
 
 /** Package testing indents the lines of a message, and package log does not. */
 const expectedAndReceived = new RegExp(

@@ -9,7 +9,7 @@ export type Handlers = Readonly<Record<string, (args: any) => unknown>>;
 export class NetworkServer {
   readonly incarnation: Incarnation;
   readonly handlers: Handlers;
-  /** Handlers of the service above Raft. Their names lack the prefix. */
+  /** Handlers of the service above Raft, such as `Get` for the method `KV.Get`. */
   readonly serviceHandlers: Handlers;
   /** Number of requests that were passed to a handler. */
   dispatched = 0;

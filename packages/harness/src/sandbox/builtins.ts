@@ -57,7 +57,6 @@ export class SimulatedBuiltins {
   }
 
   /** Throws the same error as Node's `require` if there is no such module. */
-
   require(specifier: string): unknown {
     const name = specifier.replace(/^node:/, "");
     // Node prints a deprecation warning for the old name.

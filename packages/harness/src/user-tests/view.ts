@@ -125,8 +125,8 @@ export class ClusterView {
     const role = this.role(server);
     if (!role?.isLeader) return false;
     const reached = this.reachedBy(server).filter((other) => !this.#isHidden(role.term, other));
-    const isBehind = (other: number) => this.role(other)!.term <= role.term;
-    return this.isMajority(server, reached) && reached.every(isBehind);
+    const hasNoLaterTerm = (other: number) => this.role(other)!.term <= role.term;
+    return this.isMajority(server, reached) && reached.every(hasNoLaterTerm);
   }
 
   leader(): number | undefined {

@@ -49,13 +49,13 @@ export function hookedPackage(goPackage: GoPackage, helpers: readonly string[]):
 }
 
 /** The files of each helper, as `helperFiles` returns them. */
-export type HelperTexts = Readonly<Record<string, readonly (readonly [string, string])[]>>;
+export type FilesByHelper = Readonly<Record<string, readonly (readonly [string, string])[]>>;
 
 /** Returns the changed files, together with the helper files that their hooks call. */
 export function withHelpers(
   files: readonly ChangedFile[],
   packages: readonly HookedPackage[],
-  texts: HelperTexts,
+  filesByHelper: FilesByHelper,
 ): Overlay {
   // The name of an ordinary package may end in _test, too.
   const isExternalTest = (path: string, name: string) =>
@@ -63,7 +63,7 @@ export function withHelpers(
   const overlay: Overlay = new Map(files.map(({ path, text }) => [path, text]));
   for (const { path, package: name, hooks } of files)
     for (const helper of new Set(hooks.map((hook) => hook.helper)))
-      for (const [part, text] of texts[helper] ?? []) {
+      for (const [part, text] of filesByHelper[helper] ?? []) {
         const file = `zz_raft_stress_${part}${isExternalTest(path, name) ? "_test" : ""}.go`;
         const source = text.replace(/^package PACKAGE$/m, `package ${name}`);
         overlay.set(join(dirname(path), file), source);

@@ -79,7 +79,7 @@ export interface TestBinary extends Pick<BuildTarget, "engine" | "wasmExec"> {
   readonly codeHash: string;
   /** Hash of the user's sources alone, which is the same in every checkout. */
   readonly sourceHash: string;
-  /** The directory of the module or, without a module, of the package. */
+  /** The directory of the module or, without a module, the parent of the package's directory. */
   readonly root: string;
   /** The topmost directory that the tests access through relative paths: `root` or an ancestor. */
   readonly top: string;

@@ -169,10 +169,8 @@ type StackEntry =
 type Line = [string, number, number, ServerLabel | null, StackEntry[], ...Value[]];
 
 export function parseRecords(notes: Uint8Array = new Uint8Array()): readonly ExecutionRecord[] {
-  const [parse, bytes] = [
-    recordParser(),
-    Buffer.from(notes.buffer, notes.byteOffset, notes.length),
-  ];
+  const parse = recordParser();
+  const bytes = Buffer.from(notes.buffer, notes.byteOffset, notes.length);
   const records: ExecutionRecord[] = [];
   // A process that is killed may leave half a line.
   for (let start = 0, end = bytes.indexOf(10); end !== -1; end = bytes.indexOf(10, start)) {
@@ -195,7 +193,7 @@ type Source = Pick<ExecutionRecord, "server" | "callers">;
 /** Returns a function that parses the records of one run, in their order. */
 export function recordParser(): (json: string, moment: Moment) => ExecutionRecord {
   const framesByAddress = new Map<string, readonly GoFrame[]>();
-  /** By process, and by their text. To parse these again would take most of the time. */
+  /** Cached by process and by their JSON, because parsing them would take most of the time. */
   const sources: Map<string, Source>[] = [];
   const callersOf = (process: number, places: readonly StackEntry[]): readonly GoFrame[] => {
     for (const place of places) {

@@ -8,7 +8,7 @@ const zeros = Buffer.alloc(chunkBytes);
 /** An instance that is in use. */
 export interface Lease {
   readonly instance: WebAssembly.Instance;
-  /** Its memory, without what earlier processes have left it. */
+  /** The size of its memory, without the growth that earlier processes have caused. */
   usedBytes(): number;
   release(): void;
 }

@@ -64,12 +64,12 @@ export function requestsIn(run: RecordedRun): Requests {
       const attempt = { rpc: run.rpcOf(record)! };
       attempts.set(attempt.rpc, attempt);
       // A clerk may hand its operations to a goroutine of its own.
-      const texts = leavesOf(record.message);
+      const leaves = leavesOf(record.message);
       const matchesRequest = ({ begin, end }: ClerkOperation) =>
         !end &&
         !record.server &&
         begin.args.length > 0 &&
-        begin.args.slice(0, 2).every((it) => texts.includes(it));
+        begin.args.slice(0, 2).every((it) => leaves.includes(it));
       (open.get(id)?.at(-1) ?? operations.slice(-50).findLast(matchesRequest))?.attempts.push(
         attempt,
       );
@@ -98,7 +98,7 @@ export function writeOf(
   run: RecordedRun,
   applied: ExecutionRecord<"apply">,
 ): AssignmentRecord | undefined {
-  const texts = leavesOf(applied.message.Command ?? null)
+  const leaves = leavesOf(applied.message.Command ?? null)
     .flat()
     .filter((it) => typeof it === "string" && it);
   const path = run.pathFrom(applied);
@@ -113,10 +113,10 @@ export function writeOf(
       record.operation === "set" &&
       (record.owner === "object" || record.owner === "local") &&
       !isInSnapshotCode(record) &&
-      (texts.includes(record.indices.at(-1)!) ||
+      (leaves.includes(record.indices.at(-1)!) ||
         // An index with a call, as in `kv.data[shardOf(op.Key)][op.Key]`, is not recorded.
         /\.key\]$/i.test(record.target) ||
-        (isStateWrite(record) && /\.val/i.test(record.target) && texts.includes(record.value))),
+        (isStateWrite(record) && /\.val/i.test(record.target) && leaves.includes(record.value))),
   );
   // A clerk's id may be a string too, so skip assignments of sequence numbers and flags.
   return writes.find(({ value }) => typeof value !== "number" && typeof value !== "boolean");
