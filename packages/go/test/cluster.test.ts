@@ -103,7 +103,7 @@ function recordOf(reports: readonly (Report | number)[], own = {}) {
 }
 
 function causeOf(reports: readonly (Report | number)[], own = {}) {
-  const run = { record: recordOf(reports, own), steps: [], usualWaits: new Set<string>() };
+  const run = { record: recordOf(reports, own), usualWaits: new Set<string>() };
   return judge([...clusterCheckers, () => ({ outcome: "pass" })], { ...run, output: "" }).failure
     ?.cause;
 }
