@@ -85,7 +85,8 @@ function mayAcquire(call: StackCall, mutex: string | undefined): boolean {
  * Returns a function's source lines up to the current line; undefined if the file cannot be read.
  */
 function linesUpTo(call: StackCall): readonly string[] | undefined {
-  const lines = sourceLines(call).slice(0, call.line);
-  if (lines.length === 0) return undefined;
+  const all = sourceLines(call);
+  if (all.length === 0) return undefined;
+  const lines = all.slice(0, call.line);
   return lines.slice(lines.findLastIndex((text) => text.startsWith("func ")));
 }
