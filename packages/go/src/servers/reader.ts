@@ -104,7 +104,7 @@ export function serversReader(
     hasSourcePaths: (report) => isFrameReport(report) || report.startsWith(workloadFailurePrefix),
     finish(run, output) {
       const [{ record }, planRun] = [recorder, steps.result()];
-      const evidence = { run, output, context, record, steps: planRun.steps, usualWaits };
+      const evidence = { run, output, context, record, usualWaits };
       if (plan === undefined || plan.startsWith(trialPlan)) {
         const verdict = judge(trialCheckers, evidence);
         // A trial has no steps to describe.
@@ -116,7 +116,8 @@ export function serversReader(
       // A run with a data race is never repeated to record it.
       const isRace = blackBox.failure?.kind === "race";
       const endMs = record.end?.atMs ?? run.virtualMs ?? 0;
-      const sequence = new EventSequence({ ...evidence, plan, endMs }, isRecorded || isRace);
+      const driven = { record, steps: planRun.steps, plan, endMs };
+      const sequence = new EventSequence(driven, isRecorded || isRace);
       const libraryRun = invariants.finish(sequence);
       if (record.end?.kind === "decided" && libraryRun?.failure === undefined)
         throw new Error(
@@ -163,11 +164,11 @@ const freeTextReportPattern = /^\["cluster",(?:"log"|"remark"|"failure","workloa
 /** Says what the driver did before a failure. A repeated action is given with its last time. */
 function withInterventions(failure: RunFailure, { interventions }: ClusterRecord): RunFailure {
   const before = interventions.filter(({ atMs }) => atMs <= (failure.atMs ?? Infinity));
-  const texts = before
+  const actions = before
     .filter(({ text }, i) => before.findLastIndex((other) => other.text === text) === i)
     .map(({ text, atMs }) => `${text} (${formatSeconds(atMs)})`);
-  if (texts.length === 0) return failure;
-  const note = `raft-stress also ${texts.join(", ")}`;
+  if (actions.length === 0) return failure;
+  const note = `raft-stress also ${actions.join(", ")}`;
   return { ...failure, notes: [...(failure.notes ?? []), note] };
 }
 
