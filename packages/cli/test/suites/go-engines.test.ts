@@ -1,12 +1,15 @@
 // Tests WebAssembly, the only virtual clock of macOS and Windows, and replays across engines.
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { compileTests, GoRunner } from "@raft-stress/go";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
+import { describeStopPosition } from "../../../go/src/verdict/stopped.ts";
 import { faultyLab } from "../../../go/test/support/faulty-lab.ts";
-import { logsIn, newDirectory, runLines, start } from "../support/command.ts";
+import { logsIn, newDirectory, runLines, start, until } from "../support/command.ts";
+import { project } from "../support/project.ts";
 
 const path = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
 const outcomes = path("../../../go/test/fixtures/outcomes");
@@ -23,6 +26,33 @@ describe.runIf(has("go"))("the engines of --go", () => {
       /\nengine: wasm\ngo: go1\.\S+ js\/wasm\nsimulation: [\da-f]{8}\n/,
     );
     expect((await start(["replay", log], { cwd })).stdout).toContain("The same run as in the log");
+  });
+
+  it("says where a busy loop is when it stops a run on WebAssembly", async () => {
+    const directory = project({
+      "go.mod": "module busy\n\ngo 1.21\n",
+      "busy_test.go": `package busy
+        import "testing"
+        var done bool
+        func wait() { println("waits"); for !done {} }
+        func TestBusy(t *testing.T) { go wait(); select {} }`,
+    });
+    const tests = await compileTests({ directory, tags: undefined, engine: "wasm" });
+    const runner = new GoRunner({
+      tests,
+      directory,
+      tags: undefined,
+      workers: 1,
+      timeoutMs: 2 ** 31,
+    });
+    const outputFile = join(newDirectory(), "output");
+    const seed = "5e1f09a7c3d2b481";
+    const run = runner.run({ test: "TestBusy", seed, isHarsh: false, outputFile });
+    await until(() => existsSync(outputFile) && readFileSync(outputFile).includes("waits"));
+    runner.stopLate();
+    const position = describeStopPosition("TestBusy", await run);
+    await runner.close();
+    expect(position).toContain("a goroutine runs in busy.wait (busy_test.go:4)");
   });
 
   it("runs a lab as WebAssembly, and checks its invariants", async () => {

@@ -15,7 +15,7 @@ import {
   moduleFrames,
   qualifiedLineOf,
 } from "./frames.ts";
-import { parseGoroutines } from "./goroutines.ts";
+import { type Goroutine, parseGoroutines } from "./goroutines.ts";
 import { processStacks } from "./processes.ts";
 import { crashVerdict, stuckVerdict, withServerName } from "./server-outcome.ts";
 import { stackSites } from "./sites.ts";
@@ -148,8 +148,11 @@ export function describeStopPosition(test: string, { virtualMs, output }: RunEnd
   const stopped = stoppedServer(text);
   const all = lastGoroutines(stopped?.text ?? text);
   const main = testGoroutine(stopped ? lastGoroutines(text) : all, test);
+  // The simulation lets a busy loop sleep now and then, so that time passes.
+  const isBusy = ({ state, frames }: Goroutine) =>
+    /^runn/.test(state) || frames.some(({ name }) => name === "runtime.RaftStressLoop");
   const places = all
-    .filter((each) => each !== main && /^runn/.test(each.state))
+    .filter((each) => each !== main && isBusy(each))
     .toSorted((a, b) => Number(b.state === "running") - Number(a.state === "running"))
     .flatMap(({ frames }) => innermostText(moduleFrames(frames)) ?? []);
   const who = stopped?.server ?? "a goroutine";

@@ -25,12 +25,16 @@ import type {} from "./host/web-assembly.ts";
 import { WasmPrograms } from "./programs.ts";
 import type { WasmTask, WasmWorkerData } from "./task.ts";
 
+/** The real time that a run gets to print its stacks. It cannot if it never returns to the host. */
+const stacksLimitMs = 10_000;
+
 /**
  * Runs compiled tests on worker threads, which share the compiled code. Each run has its own clock.
  */
 export class WasmRunner extends BaseRunner {
   readonly #threads: Piscina;
-  readonly #active = new Set<AbortController>();
+  /** The current runs, each with its flag `isLate`. */
+  readonly #active = new Map<AbortController, Int32Array>();
   readonly #programs: WasmPrograms;
 
   constructor(options: EngineOptions) {
@@ -79,6 +83,7 @@ export class WasmRunner extends BaseRunner {
       costPercent,
       hasPrograms: startsPrograms,
       limitMs: job.timeoutMs ?? this.timeoutMs,
+      isLate: new Int32Array(new SharedArrayBuffer(4)),
       outputFile,
       reading,
     };
@@ -93,7 +98,7 @@ export class WasmRunner extends BaseRunner {
     const close = () => abort.abort("closed");
     job.signal?.addEventListener("abort", close);
     if (job.signal?.aborted) close();
-    this.#active.add(abort);
+    this.#active.set(abort, task.isLate);
     makeRunDirectory(runDirectory, this.layout);
     writeFileSync(outputFile, "");
     try {
@@ -125,11 +130,14 @@ export class WasmRunner extends BaseRunner {
   }
 
   stopLate(): void {
-    for (const abort of this.#active) abort.abort("closed");
+    for (const [abort, isLate] of this.#active) {
+      Atomics.store(isLate, 0, 1);
+      setTimeout(() => abort.abort("closed"), stacksLimitMs).unref();
+    }
   }
 
   async close(): Promise<void> {
-    this.stopLate();
+    for (const abort of this.#active.keys()) abort.abort("closed");
     await this.#threads.destroy();
   }
 }

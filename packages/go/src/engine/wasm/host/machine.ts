@@ -31,6 +31,8 @@ export interface RunRequest {
   readonly hasPrograms: boolean;
   /** Virtual milliseconds after which the test stops itself, unless it never waits. */
   readonly limitMs: number;
+  /** Shared with the main thread, which sets it to make the run print its stacks and end. */
+  readonly isLate: Int32Array;
 }
 
 /** The memory that all processes of a run may use together. */
@@ -88,6 +90,10 @@ export class WasmMachine implements ProcessHost {
     let stop: StopRun | undefined;
     try {
       while (this.#first.exitCode === undefined) {
+        if (Atomics.load(this.#request.isLate, 0) === 1) {
+          for (const process of this.#processes) process.printStacks();
+          throw new StopRun("late");
+        }
         const process = this.#beginTurn();
         try {
           if (process.hasStarted) process.resume();
