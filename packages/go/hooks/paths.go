@@ -94,7 +94,11 @@ func noteCondition(f *File, condition ast.Expr, governed ast.Node) {
 		f.placed("noteCondition", part)
 		text := types.ExprString(part)
 		if c, ok := part.(*ast.BinaryExpr); ok && fits(f, c.X, c.Op) && fits(f, c.Y, c.Op) {
-			f.insert(c.Pos(), " raftStressCompare(%q, %d, %d, int64(", text, lastLine, accepted[c.Op])
+			bits := accepted[c.Op]
+			if f.pkg.info.TypeOf(c.X).Underlying().(*types.Basic).Info()&types.IsUnsigned != 0 {
+				bits |= unsigned
+			}
+			f.insert(c.Pos(), " raftStressCompare(%q, %d, %d, int64(", text, lastLine, bits)
 			f.insert(c.X.End(), ")")
 			f.replace(c.OpPos, len(c.Op.String()), ", int64(")
 			f.insert(c.End(), "))")
@@ -104,6 +108,9 @@ func noteCondition(f *File, condition ast.Expr, governed ast.Node) {
 		}
 	}
 }
+
+// The bit in the argument of raftStressCompare for unsigned operands.
+const unsigned = 8
 
 // The argument of raftStressCompare for each operator.
 var accepted = map[token.Token]int{

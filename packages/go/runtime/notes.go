@@ -37,7 +37,7 @@ func raftStressTest(text string, lastLine int, result bool) bool {
 }
 
 // raftStressCompare does the same for a comparison. The bits 1, 2 and 4 of accepted say whether it
-// is true if a is less than, equal to and greater than b.
+// is true if a is less than, equal to and greater than b. The bit 8 marks unsigned integers.
 func raftStressCompare(text string, lastLine, accepted int, a, b int64) bool {
 	result := a < b && accepted&1 != 0 || a == b && accepted&2 != 0 || a > b && accepted&4 != 0
 	if runtime.RaftStressHasNotes() {
@@ -45,7 +45,11 @@ func raftStressCompare(text string, lastLine, accepted int, a, b int64) bool {
 		if result {
 			kind = "true"
 		}
-		runtime.RaftStressNote(kind, false, []interface{}{text, lastLine, a, b})
+		if accepted&8 != 0 {
+			runtime.RaftStressNote(kind, false, []interface{}{text, lastLine, uint64(a), uint64(b)})
+		} else {
+			runtime.RaftStressNote(kind, false, []interface{}{text, lastLine, a, b})
+		}
 	}
 	return result
 }

@@ -179,6 +179,7 @@ describe.runIf(has("go"))("hooks", () => {
     ["_ = func() bool { return r.n > 0 }", 'return  raftStressCompare("r.n > 0", 0, 4, int64(r.n)'],
     ["type B bool; _ = func() B { return r.n > 0 }; r.n++", "return r.n > 0 }"],
     ["if u := uint64(1); u != 1<<63 && u > 1 {}", 'bool(u != 1<<63)) &&  raftStressTest("u > 1"'],
+    ["if u := uint64(1); u == u+1 {}", 'raftStressCompare("u == u + 1", 3, 10, int64(u)'],
     ["switch r.n { case 1: }", 'case 1: raftStressTest("r.n == 1", 3, true);'],
     ["go r.Start(&Reply{}, nil)", 'raftStressNote("make"); raftStressNoteGo(); go r.Start('],
     ["D{}.Decode(&r.n)", 'Decode(raftStressDecoded("raft", "r.n", &r.n))'],
