@@ -31,7 +31,13 @@ export function wasmTarget(settings: GoSettings, given: Flags): BuildTarget {
     engine: "wasm",
     wasmExec: readFileSync(wasmExec, "utf8"),
     settings,
-    environment: { GOOS: "js", GOARCH: "wasm", GOROOT: goRoot, GOTOOLCHAIN: "local" },
+    environment: {
+      ...settings.variables,
+      GOOS: "js",
+      GOARCH: "wasm",
+      GOROOT: goRoot,
+      GOTOOLCHAIN: "local",
+    },
     flags: buildArguments(
       withoutUnsuitable(given, settings.flags).set("race", "false"),
       settings.flags,
