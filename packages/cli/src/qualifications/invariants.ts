@@ -121,7 +121,11 @@ export function invariantUsage(tally: Tally, skipped: readonly string[] = []) {
   const checked = all.filter((each) => each.checks > 0);
   if (tally.tests.every(({ test }) => test.suite === "go")) {
     // The suite's own warnings say which inputs a lab does not expose.
-    const never = invariantKeys.filter((key, i) => extentInGo(key) === "none" && checks[i] === 0);
+    // For real servers, that depends on their library.
+    const isLab = tally.facts.of("covered").length === 0;
+    const never = invariantKeys.filter(
+      (key, i) => isLab && extentInGo(key) === "none" && !checks[i],
+    );
     const notInGo: readonly Invariant[] = never.map((key) => invariants[key]);
     const notExercised = unchecked.filter((invariant) => !notInGo.includes(invariant));
     return { checked, notExercised, notVisible: [], missing: [], notInGo };

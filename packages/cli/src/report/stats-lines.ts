@@ -31,7 +31,7 @@ function invariantLines(tally: Tally, skipped?: readonly string[]): readonly str
   return [
     `Checks of each invariant: ${counts.join(", ")}`,
     ...(notExercised.length > 0 ? [`${unchecked}: ${namesOf(notExercised)}`] : []),
-    ...(notInGo ? [`Not checked in Go: ${namesOf(notInGo)}`] : []),
+    ...(notInGo?.[0] ? [`Not checked in Go: ${namesOf(notInGo)}`] : []),
     ...(notVisible.length > 0
       ? [`Not checked, because they need ${missing.join(" and ")}: ${namesOf(notVisible)}`]
       : []),
