@@ -52,7 +52,8 @@ export function changesOf(
   const repeated = new Set(current.map(runsKey));
   const earlier = new Baseline();
   for (const entry of history)
-    if (current[0] && isComparable(entry, current[0]) && !repeated.has(runsKey(entry))) earlier.add(entry);
+    if (current[0] && isComparable(entry, current[0]) && !repeated.has(runsKey(entry)))
+      earlier.add(entry);
   return earlier.changes(current);
 }
 

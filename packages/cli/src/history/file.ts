@@ -111,7 +111,15 @@ export function readHistory(file: string): readonly HistoryEntry[] {
  * Returns a key that is equal for entries that describe the same runs of a test. Uncommitted code
  * may change between nightly runs, so without a code hash the key also includes the time.
  */
-export function runsKey({ subject, race = false, test, commit, code, seed, at }: HistoryEntry): string {
+export function runsKey({
+  subject,
+  race = false,
+  test,
+  commit,
+  code,
+  seed,
+  at,
+}: HistoryEntry): string {
   const isCommitted = commit !== undefined && !commit.endsWith("-dirty");
   return JSON.stringify([subject, race, test, commit, code ?? (isCommitted ? "" : at), seed]);
 }

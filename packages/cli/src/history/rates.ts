@@ -33,7 +33,9 @@ export interface SubjectHistory {
 export function ratesOf(history: readonly HistoryEntry[]): readonly SubjectHistory[] {
   // Entries that do not say whether they had the race detector go with the first that does.
   const firstRace = new Map(
-    history.flatMap(({ subject, race }) => (race === undefined ? [] : [[subject, race] as const])).reverse(),
+    history
+      .flatMap(({ subject, race }) => (race === undefined ? [] : [[subject, race] as const]))
+      .reverse(),
   );
   const seriesOf = ({ subject, race = firstRace.get(subject) }: HistoryEntry) =>
     race ? `${subject}, race detector` : subject;

@@ -109,7 +109,8 @@ export function mergeCauseCounts(first: CauseCount, second: CauseCount): CauseCo
 function runToShow(first: FailedRun, second: FailedRun): FailedRun {
   const rank = ({ failure }: FailedRun) => (failure?.proof?.rate ? 2 : failure?.proof ? 1 : 0);
   const logs = ({ log }: FailedRun) => Number(log !== undefined);
-  const order = rank(second) - rank(first) || logs(second) - logs(first) || first.length - second.length;
+  const order =
+    rank(second) - rank(first) || logs(second) - logs(first) || first.length - second.length;
   return order > 0 ? second : first;
 }
 
