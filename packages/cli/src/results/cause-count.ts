@@ -105,7 +105,7 @@ export function mergeCauseCounts(first: CauseCount, second: CauseCount): CauseCo
   };
 }
 
-/** Prefers a run whose failure can be reproduced on demand, then one with a log, then the shorter. */
+/** Prefers a run that fails on demand, then one that has a log, and then the shorter one. */
 function runToShow(first: FailedRun, second: FailedRun): FailedRun {
   const rank = ({ failure }: FailedRun) => (failure?.proof?.rate ? 2 : failure?.proof ? 1 : 0);
   const logs = ({ log }: FailedRun) => Number(log !== undefined);
