@@ -98,7 +98,7 @@ func raftStressBind(address Addr) error {
 		return syscall.EADDRINUSE
 	}
 	unix, ok := address.(*UnixAddr)
-	if !ok || unix.Name == "" || unix.Name[0] == '@' ||
+	if !ok || raftStressIsAbstract(unix) ||
 		unix.Name[0] == '/' && !stringslite.HasPrefix(unix.Name, "/proc/self/fd/") {
 		return nil
 	}
@@ -109,10 +109,15 @@ func raftStressBind(address Addr) error {
 	return err
 }
 
+// raftStressIsAbstract reports whether a Unix socket has no file.
+func raftStressIsAbstract(address *UnixAddr) bool {
+	return address.Name == "" || address.Name[0] == '@' || address.Name[0] == 0
+}
+
 // raftStressFind checks that the path of a socket exists.
 func raftStressFind(address Addr) error {
 	unix, ok := address.(*UnixAddr)
-	if !ok || unix.Name == "" || unix.Name[0] == '@' {
+	if !ok || raftStressIsAbstract(unix) {
 		return nil
 	}
 	if _, ok := sockets.Load(fakeAddr(unix)); ok || raftStressOther(fakeAddr(unix)) >= 0 {
