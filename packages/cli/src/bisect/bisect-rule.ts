@@ -13,6 +13,11 @@ export const commitConfidence = 0.99;
 /** If a rule needed more failures than this, distinguishing the two rates would take too long. */
 const maxFailures = 1000;
 
+/** Returns how many runs of GOOD are enough to tell its failure rate from BAD's. */
+export function runsAtGood({ failed, total }: Counts): number {
+  return Math.max(total, runsNeeded(wilsonInterval(failed, total).low, commitConfidence));
+}
+
 /**
  * Returns the rule with the fewest runs that distinguishes BAD's failure rate from GOOD's, or
  * undefined if GOOD fails about as often. BAD's measured rate may be too high, so the lower bound
@@ -20,9 +25,9 @@ const maxFailures = 1000;
  */
 export function bisectRule(good: Counts, bad: Counts): BisectRule | undefined {
   const badRate = wilsonInterval(bad.failed, bad.total).low;
-  const goodRate = good.failed / good.total;
+  // No failure in a few runs does not show that GOOD never fails.
+  const goodRate = (good.failed + 1) / (good.total + 2);
   if (goodRate >= badRate) return undefined;
-  if (goodRate === 0) return { runs: runsNeeded(badRate, commitConfidence), failures: 1 };
   const error = 1 - commitConfidence;
   for (let failures = 1; failures <= maxFailures; failures++) {
     const showsBad = (total: number) =>

@@ -1,5 +1,10 @@
 import { resolve } from "node:path";
-import { type BisectRule, bisectRule, commitConfidence } from "../bisect/bisect-rule.ts";
+import {
+  type BisectRule,
+  bisectRule,
+  commitConfidence,
+  runsAtGood,
+} from "../bisect/bisect-rule.ts";
 import { Repository } from "../bisect/repository.ts";
 import { WorkTree } from "../bisect/work-tree.ts";
 import { type ChosenOptions, forSubject, printNotices } from "../options/applicable.ts";
@@ -130,9 +135,8 @@ class Search {
     }
   }
 
-  /** Measures GOOD with enough runs to detect the failure rate of BAD. */
   async #measureGood(commit: string, name: string, test: string, bad: Counts): Promise<Counts> {
-    const { runs } = bisectRule({ failed: 0, total: 1 }, bad)!;
+    const runs = runsAtGood(bad);
     const counts = await this.#measureTest(commit, test, { runs, failures: targetFailures });
     if ("why" in counts)
       throw new UserError(`bisect: ${test} cannot be run at ${name}: ${counts.why}`);

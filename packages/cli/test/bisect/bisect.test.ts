@@ -3,16 +3,18 @@ import { join } from "node:path";
 import { execaSync } from "execa";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
-import { bisectRule } from "../../src/bisect/bisect-rule.ts";
+import { bisectRule, runsAtGood } from "../../src/bisect/bisect-rule.ts";
 import { binomialTail } from "../../src/results/significance.ts";
 import { fixtures, newDirectory, start } from "../support/command.ts";
 
 describe("the runs of a step", () => {
-  it("are those that show the failure rate of BAD, if GOOD never fails", () => {
-    expect(bisectRule({ failed: 0, total: 100 }, { failed: 1000, total: 1_000_000 })).toEqual({
-      runs: 4898,
-      failures: 1,
-    });
+  it.each([20, 200, 20_000])("allow for a rare failure that GOOD has not shown in %i", (total) => {
+    const bad = { failed: 20, total };
+    const { runs, failures } = bisectRule({ failed: 0, total: runsAtGood(bad) }, bad)!;
+    const markedBad = (rate: number) => binomialTail({ failed: failures, total: runs }, rate);
+    expect(markedBad(0.9 * (20 / total))).toBeGreaterThan(0.99);
+    expect(markedBad(0.05 * (20 / total))).toBeLessThan(0.01);
+    expect(runs).toBeLessThan(total);
   });
 
   it("distinguish two failure rates with 99% confidence", () => {
