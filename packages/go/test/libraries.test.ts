@@ -107,6 +107,11 @@ class Run {
     return this.accept(1, 0, [append, 2, 2], arrives);
   }
 
+  /** The acknowledgement of `replicate` arrives. */
+  arrive() {
+    return this.tell("receive", 0, nameOf(1), 0, append + reply, 2, 2, 0, 0, 1);
+  }
+
   /** S0 appends a membership entry in term 2. */
   change(index: number, voters: number[], learners: number[] = []) {
     return this.tell("stored", 0, index, 2, 0).members(0, voters, learners);
@@ -180,6 +185,10 @@ describe("a violation", () => {
       "the state that the application restores",
       new Run(etcd).replicate().boot(1, { term: 2, votedFor: 0 }),
     ],
+    [
+      "the state that the application restores for etcd-io/raft (lost entry)",
+      new Run(etcd).replicate({ arrives: false }).boot(1, { term: 2, votedFor: 0 }).arrive(),
+    ],
   ])("is attributed to %s if that has lost data (%#)", (culprit, run) => {
     expect(run.check().failure?.cause).toContain(`is violated by ${culprit}`);
   });
@@ -215,6 +224,13 @@ it.each<[string, Run]>([
   [
     "a queued acknowledgement that a crash loses",
     new Run(etcd).replicate({ arrives: false }).boot(1, { term: 2, votedFor: 0 }),
+  ],
+  [
+    "an acknowledgement that arrives after a restart",
+    new Run(etcd)
+      .replicate({ arrives: false })
+      .boot(1, { term: 2, votedFor: 0, log: [1, 2] })
+      .arrive(),
   ],
   [
     "an entry that was stored during a crash",

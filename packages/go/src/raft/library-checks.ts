@@ -315,7 +315,9 @@ export class LibraryChecks implements CheckedRun {
   }
 
   #replyLeftProcess({ paper, accepted }: Call): void {
-    if (accepted !== undefined && accepted.boots === accepted.by.boots)
-      this.#obligations[accepted.by.server]!.accepted(paper, accepted.at);
+    if (accepted === undefined) return;
+    const obligations = this.#obligations[accepted.by.server]!;
+    if (accepted.boots === accepted.by.boots) obligations.accepted(paper, accepted.at);
+    else if (!this.#traits.doesIo) obligations.acceptedBeforeRestart(paper, accepted.at);
   }
 }

@@ -21,6 +21,8 @@ export class DurabilityObligations {
   #index = noObligation;
   #snapshot = noObligation;
   readonly #voteTerms = new Set<number>();
+  /** The latest restart, and the highest term that the server had before it. */
+  #restart = noObligation;
 
   constructor(checks: Checks, record: ServerRecord) {
     this.#checks = checks;
@@ -48,6 +50,14 @@ export class DurabilityObligations {
     if (!isSnapshot && value > this.#index.value) this.#index = { value, at };
   }
 
+  /** Like `accepted`, for a reply that was still on its way when the server restarted. */
+  acceptedBeforeRestart({ term, index, count }: PaperCall, at: Moment): void {
+    const { server, currentTerm, lastIndex } = this.#record;
+    const mayBeReplaced = Math.max(this.#restart.value, currentTerm) > term;
+    if (count === 0 || mayBeReplaced || lastIndex >= index + count) return;
+    this.#checks.stableStorage.acknowledgedLostEntry(server, index + count, at, this.#restart.at);
+  }
+
   /**
    * Drops the obligation for deleted entries. Other invariants check that the deletion was allowed.
    */
@@ -62,6 +72,8 @@ export class DurabilityObligations {
   restarting(view: ServerView): void {
     const record = this.#record;
     const base = view.firstIndex - 1;
+    const value = Math.max(this.#restart.value, record.currentTerm);
+    this.#restart = { value, at: this.#checks.now };
     // A leader's snapshot was saved just before the crash, and has replaced a conflicting log.
     if (!record.holds(base, view.termAt(base))) this.#index = noObligation;
     ({ value: record.highestSentTerm, at: record.highestSentTermAt } = this.#term);

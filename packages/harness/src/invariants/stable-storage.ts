@@ -7,7 +7,7 @@ import { voteText } from "./facts/disk.ts";
 import type { PaperCall } from "./facts/figure2.ts";
 import { type ServerRecord, votedForOf } from "./facts/server-record.ts";
 import { type Vote, voteAction } from "./one-vote.ts";
-import { evidence, type ViolationInfo } from "./violation.ts";
+import { evidence, type Moment, type ViolationInfo } from "./violation.ts";
 
 /**
  * A restarted server must not have lost its term, its vote or an entry that it acknowledged.
@@ -92,6 +92,15 @@ export class StableStorage extends Check {
       "a term and its vote must be saved atomically",
     ];
     this.violated(server, sentence, [this.now(server, restart)]);
+  }
+
+  /** An acknowledgement arrived after its sender had restarted without the entries. */
+  acknowledgedLostEntry(server: number, index: number, sent: Moment, restart: Moment): void {
+    const restarted = `S${server} restarted without entry ${index}`;
+    this.violated(server, `${restarted}: it had acknowledged that entry`, [
+      evidence(sent, server, `S${server} acknowledged its log up to entry ${index}`, answers),
+      evidence(restart, server, restarted),
+    ]);
   }
 
   /** A server without inspect() requested votes. */

@@ -71,8 +71,7 @@ export function blame(
   context: BlameContext,
   decisive: LibraryReport,
 ): Blame {
-  const { library, reports, byNumber, eventNumber } = context;
-  const { event, report } = byNumber.get(eventNumber)!;
+  const { library, reports, byNumber } = context;
   const storeFault = library.traits.doesIo ? findStoreFault(violation, context) : undefined;
   if (storeFault !== undefined) {
     const { server, atMs } = storeFault.report;
@@ -90,16 +89,17 @@ export function blame(
       ],
     };
   }
-  if (event.type === "started" && !library.traits.doesIo)
+  const restart = restartOf(violation, context);
+  if (restart !== undefined && !library.traits.doesIo)
     return {
       component: `application of ${library.name}`,
       culprit: `by the state that the application restores for ${library.name}`,
-      faultyStorageServer: event.server,
+      faultyStorageServer: restart.server,
       facts: [
         "the HardState, entries and snapshot of a Ready must be synced before its replies are " +
           "sent, and must all be restored after a crash",
       ],
-      sites: startSites(report, library),
+      sites: startSites(restart, library),
     };
   const [innermostFrame] = framesOf(decisive);
   const frames = shownFrames(decisive, library).slice(0, 2);
@@ -110,6 +110,16 @@ export function blame(
     facts: [],
     sites: frames.map((frame, i) => (i === 0 ? innermostSite(frame) : siteOf("from", frame))),
   };
+}
+
+/** Returns the report of the restart that a violation is about. A late reply may reveal it. */
+export function restartOf(
+  { details }: InvariantViolation,
+  { byNumber, eventNumber }: BlameContext,
+) {
+  const isLoss = details.symptom?.kind === "stableStorage";
+  const found = byNumber.get(isLoss ? details.evidence.at(-1)!.event : eventNumber);
+  return found?.event.type === "started" ? found.report : undefined;
 }
 
 /** The invariants that a wrong term or vote can break, and a wrong log cannot. */

@@ -3,7 +3,7 @@ import type { InvariantViolation } from "@raft-stress/harness/invariants";
 import type { RaftEvent } from "../../raft/event.ts";
 import { qualifiedLineOf } from "../../verdict/frames.ts";
 import type { ClusterFailure } from "../failure.ts";
-import { type BlameContext, blame, blameSeparateBootstrap, lossIn } from "./blame.ts";
+import { type BlameContext, blame, blameSeparateBootstrap, lossIn, restartOf } from "./blame.ts";
 import { framesOf, functionOf, shownFrames } from "./sites.ts";
 import { isTermWrite, isVoteWrite } from "./translation.ts";
 
@@ -28,7 +28,8 @@ export function failureOf(violation: InvariantViolation, context: BlameContext):
       context,
       isTorn && precedingStep ? byNumber.get(precedingStep.event)!.report : report,
     );
-  const detail = functionName ?? (event.type === "started" ? lossIn(violation).part : undefined);
+  const detail =
+    functionName ?? (restartOf(violation, context) ? lossIn(violation).part : undefined);
   // The id and cause have no line number, so an accepted failure survives a library upgrade.
   const id = { ...details.id, component: detail ? `${component} (${detail})` : component };
   const cause = `${details.cause} ${culprit}${detail ? ` (${detail})` : ""}`;
