@@ -2,6 +2,7 @@
 
 import { formatSeconds, jsonLine } from "@raft-stress/harness/results";
 import {
+  bareKey,
   containsKeys,
   endOfEvent,
   fieldNames,
@@ -79,7 +80,9 @@ export function caveats(timeline: LoggedTimeline, question: Question): readonly 
   );
   const isUnreadField = () =>
     select(timeline, { field }).some(({ changes }) =>
-      changes?.every(({ value }) => isUnread(value)),
+      changes?.every(
+        ({ path, value }) => isUnread(value) && bareKey(path.at(-1)!) === keysOf(field!).at(-1),
+      ),
     );
   return [
     isEdited &&

@@ -117,8 +117,11 @@ export class Mirror {
     const old = owner.parts!.get(key);
     if (Object.is(old ? old.source : absent, source)) return [];
     const before = old && valueIn(old);
+    const isOtherClass = old?.parts && classOf(old.source) !== classOf(source);
     const part = this.#set(owner, key, source);
     const [value, path] = [part && valueIn(part), pathOf((part ?? old)!)];
+    // To compare a candidate's fields with a leader's would show writes that nobody made.
+    if (isOtherClass && part?.parts) return [{ path, value: value!, old: before }];
     const changes = changesOf(before, value, path);
     // Another timer is another value, although it looks the same.
     const isOther = changes.length === 0 && !part!.parts && Object(source) === source;
@@ -196,6 +199,8 @@ const pathOf = ({ owner, name }: Part): Path => (owner ? [...pathOf(owner), name
 const propertyOf = (key: unknown) =>
   typeof key === "string" || typeof key === "number" ? `${key}` : absent;
 const elementsOf = (list: Iterable<unknown>) => (Array.isArray(list) ? list : [...list]);
+const classOf = (source: unknown) =>
+  types.isProxy(source) ? undefined : Object.getPrototypeOf(source ?? 0);
 const kindOf = (source: unknown) => (isList(source) ? "list" : types.isMap(source) ? "map" : "");
 
 function valueIn(part: Part): Value {

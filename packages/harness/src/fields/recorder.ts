@@ -305,6 +305,9 @@ export class TimelineRecorder {
     const { host, instances, closures } = incarnation;
     if (instances.length + closures.length === 0) return;
     const [mirror, counts] = [new Mirror(this.#reader), new Map([[reportedName, 1]])];
+    // The largest instance is usually the Raft. It comes first, so that its parts become its fields.
+    const sizeOf = ([, object]: Root) => this.#reader.keysOf(object).length;
+    instances.sort((a, b) => sizeOf(b) - sizeOf(a));
     for (const [name, object] of [...instances.splice(0), ...closures.splice(0)]) {
       const count = (counts.get(name) ?? 0) + 1;
       if (count > maxTwins || mirror.rootsOf(object).length > 0) continue;
@@ -332,8 +335,8 @@ export class TimelineRecorder {
     const error = timeline.entries.find(
       (it) => it.topic === "ERRO" && it.content === failure?.reason,
     );
-    if (error && failure?.excerpt)
-      Object.assign(error, { stack: this.#builder.stackOf([failure.place!]) });
+    const line = failure?.excerpt && /^.+?:\d+(?=:\d+)/.exec(failure.place!);
+    if (error && line) Object.assign(error, { stack: this.#builder.stackOf([line[0]]) });
     const isShown = ({ path: [root] }: Change) =>
       root === undefined || this.#shown.has(root) || this.#setup.scope.query?.field !== undefined;
     const entries = timeline.entries.flatMap((entry) => {
