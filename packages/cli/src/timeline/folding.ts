@@ -67,12 +67,14 @@ function routine(timeline: Timeline, focus: TimelineEntry | undefined): Reason {
   // A write to a reply changes no field either, but is news.
   const isField = (target: string) =>
     /^(?:this\.|[\w$]+$)/.test(target) || objects.has(resolve(target)[0]);
-  return ({ event, goroutine, content, changes }) => {
+  return ({ event, goroutine, content, changes, isKilled }) => {
     const isInFocus = goroutine ? goroutine === focus?.goroutine : event === focus?.event;
     if (typeof content === "string" || isInFocus) return undefined;
     if (content.kind === "statement") return "plain statement";
     if (content.kind === "condition") return content.isResult ? "helper condition" : undefined;
-    const isUnchanged = content.kind === "write" && !changes && isField(content.target ?? "");
+    // The fields of a killed server are not read.
+    const isUnchanged =
+      content.kind === "write" && !changes && !isKilled && isField(content.target ?? "");
     return isUnchanged ? "unchanged write" : undefined;
   };
 }

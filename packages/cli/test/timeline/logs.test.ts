@@ -211,6 +211,12 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
     expect(drops).toEqual(expect.arrayContaining(near.filter(({ topic }) => topic === "DROP")));
   });
 
+  it("shows what Kill writes as a write of its server", async () => {
+    const { ask } = await run("--go raft TestPersist12C -a", fileOf("examples/go-lab"));
+    const { stdout } = await ask("--field", "dead", "--servers", "1");
+    expect(stdout).toMatch(/S1 g\d+ +SETS rf\.dead = 1/);
+  });
+
   it.each(["native", "wasm"])("ends at a panic, before a deferred cleanup: %s", async (engine) => {
     const { json } = await run(`--go raft TestPanicsLate --engine ${engine}`, cwd);
     const states = await json("--state", "end", "--field", "commitIndex");

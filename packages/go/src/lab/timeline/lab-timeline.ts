@@ -55,6 +55,8 @@ export class LabTimeline {
   readonly #decoder = new StringDecoder();
   readonly #contents = new RecordContents();
   readonly #writes: FieldWrites;
+  /** By goroutine, the server on which it has last called `Kill`. */
+  readonly #killed = new Map<number, ExecutionRecord["server"]>();
   readonly #stacks = new Map<readonly GoFrame[], number | undefined>();
   readonly #rpcs = new Map<number, Rpc>();
   /** A group's name is known only when its first server has been made. */
@@ -254,7 +256,17 @@ export class LabTimeline {
     Object.assign(traced, { content: message, stack, goroutine, isKilled });
   }
 
-  #originOf({ kind, event, atMs, server, goroutine, callers, position }: ExecutionRecord): Origin {
+  /** The test's goroutine keeps its label within `Kill`, so that a deadlock there is reported. */
+  #serverOf({ kind, server, goroutine, callers }: ExecutionRecord): ExecutionRecord["server"] {
+    if (kind === "+kill" && server)
+      this.#killed.set(goroutine, [server[0], server[1], server[2], true]);
+    const killed = !server && this.#killed.get(goroutine);
+    return killed && callers.some(({ name }) => name.endsWith(".Kill")) ? killed : server;
+  }
+
+  #originOf(record: ExecutionRecord): Origin {
+    const { kind, event, atMs, goroutine, callers, position } = record;
+    const server = this.#serverOf(record);
     if (!this.#stacks.has(callers)) {
       const own = ownFrames(callers);
       const frames = own.length > 0 || kind !== "+output" ? own : moduleFrames(callers);
