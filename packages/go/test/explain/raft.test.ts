@@ -175,7 +175,7 @@ describe("a restart", () => {
       );
     expect(lines("S0/b 210 load")).toEqual([
       "- S0 restarted with a snapshot up to index 18, " +
-        "but neither called ReadSnapshot nor received one",
+        "but its service neither read nor received it",
       "S0 restarted at kv.go:1",
       "S0 began with index 19",
     ]);

@@ -51,7 +51,7 @@ export function unreadSnapshot(run: RecordedRun): Clues {
     const what = hasOwnSnapshot ? `a snapshot up to index ${index - 1}` : "a snapshot";
     const text = `${name} began with index ${index}`;
     return {
-      facts: [`${name} restarted with ${what}, but neither called ReadSnapshot nor received one`],
+      facts: [`${name} restarted with ${what}, but its service neither read nor received it`],
       shown: [{ record: boot }, { record: first, text }],
     };
   }
