@@ -17,6 +17,9 @@ export interface ShardPlace {
 const programPattern =
   /^node .*?(?:launch|raft-stress)\.mjs["']?(?= )|^(?:npx )?\S*raft-stress(?:\.mjs)?(?= )/;
 
+/** The file of `{junit}`: an artifact of a run, or in a printed command a file of the output. */
+export const reportName = "junit-report.xml";
+
 const commandFields = ["command", "goOn", "replay", "text"];
 const wordPattern = /(?:'[^'\n]*'|"[^"\n]*"|[^\s()])+/g;
 
@@ -48,7 +51,8 @@ export function relocated<T extends { plan: ShardPlace & { replay: string } }>(
     const command = rest.startsWith(`${program} `)
       ? localProgram + rest.slice(program!.length)
       : rest;
-    return label + command.replaceAll(wordPattern, movedWord);
+    const report = [shardDirectory, directory].map((each) => join(each, reportName));
+    return label + command.replaceAll(wordPattern, movedWord).replace(report[0]!, () => report[1]!);
   };
   return JSON.parse(text, (field, value) => {
     if (typeof value !== "string") return value;

@@ -154,4 +154,7 @@ it("merge finds the logs of a shard from an earlier version, which names no dire
     facts: [{ text: `a warning\n  log: ${first}\n  replay: ${local} A` }],
     plan: { replay: `${local} --go raft __test__` },
   });
+  const exact = (output: string) => `node --test --out=${join(output, "junit-report.xml")}`;
+  const shard = { command: exact("results"), plan: { replay: "", directory: "results" } };
+  expect(relocated(shard, directory).command).toBe(exact(directory));
 });

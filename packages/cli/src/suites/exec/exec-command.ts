@@ -6,6 +6,7 @@ import { Project } from "../../fingerprint/project.ts";
 import { runTimeoutMs } from "../../options/settings.ts";
 import { shQuote } from "../../options/shell.ts";
 import type { Options } from "../../options/table.ts";
+import { reportName } from "../../results/relocate.ts";
 import { exitCodes, UserError } from "../../terminal/exit-codes.ts";
 import { judgePass, judgeProcess } from "../output/outcome.ts";
 import { prepareProcesses, processSuite } from "../process/process-suite.ts";
@@ -23,12 +24,6 @@ import { fillIn, type Placeholders, splitWords } from "./command-line.ts";
 import { judgeRun } from "./judge-run.ts";
 import { junitReader } from "./runners/junit-xml.ts";
 import { pytestVariables, vitestArguments } from "./runners/name-tests.ts";
-
-/**
- * The file name for `{junit}`. The file is an artifact, so it is saved with the log of a failed
- * run.
- */
-const reportName = "junit-report.xml";
 
 /** Prepares the command of `--exec`. Throws UserError if it cannot be started. */
 export async function openExec(opened: OpenRequest, command: string): Promise<Suite> {
