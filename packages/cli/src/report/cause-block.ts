@@ -384,8 +384,9 @@ function loadLine({ count, underLoad, shortest }: Cause): string {
     shortest.external ?? {};
   return (
     `${underLoad} of ${count} failed runs started on an overloaded machine; this run at load ` +
-    `${load.toFixed(1)} on ${pluralise(processors, "processor")}, ` +
-    `beside ${pluralise(beside, "other run")}`
+    `${load.toFixed(1)} on ${pluralise(processors, "processor")}` +
+    // The first run starts alone, but need not stay so.
+    (beside > 0 ? `, beside ${pluralise(beside, "other run")}` : "")
   );
 }
 

@@ -83,6 +83,8 @@ const minRunsForOutliers = 10;
  */
 const outlierDeviations = 6;
 const outlierFactor = 1.5;
+/** An injected delay makes many a short unit test an outlier. */
+const minOutlierSeconds = 0.1;
 
 const units: Readonly<Record<OutlierMetric, string>> = {
   seconds: "s",
@@ -104,6 +106,7 @@ function outlierLine(tally: TestTally, name: OutlierMetric): string | undefined 
   const { mean, deviation } = all.without(found.value);
   if (found.value < mean + outlierDeviations * deviation || found.value < mean * outlierFactor)
     return undefined;
+  if (name === "seconds" && found.value < minOutlierSeconds) return undefined;
   const number = (value: number) => value.toFixed(name === "seconds" ? 2 : 0);
   return (
     `${tally.test.name}: run ${found.iteration} needed ${number(found.value)} ${units[name]}, ` +
