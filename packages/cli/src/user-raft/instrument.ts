@@ -145,7 +145,7 @@ export class Instrumenter {
     if (at < 0) return "module";
     const [owner, node] = this.#ancestors.slice(at - 1) as unknown as Record<string, AnyNode>[];
     const named = node!.id ?? owner!.id ?? owner!.key ?? owner!.left;
-    const name = named && /[\w$]+$/.exec(this.#textOf(named))?.[0];
+    const name = named && /[\w$]+$/.exec(this.#bundle.code.slice(named.start, named.end))?.[0];
     if (name && name !== "constructor") return name;
     const entry = this.#sourceOf(this.#ancestors[at]!.loc!.start);
     return entry ? `${parsePath(entry.originalSource).name}:${entry.originalLine + 1}` : "module";

@@ -46,10 +46,10 @@ export function prepareRecording(setup: WorkerSetup, scope: Scope, hooksBranches
     lines.set(place, { place, code, functionId: `${frame.getFunctionName()} ${start}` });
     return place;
   };
-  const classNames = new Map(
+  const originalNames = new Map(
     [...scripts.values()].flatMap((it) => [...it.instrumenter.originalNames]),
   );
-  const recorder = new TimelineRecorder({ scope, sites, placeOf, classNames });
+  const recorder = new TimelineRecorder({ scope, sites, placeOf, originalNames });
   setRecorder(recorder);
   return { instrumented: { ...setup, raft, kv }, recorder, lines };
 }

@@ -19,7 +19,7 @@ const parts = `export class Tally {
 }
 export function Classic() { this.beats = 0; }
 Classic.prototype.step = function () { var self = this; this.beats += 1; self.steps = 1; };
-export class Settings { limit = 5; } export class Cell { value = 0; } export class Idle { naps = 1; } export class Busy { tasks = 2; }
+export class Settings { limit = 5; }
 class Draft {
   finish() { this.isFinished = true; }
 }
@@ -36,6 +36,13 @@ export class Stub {
   post(...args) { return this.request(...args); }
   request(...args) { return this.retry(...args); }
   retry(...args) { return this.send(...args); }
+}
+export class Cell { value = 0; }
+class Idle { naps = 1; }
+class Busy { tasks = 2; }
+export class Owner {
+  constructor(cell) { this.ballot = cell; this.mood = new Idle(); }
+  work() { this.ballot.value = 3; this.mood = new Busy(); }
 }`;
 
 /** The output of tsc without a source map, with its helper shortened. */
@@ -65,7 +72,8 @@ const projectWith = (directory: string) =>
       .replace(/^.*/, 'import { Stub } from "./parts.mjs";'),
     "raft.mjs": `import { merge } from "merge";
       import { makeRaft as make } from "./adapter.ts";
-      import { Busy, Cell, Classic as Old, constant, counters, Idle, Settings, Tally } from "./parts.mjs";
+      import { Classic as Old, constant, counters, Settings, Tally } from "./parts.mjs";
+      import { Cell, Owner } from "./parts.mjs";
       import { Vault } from "./vault.mjs";
       export function makeRaft(env) {
         const [tally, classic, vault] = [new Tally(), new Old(), new Vault()];
@@ -73,8 +81,8 @@ const projectWith = (directory: string) =>
         env.log("TEST", typeof Classic + typeof self);
         const count = counters.map((create) => create());
         new Settings(), constant();
-        const owner = new (class Owner { constructor(cell) { this.ballot = cell; this.mood = new Idle(); } })(new Cell());
-        setTimeout(() => ((owner.ballot.value = 3), (owner.mood = new Busy())), 50);
+        const owner = new Owner(new Cell());
+        setTimeout(() => owner.work(), 50);
         setTimeout(() => (tally.count(false), classic.step(), vault.hide(), count[1]()), 50);
         setTimeout(() => merge(classic, { merged: 1 }), 60);
         return make(env);
@@ -95,8 +103,8 @@ describe("a Raft of the user", { tags: "ci" }, () => {
     ["side", ['this.side = "odd" (was "none") parts.mjs:6']],
     ["beats", ["this.beats = 1 (was 0) parts.mjs:13"]],
     ["self.steps", ["self.steps = 1 parts.mjs:13"]],
-    ["ballot", ["owner.ballot.value = 3 (was 0) raft.mjs:12"]],
-    ["mood", ["owner.mood = {tasks:2} (was {naps:1}) raft.mjs:12"]],
+    ["ballot", ["this.ballot.value = 3 (was 0) parts.mjs:37"]],
+    ["mood", ["this.mood = {tasks:2} (was {naps:1}) parts.mjs:37"]],
     ["limit", ["Settings.limit = 5, after its start"]],
     ["ceiling", ["constant.ceiling = 7, after its start"]],
     ["isFinished", ["this.isFinished = true parts.mjs:16"]],

@@ -35,8 +35,8 @@ export interface WriteSite {
 export interface RecorderSetup {
   readonly scope: Scope;
   readonly sites: readonly WriteSite[];
-  /** The names in the source of the classes that the bundler has renamed. */
-  readonly classNames?: ReadonlyMap<string, string>;
+  /** The names in the source of the classes and functions that the bundler has renamed. */
+  readonly originalNames?: ReadonlyMap<string, string>;
   /** Returns the line in the user's sources, if a frame has one. */
   placeOf(frame: NodeJS.CallSite): string | undefined;
 }
@@ -153,8 +153,7 @@ export class TimelineRecorder {
 
   created(object: object, { name }: { name: string }): void {
     if (!this.#reader.isDeclared(object)) this.#reader.declare(Object.getPrototypeOf(object));
-    const shown = this.#setup.classNames?.get(name) ?? name;
-    this.#starting()?.instances.push([shown || "object", object]);
+    this.#starting()?.instances.push([name || "object", object]);
   }
 
   closure(name: string, variables: () => Accessors): Closure {
@@ -304,13 +303,18 @@ export class TimelineRecorder {
   #chooseRoots(incarnation: Incarnation): void {
     const { host, instances, closures } = incarnation;
     if (instances.length + closures.length === 0) return;
-    const [mirror, counts] = [new Mirror(this.#reader), new Map([[reportedName, 1]])];
-    // The largest instance is usually the Raft. It comes first, so that its parts become its fields.
+    const mirror = new Mirror(this.#reader);
+    const twins = new Map<string, number>();
+    const counts = new Map([[reportedName, 1]]);
+    // The largest instance is usually the Raft. It comes first, so that its parts are its fields.
     const sizeOf = ([, object]: Root) => this.#reader.keysOf(object).length;
     instances.sort((a, b) => sizeOf(b) - sizeOf(a));
-    for (const [name, object] of [...instances.splice(0), ...closures.splice(0)]) {
+    for (const [bundled, object] of [...instances.splice(0), ...closures.splice(0)]) {
+      const earlierTwins = twins.get(bundled) ?? 0;
+      if (earlierTwins === maxTwins || mirror.rootsOf(object).length > 0) continue;
+      twins.set(bundled, earlierTwins + 1);
+      const name = this.#setup.originalNames?.get(bundled) ?? bundled;
       const count = (counts.get(name) ?? 0) + 1;
-      if (count > maxTwins || mirror.rootsOf(object).length > 0) continue;
       counts.set(name, count);
       const unique = count === 1 ? name : `${name}#${count}`;
       mirror.addRoot(unique, object);
