@@ -19,6 +19,7 @@ const commits = [
   "2fe021a2",
   "e033e0a0",
   "fe9b20ff",
+  "2530cc26",
 ];
 
 /** The earlier runs determine the seed. */
@@ -232,6 +233,48 @@ describe("fe9b20ff", () => {
     expect((await run("replay", "go/TestAssertion_0.log")).stdout).toMatch(
       /Not the same run as in the log, but the same failure: .*the log is from version/s,
     );
+  });
+});
+
+describe("2530cc26", () => {
+  const options = { cwd: copyOf("2530cc26"), env };
+  const run = (...args: string[]) => start(args, options);
+  const unwrapped = (text: string) => text.replaceAll(/\s+/g, " ");
+
+  it("has a kept log of a user's Raft that replays exactly", async () => {
+    const { stdout, exitCode } = await run("replay", "kept", "-n", "3");
+    expect(unwrapped(stdout)).toContain("failed 3 as in the log; its own seed gives the same run");
+    expect(exitCode).toBe(1);
+  });
+
+  it.each([
+    ["writes.jsonl", ["--field", "beats"]],
+    ["state.jsonl", ["--state", "5", "--field", "beats"]],
+  ])("has answers of logs that are still the same: %s", async (file, question) => {
+    const { stdout } = await run("logs", "kept/watchdog.log", ...question, "--json", "-");
+    const parsed = (text: string) =>
+      text
+        .trim()
+        .split("\n")
+        .map((line) => JSON.parse(line));
+    expect(parsed(stdout)).toMatchObject(parsed(readFileSync(join(options.cwd, file), "utf8")));
+  });
+
+  it("has shards that can be merged, with accepted failures and its history", async () => {
+    const merge = (...more: string[]) => run("merge", "shard1", "shard2", ...more);
+    const { stdout } = await merge("--history", "history.jsonl");
+    expect(stdout).toMatch(/No new cause(.*\n)+9 passed, 3 failed$/);
+    expect((await merge("--accepted", "accepted.json")).exitCode).toBe(0);
+  });
+
+  it.runIf(has("linux", "go"))("has Go results and a kept log with a slow line", async () => {
+    const args = ["--config", "config.json", "--history", "history.jsonl", "--resume", "go"];
+    const resumed = await run(...args, "--accepted", "accepted.json", "-n", "24");
+    expect(resumed.stdout).toMatch(
+      /All failures are accepted(.*\n)+12 runs in .* after 12 earlier/,
+    );
+    const { stdout } = await run("replay", "late", "-n", "5");
+    expect(unwrapped(stdout)).toContain("of 5 runs of its slow lines, failed 5 as in the log");
   });
 });
 
