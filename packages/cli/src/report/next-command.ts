@@ -35,12 +35,13 @@ export function nextCommand(run: FailedRun, failure: RunFailure, steps: readonly
 const serverOf = ({ group, server }: ShownEvent) => `${group ? `${group}/S` : ""}${server}`;
 
 /** Returns the line of a data race in a lab if it assigns a field. Others have no entries. */
-function racingWrite({ sites = [], plan }: RunFailure): string | undefined {
+function racingWrite({ sites = [], plan, notes }: RunFailure): string | undefined {
   const isRecorded = ({ role, place, source = "" }: Site) =>
     role === "write" &&
     /^\w+\.[^(]+(?:[^=!<>:]= |\+\+)/.test(source) &&
     !isTesterFile(place.replace(/:\d+$/, ""));
-  return plan ? undefined : sites.find(isRecorded)?.place;
+  // With a note the test has also failed, and the timeline may end before the race.
+  return plan || notes?.[0] ? undefined : sites.find(isRecorded)?.place;
 }
 
 export const logsCommand = (log: string): string => `${programCommand()} logs ${shellWord(log)}`;

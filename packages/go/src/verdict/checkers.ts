@@ -4,7 +4,9 @@ import { idAt, type Verdict, verdict } from "@raft-stress/harness/failure";
 import type { RunEnd } from "../engine/run/runner.ts";
 import { type Checker, type FinishedRun, judge } from "./checker.ts";
 import { guessedDeadlock } from "./deadlock.ts";
-import { hasFailed, raceReport, timeoutPanic } from "./failure.ts";
+import { failingCall } from "./failing-call.ts";
+import { hasFailed, labFatal, raceReport, timeoutPanic } from "./failure.ts";
+import { lineOf, moduleFrames } from "./frames.ts";
 import { hasFrame } from "./goroutines.ts";
 import { judgeFailure, judgeSignal } from "./outcome.ts";
 import { judgeGoPass } from "./passed.ts";
@@ -20,7 +22,21 @@ export const stopCheckers: readonly Checker[] = [failureBeforeStop, checkLimits]
 /**
  * The checkers for a run that exited by itself, in order of precedence. The last always decides.
  */
-export const endCheckers: readonly Checker[] = [checkCrash, checkTimeout, checkExit];
+export const endCheckers: readonly Checker[] = [checkCrash, checkTimeout, checkExit].map(
+  (check) => (finished) => withWhatRaceHides(check(finished), finished.output),
+);
+
+/** A data race takes precedence, but its fix may not be enough to make the test pass. */
+function withWhatRaceHides(found: Verdict | undefined, output: string): Verdict | undefined {
+  if (found?.failure?.kind !== "race") return found;
+  const [call] = moduleFrames(failingCall(output)?.frames ?? []);
+  const failure = call && (labFatal(output)?.reason ?? lineOf(call));
+  const other = failure ?? /^panic: (?!raft-stress).*/m.exec(output)?.[0];
+  if (other === undefined) return found;
+  const notes = [...(found.failure.notes ?? []), `the test also fails: ${other}`];
+  const further = found.failure.further?.map((race) => ({ ...race, notes }));
+  return { ...found, failure: { ...found.failure, notes, ...(further && { further }) } };
+}
 
 /** For tests whose own checkers come before `endCheckers`, but must not hide a data race. */
 export function checkRace(finished: FinishedRun): Verdict | undefined {

@@ -1,6 +1,9 @@
 import { verdict } from "@raft-stress/harness/failure";
 import { expect, it } from "vitest";
 import type { RunEnd } from "../../src/engine/run/runner.ts";
+import { anyCause } from "../../src/verdict/any-cause.ts";
+import { judge } from "../../src/verdict/checker.ts";
+import { endCheckers } from "../../src/verdict/checkers.ts";
 import { failureBeforeStop, hasOtherFailure } from "../../src/verdict/stopped.ts";
 
 const race = "WARNING: DATA RACE\nWrite at 0x1 by goroutine 7:\n  a.tick()\n      /a/a.go:3 +0x1\n";
@@ -12,6 +15,20 @@ it.each(["busy", "unsimulated", "late"])("a run stopped as %s keeps its failures
   expect(causeIn(race)).toBe("data race in a.tick (a.go:3)");
   expect(causeIn(error)).toMatch(/^a_test.go:5: the test fails here/);
   expect(causeIn("working\n")).toBeUndefined();
+});
+
+it("a data race does not hide that the test has failed as well", () => {
+  const notesOf = (output: string) =>
+    judge(endCheckers, {
+      run: { exitCode: 1 },
+      output,
+      context: { test: "TestA", causeIn: anyCause },
+    } as never).failure?.notes;
+  expect(notesOf(race)).toBeUndefined();
+  expect(notesOf(error + race)).toEqual(["the test also fails: a_test.go:5"]);
+  expect(notesOf(`${race}panic: test timed out after 10m0s\n`)).toEqual([
+    "the test also fails: panic: test timed out after 10m0s",
+  ]);
 });
 
 it("a timeout is not retried on a faster machine if the run has failed before", () => {
