@@ -41,7 +41,7 @@ export class Cell { value = 0; }
 class Idle { naps = 1; }
 class Busy { tasks = 2; }
 export class Owner {
-  constructor(cell) { this.ballot = cell; this.mood = new Idle(); }
+  constructor(cell) { this.twin = this.ballot = cell; this.mood = new Idle(); }
   work() { this.ballot.value = 3; this.mood = new Busy(); }
 }`;
 

@@ -64,7 +64,7 @@ export class Mirror {
   /** `key` is `absent` if any part may have changed. A list is always checked for new elements. */
   afterWrite(source: object, given: unknown): readonly Change[] {
     const key = types.isMap(source) ? given : propertyOf(given);
-    return this.#placesOf(source).flatMap((part) => {
+    const changesAt = (part: Part) => {
       if (!isList(source))
         return (key === absent ? this.#keysOf(part) : [key]).flatMap((each) =>
           this.#update(part, each, this.#reader.read(source, each)),
@@ -74,7 +74,11 @@ export class Mirror {
       const indices = Array.from({ length: elements.length - known }, (_, i) => known + i);
       if (!types.isSet(source) && part.parts!.has(Number(key))) indices.push(Number(key));
       return indices.flatMap((i) => this.#update(part, i, elements[i]));
-    });
+    };
+    const [first = [], ...others] = this.#placesOf(source)
+      .map(changesAt)
+      .filter((it) => it[0]);
+    return [...first, ...others.flat().map((change) => ({ ...change, isAlias: true }))];
   }
 
   /** Finds the changes that no hook has reported, such as those by libraries. */

@@ -20,6 +20,8 @@ export interface Change {
   /** The value or the length before, if there was one. */
   readonly old?: Value | undefined;
   readonly oldLength?: number;
+  /** Whether it repeats another change, for a further path to the same object. */
+  readonly isAlias?: boolean;
 }
 
 export const described = (text: string): Value => ({ "#": text });

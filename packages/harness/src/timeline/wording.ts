@@ -102,7 +102,10 @@ function changesText(changes: readonly Change[], receiver?: string): string {
     const text = value === undefined ? `delete ${name}` : `${name} = ${current}`;
     return old === undefined ? text : `${text} (was ${changedPart(formatValue(old), current)})`;
   };
-  return changes.map(changeText).join("; ");
+  return changes
+    .filter(({ isAlias }) => !isAlias)
+    .map(changeText)
+    .join("; ");
 }
 
 /** An old value is only a reminder. Its own entry has all of it. */
