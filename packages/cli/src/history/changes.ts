@@ -26,6 +26,8 @@ export interface Change {
   readonly now: HistoryEntry;
   /** The totals of the earlier nightly runs that form the baseline. */
   readonly before: Counts;
+  /** The accepted failures of those nightly runs, which `before` does not count. */
+  readonly accepted: number;
   /** The number of nightly runs in the baseline. */
   readonly nights: number;
   /** The commit of the latest nightly run in the baseline. */
@@ -102,6 +104,7 @@ export class Baseline {
       newCause,
       now,
       before: sumCounts(nights),
+      accepted: nights.reduce((sum, { accepted = 0 }) => sum + accepted, 0),
       nights: nights.length,
       since: nights.at(-1)?.commit,
     };
@@ -137,7 +140,7 @@ export function historyLines({
 }
 
 export function changeLine(change: Change): string {
-  const { otherTests, newCause, now, before, nights, since } = change;
+  const { otherTests, newCause, now, before, accepted, nights, since } = change;
   const { test } = now;
   if (newCause !== undefined) {
     const seen =
@@ -145,10 +148,11 @@ export function changeLine(change: Change): string {
     const others = otherTests === 0 ? "" : ` and ${pluralise(otherTests, "other test")}`;
     return `New cause in ${test}${others}: ${newCause} (not seen ${seen})`;
   }
+  const without = accepted > 0 ? `, without ${accepted} accepted failures` : "";
   const last = since === undefined ? "" : `, up to commit ${shortCommit(since)}`;
   return (
     `${test} fails more often: ${formatCounts(now)}; before: ${formatCounts(before)} in ` +
-    `${pluralise(nights, "nightly run")}${last}`
+    `${pluralise(nights, "nightly run")}${without}${last}`
   );
 }
 

@@ -62,6 +62,12 @@ describe("changes since earlier nights", () => {
     expect(ratesOf([...before, racy])).toHaveLength(1);
   });
 
+  it("say that the earlier rate leaves out accepted failures", () => {
+    const earlier = [night(1, { accepted: 12, causes: ["lost"] })];
+    const [change] = changesOf(earlier, [night(2, { failed: 900, causes: ["lost"] })]);
+    expect(changeLine(change!)).toContain("in 1 nightly run, without 12 accepted failures, up to");
+  });
+
   it("are also found in uncommitted code with the same seed", () => {
     for (const commit of [undefined, "c1-dirty"]) {
       const before = night(1, { commit, seed: "7" });
