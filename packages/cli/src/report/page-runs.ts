@@ -62,7 +62,12 @@ export async function withTimeline(
       : { ...found, whyNoTimeline: "the recording was another run" };
   } catch (error) {
     // The verdict and the diagram are valid without it.
-    return { ...found, whyNoTimeline: signal.aborted ? "there was no time left" : String(error) };
+    return {
+      ...found,
+      whyNoTimeline: signal.aborted
+        ? "there was no time left; raft-stress logs shows them"
+        : String(error),
+    };
   }
 }
 

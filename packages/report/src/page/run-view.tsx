@@ -128,11 +128,11 @@ function LoadedRun({ run, model, select, ...props }: LoadedProps) {
       </FilterBar>
       {windows.every(([first, last]) => first > 0 || last < lastEvent) && (
         <p class="partial">
-          This run is long, so the page has all details only for{" "}
+          To stay small, the page has all details only for{" "}
           {windows.map(([first, last]) => `#${first}–${Math.min(last, lastEvent)}`).join(", ")}.{" "}
           {logsCommand && (
             <>
-              For the rest:{" "}
+              For the selected event, or any other:{" "}
               <code>
                 {logsCommand} --around {event}
               </code>
