@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, realpathSync, symlinkSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { Scratch } from "../suites/process/run-directory.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { git, type Repository } from "./repository.ts";
@@ -8,13 +8,15 @@ import { git, type Repository } from "./repository.ts";
 export class WorkTree {
   readonly #repository: Repository;
   readonly #scratch = new Scratch();
-  readonly #path = join(realpathSync(this.#scratch.path), "tree");
+  readonly #path: string;
   /** The command's current directory, relative to the root of the repository. */
   readonly #subdirectory: string;
   #isAdded = false;
 
   constructor(repository: Repository, cwd: string) {
     this.#repository = repository;
+    // The names of Go tests may begin with that of the repository's directory.
+    this.#path = join(realpathSync(this.#scratch.path), basename(repository.root) || "tree");
     this.#subdirectory = relative(repository.root, realpathSync(cwd));
   }
 

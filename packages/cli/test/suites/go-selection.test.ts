@@ -1,8 +1,9 @@
 // Tests -run, -skip and --shard with Go packages. The patterns are in go/test/selection.test.ts.
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { has } from "../../../../scripts/programs.mjs";
 import { newDirectory, runLines, start } from "../support/command.ts";
+import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const module = fileOf("packages/cli/test/fixtures/go-select");
@@ -49,6 +50,14 @@ describe.runIf(has("go"))("--go", () => {
     const { stderr, exitCode } = await outcomes("b", "-run", "Leader/nothing");
     expect(stderr).toContain("-run and -skip leave no test to run");
     expect(exitCode).toBe(4);
+  });
+
+  it("selects a test by the name that the table gives it", async () => {
+    const test = 'package p\nimport "testing"\nfunc TestSync(*testing.T) {}\n';
+    const cwd = project({ "go.mod": "module m\n", "p_test.go": test, "disk/p_test.go": test });
+    const name = `${basename(cwd)}/disk.TestSync`;
+    const { stdout } = await start(["--go", "./...", name, "-n", "1"], { cwd });
+    expect(stdout).toMatch(/\n1 passed, 0 failed$/);
   });
 
   it("divides several packages into shards, and merges them", async () => {

@@ -29,9 +29,10 @@ export async function findPackages(
   const hasSlash = (word: string) => word.includes("/") || word.includes(sep);
   // Tests and parts begin with a capital or a digit: `--go TestBackup2B` names no package.
   const isPackage = hasSlash(given) || /^[.a-z]/.test(given) || isDirectory(given);
-  const paths = args.filter(
-    (word) => hasSlash(word) && (isDirectory(word) || /^(?:\.\.?|[a-z][\w.-]*)\//.test(word)),
-  );
+  // The name of a test may begin with the path of its package: `store/disk.TestSync`.
+  const isPath = (word: string) =>
+    /^(?:\.\.?|[a-z][\w.-]*)\//.test(word) && !/\.(?:Test|Fuzz|Example|\*)/.test(word);
+  const paths = args.filter((word) => hasSlash(word) && (isDirectory(word) || isPath(word)));
   const patterns = [...(isPackage ? [] : [given]), ...args.filter((w) => !paths.includes(w))];
   const named = [...(isPackage ? [given] : []), ...paths];
   const found = new Map<string, string>();
