@@ -61,7 +61,7 @@ async function record(setup: WorkerSetup, job: Job, scope: Scope): Promise<void>
     beforePass: (simulation) => recorder.beforePass(simulation),
     beforeEvent: (...event) => recorder.beforeEvent(...event),
   });
-  send({ type: "ended", result, timeline: recorder.finish(result.failure) });
+  send({ type: "ended", result, timeline: recorder.finish(result.failure, result.excused) });
 }
 
 function stopBefore(wanted: number, setup: WorkerSetup): Partial<RunSettings> {

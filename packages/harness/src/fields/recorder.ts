@@ -331,9 +331,9 @@ export class TimelineRecorder {
     return { event: this.#now.event, atMs: this.#now.atMs, server: incarnation.server };
   }
 
-  finish(failure: RunFailure | undefined): Timeline {
+  finish(failure: RunFailure | undefined, excused?: string): Timeline {
     this.#endEvent();
-    this.#builder.addEnd(this.#now, failure?.reason);
+    this.#builder.addEnd(this.#now, failure?.reason, excused);
     const timeline = this.#builder.result();
     // An exception is traced after its stack has unwound.
     const error = timeline.entries.find(

@@ -134,8 +134,10 @@ export class TimelineBuilder {
   addEnd(
     { event, atMs, stack }: Pick<Origin, "event" | "atMs" | "stack">,
     failure: string | undefined,
+    excused?: string,
   ): void {
-    const [topic, text] = failure ? ["FAIL", failure.split("\n")[0]!] : ["TEST", "the test passes"];
+    const pass = excused ? `the test ends early, and is excused: ${excused}` : "the test passes";
+    const [topic, text] = failure ? ["FAIL", failure.split("\n")[0]!] : ["TEST", pass];
     this.add(entryAt({ event, atMs, server: TESTER, stack }, topic, text));
   }
 

@@ -91,6 +91,14 @@ function timelineOf(events: number, scope: Scope = wholeRun, maxEntries?: number
   return builder.result();
 }
 
+it("does not end an excused run with a pass", () => {
+  const builder = new TimelineBuilder(wholeRun);
+  builder.addEnd({ event: 1, atMs: 1 }, undefined, "no leader");
+  expect(textOf(builder.result().entries[0]!)).toBe(
+    "the test ends early, and is excused: no leader",
+  );
+});
+
 describe("a query", () => {
   const timeline = timelineOf(130);
   const eventsOf = (query: Query) => [...new Set(select(timeline, query).map((it) => it.event))];
