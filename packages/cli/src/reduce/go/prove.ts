@@ -188,7 +188,11 @@ async function recordRun(
   { seed, variation, violationAt, proof, isNew }: ShownRun,
   signal: AbortSignal,
 ): Promise<Reduction> {
-  let reduction: Reduction = { type: "unrecorded", proof };
+  const caveat = isNew && variation?.plan ? "; the plan and log shown are still the original" : "";
+  let reduction: Reduction = {
+    type: "unrecorded",
+    proof: proof && { ...proof, sentence: proof.sentence + caveat },
+  };
   const onResult = (rerun: RunResult) => {
     if (signal.aborted) return;
     const same = failureFor(rerun, cause);
