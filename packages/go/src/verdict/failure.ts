@@ -91,7 +91,10 @@ export function labFatal(output: string): NewFailure | undefined {
     const isTesterCheck = !lines!.split("\n")[1]!.includes("_test.go:");
     // Skip the innermost call, which is the tester's function that printed the message.
     const sites = stackSites(failingCall(output)?.frames.slice(1) ?? []).slice(-1);
-    const located = causeOf(text, { location: last });
+    // In a goroutine of the tester, the last location is the same for all of its checks.
+    const first = /[^/\s]+$/.exec(lines!.split("\n")[1]!)![0];
+    const location = isTesterCheck && !last!.includes("_test.go:") ? first : last;
+    const located = causeOf(text, { location });
     const failure = isTesterCheck ? { ...causeOf(text), reason: located.reason } : located;
     return { ...failure, ...(sites.length > 0 && { sites }) };
   }

@@ -4,6 +4,7 @@ import type { RunEnd } from "../../src/engine/run/runner.ts";
 import { anyCause } from "../../src/verdict/any-cause.ts";
 import { judge } from "../../src/verdict/checker.ts";
 import { endCheckers } from "../../src/verdict/checkers.ts";
+import { labFatal } from "../../src/verdict/failure.ts";
 import { failureBeforeStop, hasOtherFailure } from "../../src/verdict/stopped.ts";
 
 const race = "WARNING: DATA RACE\nWrite at 0x1 by goroutine 7:\n  a.tick()\n      /a/a.go:3 +0x1\n";
@@ -29,6 +30,11 @@ it("a data race does not hide that the test has failed as well", () => {
   expect(notesOf(`${race}panic: test timed out after 10m0s\n`)).toEqual([
     "the test also fails: panic: test timed out after 10m0s",
   ]);
+});
+
+it("a Fatal in a goroutine of the tester is located at its check", () => {
+  const output = "Fatal: Wrong error\n  /a/kvtest.go:212\n  /a/kv_test.go:53\n  /a/kvtest.go:145\n";
+  expect(labFatal(output)?.reason).toBe("Fatal: Wrong error in kvtest.go:212");
 });
 
 it("a timeout is not retried on a faster machine if the run has failed before", () => {

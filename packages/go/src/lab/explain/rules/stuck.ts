@@ -82,7 +82,8 @@ export function stuckGoroutines(
     chain!.links.map((each, i, links) => {
       const before = links[i - 1];
       const lock = before?.holders.length && `with the lock of ${holderOf(before).line}`;
-      const role = before ? `, ${lock || "instead of receiving"}` : "";
+      const instead = `instead of receiving${/receive/.test(each.state) ? " from another" : ""}`;
+      const role = before ? `, ${lock || instead}` : "";
       return stepOf(each, `began to wait ${purposeOf(each)}${role}`);
     }),
   );
