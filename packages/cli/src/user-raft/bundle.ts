@@ -25,7 +25,7 @@ export async function bundleRaft(
   const directory = dirname(file);
   const { outputFiles, metafile, warnings } = await runEsbuild(file, given, option);
   const [map, script] = outputFiles.map(({ text }) => text) as [string, string];
-  const code = withClassNames(withModuleRequire(script).replace(/^#!/, "//"));
+  const code = withClassNames(withNodeRequire(script).replace(/^#!/, "//"));
   return {
     scriptName: `raft-stress:/${prefix}${basename(file).replaceAll(/[^\w.-]/g, "_")}`,
     given,
@@ -135,12 +135,20 @@ function ownPackages(): Record<string, string> {
   );
 }
 
-/** Adds `module.require`, which packages such as lodash use and esbuild leaves out. */
-function withModuleRequire(code: string): string {
+/**
+ * Adds what esbuild leaves out: `module.require`, which packages such as lodash use, and the search
+ * for an extension if the path is computed, as in `require("./appenders/" + name)`.
+ */
+function withNodeRequire(code: string): string {
   // esbuild's helpers precede the first file, which begins with a comment with its name.
   const end = Math.max(0, code.search(/^\/\/ /m));
   const helper = /^(var __commonJS = [^;]*?)\{ exports: \{\} \}/m;
-  return code.slice(0, end).replace(helper, "$1{ exports: {}, require }") + code.slice(end);
+  const search = ["", ".js", ".json", ".ts", "/index.js"].map((it) => `map[path + "${it}"]`);
+  const helpers = code
+    .slice(0, end)
+    .replace(helper, "$1{ exports: {}, require }")
+    .replace("var fn = map[path];", `var fn = ${search.join(" ?? ")};`);
+  return helpers + code.slice(end);
 }
 
 /**

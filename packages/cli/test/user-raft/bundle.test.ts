@@ -103,8 +103,7 @@ describe("a Raft that cannot be bundled is reported with the position of the fir
   it("a package that a dependency requires but lacks is missed only when it is used", async () => {
     const cwd = project({
       "raft.js": 'require("logger").use("console");',
-      "node_modules/logger/index.js":
-        'exports.use = (name) => require("./plugins/" + name + ".js");',
+      "node_modules/logger/index.js": 'exports.use = (name) => require("./plugins/" + name);',
       "node_modules/logger/plugins/console.js": "",
       "node_modules/logger/plugins/chat.js": 'require("chat-client");',
     });
