@@ -17,7 +17,7 @@ export interface ShardPlace {
 const programPattern =
   /^node .*?(?:launch|raft-stress)\.mjs["']?(?= )|^(?:npx )?\S*raft-stress(?:\.mjs)?(?= )/;
 
-/** The file of `{junit}`: an artifact of a run, or in a printed command a file of the output. */
+/** The file name for `{junit}`. A printed command puts the file into the output directory. */
 export const reportName = "junit-report.xml";
 
 const commandFields = ["command", "goOn", "replay", "text"];

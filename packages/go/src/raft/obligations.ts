@@ -21,7 +21,7 @@ export class DurabilityObligations {
   #index = noObligation;
   #snapshot = noObligation;
   readonly #voteTerms = new Set<number>();
-  /** The latest restart, and the highest term that the server had before it. */
+  /** `at` is the latest restart, and `value` the highest term that the server had before it. */
   #restart = noObligation;
 
   constructor(checks: Checks, record: ServerRecord) {
