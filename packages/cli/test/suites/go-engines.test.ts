@@ -28,6 +28,15 @@ describe.runIf(has("go"))("the engines of --go", () => {
     expect((await start(["replay", log], { cwd })).stdout).toContain("The same run as in the log");
   });
 
+  it.each(["native", "wasm"])(
+    "runs no other goroutine during a file operation: %s",
+    async (engine) => {
+      const args = ["--go", outcomes, "--engine", engine, "--schedules", "in-turn", "-n", "1"];
+      const { stdout } = await start([...args, "TestReadsInOneStep"], { cwd: newDirectory() });
+      expect(stdout).toContain("1 passed, 0 failed");
+    },
+  );
+
   it("says where a busy loop is when it stops a run on WebAssembly", async () => {
     const directory = project({
       "go.mod": "module busy\n\ngo 1.21\n",

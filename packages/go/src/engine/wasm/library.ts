@@ -55,8 +55,8 @@ export const wasmChanges: Changes = {
   },
   time: { Since: { begin: "raftStressReadClock()" } },
   syscall: {
-    // Output goes to the host immediately. Without this, a goroutine that prints waits for an event
-    // while others run, so a line of debug output would change the run.
+    "fsCall(name, args)": returning("raftStressFileCall(name, args)"),
+    // Output takes the path of the runtime's own, so that a line of it does not change the run.
     "Write(fd, b)": {
       begin: "if fd == 1 || fd == 2 { print(string(b)); return len(b), nil }",
     },

@@ -72,26 +72,18 @@ function openFlags(path: string, flags: number): number {
 }
 
 /**
- * Returns the module `fs` for Go. Its functions run synchronously, and their callbacks run when all
- * goroutines wait, so that runs do not depend on real time. Go's runtime prints with `print`.
+ * Returns the module `fs` for Go. Its functions return an error or null, and a result; see
+ * files_js.go. Go's runtime prints with `print`.
  */
-export function makeFs(
-  files: WasmFiles,
-  defer: (callback: () => void) => void,
-  print: (file: number, bytes: Uint8Array) => void,
-): object {
-  const call = (name: string, args: unknown[]): void => {
-    const callback = args.pop() as (error: unknown, result?: unknown) => void;
-    let result: unknown;
-    let failure: unknown = null;
+export function makeFs(files: WasmFiles, print: (file: number, bytes: Uint8Array) => void): object {
+  const call = (name: string, args: readonly unknown[]) => {
     try {
-      result = files.call(name, args);
+      return [null, files.call(name, args)];
     } catch (error) {
       // Go handles system errors. Any other error is a bug in raft-stress.
       if ((error as NodeJS.ErrnoException).errno === undefined) throw error;
-      failure = error;
+      return [error];
     }
-    defer(() => callback(failure, result));
   };
   return new Proxy(
     { constants: { ...constants, O_DIRECTORY: directoryFlag }, writeSync: print },

@@ -21,8 +21,6 @@ interface OwnWorld {
   readonly timers: Timers;
   /** Called before each read of the calendar or the monotonic clock. Adds its cost to the clock. */
   chargeClockRead(isCalendar: boolean): void;
-  /** Runs a callback when all goroutines are blocked. */
-  defer(callback: () => void): void;
   /** Receives what Go's runtime writes. The bytes are a view into the process's memory. */
   write(file: number, bytes: Uint8Array): void;
 }
@@ -63,7 +61,7 @@ export function makeGlobals(shared: SharedWorld, own: OwnWorld): Record<string, 
     hasRead: (name: string) => void shared.readVariables.add(name),
     console: { log() {}, warn() {} },
     path: { resolve: (path: string) => files.resolve(path) },
-    fs: makeFs(files, own.defer, own.write),
+    fs: makeFs(files, own.write),
     process: {
       pid: own.pid,
       ppid: own.parentPid,

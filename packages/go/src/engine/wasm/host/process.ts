@@ -78,8 +78,6 @@ export class GoProcess {
   readonly #go: Go;
   readonly #lease: Lease;
   readonly #timers = new Timers();
-  /** The callbacks of file operations. */
-  readonly #callbacks: (() => void)[] = [];
   /** The addresses of the goroutines whose blocked calls can continue. */
   readonly #woken: number[] = [];
   /** Since when it has had work other than a timer; Infinity if it has none. */
@@ -102,7 +100,6 @@ export class GoProcess {
       files: request.files,
       timers: this.#timers,
       chargeClockRead: (isCalendar) => this.#chargeClockRead(isCalendar),
-      defer: (callback) => this.#callbacks.push(callback),
       write: (file, bytes) => this.#write(file, bytes),
     });
     defineGo ??= compileFunction(host.wasmExec, ["globalThis", ...Object.keys(globals)]);
@@ -158,19 +155,15 @@ export class GoProcess {
   /** Gives a started process its next event, and runs it until it returns to the host. */
   resume(): void {
     const { next: timer } = this.#timers;
-    const isPaused = this.state.is("isPaused");
-    if (!isPaused && this.#callbacks.length > 0) this.#callbacks.shift()!();
-    else {
-      this.#clockReads = 0;
-      if (isPaused || this.#woken.length > 0) this.#go._resume();
-      else if (timer !== undefined) {
-        this.#timers.stop(timer.id);
-        timer.run();
-      } else {
-        // A deadlock: on this event, Go reports it and prints all stacks.
-        this.#go._pendingEvent = { id: 0 };
-        this.#go._resume();
-      }
+    this.#clockReads = 0;
+    if (this.state.is("isPaused") || this.#woken.length > 0) this.#go._resume();
+    else if (timer !== undefined) {
+      this.#timers.stop(timer.id);
+      timer.run();
+    } else {
+      // A deadlock: on this event, Go reports it and prints all stacks.
+      this.#go._pendingEvent = { id: 0 };
+      this.#go._resume();
     }
     this.#updateReadiness();
   }
@@ -201,7 +194,7 @@ export class GoProcess {
   }
 
   #updateReadiness(): void {
-    const hasWork = this.state.is("isPaused") || this.#callbacks.length + this.#woken.length > 0;
+    const hasWork = this.state.is("isPaused") || this.#woken.length > 0;
     this.#readyAtNs = hasWork ? this.#host.clock.nowNs : Infinity;
   }
 
