@@ -304,6 +304,7 @@ it.skipIf(!hasRaceDetector).each(["virtual", "real"])(
     const { stdout, exitCode } = await start([...args, "--clock", clock]);
     expect(Boolean(runLines(stdout)[0]?.traceHash)).toBe(clock === "virtual");
     expect(exitCode).toBe(1);
+    expect(stdout).not.toContain("the test also fails");
     expect(runLines(stdout)).toMatchObject([
       { test: "TestElection2A", outcome: "pass" },
       { test: "TestElection2A", outcome: "pass" },

@@ -49,7 +49,8 @@ func raftStressShowCall(c *common) bool {
 	for ; more && strings.HasPrefix(frame.Function, prefix); frame, more = frames.Next() {
 		method = frame.Function[len(prefix):]
 	}
-	if !more || strings.HasPrefix(frame.Function, "testing.") {
+	// Failed only asks, but fails the test if the race detector has found something.
+	if !more || strings.HasPrefix(frame.Function, "testing.") || method == "Failed" {
 		return false
 	}
 	// In a bubble of synctest, a test has a second T, whose messages go to the first.
