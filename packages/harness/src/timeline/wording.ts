@@ -54,7 +54,7 @@ function contentText(content: Content, entry: TimelineEntry): string {
         value === undefined
           ? `a snapshot up to index ${index}`
           : `${index === undefined ? "" : `index ${index}: `}${formatValue(value)}`;
-      return kind === "delivery" ? `delivers ${text}` : text;
+      return kind === "delivery" ? `begins to deliver ${text}` : text;
     }
     case "channel": {
       const { source, value } = content;

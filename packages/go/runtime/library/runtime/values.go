@@ -108,7 +108,8 @@ const (
 	raftStressShortText = 100
 )
 
-// raftStressPutValue writes the value at an address. What has no use in an explanation is null.
+// raftStressPutValue writes the value at an address. What has no use in an explanation is null, or
+// only its type if it is part of another value.
 func raftStressPutValue(t *abi.Type, at unsafe.Pointer, isWhole bool, depth int) {
 	kind := t.Kind()
 	if depth++; depth > raftStressDeepest || at == nil {
@@ -155,6 +156,10 @@ func raftStressPutValue(t *abi.Type, at unsafe.Pointer, isWhole bool, depth int)
 	case kind == abi.Map:
 		// The length of a map does not depend on its type.
 		raftStressPutLength(len(*(*map[int]int)(at)))
+	case depth > 1 && at != nil:
+		raftStressPut(`{"#unread":`)
+		raftStressPutQuoted(toRType(t).string())
+		raftStressPut("}")
 	default:
 		raftStressPut("null")
 	}

@@ -23,7 +23,7 @@ export function lengthOf(value: Value | undefined): number | undefined {
 /** Returns a canonical text that is equal for values which gob encodes identically. */
 export function contentOf(value: Value | undefined): string {
   if (typeof value !== "object" || value === null) return value ? JSON.stringify(value) : "";
-  if (lengthOf(value) === 0) return "";
+  if (lengthOf(value) === 0 || "#unread" in value) return "";
   if (Array.isArray(value)) return `[${value.map(contentOf)}]`;
   if ("#map" in value) return `map[${(value["#map"] as Value[]).map(contentOf).toSorted()}]`;
   if (!isStruct(value)) return JSON.stringify(value);
@@ -56,6 +56,7 @@ export function formatValue(value: Value | undefined): string {
   const isNumberList = Array.isArray(value) && value.every((each) => typeof each === "number");
   if (isNumberList && value.length <= maxNumbers) return `[${value.join(" ")}]`;
   if (lengthOf(value) !== undefined) return `<${pluralise(lengthOf(value)!, "element")}>`;
+  if (typeof value === "object" && value !== null && "#unread" in value) return "<not read>";
   // A long random number, such as a clerk's id, is abbreviated to its last digits.
   const digits = String((value as Struct | null)?.["#int"] ?? value ?? "nil");
   return digits.length > 9 ? `...${digits.slice(-4)}` : digits;
