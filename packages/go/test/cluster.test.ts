@@ -128,6 +128,10 @@ describe("the history of the clients", () => {
       [...write("done"), ["calm"], ...read("")],
       "an acknowledged write is missing after the faults",
     ],
+    [
+      [...write("done"), ["calm"], ...read(""), 5, ...read("v1", 3)],
+      "the history of the clients is not linearizable",
+    ],
     [[...write("refused"), ...read("v1")], "a write takes effect although it was refused"],
     [read("other"), "a read returns a value that nobody has written to its key"],
   ])("%j: %s", (reports, cause) => expect(causeOf(reports)).toBe(cause));

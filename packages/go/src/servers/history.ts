@@ -29,6 +29,31 @@ function operationOf(call: ClientCall, { system }: ClusterRecord): KeyOperation[
   return [{ client, input: { type: "put", key, value }, output, callMs, returnMs }];
 }
 
+const lostWrite = {
+  id: { check: "lost-write" },
+  cause: "an acknowledged write is missing after the faults",
+};
+const notLinearizable = {
+  id: { check: "linearizability" },
+  cause: "the history of the clients is not linearizable",
+};
+
+/** Leaves out each read that missed an earlier write, if its server has returned that one later. */
+function withoutStaleReads(part: readonly KeyOperation[]): KeyOperation[] {
+  const isWrittenBefore = (value: unknown, atMs: number) =>
+    part.some(({ input, callMs }) => "value" in input && input.value === value && callMs < atMs);
+  const isStale = (read: KeyOperation) =>
+    part.some(
+      ({ input, client, output, returnMs }) =>
+        input.type === "get" &&
+        client === read.client &&
+        returnMs > read.returnMs &&
+        output !== read.output &&
+        isWrittenBefore(output, read.callMs),
+    );
+  return part.filter((each) => each.input.type === "put" || !isStale(each));
+}
+
 /** Returns undefined if the history is linearizable. */
 export function historyFailure(record: ClusterRecord): ClusterFailure | undefined {
   const { healedMs = Infinity } = record;
@@ -38,18 +63,17 @@ export function historyFailure(record: ClusterRecord): ClusterFailure | undefine
   if (first === undefined) return undefined;
   const invalidRead = findInvalidRead(calls);
   if (invalidRead !== undefined) return invalidRead;
-  const lost = [first, ...others]
+  const healed = [first, ...others]
     .map((part) => part.filter(({ input, callMs }) => input.type === "put" || callMs > healedMs))
-    .find((part) => !isLinearizable(stringStore, part));
+    .filter((part) => !isLinearizable(stringStore, part));
+  const lost = healed.find((part) => !isLinearizable(stringStore, withoutStaleReads(part)));
   const example = explainViolation(stringStore, lost ?? first);
   const atMs = Math.max(...example.operations.map((it) => it.returnMs).filter(Number.isFinite));
   const promoted = record.promotions?.findLast((each) => each.atMs < atMs);
   const writes = (lost ?? first).filter(({ input }) => input.type === "put");
   return {
-    id: { check: lost ? "lost-write" : "linearizability" },
-    cause: lost
-      ? "an acknowledged write is missing after the faults"
-      : "the history of the clients is not linearizable",
+    ...(lost ? lostWrite : notLinearizable),
+    ...(!lost && healed.length > 0 && { formerly: [lostWrite] }),
     reason: example.sentence,
     observed: { value: (lost ?? first)[0]!.input.key },
     atMs,
