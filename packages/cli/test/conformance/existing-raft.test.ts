@@ -120,8 +120,15 @@ it("finds a file that is rewritten in place", async () => {
   );
 });
 
-it.each<[string, Edit]>([
+it.each<[string, ...Edit[]]>([
   ["lastLogIndex must be an integer", hook('toRaftMessage: () => ({ type: "PreVote", term: 1 })')],
+  [
+    "counts log indexes from 1 in toRaftMessage(), but from 0",
+    sending("adapter.send(to, { ...m, ...(m.type === 'vote_request' && { lastLogIndex: -1 }) })"),
+    ["node.ts", "request.lastLogIndex >=", "request.lastLogIndex + 1 >="],
+    hook(`toRaftMessage: (m) => m.type !== "append_request" ? undefined :
+      { ...m, type: "AppendEntries", prevLogIndex: m.prevIndex, prevLogTerm: m.prevTerm }`),
+  ],
   ['role must be "follower"', ["raft.ts", "role: node.role", "role: 0"]],
   ["cannot send to 'x': the ids are S0, S1, S2", sending('adapter.send("x", m)')],
   [
@@ -132,8 +139,8 @@ it.each<[string, Edit]>([
       "apply: (i, c) => [adapter.apply(i, c), adapter.apply(i, c)]",
     ],
   ],
-])("reports the mistake: %s", async (text, edit) => {
-  const [result] = await run([edit], "TestBasicAgree2B");
+])("reports the mistake: %s", async (text, ...edits) => {
+  const [result] = await run(edits, "TestBasicAgree2B");
   expect(result!.failure?.reason).toContain(text);
 });
 

@@ -17,6 +17,8 @@ const paperFields: Readonly<Record<string, readonly [string, string]>> = {
 export class MessageReader {
   private readonly simulation: Simulation;
   private raft: Raft | undefined = undefined;
+  /** Undefined until the first RequestVote, and false after the first entries. */
+  private votesCountFromZero: boolean | undefined = undefined;
   /** The first message that could not be read, with the field at fault if that is known. */
   firstUnreadable: string | undefined = undefined;
 
@@ -64,9 +66,27 @@ export class MessageReader {
     const translated = this.hasOwnTranslation ? this.translate(sender, value, method) : undefined;
     const read =
       translated ?? (request ? recognizeResult(value, request) : recognize(value, method));
-    if (typeof read === "object") return read;
+    if (typeof read === "object") {
+      if (this.hasOwnTranslation) this.checkNumbering(sender, read, translated !== undefined);
+      return read;
+    }
     this.firstUnreadable ??= `${method} ${showValue(value)}${read ? `, whose ${read}` : ""}`;
     return undefined;
+  }
+
+  /** The checks add 1 to the indexes of all messages, if the first RequestVote counts from 0. */
+  private checkNumbering(sender: number, message: RaftMessage, isTranslated: boolean): void {
+    if (message.type === "RequestVote")
+      this.votesCountFromZero ??= !isTranslated && message.lastLogIndex < 0;
+    if (message.type !== "AppendEntries" || message.entries.length === 0) return;
+    const countsFromOne = isTranslated && message.prevLogIndex === 0 && message.prevLogTerm <= 0;
+    if (countsFromOne && this.votesCountFromZero) {
+      const problem =
+        "counts log indexes from 1 in toRaftMessage(), but from 0 in the RequestVote that it " +
+        "does not translate: return the indexes as they are in your messages";
+      this.simulation.fail(new ImplementationError(sender, "toRaftMessage()", undefined, problem));
+    }
+    this.votesCountFromZero = false;
   }
 
   /** Fails the run instead of throwing, because a transport may swallow errors from its sends. */
