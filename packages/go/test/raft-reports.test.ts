@@ -7,6 +7,7 @@ import {
 } from "@raft-stress/harness/invariants";
 import { expect, it } from "vitest";
 import { TraceHistory } from "../../harness/src/explain/history.ts";
+import { readStall } from "../../harness/src/explain/liveness/stall.ts";
 import { gapLine, gapsInHooks } from "../src/lab/gaps.ts";
 import { missingNetworkHooks } from "../src/lab/instrumentation.ts";
 import { RaftReports } from "../src/lab/raft-reports.ts";
@@ -623,3 +624,12 @@ it.each(["1 s4 2 3 4 5", "1 s4 2 5", "s4 2"])(
     ]);
   },
 );
+
+it("counts a partition as a fault, although every server keeps a link", () => {
+  const checks = new RaftReports(() => {}, true);
+  const links = servers.flatMap((from) => servers.map((to) => ["enable", endOf(from, to), true]));
+  for (const report of [...cluster(), ...links]) checks.take(JSON.stringify(report), 0);
+  checks.take(JSON.stringify(["enable", endOf(0, 1), false]), 900);
+  const { startMs, running } = readStall(new TraceHistory(checks.entries(0)), undefined);
+  expect({ startMs, running }).toEqual({ startMs: 900, running: servers });
+});

@@ -97,13 +97,16 @@ export class Recording {
   enabled(end: number, server: number, isEnabled: boolean): void {
     this.#openEnds[server] ??= new Set();
     const ends = this.#openEnds[server];
+    if (ends.has(end) === isEnabled) return;
     const wasConnected = ends.size > 0;
     if (isEnabled) ends.add(end);
     else ends.delete(end);
     const isConnected = ends.size > 0;
-    if (isConnected === wasConnected) return;
     const kind = isConnected ? "connect" : "disconnect";
-    this.trace.test(`${kind} S${server}`, { kind, servers: [server] });
+    if (isConnected !== wasConnected)
+      this.trace.test(`${kind} S${server}`, { kind, servers: [server] });
+    // A partition is a fault too, although it may leave every server connected.
+    else this.trace.test("a link changes", { kind: "links", servers: [] });
   }
 
   /** `isKilled`: whether the server was killed before. `command` is null if it is not known. */

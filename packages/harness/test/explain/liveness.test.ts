@@ -234,3 +234,38 @@ it("explains too many bytes by the messages between two servers", async () => {
   );
   expect(failure?.explanation?.facts[0]).toMatch(/^S1 sent S0 \d+ AppendEntries in \d+ ms, /);
 });
+
+it("explains an old leader by the later term, not by commands that nobody proposed", async () => {
+  // A lost request blocks all heartbeats to its peer until the network reports the loss.
+  const raft = faulty(
+    sending((request) => {
+      let isWaiting = false;
+      return (method, args, onReply) => {
+        if (method !== "AppendEntries") return request(method, args, onReply);
+        if (isWaiting) return;
+        isWaiting = true;
+        request(method, args, (reply) => {
+          isWaiting = false;
+          onReply(reply);
+        });
+      };
+    }),
+  );
+  const found = [];
+  for (let seed = 1; seed <= 20; seed++) {
+    const { failure } = await run("TestReElection2A", raft, { seed });
+    if (failure?.cause === "a leader without a majority") found.push(failure.explanation);
+  }
+  expect(found.length).toBeGreaterThan(0);
+  for (const explanation of found)
+    expect(explanation?.sentence).toMatch(/^S\d still leads term \d+, although S\d has led term/);
+});
+
+it("explains a leader that has never accepted a command", async () => {
+  const raft: MakeRaft = (env) => ({
+    ...faulty(same)(env),
+    start: () => ({ index: -1, term: -1, isLeader: false }),
+  });
+  const { sentence } = await explanationOf("TestBasicAgree2B", raft);
+  expect(sentence).toMatch(/^S\d leads term \d+, but has accepted no command for/);
+});

@@ -161,7 +161,7 @@ export class LabTimeline {
   /** A record has the lab's own fields and the stack, and a trace entry what a diagram needs. */
   #addTraced(group: RaftGroup, traced: TraceEntry): void {
     const { event, topic, server, detail } = traced;
-    if (this.#failedMs !== undefined || detail === undefined) return;
+    if (this.#failedMs !== undefined || detail === undefined || detail.kind === "links") return;
     const isLink = detail.kind === "connect" || detail.kind === "disconnect";
     if (this.#linksChanged && !isLink) this.#addPartitions();
     const last = this.#recorded;

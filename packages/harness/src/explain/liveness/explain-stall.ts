@@ -10,7 +10,7 @@ import { incompleteWrite } from "../writes.ts";
 import { explainCommit } from "./commit.ts";
 import { explainDeposed, explainRemovedCandidate } from "./deposed.ts";
 import { stateFacts } from "./exchanges.ts";
-import { explainIgnoredTerms } from "./ignored-terms.ts";
+import { explainIgnoredTerms, explainOldLeader } from "./ignored-terms.ts";
 import { explainLoneLeader } from "./lone-leader.ts";
 import { explainLostElection, explainNoLeader } from "./no-leader.ts";
 import { explainRefusedProposals } from "./refuses-commands.ts";
@@ -58,14 +58,18 @@ function findingOf(stall: Stall): Finding | undefined {
   const { kind } = stall;
   // In these cases elections and replication worked, and the test was waiting for something else.
   if (kind === "noRead") return undefined;
+  // So soon after a fault, a correct Raft may not have recovered either.
+  const isTooSoon = stall.endMs - stall.startMs < maxHeartbeatMs;
+  if (isTooSoon && (kind === undefined || kind === "eventStorm")) return undefined;
   const leader = lastLeader(stall);
   const isAboutVotes = leader === undefined || kind === "noTransfer";
   const unclear = explainUnclear(stall, isAboutVotes);
   if (unclear !== undefined) return explainWaiting(stall) ?? unclear;
   if (kind === "noTransfer") return explainLostElection(stall);
-  if (kind === "noStepDown") return explainIgnoredTerms(stall);
+  if (kind === "noStepDown")
+    return explainIgnoredTerms(stall) ?? (leader && explainOldLeader(leader, stall));
   const refused = leader && explainRefusedProposals(leader, stall);
-  if (refused && kind === "noCommandAccepted") return refused;
+  if (refused && kind === "noCommandAccepted") return explainWaiting(stall) ?? refused;
   return (
     explainWaiting(stall) ??
     (unclearMessages(stall, false).length === 0 ? explainLoneLeader(stall) : undefined) ??

@@ -103,7 +103,8 @@ function idleSince(history: TraceHistory, server: number) {
  * Counts the requests that a server received and should have refused, also those that arrived late
  * or twice. A server that restarts its election timer at each of them starts no election.
  */
-function describeRejectedRequests({ history, startMs }: Stall, server: number): readonly string[] {
+function describeRejectedRequests(stall: Stall, server: number): readonly string[] {
+  const { history, startMs, endMs } = stall;
   const counts = new Map<string, number>();
   let total = 0;
   let highestReplyTerm = 0;
@@ -126,5 +127,5 @@ function describeRejectedRequests({ history, startMs }: Stall, server: number): 
   }
   if (total < 5) return [];
   const methods = [...counts].map(([method, count]) => `${count} ${method}`).join(", and ");
-  return [`meanwhile S${server} received ${methods}`];
+  return [`in the last ${duration(endMs - startMs)}, S${server} received ${methods}`];
 }

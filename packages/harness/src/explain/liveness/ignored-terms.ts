@@ -2,7 +2,7 @@ import { rpcKinds } from "../../invariants/facts/figure2.ts";
 import type { TraceHistory } from "../history.ts";
 import { isPacket, numberOf, type PacketEntry, voteTermOf } from "../packets.ts";
 import { stepAt } from "../texts.ts";
-import type { Finding, Stall } from "./stall.ts";
+import { type Finding, type LeaderTerm, leadsStep, type Stall } from "./stall.ts";
 
 const minMessages = 5;
 
@@ -45,6 +45,22 @@ export function explainIgnoredTerms(stall: Stall): Finding | undefined {
     };
   }
   return undefined;
+}
+
+/** Explains a leader that has not stepped down, although a later term has had a leader. */
+export function explainOldLeader(leader: LeaderTerm, stall: Stall): Finding | undefined {
+  const { server, term } = leader;
+  const newer = stall.leaderships.find((other) => other.term > term);
+  if (newer === undefined) return undefined;
+  const { entries } = stall.history;
+  const told = entries
+    .filter(isPacket)
+    .find((it) => it.server === server && (termShownBy(stall.history, it) ?? 0) > term);
+  return {
+    sentence: `S${server} still leads term ${term}, although S${newer.server} has led term ${newer.term}`,
+    facts: told ? [] : [`no request or refusal with a higher term has reached S${server}`],
+    steps: [leadsStep(newer), ...(told ? [stepAt(told, "receives a higher term")] : [])],
+  };
 }
 
 /**

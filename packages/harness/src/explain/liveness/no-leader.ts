@@ -332,7 +332,7 @@ function lastCampaigns(campaigns: readonly Campaign[], stall: Stall, headline: s
     const elections =
       candidateCampaigns.length === 1
         ? `an election in term ${term}`
-        : `${candidateCampaigns.length} elections, the last in term ${term}`;
+        : `${candidateCampaigns.length} elections in terms ${candidateCampaigns[0]!.term} to ${term}`;
     const refusals = refusalsText(last, stall, headline);
     return `S${candidate} started ${elections}: votes from ${serverNames(votes)}${refusals}`;
   });

@@ -26,9 +26,9 @@ function refusedChange({ server, term }: LeaderTerm, stall: Stall): string | und
     : `${leads} without an entry of that term: it must commit one before a membership change`;
 }
 
-function refusedCommands({ server, term, since }: LeaderTerm, { history, endMs }: Stall) {
-  // The traces of Go tests contain neither states nor commands.
-  if ((history.last("command") ?? history.last("state")) === undefined) return undefined;
+function refusedCommands({ server, term, since }: LeaderTerm, { history, endMs, kind }: Stall) {
+  // Some tests propose nothing, and the traces of Go tests contain no commands.
+  if (kind !== "noCommandAccepted" && history.last("command") === undefined) return undefined;
   const sinceMs = Math.max(history.last("command", server)?.atMs ?? 0, since.atMs);
   if (endMs - sinceMs < maxCommandGapMs) return undefined;
   return (

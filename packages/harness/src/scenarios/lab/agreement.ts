@@ -28,6 +28,7 @@ export function noAgreement(
     expected: `${shown} applied by at least ${count} servers within 2 s of start()`,
     seen,
     aspect: "progress",
+    ...(missed.attempts.length === 0 && { symptom: { kind: "noCommandAccepted" } }),
   });
 }
 

@@ -335,6 +335,7 @@ export class Lab {
       const state = await this.cluster.getState(server);
       expect(state?.isLeader !== true, () => ({
         cause: "a leader without a majority",
+        symptom: { kind: "noStepDown" },
         expected: "no leader, because no majority is connected",
         seen: `S${server} as leader of term ${state!.term}`,
         server,

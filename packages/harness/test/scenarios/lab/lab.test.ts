@@ -156,6 +156,7 @@ describe("checkNoLeader", () => {
     );
     expect(failure.details).toEqual({
       cause: "a leader without a majority",
+      symptom: { kind: "noStepDown" },
       expected: "no leader, because no majority is connected",
       seen: "S1 as leader of term 4",
       server: 1,
@@ -292,6 +293,7 @@ describe("one", () => {
       cause: "one() failed to reach agreement within 10 s",
       expected: "77 applied by at least 3 servers within 2 s of start()",
       seen: "no connected server accepted it as leader",
+      symptom: { kind: "noCommandAccepted" },
       aspect: "progress",
     });
   });
