@@ -134,17 +134,18 @@ it("shows the first vote that a second one overwrites", () => {
     S0 210 call 1, "Raft.RequestVote", T("Args", {Term: 1})
     S1/h 0 handle 1, T("Args", {Term: 1})
     S1/h 221 set "rf.votedFor", 0 | Raft.votedFor <-
+    S1/h 222 set "rf.currentTerm", 1 | Raft.currentTerm <-
     S1/h 0 answer 1, T("Reply", {VoteGranted: true})`;
   const packets = [
     [1, "request", request],
     [2, "arrival", request],
-    [5, "answer", { term: 1, voteGranted: true }],
+    [6, "answer", { term: 1, voteGranted: true }],
   ] as const;
   expect(violated({ kind: "oneVote" }, "RequestVote", packets, records)).toMatchInlineSnapshot(`
     [
       "S1 set rf.votedFor to 2 at raft.go:220",
       "S1 set rf.votedFor to 0 in RequestVote at raft.go:221",
-      "S1 broke it at raft.go:221",
+      "S1 broke it at raft.go:222",
     ]
   `);
 });

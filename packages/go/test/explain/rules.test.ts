@@ -326,6 +326,17 @@ describe("a request that does not end", () => {
     );
   });
 
+  it("nor if an earlier one of several parallel attempts has hung", () => {
+    const records = `clerk 0 begin "Get", "k"
+      @1000 clerk 1 call -1, "KV.Get", T("Args", {})
+      @1500 clerk/b 1 call -2, "KV.Get", T("Args", {})
+      clerk/b 1 return -2, false, null
+      @9000 S0 1 leave`;
+    expect(explained("still running", records, timeout)[0]).toBe(
+      '- a clerk has waited for Get("k") for 8.0 s',
+    );
+  });
+
   it("or one whose handler polls for an index that does not come", () => {
     const records = `
       clerk 0 begin "Append", "k", "v"

@@ -1,6 +1,7 @@
 // Finds the execution records for the messages, commands and saves behind a Raft invariant
 // violation.
 import type { ShownEvent, Symptom } from "@raft-stress/harness/explain";
+import { checkedFields } from "@raft-stress/harness/failure";
 import { overlap } from "../../records/code.ts";
 import type { ExecutionRecord, ServerLabel, Value } from "../../records/records.ts";
 import { targetOf } from "../describe/steps.ts";
@@ -135,7 +136,8 @@ export function traceClues(evidence: RunEvidence, isKnown = false): Clues {
 function overwrittenVote(run: RecordedRun, answer: ExecutionRecord, distance: number): Clues {
   const isKnown = (it: ExecutionRecord): it is AssignmentRecord =>
     isStateWrite(it) && it.value !== null;
-  const last = run.pathTo(answer).find(isKnown);
+  const writes = run.pathTo(answer).filter(isKnown);
+  const last = writes.find((it) => checkedFields.oneVote!.alias.test(targetOf(it))) ?? writes[0];
   const [key] = last ? keysOf(run, last).slice(-1) : [];
   const before = last && key ? writersOf(run, last, key, new Set()).slice(0, 1) : [];
   return sliceFrom(last ? [last, ...before] : [], distance + startDistance.close);

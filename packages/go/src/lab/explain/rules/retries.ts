@@ -55,8 +55,10 @@ export function pendingRequest(run: RecordedRun, { operations, attempts }: Reque
   if (found === undefined) return {};
   const { all, text } = found;
   const last = all.at(-1)!.rpc;
-  const isWaiting = all.length === 1 || (!last.return && last.call.atMs < run.endMs - maxCallMs);
-  const { call } = isWaiting ? last : all[0]!.rpc;
+  const isWaiting = all.length === 1 || last.call.atMs < run.endMs - maxCallMs;
+  // A clerk that asks all servers at once may wait for another call than its last.
+  const open = isWaiting ? all.findLast(({ rpc }) => !rpc.return) : undefined;
+  const { call } = isWaiting ? (open?.rpc ?? last) : all[0]!.rpc;
   const replies = new Map<string, unknown[]>();
   for (const { rpc } of all.filter(({ rpc }) => rpc.return))
     addTo(replies, rpc.return!.hasReply ? messageText(rpc.return!.message, []) : "no reply", rpc);
@@ -71,7 +73,7 @@ export function pendingRequest(run: RecordedRun, { operations, attempts }: Reque
   const fact = !isWaiting
     ? `${name} has repeated ${text}${where} for ${time}: ${formatList(results)}`
     : `${name} has waited for ${text} for ${time}`;
-  return mergeClues(fact, handlerClues(run, all));
+  return mergeClues(fact, handlerClues(run, open?.rpc.handle ? [open] : all));
 }
 
 /** Reports whether the sender has not restarted since the request. A restart ends its requests. */
