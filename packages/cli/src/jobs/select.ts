@@ -21,8 +21,8 @@ export interface TestInfo {
   readonly command?: string | undefined;
   /** For a test reported by Cargo, its test binary. */
   readonly target?: string | undefined;
-  /** For a kept log, the name of its test. `name` is then that of the log. */
-  readonly loggedName?: string;
+  /** Whether this is the row of a kept log. `name` is then that of the log. */
+  readonly isKeptLog?: boolean;
   readonly alias: string;
   readonly part: string;
   /** The part's number in newer editions of the course. */

@@ -75,17 +75,12 @@ export function replayComment(
 }
 
 /** Line numbers are ignored, and an earlier version may have masked the message differently. */
-export function hasSameFailure(header: LogHeader, result: RunResult): boolean {
+function hasSameFailure(header: LogHeader, result: RunResult): boolean {
   return sameCauses(header, result).length > 0;
 }
 
-/** An edit may have moved the line, or the test may use one message for several assertions. */
-export function failsAtOtherLine(header: LogHeader, result: RunResult): boolean {
-  const linesOf = (cause = "") => cause.match(/\.\w+:\d+/g)?.join();
-  return !sameCauses(header, result).some((cause) => linesOf(cause) === linesOf(header.cause));
-}
-
-function sameCauses({ cause }: LogHeader, { failure }: RunResult): readonly string[] {
+/** Returns the causes of a run that have the message of the log. */
+export function sameCauses({ cause }: LogHeader, { failure }: RunResult): readonly string[] {
   if (cause === undefined || failure === undefined) return [];
   return [failure, ...(failure.further ?? [])]
     .map((each) => each.cause)

@@ -259,7 +259,7 @@ class KeptSuite implements Suite {
     return this.#logs.map((log) => ({
       ...log.test,
       name: log.name,
-      loggedName: log.test.name,
+      isKeptLog: true,
       isBeyond: false,
       isRealTime: log.suite.opened.options.clock === "real",
       ...(this.#opened.options.until === undefined && { runs: this.#runsOf(log) }),

@@ -6,14 +6,20 @@ import type { LogHeader, LogOrigin } from "../results/log-file.ts";
 import type { QualificationKind } from "../results/qualification.ts";
 import type { RunResult } from "../results/run-result.ts";
 import { pluralise } from "../terminal/text.ts";
-import { compareWithLog, failsAtOtherLine, hasSameFailure, reasonsToDiffer } from "./comparison.ts";
+import { compareWithLog, reasonsToDiffer, sameCauses } from "./comparison.ts";
+
+const linesIn = (cause = "") => cause.match(/\.\w+:\d+/g)?.join() ?? "";
 
 export class KeptRuns {
   readonly #name: string;
   readonly #header: LogHeader;
   readonly #options: Options;
   readonly #origin: LogOrigin;
-  readonly #counts = { passed: 0, sameFailure: 0, otherLine: 0, otherFailure: 0, skipped: 0 };
+  readonly #counts = { passed: 0, excused: 0, otherFailure: 0, skipped: 0 };
+  /** The source lines of each run that failed with the log's message. */
+  readonly #failingLines: (readonly string[])[] = [];
+  /** The lines of the log's failure, which an edit may have moved. */
+  #ownLines: readonly string[];
   /** How the run with the log's own seed compares with the logged one. */
   #ownSeed: string | undefined;
   #wasSlowed = false;
@@ -32,6 +38,7 @@ export class KeptRuns {
     this.#header = header;
     this.#options = options;
     this.#origin = origin;
+    this.#ownLines = [linesIn(header.cause)];
   }
 
   /** The first run has the seed of the log. Every second further run stays close to it. */
@@ -48,21 +55,28 @@ export class KeptRuns {
   }
 
   add(result: RunResult): void {
-    const same = failsAtOtherLine(this.#header, result) ? "otherLine" : "sameFailure";
-    const failure = hasSameFailure(this.#header, result) ? same : "otherFailure";
-    this.#counts[result.isSkipped ? "skipped" : result.outcome === "pass" ? "passed" : failure]++;
+    const lines = sameCauses(this.#header, result).map(linesIn);
+    if (result.isSkipped) this.#counts.skipped++;
+    else if (result.outcome === "pass") this.#counts.passed++;
+    else if (lines.length === 0) this.#counts.otherFailure++;
+    else this.#failingLines.push(lines);
+    if (result.excused !== undefined) this.#counts.excused++;
     this.#wasSlowed ||= result.facts?.some(({ kind }) => kind === "slowed") ?? false;
     if (result.job.iteration > 0 || this.#isOrdinary) return;
     const [reason] = reasonsToDiffer(this.#header, result, this.#origin);
-    if (compareWithLog(this.#header, result, this.#origin).isSameRun)
+    if (compareWithLog(this.#header, result, this.#origin).isSameRun) {
       this.#ownSeed = "gives the same run";
-    else if (!result.traceHash || this.#options.clock === "real")
+      this.#ownLines = lines;
+    } else if (!result.traceHash || this.#options.clock === "real")
       this.#ownSeed = "cannot repeat its run";
     else this.#ownSeed = `now gives a different run${reason ? ` (${reason})` : ""}`;
   }
 
   facts(): readonly CommandFact[] {
-    const { passed, sameFailure, otherLine, otherFailure, skipped } = this.#counts;
+    const { passed, excused, otherFailure, skipped } = this.#counts;
+    const isOwn = (lines: readonly string[]) => lines.some((it) => this.#ownLines.includes(it));
+    const sameFailure = this.#failingLines.filter(isOwn).length;
+    const otherLine = this.#failingLines.length - sameFailure;
     const [test, runs] = [this.#name, passed + sameFailure + otherLine + otherFailure];
     if (runs === 0)
       return skipped > 0 ? [{ kind: "omission", test, text: `${test}: its test was skipped` }] : [];
@@ -78,6 +92,7 @@ export class KeptRuns {
       passed === runs
         ? `passed ${subject}`
         : `of ${subject}, failed ${failed.filter(Boolean).join(" and ")}`,
+      excused > 0 && `${pluralise(excused, "liveness failure")} excused`,
       this.#ownSeed && `its own seed ${this.#ownSeed}`,
     ]
       .filter(Boolean)

@@ -333,10 +333,10 @@ function timeoutHint(tests: Cause["tests"], sinceSeconds: number): readonly stri
   const longestPass = Math.max(...tests.map(({ tally }) => tally.largest.seconds?.value ?? 0));
   const limit = 10 * Math.max(1, Math.ceil((2 * Math.max(sinceSeconds, longestPass)) / 10));
   if (3 * limit > tests[0]!.tally.seconds.max) return [];
-  return [
-    `the test has been blocked there since ${sinceSeconds.toFixed(1)} s; -T ${limit}s stops ` +
-      "such runs sooner",
-  ];
+  const hasPassed = tests.every(({ tally }) => tally.total > tally.failed);
+  const advice = hasPassed ? `-T ${limit}s` : "a -T just above the time of a passing run";
+  const since = sinceSeconds.toFixed(1);
+  return [`the test has been blocked there since ${since} s; ${advice} stops such runs sooner`];
 }
 
 /** If a shorter run was found, returns its size, and whether it is minimal. */
@@ -406,6 +406,8 @@ function fixCheckText(
   maxFailures: number | undefined,
   replay: string,
 ) {
+  // The runs of a kept log stay close to its failure, so they overstate the rate of new runs.
+  if (tests.some(({ tally }) => tally.test.isKeptLog)) return undefined;
   const withOptions = stressOptionsIn(replay);
   // These options force the failure, so the observed rate says nothing about that of new runs.
   const [forcingOption] = /(?<= )--(?:slow-lines|plan)(?= )/.exec(replay) ?? [];
@@ -414,9 +416,7 @@ function fixCheckText(
     .toSorted((a, b) => a.runs - b.runs);
   // Several bugs in Go code may produce the same message, and each test may hit a different one.
   const nameOf = ({ test }: TestTally) =>
-    tests.length > 1 && test.suite === "go"
-      ? "each test that failed"
-      : (test.loggedName ?? test.name);
+    tests.length > 1 && test.suite === "go" ? "each test that failed" : test.name;
   // The replay command triggers the failure in only one way, and a fix may prevent only that one.
   if (failure.proof?.rate?.failed) {
     const runs = pluralise(Math.max(all[0]!.runs, runsForPartialFix), "new run");

@@ -78,7 +78,8 @@ describe("logs of a TypeScript Raft", () => {
     expect(unwrapped(red.stdout)).toMatch(
       /failed \d as in the log; its own seed gives the same run/,
     );
-    expect(red.stdout).toMatch(/fixed: +when \d+ new runs of TestFigure8Unreliable2C pass/);
+    // Its runs are no sample of ordinary ones.
+    expect(red.stdout).not.toContain("fixed:");
     expect(red.exitCode).toBe(1);
     fix(cwd);
     const green = await start(["replay", "../kept", "-n", "6", "--junit", "../junit.xml"], {

@@ -12,3 +12,17 @@ it.each([
   runs.add({ job: { iteration: 1 }, outcome: "fail", failure: { cause } } as never);
   expect(runs.facts()[0]!.text).toBe(`kept: of 1 run of its test, ${text}`);
 });
+
+it("a kept log follows a line that has moved, if its own seed gives the same run", () => {
+  const header = { cause: "a_test.go:43: no tick", traceHash: "1", options: defaultOptions };
+  const runs = new KeptRuns("kept", header as never, defaultOptions, {} as never, false);
+  for (const [iteration, line] of [44, 44, 43].entries()) {
+    const failure = { cause: `a_test.go:${line}: no tick` };
+    runs.add({ job: { iteration }, outcome: "fail", traceHash: "1", failure } as never);
+  }
+  runs.add({ job: { iteration: 3 }, outcome: "pass", excused: "no leader" } as never);
+  expect(runs.facts()[0]!.text).toBe(
+    "kept: of 4 runs of its test, failed 2 as in the log and 1 with its message at another line; " +
+      "1 liveness failure excused; its own seed gives the same run",
+  );
+});
