@@ -158,6 +158,24 @@ func TestReads(t *testing.T) {
     expect(stderr).toMatch(/\nworld_test.go:\d+: the first run\n[\s\S]*the same seed gave another/);
   });
 
+  it("quotes the line in which the outputs of a seed differ", async () => {
+    const mark = join(newDirectory(), "mark");
+    const directory = project({
+      "go.mod": "module marks\n\ngo 1.21\n",
+      "a_test.go": `package marks
+        import ("os"; "testing")
+        func TestMark(t *testing.T) {
+          text, _ := os.ReadFile(os.Getenv("MARK"))
+          _ = os.WriteFile(os.Getenv("MARK"), []byte("two"), 0o600)
+          println(string(text))
+          t.Fail()
+        }`,
+    });
+    writeFileSync(mark, "one");
+    const { stderr } = await go([directory], { env: { MARK: mark } });
+    expect(stderr.replace(/\s+/g, " ")).toContain('but other output: "one", then "two"');
+  });
+
   const isRoot = process.getuid?.() === 0;
   const canBeUser = has("linux") && (!isRoot || has("setpriv"));
 

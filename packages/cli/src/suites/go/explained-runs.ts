@@ -148,10 +148,10 @@ export class ExplainedRuns {
       return explainWith(first);
     const cause = "the same seed gave another run";
     const reason = isSameTrace
-      ? `${cause}: the same ${run.wakeUps} events, but other output`
+      ? `${cause}: the same ${run.wakeUps} events, but other output: ${firstDifference(run, again.run)}`
       : `${cause}: trace hash ${run.traceHash} after ${run.wakeUps} events, then ` +
         `${again.run.traceHash} after ${again.run.wakeUps}`;
-    const original = (await explainWith(first)).failure;
+    const original = (await explainWith(isSameTrace ? again : first)).failure;
     const failure =
       original === undefined
         ? { id: { check: "determinism" }, cause, reason }
@@ -253,4 +253,18 @@ export class ExplainedRuns {
     this.#repeatedEvents.set(failure!.cause, events);
     return true;
   }
+}
+
+/** Quotes the first line in which the outputs of two runs differ in more than addresses. */
+function firstDifference(...runs: readonly JudgedRun["run"][]): string {
+  const [first = [], second = []] = runs.map(({ output }) =>
+    output
+      .toString()
+      .replace(/\b0x[\da-f]+\b/g, "0x")
+      .split("\n"),
+  );
+  const position = first.findIndex((line, i) => line !== second[i]);
+  return [first, second]
+    .map((lines) => JSON.stringify(lines[position]?.slice(0, 200) ?? ""))
+    .join(", then ");
 }
