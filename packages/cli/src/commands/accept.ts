@@ -5,7 +5,7 @@ import { type EditedEntries, writeAccepted } from "../accepted/edit-file.ts";
 import { defaultAcceptedFile, findAcceptedFile, labelOf, readAccepted } from "../accepted/file.ts";
 import { countsOf, isRefusedAsBadInput, testNameOf } from "../accepted/matching.ts";
 import type { ChosenOptions } from "../options/applicable.ts";
-import { readResults } from "../results/runs-record.ts";
+import { readResults, readShard } from "../results/runs-record.ts";
 import { rowsOf, type TestTally } from "../results/tally.ts";
 import { entriesOfDeletedTests } from "../suites/go/modules.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
@@ -37,6 +37,12 @@ export async function run(
   // Collect the messages, and print them only after the file has been written.
   const changes: string[] = [];
   const note = (line: string) => void changes.push(line);
+  const shards = prune ? directories.flatMap((each) => readShard(each)?.plan.shard ?? []) : [];
+  const found = new Set(shards.map(({ index }) => index)).size;
+  if (found < (shards[0]?.count ?? 0))
+    note(
+      `these are only ${found} of ${shards[0]!.count} shards: a failure may occur in the others`,
+    );
   const after = prune
     ? pruneEntries(new FailureAcceptance(file, before), results, note)
     : withFailuresOf(before, rows, reason || "not investigated", note);

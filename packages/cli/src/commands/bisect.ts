@@ -12,7 +12,12 @@ import { shQuote } from "../options/shell.ts";
 import type { Options } from "../options/table.ts";
 import type { Counts } from "../results/significance.ts";
 import { formatRate } from "../results/statistics.ts";
-import { type ChildSessionRequest, type MeasuredResults, measure } from "../session/measure.ts";
+import {
+  type ChildSessionRequest,
+  type MeasuredResults,
+  measure,
+  type TestRuns,
+} from "../session/measure.ts";
 import { randomSeed } from "../session/open-session.ts";
 import { exitCodes, UserError } from "../terminal/exit-codes.ts";
 import { untilInterrupted } from "../terminal/interrupt.ts";
@@ -106,7 +111,8 @@ class Search {
     if (!rule)
       throw new UserError(
         `bisect: ${test} fails about as often at ${goodName} as at ${badName}: give an older ` +
-          "GOOD, or measure longer with --for",
+          "GOOD, or measure longer with --for" +
+          (goodCounts.cause ? `. At ${goodName}, it failed with: ${goodCounts.cause}` : ""),
       );
     for (const base of bases) if (base !== good) await this.#checkBase(base, test, rule);
     return this.#search(good, bad, test, rule);
@@ -135,7 +141,7 @@ class Search {
     }
   }
 
-  async #measureGood(commit: string, name: string, test: string, bad: Counts): Promise<Counts> {
+  async #measureGood(commit: string, name: string, test: string, bad: Counts): Promise<TestRuns> {
     const runs = runsAtGood(bad);
     const counts = await this.#measureTest(commit, test, { runs, failures: targetFailures });
     if ("why" in counts)
@@ -202,7 +208,11 @@ class Search {
     return exitCodes.passed;
   }
 
-  async #measureTest(commit: string, test: string, rule: BisectRule): Promise<Counts | NotTested> {
+  async #measureTest(
+    commit: string,
+    test: string,
+    rule: BisectRule,
+  ): Promise<TestRuns | NotTested> {
     const measured = await this.#measure(commit, [test], rule);
     if ("why" in measured) return measured;
     // The test name is interpreted as a pattern, so the results may include other tests.

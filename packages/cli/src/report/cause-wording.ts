@@ -27,5 +27,7 @@ const rewordings: readonly (readonly [stored: string, shown: string])[] = [
 ];
 
 export function rewordCause(cause: string): string {
-  return rewordings.reduce((text, [stored, shown]) => text.replace(stored, shown), cause);
+  // Node's test runner wraps each error in one of its own.
+  const unwrapped = cause.replace(/^\[Error \[ERR_TEST_FAILURE\]: (.*)\] \{/, "$1");
+  return rewordings.reduce((text, [stored, shown]) => text.replace(stored, shown), unwrapped);
 }

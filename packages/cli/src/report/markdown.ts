@@ -38,7 +38,8 @@ export function markdownSummary(
     qualifications.length > 0 && !hasFailed(tally) && !isIncomplete
       ? `, with ${pluralise(qualifications.length, "qualification")}`
       : "";
-  const title = `## raft-stress: ${result}${accepted}${caveat}${qualified}`;
+  const ended = options.reason === "deadline" ? " (ended by --for)" : "";
+  const title = `## raft-stress: ${result}${accepted}${caveat}${qualified}${ended}`;
   const head = ["| Test | Failed | Total | Rate (95%) |", "| :- | -: | -: | -: |"];
   let freeBytes = maxBytes - Buffer.byteLength([title, ...head].join("")) - noteBytes;
   const omitted: string[] = [];

@@ -14,6 +14,8 @@ export type ChildSessionRequest = Pick<SessionRequest, "options" | "patterns">;
 export interface TestRuns extends Counts {
   /** The iterations that failed; undefined in results read from a directory. */
   readonly failures: ReadonlySet<number> | undefined;
+  /** The cause of the first failure. */
+  readonly cause?: string | undefined;
 }
 
 /** The results of each test, by name. Tests without a passed or failed run are omitted. */
@@ -69,18 +71,26 @@ interface RunLine {
   readonly test: string;
   readonly iteration: number;
   readonly outcome: string;
+  readonly cause?: string;
 }
 
 function resultsIn(text: string): MeasuredResults {
-  const results = new Map<string, { total: number; failed: number; failures: Set<number> }>();
+  type Counted = {
+    total: number;
+    failed: number;
+    failures: Set<number>;
+    cause?: string | undefined;
+  };
+  const results = new Map<string, Counted>();
   for (const line of text.trimEnd().split("\n")) {
-    const { type, test, iteration, outcome } = JSON.parse(line) as RunLine;
+    const { type, test, iteration, outcome, cause } = JSON.parse(line) as RunLine;
     if (type !== "run" || outcome === "skip") continue;
-    const runs = results.get(test) ?? { total: 0, failed: 0, failures: new Set() };
+    const runs: Counted = results.get(test) ?? { total: 0, failed: 0, failures: new Set() };
     results.set(test, runs);
     runs.total++;
     if (outcome === "pass") continue;
     runs.failed++;
+    runs.cause ??= cause;
     runs.failures.add(iteration);
   }
   return results;

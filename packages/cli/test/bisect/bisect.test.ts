@@ -63,6 +63,13 @@ describe.runIf(has("git"))("bisect", () => {
     expect(git(cwd, "status", "--short")).toBe(" M notes");
   });
 
+  it("says how GOOD fails, if it fails as often as BAD", async () => {
+    const args = ["HEAD~1", "HEAD", "TestInitialElection2A", "--raft", "raft.mjs", "--seed", "1"];
+    const { stderr, exitCode } = await start(["bisect", ...args], { cwd: repository() });
+    expect(stderr).toContain("At HEAD~1, it failed with: expected one leader, got none");
+    expect(exitCode).toBe(2);
+  });
+
   it.runIf(has("coreutils"))("removes its work tree when it is interrupted", async () => {
     const cwd = repository();
     const running = start(["bisect", "HEAD~4", "HEAD", "--", "sleep", "60"], { cwd });

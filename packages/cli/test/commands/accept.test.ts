@@ -105,6 +105,12 @@ describe.runIf(has("go"))("an accepted failure", () => {
     ]);
   });
 
+  it("is pruned with a warning if a shard is missing", async () => {
+    await run([...dice, "--seed", "3", "--shard", "1/2", "-o", "half"]);
+    const { stdout } = await run(["accept", "half", "--prune", "--dry-run"]);
+    expect(stdout).toContain("these are only 1 of 2 shards");
+  });
+
   it("is named when it no longer occurs, and can be pruned", async () => {
     const { failures } = JSON.parse(read(file));
     const old = ["TestLocks", "TestGone"].map((test) => ({

@@ -154,7 +154,9 @@ async function search(
   const identity = JSON.stringify([experiments.identity, job.test, job.seed]);
   const stored = replayedLog === undefined ? undefined : readTrials(replayedLog, identity);
   if (stored === "outdated")
-    notify("restarting the search, because the code, the options or the environment changed");
+    notify(
+      "restarting the search: the code, its directory, the options or the environment changed",
+    );
   const known = stored instanceof Map ? stored : new Map();
   const parts = { job, cause, budgetMs, cancelSignal, onProgress, capacity, known };
   const trials = new Trials({ ...parts, runTrial: experiments.runTrial });

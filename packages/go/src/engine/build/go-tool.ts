@@ -27,7 +27,9 @@ export class HooksDoNotCompile extends CannotCompile {}
 
 /** Returns the first error in the output of the go tool. */
 export function firstError(output: string): string {
-  return output.split("\n").find((text) => text !== "" && !text.startsWith("#")) ?? "";
+  const line = output.split("\n").find((text) => text !== "" && !text.startsWith("#")) ?? "";
+  // The copy of a file in the overlay is gone when the message is read.
+  return line.replace(/^.*[\\/]work-\w+[\\/]\d+-/, "");
 }
 
 /**

@@ -179,9 +179,13 @@ function locationsIn(stack: readonly SourceLocation[], project: Project): readon
   return caller === undefined ? [inner] : [inner, caller];
 }
 
+const nodeWrapperField = /^ {2}(?:code: 'ERR_TEST_FAILURE'|failureType: '\w+'),$/;
+
 function excerptOf(all: readonly string[]): readonly string[] {
   // For a diff, there is room only for the changed lines.
-  const lines = all[0] === "- Expected" ? all.filter((line) => /^[-+]/.test(line)) : all;
+  const lines = all.filter((line) =>
+    all[0] === "- Expected" ? /^[-+]/.test(line) : !nodeWrapperField.test(line),
+  );
   const excerpt = lines.slice(0, maxExcerptLines).map((line) => line.slice(0, 200));
   return lines.length > maxExcerptLines ? [...excerpt, "..."] : excerpt;
 }
