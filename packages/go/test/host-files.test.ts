@@ -11,16 +11,13 @@ const directory = mkdtempSync(join(tmpdir(), "files-"));
 it("Go on WebAssembly opens only directories with O_DIRECTORY", () => {
   writeFileSync(join(directory, "file"), "");
   const files = new WasmFiles(directory, virtualRunDirectory);
-  const fs = makeFs(
-    files,
-    (callback) => callback(),
-    () => {},
-  ) as { constants: { O_DIRECTORY: number }; open(...args: unknown[]): void };
-  const errors: unknown[] = [];
-  for (const path of [".", "file", "missing"])
-    fs.open(path, fs.constants.O_DIRECTORY, 0, (error: NodeJS.ErrnoException | null) =>
-      errors.push(error?.code),
-    );
+  const fs = makeFs(files, () => {}) as {
+    constants: { O_DIRECTORY: number };
+    open(...args: unknown[]): [NodeJS.ErrnoException | null];
+  };
+  const errors = [".", "file", "missing"].map(
+    (path) => fs.open(path, fs.constants.O_DIRECTORY, 0)[0]?.code,
+  );
   files.close();
   expect(errors).toEqual([undefined, "ENOTDIR", "ENOENT"]);
 });

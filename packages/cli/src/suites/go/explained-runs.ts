@@ -148,7 +148,8 @@ export class ExplainedRuns {
       return explainWith(first);
     const cause = "the same seed gave another run";
     const reason = isSameTrace
-      ? `${cause}: the same ${run.wakeUps} events, but other output: ${firstDifference(run, again.run)}`
+      ? `${cause}: the same ${run.wakeUps} events, but other output: ` +
+        firstDifference(run, again.run)
       : `${cause}: trace hash ${run.traceHash} after ${run.wakeUps} events, then ` +
         `${again.run.traceHash} after ${again.run.wakeUps}`;
     const original = (await explainWith(isSameTrace ? again : first)).failure;

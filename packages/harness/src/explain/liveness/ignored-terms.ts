@@ -57,7 +57,9 @@ export function explainOldLeader(leader: LeaderTerm, stall: Stall): Finding | un
     .filter(isPacket)
     .find((it) => it.server === server && (termShownBy(stall.history, it) ?? 0) > term);
   return {
-    sentence: `S${server} still leads term ${term}, although S${newer.server} has led term ${newer.term}`,
+    sentence:
+      `S${server} still leads term ${term}, although S${newer.server} has led ` +
+      `term ${newer.term}`,
     facts: told ? [] : [`no request or refusal with a higher term has reached S${server}`],
     steps: [leadsStep(newer), ...(told ? [stepAt(told, "receives a higher term")] : [])],
   };

@@ -329,10 +329,11 @@ function lastCampaigns(campaigns: readonly Campaign[], stall: Stall, headline: s
     const candidateCampaigns = campaigns.filter((other) => other.candidate === candidate);
     const last = candidateCampaigns.at(-1)!;
     const { term, votes } = last;
+    const firstTerm = candidateCampaigns[0]!.term;
     const elections =
       candidateCampaigns.length === 1
         ? `an election in term ${term}`
-        : `${candidateCampaigns.length} elections in terms ${candidateCampaigns[0]!.term} to ${term}`;
+        : `${candidateCampaigns.length} elections in terms ${firstTerm} to ${term}`;
     const refusals = refusalsText(last, stall, headline);
     return `S${candidate} started ${elections}: votes from ${serverNames(votes)}${refusals}`;
   });
