@@ -11,7 +11,11 @@ const directory = mkdtempSync(join(tmpdir(), "files-"));
 it("Go on WebAssembly opens only directories with O_DIRECTORY", () => {
   writeFileSync(join(directory, "file"), "");
   const files = new WasmFiles(directory, virtualRunDirectory);
-  const fs = makeFs(files, () => {}) as {
+  const fs = makeFs(
+    files,
+    () => {},
+    () => {},
+  ) as {
     constants: { O_DIRECTORY: number };
     open(...args: unknown[]): [NodeJS.ErrnoException | null];
   };

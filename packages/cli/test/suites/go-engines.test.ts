@@ -37,6 +37,11 @@ describe.runIf(has("go"))("the engines of --go", () => {
     },
   );
 
+  it("lets time pass during file operations on WebAssembly", async () => {
+    const args = ["--go", outcomes, "--engine", "wasm", "-n", "1", "TestWritesUntilATimerEnds"];
+    expect((await start(args, { cwd: newDirectory() })).stdout).toContain("1 passed, 0 failed");
+  });
+
   it("says where a busy loop is when it stops a run on WebAssembly", async () => {
     const directory = project({
       "go.mod": "module busy\n\ngo 1.21\n",

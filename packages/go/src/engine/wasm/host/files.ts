@@ -73,10 +73,16 @@ function openFlags(path: string, flags: number): number {
 
 /**
  * Returns the module `fs` for Go. Its functions return an error or null, and a result; see
- * files_js.go. Go's runtime prints with `print`.
+ * files_js.go. Go's runtime prints with `print`. `spend` lets time pass, so that a loop which
+ * writes until a deadline ends.
  */
-export function makeFs(files: WasmFiles, print: (file: number, bytes: Uint8Array) => void): object {
+export function makeFs(
+  files: WasmFiles,
+  print: (file: number, bytes: Uint8Array) => void,
+  spend: () => void,
+): object {
   const call = (name: string, args: readonly unknown[]) => {
+    spend();
     try {
       return [null, files.call(name, args)];
     } catch (error) {

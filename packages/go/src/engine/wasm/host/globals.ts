@@ -61,7 +61,7 @@ export function makeGlobals(shared: SharedWorld, own: OwnWorld): Record<string, 
     hasRead: (name: string) => void shared.readVariables.add(name),
     console: { log() {}, warn() {} },
     path: { resolve: (path: string) => files.resolve(path) },
-    fs: makeFs(files, own.write),
+    fs: makeFs(files, own.write, () => own.chargeClockRead(true)),
     process: {
       pid: own.pid,
       ppid: own.parentPid,
