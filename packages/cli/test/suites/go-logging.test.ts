@@ -139,7 +139,10 @@ describe.runIf(has("go", "cc", "linux")).each([[[]], [["-r"]], [["--engine", "wa
 
     if (mode[0] === "-r")
       it("neither hides nor invents a data race", async () => {
-        expect(await outcomes("TestRace", "-n", "2")).toEqual(Array(6).fill("fail"));
+        const always = ["TestRaceAroundLogging", "TestRaceInArgument"];
+        expect(await outcomes(...always, "-n", "2")).toEqual(Array(4).fill("fail"));
+        // go test -race finds this one in only 80 to 90% of its runs.
+        expect(await outcomes("TestRaceWithEndOfTest", "-n", "10")).toContain("fail");
         expect(await outcomes("TestLogAfterSubtest", "-n", "40")).not.toContain("fail");
       });
   },
