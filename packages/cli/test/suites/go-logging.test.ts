@@ -37,7 +37,7 @@ const statements = [
 ];
 
 /** Returns a copy of the example with logging at the start of random blocks of Raft's methods. */
-function labWithLogging(seed: number): string {
+function labWithLogging(seed: number, added: readonly string[] = statements): string {
   const lab = newDirectory();
   cpSync(fileOf("examples/go-lab"), lab, { recursive: true });
   const choices = fc.sample(fc.noBias(fc.nat(4 * statements.length)), { seed, numRuns: 999 });
@@ -50,8 +50,7 @@ function labWithLogging(seed: number): string {
       (method) =>
         method.replaceAll(
           /^\s*(?:func|if|for) .*\{$/gm,
-          (head) =>
-            `${head}\n${statements[choices.pop()!]?.replace(/\b(?:log|fmt)\b/, "$&2") ?? ""}`,
+          (head) => `${head}\n${added[choices.pop()!]?.replace(/\b(?:log|fmt)\b/, "$&2") ?? ""}`,
         ),
     );
     writeFileSync(file, text.replace(/^package raft$/m, `$&${imports}`) + uses);
@@ -101,7 +100,8 @@ describe.runIf(has("go", "cc", "linux")).each([[[]], [["-r"]], [["--engine", "wa
         const args = ["TestRestarts3C", "-n", "2", ...mode];
         const logged = await runs(join(labWithLogging(1), "processes"), args);
         expect(logged.output).toContain("added");
-        const plain = await runs(fileOf("examples/go-lab/processes"), args);
+        // It has the same imports, whose initialisation is part of a server's run.
+        const plain = await runs(join(labWithLogging(1, []), "processes"), args);
         expect(logged.results).toEqual(plain.results);
       });
 

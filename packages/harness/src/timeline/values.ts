@@ -132,8 +132,9 @@ const isSameLeaf = (old: Value | undefined, value: Value) =>
 /** Returns the keys whose values are not the same objects. */
 export function changedKeys(old: Parts, value: Parts): readonly string[] {
   const keys = Object.keys(value).filter((key) => old[key] !== value[key]);
-  for (const key in old) if (!Object.hasOwn(value, key)) keys.push(key);
-  return keys;
+  const deleted = Object.keys(old).filter((key) => !Object.hasOwn(value, key));
+  // The order of the old keys depends on when the recording began.
+  return deleted.length === 0 ? keys : [...keys, ...deleted.sort()];
 }
 
 /** Modifies `root`, which shares nothing with the change afterwards. */
