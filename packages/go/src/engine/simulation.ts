@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { hashOf } from "./build/cache.ts";
 import { commonChanges } from "./build/changes.ts";
 import { hookSources } from "./build/hooks.ts";
-import { loggingChanges } from "./build/logging.ts";
+import { loggingChanges, raceLoggingChanges } from "./build/logging.ts";
 import { orderChanges } from "./build/orders.ts";
 import type { BuildTarget, SimulationIdentity } from "./build/target.ts";
 import { libraryChanges } from "./native/library.ts";
@@ -29,7 +29,8 @@ export function simulationOf({ engine, settings }: BuildTarget): SimulationIdent
         .filter((name) => name.endsWith(".go"))
         .map((name) => readFileSync(join(directory, name), "utf8"));
       const changes = [orderChanges, commonChanges, libraryChanges, networkChanges, wasmChanges];
-      return hashOf([revision, runtime.toSorted(), hookSources(), changes, loggingChanges]);
+      const logging = [loggingChanges, raceLoggingChanges];
+      return hashOf([revision, runtime.toSorted(), hookSources(), changes, logging]);
     },
   };
 }
