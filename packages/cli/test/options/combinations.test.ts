@@ -58,7 +58,7 @@ const samples: RawOptions = {
 /** Returns a value that is not the default. A new option needs a sample only if none fits. */
 function sampleOf(name: OptionName): unknown {
   const spec = optionTable[name];
-  const texts = [choicesOf(spec)?.[1], "sample", "7", "7s", "2/3", "1%@95%", "9KB", "USR1", "7:00"];
+  const texts = [choicesOf(spec)?.[1], "sample", "7", "7s", "2/3", "1%@95%", "9KB", "TERM", "7:00"];
   const fitting = [...texts, "07:00"].find((text) => text && spec.parse(text) !== undefined);
   return samples[name] ?? (spec.argument === undefined && !spec.isCounted ? true : fitting);
 }

@@ -1,6 +1,7 @@
 import type { ShownEvent } from "@raft-stress/harness";
 import type { RunFailure } from "@raft-stress/harness/failure";
 import { expect, it } from "vitest";
+import { shellWord } from "../../src/options/shell.ts";
 import { nextCommand } from "../../src/report/next-command.ts";
 import type { FailedRun } from "../../src/results/tally.ts";
 
@@ -23,7 +24,8 @@ it("asks about what the check has observed", () => {
   expect(question({ observed: { isStall: true } }, [step(5, 1, { group: 100 })])).toBe(
     "--state end --around 5 --servers 100/",
   );
-  expect(question({ observed: {} }, steps)).toBe("--around 22 --servers 1,2");
+  // Windows needs quotes around a comma.
+  expect(question({ observed: {} }, steps)).toBe(`--around 22 --servers ${shellWord("1,2")}`);
   expect(question({ observed: {} }, [], { outcome: "timeout" })).toBe("--around end");
 });
 
