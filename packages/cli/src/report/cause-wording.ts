@@ -26,8 +26,11 @@ const rewordings: readonly (readonly [stored: string, shown: string])[] = [
   ),
 ];
 
+/** Node's test runner wraps each error in one of its own, whose fields repeat the message. */
+const nodeWrapper =
+  /^.*Error \[ERR_TEST_FAILURE\]: (?:(.*?)(?: \| )?\] \{.*?(?= in \S+:\d+(?: from \S+)?$|$))?/;
+
 export function rewordCause(cause: string): string {
-  // Node's test runner wraps each error in one of its own.
-  const unwrapped = cause.replace(/^\[Error \[ERR_TEST_FAILURE\]: (.*)\] \{/, "$1");
+  const unwrapped = cause.replace(nodeWrapper, "$1");
   return rewordings.reduce((text, [stored, shown]) => text.replace(stored, shown), unwrapped);
 }

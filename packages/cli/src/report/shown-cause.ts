@@ -121,9 +121,9 @@ function sentencesOf(failure: RunFailure, cause: string, hasSubtests: boolean) {
   const headline = failure.headline ?? instance?.replace(/(?<!\.)\.$/, "") ?? cause;
   return {
     headline: rewordCause(headline),
-    sentences: sentences.filter(
-      (text) => !isCause(text) && !headline.includes(text.replace(/\.$/, "")),
-    ),
+    sentences: sentences
+      .filter((text) => !isCause(text) && !headline.includes(text.replace(/\.$/, "")))
+      .map(rewordCause),
     all: [headline, ...sentences].map((text) => text.replace(/\.$/, "")),
   };
 }

@@ -364,6 +364,19 @@ describe("the command", { tags: "ci" }, () => {
   });
 });
 
+it("shows the errors of node --test without the error that wraps them", async () => {
+  const source = `const test = require("node:test");
+test("elects", () => { throw new RangeError("two leaders"); });
+test("keeps", () => require("node:assert").fail("entry lost"));
+test("commits", () => require("node:assert").ok(false));`;
+  const cwd = project({ "a.test.cjs": source });
+  const command = "node --test --test-reporter=junit --test-reporter-destination={junit}";
+  const { stdout } = await start(["--exec", command, "-n", "1"], { cwd });
+  expect(stdout).toMatch(/^two leaders in a.test.cjs:2$/m);
+  expect(stdout).toMatch(/^entry lost in a.test.cjs:3$/m);
+  expect(stdout).not.toMatch(/ERR_TEST_FAILURE|failureType/);
+});
+
 describe("vitest", () => {
   const vitest = `node '${fileOf("node_modules/vitest/vitest.mjs")}' run --globals --pool=threads`;
 
