@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
+import { firstError } from "../src/engine/build/go-tool.ts";
 import { startDateMs } from "../src/engine/build/start-date.ts";
 import { isTesterFile } from "../src/verdict/tester-files.ts";
 
@@ -36,4 +37,12 @@ it("starts the clock after the certificates of a package, unless they are not va
   const withoutFiles = `${root}/testdata/deeper`;
   expect(start(inSource, withoutFiles, "2035-01-01")).toBe("2030-05-02");
   expect(start(inSource.replace("MI", "XX"), withoutFiles, "2035-01-01")).toBe("2027-01-01");
+});
+
+it.each([
+  ["/cache/raft stress/work-Ab3xYz/12-raft.go:3:1: undefined: x", "raft.go:3:1: undefined: x"],
+  ["C:\\cache\\work-Ab3xYz\\0-raft.go:3:1: undefined: x", "raft.go:3:1: undefined: x"],
+  ["labs/2-raft/raft.go:3:1: undefined: x", "labs/2-raft/raft.go:3:1: undefined: x"],
+])("names the user's file and not its temporary copy in %s", (line, expected) => {
+  expect(firstError(`# example/raft\n${line}\ntoo many errors`)).toBe(expected);
 });

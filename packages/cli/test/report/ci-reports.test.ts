@@ -67,6 +67,12 @@ it.runIf(has("git"))("the GitHub report annotates no line of a dependency", () =
   ]);
 });
 
+it("the job summary says in its title that --for has ended the runs", () => {
+  const title = (options: typeof ending) => markdownSummary(tally, options).split("\n")[0];
+  expect(title({ ...ending, reason: "deadline" })).toMatch(/ \(ended by --for\)$/);
+  expect(title(ending)).not.toContain("--for");
+});
+
 it("the job summary stays below GitHub's limit, and says what it leaves out", async () => {
   const earlier = "x".repeat(1024 ** 2 - 4000);
   const cwd = project({ summary: earlier });

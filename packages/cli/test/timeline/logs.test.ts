@@ -211,6 +211,12 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
     expect(drops).toEqual(expect.arrayContaining(near.filter(({ topic }) => topic === "DROP")));
   });
 
+  it("shows a channel in a value as not read, instead of null", async () => {
+    const { ask } = await run("--go raft TestInitialElection2A -a", cwd);
+    const { stdout } = await ask("--topics", "CHAN", "--grep", "done");
+    expect(stdout).toContain("done:<chan bool, not read>");
+  });
+
   it("shows what Kill writes as a write of its server", async () => {
     const { ask } = await run("--go raft TestPersist12C -a", fileOf("examples/go-lab"));
     const { stdout } = await ask("--field", "dead", "--servers", "1");
