@@ -217,6 +217,12 @@ describe.runIf(has("linux", "go"))("a Go run", { tags: "ci" }, () => {
     expect(stdout).toContain("done:<chan bool, not read>");
   });
 
+  it("shows a write that a loop repeats, also if nothing is recorded in between", async () => {
+    const { json } = await run("--go raft TestInitialElection2A -a", cwd);
+    const writes = await json("--field", "Any", "--servers", "1", "--grep", "probe.go:57");
+    expect(writes.map(({ changes }) => changes.length)).toEqual([1, 0]);
+  });
+
   it("shows what Kill writes as a write of its server", async () => {
     const { ask } = await run("--go raft TestPersist12C -a", fileOf("examples/go-lab"));
     const { stdout } = await ask("--field", "dead", "--servers", "1");

@@ -44,15 +44,18 @@ export class FieldWrites {
       return;
     }
     const isDecode = record.kind === "set" && record.operation === "decode";
+    const write = record.kind === "set" ? this.#writeOf(record) : undefined;
     const isSameLine =
       open?.readings[0] && open.origin.stack === origin.stack && open.origin.event === origin.event;
-    if (record.kind !== "set" || isDecode || !isSameLine || this.#readings.length > 0) this.flush();
+    // The same target again means that a loop has repeated the statement.
+    const isRepeated = open?.writes.some(({ target }) => target === write?.target);
+    if (!write || isDecode || !isSameLine || isRepeated || this.#readings.length > 0) this.flush();
     this.#isDecoding = isDecode;
     if (record.kind === "code") this.#code.add(record);
     if (record.kind === "boot") this.#fields.set(idOf(origin), {});
-    if (record.kind === "set" || record.kind === "+wrote") {
+    if (write || record.kind === "+wrote") {
       this.#open ??= { origin, readings: [], writes: [] };
-      this.#open.writes.push(record.kind === "set" ? this.#writeOf(record) : {});
+      this.#open.writes.push(write ?? {});
     }
     if (this.#readings.length === 0) return;
     const writer = isDecode || record.server?.[3] ? undefined : this.#open;
