@@ -151,6 +151,9 @@ ${starts(`create({\n${properties}\n})`)}`,
 /** Matches the name of a field, which ends with the number of its program. */
 export const fieldPattern = new RegExp(`(?:${Object.keys(initial).join("|")})_\\d+`);
 
+/** Every second program is compiled by tsc, which turns #private fields into WeakMaps. */
+export const isCompiled = (seed: number) => seed % 2 === 1;
+
 export function generateProgram(seed: number): { plain: string; printing: string } {
   let state = Math.imul(seed + 1, 0x9e3779b1);
   const below = (limit: number) => {
@@ -166,6 +169,10 @@ export function generateProgram(seed: number): { plain: string; printing: string
   const [prefix, frame] = styles[seed % styles.length]!;
   const template = `import { number, say, sleep } from "./support.mjs";\n${frame}\n`
     .replace("BODY", () => expand("S\n".repeat(6)))
+    // tsc compiles `this.#a ??= b` to a write that always happens.
+    .replaceAll("‹$text === null", (test) =>
+      isCompiled(seed) && /#/.test(prefix) ? "‹true" : test,
+    )
     .replaceAll(/\$(?=[a-z])/g, `${prefix}@`)
     .replaceAll(/@(\w+)/g, `$1_${seed}`);
   const render = (isPrinting: boolean) => {
@@ -197,8 +204,11 @@ function plain(_, value) {
   return value instanceof Set ? [...value] : value;
 }
 export function say(line, hasWritten, result, fields) {
-  for (const [name, value] of hasWritten ? Object.entries(fields) : [])
-    console.log("wrote " + JSON.stringify([line, name, value], plain));
+  for (const [name, value] of hasWritten ? Object.entries(fields) : []) {
+    // A log cuts its lines at 4 KB.
+    const parts = JSON.stringify([line, name, value], plain).match(/.{1,3000}/g);
+    for (const [i, part] of parts.entries()) console.log((i ? "continued " : "wrote ") + part);
+  }
   return result;
 }`;
 

@@ -4,21 +4,28 @@ import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, it } from "vitest";
 import { repetition } from "../../../../scripts/tiers.mjs";
 import { type Line, runToAsk } from "../support/ask.ts";
-import { fieldPattern, generateProgram, raftWith, support } from "../support/generated-programs.ts";
+import {
+  fieldPattern,
+  generateProgram,
+  isCompiled,
+  raftWith,
+  support,
+} from "../support/generated-programs.ts";
 import { project } from "../support/project.ts";
 import { fileOf } from "../support/rafts.ts";
 
 const programsPerRun = 72;
 const batches = repetition({ usual: [0], nightly: Array.from({ length: 20 }, (_, i) => i) });
 
-/** Every second program is compiled by tsc, which turns #private fields into WeakMaps. */
 function projectOf(seeds: readonly number[], text: "plain" | "printing") {
-  const compiled = seeds.filter((seed) => seed % 2 === 1).map((seed) => `p${seed}.ts`);
+  const compiled = seeds.filter(isCompiled).map((seed) => `p${seed}.ts`);
   const cwd = project({
     ...Object.fromEntries(seeds.map((seed) => [`p${seed}.ts`, generateProgram(seed)[text]])),
     "support.mjs": support,
     "out/support.mjs": 'export * from "../support.mjs";',
-    "raft.mjs": raftWith(seeds.map((seed) => (seed % 2 ? `out/p${seed}.js` : `p${seed}.ts`))),
+    "raft.mjs": raftWith(
+      seeds.map((seed) => (isCompiled(seed) ? `out/p${seed}.js` : `p${seed}.ts`)),
+    ),
   });
   const tsc = fileOf("node_modules/typescript/bin/tsc");
   const options = "--target ES2020 --module ES2020 --noCheck --sourceMap --outDir out".split(" ");
@@ -29,7 +36,8 @@ function projectOf(seeds: readonly number[], text: "plain" | "printing") {
 type Write = { event: number; server: string; place: string; field: string; value: unknown };
 
 function printedIn(log: string): Write[] {
-  return Array.from(log.matchAll(/ (S\d) #(\d+) wrote (.*)/g), ([, server, event, text]) => {
+  const joined = log.replaceAll(/\n.* #\d+ continued /g, "");
+  return Array.from(joined.matchAll(/ (S\d) #(\d+) wrote (.*)/g), ([, server, event, text]) => {
     const [line, field, value] = JSON.parse(text!);
     const place = `p${field.split("_")[1]}.ts:${line}`;
     return { event: Number(event), server: server!, place, field, value };
@@ -90,8 +98,12 @@ describe.each(batches)("generated programs, batch %i", { tags: "ci" }, (batch) =
 
   it.each(["list", "a"])("have the printed writes of the field %s", async (name) => {
     const { field } = printed.findLast((write) => write.field.startsWith(`${name}_`))!;
+    // A write that changes nothing is found only by its name, and an alias has another one.
+    const isFound = entries
+      .filter(({ text, atMs }) => fieldPattern.exec(text)?.[0] === field && atMs > 0)
+      .map(({ text, changes }) => changes.length > 0 || !text.startsWith("in_"));
     expect(writesIn(await asked.json("--field", field))).toEqual(
-      printed.filter((write) => write.field === field),
+      printed.filter((write) => write.field === field).filter((_, i) => isFound[i] !== false),
     );
   });
 
